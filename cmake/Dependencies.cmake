@@ -19,6 +19,7 @@ livetea_need(UTF8PROC "libutf8proc>=2.4")
 livetea_need(INIH "inih>=53")
 livetea_need(CRYPTO "libcrypto>=3.0")
 livetea_need(SSL "libssl>=3.0")
+livetea_need(CURL "libcurl>=7.87")
 livetea_need(ZLIB "zlib>=1.2")
 livetea_need(BROTLI "libbrotlienc>=1.0")
 

@@ -52,6 +52,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Raft's log takes over 100 ms to reach the disk of {{ $labels.instance }}"}
+      - alert: LiveTeaWebhookStuck
+        expr: max by (job, name) (livetea_webhook_stuck) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The webhook {{ $labels.name }} of {{ $labels.job }} has received nothing for ten minutes, and events are waiting"}
       - alert: LiveTeaLeaderChanges
         expr: max by (job) (increase(livetea_raft_leader_changes_total[10m])) > 3
         labels: {severity: warning}

@@ -438,6 +438,37 @@ paths:
       summary: Use the newest data format, once every member can read it
       security: [{administrator: []}]
       responses: *change
+  /api/cluster/webhooks/{name}/skip:
+    post:
+      tags: [Administration]
+      operationId: skipWebhookEvents
+      summary: Give up on events that an outgoing webhook has not received
+      security: [{administrator: []}]
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}, example: build}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [number]
+              additionalProperties: false
+              properties:
+                number: {type: integer, minimum: 1, description: The last event to skip}
+      responses:
+        '202':
+          description: The leader continues after that event within about 2 s
+          content:
+            application/json:
+              schema: {type: object, required: [skipping], properties: {skipping: {type: boolean}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        '403': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '409': {$ref: '#/components/responses/Error'}
+        '415': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Error'}
   /api/cluster/programs:
     get:
       tags: [Administration]
@@ -1026,12 +1057,13 @@ components:
               took_ms: {type: integer, nullable: true, description: From the old leader's silence to the election}
         hooks:
           type: array
-          description: '*Private.* Other programs that get events from this cluster (hooks.md)'
+          description: '*Private.* The outgoing webhooks (hooks.md)'
           items:
             type: object
-            required: [name, number, behind, problem]
+            required: [name, number, behind, stuck, problem]
             properties:
               name: *text
               number: {type: integer, nullable: true, description: Of the last event that it has taken}
               behind: {type: integer, nullable: true, description: How many events it lacks}
+              stuck: {type: boolean, description: Events have waited 20 s without any progress}
               problem: *text_or_null

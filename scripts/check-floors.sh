@@ -13,13 +13,14 @@ cluster base chat store cluster
 web     base web
 live    base chat live
 pages   base chat live pages
-cli     base chat store cli
-hooks   base chat store cli hooks
-config  base chat store cluster cli hooks config
+client  base client
+cli     base chat store client cli
+webhooks base chat store client webhooks
+config  base chat store cluster cli webhooks config
 offline base chat store cluster cli config offline
-node    base chat store cluster web live pages hooks config node
+node    base chat store cluster web live pages webhooks config node
 api     base chat store cluster web live pages config node api
-app     base chat store cluster web live pages cli hooks config offline node api app
+app     base chat store cluster web live pages cli webhooks config offline node api app
 tools   base tools
 '
 
@@ -33,6 +34,7 @@ msgpack/*       src/chat/packing.h
 jansson.h       src/base/json.*
 openssl/*       src/base/crypto.* src/cli/tls.c src/tools/embed.c cluster/seal.c
 utf8proc.h      src/base/text.c src/base/fold.c
+curl/*          src/client/outgoing.c
 ini.h           src/config/load_file.c
 raft.h          cluster/*
 raft/*          cluster/*

@@ -254,10 +254,8 @@ static uint32_t patience_of(const struct http_request *request)
     return seconds == 0 ? PATIENCE_MIN_MS : (uint32_t)seconds * 1000;
 }
 
-/* Parses the body, which may be empty. If the request is not allowed or the body is not JSON,
- * answers and returns false. */
-static bool read_body(struct exchange *exchange, const struct http_request *request,
-                      struct json **body)
+bool admin_read_body(struct exchange *exchange, const struct http_request *request,
+                     struct json **body)
 {
     struct errmsg errmsg, sentence;
     *body = NULL;
@@ -275,7 +273,7 @@ void answer_drain(struct exchange *exchange, const struct http_request *request,
     struct errmsg errmsg;
     uint32_t timeout_ms;
     (void)match;
-    if (!read_body(exchange, request, &body)) return;
+    if (!admin_read_body(exchange, request, &body)) return;
     if (admin_drain_parse(&timeout_ms, body, &errmsg) == 0)
         drain(exchange, timeout_ms);
     else
@@ -288,7 +286,7 @@ bool admin_change_read(struct exchange *exchange, const struct http_request *req
 {
     struct json *body;
     struct errmsg errmsg;
-    if (!read_body(exchange, request, &body)) return false;
+    if (!admin_read_body(exchange, request, &body)) return false;
     int rv = admin_change_parse(change, exchange->route, request->method == HTTP_METHOD_DELETE,
                                 name, body, &errmsg);
     json_free(body);

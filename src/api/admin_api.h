@@ -37,3 +37,8 @@ int admin_drain_parse(uint32_t *timeout_ms, const struct json *body, struct errm
 
 /* The HTTP status for an answer. */
 int admin_change_status(const struct change_answer *answer);
+
+/* Parses the body, which may be empty. If the request is not allowed or the body is not JSON,
+ * answers and returns false. */
+bool admin_read_body(struct exchange *exchange, const struct http_request *request,
+                     struct json **body);

@@ -8,6 +8,8 @@
 #include "base/mem.h"
 #include "node/web_thread.h"
 
+static_assert((int)WEB_ROUTES <= HTTP_ROUTES_MAX, "web_counters has a histogram for each route");
+
 struct exchange *exchange_new(struct api *api, struct conn *conn,
                               const struct http_request *request)
 {

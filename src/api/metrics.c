@@ -264,6 +264,25 @@ static void add_http(struct buf *out, const struct web_counters *web)
     }
 }
 
+static void add_webhooks(struct buf *out, const struct report *report)
+{
+    char labels[ENDPOINTS_MAX][PROGRAM_NAME_MAX + 16];
+    if (report->webhooks_count == 0) return;
+    add_head(out, "livetea_webhook_stuck", "gauge",
+             "1 if events have waited 20 s for this outgoing webhook without any progress.");
+    for (size_t i = 0; i < report->webhooks_count; i++) {
+        snprintf(labels[i], sizeof labels[i], "name=\"%s\"", report->webhooks[i].name);
+        add_value(out, "livetea_webhook_stuck", labels[i], report->webhooks[i].is_stuck);
+    }
+    add_head(out, "livetea_webhook_behind_events", "gauge",
+             "Events after the cursor of this outgoing webhook.");
+    for (size_t i = 0; i < report->webhooks_count; i++) {
+        uint64_t next = report->webhooks[i].next;
+        add_value(out, "livetea_webhook_behind_events", labels[i],
+                  next > 0 && next <= report->events ? report->events - next + 1 : 0);
+    }
+}
+
 static void add_process(struct buf *out, const struct metrics_input *input)
 {
     const struct process_figures *process = input->process;
@@ -301,6 +320,7 @@ void metrics_write(struct buf *out, const struct metrics_input *input)
     add_disk(out, report);
     add_browsers(out, report);
     add_http(out, &report->web);
+    add_webhooks(out, report);
     add_process(out, input);
 }
 

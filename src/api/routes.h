@@ -57,6 +57,8 @@ enum route_access {
     X(ROUTE_PROGRAM, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, answer_change) \
     X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,  \
       answer_removal)                                                                         \
+    X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,       \
+      answer_webhook_skip)                                                                    \
     X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, answer_backup)            \
     X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,          \
       answer_change)                                                                          \

@@ -327,19 +327,20 @@ static void add_happened(struct buf *out, const struct report *report)
     buf_add_char(out, ']');
 }
 
-/* How far the receivers of events are; only for readers who may see it. */
+/* How far the outgoing webhooks are; only for readers who may see it. */
 static void add_hooks(struct buf *out, const struct report *report, const struct status_view *view)
 {
     json_add_key(out, "hooks");
     buf_add_char(out, '[');
-    for (size_t i = 0; i < report->hooks_count && view->has_inside; i++) {
-        const struct hook_status *hook = &report->hooks[i];
+    for (size_t i = 0; i < report->webhooks_count && view->has_inside; i++) {
+        const struct webhook_status *hook = &report->webhooks[i];
         uint64_t number = hook->next > 0 ? hook->next - 1 : 0;
         open_object(out, NULL);
         json_add_text(out, "name", slice_from(hook->name));
         add_u64_or_null(out, "number", hook->next > 0, number);
         add_u64_or_null(out, "behind", hook->next > 0,
                         report->events > number ? report->events - number : 0);
+        json_add_bool(out, "stuck", hook->is_stuck);
         add_word_or_null(out, "problem", hook->problem.text);
         buf_add_char(out, '}');
     }

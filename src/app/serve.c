@@ -35,11 +35,11 @@
 #include "base/mem.h"
 #include "base/version.h"
 #include "config/secret.h"
-#include "hooks/hooks.h"
 #include "node/domain_thread.h"
 #include "node/fatal.h"
 #include "node/store_thread.h"
 #include "node/web_thread.h"
+#include "webhooks/delivery.h"
 
 enum { HAND_OVER_MS = 100, DRAIN_BY_SIGNAL_MS = 3000, POLL_MS = 10 };
 
@@ -54,8 +54,7 @@ struct server {
     struct event_store *event_store;
     struct domain_thread *domain;
     struct store_thread *store;
-    struct hooks *hooks; /* NULL = there are none */
-    bool hooks_ended;
+    struct webhooks *webhooks; /* NULL = there are none */
     struct web_thread *web[HTTP_THREADS_MAX];
     struct api *apis[HTTP_THREADS_MAX]; /* of the web threads */
     uint32_t web_count;
@@ -242,7 +241,7 @@ static void stop_all(struct server *server)
     alarm(STOP_MAX_S);
     mail_to(domain_thread_mailbox(server->domain), MAIL_QUIET);
     domain_thread_wait_quiet(server->domain);
-    server->hooks_ended = hooks_stop(server->hooks);
+    webhooks_stop(server->webhooks);
     for (uint32_t i = 0; i < server->web_count; i++)
         mail_to(web_thread_mailbox(server->web[i]), MAIL_STOP);
     for (uint32_t i = 0; i < server->web_count; i++)
@@ -398,9 +397,10 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
     domain_thread_store(server->domain, store_thread_mailbox(server->store));
 
     if (config->node.hooks_file[0] != '\0') {
-        rv = hooks_start(&server->hooks, config->node.hooks_file, server->event_store, errmsg);
+        rv =
+            webhooks_start(&server->webhooks, config->node.hooks_file, server->event_store, errmsg);
         if (rv != 0) return rv;
-        domain_thread_hooks(server->domain, server->hooks);
+        domain_thread_webhooks(server->domain, server->webhooks);
     }
 
     rv = domain_thread_run(server->domain, errmsg);
@@ -492,9 +492,7 @@ int serve(const struct config *config)
     event_store_close(server->event_store);
     data_dir_close(&server->dir);
     crypto_forget(&server->secret, sizeof server->secret);
-    bool may_return = server->hooks_ended;
     mem_free(server);
     log_info("stopped", "node=%s", config->node.name);
-    if (!may_return) _exit(0);
     return 0;
 }

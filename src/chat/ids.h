@@ -76,7 +76,7 @@ void sender_id_of_program(struct sender_id *id, struct slice name);
 void sender_id_of_session(struct sender_id *id, struct slice session);
 /* For a program without a token. */
 void sender_id_of_api(struct sender_id *id, struct slice name);
-/* For a receiver of events (hooks/hooks.h), which has a position like a reader. */
+/* For an outgoing webhook, whose cursor is kept among the read markers. */
 void sender_id_of_hook(struct sender_id *id, struct slice name);
 
 void room_key_of(struct room_key *key, struct slice room);

@@ -17,7 +17,7 @@
 #pragma once
 #include "base/buf.h"
 #include "base/proof.h"
-#include "cli/address.h"
+#include "client/address.h"
 
 enum { CLIENT_NODES_MAX = 16, CLIENT_BODY_MAX = JSON_TEXT_MAX };
 

@@ -3,7 +3,7 @@
  * and similar variables are ignored. One thread.
  */
 #pragma once
-#include "cli/address.h"
+#include "client/address.h"
 
 struct tls;
 

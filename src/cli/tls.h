@@ -4,7 +4,7 @@
  * thread.
  */
 #pragma once
-#include "cli/address.h"
+#include "client/address.h"
 
 struct tls;
 

@@ -1,4 +1,4 @@
 livetea_floor(config
     SOURCES admin.c config_show.c load.c load_checks.c load_file.c load_value.c secret.c settings.c
-    BELOW hooks cli cluster store chat base
+    BELOW webhooks cli cluster store chat base
     USES PkgConfig::INIH)

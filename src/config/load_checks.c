@@ -8,7 +8,7 @@
 #include "base/zones.h"
 #include "config/load.h"
 #include "config/secret.h"
-#include "hooks/receivers.h"
+#include "webhooks/endpoints.h"
 
 enum { HOST_NAME_SIZE = 256 };
 
@@ -181,14 +181,14 @@ static void check_secret(struct load *load)
 
 static void check_hooks(struct load *load)
 {
-    struct receiver *receivers = mem_new_array(HOOKS_MAX, sizeof *receivers);
-    size_t count;
+    struct endpoints *endpoints;
     struct errmsg errmsg;
     const char *path = load->config->node.hooks_file;
-    if (path[0] != '\0' && receivers_read(receivers, &count, path, &errmsg) != 0)
+    if (path[0] == '\0') return;
+    if (endpoints_read(&endpoints, path, &errmsg) == 0)
+        endpoints_free(endpoints);
+    else
         buf_printf(load->errors, "[node] hooks_file: %s\n", errmsg.text);
-    crypto_forget(receivers, HOOKS_MAX * sizeof *receivers);
-    mem_free(receivers);
 }
 
 static void check_cluster(struct load *load)

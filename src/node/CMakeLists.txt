@@ -4,4 +4,4 @@ livetea_floor(node
         overview_make.c readers.c readiness.c reads_keeper.c report.c report_make.c
         room_changes.c room_lists.c rooms.c stats.c store_thread.c
         tails.c viewer_commands.c viewers.c web_mail.c web_thread.c
-    BELOW config hooks pages live web cluster store chat base)
+    BELOW config webhooks pages live web cluster store chat base)

@@ -16,7 +16,6 @@
 #include "base/mem.h"
 #include "cluster/forward.h"
 #include "cluster/node.h"
-#include "hooks/hooks.h"
 #include "node/disk_space.h"
 #include "node/event_waits.h"
 #include "node/fatal.h"
@@ -47,7 +46,7 @@ struct domain_thread {
     uv_loop_t loop;
     struct mailbox mailbox;
     struct mailbox *store, *main;
-    struct hooks *hooks; /* NULL = there are none */
+    struct webhooks *webhooks; /* NULL = there are none */
     struct mailbox *web[STATS_THREADS_MAX];
     int web_count; /* 0 after MAIL_QUIET is done, so that no more mail is sent */
     uv_timer_t second, soon;
@@ -307,12 +306,6 @@ static void log_ready(struct domain_thread *domain, const struct report *report)
     }
 }
 
-static void tell_hooks(struct domain_thread *domain)
-{
-    hooks_tell(domain->hooks,
-               &(struct hook_news){.leads = domain->leads, .stored = domain->stats.durable});
-}
-
 /* Sends a new report to all web threads. Once a second it also moves the statistics on. */
 static void send_report(struct domain_thread *domain, bool is_second)
 {
@@ -324,7 +317,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
                                  .chat = &domain->chat,
                                  .tails = domain->tails,
                                  .stats = &domain->stats,
-                                 .hooks = domain->hooks,
+                                 .webhooks = domain->webhooks,
                                  .is_second = is_second,
                                  .now_ms = uv_now(&domain->loop),
                                  .wall_ms = clock_wall_ms()};
@@ -332,9 +325,9 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_ms = input.now_ms;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
-    if (is_second) hooks_exchange(domain->hooks, domain->reads.reads);
+    if (is_second) webhooks_sync(domain->webhooks, domain->reads.reads);
     domain->leads = report->cluster.is_leader;
-    tell_hooks(domain);
+    webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
     for (int i = 0; i < domain->web_count; i++) {
         struct report_mail *mail = mem_new(sizeof *mail);
         mail->mail.kind = MAIL_REPORT;
@@ -529,7 +522,7 @@ static void take_durable(struct domain_thread *domain, struct durable_mail *mail
     domain->stats.store_fsync = mail->fsync;
     mem_free(mail);
     settle_barriers(domain);
-    tell_hooks(domain);
+    webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
 }
 
 static void take_event_wait(struct domain_thread *domain, struct event_wait *mail)
@@ -572,7 +565,7 @@ static void now_quiet(void *owner)
 {
     struct domain_thread *domain = owner;
     domain->node = NULL;
-    domain->hooks = NULL;
+    domain->webhooks = NULL;
     settle_event_waits(domain);
     domain->web_count = 0;
     uv_sem_post(&domain->quiet);
@@ -606,6 +599,11 @@ static void on_mail(void *owner, struct mail *mail)
     case MAIL_COUNTERS: {
         const struct counters_mail *counters = (const struct counters_mail *)mail;
         domain->stats.threads[counters->thread_number] = counters->counters;
+        break;
+    }
+    case MAIL_WEBHOOK_SKIP: {
+        const struct webhook_skip_mail *skip = (const struct webhook_skip_mail *)mail;
+        webhooks_skip(domain->webhooks, skip->name, skip->number);
         break;
     }
     case MAIL_DRAIN: drain(domain); break;
@@ -729,9 +727,9 @@ void domain_thread_store(struct domain_thread *domain, struct mailbox *store)
     domain->store = store;
 }
 
-void domain_thread_hooks(struct domain_thread *domain, struct hooks *hooks)
+void domain_thread_webhooks(struct domain_thread *domain, struct webhooks *webhooks)
 {
-    domain->hooks = hooks;
+    domain->webhooks = webhooks;
 }
 
 int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg)

@@ -8,7 +8,7 @@
 #include "node/mails.h"
 
 struct domain_thread;
-struct hooks;
+struct webhooks;
 struct web_thread;
 
 struct domain_thread_options {
@@ -29,8 +29,8 @@ struct mailbox *domain_thread_mailbox(struct domain_thread *domain);
 void domain_thread_web(struct domain_thread *domain, struct web_thread *const *threads,
                        size_t threads_count);
 void domain_thread_store(struct domain_thread *domain, struct mailbox *store);
-/* Optional. `hooks` must live until domain_thread_wait_quiet returns. */
-void domain_thread_hooks(struct domain_thread *domain, struct hooks *hooks);
+/* Optional. `webhooks` must live until domain_thread_wait_quiet returns. */
+void domain_thread_webhooks(struct domain_thread *domain, struct webhooks *webhooks);
 /* Waits until MAIL_QUIET is done: the node has stopped, and every waiting command has an answer. */
 void domain_thread_wait_quiet(struct domain_thread *domain);
 /* Starts the node and the thread. Returns 0, ERR_IO or an error of node_start. */

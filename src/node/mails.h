@@ -22,20 +22,21 @@ enum mail_kind {
     MAIL_EVENT_WAIT, /* web -> domain: returns when event `number` is applied, or after a while */
     MAIL_EVENT_WAIT_END, /* web -> domain: the page has gone, so drop its MAIL_EVENT_WAIT */
     MAIL_CHANGE,         /* web -> domain: change the cluster; returns with the result */
-    MAIL_BARRIER,     /* web -> domain: returns when all accepted events are on this node's disk */
-    MAIL_EVENTS,      /* domain -> web: committed events of shown rooms, and mentions, in order */
-    MAIL_REPORT,      /* domain -> web: the node's state */
-    MAIL_COUNTERS,    /* web -> domain: the thread's counters, once a second */
-    MAIL_PRESENCE,    /* web -> domain: a person entered or left a room, or is typing */
-    MAIL_READ,        /* web -> domain: how far a person has read a room */
-    MAIL_READS,       /* domain -> web: changed read positions */
-    MAIL_APPEND,      /* domain -> store: committed events of whole raft entries, in order */
-    MAIL_DURABLE,     /* store -> domain: events up to this number are on disk */
-    MAIL_DRAIN_ASKED, /* web, domain -> main: shut this node down gracefully */
-    MAIL_DRAIN,       /* main -> domain: hand leadership over; main -> web: close connections */
-    MAIL_LOG_STATUS,  /* main -> domain: log the node's status */
-    MAIL_QUIET,       /* main -> domain: stop the node, then send no more mail */
-    MAIL_STOP         /* main -> any: end your loop */
+    MAIL_BARRIER,      /* web -> domain: returns when all accepted events are on this node's disk */
+    MAIL_EVENTS,       /* domain -> web: committed events of shown rooms, and mentions, in order */
+    MAIL_REPORT,       /* domain -> web: the node's state */
+    MAIL_COUNTERS,     /* web -> domain: the thread's counters, once a second */
+    MAIL_PRESENCE,     /* web -> domain: a person entered or left a room, or is typing */
+    MAIL_READ,         /* web -> domain: how far a person has read a room */
+    MAIL_READS,        /* domain -> web: changed read positions */
+    MAIL_WEBHOOK_SKIP, /* web -> domain: move a webhook's cursor past an event */
+    MAIL_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
+    MAIL_DURABLE,      /* store -> domain: events up to this number are on disk */
+    MAIL_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
+    MAIL_DRAIN,        /* main -> domain: hand leadership over; main -> web: close connections */
+    MAIL_LOG_STATUS,   /* main -> domain: log the node's status */
+    MAIL_QUIET,        /* main -> domain: stop the node, then send no more mail */
+    MAIL_STOP          /* main -> any: end your loop */
 };
 
 struct command_mail { /* MAIL_COMMAND, MAIL_ANSWER */
@@ -116,6 +117,12 @@ struct barrier_mail { /* MAIL_BARRIER */
     uint64_t number;      /* the last event that must be on disk */
     uint64_t deadline_ms; /* when the wait for the disk ends with ERR_BUSY */
     struct barrier_mail *next, *prev;
+};
+
+struct webhook_skip_mail { /* MAIL_WEBHOOK_SKIP */
+    struct mail mail;
+    char name[PROGRAM_NAME_MAX + 1];
+    uint64_t number;
 };
 
 struct drain_mail { /* MAIL_DRAIN_ASKED */

@@ -124,6 +124,17 @@ static void fill_people(struct overview *overview, const struct overview_input *
     }
 }
 
+/* Without a leader nothing can be delivered, and the sentence already says so. */
+static void add_stuck_webhooks(struct overview *overview, size_t count)
+{
+    size_t len = strlen(overview->sentence);
+    if (overview->health != HEALTH_OK && overview->health != HEALTH_DEGRADED) return;
+    overview->health = HEALTH_DEGRADED;
+    snprintf(overview->sentence + len, sizeof overview->sentence - len,
+             " %zu outgoing %s stuck: run livetea webhooks.", count,
+             count == 1 ? "webhook is" : "webhooks are");
+}
+
 struct shared *overview_make(const struct overview_input *input)
 {
     const struct cluster_status *cluster = input->cluster;
@@ -147,6 +158,7 @@ struct shared *overview_make(const struct overview_input *input)
     }
     overview->health = health_of(cluster);
     health_sentence(overview->sentence, cluster, !input->hides_addresses);
+    if (input->stuck_webhooks > 0) add_stuck_webhooks(overview, input->stuck_webhooks);
     memcpy(overview->leader, cluster->leader, sizeof overview->leader);
     snprintf(overview->self, sizeof overview->self, "%s", input->self);
     overview->voters = (uint32_t)cluster->voters;

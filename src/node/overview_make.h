@@ -4,6 +4,7 @@
 
 struct overview_input {
     const struct cluster_status *cluster;
+    size_t stuck_webhooks;
     struct chat *chat;
     const struct presence *presence;
     const struct cluster_event *events; /* newest first */

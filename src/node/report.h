@@ -9,11 +9,11 @@
 #include "base/histogram.h"
 #include "chat/programs.h"
 #include "cluster/node.h"
-#include "hooks/hooks.h"
 #include "pages/overview.h"
 #include "web/conn.h"
+#include "webhooks/delivery.h"
 
-enum { HTTP_COUNTS_MAX = 160, HTTP_ROUTES_MAX = 32 };
+enum { HTTP_COUNTS_MAX = 160, HTTP_ROUTES_MAX = 40 };
 
 struct http_count {
     uint8_t route, method; /* api/routes.h, enum http_method */
@@ -57,8 +57,8 @@ struct report {
     uint64_t history_bytes, raft_bytes, free_bytes;
     struct cluster_event happened[CLUSTER_EVENTS_MAX]; /* newest first */
     size_t happened_count;
-    struct hook_status hooks[HOOKS_MAX];
-    size_t hooks_count;
+    struct webhook_status webhooks[ENDPOINTS_MAX];
+    size_t webhooks_count;
     struct programs programs; /* holds a reference to the list */
     struct shared *overview;  /* made at the same moment; the report holds a reference */
     atomic_uint references;

@@ -28,12 +28,21 @@ static void fill_quantiles(const struct report_input *input, struct report *repo
     report->messages_per_second = seconds == 0 ? 0 : (double)events / (double)seconds;
 }
 
+static size_t count_stuck_webhooks(const struct report *report)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < report->webhooks_count; i++)
+        count += report->webhooks[i].is_stuck;
+    return count;
+}
+
 static struct shared *overview_now(const struct report_input *from, const struct report *report)
 {
     struct slice shown[OVERVIEW_SHOWN_MAX];
     struct stats *stats = from->stats;
     struct overview_input input = {
         .cluster = &report->cluster,
+        .stuck_webhooks = count_stuck_webhooks(report),
         .chat = from->chat,
         .presence = node_presence(from->node),
         .events = stats->events,
@@ -101,7 +110,7 @@ struct report *report_make(const struct report_input *input)
     report->history_bytes = stats->history_bytes;
     report->raft_bytes = stats->raft_bytes;
     report->free_bytes = stats->free_bytes;
-    report->hooks_count = hooks_status(input->hooks, report->hooks);
+    report->webhooks_count = webhooks_status(input->webhooks, report->webhooks);
     report->happened_count = stats->events_count;
     memcpy(report->happened, stats->events, stats->events_count * sizeof *stats->events);
     report->programs = input->chat->programs;

@@ -10,10 +10,10 @@ struct report_input {
     struct node *node;
     struct chat *chat;
     const struct tails *tails;
-    struct hooks *hooks; /* may be NULL */
-    struct stats *stats; /* its overview version is incremented */
-    bool is_second;      /* a second has passed: move the statistics on */
-    uint64_t now_ms;     /* the loop's time */
+    struct webhooks *webhooks; /* may be NULL */
+    struct stats *stats;       /* its overview version is incremented */
+    bool is_second;            /* a second has passed: move the statistics on */
+    uint64_t now_ms;           /* the loop's time */
     int64_t wall_ms;
 };
 

@@ -143,6 +143,19 @@ tests:
           - exp_labels: {severity: warning, job: tea, instance: a, part: raft}
             exp_annotations: {summary: Raft's log takes over 100 ms to reach the disk of a}
 
+  - name: one webhook is stuck for good, and another for two minutes
+    interval: 1m
+    input_series:
+      - {series: 'livetea_webhook_stuck{job="tea", instance="a", name="build"}', values: '1x20'}
+      - {series: 'livetea_webhook_stuck{job="tea", instance="b", name="build"}', values: '1x20'}
+      - {series: 'livetea_webhook_stuck{job="tea", instance="a", name="wiki"}', values: '0x9 1 1 0x9'}
+    alert_rule_test:
+      - alertname: LiveTeaWebhookStuck
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tea, name: build}
+            exp_annotations: {summary: 'The webhook build of tea has received nothing for ten minutes, and events are waiting'}
+
   - name: one cluster changes its leader again and again, and another during an upgrade
     interval: 15s
     input_series:

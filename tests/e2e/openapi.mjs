@@ -174,6 +174,7 @@ describe('a cluster answers as described', () => {
     assert.equal(await stranger.end(), 0);
     await ask('DELETE /api/cluster/members/{name}', 409, { params });
     await eventually(node, 'POST /api/cluster/finish-upgrade', 200, { headers: admin });
+    await ask('POST /api/cluster/webhooks/{name}/skip', 404, { body: { number: 1 } });
 
     for (const query of [undefined, 'stale', 'from=1&to=1']) await eventually(node, 'GET /api/cluster/backup', 200, { headers: admin, query });
     await ask('GET /api/cluster/backup', 404, { query: 'from=1&to=1000000' });

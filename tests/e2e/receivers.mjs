@@ -1,15 +1,16 @@
 // Programs' servers get each event of their rooms: signed, in order, at least once, and also from
 // the next leader. A receiver that fails delays no other.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import fs from 'node:fs';
 import http from 'node:http';
+import https from 'node:https';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { Cluster, freePorts, top } from '../lib/cluster.mjs';
-import { postJson } from '../lib/http.mjs';
+import { postJson, request } from '../lib/http.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const key = Buffer.alloc(24, 'tea');
@@ -19,28 +20,31 @@ let cluster;
 
 /* A server that keeps the events it accepts. `answer(response)` may do something else. */
 class Receiver {
-  constructor() {
+  constructor(tls) {
     this.got = [];
+    this.ids = [];
     this.tries = 0;
-    this.server = http.createServer(async (request, response) => {
+    this.scheme = tls ? 'https' : 'http';
+    this.server = (tls ? https : http).createServer(tls ?? {}, async (incoming, response) => {
       const parts = [];
-      for await (const part of request) parts.push(part);
+      for await (const part of incoming) parts.push(part);
       const body = Buffer.concat(parts).toString();
-      const { 'webhook-id': id, 'webhook-timestamp': at, 'webhook-signature': signature } = request.headers;
+      const { 'webhook-id': id, 'webhook-timestamp': at, 'webhook-signature': signature } = incoming.headers;
       this.tries++;
       const right = `v1,${createHmac('sha256', key).update(`${id}.${at}.${body}`).digest('base64')}`;
       if (signature !== right) response.writeHead(401).end();
       else if (this.answer) this.answer(response);
+      else if (body.length > (this.bodyMax ?? Infinity)) response.writeHead(413).end();
       else {
         this.got.push(JSON.parse(body));
-        assert.equal(String(this.got.at(-1).number), id);
+        this.ids.push(id);
         response.writeHead(204).end();
       }
     });
   }
   async start() {
     await new Promise(resolve => { this.server.listen(0, '127.0.0.1', resolve); });
-    this.url = `http://127.0.0.1:${this.server.address().port}/tea?from=ci`;
+    this.url = `${this.scheme}://127.0.0.1:${this.server.address().port}/tea?from=ci`;
     return this;
   }
   stop() {
@@ -66,11 +70,15 @@ const receivers = {};
 before(async () => {
   const secret = `whsec_${key.toString('base64')}`;
   await startPage(secret);
-  for (const name of ['good', 'failing', 'hanging', 'moved']) receivers[name] = await new Receiver().start();
+  for (const name of ['good', 'failing', 'hanging', 'moved', 'small', 'gone', 'busy', 'plain']) receivers[name] = await new Receiver().start();
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', `${dir}/key`, '-out', `${dir}/ca.pem`,
+    '-subj', '/CN=tea', '-addext', 'subjectAltName=IP:127.0.0.1', '-days', '1'], { stdio: 'ignore' });
+  receivers.private = await new Receiver({ key: fs.readFileSync(`${dir}/key`), cert: fs.readFileSync(`${dir}/ca.pem`) }).start();
   const line = (name, rooms) => `${name} ${receivers[name].url} whsec_${key.toString('base64')} ${rooms}\n`;
   const file = path.join(dir, 'hooks');
-  fs.writeFileSync(file, `# receivers\n${line('good', 'ops Kitchen')}${line('failing', '*')}${line('hanging', '*')}${line('moved', '*')}page ${page.url} ${secret} ops\n`, { mode: 0o600 });
-  cluster = await Cluster.start({ options: ['--node-hooks-file', file, '--chat-rate', '0'] });
+  fs.writeFileSync(file, `# receivers\n${line('good', 'ops Kitchen')}${line('failing', '*')}${line('hanging', '*')}${line('moved', '*')}${line('plain', 'id=number ops')}` +
+    `${['small', 'gone', 'busy', 'private'].map(name => line(name, 'ops')).join('')}page ${page.url} ${secret} ops\n`, { mode: 0o600 });
+  cluster = await Cluster.start({ options: ['--node-hooks-file', file, '--chat-rate', '0'], env: { SSL_CERT_FILE: `${dir}/ca.pem` } });
 }, limit);
 after(async () => {
   await cluster?.down();
@@ -92,6 +100,9 @@ test('a new receiver gets the events of its rooms', limit, async () => {
   receivers.failing.answer = response => response.writeHead(500).end();
   receivers.hanging.answer = () => {};
   receivers.moved.answer = response => response.writeHead(307, { location: receivers.good.url }).end();
+  receivers.gone.answer = response => response.writeHead(410).end();
+  receivers.busy.answer = response => response.writeHead(429, { 'retry-after': '3600' }).end();
+  receivers.small.bodyMax = 0;
   await say('ops', 'one');
   await say('lobby', 'two');
   await say('kitchen', 'three "quoted" \\ <b>');
@@ -116,6 +127,46 @@ test('the status shows how far each one is, and why', limit, async () => {
   await until('good has everything', async () => (await hook(leader, 'good')).behind === 0);
 });
 
+test('the id includes the digest, because numbers repeat after a restore; id=number keeps the number alone', limit, async () => {
+  await hasAll('plain', 'one');
+  assert.deepEqual(receivers.good.ids, receivers.good.got.map(({ number, digest }) => `${number}-${digest.slice(0, 16)}`));
+  assert.deepEqual(receivers.plain.ids, [String(receivers.plain.got[0].number)]);
+});
+
+test('SSL_CERT_FILE names a private authority', limit, () => hasAll('private', 'one'));
+
+test('a stuck webhook shows in the status and the metrics of every node', limit, async () => {
+  for (const node of cluster.up) {
+    await until(`${node.name} knows`, async () => (await hook(node, 'small')).stuck, 40_000);
+    const { code, out } = await cluster.cli(['status', '-n', node.url, '-o', 'table']);
+    assert.equal(code, 1);
+    assert.match(out, /outgoing webhooks are stuck: run livetea webhooks/);
+    const metrics = (await request(`${node.url}/metrics`)).text;
+    assert.match(metrics, /^livetea_webhook_stuck\{name="small"\} 1$/m);
+    assert.match(metrics, /^livetea_webhook_stuck\{name="good"\} 0$/m);
+    assert.match(metrics, /^livetea_webhook_behind_events\{name="small"\} 3$/m);
+  }
+});
+
+test('410 stops the delivery, and Retry-After delays it', limit, () => {
+  assert.ok(receivers.small.tries >= 3);
+  assert.deepEqual([receivers.gone.tries, receivers.busy.tries], [1, 1]);
+});
+
+test('an administrator skips an event at any node', limit, async () => {
+  const leader = await cluster.leader();
+  const follower = cluster.up.find(node => node !== leader);
+  const webhooks = (node, ...words) => cluster.cli(['webhooks', ...words, '-n', node.url]);
+  const { out } = await webhooks(leader);
+  assert.match(out, /^small +0 +3 +stuck$/m);
+  assert.match(out, /small does not get event 1: .* answered 413\nTo give up on that event: livetea webhooks skip small 1\n/);
+  assert.match((await webhooks(follower, 'skip', 'small', '1000')).err, /There is no event 1000 yet/);
+  assert.match((await webhooks(follower, 'skip', 'large', '1')).err, /no webhook with that name/);
+  assert.equal((await webhooks(follower, 'skip', 'small', '1')).code, 0);
+  await until('it is no longer stuck', async () => (await hook(leader, 'small')).behind === 0);
+  receivers.small.bodyMax = Infinity;
+});
+
 test('the next leader goes on from there, and nothing is lost', limit, async () => {
   const told = receivers.good.got.length;
   await until('all nodes know how far good is', async () =>
@@ -125,6 +176,8 @@ test('the next leader goes on from there, and nothing is lost', limit, async () 
   await say('ops', 'four');
   await hasAll('good', 'four');
   assert.deepEqual(receivers.good.got.slice(told).map(({ text }) => text), ['four']);
+  await hasAll('small', 'four');
+  assert.deepEqual(receivers.small.texts(), ['four']);
   for (const name of ['failing', 'hanging', 'moved']) {
     await hasAll(name, 'four');
     assert.deepEqual(receivers[name].texts(), ['one', 'two', 'three "quoted" \\ <b>', 'four'], name);

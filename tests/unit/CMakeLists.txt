@@ -168,7 +168,7 @@ if(NOT LIVETEA_SANITIZE MATCHES "thread")
 endif()
 
 # No files of a folder may call each other in a circle.
-foreach(floor base chat store cluster web live pages cli hooks config offline node api app)
+foreach(floor base chat store cluster web live pages client cli webhooks config offline node api app)
     list(APPEND floors $<TARGET_FILE:livetea_${floor}>)
 endforeach()
 add_test(NAME unit.circles COMMAND ${CMAKE_SOURCE_DIR}/scripts/check-circles.sh ${floors})

@@ -1,4 +1,4 @@
-#include "cli/address.h"
+#include "client/address.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>

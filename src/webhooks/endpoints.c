@@ -1,4 +1,4 @@
-#include "hooks/receivers.h"
+#include "webhooks/endpoints.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,9 +8,11 @@
 
 #include "base/encoding.h"
 #include "base/file.h"
+#include "base/mem.h"
 #include "base/text.h"
+#include "client/address.h"
 
-enum { FILE_MAX = HOOKS_MAX * HOOK_LINE_MAX };
+enum { FILE_MAX = ENDPOINTS_MAX * ENDPOINT_LINE_MAX };
 
 static const char key_mark[] = "whsec_";
 
@@ -27,7 +29,7 @@ static struct slice take_word(struct slice *rest)
     return word;
 }
 
-static const char *take_url(struct receiver *receiver, struct slice url, struct errmsg *errmsg)
+static const char *take_url(struct endpoint *endpoint, struct slice url, struct errmsg *errmsg)
 {
     size_t host = slice_starts(url, slice_of("https://"))  ? strlen("https://")
                   : slice_starts(url, slice_of("http://")) ? strlen("http://")
@@ -41,69 +43,72 @@ static const char *take_url(struct receiver *receiver, struct slice url, struct 
     for (size_t i = 0; i < path.len; i++)
         if (path.at[i] <= 0x20 || path.at[i] > 0x7e || path.at[i] == '#')
             return "has a URL with characters that must be percent-encoded, or with a '#'";
-    if (address_parse(&receiver->address, slice_first(url, end), errmsg) != 0) return errmsg->text;
-    snprintf(receiver->host, sizeof receiver->host, "%.*s", (int)(end - host), url.at + host);
-    snprintf(receiver->path, sizeof receiver->path, "%s%.*s",
-             path.len > 0 && path.at[0] == '/' ? "" : "/", (int)path.len,
-             path.len > 0 ? path.at : "");
+    struct address address;
+    if (address_parse(&address, slice_first(url, end), errmsg) != 0) return errmsg->text;
+    snprintf(endpoint->server, sizeof endpoint->server, "%.*s", (int)end, url.at);
+    snprintf(endpoint->url, sizeof endpoint->url, "%.*s", (int)url.len, url.at);
     return NULL;
 }
 
-static const char *take_key(struct receiver *receiver, struct slice text)
+static const char *take_key(struct endpoint *endpoint, struct slice text)
 {
     struct buf key;
     struct slice mark = slice_of(key_mark);
-    buf_init(&key, HOOK_LINE_MAX);
+    buf_init(&key, ENDPOINT_LINE_MAX);
     bool is_key = slice_starts(text, mark) &&
                   crypto_base64_decode(&key, slice_skip(text, mark.len)) &&
-                  key.len >= HOOK_KEY_MIN && key.len <= HOOK_KEY_MAX;
+                  key.len >= ENDPOINT_KEY_MIN && key.len <= ENDPOINT_KEY_MAX;
     if (is_key) {
-        memcpy(receiver->key, key.at, key.len);
-        receiver->key_len = key.len;
+        memcpy(endpoint->key, key.at, key.len);
+        endpoint->key_len = key.len;
     }
     crypto_forget(key.at, key.len);
     buf_close(&key);
     return is_key ? NULL : "needs a key after the URL: whsec_ and 24 to 64 bytes in base64";
 }
 
-static const char *take_rooms(struct receiver *receiver, struct slice names)
+static const char *take_rooms(struct endpoint *endpoint, struct slice names)
 {
     struct buf rooms;
-    const char *problem = names.len == 0 ? "needs a room, or * for all rooms" : NULL;
-    buf_init(&rooms, 4 * HOOK_LINE_MAX);
+    const char *problem = NULL;
+    buf_init(&rooms, 4 * ENDPOINT_LINE_MAX);
     while (names.len > 0 && problem == NULL) {
         struct slice name = take_word(&names);
         if (slice_is(name, "*"))
-            receiver->has_all_rooms = true;
+            endpoint->has_all_rooms = true;
+        else if (slice_is(name, "id=number"))
+            endpoint->has_number_ids = true;
         else if (!text_room(&rooms, name))
             problem = "has an invalid name of a room";
         else
             buf_add_char(&rooms, ' ');
     }
-    if (rooms.len > sizeof receiver->rooms) problem = "has too many rooms";
-    if (problem == NULL && rooms.len > 0) memcpy(receiver->rooms, rooms.at, rooms.len);
-    receiver->rooms_len = rooms.len;
+    if (problem == NULL && rooms.len == 0 && !endpoint->has_all_rooms)
+        problem = "needs a room, or * for all rooms";
+    if (rooms.len > sizeof endpoint->rooms) problem = "has too many rooms";
+    if (problem == NULL && rooms.len > 0) memcpy(endpoint->rooms, rooms.at, rooms.len);
+    endpoint->rooms_len = rooms.len;
     buf_close(&rooms);
     return problem;
 }
 
-static const char *take_line(struct receiver *receiver, struct slice line, struct errmsg *errmsg)
+static const char *take_line(struct endpoint *endpoint, struct slice line, struct errmsg *errmsg)
 {
     struct slice name = take_word(&line);
     const char *problem;
     if (!programs_name_valid(name))
         return "needs a name of letters, digits, '-', '_' and '.' at its beginning";
-    snprintf(receiver->name, sizeof receiver->name, "%.*s", (int)name.len, name.at);
-    problem = take_url(receiver, take_word(&line), errmsg);
-    if (problem == NULL) problem = take_key(receiver, take_word(&line));
-    if (problem == NULL) problem = take_rooms(receiver, line);
+    snprintf(endpoint->name, sizeof endpoint->name, "%.*s", (int)name.len, name.at);
+    problem = take_url(endpoint, take_word(&line), errmsg);
+    if (problem == NULL) problem = take_key(endpoint, take_word(&line));
+    if (problem == NULL) problem = take_rooms(endpoint, line);
     return problem;
 }
 
-bool receiver_wants(const struct receiver *receiver, struct slice room)
+bool endpoint_wants(const struct endpoint *endpoint, struct slice room)
 {
-    struct slice rooms = slice_make(receiver->rooms, receiver->rooms_len);
-    if (receiver->has_all_rooms) return true;
+    struct slice rooms = slice_make(endpoint->rooms, endpoint->rooms_len);
+    if (endpoint->has_all_rooms) return true;
     while (rooms.len > 0)
         if (slice_equal(slice_cut(&rooms, ' '), room)) return true;
     return false;
@@ -111,14 +116,14 @@ bool receiver_wants(const struct receiver *receiver, struct slice room)
 
 /* ---- the file ---- */
 
-static bool is_taken(const struct receiver *receivers, size_t count)
+static bool is_taken(const struct endpoint *endpoints, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(receivers[i].name, receivers[count].name) == 0) return true;
+        if (strcmp(endpoints[i].name, endpoints[count].name) == 0) return true;
     return false;
 }
 
-static int parse(struct receiver *receivers, size_t *count, struct slice text, const char *path,
+static int parse(struct endpoint *endpoints, size_t *count, struct slice text, const char *path,
                  struct errmsg *errmsg)
 {
     const char *encoding = encoding_foreign(text);
@@ -135,12 +140,12 @@ static int parse(struct receiver *receivers, size_t *count, struct slice text, c
         if (line.len > 0 && line.at[line.len - 1] == '\r') line.len--;
         line = slice_trim(line);
         if (line.len == 0 || line.at[0] == '#') continue;
-        if (*count == HOOKS_MAX) {
-            problem = "is one receiver too many: at most 16 are allowed";
+        if (*count == ENDPOINTS_MAX) {
+            problem = "is one endpoint too many: at most 16 are allowed";
         } else {
-            receivers[*count] = (struct receiver){.key_len = 0};
-            problem = take_line(&receivers[*count], line, &reason);
-            if (problem == NULL && is_taken(receivers, *count))
+            endpoints[*count] = (struct endpoint){.key_len = 0};
+            problem = take_line(&endpoints[*count], line, &reason);
+            if (problem == NULL && is_taken(endpoints, *count))
                 problem = "has the name of an earlier one";
         }
         if (problem != NULL) {
@@ -152,9 +157,15 @@ static int parse(struct receiver *receivers, size_t *count, struct slice text, c
     return 0;
 }
 
-int receivers_read(struct receiver receivers[HOOKS_MAX], size_t *count, const char *path,
-                   struct errmsg *errmsg)
+void endpoints_free(struct endpoints *endpoints)
 {
+    crypto_forget(endpoints, sizeof *endpoints);
+    mem_free(endpoints);
+}
+
+int endpoints_read(struct endpoints **out, const char *path, struct errmsg *errmsg)
+{
+    struct endpoints *endpoints = mem_new(sizeof *endpoints);
     char text[FILE_MAX + 1];
     struct stat about;
     size_t len;
@@ -170,9 +181,13 @@ int receivers_read(struct receiver receivers[HOOKS_MAX], size_t *count, const ch
     } else if (len > FILE_MAX) {
         errmsg_set(errmsg, "%s: longer than 64 KiB", path);
     } else {
-        rv = parse(receivers, count, slice_make(text, len), path, errmsg);
+        rv = parse(endpoints->all, &endpoints->count, slice_make(text, len), path, errmsg);
         crypto_forget(text, len);
     }
     if (file >= 0) close(file);
+    if (rv == 0)
+        *out = endpoints;
+    else
+        endpoints_free(endpoints);
     return rv;
 }

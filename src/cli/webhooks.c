@@ -1,0 +1,136 @@
+/* The command `webhooks`: lists the outgoing webhooks, and skips events that one rejects. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/json.h"
+#include "base/text.h"
+#include "cli/admin.h"
+#include "cli/standing.h"
+#include "cli/table.h"
+
+enum { OUT_MAX = 64 * 1024, WORDS_MAX = 3 };
+
+static const struct option_spec webhooks_options[] = {ADMIN_OPTION_ROWS};
+
+enum { NAME, DELIVERED, BEHIND, STATE, COLUMNS };
+static const struct table_column columns[COLUMNS] = {
+    [NAME] = {.title = "NAME", .width_min = 8},
+    [DELIVERED] = {.title = "DELIVERED", .is_right = true},
+    [BEHIND] = {.title = "BEHIND", .is_right = true},
+    [STATE] = {.title = "STATE"}};
+
+static const char *state_of(const struct json *webhook)
+{
+    if (json_to_bool(json_get(webhook, "stuck"), false)) return "stuck";
+    if (json_is_string(json_get(webhook, "problem"))) return "retrying";
+    return json_is_null(json_get(webhook, "number")) ? "starting" : "ok";
+}
+
+static void add_problem(struct buf *out, const struct json *webhook)
+{
+    struct slice problem = json_slice(json_get(webhook, "problem"));
+    int64_t number;
+    if (strcmp(state_of(webhook), "ok") == 0 || !json_to_i64(json_get(webhook, "number"), &number))
+        return;
+    buf_add_char(out, '\n');
+    table_add_plain(out, json_slice(json_get(webhook, "name")));
+    buf_printf(out, " does not get event %" PRId64 ": ", number + 1);
+    table_add_plain(out, problem.len > 0 ? problem : slice_of("ask the leader for the cause"));
+    buf_add(out, slice_of("\nTo give up on that event: livetea webhooks skip "));
+    table_add_plain(out, json_slice(json_get(webhook, "name")));
+    buf_printf(out, " %" PRId64 "\n", number + 1);
+}
+
+static void print_list(FILE *file, const struct json *webhooks)
+{
+    struct table table;
+    struct buf out;
+    buf_init(&out, OUT_MAX);
+    table_init(&table, columns, COLUMNS);
+    for (size_t i = 0; i < json_count(webhooks) && table_row(&table); i++) {
+        const struct json *webhook = json_at(webhooks, i);
+        table_set(&table, NAME, json_slice(json_get(webhook, "name")));
+        table_set_number(&table, DELIVERED, json_get(webhook, "number"));
+        table_set_number(&table, BEHIND, json_get(webhook, "behind"));
+        table_set(&table, STATE, slice_from(state_of(webhook)));
+    }
+    table_print(&table, &out);
+    for (size_t i = 0; i < json_count(webhooks); i++)
+        add_problem(&out, json_at(webhooks, i));
+    fwrite(out.at, 1, out.len, file);
+    table_close(&table);
+    buf_close(&out);
+}
+
+static int list(struct admin *admin)
+{
+    struct errmsg errmsg = {{0}};
+    int code = cli_client(admin->cli, admin->command, admin->nodes, &admin->client);
+    if (code != 0) return code;
+    struct json *status = standing_ask(&admin->client, &errmsg);
+    if (status == NULL || standing_is_hidden(status)) {
+        fprintf(admin->cli->err, "livetea webhooks: %s\n",
+                status == NULL ? errmsg.text : STANDING_HIDDEN_WORDS);
+        code = status == NULL ? CLI_UNREACHABLE : CLI_REFUSED;
+    } else {
+        print_list(admin->cli->out, json_get(status, "hooks"));
+    }
+    json_free(status);
+    return code;
+}
+
+static int skip(struct admin *admin, struct slice name, uint64_t number)
+{
+    char body[64], done[96];
+    struct buf path;
+    int code = admin_open(admin);
+    if (code != 0) return code;
+    buf_init(&path, OUT_MAX);
+    buf_add(&path, slice_of("/api/cluster/webhooks/"));
+    text_escape_url(&path, name);
+    buf_add(&path, slice_of("/skip"));
+    snprintf(body, sizeof body, "{\"number\":%" PRIu64 "}", number);
+    snprintf(done, sizeof done, "Delivery continues after event %" PRIu64 ".", number);
+    code = admin_change(admin, &(struct admin_change){.method = "POST",
+                                                      .path = buf_slice(&path),
+                                                      .body = slice_from(body),
+                                                      .done = done});
+    buf_close(&path);
+    return code;
+}
+
+static int run_webhooks(const struct cli *cli, int argc, char *const *argv)
+{
+    struct options options = {.argc = argc, .argv = argv};
+    struct admin admin = {.cli = cli, .command = "webhooks"};
+    struct errmsg errmsg;
+    const char *value, *words[WORDS_MAX];
+    size_t count = 0;
+    uint64_t number;
+    for (;;) {
+        int place = options_next(&options, webhooks_options, ADMIN_OPTIONS, &value, &errmsg);
+        if (place == OPTIONS_END) break;
+        if (place == OPTIONS_BAD) return cli_usage_error(cli, "webhooks", "%s", errmsg.text);
+        if (admin_option(&admin, place, value)) continue;
+        if (count == WORDS_MAX)
+            return cli_usage_error(cli, "webhooks", "unexpected argument '%s'", value);
+        words[count++] = value;
+    }
+    if (count == 0) return cli_finish(cli, list(&admin));
+    if (count < WORDS_MAX || strcmp(words[0], "skip") != 0 || words[1][0] == '\0')
+        return cli_usage_error(cli, "webhooks", "the arguments must be: skip NAME NUMBER");
+    if (!slice_to_u64(slice_from(words[2]), &number) || number == 0 || number > INT64_MAX)
+        return cli_usage_error(cli, "webhooks", "'%s': must be an event's number", words[2]);
+    return cli_finish(cli, skip(&admin, slice_from(words[1]), number));
+}
+
+const struct cli_command webhooks_command = {
+    .name = "webhooks",
+    .arguments = "[skip NAME NUMBER]",
+    .summary = "lists the outgoing webhooks; skips events that one rejects",
+    .help = "skip  gives up on all events up to NUMBER that NAME has not received\n"
+            "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
+            "5 result unknown (check the list).",
+    .options = webhooks_options,
+    .options_count = ADMIN_OPTIONS,
+    .run = run_webhooks};

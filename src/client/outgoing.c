@@ -1,0 +1,163 @@
+#include "client/outgoing.h"
+
+#include <curl/curl.h>
+#include <stdlib.h>
+
+#include <utlist.h>
+
+#include "base/buf.h"
+#include "base/mem.h"
+
+enum { BODY_MAX = 64 * 1024 }; /* bytes of a response to read before closing its connection */
+
+struct transfer {
+    CURL *easy;
+    struct curl_slist *headers;
+    size_t body_len; /* bytes of the response's body so far */
+    char error[CURL_ERROR_SIZE];
+    void (*on_response)(void *owner, const struct outgoing_response *response);
+    void *owner;
+    struct transfer *next, *prev;
+};
+
+struct outgoing {
+    CURLM *multi;
+    struct transfer *transfers;
+};
+
+int outgoing_new(struct outgoing **out, struct errmsg *errmsg)
+{
+    CURLM *multi = curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK ? curl_multi_init() : NULL;
+    if (multi == NULL) {
+        errmsg_set(errmsg, "libcurl cannot be initialised");
+        return ERR_IO;
+    }
+    *out = mem_new(sizeof **out);
+    (*out)->multi = multi;
+    return 0;
+}
+
+static void transfer_free(struct outgoing *outgoing, struct transfer *transfer)
+{
+    DL_DELETE(outgoing->transfers, transfer);
+    curl_multi_remove_handle(outgoing->multi, transfer->easy);
+    curl_easy_cleanup(transfer->easy);
+    curl_slist_free_all(transfer->headers);
+    mem_free(transfer);
+}
+
+void outgoing_free(struct outgoing *outgoing)
+{
+    while (outgoing->transfers != NULL)
+        transfer_free(outgoing, outgoing->transfers);
+    curl_multi_cleanup(outgoing->multi);
+    mem_free(outgoing);
+}
+
+/* libcurl fails to make a handle or a list only if memory runs out. */
+static void *must(void *allocated)
+{
+    if (allocated == NULL) mem_exhausted(0);
+    return allocated;
+}
+
+static size_t discard_body(const char *bytes, size_t size, size_t count, void *owner)
+{
+    struct transfer *transfer = owner;
+    (void)bytes;
+    transfer->body_len += size * count;
+    return transfer->body_len > BODY_MAX ? 0 : size * count;
+}
+
+static struct curl_slist *header_list(struct slice lines)
+{
+    /* Without this line, libcurl waits for "100 Continue" before it sends a large body. */
+    struct curl_slist *list = must(curl_slist_append(NULL, "Expect:"));
+    struct buf line;
+    buf_init(&line, lines.len + 1);
+    while (lines.len > 0) {
+        buf_reset(&line);
+        buf_add(&line, slice_cut(&lines, '\n'));
+        buf_add_char(&line, '\0');
+        list = must(curl_slist_append(list, line.at));
+    }
+    buf_close(&line);
+    return list;
+}
+
+static void set_from_environment(CURL *easy, CURLoption option, const char *variable)
+{
+    const char *value = getenv(variable);
+    if (value != NULL && value[0] != '\0') curl_easy_setopt(easy, option, value);
+}
+
+void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
+{
+    struct transfer *transfer = mem_new(sizeof *transfer);
+    CURL *easy = must(curl_easy_init());
+    *transfer = (struct transfer){.easy = easy,
+                                  .headers = header_list(post->headers),
+                                  .on_response = post->on_response,
+                                  .owner = post->owner};
+    curl_easy_setopt(easy, CURLOPT_URL, post->url);
+    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);
+    curl_easy_setopt(easy, CURLOPT_PROXY, "");
+    curl_easy_setopt(easy, CURLOPT_USERAGENT, "livetea");
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
+    curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)post->body.len);
+    curl_easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, post->body.len > 0 ? post->body.at : "");
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)post->timeout_ms);
+    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* never wait for a name lookup that hangs */
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard_body);
+    curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
+    curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
+    curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
+    set_from_environment(easy, CURLOPT_CAINFO, "SSL_CERT_FILE");
+    set_from_environment(easy, CURLOPT_CAPATH, "SSL_CERT_DIR");
+    if (curl_multi_add_handle(outgoing->multi, easy) != CURLM_OK) mem_exhausted(0);
+    DL_APPEND(outgoing->transfers, transfer);
+}
+
+static void read_response(struct outgoing_response *response, const struct transfer *transfer,
+                          CURLcode result)
+{
+    long status = 0;
+    curl_off_t retry_after_s = 0;
+    curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(transfer->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
+    /* A final status counts even if the body after it is too long or never ends. */
+    *response = (struct outgoing_response){.status = status >= 200 ? (int)status : 0,
+                                           .retry_after_s =
+                                               retry_after_s > 0 ? (uint64_t)retry_after_s : 0};
+    if (response->status != 0) return;
+    errmsg_set(&response->error, "%s%s",
+               transfer->error[0] != '\0' ? transfer->error : curl_easy_strerror(result),
+               result == CURLE_PEER_FAILED_VERIFICATION
+                   ? ". For a private certificate authority, set SSL_CERT_FILE for the node"
+                   : "");
+}
+
+void outgoing_run(struct outgoing *outgoing, int wait_ms)
+{
+    const CURLMsg *message;
+    int count;
+    curl_multi_poll(outgoing->multi, NULL, 0, wait_ms, NULL);
+    curl_multi_perform(outgoing->multi, &count);
+    while ((message = curl_multi_info_read(outgoing->multi, &count)) != NULL) {
+        struct outgoing_response response;
+        char *private;
+        if (message->msg != CURLMSG_DONE) continue;
+        curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &private);
+        struct transfer *transfer = (void *)private;
+        read_response(&response, transfer, message->data.result);
+        transfer->on_response(transfer->owner, &response);
+        transfer_free(outgoing, transfer);
+    }
+}
+
+void outgoing_wake(struct outgoing *outgoing)
+{
+    curl_multi_wakeup(outgoing->multi);
+}

@@ -1,0 +1,39 @@
+/* HTTP requests that a node sends to other servers, several in parallel. Uses libcurl.
+ *
+ * Connections are kept for the next request. Redirects are not followed, and http_proxy is ignored.
+ * Certificates are checked against the system's authorities, SSL_CERT_FILE and SSL_CERT_DIR.
+ *
+ * For one thread, except outgoing_wake.
+ */
+#pragma once
+#include "base/err.h"
+#include "base/slice.h"
+
+struct outgoing_response {
+    int status;             /* 0 = no response arrived */
+    uint64_t retry_after_s; /* from the header Retry-After; 0 = it is missing or in the past */
+    struct errmsg error;    /* the cause, if no response arrived */
+};
+
+struct outgoing_post {
+    const char *url;
+    struct slice headers; /* lines such as "Name: value", each with a newline */
+    struct slice body;
+    uint32_t timeout_ms;
+    void (*on_response)(void *owner, const struct outgoing_response *response);
+    void *owner;
+};
+
+struct outgoing;
+
+/* Returns 0, or ERR_IO with the reason. */
+int outgoing_new(struct outgoing **out, struct errmsg *errmsg);
+/* Cancels the requests that are still running, without a callback. */
+void outgoing_free(struct outgoing *outgoing);
+
+/* Starts a POST. Copies what it needs. outgoing_run calls on_response exactly once. */
+void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post);
+/* Waits up to `wait_ms` for the network or for outgoing_wake, then advances all requests. */
+void outgoing_run(struct outgoing *outgoing, int wait_ms);
+/* Ends the current or the next wait in outgoing_run. Any thread. */
+void outgoing_wake(struct outgoing *outgoing);

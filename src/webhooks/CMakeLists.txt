@@ -1,0 +1,3 @@
+livetea_floor(webhooks
+    SOURCES delivery.c endpoints.c
+    BELOW client store chat base)

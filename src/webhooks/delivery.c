@@ -1,0 +1,339 @@
+#include "webhooks/delivery.h"
+
+#include <inttypes.h>
+#include <pthread.h>
+
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "chat/event_json.h"
+#include "client/outgoing.h"
+
+enum {
+    SCAN_EVENTS_MAX = 1000, /* read in one transaction while looking for an endpoint's next event */
+    IDLE_MS = 1000,         /* longest sleep of the thread */
+    ID_DIGEST_BYTES = 8,
+    HEADERS_MAX = 512
+};
+
+struct delivery { /* the state of one endpoint */
+    struct webhooks *webhooks;
+    struct endpoint endpoint;
+
+    /* guarded by the mutex */
+    uint64_t next;         /* the cursor: see struct webhook_status */
+    uint64_t progress_ms;  /* when the cursor last moved, or no event was waiting */
+    uint64_t backoff_ms;   /* the pause after the last failure of event `next`; 0 = no failure */
+    uint64_t retry_ms;     /* when event `next` may be sent again */
+    struct errmsg problem; /* the last failure of event `next` */
+    uint64_t first;        /* the cursor for a new endpoint, if no other node reports one */
+    uint64_t first_ms;     /* when this leader chose `first`; 0 = it has not */
+
+    uint64_t sending; /* number of the event in flight; 0 = none. Only the thread uses it */
+};
+
+struct webhooks {
+    pthread_t thread;
+    struct outgoing *outgoing;
+    struct event_reader *reader;
+    struct buf body;
+
+    pthread_mutex_t mutex; /* never held during I/O */
+    bool is_leader, is_stopping;
+    uint64_t stored;
+
+    size_t count;
+    struct delivery all[];
+};
+
+/* ---- cursors; the caller holds the mutex ---- */
+
+static void forget_failure(struct delivery *delivery)
+{
+    delivery->backoff_ms = delivery->retry_ms = 0;
+    delivery->problem.text[0] = '\0';
+}
+
+static void advance(struct delivery *delivery, uint64_t next)
+{
+    if (next <= delivery->next) return;
+    delivery->next = next;
+    delivery->progress_ms = clock_ms();
+    forget_failure(delivery);
+}
+
+static bool has_backlog(const struct delivery *delivery)
+{
+    return delivery->next != 0 && delivery->next <= delivery->webhooks->stored;
+}
+
+/* Gives a new endpoint its cursor, once it is clear that no other node has one. */
+static void begin_new(struct delivery *delivery)
+{
+    if (delivery->first_ms == 0) {
+        delivery->first = delivery->webhooks->stored + 1;
+        delivery->first_ms = clock_ms();
+    }
+    if (clock_ms() - delivery->first_ms >= WEBHOOK_NEW_MS) advance(delivery, delivery->first);
+}
+
+/* ---- one request ---- */
+
+static void note_failure(struct delivery *delivery, const struct outgoing_response *response)
+{
+    const char *server = delivery->endpoint.server;
+    uint64_t asked_s = response->retry_after_s;
+    if (response->status == 0)
+        errmsg_set(&delivery->problem, "%s: %s", server, response->error.text);
+    else
+        errmsg_set(&delivery->problem, "%s: answered %d%s", server, response->status,
+                   response->status == 410 ? ", so delivery has stopped" : "");
+
+    delivery->backoff_ms =
+        delivery->backoff_ms == 0 ? WEBHOOK_BACKOFF_MIN_MS : 2 * delivery->backoff_ms;
+    if (delivery->backoff_ms > WEBHOOK_BACKOFF_MAX_MS)
+        delivery->backoff_ms = WEBHOOK_BACKOFF_MAX_MS;
+    if (asked_s > WEBHOOK_RETRY_AFTER_MAX_S) asked_s = WEBHOOK_RETRY_AFTER_MAX_S;
+    uint64_t wait_ms =
+        asked_s * 1000 > delivery->backoff_ms ? asked_s * 1000 : delivery->backoff_ms;
+    delivery->retry_ms = response->status == 410 ? UINT64_MAX : clock_ms() + wait_ms;
+}
+
+static void on_response(void *owner, const struct outgoing_response *response)
+{
+    struct delivery *delivery = owner;
+    const char *name = delivery->endpoint.name;
+    uint64_t number = delivery->sending;
+    bool is_delivered = response->status >= 200 && response->status <= 299;
+    delivery->sending = 0;
+
+    pthread_mutex_lock(&delivery->webhooks->mutex);
+    bool has_failed_before = delivery->backoff_ms > 0;
+    if (is_delivered)
+        advance(delivery, number + 1);
+    else if (delivery->next == number) /* otherwise it was skipped meanwhile */
+        note_failure(delivery, response);
+    struct errmsg problem = delivery->problem;
+    pthread_mutex_unlock(&delivery->webhooks->mutex);
+
+    if (is_delivered && has_failed_before)
+        log_info("hook works again", "name=%s number=%" PRIu64, name, number);
+    if (problem.text[0] != '\0' && (!has_failed_before || response->status == 410))
+        log_warn("hook failed", "name=%s number=%" PRIu64 " reason=\"%s\"", name, number,
+                 problem.text);
+}
+
+/* A restore from a backup lets numbers repeat for other events, so the id includes the digest. */
+static void add_id(struct buf *out, const struct endpoint *endpoint, const struct event *event)
+{
+    buf_add_u64(out, event->number);
+    if (endpoint->has_number_ids) return;
+    buf_add_char(out, '-');
+    buf_add_hex(out, event->digest.bytes, ID_DIGEST_BYTES);
+}
+
+static void add_headers(struct buf *out, const struct endpoint *endpoint, const struct event *event,
+                        struct slice body)
+{
+    int64_t now_s = clock_wall_ms() / 1000;
+    uint8_t signature[SHA256_SIZE];
+    add_id(out, endpoint, event);
+    buf_printf(out, ".%" PRId64 ".", now_s);
+    struct slice signed_parts[] = {buf_slice(out), body};
+    crypto_hmac(signature, slice_make(endpoint->key, endpoint->key_len), signed_parts, 2);
+
+    buf_reset(out);
+    buf_add(out, slice_of("Content-Type: application/json\nwebhook-id: "));
+    add_id(out, endpoint, event);
+    buf_printf(out, "\nwebhook-timestamp: %" PRId64 "\nwebhook-signature: v1,", now_s);
+    crypto_add_base64(out, signature, sizeof signature);
+    buf_add_char(out, '\n');
+}
+
+static void send_event(struct delivery *delivery, const struct event *event)
+{
+    struct webhooks *webhooks = delivery->webhooks;
+    struct buf headers;
+    buf_init(&headers, HEADERS_MAX);
+    buf_reset(&webhooks->body);
+    event_json_add_line(&webhooks->body, event);
+    add_headers(&headers, &delivery->endpoint, event, buf_slice(&webhooks->body));
+    delivery->sending = event->number;
+    outgoing_post(webhooks->outgoing, &(struct outgoing_post){.url = delivery->endpoint.url,
+                                                              .headers = buf_slice(&headers),
+                                                              .body = buf_slice(&webhooks->body),
+                                                              .timeout_ms = WEBHOOK_TIMEOUT_MS,
+                                                              .on_response = on_response,
+                                                              .owner = delivery});
+    buf_close(&headers);
+}
+
+/* ---- the thread ---- */
+
+struct scan {
+    struct delivery *delivery;
+    uint64_t next; /* the endpoint wants no event before this number */
+};
+
+static bool on_event(void *owner, const struct event *event, struct slice bytes)
+{
+    struct scan *scan = owner;
+    (void)bytes;
+    bool is_wanted = endpoint_wants(&scan->delivery->endpoint, event->room);
+    scan->next = is_wanted ? event->number : event->number + 1;
+    if (is_wanted) send_event(scan->delivery, event);
+    return !is_wanted;
+}
+
+/* Sends the endpoint's next event if one is due. Every attempt reads the event again, so a text
+ * that was removed meanwhile is not sent. Returns true if it should be called again at once. */
+static bool take_turn(struct delivery *delivery)
+{
+    struct webhooks *webhooks = delivery->webhooks;
+    pthread_mutex_lock(&webhooks->mutex);
+    if (webhooks->is_leader && delivery->next == 0) begin_new(delivery);
+    bool is_due = webhooks->is_leader && has_backlog(delivery) && clock_ms() >= delivery->retry_ms;
+    uint64_t from = delivery->next;
+    pthread_mutex_unlock(&webhooks->mutex);
+    if (!is_due || delivery->sending != 0 || event_reader_begin(webhooks->reader, NULL) != 0)
+        return false;
+
+    struct scan scan = {.delivery = delivery, .next = from};
+    (void)event_reader_from(webhooks->reader, from, SCAN_EVENTS_MAX, on_event, &scan);
+    event_reader_end(webhooks->reader);
+    pthread_mutex_lock(&webhooks->mutex);
+    advance(delivery, scan.next);
+    pthread_mutex_unlock(&webhooks->mutex);
+    return scan.next > from;
+}
+
+static bool is_stopping(struct webhooks *webhooks)
+{
+    pthread_mutex_lock(&webhooks->mutex);
+    bool result = webhooks->is_stopping;
+    pthread_mutex_unlock(&webhooks->mutex);
+    return result;
+}
+
+static void *run(void *argument)
+{
+    struct webhooks *webhooks = argument;
+    while (!is_stopping(webhooks)) {
+        bool has_more = false;
+        for (size_t i = 0; i < webhooks->count; i++)
+            has_more |= take_turn(&webhooks->all[i]);
+        outgoing_run(webhooks->outgoing, has_more ? 0 : IDLE_MS);
+    }
+    return NULL;
+}
+
+static void webhooks_free(struct webhooks *webhooks)
+{
+    if (webhooks->outgoing != NULL) outgoing_free(webhooks->outgoing);
+    if (webhooks->reader != NULL) event_reader_close(webhooks->reader);
+    buf_close(&webhooks->body);
+    pthread_mutex_destroy(&webhooks->mutex);
+    crypto_forget(webhooks->all, webhooks->count * sizeof *webhooks->all);
+    mem_free(webhooks);
+}
+
+int webhooks_start(struct webhooks **out, const char *path, struct event_store *store,
+                   struct errmsg *errmsg)
+{
+    struct endpoints *endpoints;
+    int rv = endpoints_read(&endpoints, path, errmsg);
+    if (rv != 0) return rv;
+    struct webhooks *webhooks =
+        mem_new(sizeof *webhooks + endpoints->count * sizeof *webhooks->all);
+    pthread_mutex_init(&webhooks->mutex, NULL);
+    buf_init(&webhooks->body, JSON_TEXT_MAX);
+    webhooks->count = endpoints->count;
+    for (size_t i = 0; i < webhooks->count; i++)
+        webhooks->all[i] = (struct delivery){.webhooks = webhooks, .endpoint = endpoints->all[i]};
+    endpoints_free(endpoints);
+
+    rv = outgoing_new(&webhooks->outgoing, errmsg);
+    if (rv == 0) rv = event_reader_open(&webhooks->reader, store, errmsg);
+    int error = rv == 0 ? pthread_create(&webhooks->thread, NULL, run, webhooks) : 0;
+    if (error != 0) {
+        errmsg_set(errmsg, "webhook thread: %s", strerror(error));
+        rv = ERR_IO;
+    }
+    if (rv == 0)
+        *out = webhooks;
+    else
+        webhooks_free(webhooks);
+    return rv;
+}
+
+void webhooks_stop(struct webhooks *webhooks)
+{
+    if (webhooks == NULL) return;
+    pthread_mutex_lock(&webhooks->mutex);
+    webhooks->is_stopping = true;
+    pthread_mutex_unlock(&webhooks->mutex);
+    outgoing_wake(webhooks->outgoing);
+    pthread_join(webhooks->thread, NULL);
+    webhooks_free(webhooks);
+}
+
+/* ---- for the domain thread ---- */
+
+void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored)
+{
+    if (webhooks == NULL) return;
+    pthread_mutex_lock(&webhooks->mutex);
+    for (size_t i = 0; i < webhooks->count; i++) {
+        struct delivery *delivery = &webhooks->all[i];
+        if (!has_backlog(delivery)) delivery->progress_ms = clock_ms();
+        if (is_leader) continue;
+        delivery->first_ms = 0;
+        forget_failure(delivery);
+    }
+    webhooks->is_leader = is_leader;
+    webhooks->stored = stored;
+    pthread_mutex_unlock(&webhooks->mutex);
+    if (is_leader) outgoing_wake(webhooks->outgoing);
+}
+
+void webhooks_sync(struct webhooks *webhooks, struct reads *reads)
+{
+    static const struct room_key all_rooms = {{0}};
+    if (webhooks == NULL) return;
+    pthread_mutex_lock(&webhooks->mutex);
+    for (size_t i = 0; i < webhooks->count; i++) {
+        struct delivery *delivery = &webhooks->all[i];
+        struct sender_id id;
+        sender_id_of_hook(&id, slice_from(delivery->endpoint.name));
+        advance(delivery, reads_position(reads, &id, &all_rooms));
+        reads_raise(reads, &id, true, &all_rooms, delivery->next);
+    }
+    pthread_mutex_unlock(&webhooks->mutex);
+}
+
+void webhooks_skip(struct webhooks *webhooks, const char *name, uint64_t number)
+{
+    if (webhooks == NULL) return;
+    pthread_mutex_lock(&webhooks->mutex);
+    for (size_t i = 0; i < webhooks->count; i++)
+        if (strcmp(webhooks->all[i].endpoint.name, name) == 0)
+            advance(&webhooks->all[i], number + 1);
+    pthread_mutex_unlock(&webhooks->mutex);
+}
+
+size_t webhooks_status(struct webhooks *webhooks, struct webhook_status status[ENDPOINTS_MAX])
+{
+    if (webhooks == NULL) return 0;
+    pthread_mutex_lock(&webhooks->mutex);
+    for (size_t i = 0; i < webhooks->count; i++) {
+        const struct delivery *delivery = &webhooks->all[i];
+        bool is_late = clock_ms() - delivery->progress_ms >= WEBHOOK_STUCK_MS;
+        status[i] = (struct webhook_status){.next = delivery->next,
+                                            .is_stuck = has_backlog(delivery) && is_late,
+                                            .problem = delivery->problem};
+        memcpy(status[i].name, delivery->endpoint.name, sizeof status[i].name);
+    }
+    pthread_mutex_unlock(&webhooks->mutex);
+    return webhooks->count;
+}

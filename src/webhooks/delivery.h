@@ -1,0 +1,55 @@
+/* Outgoing webhooks: delivers events to the endpoints of endpoints.h, in order and at least once.
+ *
+ * The leader sends, on one thread. Each endpoint has at most one request in flight, so a slow one
+ * delays no other. Requests follow Standard Webhooks 1.0.0:
+ *
+ *     webhook-id: the event's number, '-', and the first 16 hex digits of its digest
+ *     webhook-timestamp: seconds since 1970
+ *     webhook-signature: v1,BASE64 of the HMAC-SHA-256 of "id.timestamp.body" with the key
+ *
+ * Only a 2xx status counts as delivered. After a failure the event is retried with exponential
+ * backoff, or after Retry-After if that is longer. After 410 Gone this leader stops retrying.
+ *
+ * Each endpoint's cursor is kept among the read markers (store/reads.h). All nodes know it about
+ * two seconds later, and a new leader continues there. A new endpoint starts at the moment when a
+ * leader first saw it. Its cursor may still be on another node, so the leader waits WEBHOOK_NEW_MS.
+ */
+#pragma once
+#include "store/event_store.h"
+#include "store/reads.h"
+#include "webhooks/endpoints.h"
+
+enum {
+    WEBHOOK_TIMEOUT_MS = 15 * 1000, /* of one request */
+    WEBHOOK_BACKOFF_MIN_MS = 1000,
+    WEBHOOK_BACKOFF_MAX_MS = 5 * 60 * 1000,
+    WEBHOOK_RETRY_AFTER_MAX_S = 24 * 3600,
+    WEBHOOK_NEW_MS = 10 * 1000,
+    WEBHOOK_STUCK_MS = 20 * 1000 /* events wait this long without progress: the endpoint is stuck */
+};
+
+struct webhooks;
+
+struct webhook_status {
+    char name[PROGRAM_NAME_MAX + 1];
+    uint64_t next;         /* number of the first event that is not delivered; 0 = not known yet */
+    bool is_stuck;         /* every node can tell this from the cursor, not only the leader */
+    struct errmsg problem; /* why event `next` failed; empty unless this node leads */
+};
+
+/* Reads the file and starts the thread. Returns 0, or another code with the reason. */
+int webhooks_start(struct webhooks **out, const char *path, struct event_store *store,
+                   struct errmsg *errmsg);
+/* Cancels running requests; the next leader sends their events again. Accepts NULL. */
+void webhooks_stop(struct webhooks *webhooks);
+
+/* ---- for the domain thread; `webhooks` may be NULL ---- */
+
+/* `stored` is the number of the newest event in the event store. */
+void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored);
+/* Merges the cursors with those that other nodes have reported. Call it once a second. */
+void webhooks_sync(struct webhooks *webhooks, struct reads *reads);
+/* Moves an endpoint's cursor past the event `number`. Works on any node. */
+void webhooks_skip(struct webhooks *webhooks, const char *name, uint64_t number);
+/* Returns the number of endpoints. */
+size_t webhooks_status(struct webhooks *webhooks, struct webhook_status status[ENDPOINTS_MAX]);

@@ -1,0 +1,38 @@
+/* The file `node.hooks_file`: the endpoints of outgoing webhooks (delivery.h). One endpoint a line;
+ * '#' begins a comment:
+ *
+ *     NAME   URL                            KEY         ROOM...
+ *     build  https://ci.example/livetea     whsec_...   ops deploys
+ *
+ * KEY signs the requests: "whsec_" and 24 to 64 bytes in base64. "*" means all rooms. The option
+ * "id=number" may follow the key. The file contains keys, so it must not be world-readable.
+ */
+#pragma once
+#include "base/err.h"
+#include "base/limits.h"
+#include "chat/programs.h"
+
+enum { ENDPOINTS_MAX = 16, ENDPOINT_KEY_MIN = 24, ENDPOINT_KEY_MAX = 64, ENDPOINT_LINE_MAX = 4096 };
+
+struct endpoint {
+    char name[PROGRAM_NAME_MAX + 1];
+    char url[URL_MAX + 1];
+    char server[URL_MAX + 1]; /* for messages: the URL without its path, which may be a secret */
+    uint8_t key[ENDPOINT_KEY_MAX];
+    size_t key_len;
+    bool has_number_ids; /* webhook-id is the event's number alone, as in release 0.2.0 */
+    bool has_all_rooms;
+    size_t rooms_len;
+    char rooms[ENDPOINT_LINE_MAX]; /* names, each with a blank after it */
+};
+
+struct endpoints {
+    size_t count;
+    struct endpoint all[ENDPOINTS_MAX];
+};
+
+/* Returns 0, or another code with the reason, which names the line. */
+int endpoints_read(struct endpoints **out, const char *path, struct errmsg *errmsg);
+/* Overwrites the keys, too. */
+void endpoints_free(struct endpoints *endpoints);
+bool endpoint_wants(const struct endpoint *endpoint, struct slice room);
