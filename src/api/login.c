@@ -41,12 +41,14 @@ static size_t count_headers(const struct http_request *request, struct slice nam
     return count;
 }
 
-static bool read_name(struct buf *name, struct slice value)
+static bool read_name(struct buf *name, struct slice value, bool is_encoded)
 {
     struct buf given, composed;
     buf_init(&given, HEADER_MAX);
     buf_init(&composed, 4 * HEADER_MAX);
-    bool good = value.len <= HEADER_MAX && text_unescape_url(&given, value, false) &&
+    if (!is_encoded) buf_add(&given, value);
+    bool good = value.len <= HEADER_MAX &&
+                (!is_encoded || text_unescape_url(&given, value, false)) &&
                 text_name(name, buf_slice(&given)) && text_compose(&composed, buf_slice(&given)) &&
                 slice_equal(buf_slice(&composed), buf_slice(name));
     buf_close(&given);
@@ -65,7 +67,7 @@ enum login login_read(struct identity *identity, const struct config *config,
     if (count == 0 || (count == 1 && value.len == 0)) return LOGIN_NONE;
 
     buf_init(&name, NAME_MAX_BYTES);
-    bool good = count == 1 && read_name(&name, value);
+    bool good = count == 1 && read_name(&name, value, config->http.user_header_encoded);
     if (good)
         identity_of_login(identity, buf_slice(&name));
     else

@@ -3,9 +3,10 @@
  * The header counts only if the connection comes from an address in http.user_header_from. From
  * anybody else it is ignored, and the visitor gets an identity by cookie (who.h).
  *
- * The value is a name in UTF-8, which may be percent-encoded. It must follow the rules for names
- * without any cleaning: if invisible characters were dropped, one login could look like another. An
- * invalid value gets an error, never a different name.
+ * The value is a name in UTF-8. It is percent-decoded only with http.user_header_encoded: behind a
+ * proxy that does not encode, the login "%6Bari" would otherwise be kari. It must follow the rules
+ * for names without any cleaning: if invisible characters were dropped, one login could look like
+ * another. An invalid value gets an error, never a different name.
  *
  * A login needs no cookie, because each request has the header. The WebSocket has it too, so a page
  * whose user has logged out or changed cannot connect again. An open WebSocket is closed after

@@ -60,6 +60,7 @@ struct config {
         bool admin_token;                           /* accept the administrator's fixed token */
         char user_header[CONFIG_HEADER_MAX + 1];    /* see login.h; empty: no names from a login */
         char user_header_from[CONFIG_LIST_MAX + 1]; /* separated by blanks; empty: loopback */
+        bool user_header_encoded;                   /* the proxy percent-encodes the name */
         uint32_t user_recheck_ms;                   /* see login.h */
         char allowed_origins[CONFIG_LIST_MAX + 1];  /* separated by blanks */
         uint32_t max_connections;                   /* of the whole process */

@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <strings.h>
 
 #include "base/ip.h"
 #include "base/text.h"
@@ -290,6 +291,10 @@ const struct setting settings[] = {
      .is_list = true, .derived = "127.0.0.1 and ::1",
      .help = "The proxies that may set user_header: addresses such as 10.0.0.5, 10.1.0.0/16. From "
              "others, the header is ignored."},
+    {"http", "user_header_encoded", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
+     .place = offsetof(struct config, http.user_header_encoded),
+     .help = "The proxy percent-encodes the name in user_header, also a % as %25. The proxies' "
+             "files in deploy/ do not."},
     {"http", "user_recheck", "TIME", DURATION_AT(http.user_recheck_ms, 1000, 24 * 3600 * 1000),
      .fallback = "1h",
      .help = "With user_header: how long an open page may stay connected before it has to pass the "
@@ -515,12 +520,18 @@ static const char *set_number(void *place, const struct setting *setting, struct
     return NULL;
 }
 
+/* Compares without regard to case. */
+static bool is_word(struct slice text, const char *word)
+{
+    return text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
+}
+
 static const char *set_choice(void *place, const struct setting *setting, struct slice text)
 {
     static char sentence[128];
     int len = snprintf(sentence, sizeof sentence, "must be one of");
     for (int i = 0; i < SETTING_CHOICES_MAX && setting->choices[i] != NULL; i++) {
-        if (slice_is(text, setting->choices[i])) {
+        if (is_word(text, setting->choices[i])) {
             *(int *)place = i;
             return NULL;
         }
@@ -531,8 +542,8 @@ static const char *set_choice(void *place, const struct setting *setting, struct
 
 static const char *set_switch(bool *place, struct slice text)
 {
-    bool yes = slice_is(text, "true") || slice_is(text, "yes") || slice_is(text, "on");
-    bool no = slice_is(text, "false") || slice_is(text, "no") || slice_is(text, "off");
+    bool yes = is_word(text, "true") || is_word(text, "yes") || is_word(text, "on");
+    bool no = is_word(text, "false") || is_word(text, "no") || is_word(text, "off");
     if (!yes && !no) return "must be true or false";
     *place = yes;
     return NULL;

@@ -226,7 +226,7 @@ describe('behind a login', () => {
     const other = await openDoor(one, 'ola');
     assertError(await edit(other.url, events[0].number), 403, 'not_yours');
     assertError(await edit((await openDoor(one, '')).url, events[0].number), 401, 'needs_token');
-    assertError(await postJson(`${one.url}/api/rooms/desk/messages`, { sender: 'ola', text: 'x' }, { [header]: 'K%E5ri' }), 400, 'invalid_login');
+    assertError(await postJson(`${one.url}/api/rooms/desk/messages`, { sender: 'ola', text: 'x' }, { [header]: 'K\xe5ri' }), 400, 'invalid_login');
   });
 
   test('programs keep their names behind a login, and without one', limit, async () => {
@@ -241,7 +241,7 @@ describe('behind a login', () => {
   });
 
   test('an invalid login gets an error and no page', limit, async () => {
-    for (const value of ['K%E5ri', 'x'.repeat(41), ['kari', 'kari']]) {
+    for (const value of ['K\xe5ri', 'x'.repeat(41), ['kari', 'kari']]) {
       const answer = await request(`${one.url}/`, { headers: { [header]: value } });
       assert.equal(answer.status, 400);
       assert.match(answer.text, /The name that came with your login cannot be used here/);

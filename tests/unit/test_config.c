@@ -553,6 +553,8 @@ static void a_proxy_needs_a_public_url(void **state)
 {
     struct fixture *fixture = *state;
     assert_error(fixture, "[http]\nbehind_proxy = true\n", "needs public_url");
+    assert_error(fixture, "[http]\nbehind_proxy = TRUE\n", "needs public_url");
+    assert_loads(fixture, "[http]\nbehind_proxy = Off\n[log]\nlevel = DEBUG\n");
     assert_loads(fixture, "[http]\nbehind_proxy = true\npublic_url = https://tea.example/\n");
     assert_string_equal(fixture->config.http.public_url, "https://tea.example");
 }

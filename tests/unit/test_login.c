@@ -62,8 +62,16 @@ static void assert_name(const struct config *config, const char *value, const ch
     assert_true(identity_is_login(identity.session) && identity_is_login(identity.csrf));
 }
 
+static void a_percent_sign_is_a_part_of_the_name(void **state)
+{
+    assert_name(*state, "%6Bari", "%6Bari");
+    assert_name(*state, "100%", "100%");
+    assert_name(*state, "K\xc3\xa5re N", "K\xc3\xa5re N");
+}
+
 static void a_name_can_be_utf8_or_percent_encoded(void **state)
 {
+    ((struct config *)*state)->http.user_header_encoded = true;
     assert_name(*state, "kari", "kari");
     assert_name(*state, "K\xc3\xa5re N", "K\xc3\xa5re N");
     assert_name(*state, "K%C3%a5re%20N", "K\xc3\xa5re N");
@@ -90,6 +98,7 @@ static void an_invalid_name_is_no_other_name(void **state)
         "12345678901234567890123456789012345678901",
     };
     struct identity identity;
+    ((struct config *)*state)->http.user_header_encoded = true;
     for (size_t i = 0; i < sizeof values / sizeof *values; i++)
         if (read_header(&identity, *state, values[i]) != LOGIN_INVALID) fail_msg("%s", values[i]);
 
@@ -172,7 +181,7 @@ static void a_page_connects_only_as_its_own_login(void **state)
 
     memcpy(csrf, kari.csrf, sizeof csrf);
     assert_int_equal(check(csrf, *state, ""), 403); /* signed out */
-    assert_int_equal(check(csrf, *state, "%"), 400);
+    assert_int_equal(check(csrf, *state, "K\xe5re"), 400);
 
     memcpy(csrf, random, sizeof csrf); /* a page from before the login */
     assert_int_equal(check(csrf, *state, ""), 0);
@@ -198,6 +207,7 @@ static void only_connections_of_logins_are_checked_again(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(a_percent_sign_is_a_part_of_the_name),
         TEST(a_name_can_be_utf8_or_percent_encoded),
         TEST(an_invalid_name_is_no_other_name),
         TEST(two_headers_are_invalid_and_an_empty_one_is_no_login),
