@@ -14,6 +14,10 @@ enum {
     NON_JOINER = 0x200c,
     JOINER = 0x200d,
     BLACK_FLAG = 0x1f3f4,
+    FLAG_LETTER_FIRST = 0x1f1e6, /* two regional indicators make a country's flag */
+    FLAG_LETTER_LAST = 0x1f1ff,
+    SKIN_TONE_FIRST = 0x1f3fb,
+    SKIN_TONE_LAST = 0x1f3ff,
     BRAILLE_BLANK = 0x2800,  /* without dots, so it looks like a blank */
     EMOJI_STYLE = 0xfe0f,    /* shows the character before it as an emoji */
     KEYCAP = 0x20e3,         /* a digit in a box */
@@ -467,8 +471,8 @@ static bool is_emoji(struct slice grapheme)
 {
     uint32_t first = text_next(&grapheme);
     uint32_t second = text_next(&grapheme);
-    bool flag_letter = first >= 0x1f1e6 && first <= 0x1f1ff;
-    if (flag_letter) return second >= 0x1f1e6 && second <= 0x1f1ff;
+    bool flag_letter = first >= FLAG_LETTER_FIRST && first <= FLAG_LETTER_LAST;
+    if (flag_letter) return second >= FLAG_LETTER_FIRST && second <= FLAG_LETTER_LAST;
     bool boxed = (first >= '0' && first <= '9') || first == '#' || first == '*';
     if (boxed) return second == EMOJI_STYLE && text_next(&grapheme) == KEYCAP;
     return is_emoji_by_itself(first) || (is_pictograph(first) && second == EMOJI_STYLE);
@@ -486,6 +490,42 @@ bool text_only_emoji(struct slice text)
         count++;
     }
     return count > 0;
+}
+
+/* Removes the first code point if it is in this range. */
+static bool take_point(struct slice *rest, uint32_t first, uint32_t last)
+{
+    struct slice after = *rest;
+    uint32_t point = text_next(&after);
+    if (point < first || point > last) return false;
+    *rest = after;
+    return true;
+}
+
+/* A pictograph, with an optional skin tone or the letters of a region's flag. */
+static bool take_pictograph(struct slice *rest)
+{
+    uint32_t point = text_next(rest);
+    if (point == BLACK_FLAG) *rest = slice_skip(*rest, flag_letters(*rest));
+    take_point(rest, EMOJI_STYLE, EMOJI_STYLE);
+    take_point(rest, SKIN_TONE_FIRST, SKIN_TONE_LAST);
+    /* Unicode reserves this range for emoji. Phones know new ones before utf8proc does. */
+    bool is_newer = point >= 0x1f000 && point <= 0x1faff && category(point) == UTF8PROC_CATEGORY_CN;
+    return is_newer || is_pictograph(point);
+}
+
+bool text_is_emoji(struct slice text)
+{
+    if (take_point(&text, FLAG_LETTER_FIRST, FLAG_LETTER_LAST))
+        return take_point(&text, FLAG_LETTER_FIRST, FLAG_LETTER_LAST) && text.len == 0;
+    if (take_point(&text, SKIN_TONE_FIRST, SKIN_TONE_LAST)) return text.len == 0;
+    if (take_point(&text, '0', '9') || take_point(&text, '#', '#') || take_point(&text, '*', '*')) {
+        take_point(&text, EMOJI_STYLE, EMOJI_STYLE);
+        return take_point(&text, KEYCAP, KEYCAP) && text.len == 0;
+    }
+    while (take_pictograph(&text))
+        if (!take_point(&text, JOINER, JOINER)) return text.len == 0;
+    return false;
 }
 
 size_t text_prefix(struct slice text, size_t count)

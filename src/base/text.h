@@ -82,6 +82,9 @@ void text_initials(struct buf *out, struct slice name);
 /* Does the text consist of one to three emoji, with or without blanks? */
 bool text_only_emoji(struct slice text);
 
+/* Is the text exactly one emoji by the grammar of UTS #51, with or without its U+FE0F? */
+bool text_is_emoji(struct slice text);
+
 /* The number of bytes in the first `count` code points, or in the whole text if it is shorter. */
 size_t text_prefix(struct slice text, size_t count);
 

@@ -121,11 +121,19 @@ static bool is_plain_word(struct slice text)
     return text.len > 0;
 }
 
+/* Release 0.2.0 accepted words as reactions. Their senders can still take them back. */
+static bool adds_reaction(const struct send_message *command)
+{
+    return command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("+"));
+}
+
 enum chat_refusal chat_check(const struct chat_limits *limits, const struct send_message *command)
 {
     enum chat_refusal refusal = check_lawful(command);
     if (refusal != CHAT_ACCEPTED) return refusal;
     if (text_code_points(command->text) > limits->text_code_points_max) return CHAT_TEXT_TOO_LONG;
+    if (adds_reaction(command) && !text_is_emoji(slice_skip(command->text, 1)))
+        return CHAT_REACTION_INVALID;
     if (!is_plain_word(command->sender) && !is_normal(command->sender, text_name))
         return CHAT_NAME_INVALID;
     if (!is_plain_word(command->room) && !is_normal(command->room, text_room))

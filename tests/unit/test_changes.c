@@ -190,6 +190,47 @@ static void a_reaction_counts_once_for_each_person(void **state)
     check_sound(fixture);
 }
 
+static enum chat_refusal check_reaction(const struct fixture *fixture, char sign, const char *emoji)
+{
+    char text[REACTION_BYTES_MAX + 2];
+    snprintf(text, sizeof text, "%c%s", sign, emoji);
+    struct send_message command = change(fixture, EVENT_REACTION_CHANGED, 1, text);
+    return chat_check(&(struct chat_limits){.text_code_points_max = 4000}, &command);
+}
+
+static void only_an_emoji_can_be_added_as_a_reaction(void **state)
+{
+    static const char *const emoji[] = {
+        "\U0001F44D",
+        "\U0001F44D\U0001F3FD",
+        "\u2764",
+        "\u2764\uFE0F",
+        "\U0001F1F3\U0001F1F4",
+        "1\uFE0F\u20E3",
+        "\U0001F3F4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f",
+        "\U0001F469\U0001F3FB\u200D\u2764\uFE0F\u200D\U0001F48B\u200D\U0001F468\U0001F3FF",
+        "\U0001FAE9"};
+    static const char *const others[] = {"\uFF49\uFF44\uFF49\uFF4F\uFF54",
+                                         "\u0434\u0443\u0440\u0430\u043A",
+                                         "0123456789",
+                                         "\xe2\x80\xae\U0001F44D",
+                                         "\uFDFD",
+                                         "\U0001F44D\U0001F44D",
+                                         "\U0001F44D\u0434",
+                                         "\U0001F44D\u0301",
+                                         "\U0001F44D\u200D",
+                                         "\U0001F1F3",
+                                         "\U0001F1F3\U0001F1F4\U0001F1F3"};
+    struct fixture *fixture = *state;
+    say(fixture, "tea", "hello");
+    for (size_t i = 0; i < sizeof emoji / sizeof *emoji; i++)
+        assert_int_equal(check_reaction(fixture, '+', emoji[i]), CHAT_ACCEPTED);
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        assert_int_equal(check_reaction(fixture, '+', others[i]), CHAT_REACTION_INVALID);
+        assert_int_equal(check_reaction(fixture, '-', others[i]), CHAT_ACCEPTED);
+    }
+}
+
 static void a_message_has_a_limited_number_of_reactions(void **state)
 {
     struct fixture *fixture = *state;
@@ -367,6 +408,7 @@ int main(void)
         STORE_TEST(a_message_that_comes_without_its_text_was_removed),
         STORE_TEST(nobody_changes_a_removed_message),
         STORE_TEST(a_reaction_counts_once_for_each_person),
+        STORE_TEST(only_an_emoji_can_be_added_as_a_reaction),
         STORE_TEST(a_message_has_a_limited_number_of_reactions),
         STORE_TEST(a_change_that_would_not_count_is_looked_at_again),
         STORE_TEST(a_message_says_how_many_changes_it_can_take),
