@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Validator } from '@seriousme/openapi-schema-validator';
@@ -33,17 +34,22 @@ describe('a cluster answers as described', () => {
   let cluster, node, stranger, admin;
   const foreign = { origin: 'http://stranger.example' };
   const passedOn = { 'x-forwarded-for': '192.0.2.1' }; // a request from another machine
+  const hooksFile = path.join(os.tmpdir(), `livetea-openapi-hooks-${process.pid}`);
   const messages = '/api/rooms/{room}/messages';
   const message = { sender: 'cron', text: 'backup is done', id: 'backup-1' };
 
   before(async () => {
-    cluster = await Cluster.start({ nodes: 3 });
+    fs.writeFileSync(hooksFile, `build http://127.0.0.1:9/ whsec_${'A'.repeat(32)} unused-room\n`, { mode: 0o600 });
+    cluster = await Cluster.start({ nodes: 3, options: ['--node-hooks-file', hooksFile] });
     [node] = cluster.nodes;
     admin = { authorization: `Bearer ${cluster.token()}` };
     stranger = await cluster.startNode();
     await until('the stranger answers', async () => (await stranger.status()).node.joining !== null);
   }, limit);
-  after(() => cluster?.down(), limit);
+  after(async () => {
+    await cluster?.down();
+    fs.rmSync(hooksFile);
+  }, limit);
 
   /* Repeats a request until it gets this status, because the cluster may need a moment. */
   const eventually = (...question) => until(question[1], () => api.ask(...question), 30_000, 100);
@@ -174,7 +180,10 @@ describe('a cluster answers as described', () => {
     assert.equal(await stranger.end(), 0);
     await ask('DELETE /api/cluster/members/{name}', 409, { params });
     await eventually(node, 'POST /api/cluster/finish-upgrade', 200, { headers: admin });
-    await ask('POST /api/cluster/webhooks/{name}/skip', 404, { body: { number: 1 } });
+    const skip = 'POST /api/cluster/webhooks/{name}/skip';
+    await ask(skip, 202, { body: { number: 1 } });
+    await ask(skip, 409, { body: { number: 1_000_000 } });
+    await ask(skip, 404, { params: { name: 'nobody' }, body: { number: 1 } });
 
     for (const query of [undefined, 'stale', 'from=1&to=1']) await eventually(node, 'GET /api/cluster/backup', 200, { headers: admin, query });
     await ask('GET /api/cluster/backup', 404, { query: 'from=1&to=1000000' });
