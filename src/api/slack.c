@@ -24,11 +24,10 @@ static void add_blank(struct buf *out)
 
 static void add_block(struct slack_text *text, const struct json *block, unsigned depth);
 
-/* The images in a context are icons, which only decorate its words. */
-static bool is_icon(const struct json *context, const struct json *element)
+/* The images in a context that has words are icons, which only decorate the words. */
+static bool has_icons(const struct json *block)
 {
-    const struct json *elements = json_get(context, "elements");
-    if (!has_type(context, "context") || !has_type(element, "image")) return false;
+    const struct json *elements = has_type(block, "context") ? json_get(block, "elements") : NULL;
     for (size_t i = 0; i < json_count(elements); i++)
         if (!has_type(json_at(elements, i), "image")) return true;
     return false;
@@ -39,9 +38,10 @@ static void add_parts(struct slack_text *text, const struct json *block, const s
 {
     /* The parts of a sentence have their own blanks. */
     bool is_sentence = slice_starts(member(block, "type"), slice_of("rich_text_"));
+    bool skips_images = has_icons(block);
     for (size_t i = 0; i < json_count(parts); i++) {
         const struct json *part = json_at(parts, i);
-        if (is_icon(block, part)) continue;
+        if (skips_images && has_type(part, "image")) continue;
         if (i > 0 && !is_sentence) add_blank(text->out);
         add_block(text, part, depth + 1);
     }
@@ -59,6 +59,7 @@ static void add_block(struct slack_text *text, const struct json *block, unsigne
         slack_text_add(text, json_slice(block));
         return;
     }
+    if (json_count(block) == 0) return;
     if (has_type(block, "plain_text") || has_type(block, "text")) {
         slack_text_add_plain(text, member(block, "text"));
         return;
@@ -124,6 +125,7 @@ static void add_pair(struct slack_text *text, struct slice name, const char *col
 
 static void add_attachment(struct slack_text *text, const struct json *attachment)
 {
+    if (json_count(attachment) == 0) return;
     struct slice title = member(attachment, "title"), link = member(attachment, "title_link");
     size_t before = text->out->len;
     add_line(text, "", member(attachment, "pretext"));

@@ -5,5 +5,6 @@
 #include "base/buf.h"
 #include "base/json.h"
 
-/* Appends the payload's text. What it does not understand is added as it is, never dropped. */
+/* Appends the payload's text. What it does not understand is added as it is, never dropped.
+ * The work is linear in the payload's size. */
 void slack_add(struct buf *out, const struct json *payload);

@@ -3,14 +3,16 @@
 #include "base/text.h"
 
 enum {
-    LINKS_MAX = 4096, /* bytes of addresses that can wait for the end of a line */
-    SEEN_MAX = 8192,  /* bytes before the end in which an address counts as shown */
-    EMOJI_MAX = 32    /* characters in the name of an emoji */
+    LINKS_MAX = 4096,     /* bytes of addresses that can wait for the end of a line */
+    SEEN_MAX = 8192,      /* bytes before the end in which an address counts as shown */
+    SEARCH_PER_BYTE = 32, /* bytes that may be searched for addresses, for each byte of text */
+    EMOJI_MAX = 32        /* characters in the name of an emoji */
 };
 
 /* ---- emoji ---- */
 
-/* The names that monitoring, builds and repositories use most. Others stay as they are. */
+/* The names that monitoring, builds and repositories use most. Others stay as they are.
+ * Sorted by name, in the order of ASCII. */
 static const struct {
     const char *name, *emoji;
 } emojis[] = {
@@ -74,8 +76,15 @@ static const char *find_emoji(struct slice text)
     struct slice rest = slice_first(slice_skip(text, 1), EMOJI_MAX);
     struct slice name = slice_first(rest, slice_find(rest, ':'));
     if (name.len == rest.len) return NULL;
-    for (size_t i = 0; i < sizeof emojis / sizeof *emojis; i++)
-        if (slice_is(name, emojis[i].name)) return emojis[i].emoji;
+    for (size_t low = 0, high = sizeof emojis / sizeof *emojis; low < high && name.len > 0;) {
+        size_t middle = low + (high - low) / 2;
+        int order = strncmp(emojis[middle].name, name.at, name.len);
+        if (order == 0 && slice_is(name, emojis[middle].name)) return emojis[middle].emoji;
+        if (order < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
     return NULL;
 }
 
@@ -115,16 +124,18 @@ static void add_words(struct buf *out, struct slice text)
 
 /* ---- links ---- */
 
-/* Does the text have this address, or one below it? */
-static bool has_address(struct slice text, struct slice address)
+/* Does `shown` have this address, or one below it? False if the budget for searching is used up. */
+static bool has_address(struct slack_text *text, struct slice shown, struct slice address)
 {
-    if (text.len > SEEN_MAX) text = slice_skip(text, text.len - SEEN_MAX);
-    while (text.len >= address.len) {
-        const char *found = memmem(text.at, text.len, address.at, address.len);
+    size_t budget = SEARCH_PER_BYTE * (text->out->len - text->start + text->links.len);
+    if (shown.len > SEEN_MAX) shown = slice_skip(shown, shown.len - SEEN_MAX);
+    while (shown.len >= address.len && text->searched + shown.len <= budget) {
+        const char *found = memmem(shown.at, shown.len, address.at, address.len);
+        text->searched += shown.len;
         if (found == NULL) return false;
-        text = slice_skip(text, (size_t)(found - text.at) + address.len);
-        if (text.len == 0 || address.at[address.len - 1] == '/' ||
-            strchr(" \n/?#", text.at[0]) != NULL)
+        shown = slice_skip(shown, (size_t)(found - shown.at) + address.len);
+        if (shown.len == 0 || address.at[address.len - 1] == '/' ||
+            strchr(" \n/?#", shown.at[0]) != NULL)
             return true;
     }
     return false;
@@ -135,7 +146,7 @@ static void add_links(struct slack_text *text)
     struct buf *out = text->out;
     for (struct slice rest = buf_slice(&text->links); rest.len > 0;) {
         struct slice link = slice_cut(&rest, '\n');
-        if (has_address(buf_slice(out), link) || has_address(rest, link)) continue;
+        if (has_address(text, buf_slice(out), link) || has_address(text, rest, link)) continue;
         if (out->len > 0 && strchr(" \n", out->at[out->len - 1]) == NULL) buf_add_char(out, ' ');
         buf_add(out, link);
     }
@@ -177,13 +188,16 @@ static void add_reference(struct slack_text *text, struct slice reference)
     }
 }
 
-/* Is the text between < and > a link? Otherwise somebody forgot to escape these signs. */
-static bool is_reference(struct slice text)
+/* Does a link or a mention follow this "<"? Otherwise somebody forgot to escape the sign. Reads no
+ * further than the next "<". */
+static bool is_reference(struct slice after)
 {
-    struct slice target = slice_first(text, slice_find(text, '|'));
-    return slice_starts(text, slice_of("@")) || slice_starts(text, slice_of("#")) ||
-           slice_starts(text, slice_of("!")) || slice_starts(text, slice_of("mailto:")) ||
-           (target.len > 3 && memmem(target.at, target.len, "://", 3) != NULL);
+    size_t len = 0;
+    while (len < after.len && after.at[len] != '<' && after.at[len] != '|' && after.at[len] != '>')
+        len++;
+    if (len == 0 || len == after.len || after.at[len] == '<') return false;
+    return strchr("@#!", after.at[0]) != NULL || slice_starts(after, slice_of("mailto:")) ||
+           (len > 3 && memmem(after.at, len, "://", 3) != NULL);
 }
 
 /* ---- mrkdwn ---- */
@@ -194,8 +208,8 @@ static bool is_marked(struct slice rest, char before, size_t *len)
 {
     struct slice inside = slice_skip(rest, 1);
     *len = slice_find(inside, rest.at[0]);
-    size_t line = slice_find(inside, '\n');
-    return *len > 0 && *len < inside.len && *len < line && !text_is_alnum(before) &&
+    size_t line = slice_find(slice_first(inside, *len), '\n');
+    return *len > 0 && *len < inside.len && *len == line && !text_is_alnum(before) &&
            before != rest.at[0] && inside.at[0] != ' ' &&
            (inside.at[*len - 1] != ' ' || *len + 1 == inside.len);
 }
@@ -204,19 +218,21 @@ void slack_text_add(struct slack_text *text, struct slice rest)
 {
     struct buf *out = text->out;
     char before = ' ';
+    const char *last_close = rest.len == 0 ? NULL : memrchr(rest.at, '>', rest.len);
     while (rest.len > 0) {
         char c = rest.at[0];
-        size_t len = slice_find(slice_skip(rest, 1), c == '<' ? '>' : c);
-        bool is_closed = len < rest.len - 1;
-        if (c == '<' && is_closed) is_closed = is_reference(slice_make(rest.at + 1, len));
-        if (c == '`' && is_closed) {
+        struct slice after = slice_skip(rest, 1);
+        size_t len = c == '`' ? slice_find(after, c) : 0;
+        if (c == '`' && len < after.len) {
             add_unescaped(out, slice_first(rest, len + 2));
-        } else if (c == '<' && is_closed) {
-            add_reference(text, slice_make(rest.at + 1, len));
+        } else if (c == '<' && last_close != NULL && rest.at < last_close && is_reference(after)) {
+            len = slice_find(after, '>');
+            add_reference(text, slice_first(after, len));
         } else if ((c == '*' || c == '~') && is_marked(rest, before, &len)) {
-            buf_printf(out, "%c%c", c, c);
-            slack_text_add(text, slice_trim(slice_make(rest.at + 1, len)));
-            buf_printf(out, "%c%c", c, c);
+            const char marks[] = {c, c};
+            buf_append(out, marks, sizeof marks);
+            slack_text_add(text, slice_trim(slice_first(after, len)));
+            buf_append(out, marks, sizeof marks);
         } else {
             if (c == '\n') add_links(text);
             len = 1;

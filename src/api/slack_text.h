@@ -3,7 +3,8 @@
  * In mrkdwn a link can have a label: "<https://git.example/tea/issues/1|#1> by Kari". Our messages
  * always show where a link leads, so the label stays in its place, and the address follows at the
  * end of the line: "#1 by Kari https://git.example/tea/issues/1". It is left out if the message
- * has it already, or has an address below it, such as one of a commit in the same repository.
+ * has it already, or has an address below it, such as one of a commit in the same repository. That
+ * search has a budget, so a text that consists of links may repeat an address.
  */
 #pragma once
 #include "base/buf.h"
@@ -12,6 +13,7 @@ struct slack_text {
     struct buf *out;
     size_t start;     /* where this text begins in `out` */
     struct buf links; /* addresses that follow the current line, each with a line feed */
+    size_t searched;  /* bytes searched so far for addresses that the text already shows */
 };
 
 void slack_text_init(struct slack_text *text, struct buf *out);
