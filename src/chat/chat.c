@@ -44,6 +44,10 @@ void chat_init(struct chat *chat, const struct chat_limits *limits)
     *chat = (struct chat){.limits = *limits};
     duplicates_init(&chat->window, WINDOW_EVENTS);
     rate_init(&chat->rate, limits->rate, limits->rate_window_ms);
+    uint32_t bot_burst = BOT_BURST * limits->rate;
+    uint32_t bot_window_ms = BOT_WINDOWS * limits->rate_window_ms;
+    rate_init(&chat->bot_room_rate, bot_burst, bot_window_ms);
+    rate_init(&chat->bot_rate, BOT_ROOMS * bot_burst, bot_window_ms);
 }
 
 void chat_close(struct chat *chat)
@@ -64,6 +68,8 @@ void chat_close(struct chat *chat)
     }
     duplicates_close(&chat->window);
     rate_close(&chat->rate);
+    rate_close(&chat->bot_room_rate);
+    rate_close(&chat->bot_rate);
     programs_use(&chat->programs, (struct slice){NULL, 0});
     *chat = (struct chat){.limits = chat->limits};
 }
@@ -177,17 +183,61 @@ static struct sender_id payer_of(const struct send_message *command)
     return payer;
 }
 
+/* The first copy of a retried command may have used up the bucket, so this one can use the reserve.
+ * It still needs a token, because a page can call any message retried. */
+static uint32_t pay(struct rate *rate, const struct sender_id *payer,
+                    const struct send_message *command, uint64_t now_ms)
+{
+    return command->retried ? rate_take_again(rate, payer, now_ms) : rate_take(rate, payer, now_ms);
+}
+
+/* Takes a token from both of a bot's buckets, or from neither. So the refused messages of one room
+ * cost the other rooms nothing, and a refused message allocates no bucket. */
+static uint32_t pay_as_bot(struct chat *chat, const struct send_message *command, uint64_t now_ms)
+{
+    struct sender_id in_room = command->sender_id;
+    struct room_key room;
+    room_key_of(&room, command->room);
+    for (size_t i = 0; i < sizeof room.bytes; i++)
+        in_room.bytes[i] ^= room.bytes[i];
+    uint32_t wait_ms = rate_wait(&chat->bot_rate, &command->sender_id, now_ms, command->retried);
+    if (wait_ms == 0) wait_ms = pay(&chat->bot_room_rate, &in_room, command, now_ms);
+    if (wait_ms == 0) wait_ms = pay(&chat->bot_rate, &command->sender_id, command, now_ms);
+    return wait_ms;
+}
+
+/* Does the command's sender id follow from its sender's name by this function? The first node
+ * chooses the function by how the client authenticated. */
+static bool has_id_of(void (*make)(struct sender_id *id, struct slice name),
+                      const struct send_message *command)
+{
+    struct sender_id id;
+    make(&id, command->sender);
+    return memcmp(&id, &command->sender_id, sizeof id) == 0;
+}
+
+static bool is_by_bot(const struct chat *chat, const struct send_message *command)
+{
+    return programs_find(programs_list(&chat->programs), command->sender, NULL) &&
+           has_id_of(sender_id_of_program, command);
+}
+
+/* Pages, logins and bots have other kinds of sender ids, and the API accepts a removal from nobody
+ * else but an administrator (api/send.c). */
+static bool is_removal_by_admin(const struct send_message *command)
+{
+    return command->kind == EVENT_MESSAGE_REMOVED && has_id_of(sender_id_of_api, command);
+}
+
 enum chat_refusal chat_execute(struct chat *chat, const struct send_message *command,
                                uint64_t now_ms, uint32_t *wait_ms)
 {
     *wait_ms = 0;
     enum chat_refusal refusal = chat_judge(chat, command);
-    if (refusal != CHAT_ACCEPTED) return refusal;
+    if (refusal != CHAT_ACCEPTED || is_removal_by_admin(command)) return refusal;
     struct sender_id payer = payer_of(command);
-    /* The first copy of a retried command may have used up the bucket, so this one can use the
-     * reserve. It still needs a token, because a page can call any message retried. */
-    *wait_ms = command->retried ? rate_take_again(&chat->rate, &payer, now_ms)
-                                : rate_take(&chat->rate, &payer, now_ms);
+    *wait_ms = is_by_bot(chat, command) ? pay_as_bot(chat, command, now_ms)
+                                        : pay(&chat->rate, &payer, command, now_ms);
     return *wait_ms == 0 ? CHAT_ACCEPTED : CHAT_TOO_FAST;
 }
 

@@ -24,6 +24,8 @@
  *
  * The rate limit counts for each sender. Any program can use any name, so a program's name counts
  * separately for each address. Nobody can use up what a program may send from elsewhere.
+ * A bot, which is a program with a token, has a higher limit for each room. An administrator's
+ * removals have no limit.
  *
  * For the domain thread.
  */
@@ -37,28 +39,29 @@
 #include "chat/removals.h"
 
 /* name, word for programs and metrics, sentence for people */
-#define CHAT_REFUSAL_TABLE(X)                                                                  \
-    X(CHAT_ACCEPTED, "accepted", "Sent.")                                                      \
-    X(CHAT_TEXT_EMPTY, "empty", "The message is empty.")                                       \
-    X(CHAT_TEXT_TOO_LONG, "too_long", "That message is too long.")                             \
-    X(CHAT_TEXT_INVALID, "invalid_text", "The message holds characters that cannot be shown.") \
-    X(CHAT_NAME_INVALID, "invalid_name",                                                       \
-      "A name has 1 to 40 characters that can be seen, all on one line.")                      \
-    X(CHAT_ROOM_INVALID, "invalid_room",                                                       \
-      "That is not a valid name for a room. Use only letters, digits and - _ .")               \
-    X(CHAT_TOO_FAST, "too_fast", "Slow down a little.")                                        \
-    X(CHAT_ID_USED, "id_used", "This id was used for another message.")                        \
-    X(CHAT_DUPLICATE, "duplicate", "Sent already.")                                            \
-    X(CHAT_BUSY, "busy", "Too much is waiting. Try again in a moment.")                        \
-    X(CHAT_NO_LEADER, "no_leader", "Not sent: no leader.")                                     \
-    X(CHAT_NAME_TAKEN, "name_taken", "That name belongs to a program. Choose another one.")    \
-    X(CHAT_NO_MESSAGE, "no_message", "There is no such message in this room.")                 \
-    X(CHAT_NOT_YOURS, "not_yours", "Only its author can do that.")                             \
-    X(CHAT_REMOVED, "removed", "That message was removed.")                                    \
-    X(CHAT_REACTION_INVALID, "invalid_reaction", "A reaction must be an emoji.")               \
-    X(CHAT_REACTIONS_FULL, "too_many_reactions",                                               \
-      "This message has as many reactions as it can have.")                                    \
-    X(CHAT_NOT_YET, "not_yet", "This works once all nodes have been upgraded.")                \
+#define CHAT_REFUSAL_TABLE(X)                                                                      \
+    X(CHAT_ACCEPTED, "accepted", "Sent.")                                                          \
+    X(CHAT_TEXT_EMPTY, "empty", "The message is empty.")                                           \
+    X(CHAT_TEXT_TOO_LONG, "too_long", "That message is too long.")                                 \
+    X(CHAT_TEXT_INVALID, "invalid_text", "The message holds characters that cannot be shown.")     \
+    X(CHAT_NAME_INVALID, "invalid_name",                                                           \
+      "A name has 1 to 40 characters that can be seen, all on one line.")                          \
+    X(CHAT_ROOM_INVALID, "invalid_room",                                                           \
+      "That is not a valid name for a room. Use only letters, digits and - _ .")                   \
+    X(CHAT_TOO_FAST, "too_fast", "Slow down a little.")                                            \
+    X(CHAT_ID_USED, "id_used", "This id was used for another message.")                            \
+    X(CHAT_DUPLICATE, "duplicate", "Sent already.")                                                \
+    X(CHAT_BUSY, "busy", "Too much is waiting. Try again in a moment.")                            \
+    X(CHAT_NO_LEADER, "no_leader", "Not sent: no leader.")                                         \
+    X(CHAT_NAME_TAKEN, "name_taken", "That name belongs to a program. Choose another one.")        \
+    X(CHAT_NO_MESSAGE, "no_message", "There is no such message in this room.")                     \
+    X(CHAT_NOT_YOURS, "not_yours", "Only its author can do that.")                                 \
+    X(CHAT_REMOVED, "removed", "That message was removed.")                                        \
+    X(CHAT_REACTION_INVALID, "invalid_reaction", "A reaction must be an emoji.")                   \
+    X(CHAT_REACTIONS_FULL, "too_many_reactions",                                                   \
+      "This message has as many reactions as it can have.")                                        \
+    X(CHAT_NOT_YET, "not_yet",                                                                     \
+      "This works once an administrator has upgraded all nodes and run `livetea finish-upgrade`.") \
     X(CHAT_EDITS_FULL, "too_many_edits", "This message was edited as often as possible.")
 
 #define CHAT_REFUSAL_ENUM(name, word, sentence) name,
@@ -112,6 +115,12 @@ struct chat_change { /* an event that changed a message */
 
 enum { CHAT_LATEST_CHANGES = 1024 }; /* a power of two */
 
+enum {                   /* a bot's rate limit, derived from that of a person */
+       BOT_BURST = 100,  /* in one room, a bot may send this many times `rate` at once */
+       BOT_WINDOWS = 10, /* that allowance refills in this many times `rate_window_ms` */
+       BOT_ROOMS = 5     /* in all rooms together, a bot may send this many times as much */
+};
+
 struct chat_limits {
     uint32_t text_code_points_max;
     uint32_t rate; /* messages of one sender in rate_window_ms; 0 = no limit */
@@ -124,7 +133,9 @@ struct chat {
     int64_t at_ms;   /* of the last event */
     struct digest digest;
     struct duplicates window;
-    struct rate rate;
+    struct rate rate;          /* of each sender without a token */
+    struct rate bot_room_rate; /* of each bot in each room */
+    struct rate bot_rate;      /* of each bot in all rooms together */
     struct chat_limits limits;
     struct programs programs;     /* their names are reserved; from the log, too */
     struct chat_removed *removed; /* by `about`; also some that are older than the window */

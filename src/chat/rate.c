@@ -42,29 +42,52 @@ static void sweep(struct rate *rate, uint64_t now_ms)
     rate->swept_ms = now_ms;
 }
 
-/* Takes a token and returns 0 if the bucket is then at most `buckets_max` times its size away from
- * full. Otherwise returns the time in ms until that is possible. */
+static struct rate_bucket *find(const struct rate *rate, const struct sender_id *who)
+{
+    struct rate_bucket *bucket = NULL;
+    HASH_FIND(hh, rate->buckets, who, sizeof *who, bucket);
+    return bucket;
+}
+
+static uint64_t token_us(const struct rate *rate)
+{
+    return (uint64_t)rate->window_ms * 1000 / rate->burst;
+}
+
+/* Returns 0 if taking a token leaves the bucket at most `buckets_max` times its size away from
+ * full. Otherwise returns the time in ms until it does. A NULL bucket is full. */
+static uint32_t wait_for(const struct rate *rate, const struct rate_bucket *bucket, uint64_t now_ms,
+                         uint64_t buckets_max)
+{
+    if (bucket == NULL || bucket->full_us < now_ms * 1000) return 0;
+    uint64_t ahead_us = bucket->full_us - now_ms * 1000 + token_us(rate);
+    uint64_t ahead_us_max = token_us(rate) * rate->burst * buckets_max;
+    return ahead_us > ahead_us_max ? (uint32_t)((ahead_us - ahead_us_max + 999) / 1000) : 0;
+}
+
 static uint32_t take(struct rate *rate, const struct sender_id *who, uint64_t now_ms,
                      uint64_t buckets_max)
 {
     if (rate->burst == 0 || rate->window_ms == 0) return 0;
     if (now_ms - rate->swept_ms >= rate->window_ms) sweep(rate, now_ms);
 
-    uint64_t now_us = now_ms * 1000;
-    uint64_t token_us = (uint64_t)rate->window_ms * 1000 / rate->burst;
-    uint64_t ahead_us_max = token_us * rate->burst * buckets_max;
-    struct rate_bucket *bucket = NULL;
-    HASH_FIND(hh, rate->buckets, who, sizeof *who, bucket);
+    struct rate_bucket *bucket = find(rate, who);
+    uint32_t wait_ms = wait_for(rate, bucket, now_ms, buckets_max);
+    if (wait_ms > 0) return wait_ms;
     if (bucket == NULL) {
         bucket = mem_new(sizeof *bucket);
         bucket->who = *who;
         HASH_ADD(hh, rate->buckets, who, sizeof bucket->who, bucket);
     }
-    if (bucket->full_us < now_us) bucket->full_us = now_us;
-    uint64_t ahead_us = bucket->full_us - now_us + token_us;
-    if (ahead_us > ahead_us_max) return (uint32_t)((ahead_us - ahead_us_max + 999) / 1000);
-    bucket->full_us += token_us;
+    if (bucket->full_us < now_ms * 1000) bucket->full_us = now_ms * 1000;
+    bucket->full_us += token_us(rate);
     return 0;
+}
+
+uint32_t rate_wait(const struct rate *rate, const struct sender_id *who, uint64_t now_ms,
+                   bool is_again)
+{
+    return wait_for(rate, find(rate, who), now_ms, is_again ? 2 : 1);
 }
 
 uint32_t rate_take(struct rate *rate, const struct sender_id *who, uint64_t now_ms)

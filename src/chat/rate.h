@@ -27,5 +27,8 @@ void rate_close(struct rate *rate);
 uint32_t rate_take(struct rate *rate, const struct sender_id *who, uint64_t now_ms);
 /* The same for a message that is sent again: uses the reserve if the bucket is empty. */
 uint32_t rate_take_again(struct rate *rate, const struct sender_id *who, uint64_t now_ms);
+/* Returns what rate_take or, with `is_again`, rate_take_again would return, but takes no token. */
+uint32_t rate_wait(const struct rate *rate, const struct sender_id *who, uint64_t now_ms,
+                   bool is_again);
 /* The number of buckets. Some may have become full since the last sweep. */
 uint32_t rate_senders(const struct rate *rate);

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "base/buf.h"
 #include "chat/chat.h"
 #include "promise.h"
 
@@ -188,6 +189,66 @@ static void a_name_has_a_rate_limit_at_each_address(void **state)
         assert_int_equal(chat_execute(chat, &stranger, 1000, &wait_ms), CHAT_ACCEPTED);
     assert_int_equal(chat_execute(chat, &stranger, 1000, &wait_ms), CHAT_TOO_FAST);
     assert_int_equal(chat_execute(chat, &program, 1000, &wait_ms), CHAT_ACCEPTED);
+}
+
+/* Returns how often the command is accepted in a row at this time, up to 10,000. */
+static unsigned burst_of(struct chat *chat, const struct send_message *command, uint64_t now_ms)
+{
+    uint32_t wait_ms = 0;
+    unsigned count = 0;
+    while (count < 10000 && chat_execute(chat, command, now_ms, &wait_ms) == CHAT_ACCEPTED)
+        count++;
+    return count;
+}
+
+static void a_bot_has_a_higher_limit_in_each_room_and_one_for_all(void **state)
+{
+    static const char *const rooms[] = {"a", "b", "c", "d", "e"};
+    struct chat *chat = *state;
+    struct send_message bot = says(0, 1, 0), person = says(1, 2, 0);
+    struct buf list;
+    bot.sender = slice_of("alarm");
+    sender_id_of_program(&bot.sender_id, bot.sender);
+    buf_init(&list, PROGRAMS_SIZE_MAX);
+    programs_add(&list, slice_of(""), &(struct program){.name = bot.sender});
+    programs_use(&chat->programs, buf_slice(&list));
+    buf_close(&list);
+
+    for (size_t i = 0; i < 5; i++) {
+        bot.room = slice_from(rooms[i]);
+        assert_int_equal(burst_of(chat, &bot, 1000), 100 * limits.rate);
+        for (int refused = 0; refused < 1000; refused++)
+            assert_int_equal(burst_of(chat, &bot, 1000), 0);
+    }
+    bot.room = slice_of("f");
+    assert_int_equal(burst_of(chat, &bot, 1000), 0);
+    assert_int_equal(rate_senders(&chat->bot_room_rate), 5);
+    assert_int_equal(burst_of(chat, &person, 1000), limits.rate);
+    bot.room = slice_of("a");
+    assert_int_equal(burst_of(chat, &bot, 1000 + limits.rate_window_ms), 10 * limits.rate);
+}
+
+static void only_removals_by_administrators_have_no_limit(void **state)
+{
+    struct chat *chat = *state;
+    struct send_message message = says(1, 1, 0), removal = says(1, 2, 0);
+    applied(chat, &message);
+    removal.kind = EVENT_MESSAGE_REMOVED;
+    removal.about = removal.about_seq = 1;
+    removal.text = slice_of("00000000000000000000000000000000");
+    removal.sender = slice_of("an administrator");
+    sender_id_of_session(&removal.sender_id, removal.sender); /* a person with that name */
+    assert_int_equal(burst_of(chat, &removal, 1000), limits.rate);
+    sender_id_of_api(&removal.sender_id, removal.sender);
+    assert_int_equal(burst_of(chat, &removal, 1000), 10000);
+    removal.kind = EVENT_MESSAGE_SENT; /* anybody can write under that name */
+    assert_int_equal(burst_of(chat, &removal, 1000), limits.rate);
+}
+
+static void the_refusal_of_an_old_format_names_the_command(void **state)
+{
+    (void)state;
+    assert_non_null(strstr(chat_refusal_sentence(CHAT_NOT_YET), "livetea finish-upgrade"));
 }
 
 static void a_rejected_message_does_not_count_for_the_rate_limit(void **state)
@@ -695,6 +756,9 @@ int main(void)
         PROMISE_WITH("P3", a_command_that_was_applied_is_a_duplicate, open_chat, close_chat),
         PROMISE_WITH("P6", fast_writers_wait_and_have_a_reserve_for_retries, open_chat, close_chat),
         CHAT_TEST(a_name_has_a_rate_limit_at_each_address),
+        CHAT_TEST(a_bot_has_a_higher_limit_in_each_room_and_one_for_all),
+        CHAT_TEST(only_removals_by_administrators_have_no_limit),
+        CHAT_TEST(the_refusal_of_an_old_format_names_the_command),
         CHAT_TEST(a_rejected_message_does_not_count_for_the_rate_limit),
         PROMISE_WITH("P1", events_are_numbered_in_the_history_and_in_their_room, open_chat,
                      close_chat),
