@@ -137,16 +137,7 @@ static void post_message(struct site *site, struct exchange *exchange,
     struct command_mail *mail = command_mail_new(site->thread, &command);
     mail->on_answer = on_posted;
     mail->owner = posted;
-    if (identity->name_len == 0) {
-        commands_refuse(site->thread, mail, CHAT_NAME_INVALID, 0);
-        return;
-    }
-    uint32_t wait_ms = web_thread_rate_address(site->thread, conn_address(exchange->conn));
-    if (wait_ms > 0) {
-        commands_refuse(site->thread, mail, CHAT_TOO_FAST, wait_ms);
-        return;
-    }
-    commands_send(site->thread, mail);
+    commands_send(site->thread, mail, exchange->conn);
 }
 
 /* Is the form's token valid, and was it made for this browser? */

@@ -188,39 +188,15 @@ static void make_id(struct command_id *id)
     command_id_make(id, clock_wall_ms(), random);
 }
 
-/* Checks what can be checked without the message that the command is about. */
-static enum chat_refusal check(const struct send_message *command)
-{
-    /* The leader applies chat.message_max, because it knows whether the message was sent before. */
-    const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX};
-    struct send_message checked = *command;
-    if (command->kind == EVENT_MESSAGE_REMOVED) return CHAT_ACCEPTED; /* it has no text yet */
-    if (command->about != 0) checked.about_seq = 1; /* the event store has the real one */
-    return chat_check(&limits, &checked);
-}
-
-/* Checks the command and sends it. The caller frees what its slices point to. */
-static void send_on(struct exchange *exchange, struct send_message *command,
+static void send_on(struct exchange *exchange, const struct send_message *command,
                     const struct api_target *target, bool is_program)
 {
-    enum chat_refusal refusal = check(command);
-    if (refusal != CHAT_ACCEPTED) {
-        refuse(exchange, command, refusal, 0);
-        return;
-    }
-    /* Programs and administrators do not share the rate of their address. */
-    bool is_known = is_program || target->is_by_admin;
-    uint32_t wait_ms =
-        is_known ? 0 : web_thread_rate_address(exchange->thread, conn_address(exchange->conn));
-    if (wait_ms > 0) {
-        refusal_answer(exchange, CHAT_TOO_FAST, wait_ms);
-        return;
-    }
     struct command_mail *mail = command_mail_new(exchange->thread, command);
     mail->is_by_admin = target->is_by_admin;
     mail->on_answer = on_answer;
     mail->owner = exchange;
-    commands_send(exchange->thread, mail);
+    bool is_known = is_program || target->is_by_admin;
+    commands_send(exchange->thread, mail, is_known ? NULL : exchange->conn);
 }
 
 static bool take_id(struct send_message *command, const struct api_post *post)
@@ -276,7 +252,8 @@ static void answer_bad_json(struct exchange *exchange, const struct errmsg *why)
 }
 
 /* Without a token or a login, nobody can prove that a name is theirs. So everybody can add
- * something, but not change or take back what was sent under that name. */
+ * something, but not change or take back what was sent under that name. chat_execute relies on this
+ * to recognise an administrator's removal. */
 static bool needs_token(const struct api_target *target)
 {
     return event_kinds[target->kind].author == BY_AUTHOR ||

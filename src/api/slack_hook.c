@@ -98,7 +98,7 @@ static void send_next(void *owner)
     struct command_mail *mail = command_mail_new(hook->exchange->thread, &command);
     mail->on_answer = on_answer;
     mail->owner = hook;
-    commands_send(hook->exchange->thread, mail);
+    commands_send(hook->exchange->thread, mail, NULL);
 }
 
 /* Adds the name that the tool gives itself, unless readers see it anyway. */

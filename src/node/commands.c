@@ -187,10 +187,12 @@ static int look_in_store(struct web_thread *thread, struct command_mail *mail)
     return rv;
 }
 
+static void send_checked(struct web_thread *thread, struct command_mail *mail);
+
 static void send_again(void *owner)
 {
     struct command_mail *mail = owner;
-    commands_send(mail->thread, mail);
+    send_checked(mail->thread, mail);
 }
 
 static void on_barrier(void *owner, int status)
@@ -198,7 +200,7 @@ static void on_barrier(void *owner, int status)
     struct command_mail *mail = owner;
     mail->has_all = status == 0;
     if (mail->has_all) {
-        commands_send(mail->thread, mail);
+        send_checked(mail->thread, mail);
         return;
     }
     mail->answer =
@@ -218,7 +220,7 @@ static void wait_for_store(struct web_thread *thread, struct command_mail *mail)
     web_thread_mail_barrier(thread, on_barrier, mail);
 }
 
-void commands_send(struct web_thread *thread, struct command_mail *mail)
+static void send_checked(struct web_thread *thread, struct command_mail *mail)
 {
     int rv = look_in_store(thread, mail);
     if (rv == ERR_BUSY && clock_ms() < mail->deadline_ms) {
@@ -236,9 +238,32 @@ void commands_send(struct web_thread *thread, struct command_mail *mail)
     web_thread_mail_domain(thread, &mail->mail);
 }
 
-void commands_refuse(struct web_thread *thread, struct command_mail *mail,
-                     enum chat_refusal refusal, uint32_t wait_ms)
+/* Checks all that does not depend on the store. A leader takes a forwarded command that exceeds the
+ * limits for a damaged frame and closes the link, so no command may skip this. */
+static enum chat_refusal check(struct send_message command)
 {
+    /* The leader applies chat.message_max, because it knows whether the message was sent before. */
+    const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX};
+    /* Placeholders for what about_check fills in: the seq, and a removed message's digest. */
+    if (command.about != 0) command.about_seq = 1;
+    if (command.kind == EVENT_MESSAGE_REMOVED)
+        command.text = slice_of("00000000000000000000000000000000");
+    return chat_check(&limits, &command);
+}
+
+void commands_send(struct web_thread *thread, struct command_mail *mail, const struct conn *from)
+{
+    struct send_message *command = &mail->request.command;
+    uint32_t wait_ms = 0;
+    if (command->kind == EVENT_MESSAGE_REMOVED) command->text.len = 0; /* not the client's */
+    enum chat_refusal refusal = check(*command);
+    if (refusal == CHAT_ACCEPTED && from != NULL)
+        wait_ms = web_thread_rate_address(thread, conn_address(from));
+    if (wait_ms > 0) refusal = CHAT_TOO_FAST;
+    if (refusal == CHAT_ACCEPTED) {
+        send_checked(thread, mail);
+        return;
+    }
     mail->answer = (struct answer){.kind = ANSWER_REFUSED, .refusal = refusal, .wait_ms = wait_ms};
     background_later(thread->background, 0, deliver_later, mail);
 }

@@ -32,12 +32,10 @@
 struct command_mail *command_mail_new(struct web_thread *thread,
                                       const struct send_message *command);
 
-/* Takes ownership of the mail. on_answer gets the answer in a later turn of the loop. */
-void commands_send(struct web_thread *thread, struct command_mail *mail);
-
-/* Takes ownership of the mail and answers it as refused, without sending it. */
-void commands_refuse(struct web_thread *thread, struct command_mail *mail,
-                     enum chat_refusal refusal, uint32_t wait_ms);
+/* Checks the command, counts it against the rate limit of the address of `from`, and sends it.
+ * `from` is NULL for bots and administrators, who do not share the limit of their address. Takes
+ * ownership of the mail. on_answer gets the answer in a later turn of the loop. */
+void commands_send(struct web_thread *thread, struct command_mail *mail, const struct conn *from);
 
 /* Explains a refusal to the sender, including the limit or the time to wait. */
 const char *commands_explain(struct errmsg *out, const struct command_mail *mail);

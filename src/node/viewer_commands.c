@@ -3,26 +3,6 @@
 #include "node/commands.h"
 #include "node/viewers_inside.h"
 
-static void send_command(struct web_thread *thread, const struct conn *from,
-                         struct command_mail *mail)
-{
-    /* The leader applies chat.message_max, because it knows whether the message was sent before. */
-    const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX};
-    /* commands_send completes a command about another message. Until then only its text can be
-     * checked, which must not be too long to be sent to the leader. */
-    struct send_message command = mail->request.command;
-    if (command.about != 0) command.kind = EVENT_MESSAGE_SENT;
-    bool has_text = mail->request.command.kind != EVENT_MESSAGE_REMOVED;
-    enum chat_refusal refusal = has_text ? chat_check(&limits, &command) : CHAT_ACCEPTED;
-    uint32_t wait_ms = 0;
-    if (refusal == CHAT_ACCEPTED) wait_ms = web_thread_rate_address(thread, conn_address(from));
-    if (wait_ms > 0) refusal = CHAT_TOO_FAST;
-    if (refusal == CHAT_ACCEPTED)
-        commands_send(thread, mail);
-    else
-        commands_refuse(thread, mail, refusal, wait_ms);
-}
-
 static void on_answer(void *owner, struct command_mail *mail)
 {
     struct viewers *viewers = owner;
@@ -54,7 +34,7 @@ void viewers_dispatch(void *owner, struct live *live, const struct live_ref *ref
     mail->viewer = viewer->id;
     mail->is_for_page = true;
     mail->ref = *ref;
-    send_command(viewers->thread, live->channel->connection, mail);
+    commands_send(viewers->thread, mail, live->channel->connection);
 }
 
 static void on_said(void *owner, struct command_mail *mail)
@@ -79,7 +59,7 @@ void viewers_say(void *owner, void *connection, struct saying *saying,
     mail->is_for_page = true;
     mail->on_answer = on_said;
     mail->owner = saying;
-    send_command(viewers->thread, connection, mail);
+    commands_send(viewers->thread, mail, connection);
 }
 
 bool viewers_source(void *owner, struct slice room, uint64_t number, struct buf *out)

@@ -63,6 +63,13 @@ void web_thread_mail_answer(struct web_thread *one, struct mail *mail)
     mailed = mail;
 }
 
+uint32_t web_thread_rate_address(struct web_thread *one, struct slice address)
+{
+    (void)one;
+    (void)address;
+    return 0;
+}
+
 bool rooms_is_resting(const struct rooms *rooms, struct slice name)
 {
     (void)rooms;
@@ -151,7 +158,7 @@ static struct command_mail *mail_of(struct command_id id)
 static void an_answer_from_the_store_follows_earlier_messages(void **state)
 {
     (void)state;
-    commands_send(&thread, mail_of(known));
+    commands_send(&thread, mail_of(known), NULL);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(told, 0);
     assert_null(asked);
@@ -169,13 +176,58 @@ static void an_answer_from_the_store_follows_earlier_messages(void **state)
 static void a_command_missing_in_the_store_goes_to_the_domain_thread(void **state)
 {
     (void)state;
-    commands_send(&thread, mail_of((struct command_id){.bytes = "another"}));
+    commands_send(&thread, mail_of((struct command_id){.bytes = "another"}), NULL);
     assert_null(mailed);
     struct command_mail *mail = (struct command_mail *)asked;
     assert_non_null(mail);
     assert_int_equal(mail->mail.kind, MAIL_COMMAND);
     assert_int_equal(mail->request.command.unseen_up_to, 1);
     mem_free(mail);
+}
+
+/* Sends a text of `len` letters. Returns the refusal, or CHAT_ACCEPTED if it goes to the leader. */
+static enum chat_refusal send_letters(enum event_kind kind, const char *room, size_t len)
+{
+    static char text[2 * CHAT_TEXT_MAX];
+    const struct send_message command = {.kind = kind,
+                                         .about = event_kinds[kind].subject == SUBJECT_MESSAGE,
+                                         .id = {.bytes = "letters"},
+                                         .room = slice_from(room),
+                                         .sender = slice_of("Maja"),
+                                         .text = slice_make(memset(text, 'x', len), len)};
+    struct command_mail *mail = command_mail_new(&thread, &command);
+    mail->on_answer = on_answer;
+    commands_send(&thread, mail, NULL);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    assert_null(mailed);
+    if (asked == NULL) return last.refusal;
+    assert_true(mail->request.command.text.len <= CHAT_TEXT_MAX);
+    mem_free(asked);
+    asked = NULL;
+    return CHAT_ACCEPTED;
+}
+
+/* The leader would close the link that brought such a command. */
+static void no_command_leaves_that_the_leader_cannot_decode(void **state)
+{
+    const size_t len = CHAT_TEXT_MAX + 1;
+    (void)state;
+    assert_int_equal(send_letters(EVENT_MESSAGE_SENT, "lobby", len), CHAT_TEXT_TOO_LONG);
+    assert_int_equal(send_letters(EVENT_MESSAGE_EDITED, "lobby", len), CHAT_TEXT_TOO_LONG);
+    assert_int_equal(send_letters(EVENT_ROOM_DESCRIBED, "lobby", len), CHAT_TEXT_TOO_LONG);
+    assert_int_equal(send_letters(EVENT_REACTION_CHANGED, "lobby", len), CHAT_REACTION_INVALID);
+    assert_int_equal(send_letters(EVENT_MESSAGE_REMOVED, "lobby", len), CHAT_ACCEPTED);
+    assert_int_equal(send_letters(EVENT_MESSAGE_SENT, "\xff", 1), CHAT_ROOM_INVALID);
+    assert_int_equal(send_letters(EVENT_MESSAGE_REMOVED, "\xff", 0), CHAT_ROOM_INVALID);
+}
+
+/* The message may be in the history since before chat.message_max was lowered. */
+static void only_the_leader_applies_the_setting_for_long_texts(void **state)
+{
+    const size_t len = CHAT_TEXT_CODE_POINTS_MAX;
+    (void)state;
+    assert_int_equal(send_letters(EVENT_MESSAGE_SENT, "lobby", len), CHAT_ACCEPTED);
+    assert_int_equal(send_letters(EVENT_MESSAGE_SENT, "lobby", len + 1), CHAT_TEXT_TOO_LONG);
 }
 
 /* Another node may have accepted that message while this one was cut off. */
@@ -189,7 +241,7 @@ static void only_a_store_with_all_events_can_lack_a_message(void **state)
         struct command_mail *mail = mail_of((struct command_id){.bytes = "reply"});
         mail->request.command.about = 7;
         mail->deadline_ms -= 1000; /* it has waited for a second */
-        commands_send(&thread, mail);
+        commands_send(&thread, mail, NULL);
         void (*tell)(void *owner, int status) = on_barrier;
         assert_non_null(tell);
         on_barrier = NULL;
@@ -261,7 +313,7 @@ static void send_text_id(const char *room, const char *text)
                                          .id_is_text = true};
     struct command_mail *mail = command_mail_new(&thread, &command);
     mail->on_answer = on_answer;
-    commands_send(&thread, mail);
+    commands_send(&thread, mail, NULL);
 }
 
 /* Delivers the answer that came from the store. */
@@ -385,18 +437,18 @@ static void a_program_keeps_its_messages_with_a_token_and_without(void **state)
     keep_from(&senders[0], uuid);
     keep_from(&senders[1], text);
     for (size_t i = 0; i < 2; i++) {
-        commands_send(&thread, mail_from(&senders[i], uuid, false, "done"));
+        commands_send(&thread, mail_from(&senders[i], uuid, false, "done"), NULL);
         tell_mailed();
         assert_int_equal(last.number, 2);
-        commands_send(&thread, mail_from(&senders[i], text, true, "done"));
+        commands_send(&thread, mail_from(&senders[i], text, true, "done"), NULL);
         tell_mailed();
         assert_int_equal(last.number, 3);
-        commands_send(&thread, mail_from(&senders[i], uuid, false, "not done"));
+        commands_send(&thread, mail_from(&senders[i], uuid, false, "not done"), NULL);
         tell_mailed();
         assert_int_equal(last.refusal, CHAT_ID_USED);
     }
     /* Messages that somebody else sent under the name do not count. */
-    commands_send(&thread, mail_from(&senders[0], text, true, "not done"));
+    commands_send(&thread, mail_from(&senders[0], text, true, "not done"), NULL);
     mem_free(take_asked());
 }
 
@@ -411,7 +463,7 @@ static void a_program_keeps_messages_under_a_replaced_id(void **state)
     sender_id_of_program(&with_token, slice_of("backup"));
     command_id_own(&own, &known, &without, slice_of("ops"));
     keep_from(&without, own);
-    commands_send(&thread, mail_from(&with_token, known, true, "done"));
+    commands_send(&thread, mail_from(&with_token, known, true, "done"), NULL);
     tell_mailed();
     assert_int_equal(last.kind, ANSWER_ACCEPTED);
     assert_int_equal(last.number, 2);
@@ -428,7 +480,7 @@ static void a_replaced_id_waits_for_the_store(void **state)
     sender_id_of_program(&with_token, slice_of("backup"));
     command_id_own(&own, &known, &without, slice_of("ops"));
     thread.applied = chat.number + 1;
-    commands_send(&thread, mail_from(&with_token, known, true, "done"));
+    commands_send(&thread, mail_from(&with_token, known, true, "done"), NULL);
     assert_null(asked);
     keep_from(&without, own);
     uv_run(&loop, UV_RUN_DEFAULT); /* until the store is read again */
@@ -468,6 +520,9 @@ int main(void)
                                         begin, end),
         cmocka_unit_test_setup_teardown(only_a_store_with_all_events_can_lack_a_message, begin,
                                         end),
+        cmocka_unit_test_setup_teardown(no_command_leaves_that_the_leader_cannot_decode, begin,
+                                        end),
+        PROMISE_WITH("P6", only_the_leader_applies_the_setting_for_long_texts, begin, end),
         PROMISE_WITH("P9", a_page_gets_its_answer_after_the_rooms_pause, begin, end),
         cmocka_unit_test_setup_teardown(a_stop_answers_all_waiting_pages, begin, end),
         cmocka_unit_test_setup_teardown(a_text_id_used_by_somebody_else_is_replaced, begin, end),

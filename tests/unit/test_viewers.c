@@ -33,17 +33,9 @@ static struct {
     struct later *laters;         /* newest first */
     int held;                     /* views that the domain thread has been asked to hold */
     unsigned woken, wakes_within; /* how often a woken page asks to be woken again */
-    unsigned sent, refused;
 } fixture;
 
 /* ---- what viewers ask of the others ---- */
-
-uint32_t web_thread_rate_address(struct web_thread *thread, struct slice address)
-{
-    (void)thread;
-    (void)address;
-    return 0;
-}
 
 void web_thread_mail_domain(struct web_thread *thread, struct mail *mail)
 {
@@ -146,21 +138,11 @@ struct command_mail *command_mail_new(struct web_thread *thread, const struct se
     return mail;
 }
 
-void commands_send(struct web_thread *thread, struct command_mail *mail)
+void commands_send(struct web_thread *thread, struct command_mail *mail, const struct conn *from)
 {
     (void)thread;
+    (void)from;
     mem_free(mail);
-    fixture.sent++;
-}
-
-void commands_refuse(struct web_thread *thread, struct command_mail *mail,
-                     enum chat_refusal refusal, uint32_t wait_ms)
-{
-    (void)thread;
-    (void)wait_ms;
-    mem_free(mail);
-    assert_int_equal(refusal, CHAT_TEXT_TOO_LONG);
-    fixture.refused++;
 }
 
 const char *commands_explain(struct errmsg *out, const struct command_mail *mail)
@@ -303,22 +285,6 @@ static void a_closed_page_is_not_woken(void **state)
     assert_int_equal(laters_count(), 1);
 }
 
-/* The message may be in the history since before chat.message_max was lowered. */
-static void only_the_leader_applies_the_setting_for_long_texts(void **state)
-{
-    static char text[CHAT_TEXT_CODE_POINTS_MAX + 1];
-    struct send_message command = {.room = slice_of("tea"), .sender = slice_of("Maja")};
-    (void)state;
-    memset(text, 'x', sizeof text);
-    fixture.config.chat.message_max = 10;
-    command.text = slice_make(text, sizeof text - 1);
-    fixture.host->say(fixture.host->owner, NULL, NULL, &command);
-    assert_int_equal(fixture.sent, 1);
-    command.text = slice_make(text, sizeof text);
-    fixture.host->say(fixture.host->owner, NULL, NULL, &command);
-    assert_int_equal(fixture.refused, 1);
-}
-
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -327,7 +293,6 @@ int main(void)
         TEST(a_page_is_woken_once_for_each_request),
         TEST(a_page_that_closes_while_it_waits_frees_its_place),
         TEST(a_closed_page_is_not_woken),
-        PROMISE_WITH("P6", only_the_leader_applies_the_setting_for_long_texts, begin, end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
