@@ -341,6 +341,7 @@ struct slice conn_take_request(struct conn *conn, struct slice bytes)
             conn_queue(conn, shared_copy(slice_of("HTTP/1.1 100 Continue\r\n\r\n")), true);
         }
     } else if (progress == HTTP_READ_ALL) {
+        if (http_reader_request(conn->http)->is_too_large) used = bytes.len;
         conn->has_more = used < bytes.len;
         conn_dispatch(conn);
     }

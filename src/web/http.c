@@ -31,6 +31,10 @@ struct http_reader {
     size_t line_at; /* start of the current line in `head` */
     unsigned lines, blank_lines;
     struct buf body;
+    uint64_t length;           /* from Content-Length; 0 for a chunked body */
+    http_body_max_fn body_max; /* may be NULL */
+    void *owner;               /* of body_max */
+    bool has_owners_limit;     /* body.max comes from body_max */
     /* The lines around the chunks of a body: */
     const char *framing;     /* where they continue in the bytes being read */
     size_t framing_len;      /* bytes of them since the last byte of body */
@@ -350,12 +354,11 @@ static const llhttp_settings_t settings = {
 /* ---- checking the parsed head ---- */
 
 /* Finds out whether a body follows. Returns 0 or a status. */
-static int check_body(const struct http_reader *reader, bool *has_body)
+static int check_body(struct http_reader *reader, bool *has_body)
 {
     const struct http_request *request = &reader->request;
     size_t codings = header_count(request, "transfer-encoding");
     size_t lengths = header_count(request, "content-length");
-    uint64_t len = 0;
 
     if (lengths + codings > 1) return 400;
     if (codings == 1) {
@@ -364,12 +367,11 @@ static int check_body(const struct http_reader *reader, bool *has_body)
     }
     if (lengths == 1) {
         struct slice text = http_header_get(request, "content-length");
-        if (text.len > LENGTH_DIGITS_MAX || !slice_to_u64(text, &len)) return 400;
+        if (text.len > LENGTH_DIGITS_MAX || !slice_to_u64(text, &reader->length)) return 400;
     }
-    *has_body = codings == 1 || len > 0;
+    *has_body = codings == 1 || reader->length > 0;
     bool has_none = request->method == HTTP_METHOD_GET || request->method == HTTP_METHOD_HEAD;
-    if (*has_body && has_none) return 400;
-    return len > HTTP_BODY_MAX ? 413 : 0;
+    return *has_body && has_none ? 400 : 0;
 }
 
 static int check_head(struct http_reader *reader, bool *has_body)
@@ -421,6 +423,28 @@ static bool split_absolute(struct http_reader *reader)
     return true;
 }
 
+static enum http_progress refuse_body(struct http_reader *reader)
+{
+    if (!reader->has_owners_limit) return refuse(reader, 413);
+    reader->stage = STAGE_COMPLETE;
+    reader->request.is_too_large = true;
+    reader->request.keep = false; /* the rest of the body must not pass for a request */
+    return HTTP_READ_ALL;
+}
+
+static enum http_progress begin_body(struct http_reader *reader)
+{
+    bool may_exceed = reader->length == 0 || reader->length > HTTP_BODY_MAX;
+    size_t max = 0;
+
+    if (may_exceed && reader->body_max != NULL)
+        max = reader->body_max(reader->owner, &reader->request);
+    reader->has_owners_limit = max > 0;
+    if (max > 0) buf_init(&reader->body, max);
+    reader->stage = STAGE_BODY;
+    return reader->length > reader->body.max ? refuse_body(reader) : HTTP_READ_HEAD;
+}
+
 /* Parses the complete head with llhttp. */
 static enum http_progress take_head(struct http_reader *reader)
 {
@@ -442,8 +466,9 @@ static enum http_progress take_head(struct http_reader *reader)
     request->method_name = slice_cut(&rest, ' ');
     request->query = request->target;
     request->path = slice_cut(&request->query, '?');
-    reader->stage = has_body ? STAGE_BODY : STAGE_COMPLETE;
-    return has_body ? HTTP_READ_HEAD : HTTP_READ_ALL;
+    if (has_body) return begin_body(reader);
+    reader->stage = STAGE_COMPLETE;
+    return HTTP_READ_ALL;
 }
 
 static int too_long(const struct http_reader *reader)
@@ -484,7 +509,7 @@ static enum http_progress read_body(struct http_reader *reader, struct slice byt
 
     reader->framing = bytes.at;
     llhttp_errno_t rv = llhttp_execute(&reader->parser, bytes.at, bytes.len);
-    if (reader->body.overflowed) return refuse(reader, 413);
+    if (reader->body.overflowed) return refuse_body(reader);
     if (reader->is_complete) end = llhttp_get_error_pos(&reader->parser);
     if (rv != HPE_OK && !reader->is_complete) return refuse(reader, 400);
     /* on_body takes all of a body with Content-Length, so nothing is left here to check. */
@@ -503,6 +528,12 @@ struct http_reader *http_reader_new(void)
     buf_init(&reader->head, HTTP_HEAD_MAX);
     buf_init(&reader->body, HTTP_BODY_MAX);
     return reader;
+}
+
+void http_reader_ask(struct http_reader *reader, http_body_max_fn body_max, void *owner)
+{
+    reader->body_max = body_max;
+    reader->owner = owner;
 }
 
 void http_reader_free(struct http_reader *reader)

@@ -44,6 +44,7 @@ struct http_request { /* borrowed: valid until the handler returns */
     bool is_upgrade;   /* Connection: upgrade and Upgrade: websocket, any case */
     bool is_old;       /* HTTP/1.0 */
     bool keep;         /* the client wants to keep the connection open */
+    bool is_too_large; /* the body exceeds the limit from http_body_max_fn, and is missing */
 };
 
 /* The value of the first header with that name in any case, or an empty slice. */
@@ -73,7 +74,15 @@ enum http_progress {
     HTTP_READ_BAD   /* invalid: answer with http_reader_status and read no more */
 };
 
+/* Returns the most bytes that the body of this request may have. A request with more is passed on
+ * with is_too_large set, and ends its connection. 0 = the reader applies HTTP_BODY_MAX itself, and
+ * reports a larger body as invalid (413). */
+typedef size_t (*http_body_max_fn)(void *owner, const struct http_request *head);
+
 struct http_reader *http_reader_new(void);
+/* Lets the owner set the limit for a body that is chunked or exceeds HTTP_BODY_MAX. Call it before
+ * http_read. `body_max` may be NULL. */
+void http_reader_ask(struct http_reader *reader, http_body_max_fn body_max, void *owner);
 /* Accepts NULL. */
 void http_reader_free(struct http_reader *reader);
 enum http_progress http_read(struct http_reader *reader, struct slice bytes, size_t *used);

@@ -345,6 +345,40 @@ static void requests_that_are_too_large_are_rejected_early(void **state)
     buf_close(&text);
 }
 
+static size_t give_limit(void *owner, const struct http_request *head)
+{
+    (void)owner;
+    return slice_is(head->path, "/small") ? 3 : slice_is(head->path, "/large") ? 100000 : 0;
+}
+
+static void the_owner_can_set_the_limit_of_a_body(void **state)
+{
+#define POST(path, rest) "POST " path " HTTP/1.1\r\n" HOST rest
+    static const struct {
+        const char *text;
+        enum http_progress progress;
+        bool is_too_large;
+    } cases[] = {
+        {POST("/large", "Content-Length: 100000\r\n\r\n"), HTTP_READ_HEAD, false},
+        {POST("/large", "Content-Length: 100001\r\n\r\n"), HTTP_READ_ALL, true},
+        {POST("/other", "Content-Length: 100000\r\n\r\n"), HTTP_READ_BAD, false},
+        {POST("/small", "Transfer-Encoding: chunked\r\n\r\n3\r\ntea\r\n"), HTTP_READ_MORE, false},
+        {POST("/small", "Transfer-Encoding: chunked\r\n\r\n4\r\nteas\r\n"), HTTP_READ_ALL, true}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct http_reader *reader = http_reader_new();
+        struct slice text = slice_from(cases[i].text);
+        size_t used = 0;
+        http_reader_ask(reader, give_limit, NULL);
+        enum http_progress progress = http_read(reader, text, &used);
+        if (used < text.len) progress = http_read(reader, slice_skip(text, used), &used);
+        assert_int_equal(progress, cases[i].progress);
+        assert_int_equal(http_reader_request(reader)->is_too_large, cases[i].is_too_large);
+        assert_int_equal(http_reader_request(reader)->keep, !cases[i].is_too_large);
+        http_reader_free(reader);
+    }
+}
+
 static void an_upgrade_needs_both_words_in_any_case(void **state)
 {
     static const struct {
@@ -398,6 +432,7 @@ int main(void)
         cmocka_unit_test(bytes_after_a_request_are_left_for_the_next),
         cmocka_unit_test(requests_that_the_rfc_forbids_are_rejected),
         cmocka_unit_test(requests_that_are_too_large_are_rejected_early),
+        cmocka_unit_test(the_owner_can_set_the_limit_of_a_body),
         cmocka_unit_test(an_upgrade_needs_both_words_in_any_case),
         cmocka_unit_test(an_answer_has_its_length_and_says_if_the_connection_stays_open),
     };
