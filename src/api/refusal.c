@@ -10,22 +10,19 @@ static const char *explain(const struct exchange *exchange, const char *sentence
     return is_stuck ? overview->sentence : sentence;
 }
 
-void refusal_answer(struct exchange *exchange, enum chat_refusal refusal, uint32_t wait_ms)
+int refusal_status(enum chat_refusal refusal)
 {
-    const char *word = chat_refusal_word(refusal), *sentence = chat_refusal_sentence(refusal);
     switch (refusal) {
-    case CHAT_TOO_FAST: exchange_retry_after(exchange, 429, word, sentence, wait_ms); return;
-    case CHAT_ID_USED: exchange_error(exchange, 409, word, sentence); return;
+    case CHAT_TOO_FAST: return 429;
     case CHAT_BUSY:
-    case CHAT_NO_LEADER:
-        exchange_retry_after(exchange, 503, word, explain(exchange, sentence), 1000);
-        return;
-    case CHAT_NO_MESSAGE: exchange_error(exchange, 404, word, sentence); return;
-    case CHAT_NOT_YOURS: exchange_error(exchange, 403, word, sentence); return;
-    case CHAT_REMOVED: exchange_error(exchange, 410, word, sentence); return;
+    case CHAT_NO_LEADER: return 503;
+    case CHAT_NO_MESSAGE: return 404;
+    case CHAT_NOT_YOURS: return 403;
+    case CHAT_REMOVED: return 410;
+    case CHAT_ID_USED:
     case CHAT_NOT_YET:
     case CHAT_EDITS_FULL:
-    case CHAT_REACTIONS_FULL: exchange_error(exchange, 409, word, sentence); return;
+    case CHAT_REACTIONS_FULL: return 409;
     case CHAT_REACTION_INVALID:
     case CHAT_ACCEPTED:
     case CHAT_TEXT_EMPTY:
@@ -35,8 +32,20 @@ void refusal_answer(struct exchange *exchange, enum chat_refusal refusal, uint32
     case CHAT_ROOM_INVALID:
     case CHAT_DUPLICATE:
     case CHAT_NAME_TAKEN:
-    default: exchange_error(exchange, 422, word, sentence); return;
+    default: return 422;
     }
+}
+
+void refusal_answer(struct exchange *exchange, enum chat_refusal refusal, uint32_t wait_ms)
+{
+    const char *word = chat_refusal_word(refusal), *sentence = chat_refusal_sentence(refusal);
+    int status = refusal_status(refusal);
+    if (status == 429)
+        exchange_retry_after(exchange, status, word, sentence, wait_ms);
+    else if (status == 503)
+        exchange_retry_after(exchange, status, word, explain(exchange, sentence), 1000);
+    else
+        exchange_error(exchange, status, word, sentence);
 }
 
 void refusal_outdated(struct exchange *exchange, int status)

@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/text.h"
 
 /* ---- writing ---- */
 
@@ -174,7 +175,7 @@ static void set_memory(void)
     json_set_alloc_funcs(take, mem_free);
 }
 
-int json_parse(struct json **out, struct slice text, struct errmsg *errmsg)
+static int parse(struct json **out, struct slice text, size_t flags, struct errmsg *errmsg)
 {
     *out = NULL;
     if (text.len > JSON_TEXT_MAX) {
@@ -190,8 +191,8 @@ int json_parse(struct json **out, struct slice text, struct errmsg *errmsg)
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, set_memory);
     json_error_t error;
-    json_t *tree = json_loadb(text.len == 0 ? "" : text.at, text.len,
-                              JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
+    json_t *tree =
+        json_loadb(text.len == 0 ? "" : text.at, text.len, flags | JSON_DECODE_ANY, &error);
     if (tree == NULL) {
         /* jansson's message quotes the text, which may be private. The position is enough. */
         errmsg_set(errmsg, "not valid JSON at line %d, column %d", error.line, error.column);
@@ -199,6 +200,85 @@ int json_parse(struct json **out, struct slice text, struct errmsg *errmsg)
     }
     *out = (struct json *)tree;
     return 0;
+}
+
+int json_parse(struct json **out, struct slice text, struct errmsg *errmsg)
+{
+    return parse(out, text, JSON_REJECT_DUPLICATES, errmsg);
+}
+
+/* Returns the UTF-16 code unit if the text begins with \uXXXX, or else -1. */
+static int escaped_unit(struct slice text)
+{
+    int unit = 0;
+    if (text.len < 6 || text.at[0] != '\\' || text.at[1] != 'u') return -1;
+    for (size_t i = 2; i < 6; i++) {
+        char c = text.at[i];
+        int digit = c >= 'A' && c <= 'F' ? c - 'A' + 10 : slice_hex_digit(c);
+        if (digit < 0) return -1;
+        unit = unit << 4 | digit;
+    }
+    return unit;
+}
+
+/* Appends a valid form of the escape that `text` begins with. Returns the bytes it has used. */
+static size_t repair_escape(struct buf *out, struct slice text)
+{
+    int unit = escaped_unit(text);
+    size_t len = 6;
+    if (unit < 0) {
+        bool is_valid = text.len > 1 && memchr("\"\\/bfnrt", text.at[1], 8) != NULL;
+        buf_add(out, is_valid ? slice_first(text, 2) : slice_of("\\\\"));
+        return is_valid ? 2 : 1;
+    }
+    if ((unit & 0xfc00) == 0xd800 && (escaped_unit(slice_skip(text, 6)) & 0xfc00) == 0xdc00)
+        len = 12;
+    if (len == 6 && (unit & 0xf800) == 0xd800)
+        buf_add(out, slice_of("\\ufffd"));
+    else if (unit != 0)
+        buf_add(out, slice_first(text, len));
+    return len;
+}
+
+/* The same for any other character of a string. */
+static size_t repair_character(struct buf *out, struct slice text)
+{
+    unsigned char byte = (unsigned char)text.at[0];
+    struct slice rest = text;
+    text_next(&rest);
+    size_t len = text.len - rest.len;
+    if (len > 1 || (byte >= 0x20 && byte < 0x80)) {
+        buf_add(out, slice_first(text, len));
+    } else if (byte != 0) {
+        buf_add(out, slice_of("\\u00"));
+        buf_add_hex(out, &byte, 1);
+    }
+    return len;
+}
+
+int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errmsg)
+{
+    struct buf repaired;
+    bool inside_string = false;
+    if (slice_starts(text, slice_of("\xef\xbb\xbf"))) text = slice_skip(text, 3);
+    int err = parse(out, text, 0, errmsg);
+    if (err != ERR_FORMAT) return err;
+
+    buf_init(&repaired, 6 * text.len);
+    while (text.len > 0) {
+        size_t len = 1;
+        if (text.at[0] == '"') inside_string = !inside_string;
+        if (!inside_string)
+            buf_add_char(&repaired, text.at[0]);
+        else if (text.at[0] == '\\')
+            len = repair_escape(&repaired, text);
+        else
+            len = repair_character(&repaired, text);
+        text = slice_skip(text, len);
+    }
+    err = parse(out, buf_slice(&repaired), 0, errmsg);
+    buf_close(&repaired);
+    return err;
 }
 
 void json_free(struct json *json)

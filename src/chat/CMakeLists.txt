@@ -1,5 +1,6 @@
 livetea_floor(chat
     SOURCES kinds.c ids.c command.c event.c event_json.c duplicates.c rate.c programs.c chat.c changes.c removals.c search.c read_model.c
+        split.c
     BELOW base
     USES PkgConfig::MSGPACK)
 # A search looks at every message of the history: -O3 compares many bytes at once.

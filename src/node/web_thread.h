@@ -50,6 +50,7 @@ struct web_thread {
     const struct overview *overview;
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
     bool is_draining;
+    size_t hooks_held; /* bytes of text that incoming webhooks are sending: api/slack_hook.c */
 
     /* ---- private to web_thread.c ---- */
     uv_thread_t thread;

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "api/slack.h"
+#include "api/slack_body.h"
 
 static const char *shown(const char *payload)
 {
@@ -74,6 +75,8 @@ static void text_keeps_its_meaning(void **state)
         {"`<https://x.example|*y*>`", "`<https://x.example|*y*>`"},
         {"*<https://x.example|y>*", "**y** https://x.example"},
         {"a <> b, Vec<String>, 3 < 4 and 5 > 4", "a <> b, Vec<String>, 3 < 4 and 5 > 4"},
+        {":+1::zap::no_entry::no_entry_sign::no_entr:::", "👍⚡⛔🚫:no_entr:::"},
+        {"1 < 2 on <https://x.example|a < b>", "1 < 2 on a < b https://x.example"},
         {"a < b, `, * and ~ alone", "a < b, `, * and ~ alone"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -178,13 +181,52 @@ static void nothing_is_dropped(void **state)
                         "https://x.example/?a&b is **down**");
 }
 
+static void bodies_are_found_and_repaired(void **state)
+{
+    static const struct {
+        struct slice body;
+        const char *text; /* NULL: the body is refused */
+    } cases[] = {
+        {SLICE("{\"text\":\"a\r\n\tb\0c\"}"), "a\r\n\tbc"},
+        {SLICE("\xef\xbb\xbf{\"text\":\"old\",\"text\":\"a=b\"}"), "a=b"},
+        {SLICE("{\"text\":\"bl\xe5 blå \xef\xbf\xbd\"}"), "blå blå \xef\xbf\xbd"},
+        {SLICE("{\"text\":\"\\uD83D\\uDD25\\u0000\\udd25\\ud83d\"}"), "🔥\xef\xbf\xbd\xef\xbf\xbd"},
+        {SLICE("{\"text\":\"\\\"C:\\users\\Kari\\\\\\\"\\\n\"}"), "\"C:\\users\\Kari\\\"\\\n"},
+        {SLICE("payload={\"text\":\"95% full+%26 5%\"}"), "95% full & 5%"},
+        {SLICE("xpayload=1&a=%&payload=%7B%22text%22%3A%22x%22%7D&b={}"), "x"},
+        {SLICE("payload={\"text\":\"R&D\"}&a=1"), "R&D"},
+        {SLICE(
+             "--b\r\nContent-Disposition: form-data; name=\"f\"; filename=\"payload\"\r\n\r\n1\r\n"
+             "--b\r\nContent-Disposition: form-data; name=\"payload\"\r\nContent-Type: a/b\r\n\r\n"
+             "{\"text\":\"1+1 %41\"}\r\n--b--\r\n"),
+         "1+1 %41"},
+        {SLICE(""), NULL},
+        {SLICE("--"), NULL},
+        {SLICE("--b\r\n\r\n--b--"), NULL},
+        {SLICE("text=x"), NULL},
+        {SLICE("payload="), NULL},
+        {SLICE("payload=%"), NULL},
+        {SLICE("{\"text\":\"\\"), NULL},
+        {SLICE("{\"text\":\"\\ud83d"), NULL}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct json *payload = NULL;
+        assert_int_not_equal(json_parse(&payload, cases[i].body, NULL), 0);
+        int err = slack_body_parse(&payload, cases[i].body, NULL);
+        if (err != (cases[i].text == NULL ? ERR_FORMAT : 0)) fail_msg("case %zu: %d", i, err);
+        if (!slice_is(json_slice(json_get(payload, "text")), cases[i].text))
+            fail_msg("case %zu", i);
+        json_free(payload);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_keeps_its_meaning), cmocka_unit_test(what_tools_have_sent),
         cmocka_unit_test(alertmanager),           cmocka_unit_test(grafana),
         cmocka_unit_test(grafana_with_blocks),    cmocka_unit_test(repositories),
-        cmocka_unit_test(nothing_is_dropped),
+        cmocka_unit_test(nothing_is_dropped),     cmocka_unit_test(bodies_are_found_and_repaired),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

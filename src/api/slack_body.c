@@ -1,0 +1,98 @@
+#include "api/slack_body.h"
+
+#include "base/text.h"
+
+enum { DELIMITER_MAX = 72 }; /* bytes: two hyphens and a boundary (RFC 2046) */
+
+/* The position of the first `word` in `text`, or text.len. */
+static size_t find(struct slice text, struct slice word)
+{
+    const char *found = text.len < word.len ? NULL : memmem(text.at, text.len, word.at, word.len);
+    return found == NULL ? text.len : (size_t)(found - text.at);
+}
+
+static int no_payload(struct errmsg *errmsg)
+{
+    errmsg_set(errmsg, "it is neither JSON nor a form with the field 'payload'");
+    return ERR_FORMAT;
+}
+
+/* ---- multipart forms ---- */
+
+static bool is_payload_part(struct slice headers)
+{
+    while (headers.len > 0) {
+        struct slice parameters = slice_cut(&headers, '\r');
+        while (parameters.len > 0) {
+            struct slice one = slice_trim(slice_cut(&parameters, ';'));
+            if (slice_is(one, "name=\"payload\"") || slice_is(one, "name=payload")) return true;
+        }
+    }
+    return false;
+}
+
+/* The body's first line is the delimiter, which also ends each part. */
+static int parse_multipart(struct json **payload, struct slice body, struct errmsg *errmsg)
+{
+    char bytes[2 + DELIMITER_MAX] = {'\r', '\n'};
+    struct slice first = slice_first(body, slice_find(body, '\r'));
+    if (first.len > DELIMITER_MAX) return no_payload(errmsg);
+    memcpy(bytes + 2, first.at, first.len);
+    struct slice delimiter = slice_make(bytes, 2 + first.len);
+    for (struct slice rest = slice_skip(body, first.len); rest.len > 0;) {
+        struct slice part = slice_first(rest, find(rest, delimiter));
+        struct slice headers = slice_first(part, find(part, slice_of("\r\n\r\n")));
+        if (is_payload_part(headers))
+            return json_parse_lenient(payload, slice_skip(part, headers.len + 4), errmsg);
+        rest = slice_skip(rest, part.len + delimiter.len);
+    }
+    return no_payload(errmsg);
+}
+
+/* ---- URL-encoded forms ---- */
+
+/* Decodes and parses a field's value. A "%" that begins no escape stays. */
+static int parse_value(struct json **payload, struct slice value, struct errmsg *errmsg)
+{
+    struct buf decoded;
+    buf_init(&decoded, value.len);
+    while (value.len > 0) {
+        size_t len = value.at[0] == '%' ? 3 : slice_find(value, '%');
+        if (!text_unescape_url(&decoded, slice_first(value, len), true)) {
+            buf_add_char(&decoded, '%');
+            len = 1;
+        }
+        value = slice_skip(value, len);
+    }
+    int err = json_parse_lenient(payload, buf_slice(&decoded), errmsg);
+    buf_close(&decoded);
+    return err;
+}
+
+static int parse_form(struct json **payload, struct slice rest, struct errmsg *errmsg)
+{
+    static const struct slice name = SLICE("payload=");
+    while (rest.len > 0 && !slice_starts(rest, name))
+        slice_cut(&rest, '&');
+    if (rest.len == 0) return no_payload(errmsg);
+    rest = slice_skip(rest, name.len);
+    struct slice value = slice_first(rest, slice_find(rest, '&'));
+    int err = parse_value(payload, value, errmsg);
+    if (err == 0 || value.len == rest.len) return err;
+    /* `curl -d` encodes nothing, so the "&" may belong to the JSON text. */
+    const char *end = memrchr(rest.at + value.len, '}', rest.len - value.len);
+    if (end == NULL) return err;
+    return parse_value(payload, slice_first(rest, (size_t)(end - rest.at) + 1), errmsg);
+}
+
+int slack_body_parse(struct json **payload, struct slice body, struct errmsg *errmsg)
+{
+    struct slice start = body;
+    *payload = NULL;
+    if (slice_starts(start, slice_of("\xef\xbb\xbf"))) start = slice_skip(start, 3);
+    while (start.len > 0 && memchr(" \t\r\n", start.at[0], 4) != NULL)
+        start = slice_skip(start, 1);
+    if (slice_starts(start, slice_of("--"))) return parse_multipart(payload, start, errmsg);
+    bool is_form = slice_find(start, '=') < start.len && memchr("{[\"", start.at[0], 3) == NULL;
+    return is_form ? parse_form(payload, start, errmsg) : json_parse_lenient(payload, body, errmsg);
+}
