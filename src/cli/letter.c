@@ -1,6 +1,7 @@
 #include "cli/letter.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -82,6 +83,7 @@ static int read_words(struct letter *letter, size_t words_max, int argc, char *c
         case LETTER_NODE: letter->admin.nodes = value; break;
         case LETTER_ID: letter->id = value; break;
         case LETTER_TOKEN: letter->token_file = value; break;
+        case LETTER_NO_WAIT: letter->is_impatient = true; break;
         default: letter->more[place - LETTER_OPTIONS] = value == NULL ? "" : value; break;
         }
     }
@@ -91,7 +93,7 @@ int letter_open(struct letter *letter, const struct cli *cli, const struct cli_c
                 size_t words_max, int argc, char *const *argv)
 {
     *letter = (struct letter){.admin = {.cli = cli, .command = command->name}, .command = command};
-    buf_init(&letter->text, CHAT_TEXT_MAX);
+    buf_init(&letter->text, LETTER_INPUT_MAX);
     buf_init(&letter->path, LETTER_PATH_MAX);
     buf_init(&letter->body, BODY_MAX);
     buf_add_char(&letter->body, '{');
@@ -112,20 +114,77 @@ void letter_close(struct letter *letter)
     buf_close(&letter->body);
 }
 
-int letter_take_text(struct letter *letter, const char *word)
+static bool is_between(struct slice text, size_t place, char first, char last)
+{
+    return place < text.len && text.at[place] >= first && text.at[place] <= last;
+}
+
+/* Returns the length of the escape sequence (ECMA-48) that the text begins with. */
+static size_t escape_len(struct slice text)
+{
+    size_t len = 1;
+    if (slice_starts(text, slice_of("\033]"))) {
+        /* A title or a link. It ends before BEL or another escape sequence. */
+        while (len < text.len && strchr("\a\033\n", text.at[len]) == NULL)
+            len++;
+        return len;
+    }
+    bool has_parameters = slice_starts(text, slice_of("\033["));
+    if (has_parameters) len++;
+    while (is_between(text, len, ' ', has_parameters ? '?' : '/'))
+        len++;
+    return is_between(text, len, '0', '~') ? len + 1 : len;
+}
+
+/* Appends a program's output without escape sequences, control characters and line feeds at its
+ * end. CR LF becomes LF, and so does the CR of a progress display. */
+static void add_cleaned(struct buf *out, struct slice rest)
+{
+    bool has_return = false;
+    while (rest.len > 0) {
+        unsigned char c = (unsigned char)rest.at[0];
+        if (c == '\r') has_return = true;
+        if (c == '\n' || c == '\t' || (c >= ' ' && c != 0x7f)) {
+            if (has_return && c != '\n' && out->len > 0 && out->at[out->len - 1] != '\n')
+                buf_add_char(out, '\n');
+            buf_add_char(out, rest.at[0]);
+            has_return = false;
+        }
+        rest = slice_skip(rest, c == '\033' ? escape_len(rest) : 1);
+    }
+    while (out->len > 0 && out->at[out->len - 1] == '\n')
+        out->len--;
+}
+
+static int read_input(struct letter *letter)
 {
     const struct cli *cli = letter->admin.cli;
     char block[4096];
+    struct buf input;
     size_t got;
-    if (word != NULL) buf_add(&letter->text, slice_from(word));
-    while (word == NULL && (got = fread(block, 1, sizeof block, cli->in)) > 0)
-        buf_append(&letter->text, block, got);
-    if (word == NULL && ferror(cli->in)) return wrong(letter, "standard input cannot be read");
-    if (letter->text.overflowed)
-        return cli_usage_error(cli, letter->command->name, "the text is longer than %d bytes",
-                               (int)CHAT_TEXT_MAX);
-    while (word == NULL && letter->text.len > 0 && letter->text.at[letter->text.len - 1] == '\n')
-        letter->text.len--;
+    buf_init(&input, LETTER_INPUT_MAX);
+    while (!input.overflowed && (got = fread(block, 1, sizeof block, cli->in)) > 0)
+        buf_append(&input, block, got);
+    bool is_too_long = input.overflowed;
+    add_cleaned(&letter->text, buf_slice(&input));
+    buf_close(&input);
+    if (ferror(cli->in)) return wrong(letter, "standard input cannot be read");
+    if (!is_too_long) return 0;
+    return cli_usage_error(cli, letter->command->name, "standard input is longer than %d bytes",
+                           (int)LETTER_INPUT_MAX);
+}
+
+int letter_take_text(struct letter *letter, const char *word)
+{
+    const char *hint = letter->too_long_hint;
+    int most = letter->is_split ? LETTER_INPUT_MAX : CHAT_TEXT_MAX;
+    int code = word == NULL ? read_input(letter) : 0;
+    if (code != 0) return code;
+    buf_add(&letter->text, slice_from(word));
+    if (letter->text.overflowed || letter->text.len > (size_t)most)
+        return cli_usage_error(letter->admin.cli, letter->command->name,
+                               "the text is longer than %d bytes%s%s", most,
+                               hint == NULL ? "" : ". ", hint == NULL ? "" : hint);
     return text_valid(buf_slice(&letter->text)) ? 0 : wrong(letter, "the text must be UTF-8");
 }
 
@@ -203,7 +262,36 @@ static int judge(struct letter *letter, const struct client_answer *answer)
         return admin_tell(&letter->admin, 0, answer, NULL);
     if (answer->status != 503 || !standing_tell(cli, name, &letter->admin.client, undone))
         cli_tell_answer(cli, name, answer);
+    if (letter->too_long_hint != NULL && client_answer_is(answer, "too_long"))
+        fprintf(cli->err, "%s\n", letter->too_long_hint);
     return CLI_REFUSED;
+}
+
+/* The later messages of a split text derive their ids from the first one's. So the same command
+ * with the same --id sends only those that are missing. */
+static void add_id(struct letter *letter)
+{
+    char derived[COMMAND_KEY_MAX];
+    snprintf(derived, sizeof derived, "%016" PRIx64 "-%u", hash_fnv1a(slice_from(letter->id)),
+             letter->part);
+    json_add_text(&letter->body, "id", slice_from(letter->part == 0 ? letter->id : derived));
+}
+
+/* Sends the request, and again after the time that each 429 names. */
+static int ask(struct letter *letter, const struct client_request *request,
+               struct client_answer *answer, struct errmsg *errmsg)
+{
+    unsigned left_s = letter->is_impatient ? 0 : LETTER_WAIT_MAX_S;
+    for (bool was_sent = false;;) {
+        int rv = letter->is_signed ? admin_ask(&letter->admin, request, answer, errmsg)
+                                   : client_ask(&letter->admin.client, request, answer, errmsg);
+        was_sent = was_sent || answer->was_sent;
+        answer->was_sent = was_sent;
+        unsigned wait_s = answer->retry_after_s;
+        if (rv != 0 || answer->status != 429 || wait_s == 0 || wait_s > left_s) return rv;
+        left_s -= wait_s;
+        admin_rest(1000 * wait_s);
+    }
 }
 
 int letter_send(struct letter *letter, const char *method)
@@ -211,8 +299,8 @@ int letter_send(struct letter *letter, const char *method)
     struct client_answer answer;
     struct errmsg errmsg;
     struct buf *body = &letter->body;
-    int code, rv;
-    json_add_text(body, "id", slice_from(letter->id));
+    int code;
+    add_id(letter);
     if (letter->sender != NULL) json_add_text(body, "sender", slice_from(letter->sender));
     buf_add_char(body, '}');
     if (letter->path.overflowed || body->overflowed)
@@ -221,14 +309,9 @@ int letter_send(struct letter *letter, const char *method)
                                      .path = buf_slice(&letter->path),
                                      .body = buf_slice(body),
                                      .deadline_ms = SEND_DEADLINE_MS};
+    if (letter->token[0] != '\0') request.bearer = letter->token;
     client_answer_init(&answer);
-    if (letter->is_signed) {
-        rv = admin_ask(&letter->admin, &request, &answer, &errmsg);
-    } else {
-        request.bearer = letter->token[0] == '\0' ? NULL : letter->token;
-        rv = client_ask(&letter->admin.client, &request, &answer, &errmsg);
-    }
-    if (rv == 0) {
+    if (ask(letter, &request, &answer, &errmsg) == 0) {
         code = judge(letter, &answer);
     } else if (answer.was_sent) {
         code = tell_unknown(letter, errmsg.text);
@@ -237,5 +320,6 @@ int letter_send(struct letter *letter, const char *method)
         code = CLI_UNREACHABLE;
     }
     client_answer_close(&answer);
+    buf_truncate(body, strlen("{"));
     return cli_finish(letter->admin.cli, code);
 }

@@ -3,6 +3,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
+#include "chat/split.h"
 #include "cli/letter.h"
 
 #define EXIT_WORDS                                                             \
@@ -26,29 +27,52 @@ static int add_message(struct letter *letter)
 
 /* ---- send ---- */
 
-enum { SEND_AS = LETTER_OPTIONS, SEND_REPLY };
+enum { SEND_AS = LETTER_OPTIONS, SEND_REPLY, SEND_SPLIT };
 static const struct option_spec send_options[] = {
     LETTER_OPTION_ROWS, [SEND_AS] = AS_ROW,
     [SEND_REPLY] = {.name = "reply-to",
                     .argument = "N",
-                    .help = "The number of the message that this one answers."}};
+                    .help = "The number of the message that this one answers."},
+    [SEND_SPLIT] = {.name = "split", .help = "Send a long text as several messages."}};
+
+/* Sends the text as one message or, with --split, as several. `reply_to`: 0 = no reply. */
+static int send_text(struct letter *letter, uint64_t reply_to)
+{
+    struct slice rest = buf_slice(&letter->text);
+    struct slice text = letter->is_split ? split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX) : rest;
+    int code;
+    do {
+        json_add_text(&letter->body, "text", text);
+        if (reply_to != 0 && letter->part == 0) json_add_u64(&letter->body, "reply_to", reply_to);
+        code = letter_send(letter, "POST");
+        if (code != 0 || !letter->is_split) break;
+        letter->part++;
+        text = split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX);
+    } while (text.len > 0);
+    if (code != 0 && letter->part > 0)
+        fprintf(letter->admin.cli->err,
+                "livetea send: Only a part of the text was sent. To send the rest, repeat the "
+                "command with --id %s\n",
+                letter->id);
+    return code;
+}
 
 static int run_send(const struct cli *cli, int argc, char *const *argv)
 {
     struct letter letter;
-    uint64_t reply_to;
+    uint64_t reply_to = 0;
     int code = letter_open(&letter, cli, &send_command, 2, argc, argv);
     letter.sender = letter.more[SEND_AS - LETTER_OPTIONS];
     const char *reply = letter.more[SEND_REPLY - LETTER_OPTIONS];
+    letter.is_split = letter.more[SEND_SPLIT - LETTER_OPTIONS] != NULL;
+    if (!letter.is_split) letter.too_long_hint = "Use --split to send it as several messages.";
     if (code == 0) code = letter_take_sender(&letter);
     if (code == 0 && reply != NULL) code = letter_take_number(&letter, reply, &reply_to);
     if (code == 0) code = letter_take_text(&letter, letter.words[1]);
     if (code == 0) {
         letter_add_room(&letter.path, letter.words[0]);
         buf_add(&letter.path, slice_of("/messages"));
-        json_add_text(&letter.body, "text", buf_slice(&letter.text));
-        if (reply != NULL) json_add_u64(&letter.body, "reply_to", reply_to);
-        code = letter_send(&letter, "POST");
+        code = send_text(&letter, reply_to);
     }
     letter_close(&letter);
     return code;
@@ -56,9 +80,11 @@ static int run_send(const struct cli *cli, int argc, char *const *argv)
 
 const struct cli_command send_command = {
     .name = "send",
-    .arguments = "ROOM [TEXT] [--as NAME] [--id KEY] [--reply-to N]",
+    .arguments = "ROOM [TEXT] [--as NAME] [--id KEY] [--reply-to N] [--split]",
     .summary = "sends one message: TEXT, or standard input",
     .help = "Prints the message's number once a majority of the nodes has stored it.\n"
+            "Removes colour codes and other control characters from standard input. With --split,\n"
+            "a text is cut into messages of up to 4000 characters, and each number is printed.\n"
             "Exit: 0 sent, 1 refused, 4 no node could be reached,\n"
             "5 result unknown (try again with the same --id).",
     .options = send_options,

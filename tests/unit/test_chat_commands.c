@@ -11,7 +11,13 @@ static void send_reports_what_became_of_the_message(void **state)
            words, 1, "", "livetea send: Too long.\n", NULL);
     expect(
         ANSWERS("HTTP/1.1 429 No\r\nRetry-After: 3\r\n\r\n{\"message\":\"Slow down a little.\"}"),
-        words, 1, "", "Slow down a little. Try again in 3 s.", NULL);
+        WORDS("send", "lobby", "hello", "--no-wait"), 1, "",
+        "Slow down a little. Try again in 3 s.", NULL);
+    expect(ANSWERS("HTTP/1.1 429 No\r\nRetry-After: 61\r\n\r\n{\"message\":\"Slow down.\"}"), words,
+           1, "", "Slow down. Try again in 61 s.", NULL);
+    expect(ANSWERS("HTTP/1.1 429 No\r\nRetry-After: 1\r\n\r\n{}",
+                   "HTTP/1.1 201 Created\r\n\r\n{\"number\":7}"),
+           words, 0, "7\n", NULL, "\"id\":\"k1\",\"sender\":\"kari\"}POST ");
     const char *nobody =
         "HTTP/1.1 503 No\r\n\r\n{\"error\":\"no_leader\",\"message\":\"Not sent: no "
         "leader.\"}";
