@@ -8,6 +8,7 @@
 #include "api/admin_check.h"
 #include "api/login.h"
 #include "api/site.h"
+#include "api/slack_hook.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "live/channel.h"
@@ -224,6 +225,7 @@ static void on_closed(void *owner, struct conn *conn, enum conn_end end)
 struct conn_handler api_handler(struct api *api)
 {
     return (struct conn_handler){.owner = api,
+                                 .body_max = slack_hook_body_max,
                                  .on_request = on_request,
                                  .on_upgrade = on_upgrade,
                                  .on_message = on_message,

@@ -59,6 +59,8 @@ struct conn_counters { /* of one thread, which alone may read them */
 
 struct conn_handler { /* the loop's thread calls each of these as its last step */
     void *owner;
+    /* Sets the limit for a large body. NULL = HTTP_BODY_MAX for all requests. */
+    http_body_max_fn body_max;
     /* A complete request. Answer it with http_respond, now or later. If the connection ends first,
      * on_closed is called. After HTTP_ANSWER_MAX_MS the client gets 504, because nobody knows what
      * the owner has done or will still do. */

@@ -320,6 +320,7 @@ struct slice conn_take_request(struct conn *conn, struct slice bytes)
 
     if (conn->http == NULL) {
         conn->http = http_reader_new();
+        http_reader_ask(conn->http, conn->server->handler.body_max, conn->server->handler.owner);
         /* The deadline for the first request counts from accept. */
         if (conn->phase == PHASE_NEXT) {
             conn->since_ms = conn_now(conn->server);
@@ -341,6 +342,7 @@ struct slice conn_take_request(struct conn *conn, struct slice bytes)
             conn_queue(conn, shared_copy(slice_of("HTTP/1.1 100 Continue\r\n\r\n")), true);
         }
     } else if (progress == HTTP_READ_ALL) {
+        if (http_reader_request(conn->http)->is_too_large) used = bytes.len;
         conn->has_more = used < bytes.len;
         conn_dispatch(conn);
     }
