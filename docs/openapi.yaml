@@ -688,8 +688,9 @@ components:
     NotNow:
       description: |
         Nothing was done. Try again later, or at another node. `too_fast` (429): the sender has
-        reached `chat.rate`. `busy`: too much is under way. `no_leader`: there is no majority, or no
-        leader yet. `catching_up`: this node lacks messages. `joining`: it is not a member yet.
+        reached `chat.rate`, or a bot its higher limit (hooks.md).
+        `busy`: too much is under way. `no_leader`: there is no majority, or no leader yet.
+        `catching_up`: this node lacks messages. `joining`: it is not a member yet.
         `starting`, `stopping`, `unreadable`: see `message`.
       headers: {Retry-After: {required: true, description: Seconds, schema: {type: integer}}}
       content: *reason
@@ -870,7 +871,7 @@ components:
       type: object
       description: |
         Unknown values are `null`. So are *private* ones, unless the reader may see them (operations.md).
-      required: [cluster, node, raft, backfill, members, chat, web, latency_ms, events, hooks]
+      required: [cluster, node, raft, backfill, members, chat, web, latency_ms, events, hooks, refused_webhooks]
       properties:
         cluster:
           type: object
@@ -1067,3 +1068,14 @@ components:
               behind: {type: integer, nullable: true, description: How many events it lacks}
               stuck: {type: boolean, description: Events have waited 20 s without any progress}
               problem: *text_or_null
+        refused_webhooks:
+          type: array
+          description: '*Private.* Incoming webhooks that this node has refused since it started, by bot'
+          items:
+            type: object
+            required: [bot, count, last_at, last_error]
+            properties:
+              bot: *text
+              count: *count
+              last_at: *time
+              last_error: {type: string, example: bad_json}

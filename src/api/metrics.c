@@ -283,6 +283,18 @@ static void add_webhooks(struct buf *out, const struct report *report)
     }
 }
 
+static void add_refused_webhooks(struct buf *out, const struct web_counters *web)
+{
+    static const char name[] = "livetea_incoming_webhooks_refused_total";
+    char labels[PROGRAM_NAME_MAX + 16];
+    if (web->refusals_used > 0)
+        add_head(out, name, "counter", "Refused requests to this bot's webhook.");
+    for (size_t i = 0; i < web->refusals_used; i++) {
+        snprintf(labels, sizeof labels, "bot=\"%s\"", web->refusals[i].bot);
+        add_value(out, name, labels, web->refusals[i].count);
+    }
+}
+
 static void add_process(struct buf *out, const struct metrics_input *input)
 {
     const struct process_figures *process = input->process;
@@ -321,6 +333,7 @@ void metrics_write(struct buf *out, const struct metrics_input *input)
     add_browsers(out, report);
     add_http(out, &report->web);
     add_webhooks(out, report);
+    add_refused_webhooks(out, &report->web);
     add_process(out, input);
 }
 

@@ -43,7 +43,7 @@ static void end(struct hook *hook)
 /* ---- refusals ---- */
 
 /* Every refusal ends here, after its response. Most tools neither retry nor report it, so the log
- * may be the only trace of a lost alert. */
+ * and the counter may be the only trace of a lost alert. */
 static void end_refused(struct hook *hook, int status, const char *cause)
 {
     char bot[6 * PROGRAM_NAME_MAX], room[6 * ROOM_CODE_POINTS_MAX + 3];
@@ -53,6 +53,11 @@ static void end_refused(struct hook *hook, int status, const char *cause)
              "bot=%s room=%s status=%d cause=%s",
              log_quote(bot, sizeof bot, buf_slice(&hook->sender)),
              log_quote(room, sizeof room, buf_slice(&hook->room)), status, cause);
+    if (hook->sender.len > 0) {
+        struct bot_refusals one = {.count = 1, .last_at_ms = clock_wall_ms(), .last_cause = cause};
+        memcpy(one.bot, hook->sender.at, hook->sender.len);
+        web_counters_add_refusals(&hook->thread->counters, &one);
+    }
     end(hook);
 }
 

@@ -347,6 +347,23 @@ static void add_hooks(struct buf *out, const struct report *report, const struct
     buf_add_char(out, ']');
 }
 
+static void add_refused_webhooks(struct buf *out, const struct web_counters *web,
+                                 const struct status_view *view)
+{
+    json_add_key(out, "refused_webhooks");
+    buf_add_char(out, '[');
+    for (size_t i = 0; i < web->refusals_used && view->has_inside; i++) {
+        const struct bot_refusals *refusals = &web->refusals[i];
+        open_object(out, NULL);
+        json_add_text(out, "bot", slice_from(refusals->bot));
+        json_add_u64(out, "count", refusals->count);
+        add_second(out, "last_at", refusals->last_at_ms);
+        json_add_text(out, "last_error", slice_from(refusals->last_cause));
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+}
+
 void status_write(struct buf *out, const struct report *report, const struct status_view *view)
 {
     buf_add_char(out, '{');
@@ -358,6 +375,7 @@ void status_write(struct buf *out, const struct report *report, const struct sta
     add_figures(out, report);
     add_happened(out, report);
     add_hooks(out, report, view);
+    add_refused_webhooks(out, &report->web, view);
     buf_add_char(out, '}');
 }
 

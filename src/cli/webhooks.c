@@ -1,4 +1,4 @@
-/* The command `webhooks`: lists the outgoing webhooks, and skips events that one rejects. */
+/* The command `webhooks`: shows the state of webhooks, and skips events that one rejects. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -41,8 +41,23 @@ static void add_problem(struct buf *out, const struct json *webhook)
     buf_printf(out, " %" PRId64 "\n", number + 1);
 }
 
-static void print_list(FILE *file, const struct json *webhooks)
+static void add_refusals(struct buf *out, const struct json *refusals)
 {
+    int64_t count = 0;
+    json_to_i64(json_get(refusals, "count"), &count);
+    buf_add(out, slice_of("\nIncoming webhooks of "));
+    table_add_plain(out, json_slice(json_get(refusals, "bot")));
+    buf_printf(out, ": this node has refused %" PRId64 ", the last one at ", count);
+    table_add_plain(out, json_slice(json_get(refusals, "last_at")));
+    buf_add(out, slice_of(" with "));
+    table_add_plain(out, json_slice(json_get(refusals, "last_error")));
+    buf_add_char(out, '\n');
+}
+
+static void print_list(FILE *file, const struct json *status)
+{
+    const struct json *webhooks = json_get(status, "hooks");
+    const struct json *refused = json_get(status, "refused_webhooks");
     struct table table;
     struct buf out;
     buf_init(&out, OUT_MAX);
@@ -54,9 +69,14 @@ static void print_list(FILE *file, const struct json *webhooks)
         table_set_number(&table, BEHIND, json_get(webhook, "behind"));
         table_set(&table, STATE, slice_from(state_of(webhook)));
     }
-    table_print(&table, &out);
+    if (json_count(webhooks) > 0)
+        table_print(&table, &out);
+    else
+        buf_add(&out, slice_of("This node has no outgoing webhooks.\n"));
     for (size_t i = 0; i < json_count(webhooks); i++)
         add_problem(&out, json_at(webhooks, i));
+    for (size_t i = 0; i < json_count(refused); i++)
+        add_refusals(&out, json_at(refused, i));
     fwrite(out.at, 1, out.len, file);
     table_close(&table);
     buf_close(&out);
@@ -73,7 +93,7 @@ static int list(struct admin *admin)
                 status == NULL ? errmsg.text : STANDING_HIDDEN_WORDS);
         code = status == NULL ? CLI_UNREACHABLE : CLI_REFUSED;
     } else {
-        print_list(admin->cli->out, json_get(status, "hooks"));
+        print_list(admin->cli->out, status);
     }
     json_free(status);
     return code;
@@ -127,7 +147,7 @@ static int run_webhooks(const struct cli *cli, int argc, char *const *argv)
 const struct cli_command webhooks_command = {
     .name = "webhooks",
     .arguments = "[skip NAME NUMBER]",
-    .summary = "lists the outgoing webhooks; skips events that one rejects",
+    .summary = "shows stuck and refused webhooks; skips events that a server rejects",
     .help = "skip  gives up on all events up to NUMBER that NAME has not received\n"
             "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown (check the list).",

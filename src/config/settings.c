@@ -356,8 +356,8 @@ const struct setting settings[] = {
     {"chat", "message_max", "N", COUNT_AT(chat.message_max, 1, CHAT_TEXT_CODE_POINTS_MAX),
      .fallback = "4000", .help = "Characters in one message. Must be the same on all nodes."},
     {"chat", "rate", "N", COUNT_AT(chat.rate, 0, 100000), .fallback = "10",
-     .help = "Messages that one sender may send in rate_window; 0 = no limit. Must be the same on "
-             "all nodes."},
+     .help = "Messages that one sender may send in rate_window; 0 = no limit. A bot may send 100 "
+             "times as many at once in each room. Must be the same on all nodes."},
     {"chat", "rate_window", "TIME", DURATION_AT(chat.rate_window_ms, 100, 3600000),
      .fallback = "10s", .help = "The period for rate."},
     {"log", "level", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.level),

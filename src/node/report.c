@@ -16,3 +16,20 @@ void report_unref(struct report *report)
     shared_unref(report->programs.list);
     mem_free(report);
 }
+
+void web_counters_add_refusals(struct web_counters *counters, const struct bot_refusals *more)
+{
+    struct bot_refusals *oldest = counters->refusals;
+    for (size_t i = 0; i < counters->refusals_used; i++) {
+        struct bot_refusals *known = &counters->refusals[i];
+        if (known->last_at_ms < oldest->last_at_ms) oldest = known;
+        if (strcmp(known->bot, more->bot) != 0) continue;
+        uint64_t count = known->count + more->count;
+        if (more->last_at_ms >= known->last_at_ms) *known = *more;
+        known->count = count;
+        return;
+    }
+    if (counters->refusals_used < PROGRAMS_MAX)
+        oldest = &counters->refusals[counters->refusals_used++];
+    *oldest = *more;
+}

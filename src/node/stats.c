@@ -69,6 +69,8 @@ void stats_web(const struct stats *stats, struct web_counters *sum)
         const struct web_counters *from = &stats->threads[i];
         add_conn(&sum->conn, &from->conn);
         add_http_counts(sum, from);
+        for (size_t k = 0; k < from->refusals_used; k++)
+            web_counters_add_refusals(sum, &from->refusals[k]);
         sum->views += from->views;
         sum->subscriptions += from->subscriptions;
         sum->rooms_shown += from->rooms_shown;

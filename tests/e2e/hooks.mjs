@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Cluster } from '../lib/cluster.mjs';
-import { assertError, json, post, postJson, raw, statusOf } from '../lib/http.mjs';
+import { assertError, json, post, postJson, raw, request, statusOf } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -108,4 +108,7 @@ test('invalid requests get the reason, and are logged without the token', async 
   assert.match(node.log(), /webhook refused bot="alarm" room="ops" status=400 cause=bad_json/);
   assert.match(node.log(), /unknown token refused bot="" room="ops" status=401 cause=unauthorized/);
   assert.doesNotMatch(node.log(), /lvt_/);
+  await until('the last refusal is shown', async () =>
+    /Incoming webhooks of alarm: this node has refused 3, the last one at \S+ with invalid_room\n/.test((await cluster.cli(['webhooks'])).out));
+  assert.match((await request(`${node.url}/metrics`)).text, /^livetea_incoming_webhooks_refused_total\{bot="alarm"\} 3$/m);
 });
