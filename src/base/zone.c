@@ -39,7 +39,7 @@ struct zone_rules {
     int64_t first_ms; /* offset before the first change */
     struct yearly yearly;
     size_t count;
-    struct change changes[]; /* from 1970 on, in order, each to a different offset */
+    struct change changes[]; /* from 1970 on, in order; only the last may keep the offset */
 };
 
 /* ---- looking up ---- */
@@ -249,13 +249,16 @@ static bool is_offset(const char *type)
     return offset_s >= -OFFSET_MAX_S && offset_s <= OFFSET_MAX_S;
 }
 
-/* Reads the changes. `data` has the size that `block` states. */
-static bool read_changes(struct zone_rules *rules, const struct block *block, const char *data)
+/* Reads the changes and the rule for later years, which may be empty. `data` has the size that
+ * `block` states. */
+static bool read_rules(struct zone_rules *rules, const struct block *block, const char *data,
+                       struct slice rule)
 {
     const char *which = data + 8 * block->times, *types = which + block->times;
     int64_t offset_ms = load(types, 4) * 1000, before_s = INT64_MIN;
     for (size_t i = 0; i < block->types; i++)
         if (!is_offset(types + TYPE_SIZE * i)) return false;
+    if (rule.len > 0 && !read_yearly(&rules->yearly, rule)) return false;
     rules->first_ms = offset_ms;
     for (size_t i = 0; i < block->times; i++) {
         int64_t at_s = load(data + 8 * i, 8);
@@ -263,13 +266,15 @@ static bool read_changes(struct zone_rules *rules, const struct block *block, co
         if (type >= block->types || at_s > last_s || at_s <= before_s) return false;
         before_s = at_s;
         int64_t next_ms = load(types + TYPE_SIZE * type, 4) * 1000;
+        /* The rule applies from the last change on, even if that keeps the offset (RFC 8536). */
+        bool begins_rule = i + 1 == block->times && rules->yearly.has_summer;
         if (at_s <= 0)
             rules->first_ms = next_ms;
-        else if (next_ms != offset_ms)
+        else if (next_ms != offset_ms || begins_rule)
             rules->changes[rules->count++] = (struct change){at_s * 1000, next_ms};
         offset_ms = next_ms;
     }
-    rules->yearly.standard_ms = offset_ms; /* unless the file has a rule for later years */
+    if (rule.len == 0) rules->yearly.standard_ms = offset_ms;
     return true;
 }
 
@@ -298,9 +303,7 @@ int zone_rules_read(struct zone_rules **out, struct slice file, struct errmsg *e
     struct slice rule = slice_cut(&rest, '\n');
 
     struct zone_rules *rules = mem_new(sizeof *rules + block.times * sizeof *rules->changes);
-    bool is_good =
-        read_changes(rules, &block, data) && (rule.len == 0 || read_yearly(&rules->yearly, rule));
-    if (!is_good) {
+    if (!read_rules(rules, &block, data, rule)) {
         mem_free(rules);
         return refuse(errmsg, "a date, an offset or a rule is out of range");
     }

@@ -294,6 +294,36 @@ static void rules_for_later_years(void **state)
         if (is_rule(bad[i], &july, &january)) fail_msg("taken: %s", bad[i]);
 }
 
+/* Nuuk as `zic -b slim` writes it: the offset is -2 from March 2023 on, and summer time returns in
+ * 2024. The change in October 2023 keeps the offset, and only marks where the rule begins. */
+static void the_rule_begins_at_the_last_change_of_a_slim_file(void **state)
+{
+    static const char header[20] = "TZif3";
+    static const char none[24] = {0}, counts[24] = {[15] = 2, [19] = 2, [23] = 4};
+    static const char data[] = "\0\0\0\0\x64\x1f\x99\x10"  /* 2023-03-26T01:00:00Z */
+                               "\0\0\0\0\x65\x3d\xae\x90"  /* 2023-10-29T01:00:00Z */
+                               "\1\1"                      /* both to the second offset */
+                               "\xff\xff\xd5\xd0\0\0"      /* -3 hours */
+                               "\xff\xff\xe3\xe0\0\0ABC\0" /* -2 hours */
+                               "\n<-02>2<-01>,M3.5.0/-1,M10.5.0/0\n";
+    const int64_t july_2023 = INT64_C(1688169600000), july_2024 = INT64_C(1719792000000);
+    struct buf file;
+    struct zone_rules *rules;
+    (void)state;
+    buf_init(&file, 1000);
+    buf_append(&file, header, sizeof header);
+    buf_append(&file, none, sizeof none);
+    buf_append(&file, header, sizeof header);
+    buf_append(&file, counts, sizeof counts);
+    buf_append(&file, data, sizeof data - 1);
+    assert_int_equal(zone_rules_read(&rules, buf_slice(&file), NULL), 0);
+    struct zone zone = {.rules = rules};
+    assert_int_equal(zone_fixed(zone, july_2023).offset_minutes, -120);
+    assert_int_equal(zone_fixed(zone, july_2024).offset_minutes, -60);
+    zone_rules_free(rules);
+    buf_close(&file);
+}
+
 /* ---- directories that are wrong ---- */
 
 static void write_file(const char *dir, const char *name, struct slice text)
@@ -354,6 +384,7 @@ int main(void)
         cmocka_unit_test(a_truncated_file_is_rejected),
         cmocka_unit_test(a_damaged_file_does_no_harm),
         cmocka_unit_test(rules_for_later_years),
+        cmocka_unit_test(the_rule_begins_at_the_last_change_of_a_slim_file),
         cmocka_unit_test(unreadable_zones_are_left_out),
     };
     return cmocka_run_group_tests(tests, load, unload);
