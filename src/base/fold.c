@@ -2,7 +2,11 @@
  *
  * utf8proc takes some 4 us for a line of text, and a search compares millions. So a table keeps
  * what each code point becomes on its own. Only marks and Korean letters depend on the one before
- * them: a text with those goes through utf8proc as a whole. */
+ * them: from the first of those on, the rest of a text is normalized as a whole.
+ *
+ * utf8proc_map sorts a run of marks in quadratic time. So this file calls the steps before and after
+ * that itself, and sorts in linear time. The result is the same. */
+#include <assert.h>
 #include <stdatomic.h>
 
 #include <utf8proc.h>
@@ -15,7 +19,9 @@ enum fold { FOLD, FOLD_BARE };
 enum {
     FOLDED =
         UTF8PROC_STABLE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_IGNORE | UTF8PROC_LUMP,
-    POINTS = 0x20000 /* in the table: all scripts of today, and emoji */
+    POINTS = 0x20000, /* in the table: all scripts of today, and emoji */
+    PARTS_MAX = 32,   /* code points that one decomposes into; Unicode's longest has 18 */
+    CLASSES = 256     /* Unicode's combining classes; 0 = the code point is never reordered */
 };
 
 static const int options[] = {[FOLD] = FOLDED | UTF8PROC_COMPOSE,
@@ -23,20 +29,79 @@ static const int options[] = {[FOLD] = FOLDED | UTF8PROC_COMPOSE,
 
 /* For each code point: one of these, or BECOMES + the code point that it folds to. Every thread
  * computes the same values, so all share the table. */
-enum { UNKNOWN, NOTHING, SEVERAL, DEPENDS, BECOMES };
+enum { UNKNOWN, ASCII, NOTHING, SEVERAL, DEPENDS, BECOMES };
 static _Atomic uint32_t table[2][POINTS];
 
+static unsigned class_of(utf8proc_int32_t point)
+{
+    return (unsigned)utf8proc_get_property(point)->combining_class;
+}
+
+/* A stable sort by combining class. It takes one pass for each class that occurs, and Unicode has
+ * fewer than 60. */
+static void sort_marks(utf8proc_int32_t *marks, size_t count)
+{
+    struct mark {
+        utf8proc_int32_t point;
+        unsigned class;
+    } *copy = mem_new_array(count, sizeof *copy);
+    for (size_t i = 0; i < count; i++)
+        copy[i] = (struct mark){marks[i], class_of(marks[i])};
+    for (unsigned class = 0, next; class < CLASSES; class = next) {
+        next = CLASSES;
+        for (size_t i = 0; i < count; i++) {
+            if (copy[i].class == class) *marks++ = copy[i].point;
+            if (copy[i].class > class && copy[i].class < next) next = copy[i].class;
+        }
+    }
+    mem_free(copy);
+}
+
+/* Puts each run of marks into canonical order. */
+static void order_marks(utf8proc_int32_t *points, size_t count)
+{
+    for (size_t start = 0, end; start < count; start = end + 1) {
+        unsigned before = 0, class;
+        bool is_sorted = true;
+        for (end = start; end < count && (class = class_of(points[end])) != 0; end++) {
+            if (class < before) is_sorted = false;
+            before = class;
+        }
+        if (!is_sorted) sort_marks(points + start, end - start);
+    }
+}
+
+/* Appends what utf8proc_map would return. False if the text is not UTF-8. */
 static bool add_mapped(struct buf *out, struct slice text, int how)
 {
-    utf8proc_uint8_t *mapped = NULL;
-    utf8proc_ssize_t len =
-        utf8proc_map((const utf8proc_uint8_t *)text.at, (utf8proc_ssize_t)text.len, &mapped,
-                     (utf8proc_option_t)how);
-    /* If a lack of memory made this node alone reject a name, nodes would disagree. So abort. */
-    if (len == UTF8PROC_ERROR_NOMEM) mem_exhausted(text.len);
-    if (len >= 0) buf_append(out, mapped, (size_t)len);
-    mem_free(mapped); /* utf8proc allocates it by malloc */
-    return len >= 0;
+    utf8proc_int32_t *points = NULL, point;
+    size_t count = 0, size = 0;
+    while (text.len > 0) {
+        utf8proc_ssize_t len =
+            utf8proc_iterate((const utf8proc_uint8_t *)text.at, (utf8proc_ssize_t)text.len, &point);
+        if (len < 0) {
+            mem_free(points);
+            return false;
+        }
+        if (size - count <= PARTS_MAX) { /* one more for the NUL of utf8proc_reencode */
+            size = 2 * size + text.len + PARTS_MAX;
+            points = mem_grow(points, size * sizeof *points);
+        }
+        utf8proc_ssize_t parts =
+            utf8proc_decompose_char(point, points + count, PARTS_MAX, (utf8proc_option_t)how, NULL);
+        assert(parts >= 0 && parts <= PARTS_MAX);
+        count += (size_t)parts;
+        text = slice_skip(text, (size_t)len);
+    }
+    if (count > 0) {
+        order_marks(points, count);
+        utf8proc_ssize_t len =
+            utf8proc_reencode(points, (utf8proc_ssize_t)count, (utf8proc_option_t)how);
+        assert(len >= 0);
+        buf_append(out, points, (size_t)len);
+    }
+    mem_free(points);
+    return true;
 }
 
 bool text_is_ascii(struct slice text)
@@ -142,20 +207,25 @@ static void take_ascii(struct buf *out, struct slice *rest)
 
 static void add_folded(struct buf *out, struct slice text, enum fold fold)
 {
-    size_t start = out->len;
-    struct slice rest = text;
-    for (take_ascii(out, &rest); rest.len > 0; take_ascii(out, &rest)) {
+    size_t start =
+        out->len; /* where `text` begins in `out`; no later mark changes what is before */
+    for (struct slice rest = text; rest.len > 0;) {
         struct slice before = rest;
-        uint32_t folded = next_folded(fold, &rest);
+        uint32_t folded = (unsigned char)rest.at[0] < 0x80 ? ASCII : next_folded(fold, &rest);
         utf8proc_uint8_t bytes[4];
+        if (folded == NOTHING) continue;
         if (folded == DEPENDS) {
             buf_truncate(out, start);
             (void)add_mapped(out, text, options[fold]);
             return;
         }
-        if (folded == SEVERAL)
+        text = before;
+        start = out->len;
+        if (folded == ASCII)
+            take_ascii(out, &rest);
+        else if (folded == SEVERAL)
             (void)add_mapped(out, slice_first(before, before.len - rest.len), options[fold]);
-        else if (folded >= BECOMES)
+        else
             buf_append(out, bytes,
                        (size_t)utf8proc_encode_char((utf8proc_int32_t)(folded - BECOMES), bytes));
     }
@@ -169,4 +239,17 @@ void text_fold(struct buf *out, struct slice text)
 void text_fold_bare(struct buf *out, struct slice text)
 {
     add_folded(out, text, FOLD_BARE);
+}
+
+size_t text_fold_unit(struct slice text)
+{
+    struct slice rest = text;
+    if (rest.len > 0) take_point(&rest);
+    while (rest.len > 0 && (unsigned char)rest.at[0] >= 0x80) {
+        struct slice ahead = rest;
+        uint32_t folded = next_folded(FOLD, &ahead);
+        if (folded != DEPENDS && folded != NOTHING) break;
+        rest = ahead;
+    }
+    return text.len - rest.len;
 }

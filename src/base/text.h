@@ -74,6 +74,9 @@ enum text_kind text_kind(uint32_t point);
 void text_fold(struct buf *out, struct slice text);
 /* The same without marks on letters: "Café" becomes "cafe". */
 void text_fold_bare(struct buf *out, struct slice text);
+/* The number of bytes in the first code point and the marks and invisible characters after it.
+ * Folding a text unit by unit gives the same result as folding all of it. */
+size_t text_fold_unit(struct slice text);
 
 /* Appends the initials shown in a person's coloured square: the first grapheme of the first word
  * and of the last word that starts with a letter, in upper case if possible. */
