@@ -34,12 +34,17 @@ static bool is_optional(uint32_t point)
            (point >= 0x064B && point <= 0x065F) || point == 0x0670;
 }
 
-/* Are there Arabic or Hebrew letters? In UTF-8 they begin with these bytes. */
+/* In UTF-8, Arabic and Hebrew letters have two bytes and begin with one of these. */
+static bool may_be_optional(char first)
+{
+    return (unsigned char)(first - 0xD6) < 4;
+}
+
 static bool has_optional(struct slice text)
 {
     bool has = false;
     for (size_t i = 0; i < text.len; i++)
-        has |= (unsigned char)(text.at[i] - 0xD6) < 4;
+        has |= may_be_optional(text.at[i]);
     return has;
 }
 
@@ -53,12 +58,13 @@ static void fold_like(struct buf *out, const struct search_word *word, struct sl
     }
     text_fold(out, text);
     if (!has_optional(buf_slice(out))) return;
-    for (struct slice rest = buf_slice(out); rest.len > 0;) {
-        struct slice before = rest;
-        if (is_optional(text_next(&rest))) continue;
-        size_t len = before.len - rest.len;
-        memmove(out->at + kept, before.at, len);
-        kept += len;
+    char *at = out->at;
+    for (size_t i = 0, len = out->len; i < len; i++) {
+        if (may_be_optional(at[i]) && i + 1 < len &&
+            is_optional((uint32_t)(at[i] & 0x1F) << 6 | (uint32_t)(at[i + 1] & 0x3F)))
+            i++;
+        else
+            at[kept++] = at[i];
     }
     buf_truncate(out, kept);
 }
@@ -194,9 +200,11 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
 
 /* ---- matching ---- */
 
-static bool has(struct slice text, struct slice word)
+/* Returns the offset of the word in the text, or text.len. */
+static size_t place_of(struct slice text, struct slice word)
 {
-    return text.len >= word.len && memmem(text.at, text.len, word.at, word.len) != NULL;
+    const char *found = text.len < word.len ? NULL : memmem(text.at, text.len, word.at, word.len);
+    return found == NULL ? text.len : (size_t)(found - text.at);
 }
 
 bool search_has_words(const struct search *search, struct slice text, struct buf *scratch)
@@ -207,52 +215,34 @@ bool search_has_words(const struct search *search, struct slice text, struct buf
             const struct search_word *word = &search->words[i];
             if (word->is_bare != is_bare) continue;
             if (scratch->len == 0) fold_like(scratch, word, text);
-            if (!has(buf_slice(scratch), word->text)) return false;
+            if (place_of(buf_slice(scratch), word->text) == scratch->len) return false;
         }
     }
     return true;
 }
 
-/* The code point boundary nearest to the middle of both, or `to` if none is between them. */
-static size_t middle_of(struct slice text, size_t from, size_t to)
-{
-    size_t at = from + (to - from) / 2;
-    while (at > from && ((unsigned char)text.at[at] & 0xC0) == 0x80)
-        at--;
-    if (at == from) at++;
-    while (at < to && ((unsigned char)text.at[at] & 0xC0) == 0x80)
-        at++;
-    return at;
-}
-
-/* Folding changes lengths, so this looks for the shortest beginning of the text that has the word,
- * and then for the shortest end of that. */
+/* Folding changes lengths. So this finds the word in the folded text, and then folds the text again
+ * unit by unit to see which units those bytes came from. */
 struct slice search_first(const struct search *search, struct slice text)
 {
     struct buf folded;
-    size_t start = 0, end = text.len, without = 0, middle;
+    size_t start = 0, end = 0;
     if (search->words_count == 0) return slice_make(NULL, 0);
     const struct search_word *word = &search->words[0];
     buf_init(&folded, FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
-    while ((middle = middle_of(text, without, end)) < end) {
+    fold_like(&folded, word, text);
+    size_t place = place_of(buf_slice(&folded), word->text);
+    bool is_found = place < folded.len;
+    for (size_t done = 0; is_found && done < place + word->text.len && end < text.len;) {
+        struct slice rest = slice_skip(text, end), unit = slice_first(rest, text_fold_unit(rest));
+        if (done <= place) start = end;
         buf_reset(&folded);
-        fold_like(&folded, word, slice_first(text, middle));
-        if (has(buf_slice(&folded), word->text))
-            end = middle;
-        else
-            without = middle;
-    }
-    text = slice_first(text, end);
-    for (without = end; (middle = middle_of(text, start, without)) < without;) {
-        buf_reset(&folded);
-        fold_like(&folded, word, slice_skip(text, middle));
-        if (has(buf_slice(&folded), word->text))
-            start = middle;
-        else
-            without = middle;
+        fold_like(&folded, word, unit);
+        done += folded.len;
+        end += unit.len;
     }
     buf_close(&folded);
-    return slice_skip(text, start);
+    return slice_skip(slice_first(text, end), start);
 }
 
 static bool is_by(const struct event *event, const struct search_word *from, struct buf *scratch)

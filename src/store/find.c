@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "chat/changes.h"
 
-enum { LOOK_EVERY = 1024 /* events between two looks at the clock */ };
+enum { CLOCK_EVERY_BYTES = 64 * 1024 /* of events between two checks of the deadline */ };
 
 /* Finds the message that an event shows, if the event is what the message's current text comes
  * from. */
@@ -25,9 +25,17 @@ struct scan { /* one call of event_reader_find */
     const struct finding *finding;
     struct buf scratch;
     uint64_t next;
-    size_t found, looked;
+    size_t found;
+    size_t unchecked; /* bytes read since the deadline was last checked */
     int rv;
 };
+
+static bool is_late(struct scan *scan)
+{
+    if (scan->unchecked < CLOCK_EVERY_BYTES) return false;
+    scan->unchecked = 0;
+    return clock_ns() >= scan->finding->deadline_ns;
+}
 
 static bool on_row(void *owner, uint64_t number, struct slice bytes)
 {
@@ -35,6 +43,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     const struct finding *finding = scan->finding;
     struct event event, message;
     scan->next = number;
+    scan->unchecked += bytes.len;
     if (search_has_words(finding->search, event_peek_body(bytes), &scan->scratch)) {
         if (event_decode(&event, bytes, NULL) != 0) scan->rv = ERR_DATA;
         if (scan->rv == 0 && shows(scan->reader, &event, &message, &bytes) &&
@@ -43,8 +52,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
             scan->found++;
         }
     }
-    bool is_late = ++scan->looked % LOOK_EVERY == 0 && clock_ns() >= finding->deadline_ns;
-    return scan->rv == 0 && scan->found < finding->limit && !is_late;
+    return scan->rv == 0 && scan->found < finding->limit && !is_late(scan);
 }
 
 int event_reader_find(struct event_reader *reader, const struct finding *finding, uint64_t *next)

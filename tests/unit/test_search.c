@@ -178,7 +178,9 @@ static void the_place_of_a_word_is_known_in_every_script(void **state)
                  {"غدا", "اجتماع غدًا هنا", "اجتماع ", "غدًا"},
                  {"カタカナ", "これはｶﾀｶﾅです", "これは", "ｶﾀｶﾅ"},
                  {"don’t", "Please don't", "Please ", "don't"},
-                 {"cafe", "Au Café du thé", "Au ", "Café"}};
+                 {"cafe", "Au Café du thé", "Au ", "Café"},
+                 {"été", "E\u0301te\u0301 et e\u0301te\u0301", "", "E\u0301te\u0301"},
+                 {"se", "\u200bDie Straße", "\u200bDie Stra", "ße"}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct search search;
         assert_int_equal(search_parse(&search, slice_from(cases[i].word), NULL), 0);
@@ -199,6 +201,25 @@ static void a_search_can_be_continued(void **state)
     assert_string_equal(find(fixture, "message", 3, next, &next), "47 46 45");
     assert_string_equal(find(fixture, "message", 3, 3, &next), "2 1");
     assert_int_equal(next, 0);
+}
+
+static void a_late_search_stops_after_a_few_long_messages(void **state)
+{
+    enum { MESSAGES = 100 };
+    struct fixture *fixture = *state;
+    char text[CHAT_TEXT_CODE_POINTS_MAX + 1] = {0};
+    struct search search;
+    uint64_t next;
+    memset(text, 'a', sizeof text - 1);
+    for (int i = 0; i < MESSAGES; i++)
+        say(fixture, "tea", text);
+    append(fixture, 1, MESSAGES);
+    assert_int_equal(search_parse(&search, slice_of("tea"), NULL), 0);
+    struct event_reader *reader = begin_reading(fixture);
+    struct finding finding = {.search = &search, .limit = 1, .deadline_ns = 0};
+    assert_int_equal(event_reader_find(reader, &finding, &next), 0);
+    event_reader_close(reader);
+    assert_in_range(next, MESSAGES - 20, MESSAGES);
 }
 
 static void change(struct fixture *fixture, enum event_kind kind, uint64_t about, struct slice text)
@@ -251,6 +272,7 @@ int main(void)
         STORE_TEST(days_are_those_of_the_reader),
         STORE_TEST(the_place_of_a_word_is_known_in_every_script),
         STORE_TEST(a_search_can_be_continued),
+        STORE_TEST(a_late_search_stops_after_a_few_long_messages),
         STORE_TEST(only_the_newest_text_is_found),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
