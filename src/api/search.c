@@ -130,8 +130,8 @@ static void search_on(void *owner)
 {
     struct searching *searching = owner;
     struct exchange *exchange = searching->exchange;
-    if (background_scan(exchange->thread->background, exchange_address(exchange), read_slice,
-                        on_slice, searching) == 0)
+    if (background_search(exchange->thread->background, exchange_address(exchange), read_slice,
+                          on_slice, searching) == 0)
         return;
     if (searching->next != 0) {
         answer(searching); /* what it has; `next` goes on from there */

@@ -9,7 +9,9 @@
 #include "base/mem.h"
 #include "web/addresses.h"
 
-enum { SCAN_NICE = 10 };
+enum { SCAN_NICE = 10, SEARCHES_RUNNING_MAX = READS_RUNNING_MAX - 1 };
+
+static_assert(SEARCHES_RUNNING_MAX > 0, "searches have a reader, and leave one free");
 
 struct later {
     uv_timer_t timer;
@@ -26,12 +28,19 @@ struct asker { /* an address with reads, running or waiting */
     char address[ADDRESS_TEXT_MAX];
 };
 
+struct quota { /* the reads of one kind */
+    struct asker *askers;
+    unsigned reads; /* running and waiting */
+    unsigned running;
+};
+
 struct read {
     uv_work_t work;
     struct background *background;
     void (*run)(void *owner, struct event_reader *reader, int status);
     void (*done)(void *owner);
     void *owner;
+    struct quota *quota;
     struct asker *asker;
     bool is_scan;
     struct event_reader *reader; /* of a scan that runs */
@@ -42,10 +51,8 @@ struct background {
     uv_loop_t *loop;
     struct event_store *store;
     struct later *laters;
-    struct asker *askers;
+    struct quota searches, others;
     struct read *waiting; /* reads not yet running */
-    unsigned reads;       /* running and waiting */
-    unsigned running;
     bool is_stopping;
 };
 
@@ -58,7 +65,8 @@ struct background *background_new(uv_loop_t *loop, struct event_store *store)
 
 void background_free(struct background *background)
 {
-    assert(background->laters == NULL && background->reads == 0);
+    assert(background->laters == NULL);
+    assert(background->searches.reads == 0 && background->others.reads == 0);
     mem_free(background);
 }
 
@@ -112,26 +120,26 @@ unsigned background_pool_threads(uint32_t web_threads)
 }
 
 /* Counts a read for this address. NULL if it has too many already. */
-static struct asker *asker_enter(struct background *background, struct slice address)
+static struct asker *asker_enter(struct quota *quota, struct slice address)
 {
     struct asker *asker;
     struct slice text = slice_first(address, ADDRESS_TEXT_MAX);
-    HASH_FIND(hh, background->askers, text.at, text.len, asker);
+    HASH_FIND(hh, quota->askers, text.at, text.len, asker);
     if (asker == NULL) {
         asker = mem_new(sizeof *asker);
         asker->len = (unsigned)text.len;
         memcpy(asker->address, text.at, text.len);
-        HASH_ADD_KEYPTR(hh, background->askers, asker->address, asker->len, asker);
+        HASH_ADD_KEYPTR(hh, quota->askers, asker->address, asker->len, asker);
     }
     if (asker->reads == READS_PER_ADDRESS_MAX) return NULL;
     asker->reads++;
     return asker;
 }
 
-static void asker_leave(struct background *background, struct asker *asker)
+static void asker_leave(struct quota *quota, struct asker *asker)
 {
     if (--asker->reads > 0) return;
-    HASH_DEL(background->askers, asker);
+    HASH_DEL(quota->askers, asker);
     mem_free(asker);
 }
 
@@ -176,12 +184,24 @@ static void on_pool(uv_work_t *work)
 
 static void on_read(uv_work_t *work, int status);
 
-static void run_read(struct read *read)
+static bool may_run(const struct read *read)
 {
-    struct background *background = read->background;
+    const struct quota *searches = &read->background->searches;
+    if (searches->running + read->background->others.running == READS_RUNNING_MAX) return false;
+    return read->quota != searches || searches->running < SEARCHES_RUNNING_MAX;
+}
+
+/* Runs the first waiting read that may run. */
+static void run_next(struct background *background)
+{
+    struct read *read = background->waiting;
+    while (read != NULL && !may_run(read))
+        read = read->next;
+    if (read == NULL) return;
+    DL_DELETE(background->waiting, read);
     int rv = uv_queue_work(background->loop, &read->work, on_pool, on_read);
     assert(rv == 0);
-    background->running++;
+    read->quota->running++;
 }
 
 static void on_read(uv_work_t *work, int status)
@@ -191,33 +211,29 @@ static void on_read(uv_work_t *work, int status)
     void (*done)(void *owner) = read->done;
     void *owner = read->owner;
     (void)status;
-    background->reads--;
-    background->running--;
-    asker_leave(background, read->asker);
+    read->quota->reads--;
+    read->quota->running--;
+    asker_leave(read->quota, read->asker);
     mem_free(read);
-    if (background->waiting != NULL) {
-        struct read *next = background->waiting;
-        DL_DELETE(background->waiting, next);
-        run_read(next);
-    }
+    run_next(background);
     done(owner);
 }
 
-static int start(struct background *background, struct slice address, const struct read *like)
+static int start(struct background *background, struct quota *quota, struct slice address,
+                 const struct read *like)
 {
-    if (background->reads == READS_MAX) return ERR_BUSY;
-    struct asker *asker = asker_enter(background, address);
+    if (quota->reads == READS_MAX) return ERR_BUSY;
+    struct asker *asker = asker_enter(quota, address);
     if (asker == NULL) return ERR_BUSY;
     struct read *read = mem_new(sizeof *read);
     *read = *like;
     read->background = background;
+    read->quota = quota;
     read->asker = asker;
     read->work.data = read;
-    background->reads++;
-    if (background->running < READS_RUNNING_MAX)
-        run_read(read);
-    else
-        DL_APPEND(background->waiting, read);
+    quota->reads++;
+    DL_APPEND(background->waiting, read);
+    run_next(background);
     return 0;
 }
 
@@ -225,13 +241,22 @@ int background_read(struct background *background, struct slice address,
                     void (*run)(void *owner, struct event_reader *reader, int status),
                     void (*done)(void *owner), void *owner)
 {
-    return start(background, address, &(struct read){.run = run, .done = done, .owner = owner});
+    return start(background, &background->others, address,
+                 &(struct read){.run = run, .done = done, .owner = owner});
 }
 
 int background_scan(struct background *background, struct slice address,
                     void (*run)(void *owner, struct event_reader *reader, int status),
                     void (*done)(void *owner), void *owner)
 {
-    return start(background, address,
+    return start(background, &background->others, address,
+                 &(struct read){.run = run, .done = done, .owner = owner, .is_scan = true});
+}
+
+int background_search(struct background *background, struct slice address,
+                      void (*run)(void *owner, struct event_reader *reader, int status),
+                      void (*done)(void *owner), void *owner)
+{
+    return start(background, &background->searches, address,
                  &(struct read){.run = run, .done = done, .owner = owner, .is_scan = true});
 }

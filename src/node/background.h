@@ -25,11 +25,16 @@ unsigned background_pool_threads(uint32_t web_threads);
 int background_read(struct background *background, struct slice address,
                     void (*run)(void *owner, struct event_reader *reader, int status),
                     void (*done)(void *owner), void *owner);
-/* The same for reads that use a processor for long, such as a search. `run` has a lower priority,
+/* The same for reads that use a processor for long, such as a backup. `run` has a lower priority,
  * so that messages do not wait for it. */
 int background_scan(struct background *background, struct slice address,
                     void (*run)(void *owner, struct event_reader *reader, int status),
                     void (*done)(void *owner), void *owner);
+/* A scan that never holds up the other reads: searches leave one of the READS_RUNNING_MAX readers
+ * free, and are counted separately against READS_MAX and READS_PER_ADDRESS_MAX. */
+int background_search(struct background *background, struct slice address,
+                      void (*run)(void *owner, struct event_reader *reader, int status),
+                      void (*done)(void *owner), void *owner);
 
 struct later;
 

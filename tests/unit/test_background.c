@@ -180,6 +180,46 @@ static void all_addresses_together_have_a_limited_number_of_reads(void **state)
     background_free(background);
 }
 
+/* ---- searches ---- */
+
+static int search_for(struct background *background, const char *address)
+{
+    return background_search(background, slice_from(address), run_read, on_read, NULL);
+}
+
+static void run_at_once(void *owner, struct event_reader *reader, int status)
+{
+    (void)owner;
+    (void)reader;
+    (void)status;
+}
+
+/* There are as many searches as allowed, and none ends. A read and a backup's scan still do. */
+static void searches_do_not_hold_up_other_reads(void **state)
+{
+    struct background *background = background_new(&loop, NULL);
+    char address[32];
+    (void)state;
+    for (int i = 0; i < ADDRESSES; i++) {
+        snprintf(address, sizeof address, "192.0.2.%d", i);
+        for (int search = 0; search < READS_PER_ADDRESS_MAX; search++)
+            assert_int_equal(search_for(background, address), 0);
+        assert_int_equal(search_for(background, address), ERR_BUSY);
+    }
+    assert_int_equal(search_for(background, "198.51.100.1"), ERR_BUSY);
+    assert_true(loop.active_reqs.count < READS_RUNNING_MAX);
+
+    struct slice searcher = slice_from(address);
+    assert_int_equal(background_read(background, searcher, run_at_once, on_read, NULL), 0);
+    assert_int_equal(background_scan(background, searcher, run_at_once, on_read, NULL), 0);
+    while (done < 2)
+        uv_run(&loop, UV_RUN_ONCE);
+    assert_true(loop.active_reqs.count < READS_RUNNING_MAX);
+    done = 0;
+    finish(READS_MAX);
+    background_free(background);
+}
+
 /* ---- priority ---- */
 
 static void note_priority(void *owner, struct event_reader *reader, int status)
@@ -216,6 +256,7 @@ int main(void)
         TEST(one_address_has_a_limited_number_of_reads),
         TEST(an_address_can_read_again_after_its_reads_are_done),
         TEST(all_addresses_together_have_a_limited_number_of_reads),
+        TEST(searches_do_not_hold_up_other_reads),
         TEST(a_scan_has_a_lower_priority_but_the_pool_does_not),
     };
     char threads[16];
