@@ -5,6 +5,7 @@
 static_assert(NAMES_MAX >= TAIL_MAX + PAGE_MESSAGES + PRESENT_MAX,
               "recent senders and people online fit");
 static_assert(NAMES_MAX - LIST_ROOMS_MAX > 0, "all rooms of the list fit");
+static_assert((NAMES_SLOTS & (NAMES_SLOTS - 1)) == 0, "an odd step reaches every slot");
 
 /* ---- hashes ---- */
 
@@ -41,12 +42,13 @@ void name_add_class(struct buf *out, uint64_t hash)
 
 /* ---- sets ---- */
 
-/* Returns the slot that has the hash, or the empty slot for it. */
+/* Returns the slot that has the hash, or the empty slot for it. The step depends on the hash, so
+ * chosen names cannot form one long run of slots that most lookups must cross. */
 static size_t slot_of(const struct name_set *set, uint64_t hash)
 {
-    size_t slot = hash % NAMES_SLOTS;
+    size_t slot = hash % NAMES_SLOTS, step = (size_t)(hash >> 40) | 1;
     while (set->slots[slot] != 0 && set->slots[slot] != hash)
-        slot = (slot + 1) % NAMES_SLOTS;
+        slot = (slot + step) % NAMES_SLOTS;
     return slot;
 }
 
@@ -71,6 +73,10 @@ void name_set_add(struct name_set *set, struct slice name)
 /* Characters that can join two words to one name. */
 static const char in_people[] = "_-.'", in_known_people[] = "_", in_rooms[] = "_-.";
 
+/* The most "@" or "#" inside a known name. Each of them may begin a mention too, so this limits how
+ * often a text is read. */
+enum { INNER_SIGNS_MAX = 2 };
+
 static uint32_t first_point(struct slice text)
 {
     return text_next(&text);
@@ -94,13 +100,16 @@ static bool ends(uint32_t last, struct slice rest, const char *joiners)
     return text_kind(last) != TEXT_LETTER || text_kind(next) != TEXT_LETTER;
 }
 
-static size_t longest_known(const struct name_set *set, struct slice text, const char *joiners)
+/* `text` follows `sign`. */
+static size_t longest_known(const struct name_set *set, uint32_t sign, struct slice text,
+                            const char *joiners)
 {
     struct slice rest = text;
     uint64_t hash = no_hash;
-    size_t longest = 0;
+    size_t longest = 0, signs = 0;
     for (size_t points = 0; points < set->longest && rest.len > 0; points++) {
         uint32_t point = text_next(&rest);
+        if (point == sign && ++signs > INNER_SIGNS_MAX) break;
         hash = hash_on(hash, point);
         if (set->slots[slot_of(set, hash)] == hash && ends(point, rest, joiners))
             longest = text.len - rest.len;
@@ -153,9 +162,10 @@ void name_filter_add(struct name_filter *filter, struct slice text)
         text = slice_skip(text, slice_find(text, '@') + 1);
         struct slice rest = text;
         uint64_t hash = no_hash;
-        for (size_t points = 0; points < NAME_MAX_BYTES && rest.len > 0; points++) {
+        size_t signs = 0;
+        for (size_t points = 0; points < NAME_CODE_POINTS_MAX && rest.len > 0; points++) {
             uint32_t point = text_next(&rest);
-            if (point == '\n') break;
+            if (point == '\n' || (point == '@' && ++signs > INNER_SIGNS_MAX)) break;
             hash = hash_on(hash, point);
             if (ends(point, rest, in_known_people))
                 filter->words[hash % NAME_FILTER_BITS / 64] |= UINT64_C(1) << hash % 64;
@@ -182,7 +192,7 @@ bool name_set_has(const struct name_set *set, const uint64_t ways[NAME_WAYS])
 
 size_t names_person(const struct names *names, struct slice text)
 {
-    size_t len = names == NULL ? 0 : longest_known(&names->people, text, in_known_people);
+    size_t len = names == NULL ? 0 : longest_known(&names->people, '@', text, in_known_people);
     if (len > 0) return len;
     if (text.len > 0 && text.at[0] >= '0' && text.at[0] <= '9') return 0; /* "@5 pm" */
     len = word_len(text, in_people);
@@ -207,7 +217,7 @@ static bool is_number_or_color(struct slice word)
 
 size_t names_room(const struct names *names, struct slice text)
 {
-    size_t len = names == NULL ? 0 : longest_known(&names->rooms, text, in_rooms);
+    size_t len = names == NULL ? 0 : longest_known(&names->rooms, '#', text, in_rooms);
     if (len > 0) return len;
     len = word_len(text, in_rooms);
     return len > ROOM_MAX || is_number_or_color(slice_first(text, len)) ? 0 : len;

@@ -219,7 +219,8 @@ static size_t code_end(struct slice line, size_t start, size_t run)
     while ((at += slice_find(slice_skip(line, at), '`')) < line.len) {
         size_t len = run_len(line, at);
         struct slice code = slice_make(line.at + start, at - start);
-        if (len == run && !text_blank(code) && (run > 1 || line.at[at - 1] != ' ')) break;
+        /* text_blank comes last, so that it reads a long blank beginning at most twice. */
+        if (len == run && (run > 1 || line.at[at - 1] != ' ') && !text_blank(code)) break;
         at += len;
     }
     return at;
