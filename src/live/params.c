@@ -45,21 +45,41 @@ static bool is_wanted(struct slice name)
     return !slice_starts(name, slice_of("_unused_"));
 }
 
-static bool has_field(const struct params *params, struct slice name)
+static int compare(struct slice a, struct slice b)
 {
-    for (size_t i = 0; i < params->count; i++)
-        if (slice_equal(params->fields[i].name, name)) return true;
+    if (a.len != b.len) return a.len < b.len ? -1 : 1;
+    return a.len == 0 ? 0 : memcmp(a.at, b.at, a.len);
+}
+
+/* Is there a field with this name? Sets `place` to its index, or to the index that it would get.
+ * A form can repeat a name thousands of times, so this is a binary search. */
+static bool find_field(const struct params *params, struct slice name, size_t *place)
+{
+    size_t low = 0, high = params->count;
+    while (low < high) {
+        *place = low + (high - low) / 2;
+        int order = compare(name, params->fields[*place].name);
+        if (order == 0) return true;
+        if (order < 0)
+            high = *place;
+        else
+            low = *place + 1;
+    }
+    *place = low;
     return false;
 }
 
 static void add_field(struct params *params, struct slice name, struct slice value)
 {
-    if (!is_wanted(name) || has_field(params, name)) return;
+    size_t place;
+    if (!is_wanted(name) || find_field(params, name, &place)) return;
     if (params->count == PARAMS_MAX) {
         fail(params);
         return;
     }
-    params->fields[params->count++] = (struct param){.name = name, .value = value};
+    struct param *field = &params->fields[place];
+    memmove(field + 1, field, (params->count++ - place) * sizeof *field);
+    *field = (struct param){.name = name, .value = value};
 }
 
 /* Returns what was appended to the text since `start`. */
@@ -134,12 +154,13 @@ void params_read_json(struct params *params, const struct json *object)
 
 struct slice params_get(const struct params *params, const char *name)
 {
-    for (size_t i = 0; i < params->count; i++)
-        if (slice_is(params->fields[i].name, name)) return params->fields[i].value;
-    return slice_of("");
+    size_t place;
+    return find_field(params, slice_from(name), &place) ? params->fields[place].value
+                                                        : slice_of("");
 }
 
 bool params_has(const struct params *params, const char *name)
 {
-    return has_field(params, slice_from(name));
+    size_t place;
+    return find_field(params, slice_from(name), &place);
 }

@@ -16,7 +16,7 @@ struct param {
 
 struct params {
     struct buf text;
-    struct param fields[PARAMS_MAX];
+    struct param fields[PARAMS_MAX]; /* sorted by the length of the name, then by its bytes */
     size_t count;
     bool is_broken; /* invalid escape, invalid UTF-8 or too many fields; then there are no fields */
 };
