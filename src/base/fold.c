@@ -4,8 +4,8 @@
  * what each code point becomes on its own. Only marks and Korean letters depend on the one before
  * them: from the first of those on, the rest of a text is normalized as a whole.
  *
- * utf8proc_map sorts a run of marks in quadratic time. So this file calls the steps before and after
- * that itself, and sorts in linear time. The result is the same. */
+ * utf8proc_map sorts a run of marks in quadratic time. So this file calls its other steps one by
+ * one, and sorts in linear time. The result is the same. */
 #include <assert.h>
 #include <stdatomic.h>
 
