@@ -48,3 +48,24 @@ target_link_libraries(fuzz_ask PRIVATE PkgConfig::RAFT)
 livetea_fuzz(api 60000 app)
 livetea_fuzz(disk 500 cluster)
 livetea_fuzz(import 100 app)
+
+# What the parsers of users' text cost (costs.c). valgrind cannot run a program with sanitizers, so
+# this one compiles the parsers itself, as a release does. The linker drops the functions that no
+# parser calls, so the files that only they need are not listed.
+set(parsers base/buf.c base/clock.c base/err.c base/fold.c base/json.c base/mem.c base/text.c
+    base/unseen.c chat/chat.c chat/search.c live/params.c pages/blocks.c pages/find.c
+    pages/markup.c pages/names.c pages/pages.c pages/lists.c pages/spans.c pages/web_address.c
+    web/http.c)
+list(TRANSFORM parsers PREPEND ${CMAKE_SOURCE_DIR}/src/)
+add_executable(costs costs.c costs_table.c ${parsers})
+target_include_directories(costs PRIVATE
+    $<TARGET_PROPERTY:livetea_pages,INCLUDE_DIRECTORIES>
+    $<TARGET_PROPERTY:livetea_web,INCLUDE_DIRECTORIES>)
+target_compile_definitions(costs PRIVATE _GNU_SOURCE)
+# -g0: valgrind 3.19 cannot read clang's debug information.
+target_compile_options(costs PRIVATE -O3 -g0 -ffunction-sections -fdata-sections -Wall -Wextra)
+target_link_options(costs PRIVATE -Wl,--gc-sections)
+target_link_libraries(costs PRIVATE PkgConfig::JANSSON PkgConfig::UTF8PROC)
+add_dependencies(costs livetea_pages) # for the headers that the build generates
+add_test(NAME fuzz.costs COMMAND costs)
+set_tests_properties(fuzz.costs PROPERTIES LABELS fuzz TIMEOUT 600)
