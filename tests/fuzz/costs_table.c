@@ -1,5 +1,6 @@
 /* The parsers that costs.c checks, with their plain texts and dictionaries. To add one, write a
  * function that calls it and a row at the end of this file. */
+#include "api/slack.h"
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/search.h"
@@ -167,6 +168,14 @@ static void parse_json(struct slice input)
     json_free(json);
 }
 
+static void parse_slack(struct slice input)
+{
+    struct json *json;
+    if (json_parse(&json, input, NULL) != 0) return;
+    slack_add(output(), json);
+    json_free(json);
+}
+
 /* ---- the table ---- */
 
 enum { RAW_NAME = 4096 /* bytes; text.c does not read longer names and rooms */ };
@@ -197,4 +206,13 @@ const struct parser parsers[] = {
     {"json_fields", parse_json, HTTP_BODY_MAX, false, TEXTS(ENGLISH),
      TEXTS("\"\1\1\1\":{},", "\"_unused_\1\1\1\":1e308,", " "),
      WRAPPERS({"{\"text\":\"", "\"}"}, {"{", "\"\":0}"})},
-    {NULL}};
+    {"slack_text", parse_slack, HTTP_BODY_MAX, false, TEXTS(ENGLISH),
+     TEXTS("a ", "<", ">", "<http://a|", "&", " *a", "`", "```", "\\n", ":"),
+     WRAPPERS({"{\"text\":\"", "\"}"})},
+    {"slack_blocks", parse_slack, HTTP_BODY_MAX, false, TEXTS(ENGLISH),
+     TEXTS("{},", "{\"type\":\"image\"},", "{\"text\":\"a\"},"),
+     WRAPPERS(
+         {"{\"blocks\":[{\"type\":\"section\",\"text\":{\"type\":\"mrkdwn\",\"text\":\"", "\"}}]}"},
+         {"{\"blocks\":[{\"type\":\"context\",\"elements\":[", "{}]}]}"}, {"{\"blocks\":[", "{}]}"},
+         {"{\"attachments\":[", "{}]}"}, {"{\"attachments\":[{\"fields\":[", "{}]}]}"})},
+    {.name = NULL}};
