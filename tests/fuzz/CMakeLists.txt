@@ -55,7 +55,7 @@ livetea_fuzz(import 100 app)
 set(parsers api/slack.c api/slack_text.c base/buf.c base/clock.c base/err.c base/fold.c base/json.c
     base/mem.c base/text.c base/unseen.c chat/chat.c chat/search.c live/params.c pages/blocks.c
     pages/find.c pages/lists.c pages/markup.c pages/names.c pages/pages.c pages/spans.c
-    pages/web_address.c web/http.c)
+    pages/web_address.c web/http.c api/slack_body.c chat/split.c)
 list(TRANSFORM parsers PREPEND ${CMAKE_SOURCE_DIR}/src/)
 add_executable(costs costs.c costs_table.c ${parsers})
 target_include_directories(costs PRIVATE

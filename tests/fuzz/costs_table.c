@@ -1,9 +1,11 @@
 /* The parsers that costs.c checks, with their plain texts and dictionaries. To add one, write a
  * function that calls it and a row at the end of this file. */
 #include "api/slack.h"
+#include "api/slack_body.h"
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/search.h"
+#include "chat/split.h"
 #include "costs.h"
 #include "live/params.h"
 #include "pages/markup.h"
@@ -176,6 +178,19 @@ static void parse_slack(struct slice input)
     json_free(json);
 }
 
+static void parse_slack_body(struct slice input)
+{
+    struct json *json;
+    struct errmsg errmsg;
+    if (slack_body_parse(&json, input, &errmsg) == 0) json_free(json);
+}
+
+static void split_text(struct slice input)
+{
+    while (split_next(&input, CHAT_TEXT_CODE_POINTS_MAX).len > 0)
+        continue;
+}
+
 /* ---- the table ---- */
 
 enum { RAW_NAME = 4096 /* bytes; text.c does not read longer names and rooms */ };
@@ -215,4 +230,9 @@ const struct parser parsers[] = {
          {"{\"blocks\":[{\"type\":\"section\",\"text\":{\"type\":\"mrkdwn\",\"text\":\"", "\"}}]}"},
          {"{\"blocks\":[{\"type\":\"context\",\"elements\":[", "{}]}]}"}, {"{\"blocks\":[", "{}]}"},
          {"{\"attachments\":[", "{}]}"}, {"{\"attachments\":[{\"fields\":[", "{}]}]}"})},
+    {"slack_body", parse_slack_body, HTTP_BODY_MAX, false, TEXTS(ENGLISH),
+     TEXTS("\n", "\xff", "\\", "\\ud83c", "&", "\r\n--b", "-"),
+     WRAPPERS({"{\"text\":\"", "\"}"}, {"a=", "&payload={}"}, {"--b\r\n", "\r\n--b--"})},
+    {"split", split_text, HTTP_BODY_MAX, false, TEXTS(PROSE), TEXTS("a", " ", "\n", "\u200b"),
+     WRAPPERS({"", "a"})},
     {.name = NULL}};
