@@ -26,7 +26,16 @@
 #include "cluster/reads_exchange.h"
 
 enum { BEAT_EVERY_MS = 250, BEAT_AWAY_MS = 1000 };
-enum { BEAT_READY = 1, BEAT_CATCHING_UP = 2, BEAT_DISK_FULL = 4, BEAT_COPIED = 8 }; /* flags */
+enum { /* flags; release 0.2.0 ignores those after BEAT_COPIED */
+       BEAT_READY = 1,
+       BEAT_CATCHING_UP = 2,
+       BEAT_DISK_FULL = 4, /* no room for anything new, on the disk or in the map */
+       BEAT_COPIED = 8,
+       BEAT_MAP_LOW = 16,
+       BEAT_MAP_FULL = 32,
+       BEAT_DISK_SLOW = 64,
+       BEAT_HAS_RIVAL = 128
+};
 
 /* How far a node's log was on disk. It must never be behind that again. Zeros: unknown. */
 struct progress_mark {
@@ -67,6 +76,7 @@ struct neighbour { /* what we know of another node */
         struct digest digest;
     } compared;
     uint64_t first_raft_ms;    /* clock_ms of its first raft message before any beat; 0 = none */
+    uint64_t asked_ms;         /* clock_ms of our last question about a refused link; 0 = none */
     uint64_t differs_at;       /* number of an event that differs from ours; 0 = none */
     uint64_t differs_since_ms; /* clock_ms */
     struct reads_peer reads;

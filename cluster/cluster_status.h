@@ -42,7 +42,11 @@ struct member_status {
 #undef MEMBER_FIGURE_FIELD
     double rtt_ms; /* NaN: not measured, or this node itself */
     uint64_t messages_in, messages_out;
-    bool is_disk_full;
+    bool is_disk_full;      /* it takes nothing new: its disk is full, or is_map_full */
+    bool is_map_low;        /* its history is near store.map_size, or has reached it */
+    bool is_map_full;       /* its history has reached store.map_size */
+    bool is_disk_slow;      /* its disk is too slow for cluster.election_timeout */
+    bool has_rival;         /* another cluster counts it as a member (node_rivals.h) */
     bool is_still;          /* its log does not grow although others do */
     bool has_other_history; /* its events contradict ours */
     bool is_elsewhere;      /* away, and another cluster answers at its address */
@@ -73,7 +77,12 @@ struct cluster_status {
     uint64_t snapshots;                     /* written by raft since the process started */
     uint64_t snapshot_us_max;               /* longest time that one kept the domain thread busy */
     size_t history_copies; /* members that are up and have all events from before the log */
-    bool is_disk_full;
+    bool is_disk_full, is_map_full; /* of this node, as in struct member_status */
+    /* The member at whose address a new cluster has replaced this one; empty: none. */
+    char superseded_by[NODE_NAME_MAX + 1];
+    /* Nodes of another cluster that count this node as a member. */
+    char rivals[MEMBERS_MAX][NODE_NAME_MAX + 1];
+    size_t rivals_count;
     bool is_changing;               /* a change of the members is under way */
     char leader[NODE_NAME_MAX + 1]; /* empty: none known */
     char voted_for[NODE_NAME_MAX + 1];

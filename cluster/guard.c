@@ -12,6 +12,7 @@
  */
 #include <limits.h>
 
+#include "base/clock.h"
 #include "cluster/guard_inside.h"
 #include "cluster/raft_wire.h"
 
@@ -20,7 +21,9 @@
 static int do_set_term(struct raft_io *io, raft_term term)
 {
     struct guard *guard = guard_of(io);
+    uint64_t from_ns = clock_ns();
     int rv = guard->real.set_term(io, term);
+    guard_note_sync(guard, from_ns);
     if (rv != 0) fatal(guard, "the term could not be stored", rv);
     return rv;
 }
@@ -28,7 +31,9 @@ static int do_set_term(struct raft_io *io, raft_term term)
 static int do_set_vote(struct raft_io *io, raft_id id)
 {
     struct guard *guard = guard_of(io);
+    uint64_t from_ns = clock_ns();
     int rv = guard->real.set_vote(io, id);
+    guard_note_sync(guard, from_ns);
     if (rv != 0) fatal(guard, "the vote could not be stored", rv);
     return rv;
 }
@@ -141,6 +146,7 @@ static int do_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, ra
 void guard_install(struct guard *guard, struct raft *raft, const struct guard_handler *handler)
 {
     *guard = (struct guard){.raft = raft, .real = *raft->io, .handler = *handler};
+    guard->election_timeout = raft->election_timeout;
     raft->data = guard;
     raft->io->start = do_start;
     raft->io->send = guard_send;

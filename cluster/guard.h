@@ -13,6 +13,7 @@
  *
  *   - capacity_threshold, heartbeat_timeout, legacy.snapshot_threshold and this node's role in the
  *     list of members, each for one call of raft;
+ *   - election_timeout, if an election needs many rounds;
  *   - current_term and voted_for, when the only voter becomes leader without an election;
  *   - messages from other nodes, before raft sees them.
  *
@@ -41,7 +42,13 @@
 #include "base/limits.h"
 #include "cluster/watchdog.h"
 
-enum { GUARD_SERVERS_MAX = 2 * MEMBERS_MAX };
+enum {
+    GUARD_SERVERS_MAX = 2 * MEMBERS_MAX,
+    GUARD_QUICK_ROUNDS = 2,   /* of an election, with the configured timeout */
+    GUARD_DOUBLINGS_MAX = 5,  /* of the timeout in later rounds */
+    GUARD_DOUBLINGS_KEPT = 2, /* after the election, while the disk is slow */
+    GUARD_SLOW_SYNCS = 3      /* until the disk counts as slow */
+};
 
 /* All but on_fatal may be NULL, and run on the domain thread. */
 struct guard_handler {
@@ -102,6 +109,7 @@ struct guard {
     uint64_t snapshots;       /* written so far */
     uint64_t snapshot_us_max; /* longest time that one kept the domain thread busy */
     struct histogram writes;  /* time per write of raft's log, in us */
+    uint64_t sync_ms;         /* duration of the last slow write of the log, term or vote */
     uint64_t trimmed;         /* messages that lost some entries */
     uint64_t dropped;         /* messages that were dropped, or lost all entries */
     uint64_t heartbeats;      /* sent by the guard */
@@ -115,8 +123,11 @@ struct guard {
     raft_term heard_term;   /* the term of heard_from */
     raft_index leader_last; /* highest index that the leader of leader_last_term mentioned */
     raft_term leader_last_term;
-    bool needs_no_answer; /* the message that raft is taking */
-    raft_time waited_at;  /* when entries last had to wait for a write of ours; 0: accepted since */
+    unsigned election_timeout; /* as configured, in ms */
+    unsigned rounds;           /* terms that began since we last knew a leader */
+    unsigned doublings;        /* of election_timeout, as raft uses it now */
+    bool needs_no_answer;      /* the message that raft is taking */
+    raft_time waited_at; /* when entries last had to wait for a write of ours; 0: accepted since */
 
     /* Private: the disk (guard_disk.c) */
     struct guard_write *writing;
@@ -126,6 +137,7 @@ struct guard {
     uint64_t appending_bytes; /* bytes in them */
     uint64_t appended;        /* appends that have ended */
     uint64_t write_started_ns;
+    unsigned slow_syncs;       /* slow writes since the event store last committed quickly */
     bool lacks_room;           /* on_retry returned true since the last tick */
     bool is_putting;           /* a snapshot is being written */
     struct guard_put *delayed; /* a snapshot that the guard delays, or NULL */
@@ -148,6 +160,12 @@ void guard_install(struct guard *guard, struct raft *raft, const struct guard_ha
 static inline bool guard_is_unfit(const struct guard *guard)
 {
     return guard->has_gap || guard->is_disk_full;
+}
+
+/* Is the disk too slow for an election to finish within the configured timeout? */
+static inline bool guard_disk_is_slow(const struct guard *guard)
+{
+    return guard->slow_syncs >= GUARD_SLOW_SYNCS;
 }
 
 /* Do too many events wait for the event store? */
@@ -175,11 +193,13 @@ void guard_send_commit(struct guard *guard);
 void guard_manifest(struct guard *guard, uint64_t number);
 /* The event store is on disk up to this event. */
 void guard_durable(struct guard *guard, uint64_t number);
+/* A commit of the event store has ended after this time. */
+void guard_committed(struct guard *guard, uint64_t took_ms);
 /* Whether events are missing, and how many bytes of entries wait for them. */
 void guard_gap(struct guard *guard, bool has_gap, size_t bytes);
 /* Bytes of events that the event store has not synced yet. */
 void guard_lag(struct guard *guard, size_t bytes);
-/* Whether the disk's free space fell below DISK_FREE_MIN. */
+/* Whether the disk's free space fell below DISK_FREE_MIN, or the event store has no room. */
 void guard_disk_full(struct guard *guard, bool is_full);
 
 /* Returns the term of the entry at `index`, or 0 if the log no longer has it. */

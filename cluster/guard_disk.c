@@ -303,6 +303,7 @@ static void on_trace(struct raft_tracer *tracer, int type, const void *event)
     if (type == GUARD_WRITE_SUBMIT) guard->write_started_ns = clock_ns();
     if (type == GUARD_WRITE_COMPLETE && guard->write_started_ns != 0) {
         histogram_add(&guard->writes, (clock_ns() - guard->write_started_ns) / 1000);
+        guard_note_sync(guard, guard->write_started_ns);
         guard->write_started_ns = 0;
     }
 }

@@ -62,6 +62,9 @@ int *guard_own_role(struct raft *raft);
 /* Calls on_change if raft's state has changed. */
 void guard_after_step(struct guard *guard);
 void guard_note_leader(struct guard *guard, raft_id id, raft_term term);
+/* A write of the log, the term or the vote has ended. It began at clock_ns `from_ns`, and is
+ * slow if it took half the configured election timeout. */
+void guard_note_sync(struct guard *guard, uint64_t from_ns);
 /* Is `at` less than an election timeout ago? */
 bool guard_is_recent(const struct guard *guard, raft_time at);
 /* Ends the process if it makes no progress. Call it after each tick of raft. */

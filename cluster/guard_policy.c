@@ -1,6 +1,7 @@
 /* Decides when this node may lead and take entries, and watches that it makes progress. */
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "cluster/guard_inside.h"
 
 /* raft has one record for each term, with the index of the term's last entry. */
@@ -67,6 +68,41 @@ static bool has_silent_leader(const struct guard *guard)
     return guard->real.time(raft->io) - guard->heard >= 2 * raft->election_timeout;
 }
 
+/* A round of an election needs four synchronous writes, one after another: the term and the vote on
+ * the candidate, then on a voter. If they take longer than the timeout, every round fails. So later
+ * rounds double it. With pre-votes a term begins only if a majority answers, so an outage does not
+ * count. A node with a slow disk keeps some doublings, so that one write does not depose a
+ * leader. */
+static void back_off(struct guard *guard, raft_id leader)
+{
+    struct raft *raft = guard->raft;
+    bool is_new_term = guard->picture.term != 0 && raft->current_term != guard->picture.term;
+    if (leader != 0) {
+        unsigned kept = guard_disk_is_slow(guard) ? GUARD_DOUBLINGS_KEPT : 0;
+        if (guard->doublings > kept) guard->doublings = kept;
+        guard->rounds = 0;
+    } else if (is_new_term && ++guard->rounds > GUARD_QUICK_ROUNDS) {
+        if (guard->doublings < GUARD_DOUBLINGS_MAX) guard->doublings++;
+    }
+    unsigned timeout = guard->election_timeout << guard->doublings;
+    if (timeout != raft->election_timeout) raft_set_election_timeout(raft, timeout);
+}
+
+void guard_note_sync(struct guard *guard, uint64_t from_ns)
+{
+    uint64_t took_ms = (clock_ns() - from_ns) / 1000000;
+    if (took_ms < guard->election_timeout / 2) return;
+    guard->sync_ms = took_ms;
+    if (!guard_disk_is_slow(guard)) guard->slow_syncs++;
+}
+
+/* Only a quick commit clears the count. A quick write of the log proves less, as it needs no fsync.
+ * A slow commit proves nothing, as it may be large. */
+void guard_committed(struct guard *guard, uint64_t took_ms)
+{
+    if (took_ms < guard->election_timeout / 2) guard->slow_syncs = 0;
+}
+
 void guard_after_step(struct guard *guard)
 {
     struct raft *raft = guard->raft;
@@ -76,6 +112,7 @@ void guard_after_step(struct guard *guard)
     if (raft->state == RAFT_LEADER) guard_note_leader(guard, raft->id, raft->current_term);
     raft_leader(raft, &leader, &address);
     if (has_silent_leader(guard)) leader = 0;
+    back_off(guard, leader);
     struct guard_picture now = {.state = raft->state,
                                 .term = raft->current_term,
                                 .leader = leader,

@@ -74,6 +74,7 @@ void membership_answer_encode(struct buf *out, const struct membership_answer *a
         put_self(out, answer->members[i].self);
     }
     wire_put_text(out, slice_from(answer->sentence));
+    if (answer->claims_history) buf_append(out, &answer->first_digest, sizeof answer->first_digest);
 }
 
 int membership_answer_decode(struct membership_answer *answer, struct slice bytes)
@@ -96,6 +97,9 @@ int membership_answer_decode(struct membership_answer *answer, struct slice byte
         get_self(&wire, answer->members[i].self);
     }
     get_text(&wire, wire_get_text(&wire), answer->sentence, sizeof answer->sentence);
+    answer->claims_history = !wire.failed && wire.rest.len >= sizeof answer->first_digest;
+    if (answer->claims_history)
+        memcpy(&answer->first_digest, wire.rest.at, sizeof answer->first_digest);
     return wire.failed ? ERR_FORMAT : 0;
 }
 

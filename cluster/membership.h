@@ -19,6 +19,7 @@
  *   answer     version u8 = 1 | verdict u8 | cluster 16 | cluster name text
  *              | index of the list of members u64 | members u8
  *              | for each: id u64, role u8, name=host:port long text | sentence text
+ *              | only with claims_history: digest of the first event 16
  *
  * Before each is its length u32, at most MEMBERSHIP_BYTES_MAX. A long text begins with its length
  * in two bytes. New fields go to the end; release 0.1.0 sends no data format.
@@ -28,6 +29,7 @@
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"
+#include "chat/event.h"
 #include "cluster/peers.h"
 
 enum { MEMBERSHIP_VERSION = 1, MEMBERSHIP_BYTES_MAX = 16 * 1024 };
@@ -62,6 +64,10 @@ struct membership_answer {
     struct listed_member members[MEMBERS_MAX];
     char sentence[200]; /* for people: why the node has to wait */
     uint32_t format;    /* the cluster's data format; for membership_judge, not sent */
+    /* With MEMBERSHIP_FOREIGN: the answering cluster works without the asker, and continues the
+     * history that begins with first_digest (node_rivals.h). Release 0.2.0 never claims that. */
+    bool claims_history;
+    struct digest first_digest;
 };
 
 /* These leave out the length before the message. Decoding returns 0 or ERR_FORMAT. */

@@ -50,8 +50,9 @@ static void end_turn(struct node *node)
     barrier_applied(node->barrier, machine_decided(&node->machine));
     if (!node_leads(node)) return;
     node_changes_step(node);
-    /* Refuse commands at once, instead of keeping them until there is room. */
-    if (node_lacks_room(node)) propose_turn_away(node->propose);
+    /* Refuse commands at once, instead of keeping them until there is room. The only voter leads
+     * even if it is superseded. */
+    if (node_lacks_room(node) || node_is_superseded(node)) propose_turn_away(node->propose);
     if (guard_takes_commands(&node->guard) && !node_is_changing(node)) {
         bool has_to_wait = guard_store_lags(&node->guard) || node_begins_log(node) ||
                            node_awaits_format(node, now_ms);
@@ -311,6 +312,7 @@ int node_start(struct node **out, const struct node_options *options, struct err
     node->started_ms = node->ticked_ms = clock_ms();
     node_durable(node, options->meta.number);
     node->before_ids = before_ids();
+    node->fitness.free_bytes = UINT64_MAX;
     rv = node_take_identity(node, errmsg);
     if (rv != 0) goto fail;
 

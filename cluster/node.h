@@ -121,6 +121,18 @@ uint64_t node_raft_durable(const struct node *node);
  * ready (cluster_status.h). */
 void node_disk(struct node *node, uint64_t free_bytes);
 
+/* A commit of the event store has succeeded after this time. */
+void node_committed(struct node *node, uint64_t took_ms);
+
+struct store_use {
+    uint64_t bytes, map_bytes; /* the size of the event store's file, and its limit */
+    bool is_refusing;          /* the last commit failed for lack of room */
+};
+
+/* Call it at the start and after each commit. An event store that is near its limit or refuses a
+ * commit counts as a full disk. */
+void node_store_use(struct node *node, const struct store_use *use);
+
 /* ---- status ---- */
 
 /* Numbers that other nodes show in their status. They go out with the next beat, the report that

@@ -35,6 +35,10 @@ struct beat node_own_beat(const struct node *node)
         if (node->guard.is_disk_full) beat.flags |= BEAT_DISK_FULL;
         if (node_is_ready(node)) beat.flags |= BEAT_READY;
         if (node->history.is_copied) beat.flags |= BEAT_COPIED;
+        if (node->fitness.map != DISK_HAS_ROOM) beat.flags |= BEAT_MAP_LOW;
+        if (node->fitness.map == DISK_IS_FULL) beat.flags |= BEAT_MAP_FULL;
+        if (guard_disk_is_slow(&node->guard)) beat.flags |= BEAT_DISK_SLOW;
+        if (node_has_rival(node)) beat.flags |= BEAT_HAS_RIVAL;
     }
     snprintf(beat.version, sizeof beat.version, "%s", node->options.version);
     snprintf(beat.http, sizeof beat.http, "%s", node->options.http_url);

@@ -7,7 +7,8 @@
 #include "base/log.h"
 #include "cluster/node_state.h"
 
-enum { READY_SLACK = 256 }; /* entries that a ready node may fall behind before it is not */
+enum { READY_SLACK = 256 };        /* entries that a ready node may fall behind before it is not */
+enum { SLOW_LOG_MS = 600 * 1000 }; /* between two log lines about a slow disk */
 
 /* ---- readiness ---- */
 
@@ -15,7 +16,7 @@ bool node_is_up_to_date(const struct node *node, uint64_t slack)
 {
     const struct guard *guard = &node->guard;
     bool has_leader = node->raft_is_open && node->leadership.leader != 0;
-    if (!has_leader || guard_is_unfit(guard)) return false;
+    if (!has_leader || guard_is_unfit(guard) || node_is_superseded(node)) return false;
     if (node_leads(node)) return guard->picture.takes_commands;
     return guard->leader_commit > 0 &&
            machine_decided(&node->machine) + slack >= guard->leader_commit;
@@ -75,30 +76,72 @@ static void hand_over_low(struct node *node)
     node_give_away(node, 0, "disk_low");
 }
 
-void node_disk(struct node *node, uint64_t free_bytes)
+static enum disk_room room_in_map(const struct fitness *fitness)
 {
-    if (node->phase != NODE_RUNNING) return;
+    const struct store_use *store = &fitness->store;
+    uint64_t left = store->map_bytes > store->bytes ? store->map_bytes - store->bytes : 0;
+    uint64_t reserve = store->map_bytes / MAP_RESERVE_PART;
+    if (reserve > STORE_LAG_BYTES_MAX) reserve = STORE_LAG_BYTES_MAX;
+    /* One large commit may need more than the reserve. With much more left, blame a quota. */
+    bool is_tight = left < fitness->free_bytes && left < 4 * (uint64_t)STORE_LAG_BYTES_MAX;
+    if (left < reserve || (store->is_refusing && is_tight)) return DISK_IS_FULL;
+    return left < store->map_bytes / MAP_LOW_PART ? DISK_IS_LOW : DISK_HAS_ROOM;
+}
+
+static void update_map(struct node *node)
+{
+    struct fitness *fitness = &node->fitness;
+    enum disk_room before = fitness->map;
+    fitness->map = room_in_map(fitness);
+    if (fitness->map <= before) return;
+    log_error(fitness->map == DISK_IS_FULL ? "history full" : "history nearly full",
+              "size_mib=%" PRIu64 " map_size_mib=%" PRIu64
+              " note=\"raise store.map_size and restart this node\"",
+              fitness->store.bytes >> 20, fitness->store.map_bytes >> 20);
+}
+
+/* Stops or resumes taking entries. */
+static void update_fullness(struct node *node)
+{
+    const struct fitness *fitness = &node->fitness;
     const char *path = node->options.dir->path;
-    uint64_t free_mib = free_bytes >> 20;
-    enum disk_room before = node->fitness.disk, room = room_of(before, free_bytes);
-    node->fitness.disk = room;
-    if (before == DISK_HAS_ROOM && room != DISK_HAS_ROOM)
-        log_error("disk nearly full", "path=%s free_mib=%" PRIu64, path, free_mib);
-    if (room == DISK_HAS_ROOM)
-        node->fitness.disk_low_tries = 0;
-    else
-        hand_over_low(node);
-    bool is_full = room == DISK_IS_FULL;
-    if (is_full == (before == DISK_IS_FULL)) return;
+    uint64_t free_mib = fitness->free_bytes >> 20;
+    update_map(node);
+    bool is_map_full = fitness->map == DISK_IS_FULL;
+    bool is_full = fitness->disk == DISK_IS_FULL || is_map_full || fitness->store.is_refusing;
+    if (is_full == node->guard.is_disk_full) return;
 
     guard_disk_full(&node->guard, is_full);
     node_event(node, is_full ? CLUSTER_DISK_FULL : CLUSTER_DISK_FREE, node->options.name, 0);
     if (is_full) {
-        log_error("disk full", "path=%s free_mib=%" PRIu64, path, free_mib);
+        if (!is_map_full) log_error("disk full", "path=%s free_mib=%" PRIu64, path, free_mib);
         node_drop_readiness(node);
     } else {
         log_info("disk has room again", "path=%s free_mib=%" PRIu64, path, free_mib);
     }
+}
+
+void node_disk(struct node *node, uint64_t free_bytes)
+{
+    if (node->phase != NODE_RUNNING) return;
+    enum disk_room before = node->fitness.disk, room = room_of(before, free_bytes);
+    node->fitness.disk = room;
+    node->fitness.free_bytes = free_bytes;
+    if (before == DISK_HAS_ROOM && room != DISK_HAS_ROOM) {
+        log_error("disk nearly full", "path=%s free_mib=%" PRIu64, node->options.dir->path,
+                  free_bytes >> 20);
+    }
+    if (room == DISK_HAS_ROOM)
+        node->fitness.disk_low_tries = 0;
+    else
+        hand_over_low(node);
+    update_fullness(node);
+}
+
+void node_store_use(struct node *node, const struct store_use *use)
+{
+    node->fitness.store = *use;
+    if (node->phase == NODE_RUNNING) update_fullness(node);
 }
 
 static bool is_full(const struct node *node, uint64_t id)
@@ -142,12 +185,28 @@ static void check_log(struct node *node, uint64_t now_ms)
     if (node_leads(node)) node_give_away(node, 0, "log_still");
 }
 
+static void check_speed(struct node *node, uint64_t now_ms)
+{
+    uint64_t *logged_ms = &node->fitness.slow_logged_ms;
+    if (!guard_disk_is_slow(&node->guard) || !is_due(logged_ms, now_ms, SLOW_LOG_MS)) return;
+    log_warn("slow disk",
+             "path=%s sync_ms=%" PRIu64 " election_timeout_ms=%u note=\"use a faster disk, or "
+             "raise cluster.election_timeout on all nodes to five times sync_ms\"",
+             node->options.dir->path, node->guard.sync_ms, node->options.election_timeout_ms);
+    node_changed(node);
+}
+
 /* ---- the event store ---- */
 
 void node_durable(struct node *node, uint64_t number)
 {
     node->fitness.store_moved_ms = clock_ms();
     if (node->raft_is_open) guard_durable(&node->guard, number);
+}
+
+void node_committed(struct node *node, uint64_t took_ms)
+{
+    if (node->raft_is_open) guard_committed(&node->guard, took_ms);
 }
 
 /* With a slow event store a leader just takes fewer commands. With a stuck one it would take none,
@@ -183,5 +242,6 @@ void node_fitness_tick(struct node *node, uint64_t now_ms)
     update_readiness(node);
     check_store(node, now_ms);
     check_log(node, now_ms);
+    check_speed(node, now_ms);
     hand_over_unfit(node);
 }

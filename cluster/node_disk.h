@@ -7,7 +7,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct node;
+#include "cluster/node.h"
+
+/* The map is low when less than a tenth of it is free. It is full when only a reserve is left, for
+ * the events that are acknowledged but not stored yet: a sixteenth, up to STORE_LAG_BYTES_MAX. */
+enum { MAP_LOW_PART = 10, MAP_RESERVE_PART = 16 };
 
 /* NOT_YET_READY ---> READY <---> NO_LONGER_READY */
 enum readiness { NOT_YET_READY, READY, NO_LONGER_READY };
@@ -17,7 +21,11 @@ enum disk_room { DISK_HAS_ROOM, DISK_IS_LOW, DISK_IS_FULL };
 
 struct fitness { /* only node_disk.c changes it */
     enum readiness readiness;
-    enum disk_room disk;
+    enum disk_room disk;     /* on the file system */
+    enum disk_room map;      /* below store.map_size */
+    uint64_t free_bytes;     /* on the file system; UINT64_MAX: not measured yet */
+    struct store_use store;  /* as last reported; zeros: not yet */
+    uint64_t slow_logged_ms; /* when a slow disk was last logged; 0: never */
     unsigned disk_low_tries; /* to hand leadership over since the disk is low */
     uint64_t log_stuck_ms;   /* when a stuck log was last logged; 0: it grows */
     uint64_t store_moved_ms; /* when the event store last reported a commit */

@@ -212,6 +212,18 @@ static void ask_unlinked(struct node *node, uint64_t now_ms)
     }
 }
 
+static void ask_refusing(struct node *node, uint64_t now_ms)
+{
+    struct mesh_peer_status link;
+    for (size_t i = 0; i < node->beats.count; i++) {
+        struct neighbour *other = &node->beats.neighbours[i];
+        if (!mesh_peer_status(node->links, other->id, &link)) continue;
+        bool refuses = !link.is_up && link.error != 0 && link.stage == DIAL_ANSWER;
+        if (refuses && is_due(&other->asked_ms, now_ms, ASK_EVERY_MS))
+            ask_one(node->asking, other->address);
+    }
+}
+
 /* ---- handling answers ---- */
 
 static void note(struct asking *asking, const char *where, const struct membership_answer *answer)
@@ -304,6 +316,7 @@ static void on_answer_member(struct node *node, const char *where,
             "two nodes must join the other's cluster with an empty directory",
             where);
         node_note_answer(node, where, sentence, true);
+        node_rival_answered(node, where, answer);
     }
     if (!is_ours) return;
     /* This node was let in, but stopped before it received any of the log. */
@@ -433,6 +446,7 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     if (is_new && answer.verdict == MEMBERSHIP_WAIT && may_come) {
         remember(inquiry->asking, &question, clock_ms());
     }
+    if (answer.verdict == MEMBERSHIP_FOREIGN) node_rival_asked(node, &question, &answer);
     bool is_stray = answer.verdict == MEMBERSHIP_REMOVED || answer.verdict == MEMBERSHIP_FOREIGN;
     if (is_stray && is_due(&inquiry->asking->stray_logged_ms, clock_ms(), STRAY_LOG_MS)) {
         log_info("a node asked whether it is a member", "peer=%s answer=%s", question.self,
@@ -525,6 +539,9 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
     if (node->phase == NODE_FORMING && since_ms >= every_ms) ask_unlinked(node, now_ms);
     bool leads = node->phase == NODE_RUNNING && node_leads(node);
     if (leads && since_ms >= LEADER_ASKS_MS) ask_unlinked(node, now_ms);
+    if (node->phase != NODE_RUNNING) return;
+    ask_refusing(node, now_ms);
+    node_rivals_tick(node, is_lost, now_ms);
 }
 
 const char *node_join_note(const struct node *node)

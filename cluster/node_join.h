@@ -11,6 +11,8 @@
  *               the answers show the difference.
  *   leading     the members to which there is no link. A leader that runs on an old copy of its
  *               directory, from when it was alone, finds out this way.
+ *   refused     every ASK_EVERY_MS, the members that accept a connection but refuse the link.
+ *               Another cluster may run at their address (node_rivals.h).
  *
  * Each question has a connection of its own, for at most ASK_DEADLINE_MS. Questions and answers
  * fit into an empty socket, so writing never waits. A node remembers new nodes that ask, for

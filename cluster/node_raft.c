@@ -51,6 +51,11 @@ static bool on_retry(void *owner, const char *file)
     return !has_room;
 }
 
+static bool may_receive(void *owner, const struct raft_message *message)
+{
+    return !node_is_superseded(owner) && node_may_receive(owner, message);
+}
+
 static void stop_leading(struct node *node)
 {
     node_lose_leadership(node);
@@ -121,28 +126,10 @@ static void on_manifest(void *owner, const struct manifest *manifest)
     guard_manifest(&node->guard, manifest->number);
 }
 
-/* Reads an event from the store, without its texts. */
-static int event_at(const struct node *node, uint64_t number, struct event *event)
-{
-    struct event_reader *reader;
-    struct event_meta meta;
-    int rv = event_reader_open(&reader, node->options.store, NULL);
-    if (rv != 0) return rv;
-    rv = event_reader_begin(reader, &meta);
-    if (rv == 0) {
-        rv = event_reader_get(reader, number, event, NULL);
-        event->room = event->sender = event->body =
-            slice_make(NULL, 0); /* these point into the store until event_reader_end */
-        event_reader_end(reader);
-    }
-    event_reader_close(reader);
-    return rv;
-}
-
 static int digest_at(void *owner, uint64_t number, struct digest *digest)
 {
     struct event event;
-    int rv = event_at(owner, number, &event);
+    int rv = node_event_at(owner, number, &event);
     if (rv == 0) *digest = event.digest;
     return rv;
 }
@@ -260,7 +247,7 @@ static void open_raft(struct node *node, const char *path)
                                                 .on_fatal = on_guard_fatal,
                                                 .on_change = on_guard_change,
                                                 .on_retry = on_retry,
-                                                .may_receive = node_may_receive};
+                                                .may_receive = may_receive};
     const struct machine_handler machine_handler = {.owner = node,
                                                     .on_event = on_event,
                                                     .on_outcome = on_outcome,
@@ -275,7 +262,7 @@ static void open_raft(struct node *node, const char *path)
                  node->options.meta.index, &machine_handler);
     node->machine.format = node->options.dir->format;
     struct event last;
-    if (event_at(node, node->options.meta.number, &last) == 0)
+    if (node_event_at(node, node->options.meta.number, &last) == 0)
         machine_expect(&node->machine, &last);
     int rv = node_raft_io_init(node, path);
     if (rv != 0) raft_fatal(node, path, rv);

@@ -93,3 +93,20 @@ uint64_t node_raft_durable(const struct node *node)
     uint64_t stored = node->raft.last_stored, committed = node->raft.commit_index;
     return stored < committed ? stored : committed;
 }
+
+int node_event_at(const struct node *node, uint64_t number, struct event *event)
+{
+    struct event_reader *reader;
+    struct event_meta meta;
+    int rv = event_reader_open(&reader, node->options.store, NULL);
+    if (rv != 0) return rv;
+    rv = event_reader_begin(reader, &meta);
+    if (rv == 0) {
+        rv = event_reader_get(reader, number, event, NULL);
+        event->room = event->sender = event->body =
+            slice_make(NULL, 0); /* these point into the store until event_reader_end */
+        event_reader_end(reader);
+    }
+    event_reader_close(reader);
+    return rv;
+}

@@ -4,9 +4,9 @@
  * file's functions. Each file calls only files after it in this list:
  *
  *   node, node_status, node_raft, node_change_request, node_change, node_join, node_beats,
- *   node_form, node_old_copy, node_members, node_gap, node_disk, node_wipe, node_commands,
- *   node_problems, node_leader, node_append, node_clocks, node_programs, node_raft_io, node_reads,
- *   node_state
+ *   node_form, node_old_copy, node_rivals, node_members, node_gap, node_disk, node_wipe,
+ *   node_commands, node_problems, node_leader, node_append, node_clocks, node_programs,
+ *   node_raft_io, node_reads, node_state
  *
  * A node goes through these phases:
  *
@@ -44,6 +44,7 @@
 #include "cluster/node_old_copy.h"
 #include "cluster/node_problems.h"
 #include "cluster/node_raft_io.h"
+#include "cluster/node_rivals.h"
 #include "cluster/node_wipe.h"
 #include "cluster/propose.h"
 #include "cluster/rpc.h"
@@ -80,6 +81,7 @@ struct node {
     struct fitness fitness;                     /* node_disk.c */
     struct gap gap;                             /* node_gap.c */
     struct history history;                     /* node_old_copy.c */
+    struct rivals rivals;                       /* node_rivals.c */
     struct log_wipe log_wipe;                   /* node_wipe.c */
     struct problems problems;                   /* node_problems.c */
     struct clocks clocks;                       /* node_clocks.c */
@@ -138,6 +140,8 @@ void node_changed(const struct node *node);
 void node_event(const struct node *node, enum cluster_event_kind kind, const char *name,
                 uint64_t took_ms);
 
+/* Reads an event from the store, without its texts. */
+int node_event_at(const struct node *node, uint64_t number, struct event *event);
 /* Returns "" for an unknown id. */
 const char *node_name_of(const struct node *node, uint64_t id);
 /* Is there a link to this node, so that it gets what we send? */
@@ -153,6 +157,12 @@ static inline bool is_due(uint64_t *last_ms, uint64_t now_ms, uint64_t every_ms)
     if (*last_ms != 0 && now_ms - *last_ms < every_ms) return false;
     *last_ms = now_ms;
     return true;
+}
+
+/* Has a new cluster replaced this node's (node_rivals.h)? */
+static inline bool node_is_superseded(const struct node *node)
+{
+    return node->rivals.successor != 0;
 }
 
 /* Does this node lead? */

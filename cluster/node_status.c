@@ -34,6 +34,10 @@ static struct member_status show_beat(const struct node *node, uint64_t id, cons
                                    .disk_bytes = beat->disk_bytes,
                                    .uptime_ms = beat->uptime_ms,
                                    .is_disk_full = (beat->flags & BEAT_DISK_FULL) != 0,
+                                   .is_map_low = (beat->flags & BEAT_MAP_LOW) != 0,
+                                   .is_map_full = (beat->flags & BEAT_MAP_FULL) != 0,
+                                   .is_disk_slow = (beat->flags & BEAT_DISK_SLOW) != 0,
+                                   .has_rival = (beat->flags & BEAT_HAS_RIVAL) != 0,
                                    .is_copy = (beat->flags & BEAT_COPIED) != 0,
                                    .rtt_ms = NAN};
     snprintf(member.http, sizeof member.http, "%s", beat->http);
@@ -70,6 +74,7 @@ static struct member_status show_neighbour(const struct node *node,
     if (!neighbour_is_up(neighbour)) {
         member.state = MEMBER_AWAY;
         member.is_disk_full = member.is_copy = false;
+        member.is_map_low = member.is_map_full = member.is_disk_slow = member.has_rival = false;
         member.is_elsewhere = node_is_elsewhere(node, neighbour->id);
     }
     snprintf(member.name, sizeof member.name, "%s", neighbour->name);
@@ -85,6 +90,7 @@ static void show_raft(const struct node *node, struct cluster_status *status)
     status->is_ready =
         node_is_up_to_date(node, 0) || (node_is_ready(node) && !guard_is_unfit(&node->guard));
     status->is_disk_full = guard->is_disk_full;
+    status->is_map_full = node->fitness.map == DISK_IS_FULL;
     status->term = raft_current_term(raft);
     status->last_index =
         raft->trail.front == raft->trail.back
@@ -194,6 +200,7 @@ void node_status(const struct node *node, struct cluster_status *status)
     if (node->raft_is_open) {
         show_raft(node, status);
         node_gap_status(node, status);
+        node_rivals_status(node, status);
     }
     if (node->phase != NODE_CLOSING) {
         status->pending = forward_waiting(node->forward) + propose_waiting(node->propose);

@@ -89,10 +89,23 @@ static bool survives(const struct cluster_status *cluster, members left, size_t 
     return true;
 }
 
+static bool has_warning(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (member->is_disk_full || member->is_map_low || member->is_disk_slow ||
+            member->has_rival || member->is_elsewhere)
+            return true;
+    }
+    return false;
+}
+
 struct outlook outlook_of(const struct cluster_status *cluster)
 {
     members known = heard(cluster);
-    struct outlook outlook = {.goes_on = goes_on(cluster, running(cluster)),
+    struct outlook outlook = {.goes_on = cluster->superseded_by[0] == '\0' &&
+                                         goes_on(cluster, running(cluster)),
+                              .has_warning = has_warning(cluster),
                               .designed = cluster->voters == 0 ? 0 : (cluster->voters - 1) / 2};
     if (!outlook.goes_on) return outlook;
     while (outlook.may_fail < outlook.designed && survives(cluster, known, 0, outlook.may_fail + 1))
@@ -112,7 +125,7 @@ __attribute__((format(printf, 2, 3))) static void add(struct causes *causes, con
 {
     va_list arguments;
     size_t len = strlen(causes->out);
-    if (causes->count++ >= 2) return;
+    if (causes->count++ >= 2 || len + 1 >= OUTLOOK_WORDS_MAX) return;
     if (len > 0) causes->out[len++] = ' ';
     va_start(arguments, format);
     vsnprintf(causes->out + len, OUTLOOK_WORDS_MAX - len, format, arguments);
@@ -139,13 +152,49 @@ static void add_unreached(struct causes *causes, const struct cluster_status *cl
     }
 }
 
+/* Only the member that the other cluster asks knows the names of its nodes. */
+static void add_rivals(struct causes *causes, const struct cluster_status *cluster,
+                       const struct member_status *member)
+{
+    char names[3 * (NODE_NAME_MAX + 4)] = "";
+    for (size_t i = 0; member->is_self && i < cluster->rivals_count && i < 3; i++) {
+        size_t len = strlen(names);
+        snprintf(names + len, sizeof names - len, "%s%s", i == 0 ? " on " : ", ",
+                 cluster->rivals[i]);
+    }
+    add(causes,
+        "A second cluster runs%s and counts %s as its member: stop its nodes, and add them to this "
+        "cluster with empty directories.",
+        names, member->name);
+}
+
+static void add_no_room(struct causes *causes, const struct member_status *member)
+{
+    if (member->is_map_full)
+        add(causes, "%s has reached store.map_size: raise it and restart the node.", member->name);
+    else
+        add(causes, "%s has a full disk.", member->name);
+}
+
+/* Problems that do not keep a member from doing its part yet. */
+static void add_warnings(struct causes *causes, const struct member_status *member)
+{
+    if (member->is_map_low && !member->is_map_full)
+        add(causes, "%s is close to store.map_size: raise it and restart the node.", member->name);
+    if (member->is_disk_slow)
+        add(causes, "%s has a slow disk: use a faster one, or raise cluster.election_timeout.",
+            member->name);
+}
+
 void outlook_causes(char out[OUTLOOK_WORDS_MAX], const struct cluster_status *cluster)
 {
     struct causes causes = {.out = out};
     out[0] = '\0';
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].has_rival) add_rivals(&causes, cluster, &cluster->members[i]);
     for (size_t i = 0; i < cluster->members_count; i++) {
         const struct member_status *member = &cluster->members[i];
-        if (runs(member) && member->is_disk_full) add(&causes, "%s has a full disk.", member->name);
+        if (runs(member) && member->is_disk_full) add_no_room(&causes, member);
     }
     for (size_t i = 0; i < cluster->members_count; i++) {
         const struct member_status *member = &cluster->members[i];
@@ -177,4 +226,6 @@ void outlook_causes(char out[OUTLOOK_WORDS_MAX], const struct cluster_status *cl
         if (runs(member) && member->is_still && !is_explained)
             add(&causes, "%s stores nothing new.", member->name);
     }
+    for (size_t i = 0; i < cluster->members_count; i++)
+        add_warnings(&causes, &cluster->members[i]);
 }

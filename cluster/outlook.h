@@ -13,12 +13,13 @@
 #pragma once
 #include "cluster/cluster_status.h"
 
-enum { OUTLOOK_WORDS_MAX = 256 };
+enum { OUTLOOK_WORDS_MAX = 400 };
 
 struct outlook {
-    bool goes_on;    /* messages can be sent now */
-    size_t may_fail; /* any nodes up to this number may fail, and the cluster goes on */
-    size_t designed; /* may_fail of a healthy cluster: 1 of 3 or 4 voters, 2 of 5 */
+    bool goes_on;     /* messages can be sent now */
+    size_t may_fail;  /* any nodes up to this number may fail, and the cluster goes on */
+    size_t designed;  /* may_fail of a healthy cluster: 1 of 3 or 4 voters, 2 of 5 */
+    bool has_warning; /* a member needs the operator, even if it can still do its part */
 };
 
 struct outlook outlook_of(const struct cluster_status *cluster);

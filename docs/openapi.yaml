@@ -659,7 +659,7 @@ components:
         Nothing was done. Try again later, or at another node. `too_fast` (429): the sender has
         reached `chat.rate`. `busy`: too much is under way. `no_leader`: there is no majority, or no
         leader yet. `catching_up`: this node lacks messages. `joining`: it is not a member yet.
-        `starting`, `stopping`, `unreadable`: see `message`.
+        `disk_full`, `starting`, `stopping`, `unreadable`: see `message`.
       headers: {Retry-After: {required: true, description: Seconds, schema: {type: integer}}}
       content: *reason
     Unknown:
@@ -844,7 +844,7 @@ components:
         cluster:
           type: object
           required: [name, health, sentence, leader, term, voters, voters_up, may_fail, leader_changes, waiting_for,
-            waiting_reason, history_copies, changing, format, format_possible, format_waits_for]
+            waiting_reason, history_copies, changing, format, format_possible, format_waits_for, superseded_by, rivals]
           properties:
             name: *text
             health:
@@ -852,7 +852,7 @@ components:
               enum: [ok, degraded, electing, no_majority]
               description: |
                 `ok`: all voters are up, and as many may fail as this number of voters allows.
-                `degraded`: messages can be sent, but fewer nodes may fail.
+                `degraded`: messages can be sent, but fewer nodes may fail, or a node needs attention.
                 `electing`: there is no leader yet. `no_majority`: nothing can be sent.
             sentence: {type: string, description: 'The health in words, with the reason'}
             leader: &text_or_null {type: string, nullable: true}
@@ -882,10 +882,18 @@ components:
               type: string
               nullable: true
               description: A member that, as far as is known, cannot read a newer format
+            superseded_by:
+              type: string
+              nullable: true
+              description: The member at whose address a new cluster has replaced this one; this node accepts nothing
+            rivals:
+              type: array
+              items: *text
+              description: Nodes of a second cluster that count this node as their member
         node:
           type: object
           required: [name, id, role, version, commit, pid, started_at, uptime_seconds, draining, ready, disk_full,
-            joining, http, address, data_dir]
+            map_full, joining, http, address, data_dir]
           properties:
             name: *text
             id: *text
@@ -900,7 +908,8 @@ components:
             uptime_seconds: *count
             draining: {type: boolean, description: It is stopping}
             ready: {type: boolean, description: /readyz answers 200}
-            disk_full: {type: boolean, description: It accepts nothing new until its disk has room}
+            disk_full: {type: boolean, description: It accepts nothing new until its disk and its map have room}
+            map_full: {type: boolean, description: Its history has reached `store.map_size`}
             joining:
               type: string
               nullable: true
@@ -943,7 +952,8 @@ components:
           items:
             type: object
             required: [name, address, http, role, state, away_seconds, applied_index, number, behind, rtt_ms, browsers,
-              disk_bytes, uptime_seconds, version, disk_full, other_history, other_cluster, clock_ahead_ms, unreached_by]
+              disk_bytes, uptime_seconds, version, disk_full, disk_slow, map_low, map_full, other_history,
+              other_cluster, clock_ahead_ms, unreached_by]
             properties:
               name: *text
               address: *private
@@ -968,6 +978,9 @@ components:
               uptime_seconds: *count_or_null
               version: *private
               disk_full: {type: boolean, description: It accepts nothing new}
+              disk_slow: {type: boolean, description: Its disk is too slow for `cluster.election_timeout`}
+              map_low: {type: boolean, description: Its history uses over 90 % of `store.map_size`}
+              map_full: {type: boolean, description: Its history has reached `store.map_size`}
               other_history: {type: boolean, description: Its history contradicts that of the others; it ends}
               other_cluster:
                 type: boolean

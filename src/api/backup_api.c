@@ -162,6 +162,16 @@ bool backup_is_cut_off(const struct cluster_status *cluster)
     return gone > 0 && gone * 2 >= cluster->voters;
 }
 
+static void refuse_full(struct exchange *exchange, const struct cluster_status *cluster)
+{
+    struct errmsg sentence;
+    errmsg_set(&sentence, "%s. Its history may lack messages; --stale copies what it has.",
+               cluster->is_map_full
+                   ? "This node has reached store.map_size: raise it and restart the node"
+                   : "The disk of this node is full");
+    exchange_retry_after(exchange, 503, "disk_full", sentence.text, 1000);
+}
+
 /* If this node cannot provide a head, answers and returns true. */
 static bool has_no_head(struct exchange *exchange, const struct cluster_status *cluster,
                         bool is_stale)
@@ -172,7 +182,11 @@ static bool has_no_head(struct exchange *exchange, const struct cluster_status *
         return true;
     }
     if (is_stale) return false;
-    if (backup_is_cut_off(cluster)) {
+    if (cluster->is_disk_full) {
+        refuse_full(exchange, cluster);
+        return true;
+    }
+    if (backup_is_cut_off(cluster) || cluster->superseded_by[0] != '\0') {
         refusal_outdated(exchange, ERR_NO_LEADER);
         return true;
     }

@@ -78,6 +78,13 @@ static void add_node(struct buf *out, const struct metrics_input *input)
     gauge(out, "livetea_ready", input->report->ready, "1 if /readyz would answer 200.");
 }
 
+static bool has_second_cluster(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].is_elsewhere) return true;
+    return cluster->rivals_count > 0 || cluster->superseded_by[0] != '\0';
+}
+
 static void add_raft(struct buf *out, const struct cluster_status *cluster)
 {
     gauge(out, "livetea_raft_has_leader", cluster->leader[0] != '\0',
@@ -95,6 +102,8 @@ static void add_raft(struct buf *out, const struct cluster_status *cluster)
     counter(out, "livetea_snapshots_total", cluster->snapshots, "Snapshots taken by raft.");
     gauge(out, "livetea_raft_pending_entries", cluster->pending,
           "Commands queued, in flight or forwarded.");
+    gauge(out, "livetea_second_cluster", has_second_cluster(cluster),
+          "1 if another cluster runs at a member's address, or counts this node as its member.");
 }
 
 static void add_peer_messages(struct buf *out, const struct member_status *member)
@@ -205,7 +214,11 @@ static void add_disk(struct buf *out, const struct report *report)
     add_value(out, "livetea_store_free_bytes", raft, report->free_bytes);
     add_value(out, "livetea_store_free_bytes", history, report->free_bytes);
     gauge(out, "livetea_disk_full", report->cluster.is_disk_full,
-          "1 while this node accepts nothing new because its disk is full.");
+          "1 while this node accepts nothing new because its disk or its map is full.");
+    gauge(out, "livetea_store_map_size_bytes", report->map_bytes,
+          "The largest size of the history: store.map_size.");
+    gauge(out, "livetea_store_map_full", report->cluster.is_map_full,
+          "1 while this node accepts nothing new because of store.map_size.");
 }
 
 static void add_browsers(struct buf *out, const struct report *report)

@@ -121,6 +121,12 @@ static void add_cluster(struct buf *out, const struct report *report,
     json_add_u64(out, "format", cluster->format);
     json_add_u64(out, "format_possible", cluster->format_possible);
     add_word_or_null(out, "format_waits_for", cluster->format_waits_for);
+    add_word_or_null(out, "superseded_by", cluster->superseded_by);
+    json_add_key(out, "rivals");
+    buf_add_char(out, '[');
+    for (size_t i = 0; i < cluster->rivals_count; i++)
+        json_add_text(out, NULL, slice_from(cluster->rivals[i]));
+    buf_add_char(out, ']');
     buf_add_char(out, '}');
 }
 
@@ -160,6 +166,7 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     json_add_bool(out, "draining", report->draining);
     json_add_bool(out, "ready", report->ready);
     json_add_bool(out, "disk_full", report->cluster.is_disk_full);
+    json_add_bool(out, "map_full", report->cluster.is_map_full);
     add_joining(out, &report->cluster, view);
     json_add_text(out, "http", slice_from(report->http));
     add_inside(out, "address", view, report->address);
@@ -227,6 +234,9 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     json_add_double(out, "rtt_ms", is_up && !member->is_self ? member->rtt_ms : (double)NAN, 3);
     add_word_or_null(out, "version", view->has_inside ? member->version : NULL);
     json_add_bool(out, "disk_full", member->is_disk_full);
+    json_add_bool(out, "disk_slow", member->is_disk_slow);
+    json_add_bool(out, "map_low", member->is_map_low);
+    json_add_bool(out, "map_full", member->is_map_full);
     json_add_bool(out, "other_history", member->has_other_history);
     json_add_bool(out, "other_cluster", member->is_elsewhere);
     if (member->has_clock)

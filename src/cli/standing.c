@@ -57,9 +57,12 @@ static void add_full_disk(struct buf *out, const struct json *node)
 {
     bool is_leader = slice_is(json_slice(json_get(node, "role")), "leader");
     if (!is_leader || !json_to_bool(json_get(node, "disk_full"), false)) return;
-    buf_add(out, slice_of("The disk of "));
+    bool is_map = json_to_bool(json_get(node, "map_full"), false);
+    buf_add(out, slice_from(is_map ? "The history of " : "The disk of "));
     table_add_plain(out, json_slice(json_get(node, "name")));
-    buf_add(out, slice_of(" is full. Free some space there, and the node resumes by itself."));
+    buf_add(out, slice_from(
+                     is_map ? " has reached store.map_size. Raise it and restart the node."
+                            : " is full. Free some space there, and the node resumes by itself."));
 }
 
 /* For when enough voters are up but nothing can be sent, because a disk is full or a copied

@@ -111,11 +111,15 @@ static void add_member(struct table *table, const struct json *member, const str
     buf_close(&text);
 }
 
-/* Mentions finish-upgrade if the cluster could switch formats now, which needs a majority. */
-static void add_upgrade(struct buf *out, const struct json *cluster)
+/* Mentions finish-upgrade if the cluster could switch formats now, which needs a leader. A cluster
+ * without messages switches by itself. */
+static void add_upgrade(struct buf *out, const struct json *status)
 {
-    int64_t format, possible;
-    if (slice_is(json_slice(json_get(cluster, "health")), "no_majority")) return;
+    const struct json *cluster = json_get(status, "cluster");
+    struct slice health = json_slice(json_get(cluster, "health"));
+    int64_t format, possible, events;
+    if (slice_is(health, "no_majority") || slice_is(health, "electing")) return;
+    if (json_to_i64(json_get(json_get(status, "chat"), "events"), &events) && events == 0) return;
     if (!json_to_i64(json_get(cluster, "format"), &format)) return; /* an earlier release answers */
     if (!json_to_i64(json_get(cluster, "format_possible"), &possible) || possible <= format) return;
     buf_printf(
@@ -136,7 +140,7 @@ static void print_status(struct buf *out, const struct json *status)
     table_add_plain(out, json_slice(json_get(cluster, "sentence")));
     buf_add(out, slice_of("\n\n"));
     table_print(&table, out);
-    add_upgrade(out, cluster);
+    add_upgrade(out, status);
     if (standing_is_hidden(status)) buf_add(out, slice_of("\n" STANDING_HIDDEN_WORDS "\n"));
     table_close(&table);
 }
@@ -265,8 +269,8 @@ const struct cli_command status_command = {
     .summary = "shows the cluster in a table",
     .help =
         "Exit: 0 all nodes are up and any one may fail, 1 messages can be sent but a node is\n"
-        "missing or could not take over, or there is no leader yet, 3 nothing can be sent, 4 no\n"
-        "node could be reached.",
+        "missing, could not take over or needs attention, or there is no leader yet, 3 nothing\n"
+        "can be sent, 4 no node could be reached.",
     .options = status_options,
     .options_count = sizeof status_options / sizeof *status_options,
     .run = run_status};

@@ -517,15 +517,24 @@ static void take_read(struct domain_thread *domain, const struct read_mail *mail
     reads_raise(domain->reads.reads, &mail->who, mail->has_name, &mail->room, mail->seq);
 }
 
+static void tell_store_use(struct domain_thread *domain, bool is_refusing)
+{
+    node_store_use(domain->node, &(struct store_use){.bytes = domain->stats.history_bytes,
+                                                     .map_bytes = domain->config->store.map_size,
+                                                     .is_refusing = is_refusing});
+}
+
 static void take_durable(struct domain_thread *domain, struct durable_mail *mail)
 {
     tails_durable(domain->tails, mail->number);
+    domain->stats.history_bytes = mail->disk_bytes;
     if (domain->node != NULL) {
         node_durable(domain->node, mail->number);
+        if (!mail->is_full) node_committed(domain->node, mail->took_ms);
+        tell_store_use(domain, mail->is_full);
         node_lag(domain->node, tails_kept_bytes(domain->tails));
     }
     domain->stats.durable = mail->number;
-    domain->stats.history_bytes = mail->disk_bytes;
     domain->stats.store_fsync = mail->fsync;
     mem_free(mail);
     settle_barriers(domain);
@@ -738,6 +747,7 @@ int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg)
 {
     int rv = start_node(domain, errmsg);
     if (rv != 0) return rv;
+    tell_store_use(domain, false);
     reads_keeper_tell(&domain->reads, domain->web, domain->web_count, uv_now(&domain->loop));
     rv = uv_thread_create(&domain->thread, run, domain);
     if (rv == 0) return 0;

@@ -16,7 +16,7 @@ enum health health_of(const struct cluster_status *cluster)
     if (cluster->voters_up * 2 <= cluster->voters || !outlook.goes_on) return HEALTH_NO_MAJORITY;
     if (cluster->leader[0] == '\0') return HEALTH_ELECTING;
     bool is_well = cluster->voters_up == cluster->voters && outlook.may_fail == outlook.designed;
-    return is_well ? HEALTH_OK : HEALTH_DEGRADED;
+    return is_well && !outlook.has_warning ? HEALTH_OK : HEALTH_DEGRADED;
 }
 
 static void add(char out[HEALTH_SENTENCE_MAX], const char *format, ...)
@@ -155,11 +155,22 @@ void health_sentence(char out[HEALTH_SENTENCE_MAX], const struct cluster_status 
         add_forming(out, cluster, has_inside);
     } else if (all == 0) { /* it joined, and restarted before it got the first log entry */
         add(out, "This node has joined, and is waiting for the cluster to connect to it.");
+    } else if (cluster->superseded_by[0] != '\0') {
+        add(out,
+            "Nothing can be sent here: livetea recover or restore made a new cluster on %s, which "
+            "replaces this one. Save this node's history with livetea export --stale, then add the "
+            "node to the new cluster with an empty directory. To keep this cluster instead, stop "
+            "the new one and restart this node.",
+            cluster->superseded_by);
+    } else if (is_alone && cluster->members[0].is_map_full) {
+        add(out, "This is the only node, and it has reached store.map_size. Nothing can be sent "
+                 "until you raise it and restart the node.");
     } else if (is_alone && cluster->members[0].is_disk_full) {
         add(out, "This is the only node, and its disk is full. Nothing can be sent until it has "
                  "free space again.");
     } else if (is_alone) {
         add(out, "This is the only node. If it fails, the chat stops.");
+        add_causes(out, cluster);
     } else {
         switch (health_of(cluster)) {
         case HEALTH_OK:
@@ -171,6 +182,7 @@ void health_sentence(char out[HEALTH_SENTENCE_MAX], const struct cluster_status 
         case HEALTH_ELECTING:
             add(out, "%zu of %zu %s are up. They are choosing a leader.", up, all,
                 voters_word(cluster));
+            if (outlook_of(cluster).has_warning) add_causes(out, cluster);
             return;
         case HEALTH_NO_MAJORITY:
         default: add_why_stuck(out, cluster); return;

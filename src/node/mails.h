@@ -30,7 +30,7 @@ enum mail_kind {
     MAIL_READ,        /* web -> domain: how far a person has read a room */
     MAIL_READS,       /* domain -> web: changed read positions */
     MAIL_APPEND,      /* domain -> store: committed events of whole raft entries, in order */
-    MAIL_DURABLE,     /* store -> domain: events up to this number are on disk */
+    MAIL_DURABLE,     /* store -> domain: a commit has ended, or has found no room */
     MAIL_DRAIN_ASKED, /* web, domain -> main: shut this node down gracefully */
     MAIL_DRAIN,       /* main -> domain: hand leadership over; main -> web: close connections */
     MAIL_LOG_STATUS,  /* main -> domain: log the node's status */
@@ -177,5 +177,7 @@ struct durable_mail { /* MAIL_DURABLE */
     struct mail mail;
     uint64_t number;        /* of the newest event on disk */
     uint64_t disk_bytes;    /* size of the event store */
+    uint64_t took_ms;       /* duration of the last commit that succeeded */
+    bool is_full;           /* newer events wait, because the disk or the map has no room */
     struct histogram fsync; /* since the process started */
 };

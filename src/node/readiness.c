@@ -30,6 +30,11 @@ static void check_level(struct ready_check *check, const struct report *report)
         describe_gap(check->why, cluster, report->events);
         return;
     }
+    if (cluster->superseded_by[0] != '\0') {
+        snprintf(check->why, sizeof check->why, "a new cluster on %s has replaced this one",
+                 cluster->superseded_by);
+        return;
+    }
     /* A full disk has its own line. */
     check->holds =
         (cluster->is_ready || cluster->is_disk_full) && cluster->behind <= READY_BEHIND_MAX;
@@ -63,6 +68,10 @@ bool readiness_checks(struct ready_check checks[READY_CHECKS], const struct repo
     check_level(&checks[CAUGHT_UP], report);
     checks[DISK] = (struct ready_check){
         .name = "disk", .holds = !cluster->is_disk_full, .why = "full: takes nothing new"};
+    if (cluster->is_map_full) {
+        snprintf(checks[DISK].why, READY_WORDS_MAX,
+                 "the history has reached store.map_size: takes nothing new");
+    }
     checks[NOT_DRAINING] =
         (struct ready_check){.name = "not_draining", .holds = !report->draining, .why = "draining"};
     checks[JOINED] = (struct ready_check){.name = "joined"};

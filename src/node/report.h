@@ -55,6 +55,7 @@ struct report {
     uint64_t durable; /* of these, how many are in the event store */
     uint64_t rooms, people;
     uint64_t history_bytes, raft_bytes, free_bytes;
+    uint64_t map_bytes; /* store.map_size, the limit of history_bytes */
     struct cluster_event happened[CLUSTER_EVENTS_MAX]; /* newest first */
     size_t happened_count;
     struct hook_status hooks[HOOKS_MAX];

@@ -99,6 +99,7 @@ struct report *report_make(const struct report_input *input)
     report->rooms = input->chat->rooms_count;
     report->people = presence_total(node_presence(input->node));
     report->history_bytes = stats->history_bytes;
+    report->map_bytes = config->store.map_size;
     report->raft_bytes = stats->raft_bytes;
     report->free_bytes = stats->free_bytes;
     report->hooks_count = hooks_status(input->hooks, report->hooks);

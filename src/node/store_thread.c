@@ -21,6 +21,7 @@ struct store_thread {
     uint64_t index, raft_durable; /* from the newest MAIL_APPEND */
     uint64_t number;              /* of the last event on disk */
     struct histogram fsync;
+    uint64_t took_ms; /* of the last commit */
     bool is_full;
 };
 
@@ -30,6 +31,8 @@ static void tell_domain(struct store_thread *store)
     *mail = (struct durable_mail){.mail.kind = MAIL_DURABLE,
                                   .number = store->number,
                                   .disk_bytes = event_store_disk_bytes(store->store),
+                                  .took_ms = store->took_ms,
+                                  .is_full = store->is_full,
                                   .fsync = store->fsync};
     mailbox_send(store->domain, &mail->mail);
 }
@@ -61,12 +64,12 @@ static void on_wipe(uv_timer_t *timer)
 /* Keeps the batch, because a failed transaction has written nothing. */
 static void no_room(struct store_thread *store, const struct errmsg *errmsg)
 {
-    if (!store->is_full) {
-        log_error("the event store has no room", "reason=\"%s\" events=%zu", errmsg->text,
-                  store->count);
-    }
-    store->is_full = true;
     uv_timer_again(&store->timer);
+    if (store->is_full) return;
+    log_error("the event store has no room", "reason=\"%s\" events=%zu", errmsg->text,
+              store->count);
+    store->is_full = true;
+    tell_domain(store);
 }
 
 /* Stops the timer, unless the disk is full. */
@@ -85,7 +88,9 @@ static void commit(struct store_thread *store)
     }
     if (rv != 0) fatal(1, "event store failed", errmsg.text);
     uv_timer_stop(&store->timer);
-    histogram_add(&store->fsync, (clock_ns() - before_ns) / 1000);
+    uint64_t took_us = (clock_ns() - before_ns) / 1000;
+    histogram_add(&store->fsync, took_us);
+    store->took_ms = took_us / 1000;
     if (store->is_full) log_info("the event store has room again", "events=%zu", store->count);
     store->is_full = false;
     store->number += store->count;

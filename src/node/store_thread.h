@@ -5,9 +5,10 @@
  * backfill, a transaction has up to STORE_BATCH_EVENTS_MAX, because large ones cost less for each
  * event. A mail without events only updates the store's marks (struct event_meta).
  *
- * The thread may lag, because a majority of the nodes has the events in raft's log. If the disk is
- * full, it keeps the batch and tries again every STORE_FULL_RETRY_MS. Meanwhile more events
- * collect, up to STORE_LAG_BYTES_MAX. Any other error ends the process with exit code 1.
+ * The thread may lag, because a majority of the nodes has the events in raft's log. If the disk or
+ * the map is full, it keeps the batch and tries again every STORE_FULL_RETRY_MS. It also tells the
+ * domain thread, so that the node takes nothing new. Any other error ends the process with exit
+ * code 1.
  *
  * WIPE_AFTER_MS after a message was removed, or after the start, the thread overwrites what is left
  * of its text in the file, a step at a time between the commits (store/wipe.h).

@@ -63,6 +63,7 @@ static void store(void *argument)
         shared_unref(computer->unstored[i]);
     computer->unstored_count = 0;
     node_durable(computer->node, computer->durable);
+    node_committed(computer->node, computer->disk.vote_ms);
     node_lag(computer->node, 0);
 }
 

@@ -166,7 +166,7 @@ void socket_send(struct socket *to, const char *bytes, size_t len, int end)
 {
     struct schedule *schedule = to->network->schedule;
     struct piece *piece = outside_new(sizeof *piece + len);
-    uint64_t at_ms = schedule->now_ms + network_latency(schedule, socket_line(to));
+    uint64_t at_ms = process_time(schedule) + network_latency(schedule, socket_line(to));
     if (at_ms < to->last_ms) at_ms = to->last_ms;
     to->last_ms = at_ms;
     if (at_ms - schedule->now_ms > TIMEOUT_MS) { /* lost too often */

@@ -196,9 +196,15 @@ __attribute__((format(printf, 3, 4))) void __wrap_log_line(enum log_level level,
 enum { BOOTED_MS = 100 * 1000 };       /* clocks are not 0 when a simulation begins */
 #define WALL_MS INT64_C(1700000000000) /* 2023 */
 
+uint64_t process_time(const struct schedule *schedule)
+{
+    bool is_blocked = running != NULL && running->blocked_ms > schedule->now_ms;
+    return is_blocked ? running->blocked_ms : schedule->now_ms;
+}
+
 uint64_t __wrap_clock_ms(void)
 {
-    return BOOTED_MS + current->now_ms;
+    return BOOTED_MS + process_time(current);
 }
 
 uint64_t __wrap_clock_ns(void)
@@ -280,6 +286,7 @@ void process_end(struct process *process)
     assert(running != process);
     if (process->is_paused) process->paused_ms = process->schedule->now_ms;
     process->is_running = process->is_paused = false;
+    process->blocked_ms = 0;
     release_deferred(process); /* to be dropped */
     while (process->memory != NULL)
         mem_free(process->memory + 1);
@@ -347,7 +354,7 @@ static void on_due(struct event_due *at, bool is_over)
     struct process *process = event->process;
     if (is_over || !process->is_running || process->life != event->life) {
         event->on_due(event, true);
-    } else if (process->is_paused) {
+    } else if (process->is_paused || process->blocked_ms != 0) {
         event->next = NULL;
         *process->deferred_last = event;
         process->deferred_last = &event->next;
@@ -362,6 +369,33 @@ void process_later(struct process *process, uint64_t in_ms, struct process_event
     event->life = process->life;
     event->event.on_due = on_due;
     schedule_add(process->schedule, in_ms, &event->event);
+}
+
+/* Runs the events that have waited before any newer one, so that bytes keep their order. */
+static void on_unblocked(struct event_due *at, bool is_over)
+{
+    struct process *process = ((struct process_event *)at)->process;
+    mem_free(at);
+    if (is_over || process->blocked_ms != process->schedule->now_ms) return;
+    struct process_event *event = process->deferred;
+    process->blocked_ms = 0;
+    process->deferred = NULL;
+    process->deferred_last = &process->deferred;
+    while (event != NULL) {
+        struct process_event *next = event->next;
+        on_due(&event->event, false);
+        event = next;
+    }
+}
+
+void process_block(uint64_t for_ms)
+{
+    if (for_ms == 0) return;
+    struct schedule *schedule = running->schedule;
+    struct process_event *end = outside_new(sizeof *end);
+    *end = (struct process_event){.event.on_due = on_unblocked, .process = running};
+    running->blocked_ms = process_time(schedule) + for_ms;
+    schedule_add(schedule, running->blocked_ms - schedule->now_ms, &end->event);
 }
 
 struct call {

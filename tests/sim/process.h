@@ -28,6 +28,7 @@ struct process {
     const char *name;
     bool is_running, is_paused;
     uint64_t paused_ms;     /* when its last pause ended */
+    uint64_t blocked_ms;    /* until then it is inside a blocking call; 0: it is not */
     uint64_t life;          /* how often it was started */
     int64_t clock_wrong_ms; /* of the computer's wall clock */
     struct block *memory;
@@ -61,6 +62,11 @@ void process_begin(struct process *process);
 void process_end(struct process *process);
 void process_pause(struct process *process);
 void process_resume(struct process *process);
+/* The running process makes a blocking call. Its clock jumps ahead, what it sends afterwards leaves
+ * that much later, and its events wait. */
+void process_block(uint64_t for_ms);
+/* The schedule's time as the running process sees it. */
+uint64_t process_time(const struct schedule *schedule);
 
 /* Runs `what` in the process, then ends the turn of its loop. Returns false if the process has
  * exited. */

@@ -381,6 +381,7 @@ static int do_set_term(struct raft_io *io, raft_term term)
     struct raft_disk *disk = disk_of(io);
     int status = begin_write(disk);
     if (status != 0) return status;
+    process_block(disk->vote_ms);
     disk->log.term = term;
     disk->log.vote = 0;
     return 0;
@@ -390,6 +391,7 @@ static int do_set_vote(struct raft_io *io, raft_id id)
 {
     struct raft_disk *disk = disk_of(io);
     int status = begin_write(disk);
+    process_block(disk->vote_ms);
     if (status == 0) disk->log.vote = id;
     return status;
 }

@@ -12,6 +12,7 @@
 struct raft_disk {
     struct disk_log log;
     unsigned latency_ms;
+    unsigned vote_ms; /* a write of the term or the vote blocks the process this long */
     bool fails_writing, fails_reading; /* with the next operation of that kind */
     bool is_stuck;                     /* begins nothing new */
     /* Mistakes, for tests of the tests */

@@ -83,3 +83,13 @@ void restore_backup(struct simulation *simulation)
     simulation->restored++;
     computer_start(first);
 }
+
+bool restore_in_place(struct computer *computer)
+{
+    char path[128];
+    struct restoring restoring = {.rv = 0};
+    snprintf(path, sizeof path, "%s/restored", computer->simulation->root);
+    if (make_directory(&restoring, path, computer, computer->path) != 0) return false;
+    computer_empty(computer);
+    return rename(path, computer->path) == 0;
+}

@@ -1,5 +1,6 @@
 /* Nodes that are up and should not lead: without disk space, with a store or a log that stands
  * still, or while events are missing. */
+#include "cluster/outlook.h"
 #include "nodes.h"
 
 static void a_leader_with_a_gap_hands_over(void **state)
@@ -92,6 +93,90 @@ static void a_leader_that_stops_passes_over_one_whose_disk_is_full(void **state)
     }
 }
 
+/* ---- the event store's room ---- */
+
+static void tell_store_use(void *use)
+{
+    node_store_use(((struct computer *)process_now())->node, use);
+}
+
+static void use_store(unsigned place, uint64_t mib, uint64_t map_mib, bool is_refusing)
+{
+    struct store_use use = {
+        .bytes = mib << 20, .map_bytes = map_mib << 20, .is_refusing = is_refusing};
+    computer_run(&cluster.computers[place], tell_store_use, &use);
+}
+
+static bool reports(unsigned place, const char *words)
+{
+    char causes[OUTLOOK_WORDS_MAX];
+    struct cluster_status status = nodes_status(place);
+    outlook_causes(causes, &status);
+    return outlook_of(&status).has_warning && strstr(causes, words) != NULL;
+}
+
+static void a_full_map_counts_as_a_full_disk_and_is_announced(void **state)
+{
+    struct computer *unfit = nodes_leader();
+    unsigned place = unfit->place, other = (place + 1) % 3;
+    use_store(place, 58, 64, false);
+    WAIT_FOR(reports(other, "is close to store.map_size"));
+    nodes_write_many(place, 1, "there is room");
+    use_store(place, 61, 64, false);
+    WAIT_FOR(reports(other, "has reached store.map_size") && nodes_others_lead(unfit));
+    nodes_write_many(other, 5, "without it");
+    assert_int_equal(unfit->applied, 1);
+    use_store(place, 61, 128, false);
+    WAIT_FOR(nodes_are_level() && !reports(other, ""));
+}
+
+static void a_commit_that_finds_no_room_counts_as_a_full_disk(void **state)
+{
+    use_store(0, 30, 64, true); /* a large commit */
+    assert_true(reports(0, "has reached store.map_size") && !nodes_status(0).is_ready);
+    use_store(0, 30, 65536, true); /* a quota */
+    assert_true(reports(0, "has a full disk"));
+    use_store(0, 30, 65536, false);
+    WAIT_FOR(nodes_are_ready());
+}
+
+/* ---- slow disks ---- */
+
+static void set_vote_ms(unsigned ms)
+{
+    for (unsigned i = 0; i < cluster.count; i++)
+        cluster.computers[i].disk.vote_ms = ms;
+}
+
+/* The four writes of a round take four election timeouts. */
+static void slow_disks_elect_a_leader_and_are_named(void **state)
+{
+    nodes_prepare(3, 8192);
+    set_vote_ms(ELECTION_MS);
+    nodes_start_all();
+    nodes_write_many(0, 3, "slowly");
+    assert_true(reports(0, "has a slow disk: use a faster one, or raise cluster.election_timeout"));
+
+    struct computer *first = nodes_leader();
+    computer_kill(first, true);
+    WAIT_FOR(nodes_others_lead(first));
+    nodes_start(first->place);
+
+    set_vote_ms(0);
+    nodes_write_many(0, 1, "quickly");
+    WAIT_FOR(nodes_are_level() && !reports(0, ""));
+    for (unsigned i = 0; i < cluster.count; i++) /* the next failover is as quick as ever */
+        WAIT_FOR(nodes_raft(i)->election_timeout == ELECTION_MS);
+}
+
+static void an_outage_does_not_lengthen_the_election_timeout(void **state)
+{
+    nodes_stop(1);
+    nodes_stop(2);
+    simulation_run(&cluster, 20 * ELECTION_MS);
+    assert_int_equal(nodes_raft(0)->election_timeout, ELECTION_MS);
+}
+
 /* ---- what stands still ---- */
 
 static void set_room_of_others(const struct computer *not_this, uint64_t bytes)
@@ -149,6 +234,10 @@ int main(void)
         TEST(a_follower_whose_disk_is_full_refuses_what_it_is_asked),
         TEST(a_leader_with_little_room_tries_again_until_somebody_takes_over),
         TEST(a_leader_that_stops_passes_over_one_whose_disk_is_full),
+        TEST(a_full_map_counts_as_a_full_disk_and_is_announced),
+        TEST(a_commit_that_finds_no_room_counts_as_a_full_disk),
+        cmocka_unit_test_teardown(slow_disks_elect_a_leader_and_are_named, nodes_end),
+        TEST(an_outage_does_not_lengthen_the_election_timeout),
         PROMISE_WITH("P10", a_leader_whose_store_hangs_tries_again_until_somebody_takes_over,
                      nodes_three, nodes_end),
         PROMISE_WITH("P12", a_leader_whose_log_stands_still_hands_over_then_ends, nodes_three,

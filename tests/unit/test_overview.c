@@ -104,6 +104,19 @@ static void the_sentence_says_why_running_nodes_cannot_help(void **state)
     assert_int_equal(health_of(&cluster), HEALTH_NO_MAJORITY);
 }
 
+static void a_slow_disk_is_named_with_and_without_a_leader(void **state)
+{
+    (void)state;
+    static const char *const lines[] = {"L", "Lff", "fff"};
+    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
+        members(lines[i]);
+        cluster.members[0].is_disk_slow = true;
+        health_sentence(sentence, &cluster, true);
+        assert_non_null(strstr(sentence, "tea-1 has a slow disk"));
+        assert_int_not_equal(health_of(&cluster), HEALTH_OK);
+    }
+}
+
 static void the_sentence_says_how_to_replace_a_lost_majority(void **state)
 {
     (void)state;
@@ -335,6 +348,7 @@ int main(void)
         cmocka_unit_test(the_sentence_says_why_running_nodes_cannot_help),
         cmocka_unit_test(the_sentence_says_how_to_replace_a_lost_majority),
         cmocka_unit_test(a_node_in_another_cluster_is_not_waited_for),
+        cmocka_unit_test(a_slow_disk_is_named_with_and_without_a_leader),
         cmocka_unit_test(a_forming_cluster_says_what_it_waits_for),
         cmocka_unit_test(a_node_that_is_not_a_member_says_only_that),
         cmocka_unit_test(addresses_of_the_cluster_can_be_hidden),

@@ -34,7 +34,7 @@ static struct event_store *event_store;
 static struct store_thread *store_thread;
 static struct shared *event;
 static char dir[64];
-static uint64_t durable, durable_wanted, told;
+static uint64_t durable, durable_wanted, told, told_full;
 
 int __wrap_event_store_append(struct event_store *store, const struct event_append *append,
                               struct errmsg *errmsg);
@@ -63,6 +63,7 @@ static void on_mail(void *owner, struct mail *mail)
     assert_int_equal(mail->kind, MAIL_DURABLE);
     durable = ((const struct durable_mail *)mail)->number;
     told++;
+    told_full += ((const struct durable_mail *)mail)->is_full;
     mem_free(mail);
     if (durable >= durable_wanted) uv_stop(&loop);
 }
@@ -73,7 +74,7 @@ static int start(void **state)
     char history[80];
     (void)state;
     commits_count = no_room_left = 0;
-    durable = durable_wanted = told = 0;
+    durable = durable_wanted = told = told_full = 0;
     is_held = false;
     snprintf(dir, sizeof dir, "/tmp/livetea-test-thread-XXXXXX");
     if (mkdtemp(dir) == NULL) return -1;
@@ -215,7 +216,8 @@ static void on_a_full_disk_the_batch_is_kept_and_retried(void **state)
     mail_events(5, 2, 2);
     uv_sem_post(&go_on);
     wait_until_durable(STORE_BATCH_EVENTS + 5);
-    assert_int_equal(told, 1); /* only after it was durable */
+    assert_int_equal(told, 2); /* once that it is full, and once that it has room again */
+    assert_int_equal(told_full, 1);
     assert_int_equal(commits_count, 3);
     assert_int_equal(commits[0].count, STORE_BATCH_EVENTS);
     assert_int_equal(commits[1].count, STORE_BATCH_EVENTS + 5);
@@ -244,7 +246,8 @@ static void a_stop_does_not_wait_for_a_full_disk(void **state)
     stop_thread();
     assert_int_equal(commits_count, 1);
     uv_run(&loop, UV_RUN_NOWAIT);
-    assert_int_equal(told, 0);
+    assert_int_equal(told, told_full);
+    assert_int_equal(durable, 0);
 }
 
 int main(void)
