@@ -33,6 +33,10 @@ groups:
         expr: livetea_raft_peer_other_history == 1
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.peer }} has another history than {{ $labels.instance }}: replace it"}
+      - alert: LiveTeaSecondCluster
+        expr: livetea_second_cluster == 1
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} sees a second cluster: stop one of the two"}
       - alert: LiveTeaBehind
         expr: livetea_raft_peer_behind_entries > 1000
         for: 30s
@@ -44,9 +48,17 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} lacks {{ $value }} events and does not get nearer"}
       - alert: LiveTeaDiskFull
-        expr: livetea_disk_full == 1
+        expr: livetea_disk_full == 1 unless livetea_store_map_full == 1
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} takes nothing new: its disk is full"}
+      - alert: LiveTeaMapFull
+        expr: livetea_store_map_full == 1
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} takes nothing new: raise store.map_size"}
+      - alert: LiveTeaMapFilling
+        expr: livetea_store_size_bytes{part="history"} / ignoring (part) livetea_store_map_size_bytes > 0.8
+        labels: {severity: warning}
+        annotations: {summary: "The history of {{ $labels.instance }} uses over 80 % of store.map_size"}
       - alert: LiveTeaSlowDisk
         expr: histogram_quantile(0.99, rate(livetea_disk_fsync_duration_seconds_bucket{part="raft"}[5m])) > 0.1
         for: 5m

@@ -125,6 +125,40 @@ tests:
             exp_annotations: {summary: 'a takes nothing new: its disk is full'}
       - {alertname: LiveTeaDiskFull, eval_time: 150s, exp_alerts: []}
 
+  - name: the history grows to store.map_size
+    interval: 15s
+    input_series:
+      - {series: 'livetea_store_size_bytes{job="tea", instance="a", part="history"}', values: '79x3 81x3 94x3'}
+      - {series: 'livetea_store_map_size_bytes{job="tea", instance="a"}', values: '100x11'}
+      - {series: 'livetea_store_map_full{job="tea", instance="a"}', values: '0x7 1x3'}
+      - {series: 'livetea_disk_full{job="tea", instance="a"}', values: '0x7 1x3'}
+    alert_rule_test:
+      - {alertname: LiveTeaMapFilling, eval_time: 30s, exp_alerts: []}
+      - alertname: LiveTeaMapFilling
+        eval_time: 90s
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tea, instance: a}
+            exp_annotations: {summary: The history of a uses over 80 % of store.map_size}
+      - {alertname: LiveTeaMapFull, eval_time: 90s, exp_alerts: []}
+      - alertname: LiveTeaMapFull
+        eval_time: 150s
+        exp_alerts:
+          - exp_labels: {severity: critical, job: tea, instance: a}
+            exp_annotations: {summary: 'a takes nothing new: raise store.map_size'}
+      - {alertname: LiveTeaDiskFull, eval_time: 150s, exp_alerts: []}
+
+  - name: a second cluster runs
+    interval: 15s
+    input_series:
+      - {series: 'livetea_second_cluster{job="tea", instance="a"}', values: '0x4 1x4'}
+    alert_rule_test:
+      - {alertname: LiveTeaSecondCluster, eval_time: 30s, exp_alerts: []}
+      - alertname: LiveTeaSecondCluster
+        eval_time: 90s
+        exp_alerts:
+          - exp_labels: {severity: critical, job: tea, instance: a}
+            exp_annotations: {summary: 'a sees a second cluster: stop one of the two'}
+
   - name: two in a hundred writes of raft's log take long, and the history's disk does not count
     interval: 15s
     input_series:
