@@ -126,8 +126,9 @@ static struct slice role_of(struct cluster_shared *shared, const struct member_s
 static struct slice dot_of(const struct member_status *node)
 {
     if (node->state == MEMBER_AWAY) return slice_of("dot down");
-    bool is_troubled =
-        node->state == MEMBER_CATCHING_UP || node->is_disk_full || is_unreached(node);
+    bool is_troubled = node->state == MEMBER_CATCHING_UP || node->is_disk_full ||
+                       node->is_map_low || node->is_disk_slow || node->has_rival ||
+                       is_unreached(node);
     return is_troubled ? slice_of("dot warn") : slice_of("dot");
 }
 

@@ -111,6 +111,11 @@ static void status_offers_the_last_step_of_an_upgrade(void **state)
     assert_has(it.out, "Waiting.");
     assert_null(strstr(it.out, hint)); /* the cluster would refuse it */
     run_close(&it);
+    run(&it,
+        ANSWERS(OK("{\"cluster\":{\"health\":\"electing\",\"format\":1,\"format_possible\":2}}")),
+        WORDS("status", "-o", "table"));
+    assert_null(strstr(it.out, hint));
+    run_close(&it);
 }
 
 static void status_to_a_file_is_json(void **state)
