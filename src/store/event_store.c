@@ -67,7 +67,9 @@ static int removed_read(const struct event_store *store, MDB_txn *txn, struct ev
     if (little_load_u32(value + 24) != crc32c(slice_make(value, 24))) return ERR_DATA;
     marks->removed = little_load(value, 8);
     marks->removed_index = little_load(value + 8, 8);
-    marks->wiped = little_load(value + 16, 8);
+    uint64_t wiped = little_load(value + 16, 8);
+    rv = meta_get(store, txn, "overwritten", 8, &value); /* without it, the store is wiped again */
+    marks->wiped = rv == 0 && little_load(value, 8) == wiped ? wiped : 0;
     return 0;
 }
 

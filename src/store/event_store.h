@@ -6,8 +6,9 @@
  *   commands  command id (16 bytes) -> number (u64)
  *   rooms     room -> seq, number, time, sender id and run of its last message, then the line in
  *             the room's head
- *   meta      "format", "cluster", "last" and "removed" (the marks: struct event_meta), "derived"
- *             (version of streams, commands and rooms, which follow from the events; missing = 1)
+ *   meta      "format", "cluster", "last", "removed" and "overwritten" (the marks: struct
+ *             event_meta), "derived" (version of streams, commands and rooms, which follow from
+ *             the events; missing = 1)
  *
  * The store has the events 1 to N without a gap. Only the store thread writes: event_store_append
  * commits the events of whole raft entries, with a sync. Any thread can read with its own reader.

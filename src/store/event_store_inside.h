@@ -168,6 +168,15 @@ static inline int removed_put(const struct event_store *store, MDB_txn *txn,
     return meta_put(store, txn, "removed", value, sizeof value);
 }
 
+/* Confirms the mark `wiped`. Release 0.2.0 sets that mark after a wipe that can miss texts, but it
+ * does not write this row. The name must sort before the rows of fill_buffers in wipe.c. */
+static inline int overwritten_put(const struct event_store *store, MDB_txn *txn, uint64_t wiped)
+{
+    char value[8];
+    little_store(value, wiped, sizeof value);
+    return meta_put(store, txn, "overwritten", value, sizeof value);
+}
+
 /* The number in a value of `streams` or `commands`. */
 static inline int number_of(const MDB_val *data, uint64_t *number)
 {

@@ -197,6 +197,14 @@ bool lmdb_file_unused(const void *page, size_t page_size, uint64_t number, size_
     return true;
 }
 
+bool lmdb_file_overflow(const void *key, size_t key_len, uint64_t *page)
+{
+    const uint8_t *node = (const uint8_t *)key - NODE_HEAD;
+    if ((little_load(node + 4, 2) & NODE_BIG) == 0) return false;
+    *page = little_load(node + NODE_HEAD + key_len, 8);
+    return true;
+}
+
 /* ---- a table ---- */
 
 struct walk {

@@ -38,3 +38,8 @@ int lmdb_file_check_end(const char *dir, bool reads_all, struct errmsg *errmsg);
  * that a user's text cannot look like such a page. */
 bool lmdb_file_unused(const void *page, size_t page_size, uint64_t number, size_t *from,
                       size_t *to);
+
+/* Does a row have its value on overflow pages? If so, sets `page` to the first one. `key` must
+ * point into LMDB's map, as a cursor returns it. The value's size cannot tell: a value that shrinks
+ * in the transaction that wrote it keeps all its pages. */
+bool lmdb_file_overflow(const void *key, size_t key_len, uint64_t *page);

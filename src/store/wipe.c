@@ -80,6 +80,7 @@ static int put_marks(struct event_store *store, uint64_t wiped, struct errmsg *e
     int rv = mdb_txn_begin(store->env, NULL, 0, &txn);
     if (rv != 0) return fail(errmsg, rv, "begin");
     rv = removed_put(store, txn, &marks);
+    if (rv == 0) rv = overwritten_put(store, txn, wiped);
     if (rv != 0) {
         mdb_txn_abort(txn);
         return fail(errmsg, rv, "write the marks");
@@ -196,19 +197,17 @@ static int clear_buffers(struct event_store *store, size_t page_size, struct err
 
 /* ---- the ends of long values ---- */
 
-/* Is the value too long to be in the same page as its key? LMDB has the same rule. */
-static bool has_own_pages(const MDB_val *key, const MDB_val *data, size_t page_size)
+/* Clears the rest of a row's overflow pages, if it has any. */
+static int clear_tail(struct file *file, MDB_dbi table, const MDB_val *key, const MDB_val *data)
 {
-    size_t node_max = ((page_size - PAGE_HEAD) / 2 & ~(size_t)1) - 2;
-    return 8 + key->mv_size + data->mv_size > node_max;
-}
-
-static int clear_tail(struct file *file, const MDB_val *data)
-{
+    uint64_t page, used = data->mv_size;
+    if (!lmdb_file_overflow(key->mv_data, key->mv_size, &page)) return 0;
+    /* LMDB reserves room for a list of free pages before it knows the list's length. */
+    if (table == FREE_PAGES) used = 8 + 8 * little_load(data->mv_data, 8);
     const char *head = (const char *)data->mv_data - PAGE_HEAD;
-    uint64_t page = little_load(head, 8), pages = little_load(head + 12, 4);
-    uint64_t used = PAGE_HEAD + data->mv_size;
-    return clear(file, page * file->page_size + used, head + used, pages * file->page_size - used);
+    uint64_t from = PAGE_HEAD + used, to = little_load(head + 12, 4) * file->page_size;
+    if (little_load(head, 8) != page || used > data->mv_size || to < from) return MDB_CORRUPTED;
+    return clear(file, page * file->page_size + from, head + from, to - from);
 }
 
 static int clear_tails_from(struct wipe *wipe, struct file *file, MDB_cursor *cursor)
@@ -217,7 +216,7 @@ static int clear_tails_from(struct wipe *wipe, struct file *file, MDB_cursor *cu
     MDB_val data;
     int rv = mdb_cursor_get(cursor, &key, &data, wipe->key_len == 0 ? MDB_FIRST : MDB_SET_RANGE);
     for (size_t i = 0; rv == 0 && i < ROWS_AT_ONCE; i++) {
-        if (has_own_pages(&key, &data, file->page_size)) rv = clear_tail(file, &data);
+        rv = clear_tail(file, mdb_cursor_dbi(cursor), &key, &data);
         if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_NEXT);
     }
     if (rv != 0) return rv;
@@ -228,7 +227,7 @@ static int clear_tails_from(struct wipe *wipe, struct file *file, MDB_cursor *cu
 }
 
 /* Returns MDB_NOTFOUND at the end of the table. */
-static int clear_tails(struct wipe *wipe, const struct event_store *store, struct file *file,
+static int clear_table(struct wipe *wipe, const struct event_store *store, struct file *file,
                        MDB_dbi table)
 {
     MDB_txn *txn = NULL;
@@ -242,6 +241,21 @@ static int clear_tails(struct wipe *wipe, const struct event_store *store, struc
     if (rv == 0) rv = clear_tails_from(wipe, file, cursor);
     if (cursor != NULL) mdb_cursor_close(cursor);
     mdb_txn_abort(txn);
+    return rv;
+}
+
+/* Returns MDB_NOTFOUND after the last table. Any table's tails may have texts from the buffers. */
+static int clear_tails(struct wipe *wipe, const struct event_store *store, struct file *file)
+{
+    const MDB_dbi tables[] = {store->streams, store->events, store->commands,
+                              store->rooms,   store->meta,   FREE_PAGES};
+    int rv = MDB_NOTFOUND;
+    while (wipe->table < sizeof tables / sizeof *tables) {
+        rv = clear_table(wipe, store, file, tables[wipe->table]);
+        if (rv != MDB_NOTFOUND) break;
+        wipe->table++;
+        wipe->key_len = 0;
+    }
     return rv;
 }
 
@@ -326,15 +340,19 @@ static int clear_page(struct file *file, uint64_t page, const char *at, bool is_
 static int clear_pages(struct wipe *wipe, const struct event_store *store, struct file *file)
 {
     struct span span = {.first = wipe->page};
+    MDB_envinfo info;
     int rv = find_span(wipe, store, &span);
+    if (rv == 0) rv = mdb_env_info(store->env, &info);
     if (rv != 0) return rv;
     size_t size = PAGES_AT_ONCE * file->page_size;
     char *bytes = mem_new(size);
     ssize_t got = pread(file->fd, bytes, size, (off_t)(wipe->page * file->page_size));
     size_t pages = got < 0 ? 0 : (size_t)got / file->page_size;
     if (got < 0) rv = errno;
-    for (size_t i = 0; rv == 0 && i < pages; i++)
-        rv = clear_page(file, wipe->page + i, bytes + i * file->page_size, span.is_free[i]);
+    for (size_t i = 0; rv == 0 && i < pages; i++) {
+        bool is_free = span.is_free[i] || wipe->page + i > info.me_last_pgno;
+        rv = clear_page(file, wipe->page + i, bytes + i * file->page_size, is_free);
+    }
     mem_free(bytes);
     if (rv != 0) return rv;
     wipe->page += pages;
@@ -342,17 +360,6 @@ static int clear_pages(struct wipe *wipe, const struct event_store *store, struc
 }
 
 /* ---- the steps ---- */
-
-static int step(struct wipe *wipe, const struct event_store *store, struct file *file)
-{
-    switch (wipe->stage) {
-    case WIPE_STREAMS: return clear_tails(wipe, store, file, store->streams);
-    case WIPE_EVENTS: return clear_tails(wipe, store, file, store->events);
-    case WIPE_BUFFERS:
-    case WIPE_PAGES: break;
-    }
-    return clear_pages(wipe, store, file);
-}
 
 /* The work of this stage is done. */
 static int enter_next(struct wipe *wipe, struct event_store *store, struct errmsg *errmsg)
@@ -362,10 +369,9 @@ static int enter_next(struct wipe *wipe, struct event_store *store, struct errms
         if (rv == 0) *wipe = (struct wipe){.removed = 0};
         return rv;
     }
-    int rv = wipe->stage == WIPE_EVENTS ? put_marks(store, store->marks.wiped, errmsg) : 0;
+    int rv = wipe->stage == WIPE_TAILS ? put_marks(store, store->marks.wiped, errmsg) : 0;
     if (rv != 0) return rv;
     wipe->stage++;
-    wipe->key_len = 0;
     wipe->page = 2; /* after the two heads */
     return ERR_BUSY;
 }
@@ -380,7 +386,8 @@ static int next_step(struct wipe *wipe, struct event_store *store, struct errmsg
         rv = clear_buffers(store, file.page_size, errmsg);
         return rv == 0 ? enter_next(wipe, store, errmsg) : rv;
     }
-    rv = step(wipe, store, &file);
+    rv = wipe->stage == WIPE_TAILS ? clear_tails(wipe, store, &file)
+                                   : clear_pages(wipe, store, &file);
     bool is_over = rv == MDB_NOTFOUND;
     rv = close_file(&file, is_over ? 0 : rv);
     if (rv == EBUSY) return ERR_BUSY;

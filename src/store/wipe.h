@@ -5,24 +5,30 @@
  *
  *   buffers   LMDB writes pages from buffers that it reuses, so an old text can get into the unused
  *             part of a new page, much later
- *   tails     the end of the last page of a value that has pages of its own
- *   pages     free pages, and the middle of pages between their offsets and their nodes
+ *   tails     the rest of a value's overflow pages, also in LMDB's lists of free pages
+ *   pages     free pages, pages after the last one (from a commit that did not finish), and the
+ *             middle of pages between their offsets and their nodes
  *
  * The work goes through the whole file, in this order and in small steps. A crash in between does
  * no harm: only bytes that nobody reads are changed, and the next start begins again.
+ *
+ * Fragments can stay. A node of odd size is padded with one old byte. LMDB copies up to 6 bytes
+ * from each end of a page's middle with the page, so a commit between two steps can carry 12 bytes
+ * into a part of the file that is done. Rarely, a short list of free pages has a few unused slots.
  *
  * For the thread that appends, because no transaction may write meanwhile.
  */
 #pragma once
 #include "store/event_store.h"
 
-enum wipe_stage { WIPE_BUFFERS, WIPE_STREAMS, WIPE_EVENTS, WIPE_PAGES };
+enum wipe_stage { WIPE_BUFFERS, WIPE_TAILS, WIPE_PAGES };
 
 struct wipe { /* begins as zeros */
     enum wipe_stage stage;
     uint64_t removed; /* number of the newest removal when this wipe began */
+    size_t table;     /* WIPE_TAILS: how many tables are done */
     char key[ROOM_MAX + 1 + 8];
-    size_t key_len;     /* WIPE_STREAMS, WIPE_EVENTS: the next row; 0 = the first */
+    size_t key_len;     /* WIPE_TAILS: the next row; 0 = the first */
     uint64_t page;      /* WIPE_PAGES: the next page */
     size_t transaction; /* WIPE_PAGES: older free pages must be overwritten */
 };

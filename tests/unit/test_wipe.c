@@ -1,8 +1,13 @@
 /* After a message is removed, no part of the event store's file has its text. */
+#include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/buf.h"
+#include "chat/changes.h"
+#include "store/event_store_inside.h"
 #include "store/lmdb_file.h"
 #include "store/wipe.h"
 #include "store_fixture.h"
@@ -39,6 +44,16 @@ static void removes(struct fixture *fixture, uint64_t about)
     change(fixture, EVENT_MESSAGE_REMOVED, about, hex);
 }
 
+/* Makes an event look as if it came from a store that has erased it. */
+static void erase_event(struct fixture *fixture, uint64_t number)
+{
+    struct event event;
+    struct shared *whole = fixture->events[number - 1];
+    assert_int_equal(event_decode(&event, shared_slice(whole), NULL), 0);
+    fixture->events[number - 1] = event_erase(&event);
+    shared_unref(whole);
+}
+
 /* Appends what the chat has and the store has not, `size` events at a time. */
 static void append_rest(struct fixture *fixture, size_t size)
 {
@@ -48,9 +63,8 @@ static void append_rest(struct fixture *fixture, size_t size)
     }
 }
 
-static size_t count_in_file(const struct fixture *fixture, const char *text)
+static struct buf read_file(const struct fixture *fixture)
 {
-    size_t found = 0, len = strlen(text);
     struct buf bytes;
     buf_init(&bytes, 64 * 1024 * 1024);
     FILE *file = fopen(fixture->file, "r");
@@ -61,6 +75,13 @@ static size_t count_in_file(const struct fixture *fixture, const char *text)
         buf_truncate(&bytes, bytes.len - 65536 + got);
     }
     fclose(file);
+    return bytes;
+}
+
+static size_t count_in_file(const struct fixture *fixture, const char *text)
+{
+    size_t found = 0, len = strlen(text);
+    struct buf bytes = read_file(fixture);
     for (const char *at = bytes.at;
          (at = memmem(at, bytes.len - (size_t)(at - bytes.at), text, len)); at++)
         found++;
@@ -229,6 +250,215 @@ static void a_second_removal_starts_again(void **state)
     assert_int_equal(count_in_file(fixture, secret) + count_in_file(fixture, edited), 0);
 }
 
+/* The process dies in a commit: the pages are written, but the head of the file is not. */
+static void append_and_die(struct fixture *fixture)
+{
+    char heads[2 * 65536];
+    MDB_stat stat;
+    assert_int_equal(mdb_env_stat(fixture->store->env, &stat), 0);
+    size_t size = 2 * (size_t)stat.ms_psize;
+    int fd = open(fixture->file, O_RDWR);
+    assert_int_equal(pread(fd, heads, size, 0), size);
+    append_rest(fixture, EVENTS_MAX);
+    event_store_close(fixture->store);
+    assert_int_equal(pwrite(fd, heads, size, 0), size);
+    close(fd);
+    open_store(fixture);
+}
+
+/* Says `count` messages that end with the secret and have a page of their own. */
+static void say_long_secrets(struct fixture *fixture, size_t count)
+{
+    char text[3800];
+    snprintf(text, sizeof text, "x%*s", (int)sizeof text - 2, secret);
+    for (size_t i = 0; i < count; i++)
+        say(fixture, "tea", text);
+}
+
+/* The second try needs fewer pages, because the texts come erased from another node. */
+static void a_removed_text_leaves_the_pages_of_an_unfinished_commit(void **state)
+{
+    struct fixture *fixture = *state;
+    say_long_secrets(fixture, 100);
+    append_and_die(fixture);
+    for (uint64_t number = 1; number <= 100; number++) {
+        removes(fixture, number);
+        erase_event(fixture, number);
+    }
+    append_rest(fixture, 200);
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, secret), 0);
+    check_sound(fixture);
+}
+
+/* A list of 300 free pages has a page of its own, from a buffer. It stays while older lists last. */
+static void a_removed_text_leaves_the_lists_of_free_pages(void **state)
+{
+    struct fixture *fixture = *state;
+    say_long_secrets(fixture, 900);
+    append_rest(fixture, 900);
+    struct event_reader *reader = begin_reading(fixture); /* keeps LMDB from using the lists */
+    for (uint64_t number = 1; number <= 900; number++)
+        removes(fixture, number);
+    append_rest(fixture, 300);
+    event_reader_end(reader);
+    event_reader_close(reader);
+    reopen(fixture);
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, secret), 0);
+    check_sound(fixture);
+}
+
+/* Release 0.2.0 missed some texts, and then wrote only this mark. */
+static void a_wipe_of_an_older_release_is_repeated(void **state)
+{
+    struct fixture *fixture = *state;
+    for (int round = 0; round < 2; round++) { /* the second: after a downgrade */
+        MDB_txn *txn;
+        say(fixture, "tea", secret);
+        removes(fixture, fixture->count);
+        append_rest(fixture, 1);
+        struct event_meta marks = fixture->store->marks;
+        marks.wiped = marks.removed;
+        assert_int_equal(mdb_txn_begin(fixture->store->env, NULL, 0, &txn), 0);
+        assert_int_equal(removed_put(fixture->store, txn, &marks), 0);
+        assert_int_equal(mdb_txn_commit(txn), 0);
+        reopen(fixture);
+        assert_true(wipe_is_needed(fixture->store));
+        wipe_all(fixture);
+        reopen(fixture);
+        assert_false(wipe_is_needed(fixture->store));
+    }
+}
+
+/* ---- random histories ---- */
+
+enum {
+    SEEDS = 12,
+    TEXT_BYTES_MAX = 4 * 4000,
+    SECRETS_MAX = 400,
+    FRAGMENT_MAX = 12 /* see wipe.h */
+};
+
+/* Texts that will be removed repeat the first character, and the others repeat the second. */
+static const char hush[] = "\U0001F92B", teapot[] = "\U0001FAD6";
+
+struct history {
+    struct fixture *fixture;
+    unsigned seed, random;
+    uint64_t secrets[SECRETS_MAX]; /* numbers of the messages that must still be removed */
+    size_t secrets_count;
+};
+
+static size_t below(struct history *history, size_t limit)
+{
+    return (size_t)rand_r(&history->random) % limit;
+}
+
+/* Any size, but often a short one, or one near the size at which a value gets its own page. */
+static const char *random_text(struct history *history, const char character[4])
+{
+    static char text[TEXT_BYTES_MAX + 1];
+    static const size_t sizes[][2] = {{1, 300}, {1700, 2100}, {1, 4200}, {1, TEXT_BYTES_MAX - 12}};
+    const size_t *range = sizes[below(history, 4)];
+    size_t len = range[0] + below(history, range[1] - range[0]);
+    for (size_t i = 0; i < len; i++)
+        text[i] = i < len / 4 * 4 ? character[i % 4] : '.';
+    text[len] = '\0';
+    return text;
+}
+
+static void remove_secret(struct history *history, size_t place)
+{
+    removes(history->fixture, history->secrets[place]);
+    history->secrets[place] = history->secrets[--history->secrets_count];
+}
+
+static void add_random_event(struct history *history)
+{
+    struct fixture *fixture = history->fixture;
+    const char *room = below(history, 2) == 0 ? "tea" : "cake";
+    size_t kind = below(history, history->secrets_count == 0 ? 6 : 10);
+    size_t place = kind < 6 ? 0 : below(history, history->secrets_count);
+    if (kind < 2) {
+        say(fixture, room, random_text(history, teapot));
+        if (kind == 0)
+            change(fixture, EVENT_MESSAGE_EDITED, fixture->count, random_text(history, teapot));
+    } else if (kind < 6) {
+        say(fixture, room, random_text(history, hush));
+        history->secrets[history->secrets_count++] = fixture->count;
+    } else if (kind < 8) {
+        change(fixture, EVENT_MESSAGE_EDITED, history->secrets[place], random_text(history, hush));
+    } else if (kind == 8) {
+        change(fixture, EVENT_REACTION_CHANGED, history->secrets[place], "+\u2615");
+    } else {
+        remove_secret(history, place);
+    }
+}
+
+/* Appends the new events in one transaction, in a few, or not yet. */
+static void append_randomly(struct history *history)
+{
+    size_t way = below(history, 8);
+    if (way == 0) append_and_die(history->fixture);
+    if (way >= 2) append_rest(history->fixture, way < 6 ? EVENTS_MAX : 1 + below(history, 30));
+}
+
+static void assert_no_secret(const struct history *history)
+{
+    struct buf bytes = read_file(history->fixture);
+    for (size_t shift = 0; shift < 4; shift++) {
+        char fragment[FRAGMENT_MAX + 1];
+        for (size_t i = 0; i < sizeof fragment; i++)
+            fragment[i] = hush[(shift + i) % 4];
+        const char *at = memmem(bytes.at, bytes.len, fragment, sizeof fragment);
+        if (at != NULL) fail_msg("seed %u: text at byte %td", history->seed, at - bytes.at);
+    }
+    buf_close(&bytes);
+}
+
+static void play(struct history *history)
+{
+    struct fixture *fixture = history->fixture;
+    for (size_t rounds = 1 + below(history, 4); rounds > 0; rounds--) {
+        for (size_t i = below(history, SECRETS_MAX / 4); i > 0; i--)
+            add_random_event(history);
+        append_randomly(history);
+    }
+    say(fixture, "tea", random_text(history, hush));
+    history->secrets[history->secrets_count++] = fixture->count;
+    while (history->secrets_count > 0)
+        remove_secret(history, below(history, history->secrets_count));
+    append_randomly(history);
+    append_rest(fixture, EVENTS_MAX);
+
+    bool is_busy = below(history, 2) == 0; /* people write during the wipe */
+    struct wipe wipe = {.removed = 0};
+    int rv;
+    while ((rv = wipe_step(&wipe, fixture->store, NULL)) == ERR_BUSY) {
+        if (is_busy) say(fixture, "tea", random_text(history, teapot));
+        append_rest(fixture, 1);
+    }
+    assert_int_equal(rv, 0);
+    assert_no_secret(history);
+    for (size_t i = 0; i < 50; i++) /* these pages come from the same buffers */
+        say(fixture, "cake", random_text(history, teapot));
+    append_rest(fixture, EVENTS_MAX);
+    assert_no_secret(history);
+    check_sound(fixture);
+}
+
+/* LIVETEA_LONG=1 tries more seeds. */
+static void no_history_leaves_a_removed_text(void **state)
+{
+    unsigned seeds = getenv("LIVETEA_LONG") == NULL ? SEEDS : 100 * SEEDS;
+    for (unsigned seed = 1; seed <= seeds; seed++) {
+        store_teardown(state);
+        assert_int_equal(store_setup(state), 0);
+        play(&(struct history){.fixture = *state, .seed = seed, .random = seed});
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -237,6 +467,10 @@ int main(void)
         STORE_TEST(the_store_is_sound_after_each_step),
         STORE_TEST(pages_that_a_reader_needs_stay),
         STORE_TEST(a_second_removal_starts_again),
+        STORE_TEST(a_removed_text_leaves_the_pages_of_an_unfinished_commit),
+        STORE_TEST(a_removed_text_leaves_the_lists_of_free_pages),
+        STORE_TEST(a_wipe_of_an_older_release_is_repeated),
+        STORE_TEST(no_history_leaves_a_removed_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
