@@ -183,7 +183,7 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     struct buf out;
     bool is_read = changes_read(&changes, before);
     assert(is_read);
-    bool is_removed = changes.is_removed || event->kind == EVENT_MESSAGE_REMOVED;
+    bool is_removed = changes.is_removed || changes_is_removal(event);
     bool is_edit = event->kind == EVENT_MESSAGE_EDITED && changes.edits_count < EDITS_MAX &&
                    event->number > last_edit(&changes);
     bool is_edited = !is_removed && (changes.is_edited || is_edit);

@@ -45,6 +45,14 @@ bool reaction_is_by(const struct reaction *reaction, const struct sender_id *who
 /* Can the message take this edit or reaction? Sets command->changes_left. */
 bool changes_take(const struct changes *changes, struct send_message *command);
 
+/* Does this event show that the message `about` was removed? An erased edit does, too: only a
+ * removal erases it, and a backup or an export may end before that removal. */
+static inline bool changes_is_removal(const struct event *event)
+{
+    return event->kind == EVENT_MESSAGE_REMOVED ||
+           (event->kind == EVENT_MESSAGE_EDITED && event->is_erased);
+}
+
 /* Applies an event that changes a message. `before` may be empty. Returns a new value, with one
  * reference. */
 struct shared *changes_apply(struct slice before, const struct event *event);

@@ -18,6 +18,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "chat/changes.h"
 #include "store/event_store_inside.h"
 #include "store/fault.h"
 #include "store/lmdb_file.h"
@@ -414,7 +415,7 @@ static int append_one(struct appending *appending, struct slice bytes, struct er
     marks->number = event.number;
     marks->at_ms = event.at_ms;
     marks->digest = event.digest;
-    if (event.kind == EVENT_MESSAGE_REMOVED) marks->removed = event.number;
+    if (changes_is_removal(&event)) marks->removed = event.number;
     return 0;
 }
 

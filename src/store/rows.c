@@ -277,14 +277,18 @@ static int put_change(const struct event_store *store, MDB_txn *txn, const struc
     if (rv != 0) return rv;
     if (number_of(&data, &number) != 0 || number != event->about) return MDB_CORRUPTED;
 
+    struct changes before;
+    if (!changes_read(&before, slice_skip(slice_of_val(&data), 8))) return MDB_CORRUPTED;
+    /* Of many erased edits, only the first has to erase the earlier texts. */
+    bool must_erase =
+        before.is_removed ? event->kind == EVENT_MESSAGE_REMOVED : changes_is_removal(event);
     struct shared *value = changes_apply(slice_skip(slice_of_val(&data), 8), event);
     struct shared *row = shared_new(8 + value->len);
     little_store(row->bytes, number, 8);
     memcpy(row->bytes + 8, value->bytes, value->len);
     data = val_of(row->bytes, row->len);
     rv = mdb_put(txn, store->streams, &key, &data, 0);
-    if (rv == 0 && event->kind == EVENT_MESSAGE_REMOVED)
-        rv = erase_all(store, txn, number, shared_slice(value));
+    if (rv == 0 && must_erase) rv = erase_all(store, txn, number, shared_slice(value));
     shared_unref(row);
     shared_unref(value);
     return rv;

@@ -331,6 +331,31 @@ static void a_wipe_of_an_older_release_is_repeated(void **state)
     }
 }
 
+/* A backup or an export copied the message and its first edit. Then somebody removed the message,
+ * so the second edit came erased. The copy ends before the removal. */
+static void an_erased_edit_removes_its_message(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    struct changes changes;
+    say(fixture, "tea", secret);
+    change(fixture, EVENT_MESSAGE_EDITED, 1, edited);
+    change(fixture, EVENT_MESSAGE_EDITED, 1, "the cake is gone");
+    erase_event(fixture, 3);
+    append_rest(fixture, 2);
+
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(event_reader_message(reader, 1, &event, NULL), 0);
+    bool is_removed = changes_read(&changes, event.changes) && changes.is_removed;
+    event_reader_end(reader);
+    event_reader_close(reader);
+    assert_true(is_removed);
+    assert_true(wipe_is_needed(fixture->store));
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, secret) + count_in_file(fixture, edited), 0);
+    check_sound(fixture);
+}
+
 /* ---- random histories ---- */
 
 enum {
@@ -470,6 +495,7 @@ int main(void)
         STORE_TEST(a_removed_text_leaves_the_pages_of_an_unfinished_commit),
         STORE_TEST(a_removed_text_leaves_the_lists_of_free_pages),
         STORE_TEST(a_wipe_of_an_older_release_is_repeated),
+        STORE_TEST(an_erased_edit_removes_its_message),
         STORE_TEST(no_history_leaves_a_removed_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
