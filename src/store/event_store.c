@@ -31,7 +31,8 @@ enum {
      * events, but at most ROOM_LIMIT, which is less than DISK_FREE_MIN. */
     ROOM_MIN = 1024 * 1024,
     ROOM_GROWTH = 4,
-    ROOM_LIMIT = 32 * 1024 * 1024
+    ROOM_LIMIT = 32 * 1024 * 1024,
+    MAP_SPARE_MIN = 4 * 1024 * 1024
 };
 
 /* ---- meta ---- */
@@ -74,7 +75,37 @@ static int removed_read(const struct event_store *store, MDB_txn *txn, struct ev
     return 0;
 }
 
-/* ---- committing ---- */
+/* ---- write transactions ---- */
+
+/* Moves the map, so no transaction may be open. The list of free pages takes 8 bytes for a page,
+ * and so grows with the file. */
+static int fit_map(const struct event_store *store)
+{
+    MDB_envinfo info;
+    MDB_stat stat;
+    int rv = mdb_env_info(store->env, &info);
+    if (rv == 0) rv = mdb_env_stat(store->env, &stat);
+    if (rv != 0) return rv;
+    size_t pages = info.me_last_pgno + 1;
+    size_t size = (pages + pages / 128) * stat.ms_psize + store->map_spare;
+    return size > info.me_mapsize ? mdb_env_set_mapsize(store->env, size) : 0;
+}
+
+int event_store_begin(struct event_store *store, MDB_txn **txn, struct errmsg *errmsg)
+{
+    store->is_map_full = false;
+    int rv = store->map_spare == 0 ? 0 : fit_map(store);
+    if (rv != 0) return fail(errmsg, rv, "get address space for its file");
+    rv = mdb_txn_begin(store->env, NULL, 0, txn);
+    return rv == 0 ? 0 : fail(errmsg, rv, "begin");
+}
+
+bool event_store_must_retry(struct event_store *store)
+{
+    if (store->map_spare == 0 || !store->is_map_full) return false;
+    store->map_spare *= 2;
+    return true;
+}
 
 /* Commits or aborts the transaction.
  *
@@ -96,7 +127,7 @@ int event_store_commit(struct event_store *store, MDB_txn *txn, uint64_t bytes,
         mdb_txn_abort(txn);
     int room_error = rv == EIO ? file_room_error(store->dir, room) : 0;
     if (room_error != 0) rv = room_error;
-    return rv == 0 ? 0 : fail(errmsg, rv, "commit");
+    return rv == 0 ? 0 : fail_write(store, errmsg, rv, "commit");
 }
 
 /* ---- reading one event ---- */
@@ -255,6 +286,8 @@ static int open_env(struct event_store *store, const struct event_store_options 
     rv = mdb_env_set_maxreaders(store->env, STORE_READERS_MAX);
     if (rv != 0) return rv;
     uint64_t map_bytes = options->map_bytes == 0 ? STORE_MAP_DEFAULT : options->map_bytes;
+    if (options->map_bytes == 0 && !has_lock_file) /* LMDB raises it to the size of the data */
+        map_bytes = store->map_spare = MAP_SPARE_MIN;
     rv = mdb_env_set_mapsize(store->env, map_bytes);
     if (rv != 0) return rv;
     unsigned flags = MDB_NOTLS | (has_lock_file ? 0 : MDB_NOLOCK);
@@ -340,8 +373,8 @@ int event_store_bind(struct event_store *store, const uint8_t cluster[16], struc
     }
 
     MDB_txn *txn = NULL;
-    int rv = mdb_txn_begin(store->env, NULL, 0, &txn);
-    if (rv != 0) return fail(errmsg, rv, "begin");
+    int rv = event_store_begin(store, &txn, errmsg);
+    if (rv != 0) return rv;
     rv = meta_put(store, txn, "cluster", cluster, 16);
     if (rv != 0) {
         mdb_txn_abort(txn);
@@ -394,7 +427,7 @@ struct appending { /* one transaction */
 
 static int append_one(struct appending *appending, struct slice bytes, struct errmsg *errmsg)
 {
-    const struct event_store *store = appending->store;
+    struct event_store *store = appending->store;
     struct event_meta *marks = &appending->marks;
     struct event event;
     if (event_decode(&event, bytes, errmsg) != 0) return ERR_DATA;
@@ -410,7 +443,7 @@ static int append_one(struct appending *appending, struct slice bytes, struct er
     MDB_val key = val_of(&number, sizeof number);
     MDB_val data = val_of(bytes.at, bytes.len);
     rv = mdb_cursor_put(appending->events, &key, &data, MDB_APPEND);
-    if (rv != 0) return fail(errmsg, rv, "append");
+    if (rv != 0) return fail_write(store, errmsg, rv, "append");
     rows_add(&appending->rows, room, &event);
     marks->number = event.number;
     marks->at_ms = event.at_ms;
@@ -435,7 +468,7 @@ static int append_all(struct appending *appending, const struct event_append *ap
         errmsg_set(errmsg, "event %" PRIu64 " has the command id of an earlier one", twice);
         return ERR_DATA;
     }
-    return rv == 0 ? 0 : fail(errmsg, rv, "append to the tables");
+    return rv == 0 ? 0 : fail_write(appending->store, errmsg, rv, "append to the tables");
 }
 
 static bool marks_moved(const struct event_meta *from, const struct event_meta *to)
@@ -462,7 +495,7 @@ static int append_in(struct appending *appending, const struct event_append *app
         rv = removed_put(store, appending->txn, marks);
     }
     if (rv != 0) {
-        rv = fail(errmsg, rv, "write the marks");
+        rv = fail_write(store, errmsg, rv, "write the marks");
         goto fail;
     }
     uint64_t bytes = 0;
@@ -478,15 +511,24 @@ fail:
     return rv;
 }
 
-int event_store_append(struct event_store *store, const struct event_append *append,
-                       struct errmsg *errmsg)
+static int try_append(struct event_store *store, const struct event_append *append,
+                      struct errmsg *errmsg)
 {
     struct appending appending = {.store = store, .marks = store->marks};
-    int rv = mdb_txn_begin(store->env, NULL, 0, &appending.txn);
-    if (rv != 0) return fail(errmsg, rv, "begin");
+    int rv = event_store_begin(store, &appending.txn, errmsg);
+    if (rv != 0) return rv;
     rows_init(&appending.rows, append->events_count);
     rv = append_in(&appending, append, errmsg);
     rows_close(&appending.rows);
+    return rv;
+}
+
+int event_store_append(struct event_store *store, const struct event_append *append,
+                       struct errmsg *errmsg)
+{
+    int rv = try_append(store, append, errmsg);
+    while (event_store_must_retry(store))
+        rv = try_append(store, append, errmsg);
     if (rv == ERR_DATA && store->on_damage != NULL && errmsg != NULL)
         store->on_damage(store->damage_owner, errmsg->text);
     return rv;

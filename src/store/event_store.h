@@ -45,9 +45,10 @@ struct event_meta { /* the marks: how far the store is */
 };
 
 struct event_store_options {
-    const char *dir;    /* created if it is missing, with mode 0700 */
-    uint64_t map_bytes; /* address space, not disk; 0 = STORE_MAP_DEFAULT */
-    bool read_only;     /* for commands on a stopped node's files; includes is_offline */
+    const char *dir; /* created if it is missing, with mode 0700 */
+    /* Address space, not disk. 0 = as much as an offline store needs, else STORE_MAP_DEFAULT. */
+    uint64_t map_bytes;
+    bool read_only; /* for commands on a stopped node's files; includes is_offline */
     /* For commands: no other process uses the store, and no reader is open during an append. LMDB
      * then needs no lock.mdb. */
     bool is_offline;

@@ -38,6 +38,8 @@ struct event_store {
     MDB_dbi events, streams, commands, rooms, meta;
     struct event_meta marks; /* those of the last commit */
     bool read_only, is_unchecked;
+    uint64_t map_spare;   /* bytes that a growing map has free for a transaction; 0 = fixed size */
+    bool is_map_full;     /* the last write transaction failed for this reason */
     bool copies_on_write; /* btrfs: overwriting needs free space, too */
     void (*on_damage)(void *owner, const char *what);
     void *damage_owner;
@@ -106,17 +108,30 @@ static inline int fail(struct errmsg *errmsg, int rv, const char *what)
     return code_of(rv);
 }
 
+/* Like fail, for a write. Notes a full map for event_store_must_retry. */
+static inline int fail_write(struct event_store *store, struct errmsg *errmsg, int rv,
+                             const char *what)
+{
+    store->is_map_full = rv == MDB_MAP_FULL;
+    return fail(errmsg, rv, what);
+}
+
 static inline int damaged(struct errmsg *errmsg, const char *what)
 {
     errmsg_set(errmsg, "event store is damaged: %s", what);
     return ERR_DATA;
 }
 
-/* In event_store.c. Commits `txn`, which has written about `bytes` bytes, or aborts it. Returns 0
+/* In event_store.c. Begins a write transaction. Returns 0 or an ERR_ code. */
+int event_store_begin(struct event_store *store, MDB_txn **txn, struct errmsg *errmsg);
+/* Did the last transaction fail because a map that can grow was full? The next one then gets twice
+ * the room. */
+bool event_store_must_retry(struct event_store *store);
+/* Commits `txn`, which has written about `bytes` bytes, or aborts it. Returns 0
  * or an ERR_ code. */
 int event_store_commit(struct event_store *store, MDB_txn *txn, uint64_t bytes,
                        struct errmsg *errmsg);
-/* Also there. Both return 0 or an ERR_ code. `bytes` may be NULL. */
+/* Both return 0 or an ERR_ code. `bytes` may be NULL. */
 int marks_read(const struct event_store *store, MDB_txn *txn, struct event_meta *marks);
 int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,
               struct slice *bytes);

@@ -45,8 +45,8 @@ int event_store_rebind(struct event_store *store, const uint8_t cluster[16], str
     struct event_meta marks = store->marks;
     memcpy(marks.cluster, cluster, sizeof marks.cluster);
     marks.index = marks.raft_durable = marks.removed_index = 0;
-    int rv = mdb_txn_begin(store->env, NULL, 0, &txn);
-    if (rv != 0) return fail(errmsg, rv, "begin");
+    int rv = event_store_begin(store, &txn, errmsg);
+    if (rv != 0) return rv;
     rv = meta_put(store, txn, "cluster", cluster, sizeof marks.cluster);
     if (rv == 0) rv = last_put(store, txn, &marks);
     if (rv == 0 && marks.removed != 0) rv = removed_put(store, txn, &marks);
@@ -65,8 +65,8 @@ int event_store_rebind(struct event_store *store, const uint8_t cluster[16], str
 static int empty_tables(struct event_store *store, struct errmsg *errmsg)
 {
     MDB_txn *txn = NULL;
-    int rv = mdb_txn_begin(store->env, NULL, 0, &txn);
-    if (rv != 0) return fail(errmsg, rv, "begin");
+    int rv = event_store_begin(store, &txn, errmsg);
+    if (rv != 0) return rv;
     rv = mdb_drop(txn, store->streams, 0);
     if (rv == 0) rv = mdb_drop(txn, store->commands, 0);
     if (rv == 0) rv = mdb_drop(txn, store->rooms, 0);
@@ -116,18 +116,29 @@ static int fill(struct event_store *store, MDB_txn *txn, uint64_t *next)
     return rv;
 }
 
-static int fill_next(struct event_store *store, uint64_t *next, struct errmsg *errmsg)
+static int try_fill(struct event_store *store, uint64_t *next, struct errmsg *errmsg)
 {
     MDB_txn *txn = NULL;
-    int rv = mdb_txn_begin(store->env, NULL, 0, &txn);
-    if (rv != 0) return fail(errmsg, rv, "begin");
+    int rv = event_store_begin(store, &txn, errmsg);
+    if (rv != 0) return rv;
     rv = *next <= store->marks.number ? fill(store, txn, next) : 0;
     if (rv == 0 && *next > store->marks.number) rv = derived_put(store, txn, EVENT_STORE_DERIVED);
     if (rv != 0) {
         mdb_txn_abort(txn);
-        return fail(errmsg, rv, "fill the derived tables");
+        return fail_write(store, errmsg, rv, "fill the derived tables");
     }
     return event_store_commit(store, txn, REBUILD_BYTES, errmsg);
+}
+
+static int fill_next(struct event_store *store, uint64_t *next, struct errmsg *errmsg)
+{
+    uint64_t first = *next;
+    int rv;
+    do {
+        *next = first;
+        rv = try_fill(store, next, errmsg);
+    } while (event_store_must_retry(store));
+    return rv;
 }
 
 static int check_events(struct event_store *store, struct event_store_damage *damage,

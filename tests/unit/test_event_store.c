@@ -253,6 +253,51 @@ static void a_full_map_is_reported_and_loses_nothing(void **state)
     append(fixture, kept + 1, EVENTS_MAX - kept);
 }
 
+/* The bytes of address space that the store's file takes. */
+static uint64_t mapped_bytes(const struct fixture *fixture)
+{
+    char line[512];
+    unsigned long from, to;
+    uint64_t sum = 0;
+    FILE *maps = fopen("/proc/self/maps", "r");
+    assert_non_null(maps);
+    while (fgets(line, sizeof line, maps) != NULL) {
+        if (strstr(line, fixture->file) != NULL && sscanf(line, "%lx-%lx", &from, &to) == 2)
+            sum += to - from;
+    }
+    fclose(maps);
+    return sum;
+}
+
+static void reopen_offline(struct fixture *fixture, bool read_only)
+{
+    struct event_store_options options = {
+        .dir = fixture->store_dir, .is_offline = true, .read_only = read_only};
+    event_store_close(fixture->store);
+    assert_int_equal(event_store_open(&fixture->store, &options, NULL), 0);
+}
+
+static void an_offline_store_maps_only_what_it_needs(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event_store_damage damage;
+    char text[3000] = "";
+    memset(text, 'x', sizeof text - 1);
+    say(fixture, "tea", "hello");
+    while (fixture->count < EVENTS_MAX)
+        say(fixture, "tea", text);
+    reopen_offline(fixture, false);
+    uint64_t at_first = mapped_bytes(fixture);
+    append(fixture, 1, EVENTS_MAX);
+    uint64_t size = event_store_disk_bytes(fixture->store);
+    assert_in_range(at_first, 1, size - 1); /* the map has grown within the append */
+    assert_int_equal(event_store_rebuild(fixture->store, NULL, NULL, &damage, NULL), 0);
+    assert_in_range(mapped_bytes(fixture), size, 4 * size);
+    reopen_offline(fixture, true);
+    assert_int_equal(event_store_verify(fixture->store, NULL, NULL, &damage, NULL), 0);
+    assert_in_range(mapped_bytes(fixture), size, 2 * size);
+}
+
 /* ---- whose store it is ---- */
 
 static void a_store_belongs_to_one_cluster(void **state)
@@ -491,6 +536,7 @@ int main(void)
         STORE_PROMISE("P1", a_replay_changes_nothing),
         STORE_TEST(marks_move_without_events_and_never_back),
         STORE_TEST(a_full_map_is_reported_and_loses_nothing),
+        STORE_TEST(an_offline_store_maps_only_what_it_needs),
         STORE_TEST(a_store_belongs_to_one_cluster),
         STORE_TEST(a_newer_format_is_rejected_with_both_numbers),
         STORE_PROMISE("P12", other_files_are_rejected),
