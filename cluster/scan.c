@@ -480,8 +480,9 @@ int scan_raft_dir(struct scan_found *found, const char *raft_dir, enum scan_dept
     struct listing listing = {.dir = raft_dir};
     *found = (struct scan_found){.first = 1};
     int rv = list(&listing, errmsg);
-    if (rv == 0) rv = scan_metadata(found, raft_dir, errmsg);
+    /* The snapshot comes first: `recover` needs it even if the metadata files are damaged. */
     if (rv == 0) rv = scan_snapshot(found, &listing, errmsg);
+    if (rv == 0) rv = scan_metadata(found, raft_dir, errmsg);
     for (size_t i = first_segment(found, &listing); rv == 0 && i < listing.count; i++)
         rv = scan_one(found, raft_dir, &listing.segments[i], depth, errmsg);
     mem_free(listing.segments);

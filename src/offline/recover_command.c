@@ -42,6 +42,7 @@ struct recover {
     struct chat chat;
     struct scan_found raft;
     bool is_raft_bad;
+    uint64_t after;       /* the store has the events of all raft entries up to this one */
     uint64_t index, last; /* the raft entry that is being applied, and the last one that can be */
     uint64_t taken;       /* events from the raft log */
     uint64_t missing_to;  /* events that were never here end at this number; 0 = none are missing */
@@ -107,15 +108,19 @@ static int look_at_raft(struct recover *recover)
     }
     recover->is_raft_bad = rv != 0;
     if (rv != 0) fprintf(recover->cli->err, "livetea recover: %s.\n", reason.text);
-    rv = scan_entries(recover->raft_path, recover->meta.index, count_entry, recover, &recover->last,
+    /* The log may begin after the snapshot. If the store has all of the snapshot's events, the
+     * entries in between made none. */
+    const struct manifest *manifest = &recover->raft.manifest;
+    bool is_covered = recover->raft.has_snapshot && manifest->number <= recover->meta.number;
+    recover->after = recover->meta.index;
+    if (is_covered && manifest->index > recover->after) recover->after = manifest->index;
+    rv = scan_entries(recover->raft_path, recover->after, count_entry, recover, &recover->last,
                       &recover->errmsg);
     if (rv == ERR_CLOSED) {
         recover->last--; /* this entry cannot be used */
         return 0;
     }
-    const struct manifest *manifest = &recover->raft.manifest;
-    if (recover->raft.has_snapshot && manifest->number > recover->meta.number &&
-        recover->last < manifest->index)
+    if (recover->raft.has_snapshot && !is_covered && recover->last < manifest->index)
         recover->missing_to = manifest->number;
     return rv;
 }
@@ -164,11 +169,11 @@ static void tell(const struct recover *recover)
     if (text.len > 0) fprintf(out, ", the last of %.*s", (int)text.len, text.at);
     fprintf(out, ".\n");
     buf_close(&text);
-    if (recover->last > recover->meta.index)
+    if (recover->last > recover->after)
         fprintf(out,
                 "Entries %" PRIu64 " to %" PRIu64
                 " of the raft log are added: this node had accepted them.\n",
-                recover->meta.index + 1, recover->last);
+                recover->after + 1, recover->last);
     tell_loss(recover);
     fflush(out);
 }
@@ -226,8 +231,8 @@ static int take_up(struct recover *recover)
 {
     uint64_t last;
     recover->events = mem_new_array(BATCH_EVENTS, sizeof(struct shared *));
-    recover->index = recover->meta.index;
-    int rv = scan_entries(recover->raft_path, recover->meta.index, apply_entry, recover, &last,
+    recover->index = recover->after;
+    int rv = scan_entries(recover->raft_path, recover->after, apply_entry, recover, &last,
                           &recover->errmsg);
     if (rv == 0 || rv == ERR_CLOSED) rv = flush(recover);
     shared_unref_all(recover->events, recover->count);
