@@ -327,6 +327,7 @@ static int open_data(struct server *server, struct errmsg *errmsg)
     const struct config *config = server->config;
     int rv = data_dir_open(&server->dir, config->node.data_dir, config->node.name, errmsg);
     if (rv == ERR_FORMAT) end_damaged(server, errmsg->text);
+    if (rv == 0) rv = data_dir_check_user(&server->dir, errmsg);
     if (rv != 0) return rv;
 
     bool joins = config->cluster.join[0] != '\0';

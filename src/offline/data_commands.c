@@ -1,6 +1,8 @@
 #include "offline/data_commands.h"
 
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "config/settings.h"
@@ -92,12 +94,38 @@ int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg)
     return rv;
 }
 
+/* Is it the directory of deploy/livetea.service, on a machine that runs systemd? */
+static bool is_service_dir(const struct stat *dir)
+{
+    struct stat service;
+    return access("/run/systemd/system", F_OK) == 0 && stat("/var/lib/livetea", &service) == 0 &&
+           service.st_dev == dir->st_dev && service.st_ino == dir->st_ino;
+}
+
+/* The node must run as the directory's owner: see data_dir_check_user. */
+static void tell_command(FILE *out, const char *data_dir, const char *node)
+{
+    struct stat dir;
+    bool is_known = stat(data_dir, &dir) == 0;
+    if (is_known && is_service_dir(&dir)) {
+        fprintf(out,
+                "    systemctl start livetea\n"
+                "Unless the host is called %s, /etc/livetea/livetea.conf needs: name = %s\n",
+                node, node);
+        return;
+    }
+    fputs("    ", out);
+    if (is_known && dir.st_uid != geteuid()) {
+        fprintf(out, "setpriv --reuid %u --regid %u --clear-groups ", (unsigned)dir.st_uid,
+                (unsigned)dir.st_gid);
+    }
+    fprintf(out, "livetea serve --node-name %s --node-data-dir %s\n", node, data_dir);
+}
+
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)
 {
-    fprintf(cli->out,
-            "It is a new cluster of one node, %s. Start that node:\n"
-            "    livetea serve --node-name %s --node-data-dir %s\n"
-            "Then add others, each with an empty directory and cluster.join:\n"
-            "    livetea members add NAME=HOST:PORT --promote\n",
-            node, node, data_dir);
+    fprintf(cli->out, "It is a new cluster of one node, %s. Start that node:\n", node);
+    tell_command(cli->out, data_dir, node);
+    fprintf(cli->out, "Then add others, each with an empty directory and cluster.join:\n"
+                      "    livetea members add NAME=HOST:PORT --promote\n");
 }

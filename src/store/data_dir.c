@@ -326,6 +326,27 @@ void data_dir_close(struct data_dir *dir)
     dir->lock_fd = -1;
 }
 
+int data_dir_check_user(const struct data_dir *dir, struct errmsg *errmsg)
+{
+    char path[PATH_SIZE];
+    struct stat top, raft;
+    data_dir_path(dir, "raft", path, sizeof path);
+    bool has_root_run = stat(path, &raft) == 0 && raft.st_uid == 0;
+    if (geteuid() != 0) {
+        if (!has_root_run || access(path, R_OK | W_OK | X_OK) == 0) return 0;
+        errmsg_set(errmsg, "%s belongs to root. Give the files to this user: chown -R %u %s", path,
+                   (unsigned)geteuid(), dir->path);
+        return ERR_DENIED;
+    }
+    if (has_root_run || stat(dir->path, &top) != 0 || top.st_uid == 0) return 0;
+    errmsg_set(errmsg,
+               "%s belongs to user %u, who could not use the files that root creates. Start the "
+               "node as that user (with the package: systemctl start livetea), or chown the "
+               "directory to root",
+               dir->path, (unsigned)top.st_uid);
+    return ERR_DENIED;
+}
+
 void data_dir_rejoin_words(const struct data_dir *dir, const char *address,
                            char out[REJOIN_WORDS_MAX])
 {

@@ -56,6 +56,11 @@ struct data_dir {
 int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg);
 void data_dir_close(struct data_dir *dir);
 
+/* May this process run a node in the directory? libraft's files belong to the user who runs it, so
+ * a node of root would lock out another owner. Root may go on where it has run before. Returns 0
+ * or ERR_DENIED. */
+int data_dir_check_user(const struct data_dir *dir, struct errmsg *errmsg);
+
 /* Writes VERSION durably with the new state and the other values in `dir`. Returns 0 or ERR_IO. */
 int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg *errmsg);
 

@@ -321,6 +321,29 @@ static void only_a_full_disk_or_quota_counts_as_full(void **state)
     data_dir_close(&dir);
 }
 
+static void root_runs_no_node_in_another_users_directory(void **state)
+{
+    (void)state;
+    struct data_dir dir;
+    char raft[256];
+    assert_int_equal(data_dir_open(&dir, path, "tea-1", &errmsg), 0);
+    data_dir_close(&dir);
+    assert_int_equal(data_dir_check_user(&dir, &errmsg), 0);
+    if (geteuid() != 0 || chown(root, NOBODY, NOBODY) != 0) skip();
+    assert_int_equal(chown(path, NOBODY, NOBODY), 0);
+    assert_int_equal(data_dir_check_user(&dir, &errmsg), ERR_DENIED);
+
+    /* An earlier release has run as root: root may go on, and the owner is told what to do. */
+    data_dir_path(&dir, "raft", raft, sizeof raft);
+    assert_int_equal(mkdir(raft, 0700), 0);
+    assert_int_equal(data_dir_check_user(&dir, &errmsg), 0);
+    assert_int_equal(setresuid(NOBODY, NOBODY, 0), 0);
+    int rv = data_dir_check_user(&dir, &errmsg);
+    assert_int_equal(setresuid(0, 0, 0), 0);
+    assert_int_equal(rv, ERR_DENIED);
+    assert_non_null(strstr(errmsg.text, "chown -R 65534"));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -330,6 +353,7 @@ int main(void)
         PROMISE_WITH("P1", a_directory_survives_a_power_loss, setup, teardown),
         TEST(its_parent_does_not_have_to_be_readable),
         TEST(files_that_root_makes_belong_to_the_owner_of_the_directory),
+        TEST(root_runs_no_node_in_another_users_directory),
         TEST(marks_can_be_read_back),
         TEST(two_processes_cannot_use_it),
         TEST(another_nodes_directory_is_rejected),
