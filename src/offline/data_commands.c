@@ -94,6 +94,15 @@ int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg)
     return rv;
 }
 
+void data_tell_format(const struct cli *cli, uint32_t file_format)
+{
+    if (file_format >= DATA_FORMAT_NEWEST) return;
+    fprintf(cli->out,
+            "The file has data format %u. The new cluster uses format %d, which older releases "
+            "cannot read.\nTo keep format %u, run this command with the older release.\n",
+            (unsigned)file_format, DATA_FORMAT_NEWEST, (unsigned)file_format);
+}
+
 /* Is it the directory of deploy/livetea.service, on a machine that runs systemd? */
 static bool is_service_dir(const struct stat *dir)
 {

@@ -16,6 +16,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/event_json.h"
+#include "cluster/formats.h"
 #include "config/config.h"
 #include "offline/data_commands.h"
 #include "offline/fresh_dir.h"
@@ -47,6 +48,7 @@ struct import {
     bool may_be_incomplete; /* --incomplete */
     bool has_more;          /* the last line says that another one follows */
     bool has_marks;         /* some line did */
+    uint32_t format;        /* the oldest data format that can hold the events so far */
     struct fresh_dir *dir;
     struct progress progress;
     struct errmsg errmsg;
@@ -187,6 +189,7 @@ static int take_line(struct import *import, struct slice line)
     const char *wrong = event_json_read(&event, &import->has_more, json);
     int rv = wrong == NULL ? apply(import, &event) : bad_member(import, wrong);
     if (rv == 0) {
+        if (event.salt.is_set || event.is_erased) import->format = FORMAT_SALTED;
         struct shared *bytes = event_encode(&event);
         rv = fresh_dir_add(import->dir, bytes, &import->errmsg);
         shared_unref(bytes);
@@ -260,8 +263,10 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
 static int import_file(const struct cli *cli, const struct data_options *options, const char *node)
 {
     static struct import import;
-    import = (struct import){
-        .name = options->file, .file = cli->in, .may_be_incomplete = options->incomplete};
+    import = (struct import){.name = options->file,
+                             .file = cli->in,
+                             .format = 1,
+                             .may_be_incomplete = options->incomplete};
     if (strcmp(options->file, "-") != 0) {
         import.file = fopen(options->file, "rbe");
     } else {
@@ -276,6 +281,7 @@ static int import_file(const struct cli *cli, const struct data_options *options
     buf_close(&import.text);
     if (import.file != cli->in) fclose(import.file);
     if (rv != 0) return data_failed(cli, &import_command, data_exit(rv), &import.errmsg);
+    data_tell_format(cli, import.format);
     data_tell_start(cli, options->data_dir, node);
     return cli_finish(cli, CLI_DONE);
 }

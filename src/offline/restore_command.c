@@ -155,6 +155,7 @@ static void tell(const struct restore *restore, const struct data_options *optio
             progress_grouped(count, restore->head.number), options->data_dir, restore->head.node,
             restore->head.cluster_name, (int)text.len, text.at);
     buf_close(&text);
+    data_tell_format(restore->cli, restore->head.version);
     data_tell_start(restore->cli, options->data_dir, node);
 }
 
