@@ -1,13 +1,15 @@
 // Backup and restore, export and import, and recovery from one remaining node. Numbers, times and
 // digests stay the same.
 import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Cluster, differences, run } from '../lib/cluster.mjs';
+import { Cluster, differences, program, run } from '../lib/cluster.mjs';
+import { crc32c } from '../lib/crc32c.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { request } from '../lib/http.mjs';
-import { admit, say } from '../lib/members.mjs';
+import { admit, change, say } from '../lib/members.mjs';
 import { deadline, slow, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(150_000) };
@@ -405,5 +407,77 @@ describe('a majority that is permanently lost', () => {
     const done = await recover('--yes');
     assert.equal(done.code, 0, done.err);
     assert.match(done.out, /Recovered 0 events, 0 of them from the raft log/);
+  });
+});
+
+test('recover continues after a snapshot that is ahead of the history\'s last entry', limit, async t => {
+  const cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'], env: { TEA_TEST_WIPE_AFTER_MS: '1000' } });
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format === 2);
+  await say(node, 'lobby', 'oops');
+  assert.equal((await node.admin('DELETE', 'rooms/lobby/messages/1')).status, 200);
+  await node.stop();
+  const [file, early] = [path.join(node.dataDir, 'history', 'data.mdb'), path.join(cluster.dir, 'early')];
+  fs.copyFileSync(file, early);
+  await node.start().ready();
+  await change(cluster, 'POST', 'programs', { name: 'backup' }); // an entry without an event
+  await until('the log is wiped', () => /removed texts are deleted/.test(node.log()), 30_000);
+  assert.equal((await say(node, 'lobby', 'acknowledged')).status, 201);
+  await node.kill();
+  fs.copyFileSync(early, file); // the power failed before the store had the message
+  const done = await run(['recover', '--data-dir', node.dataDir, '--yes']);
+  assert.match(done.out, /Recovered 3 events, 1 of them from the raft log/);
+  assert.doesNotMatch(done.out, /cannot be used/);
+});
+
+describe('what restore and import say', () => {
+  let cluster, backup;
+  before(async () => {
+    cluster = await Cluster.start({ nodes: 1 });
+    backup = path.join(cluster.dir, 'tea.backup');
+    await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === 2);
+    await say(cluster.nodes[0], 'lobby', 'hello');
+    for (const args of [['backup', backup], ['export', `${backup}.json`]])
+      assert.equal((await cluster.cli([...args, '--secret-file', cluster.secretFile])).code, 0);
+    await cluster.nodes[0].stop();
+  }, limit);
+  after(() => cluster?.down(), limit);
+
+  test('a switch to a newer data format is reported', limit, async () => {
+    const make = async (command, input) => {
+      const dir = fs.mkdtempSync(path.join(cluster.dir, command));
+      const { code, out, err } = await run([command, '-', '--data-dir', dir, '--node-name', 'tea-1'], { input });
+      assert.equal(code, 0, err);
+      return out;
+    };
+    const bytes = fs.readFileSync(backup);
+    assert.doesNotMatch(await make('restore', bytes), /format/);
+    assert.doesNotMatch(await make('import', fs.readFileSync(`${backup}.json`)), /format/);
+    const checked = bytes.readUInt32LE(12) - 4;
+    bytes.writeUInt32LE(1, 8);
+    bytes.writeUInt32LE(crc32c(bytes.subarray(0, checked)), checked);
+    assert.match(await make('restore', bytes), /The file has data format 1\. The new cluster uses format 2/);
+  });
+
+  const skip = spawnSync('unshare', ['--mount', 'true']).status === 0 ? false : 'needs root, with the right to mount';
+  test('root is told to start the node as the directory\'s owner, and cannot serve it', { ...limit, skip }, async () => {
+    const [node] = cluster.nodes;
+    node.dataDir = path.join(cluster.dir, 'theirs');
+    fs.mkdirSync(node.dataDir, { mode: 0o700 });
+    fs.chownSync(node.dataDir, 65534, 65534);
+    const restored = await run(['restore', backup, '--data-dir', node.dataDir]);
+    const served = await run(['serve', ...node.options()]);
+    assert.equal(served.code, 3, served.err);
+    assert.match(served.err, /belongs to user 65534/);
+    assert.equal(fs.existsSync(path.join(node.dataDir, 'raft')), false);
+    assert.match(restored.out, /setpriv --reuid 65534 --regid 65534 --clear-groups livetea serve/);
+  });
+
+  test('the package\'s directory is started with systemctl', { ...limit, skip }, () => {
+    const script = `mount -t tmpfs none /var/lib && mount -t tmpfs none /run && mkdir -p /run/systemd/system &&
+      "$0" restore "$1" --data-dir /var/lib/livetea/`;
+    const out = execFileSync('unshare', ['--mount', 'sh', '-c', script, program, backup], { encoding: 'utf8' });
+    assert.match(out, /Start that node:\n +systemctl start livetea\n/);
   });
 });
