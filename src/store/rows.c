@@ -279,7 +279,7 @@ static int put_change(const struct event_store *store, MDB_txn *txn, const struc
 
     struct changes before;
     if (!changes_read(&before, slice_skip(slice_of_val(&data), 8))) return MDB_CORRUPTED;
-    /* Of many erased edits, only the first has to erase the earlier texts. */
+    /* Only the first erased edit has to erase the earlier texts. */
     bool must_erase =
         before.is_removed ? event->kind == EVENT_MESSAGE_REMOVED : changes_is_removal(event);
     struct shared *value = changes_apply(slice_skip(slice_of_val(&data), 8), event);

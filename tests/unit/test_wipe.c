@@ -291,7 +291,7 @@ static void a_removed_text_leaves_the_pages_of_an_unfinished_commit(void **state
     check_sound(fixture);
 }
 
-/* A list of 300 free pages has a page of its own, from a buffer. It stays while older lists last. */
+/* A list of 300 free pages gets its own page from a buffer. LMDB uses older lists first. */
 static void a_removed_text_leaves_the_lists_of_free_pages(void **state)
 {
     struct fixture *fixture = *state;
