@@ -6,8 +6,9 @@
  *   commands  command id (16 bytes) -> number (u64)
  *   rooms     room -> seq, number, time, sender id and run of its last message, then the line in
  *             the room's head
- *   meta      "format", "cluster", "last" and "removed" (the marks: struct event_meta), "derived"
- *             (version of streams, commands and rooms, which follow from the events; missing = 1)
+ *   meta      "format", "cluster", "last", "removed" and "overwritten" (the marks: struct
+ *             event_meta), "derived" (version of streams, commands and rooms, which follow from
+ *             the events; missing = 1)
  *
  * The store has the events 1 to N without a gap. Only the store thread writes: event_store_append
  * commits the events of whole raft entries, with a sync. Any thread can read with its own reader.
@@ -44,9 +45,10 @@ struct event_meta { /* the marks: how far the store is */
 };
 
 struct event_store_options {
-    const char *dir;    /* created if it is missing, with mode 0700 */
-    uint64_t map_bytes; /* address space, not disk; 0 = STORE_MAP_DEFAULT */
-    bool read_only;     /* for commands on a stopped node's files; includes is_offline */
+    const char *dir; /* created if it is missing, with mode 0700 */
+    /* Address space, not disk. 0 = as much as an offline store needs, else STORE_MAP_DEFAULT. */
+    uint64_t map_bytes;
+    bool read_only; /* for commands on a stopped node's files; includes is_offline */
     /* For commands: no other process uses the store, and no reader is open during an append. LMDB
      * then needs no lock.mdb. */
     bool is_offline;
