@@ -166,8 +166,8 @@ enum {
     LISTS_EVERY_MS = 1000 /* between updates of lists that change with every message */
 };
 
-/* Bytes of address space for the event store in commands that read no configuration. Valgrind has
- * less to give, so its build sets a smaller value. */
+/* Bytes of address space for an event store that is opened without a size and is not offline, as in
+ * tests. Valgrind has less to give, so its build sets a smaller value. */
 #ifndef STORE_MAP_DEFAULT
 #define STORE_MAP_DEFAULT (UINT64_C(256) << 30)
 #endif

@@ -301,7 +301,7 @@ static void keep_reads(const struct recover *recover, const uint8_t cluster[16])
     struct errmsg errmsg = {.text = ""};
     struct reads *reads = reads_new();
     struct room_ends ends = {.all = mem_new_array(recover->chat.rooms_count + 1, sizeof *ends.all)};
-    ends.all[ends.count++].seq = recover->chat.number; /* of all rooms: for hooks/hooks.h */
+    ends.all[ends.count++].seq = recover->chat.number; /* of all rooms: for webhooks/delivery.h */
     for (const struct chat_room *room = recover->chat.rooms; room != NULL; room = room->hh.next) {
         room_key_of(&ends.all[ends.count].room, chat_room_name(room));
         ends.all[ends.count++].seq = room->seq;
