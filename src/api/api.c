@@ -18,10 +18,7 @@
 struct browser { /* one WebSocket */
     enum user_kind kind;
     struct channel channel;
-    uint64_t until_ms; /* when its login has to be checked again, on the loop's clock; 0 = never */
 };
-
-enum { CLOSE_AGAIN = 1012 }; /* the page connects again */
 
 static const struct {
     enum route_access access;
@@ -183,8 +180,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
 
     struct browser *browser = mem_new(sizeof *browser);
     browser->kind = USER_BROWSER;
-    uint64_t open_ms = login_open_ms(csrf, api->thread->config);
-    browser->until_ms = open_ms == 0 ? 0 : uv_now(&api->thread->loop) + open_ms;
+    conn_set_lifetime(conn, login_open_ms(api->thread->config));
     channel_init(&browser->channel, viewers_host(api->thread->viewers), conn, csrf);
     conn_set_user(conn, browser);
     return 0;
@@ -192,13 +188,8 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
 
 static void on_message(void *owner, struct conn *conn, struct slice text)
 {
-    struct api *api = owner;
     struct browser *browser = conn_user(conn);
-    /* Pages send a heartbeat at least every 30 s. A message that is dropped here is sent again. */
-    if (browser->until_ms != 0 && uv_now(&api->thread->loop) >= browser->until_ms) {
-        conn_close(conn, CLOSE_AGAIN, CONN_END_IDLE);
-        return;
-    }
+    (void)owner;
     int code = channel_receive(&browser->channel, text);
     if (code != 0) conn_close(conn, code, CONN_END_PROTOCOL);
 }

@@ -152,10 +152,10 @@ int login_check_upgrade(uint8_t csrf[16], const struct config *config, const str
     return 0;
 }
 
-uint64_t login_open_ms(const uint8_t csrf[16], const struct config *config)
+uint32_t login_open_ms(const struct config *config)
 {
     uint32_t random;
-    if (!identity_is_login(csrf)) return 0;
+    if (!config->http.behind_proxy) return 0;
     crypto_random(&random, sizeof random);
     return config->http.user_recheck_ms - random % (config->http.user_recheck_ms / 4);
 }

@@ -40,6 +40,7 @@ void login_take_reads(struct web_thread *thread, const struct who *who, void (*g
 int login_check_upgrade(uint8_t csrf[16], const struct config *config, const struct conn *conn,
                         const struct http_request *request);
 
-/* How long a WebSocket with this csrf id may stay open, in ms. 0 = no limit. Up to a quarter less
+/* How long a WebSocket may stay open, in ms. 0 = no limit. Behind a proxy each one has a limit,
+ * because the proxy may require a login without naming the user. The limit is up to a quarter less
  * than http.user_recheck, so that pages do not all come back at once. */
-uint64_t login_open_ms(const uint8_t csrf[16], const struct config *config);
+uint32_t login_open_ms(const struct config *config);

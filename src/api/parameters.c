@@ -3,6 +3,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "chat/event.h"
+#include "node/web_thread.h"
 
 static bool parse_wait(struct slice text, uint32_t *wait_ms)
 {
@@ -110,8 +111,14 @@ int api_query_parse(struct api_query *query, struct slice text, enum web_route r
 bool api_query_read(struct exchange *exchange, const struct http_request *request,
                     struct api_query *query)
 {
+    const struct config *config = exchange->thread->config;
     struct errmsg errmsg;
-    if (api_query_parse(query, request->query, exchange->route, &errmsg) == 0) return true;
-    exchange_error(exchange, 400, "bad_parameter", errmsg.text);
-    return false;
+    if (api_query_parse(query, request->query, exchange->route, &errmsg) != 0) {
+        exchange_error(exchange, 400, "bad_parameter", errmsg.text);
+        return false;
+    }
+    /* Like a WebSocket, a long poll must pass the proxy's login again in time. */
+    if (config->http.behind_proxy && query->wait_ms > config->http.user_recheck_ms)
+        query->wait_ms = config->http.user_recheck_ms;
+    return true;
 }

@@ -292,8 +292,8 @@ const struct setting settings[] = {
              "others, the header is ignored."},
     {"http", "user_recheck", "TIME", DURATION_AT(http.user_recheck_ms, 1000, 24 * 3600 * 1000),
      .fallback = "1h",
-     .help = "With user_header: how long an open page may stay connected before it has to pass the "
-             "proxy's login again. It does so by itself."},
+     .help = "With behind_proxy: how long an open page may stay connected before it has to pass "
+             "the proxy's login again. It does so by itself."},
     {"http", "allowed_origins", "URLS", TEXT_AT(http.allowed_origins), .check = origins_problem,
      .is_list = true, .derived = "the public URLs of all members",
      .help = "Other URLs of this node. Browsers may open pages there and connect from them, and "

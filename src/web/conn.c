@@ -253,6 +253,12 @@ void conn_joined(struct conn *conn)
     conn->is_joined = true;
 }
 
+void conn_set_lifetime(struct conn *conn, uint32_t ms)
+{
+    conn->lifetime_ms = ms;
+    if (ms != 0) conn_look_in(conn, ms);
+}
+
 bool conn_outlive(struct conn *conn)
 {
     uv_os_fd_t fd = -1;

@@ -145,6 +145,10 @@ bool conn_ends(const struct conn *conn, struct sockaddr_storage *there,
 /* Ends the deadline for joining: the browser has joined. */
 void conn_joined(struct conn *conn);
 
+/* Closes a WebSocket with 1012 when it has been open for `ms`, whatever its client sends. Call it
+ * from on_upgrade. 0 = no limit. */
+void conn_set_lifetime(struct conn *conn, uint32_t ms);
+
 /* Lets the client learn when this process ends. Call it while a request waits for its answer. That
  * answer is then the connection's last, but the stream stays open until the process ends, through
  * a copy of the descriptor that is never closed. False if there is no free descriptor. The caller

@@ -81,6 +81,10 @@ static void conn_check_http(struct conn *conn)
 
 static void conn_check_websocket(struct conn *conn)
 {
+    if (conn->lifetime_ms != 0 && conn_is_over(conn, conn->since_ms, conn->lifetime_ms)) {
+        conn_close(conn, WS_RESTART, CONN_END_IDLE);
+        return;
+    }
     if (!conn->is_joined && conn_is_over(conn, conn->since_ms, WS_JOIN_DEADLINE_MS)) {
         conn_close(conn, WS_GOING_AWAY, CONN_END_IDLE);
         return;

@@ -58,6 +58,7 @@ struct conn {
     uint32_t pinged_ms; /* when we last sent a ping */
     uint32_t moved_ms;  /* when output started to queue, or the kernel last accepted some */
     uint32_t write_left;
+    uint32_t lifetime_ms;  /* how long a WebSocket may stay open; 0 = no limit */
     uint32_t answer_len;   /* bytes of the last answer */
     uint32_t answer_held;  /* the part of it that is not shared with other connections */
     uint32_t pending_read; /* bytes of `pending` already processed */

@@ -318,6 +318,28 @@ static void joins_and_silence_have_deadlines(void **state)
     assert_int_equal(server->last_end, CONN_END_IDLE);
 }
 
+/* The lifetime is longer than one turn of the wheel, and the client only answers pings. */
+static void a_page_is_closed_at_the_end_of_its_lifetime(void **state)
+{
+    enum { PINGS = 20 };
+    struct test_server *server = *state;
+    struct client *client = client_upgrade(server);
+    struct conn *conn = server->browsers[0];
+    conn_joined(conn);
+    conn_set_lifetime(conn, PINGS * WS_PING_EVERY_MS);
+    for (int i = 0; i < PINGS; i++) {
+        uint64_t received = counters(server)->received_bytes;
+        client_send(client, slice_of("\x8a\x80\0\0\0\0"));
+        UNTIL(server, counters(server)->received_bytes > received);
+        assert_int_equal(conn->state, CONN_WEBSOCKET);
+        conn_server_skip(server->conns, WS_PING_EVERY_MS);
+    }
+    assert_int_equal(conn->state, CONN_DRAINING);
+    send_text(conn, "too late");
+    client_expect(client, "\x88\x02\x03\xf4"); /* 1012 */
+    assert_false(has(&client->got, "too late"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -333,6 +355,7 @@ int main(void)
         SERVER_PROMISE("P8", a_page_that_does_not_read_is_closed_with_4000),
         SERVER_PROMISE("P8", a_page_that_stalls_is_closed),
         SERVER_TEST(joins_and_silence_have_deadlines),
+        SERVER_TEST(a_page_is_closed_at_the_end_of_its_lifetime),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

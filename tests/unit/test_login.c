@@ -181,16 +181,14 @@ static void a_page_connects_only_as_its_own_login(void **state)
     assert_memory_equal(csrf, kari.csrf, sizeof csrf);
 }
 
-static void only_connections_of_logins_are_checked_again(void **state)
+static void all_connections_through_a_proxy_are_checked_again(void **state)
 {
-    struct identity kari;
-    uint8_t random[16] = {1, 2, 3};
-    identity_of_login(&kari, slice_of("kari"));
-    assert_int_equal(login_open_ms(random, *state), 0);
-    for (int i = 0; i < 100; i++) {
-        uint64_t open_ms = login_open_ms(kari.csrf, *state);
-        assert_true(open_ms > 750 && open_ms <= 1000);
-    }
+    struct config *config = *state;
+    config->http.user_header[0] = '\0';
+    assert_int_equal(login_open_ms(config), 0);
+    config->http.behind_proxy = true;
+    for (int i = 0; i < 100; i++)
+        assert_in_range(login_open_ms(config), 751, 1000);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -203,7 +201,7 @@ int main(void)
         TEST(two_headers_are_invalid_and_an_empty_one_is_no_login),
         TEST(only_the_proxy_is_believed),
         TEST(a_page_connects_only_as_its_own_login),
-        TEST(only_connections_of_logins_are_checked_again),
+        TEST(all_connections_through_a_proxy_are_checked_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
