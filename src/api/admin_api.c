@@ -96,8 +96,13 @@ static int parse_program(struct change_request *change, bool is_delete, struct s
 {
     change->kind = is_delete ? CHANGE_PROGRAM_REMOVE : CHANGE_PROGRAM_ADD;
     if (!is_delete && !take_text(&name, body, "name", errmsg)) return ERR_FORMAT;
-    const char *what = is_delete ? "empty" : "{\"name\"}";
-    if (must_hold(body, is_delete ? 0 : 1, what, errmsg) != 0) return ERR_FORMAT;
+    const struct json *read = json_get(body, "read");
+    if (read != NULL && json_type(read) != JSON_T_BOOL) {
+        errmsg_set(errmsg, "The body's member 'read' must be true or false.");
+        return ERR_FORMAT;
+    }
+    const char *what = is_delete ? "empty" : "{\"name\"} or {\"name\",\"read\"}";
+    if (must_hold(body, is_delete ? 0 : read == NULL ? 1 : 2, what, errmsg) != 0) return ERR_FORMAT;
     if (programs_name_valid(name)) {
         memcpy(change->name, name.at, name.len);
         return 0;
@@ -254,10 +259,8 @@ static uint32_t patience_of(const struct http_request *request)
     return seconds == 0 ? PATIENCE_MIN_MS : (uint32_t)seconds * 1000;
 }
 
-/* Parses the body, which may be empty. If the request is not allowed or the body is not JSON,
- * answers and returns false. */
-static bool read_body(struct exchange *exchange, const struct http_request *request,
-                      struct json **body)
+bool admin_body_read(struct exchange *exchange, const struct http_request *request,
+                     struct json **body)
 {
     struct errmsg errmsg, sentence;
     *body = NULL;
@@ -275,7 +278,7 @@ void answer_drain(struct exchange *exchange, const struct http_request *request,
     struct errmsg errmsg;
     uint32_t timeout_ms;
     (void)match;
-    if (!read_body(exchange, request, &body)) return;
+    if (!admin_body_read(exchange, request, &body)) return;
     if (admin_drain_parse(&timeout_ms, body, &errmsg) == 0)
         drain(exchange, timeout_ms);
     else
@@ -284,14 +287,11 @@ void answer_drain(struct exchange *exchange, const struct http_request *request,
 }
 
 bool admin_change_read(struct exchange *exchange, const struct http_request *request,
-                       struct slice name, struct change_request *change)
+                       struct slice name, const struct json *body, struct change_request *change)
 {
-    struct json *body;
     struct errmsg errmsg;
-    if (!read_body(exchange, request, &body)) return false;
     int rv = admin_change_parse(change, exchange->route, request->method == HTTP_METHOD_DELETE,
                                 name, body, &errmsg);
-    json_free(body);
     change->patience_ms = patience_of(request);
     if (rv != 0) exchange_error(exchange, 400, "bad_body", errmsg.text);
     return rv == 0;
@@ -301,6 +301,9 @@ void answer_change(struct exchange *exchange, const struct http_request *request
                    const struct route_match *match)
 {
     struct change_request change;
-    if (admin_change_read(exchange, request, match->values[0], &change))
+    struct json *body;
+    if (!admin_body_read(exchange, request, &body)) return;
+    if (admin_change_read(exchange, request, match->values[0], body, &change))
         send_change(exchange, &change);
+    json_free(body);
 }

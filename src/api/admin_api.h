@@ -19,15 +19,19 @@
 #include "api/exchange.h"
 #include "node/mails.h"
 
+struct json;
+
+/* Parses the body, which the caller frees. An empty one is NULL. If the request is not allowed or
+ * the body is not JSON, answers and returns false. */
+bool admin_body_read(struct exchange *exchange, const struct http_request *request,
+                     struct json **body);
 /* Reads a requested change. If it is invalid, answers and returns false. `name`: from the path. */
 bool admin_change_read(struct exchange *exchange, const struct http_request *request,
-                       struct slice name, struct change_request *change);
+                       struct slice name, const struct json *body, struct change_request *change);
 /* The on_answer of a change_mail. Its owner is the exchange to answer. */
 void admin_change_answered(void *owner, struct change_mail *mail);
 
 /* ---- for tests; pure ---- */
-
-struct json;
 
 /* Parses a requested change. `name` comes from the path; `body` may be NULL, which means {}.
  * Returns 0, or ERR_FORMAT with a sentence for the client. */

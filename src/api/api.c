@@ -7,6 +7,7 @@
 #include "api/access.h"
 #include "api/admin_check.h"
 #include "api/login.h"
+#include "api/programs_api.h"
 #include "api/site.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -139,10 +140,13 @@ static bool may_enter(struct exchange *exchange, const struct http_request *requ
     }
 }
 
-static void on_request(void *owner, struct conn *conn, const struct http_request *request)
+static void on_request(void *owner, struct conn *conn, const struct http_request *received)
 {
     struct api *api = owner;
     struct route_match match = {0};
+    struct http_request unprefixed = *received;
+    bool skipped_login = programs_api_take_prefix(&unprefixed);
+    const struct http_request *request = &unprefixed;
     struct exchange *exchange = exchange_new(api, conn, request);
 
     update_origins(api);
@@ -153,6 +157,10 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
         return;
     }
     bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(conn);
+    /* A token opens only the API for programs: no pages, and nothing for administrators. */
+    if (skipped_login && (match.is_admin || !is_api(request))) is_hidden = true;
+    if (route != NULL && !is_hidden) exchange->route = (enum web_route)route->id;
+    if (!programs_api_check(exchange, request, skipped_login)) return;
     if (route == NULL && match.allowed != 0 && !is_hidden) {
         respond_method(api, exchange, request, match.allowed);
         return;
@@ -164,7 +172,6 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
             site_not_found(api->site, exchange, request);
         return;
     }
-    exchange->route = (enum web_route)route->id;
     if (may_enter(exchange, request)) answers[route->id].answer(exchange, request, &match);
 }
 
@@ -175,7 +182,8 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     struct api *api = owner;
     uint8_t csrf[16];
     update_origins(api); /* this may be the first request since the members changed */
-    int status = site_upgrade(api->site, conn, request, csrf);
+    int status = programs_api_check_upgrade(api->thread, request);
+    if (status == 0) status = site_upgrade(api->site, conn, request, csrf);
     if (status != 0) return status;
 
     struct browser *browser = mem_new(sizeof *browser);

@@ -57,8 +57,26 @@ struct slice exchange_address(const struct exchange *exchange)
     return exchange->conn == NULL ? slice_of("") : conn_address(exchange->conn);
 }
 
+bool exchange_is_read(const struct exchange *exchange)
+{
+    return exchange->method == HTTP_METHOD_GET || exchange->method == HTTP_METHOD_HEAD;
+}
+
+bool exchange_is_revoked(const struct exchange *exchange)
+{
+    const struct report *report = exchange->thread->report;
+    struct program program;
+    return exchange->has_token && report != NULL &&
+           !programs_find_digest(programs_list(&report->programs), exchange->token, &program);
+}
+
 void exchange_respond(struct exchange *exchange, const struct http_response *response)
 {
+    if (response->status == 200 && exchange_is_read(exchange) && exchange_is_revoked(exchange)) {
+        shared_unref(response->body_shared);
+        exchange_refuse_token(exchange);
+        return;
+    }
     struct conn *conn = exchange_over(exchange, response->status);
     if (conn != NULL)
         http_respond(conn, response);
@@ -113,6 +131,13 @@ void exchange_retry_after(struct exchange *exchange, int status, const char *wor
 void exchange_json(struct exchange *exchange, int status, struct slice body)
 {
     exchange_answer(exchange, status, "application/json", body);
+}
+
+void exchange_refuse_token(struct exchange *exchange)
+{
+    exchange_refuse(exchange, 401, "unauthorized",
+                    "No program has this token. It may have been revoked.",
+                    slice_of("WWW-Authenticate: Bearer\r\n"));
 }
 
 void exchange_starting(struct exchange *exchange)

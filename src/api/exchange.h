@@ -6,6 +6,7 @@
  */
 #pragma once
 #include "api/routes.h"
+#include "base/crypto.h"
 #include "base/err.h"
 #include "base/limits.h"
 #include "web/http.h"
@@ -23,17 +24,24 @@ struct exchange {
     enum web_route route;
     enum http_method method;
     uint64_t started_ns;
-    bool sees_inside; /* may read internal details in /status and /readyz: see inside.h */
-    void *data;       /* the owner's */
+    bool sees_inside;           /* may read internal details in /status and /readyz: see inside.h */
+    bool has_token;             /* the request came with a program's valid token */
+    uint8_t token[SHA256_SIZE]; /* that token's digest */
+    void *data;                 /* the owner's */
 };
 
 /* Makes the exchange for a new request, and sets it as the connection's user pointer. */
 struct exchange *exchange_new(struct api *api, struct conn *conn,
                               const struct http_request *request);
 
+/* Is the method GET or HEAD? */
+bool exchange_is_read(const struct exchange *exchange);
 /* The client's address (conn_address). Empty if the client has closed the connection. */
 struct slice exchange_address(const struct exchange *exchange);
-/* Sends the response, counts it, and frees the exchange. */
+/* Has the request's token been revoked since the request arrived? */
+bool exchange_is_revoked(const struct exchange *exchange);
+/* Sends the response, counts it, and frees the exchange. If the token of a read has been revoked
+ * meanwhile, sends 401 in place of what was read. */
 void exchange_respond(struct exchange *exchange, const struct http_response *response);
 void exchange_error(struct exchange *exchange, int status, const char *word, const char *sentence);
 /* Counts the response and frees the exchange. Returns the connection, or NULL: the caller must
@@ -50,5 +58,7 @@ void exchange_refuse(struct exchange *exchange, int status, const char *word, co
 /* Answers with an error and a Retry-After header. */
 void exchange_retry_after(struct exchange *exchange, int status, const char *word,
                           const char *sentence, uint32_t wait_ms);
+/* Answers 401, because no program has the request's token. */
+void exchange_refuse_token(struct exchange *exchange);
 /* Answers 503, because this thread has no report yet. */
 void exchange_starting(struct exchange *exchange);

@@ -10,7 +10,7 @@
 enum {
     PAGE_BYTES_MAX = 2 * 1024 * 1024, /* bytes at which no more messages are added */
     OPEN_MAX_MS = 5000,               /* for the domain thread to deliver the newest messages */
-    WAIT_STEP_MS = 500                /* between checks whether this node is draining */
+    WAIT_STEP_MS = 500                /* between checks whether the wait must end */
 };
 
 enum reading_state { READING_OPENS, READING_STORE, READING_WAITS };
@@ -292,7 +292,7 @@ static void wait_on(struct reading *reading)
 static bool may_wait(const struct reading *reading)
 {
     return clock_ms() < reading->deadline_ms && reading->exchange->conn != NULL &&
-           !reading->exchange->thread->is_draining;
+           !reading->exchange->thread->is_draining && !exchange_is_revoked(reading->exchange);
 }
 
 static void on_wait_step(void *owner)

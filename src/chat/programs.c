@@ -19,6 +19,7 @@ enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point 
 
 static const char magic[AT_COUNT] = {'L', 'T', 'E', 'A', 'P', 'R', 'O', 'G'};
 static const char token_prefix[] = "lvt_";
+static const char read_token_prefix[] = "lvt_read_";
 
 static_assert(AT_PROGRAMS + CRC_SIZE == PROGRAMS_SIZE_MIN, "a list without a program");
 static_assert(PROGRAM_SIZE % 8 == 0 && PROGRAMS_SIZE_MIN % 8 == 0,
@@ -87,10 +88,16 @@ bool programs_find(struct slice list, struct slice name, struct program *program
 bool programs_find_token(struct slice list, struct slice token, struct program *program)
 {
     uint8_t digest[SHA256_SIZE];
-    bool is_found = false;
     program_token_digest(digest, token);
+    return programs_find_digest(list, digest, program);
+}
+
+bool programs_find_digest(struct slice list, const uint8_t digest[SHA256_SIZE],
+                          struct program *program)
+{
+    bool is_found = false;
     for (size_t i = 0; i < programs_count(list); i++) {
-        if (!crypto_equal(record(list, i) + AT_TOKEN, digest, sizeof digest)) continue;
+        if (!crypto_equal(record(list, i) + AT_TOKEN, digest, SHA256_SIZE)) continue;
         *program = programs_at(list, i);
         is_found = true;
     }
@@ -225,17 +232,17 @@ bool programs_allow(const struct programs *programs, struct slice name,
 
 /* ---- tokens ---- */
 
-void program_token_make(char out[PROGRAM_TOKEN_LEN + 1])
+void program_token_make(char out[PROGRAM_READ_TOKEN_LEN + 1], bool may_read)
 {
     uint8_t random[32];
     struct buf text;
     crypto_random(random, sizeof random);
     buf_init(&text, 2 * PROGRAM_TOKEN_LEN); /* base64url is padded at first */
-    buf_add(&text, slice_from(token_prefix));
+    buf_add(&text, slice_from(may_read ? read_token_prefix : token_prefix));
     crypto_add_base64url(&text, random, sizeof random);
-    assert(text.len == PROGRAM_TOKEN_LEN && !text.overflowed);
-    memcpy(out, text.at, PROGRAM_TOKEN_LEN);
-    out[PROGRAM_TOKEN_LEN] = '\0';
+    assert(text.len == (may_read ? PROGRAM_READ_TOKEN_LEN : PROGRAM_TOKEN_LEN));
+    memcpy(out, text.at, text.len);
+    out[text.len] = '\0';
     crypto_forget(text.at, text.len);
     crypto_forget(random, sizeof random);
     buf_close(&text);
@@ -249,4 +256,10 @@ void program_token_digest(uint8_t out[SHA256_SIZE], struct slice token)
 bool program_token_is(struct slice text)
 {
     return slice_starts(text, slice_from(token_prefix));
+}
+
+bool program_token_may_read(struct slice token)
+{
+    /* The length decides, because the random part of another token may begin with "read_". */
+    return token.len == PROGRAM_READ_TOKEN_LEN;
 }

@@ -39,8 +39,10 @@ struct program programs_at(struct slice list, size_t place);
 /* Finds the program with exactly this name. Returns false if there is none. `program` may be
  * NULL. */
 bool programs_find(struct slice list, struct slice name, struct program *program);
-/* Finds the program with this token, in constant time. */
+/* These find the program with this token, or with this digest of it, in constant time. */
 bool programs_find_token(struct slice list, struct slice token, struct program *program);
+bool programs_find_digest(struct slice list, const uint8_t digest[SHA256_SIZE],
+                          struct program *program);
 /* These append a copy of the list to `out`, with another program or without one. Before it adds
  * one, the caller checks that the name is valid and free, and that there are fewer than
  * PROGRAMS_MAX. */
@@ -77,10 +79,14 @@ bool programs_allow(const struct programs *programs, struct slice name,
 
 /* ---- tokens ---- */
 
-enum { PROGRAM_TOKEN_LEN = 47 }; /* "lvt_" and 32 random bytes in base64url */
+/* A token is a prefix and 32 random bytes in base64url. The prefix is "lvt_", or "lvt_read_" for a
+ * read token. The digest covers the prefix, so nobody can turn one kind into the other. */
+enum { PROGRAM_TOKEN_LEN = 47, PROGRAM_READ_TOKEN_LEN = 52 };
 
 /* Makes a random token with a NUL at its end. */
-void program_token_make(char out[PROGRAM_TOKEN_LEN + 1]);
+void program_token_make(char out[PROGRAM_READ_TOKEN_LEN + 1], bool may_read);
 void program_token_digest(uint8_t out[SHA256_SIZE], struct slice token);
 /* Does the text begin like a program's token? */
 bool program_token_is(struct slice text);
+/* Is this known token a read token, which may also read without the proxy's login? */
+bool program_token_may_read(struct slice token);

@@ -13,13 +13,15 @@ enum { ASK_MS = 5000, OUT_MAX = 64 * 1024, PATH_MAX_BYTES = 1024 };
 
 static const char programs_path[] = "/api/cluster/programs";
 
-enum { OPTION_OUTPUT = ADMIN_OPTIONS };
+enum { OPTION_OUTPUT = ADMIN_OPTIONS, OPTION_READ };
 static const struct option_spec programs_options[] = {
-    ADMIN_OPTION_ROWS, [OPTION_OUTPUT] = {
-                           .name = "output",
-                           .letter = 'o',
-                           .argument = "table|json",
-                           .help = "Format of the list. Default: table on a terminal, else JSON."}};
+    ADMIN_OPTION_ROWS,
+    [OPTION_OUTPUT] = {.name = "output",
+                       .letter = 'o',
+                       .argument = "table|json",
+                       .help = "Format of the list. Default: table on a terminal, else JSON."},
+    [OPTION_READ] = {.name = "read",
+                     .help = "With add: the token may also read through a proxy's login."}};
 
 enum { NAME, CREATED, COLUMNS };
 static const struct table_column columns[COLUMNS] = {
@@ -29,7 +31,7 @@ struct wishes {
     struct admin admin;
     const char *words[2]; /* add NAME, remove NAME */
     size_t words_count;
-    bool is_table;
+    bool is_table, may_read;
 };
 
 /* ---- the list ---- */
@@ -159,6 +161,7 @@ static int add(struct wishes *wishes)
     buf_init(&body, PATH_MAX_BYTES);
     buf_add_char(&body, '{');
     json_add_text(&body, "name", slice_from(wishes->words[1]));
+    if (wishes->may_read) json_add_bool(&body, "read", true);
     buf_add_char(&body, '}');
     int code = ask(wishes,
                    &(struct client_request){.method = "POST",
@@ -224,6 +227,7 @@ static int read_wishes(const struct cli *cli, int argc, char *const *argv, struc
             if (!wishes->is_table && strcmp(value, "json") != 0)
                 return cli_usage_error(cli, "programs", "-o '%s': must be table or json", value);
             break;
+        case OPTION_READ: wishes->may_read = true; break;
         default: admin_option(&wishes->admin, place, value); break;
         }
     }
@@ -234,12 +238,14 @@ static int run_programs(const struct cli *cli, int argc, char *const *argv)
     struct wishes wishes;
     int rv = read_wishes(cli, argc, argv, &wishes);
     if (rv != 0) return rv;
+    if (wishes.may_read && (wishes.words_count == 0 || strcmp(wishes.words[0], "add") != 0))
+        return cli_usage_error(cli, "programs", "--read needs 'add NAME'");
     return cli_finish(cli, wishes.words_count == 0 ? list(&wishes) : change(&wishes));
 }
 
 const struct cli_command programs_command = {
     .name = "programs",
-    .arguments = "[add NAME | remove NAME]",
+    .arguments = "[add NAME [--read] | remove NAME]",
     .summary = "lists programs that have their own token; adds or removes one",
     .help =
         "add     prints a new token for `livetea send --token-file` and the HTTP API. From then\n"

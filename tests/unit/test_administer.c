@@ -127,6 +127,9 @@ static void programs_are_listed_added_and_removed(void **state)
     expect(ANSWERS("HTTP/1.1 201 Created\r\n\r\n{\"name\":\"alarm\",\"token\":\"lvt_x\"}"),
            WORDS("programs", "add", "alarm"), 0, "lvt_x\n", "not shown again",
            "{\"name\":\"alarm\"}");
+    expect(ANSWERS("HTTP/1.1 201 Created\r\n\r\n{\"name\":\"bot\",\"token\":\"lvt_read_x\"}"),
+           WORDS("programs", "add", "bot", "--read"), 0, "lvt_read_x\n", "not shown again",
+           "{\"name\":\"bot\",\"read\":true}");
     expect(ANSWERS(DONE), WORDS("programs", "remove", "a.b"), 0, "The token of a.b is revoked.\n",
            NULL, "DELETE /api/cluster/programs/a.b ");
     expect(ANSWERS(REFUSED("old_format", "Run livetea finish-upgrade first.")),

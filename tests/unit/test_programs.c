@@ -177,9 +177,14 @@ static void names_are_words(void **state)
 static void tokens_have_a_prefix_and_differ(void **state)
 {
     (void)state;
-    char one[PROGRAM_TOKEN_LEN + 1], two[PROGRAM_TOKEN_LEN + 1];
-    program_token_make(one);
-    program_token_make(two);
+    char one[PROGRAM_READ_TOKEN_LEN + 1], two[PROGRAM_READ_TOKEN_LEN + 1];
+    program_token_make(one, true);
+    assert_true(program_token_is(slice_from(one)) && program_token_may_read(slice_from(one)));
+    program_token_make(one, false);
+    program_token_make(two, false);
+    memcpy(two, "lvt_read_", 9);
+    assert_false(program_token_may_read(slice_from(two)));
+    program_token_make(two, false);
     assert_int_equal(strlen(one), PROGRAM_TOKEN_LEN);
     assert_string_not_equal(one, two);
     assert_true(program_token_is(slice_from(one)));
