@@ -12,6 +12,8 @@
 
 enum { HOST_NAME_SIZE = 256 };
 
+#define HOOKS_SHARED_FILE "/etc/livetea/hooks"
+
 /* The host's name up to the first dot, in lower case. */
 static const char *host_name(char host[HOST_NAME_SIZE])
 {
@@ -57,9 +59,18 @@ static void derive_secret(struct load *load, const char *credentials, bool makes
         if (!secret_find(file, sizeof config->node.secret_file, &places))
             buf_add(load->errors, slice_of("CREDENTIALS_DIRECTORY: too long\n"));
     } else if (strcmp(file, SECRET_SHARED_FILE) == 0 && access(file, R_OK) != 0 &&
-               secret_credential(copy, sizeof copy, credentials)) {
+               secret_credential(copy, sizeof copy, credentials, "secret")) {
         memcpy(file, copy, sizeof copy);
     }
+}
+
+/* The shared hooks file belongs to root too, and systemd provides a copy in the same way. */
+static void derive_hooks(struct config *config, const char *credentials)
+{
+    char *file = config->node.hooks_file, copy[CONFIG_FILE_PATH_MAX + 1];
+    if (strcmp(file, HOOKS_SHARED_FILE) == 0 && access(file, R_OK) != 0 &&
+        secret_credential(copy, sizeof copy, credentials, "hooks"))
+        memcpy(file, copy, sizeof copy);
 }
 
 void load_derive_paths(struct load *load, bool makes_own)
@@ -76,6 +87,7 @@ void load_derive_paths(struct load *load, bool makes_own)
         if (problem != NULL) buf_printf(load->errors, "STATE_DIRECTORY: %s\n", problem);
     }
     derive_secret(load, credentials, makes_own);
+    derive_hooks(config, credentials);
 }
 
 static bool is_lone(const struct config *config)

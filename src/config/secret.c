@@ -13,23 +13,23 @@ enum { SECRET_RANDOM = 32, MARK_LEN = 3, FILE_MAX = MARK_LEN + SECRETS_MAX * (SE
 
 /* ---- finding the file ---- */
 
-static bool add_name(char *out, size_t size, const char *dir)
+static bool add_name(char *out, size_t size, const char *dir, const char *name)
 {
-    int len = snprintf(out, size, "%s/secret", dir);
+    int len = snprintf(out, size, "%s/%s", dir, name);
     return len > 0 && (size_t)len < size;
 }
 
-bool secret_credential(char *out, size_t size, const char *credentials)
+bool secret_credential(char *out, size_t size, const char *credentials, const char *name)
 {
     struct stat about;
-    if (credentials == NULL || !add_name(out, size, credentials)) return false;
+    if (credentials == NULL || !add_name(out, size, credentials, name)) return false;
     return stat(out, &about) == 0 && about.st_size > 1;
 }
 
 bool secret_find(char *out, size_t size, const struct secret_places *places)
 {
-    if (secret_credential(out, size, places->credentials)) return true;
-    if (!add_name(out, size, places->data_dir)) return false;
+    if (secret_credential(out, size, places->credentials, "secret")) return true;
+    if (!add_name(out, size, places->data_dir, "secret")) return false;
     if (access(out, F_OK) == 0) return true; /* keep it, because it has signed sessions */
     if (places->makes_own && access(places->shared, R_OK) != 0) return true;
     int len = snprintf(out, size, "%s", places->shared);

@@ -40,9 +40,9 @@ struct secret_places {       /* where to look if no setting names the file */
  * `out` is too small. */
 bool secret_find(char *out, size_t size, const struct secret_places *places);
 
-/* Writes the path of the credential. False if systemd provided none, or only a newline, which the
- * unit uses in place of a missing file. */
-bool secret_credential(char *out, size_t size, const char *credentials);
+/* Writes the path of the credential `name`. False if systemd provided none, or only a newline,
+ * which the unit uses in place of a missing file. */
+bool secret_credential(char *out, size_t size, const char *credentials, const char *name);
 
 /* Returns 0, ERR_NOT_FOUND if there is no such file, ERR_DENIED if others can read it,
  * ERR_FORMAT or ERR_IO. */

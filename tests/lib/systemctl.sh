@@ -35,16 +35,19 @@ start() {
         return
         ;;
     esac
-    local user state secret credentials=/run/credentials/$name
+    local user state credential credentials=/run/credentials/$name
     user=$(said User)
     [ "$(said DynamicUser)" != yes ] || user=61200
     state=/var/lib/$(said StateDirectory)
     mkdir -p "$state"
     chmod 700 "$state"
     chown -R "$user:$user" "$state"
-    secret=$(said LoadCredential)
     install -d -m 500 -o "$user" "$credentials"
-    install -m 400 -o "$user" "${secret#*:}" "$credentials/${secret%%:*}"
+    for credential in $(said LoadCredential); do
+        local from=${credential#*:}
+        [ -e "$from" ] || from=/dev/null # the unit's SetCredential
+        install -m 400 -o "$user" "$from" "$credentials/${credential%%:*}"
+    done
     eval "line=($line)"
     # The shell writes down its process id, which the program then keeps.
     # shellcheck disable=SC2016
