@@ -202,7 +202,7 @@ class Actions {
 
   /** @param {HTMLElement} line */
   reply(line) {
-    this.box.answer({ kind: "message_sent", number: Lines.number(line), name: Lines.sender(line), text: Lines.text(line).slice(0, 200) });
+    this.box.answer({ kind: "message_sent", number: Lines.number(line), name: Lines.sender(line), text: "" });
   }
 
   /** @param {HTMLElement} line */

@@ -133,12 +133,37 @@ const actions = new Actions({ box, outbox, source: number => new Promise(resolve
 const describe = new Describe({ box, outbox });
 const notices = new Notices({ store, person, open: room => live.js().patch(room), onFollow: rooms => { if (outbox.ask) say.push("follow", { rooms }); } });
 say.on("notice", notice => notices.tell(notice));
-say.on("removed", ({ number }) => Lines.forget(number));
+say.on("removed", ({ number }) => forget(number));
 outbox.onChange = () => box.show();
 outbox.onRefused = (message, sentence) => {
   if (message.kind === "room_described") describe.ask(message.text, sentence);
   else actions.refused(message, sentence);
 };
+
+/** Deletes all that this browser has of a removed message. @param {number} number */
+function forget(number) {
+  const wasAbout = box.about?.number === number;
+  Lines.forget(number);
+  box.forget(number);
+  notices.forget(number);
+  if (wasAbout) actions.tell("That message was removed.");
+}
+
+// The server reports removals only in the open room, and only while the page is connected. So the
+// page requests each message whose text it holds: after connecting, and then at this interval.
+const RECHECK_MS = 60_000;
+
+async function forgetRemoved() {
+  const held = new Map([...notices.shown].map(([number, { room }]) => [number, room]));
+  for (const { room, about } of box.abouts) held.set(about.number, room);
+  for (const { kind, about, room } of outbox.messages) if (about && kind === "message_edited") held.set(about, room);
+  for (const [number, room] of held) {
+    if (!outbox.ask) return;
+    const message = await fetch(`/api/rooms${room}/messages/${number}`).then(answer => answer.json()).catch(() => null);
+    if (message?.removed) forget(number);
+  }
+}
+setInterval(forgetRemoved, RECHECK_MS);
 
 /** @param {string} event @param {object} value @param {() => void} callback */
 function push(event, value, callback) {
@@ -216,6 +241,7 @@ say.join()
     outbox.send();
     reading.begin();
     notices.follow();
+    forgetRemoved();
   })
   .receive("error", ({ reason }) => {
     if (reason !== "unmatched topic") return;

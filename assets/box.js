@@ -2,7 +2,8 @@
 /* exported Box */
 
 /**
- * What the text in the box is about: a message that it answers, or replaces.
+ * What the text in the box is about: a message that it answers, or replaces. `text` is the text
+ * before an edit. For a reply it is empty, so that the browser stores nobody else's words.
  * @typedef {{kind: string, number: number, name: string, text: string}} About
  */
 
@@ -28,6 +29,10 @@ class Box {
     /** @type {Element | null} the element that show() has filled */
     this.list = null;
     this.ids = ""; // of the messages in it
+    // Release 0.2.0 stored the text that a reply quotes.
+    for (const { key, about } of this.abouts) {
+      if (about.kind !== "message_edited" && about.text) store.setItem(key, JSON.stringify({ ...about, text: "" }));
+    }
     // These run before the stock client's handlers, which are on the window.
     document.addEventListener("keydown", event => this.onKey(event), true);
     document.addEventListener("submit", event => this.onSubmit(event), true);
@@ -59,6 +64,28 @@ class Box {
   /** @returns {About | null} */
   get about() { return JSON.parse(this.store.getItem(this.aboutKey) ?? "null"); }
 
+  /** The replies and edits that were begun in any room.
+   * @returns {{key: string, room: string, about: About}[]} */
+  get abouts() {
+    const start = `${this.person} about `;
+    return this.store.keys(start).map(key => ({ key, room: key.slice(start.length), about: JSON.parse(this.store.getItem(key) ?? "{}") }));
+  }
+
+  /** Ends the replies to a removed message, and deletes its edits. The text of a reply stays in the
+   * box. @param {number} number */
+  forget(number) {
+    for (const { key, room, about } of this.abouts) {
+      if (about.number !== number) continue;
+      this.store.removeItem(`${this.person} draft ${room} ${number}`);
+      this.store.removeItem(key);
+    }
+    for (const message of this.outbox.messages) {
+      if (message.kind === "message_edited" && message.about === number) this.outbox.drop(message);
+    }
+    this.write();
+    this.showAbout();
+  }
+
   /** Begins an answer or an edit. @param {About} about */
   answer(about) {
     this.cancel();
@@ -82,13 +109,17 @@ class Box {
   showAbout() {
     const { about } = this, place = document.querySelector("#answering");
     if (!place) return;
-    const shown = about ? `${about.kind} ${about.number}` : "";
-    if (place.getAttribute("data-shown") === shown) return;
-    place.setAttribute("data-shown", shown);
+    const line = about && document.getElementById(`m-${about.number}`);
+    if (about && line && Lines.isRemoved(line)) {
+      this.forget(about.number);
+      return;
+    }
+    const shown = about ? Box.describeAbout(about, line) : "";
+    if ((place.firstElementChild?.textContent ?? "") === shown) return;
     place.replaceChildren();
     if (!about) return;
     const words = document.createElement("span"), end = document.createElement("button");
-    words.textContent = about.kind === "message_edited" ? "Editing your message" : `Replying to ${about.name}: ${about.text}`;
+    words.textContent = shown;
     end.type = "button";
     end.className = "quiet";
     end.textContent = "Cancel";
@@ -98,6 +129,13 @@ class Box {
     };
     place.append(words, end);
   }
+
+  /** @param {About} about @param {Element | null} line  its message, if the page shows it */
+  static describeAbout({ kind, name }, line) {
+    if (kind === "message_edited") return "Editing your message";
+    return line ? `Replying to ${name}: ${Lines.text(line).slice(0, 200)}` : `Replying to ${name}`;
+  }
+
   get text() { return this.store.getItem(this.key) ?? ""; }
 
   /** @param {string} text */

@@ -7,6 +7,7 @@
 
 class Notices {
   static WAIT_MS = 300; // for another tab to report that it is visible
+  static SHOWN_MAX = 20; // open notifications; one more closes the oldest
 
   /**
    * @param {object} world
@@ -23,6 +24,8 @@ class Notices {
     this.room = "";
     this.told = new Set(); // message numbers; the server repeats unread ones on a new connection
     this.seen = new Set(); // message numbers that a visible tab has shown
+    /** @type {Map<number, {room: string, notification?: Notification}>} open, or about to be */
+    this.shown = new Map();
     this.tabs = new BroadcastChannel("livetea notices");
     this.tabs.onmessage = ({ data }) => this.seen.add(data);
     this.button = document.createElement("button");
@@ -32,6 +35,8 @@ class Notices {
     /** @type {Element | null} */
     this.place = null;
     addEventListener("storage", ({ key }) => { if (key?.startsWith(this.start)) this.follow(); });
+    // Once the page is gone, nobody could close them when their message is removed.
+    addEventListener("pagehide", () => { for (const number of this.shown.keys()) this.forget(number); });
   }
 
   /** Call this on a new connection and when a choice has changed. */
@@ -76,13 +81,24 @@ class Notices {
     this.told.add(number);
     if (!document.hidden) this.tabs.postMessage(number);
     if (!document.hidden || !this.isPossible || Notification.permission !== "granted") return;
+    this.shown.set(number, { room });
+    if (this.shown.size > Notices.SHOWN_MAX) this.forget([...this.shown.keys()][0]);
     await new Promise(done => { setTimeout(done, Notices.WAIT_MS); });
-    if (this.seen.has(number)) return;
+    if (this.seen.has(number)) this.forget(number);
+    if (!this.shown.has(number)) return;
     const notification = new Notification(`${sender} in #${decodeURIComponent(room.slice(1))}`, { body: text, tag: `livetea ${number}` });
+    this.shown.set(number, { room, notification });
+    notification.onclose = () => this.shown.delete(number);
     notification.onclick = () => {
       window.focus();
       notification.close();
       this.open(room);
     };
+  }
+
+  /** Closes the notification of a message. @param {number} number */
+  forget(number) {
+    this.shown.get(number)?.notification?.close();
+    this.shown.delete(number);
   }
 }

@@ -171,6 +171,89 @@ describe('while a node dies', () => {
   });
 });
 
+describe('the browser keeps no text of a removed message', () => {
+  let tab, node;
+  before(async () => {
+    [node] = cluster.up;
+    tab = await browser.visit(node.url, '/secrets', { name: 'Kari' });
+  }, limit);
+  after(() => tab.context.close(), limit);
+
+  const kept = () => tab.page.evaluate(() => JSON.stringify([{ ...localStorage }, document.body.textContent, document.querySelector('#compose').value]));
+  const forgets = word => until(`the browser has no "${word}"`, async () => !(await kept()).includes(word));
+  const remove = async (room, number) => assert.equal((await cluster.cli(['remove', room, `${number}`])).code, 0);
+  const edit = async text => {
+    await tab.say(text);
+    const number = await newest(tab);
+    await tab.page.keyboard.press('ArrowUp');
+    await until('the box has the text', async () => await tab.text === text);
+    return number;
+  };
+
+  test('in a reply, whose own text stays', limit, async () => {
+    const { number } = await node.post('secrets', 'oolong');
+    await act(tab, number, 'Reply');
+    await tab.type('my answer');
+    await tab.page.reload();
+    await tab.connected();
+    await tab.page.locator('#answering', { hasText: 'Replying to tester: oolong' }).waitFor();
+    await remove('secrets', number);
+    await forgets('oolong');
+    assert.equal(await tab.page.locator('#answering').textContent(), '');
+    assert.equal(await tab.text, 'my answer');
+    await tab.box.fill('');
+  });
+
+  test('in an edit that was refused, or is being typed', limit, async () => {
+    const number = await edit('sencha');
+    await tab.box.fill('sencha '.repeat(600));
+    await tab.page.keyboard.press('Enter');
+    await tab.page.locator('#outgoing .err').waitFor();
+    await tab.page.keyboard.press('ArrowUp');
+    await until('the box has the text', async () => await tab.text === 'sencha');
+    await remove('secrets', number);
+    await forgets('sencha');
+  });
+
+  test('in another room, after a removal while the page was closed, or from release 0.2.0', limit, async () => {
+    const number = await edit('matcha'), other = await node.post('secrets-2', 'a text that 0.2.0 stored');
+    await tab.page.evaluate(quoted => {
+      const key = Object.keys(localStorage).find(one => one.endsWith(' about /secrets'));
+      localStorage.setItem(`${key}-2`, JSON.stringify({ kind: 'message_sent', number: quoted, name: 'Ola', text: 'rooibos' }));
+    }, other.number);
+    await tab.page.goto('about:blank');
+    await remove('secrets', number);
+    await tab.open(`${node.url}/elsewhere`);
+    await forgets('matcha');
+    await forgets('rooibos');
+  });
+
+  test('in a notification', limit, async () => {
+    await tab.page.clock.install();
+    await tab.open(`${node.url}/secrets`);
+    await tab.page.evaluate(() => {
+      Object.defineProperty(document, 'hidden', { value: true });
+      window.bodies = new Set();
+      window.Notification = class {
+        static permission = 'granted';
+        constructor(title, { body }) { window.bodies.add(this.body = body); }
+        close() { window.bodies.delete(this.body); }
+      };
+    });
+    const open = count => until(`${count} notifications are open`, async () => await tab.page.evaluate(() => window.bodies.size) === count);
+    const here = await node.post('secrets', '@Kari assam'), there = await node.post('elsewhere', '@Kari ceylon');
+    await open(2);
+    await remove('secrets', here.number);
+    await open(1);
+    await remove('elsewhere', there.number);
+    tab.expectsLoss();
+    await until('the next check closes the other one', async () => {
+      await tab.page.clock.fastForward(60_000);
+      return await tab.page.evaluate(() => window.bodies.size) === 0;
+    }, 10_000, 500);
+  });
+});
+
 describe('the toolbar', () => {
   let tab, number;
   before(async () => {
