@@ -109,12 +109,7 @@ class Box {
   showAbout() {
     const { about } = this, place = document.querySelector("#answering");
     if (!place) return;
-    const line = about && document.getElementById(`m-${about.number}`);
-    if (about && line && Lines.isRemoved(line)) {
-      this.forget(about.number);
-      return;
-    }
-    const shown = about ? Box.describeAbout(about, line) : "";
+    const shown = about ? Box.describeAbout(about) : "";
     if ((place.firstElementChild?.textContent ?? "") === shown) return;
     place.replaceChildren();
     if (!about) return;
@@ -130,9 +125,10 @@ class Box {
     place.append(words, end);
   }
 
-  /** @param {About} about @param {Element | null} line  its message, if the page shows it */
-  static describeAbout({ kind, name }, line) {
+  /** A reply quotes its message only while the page has it. @param {About} about */
+  static describeAbout({ kind, number, name }) {
     if (kind === "message_edited") return "Editing your message";
+    const line = document.getElementById(`m-${number}`);
     return line ? `Replying to ${name}: ${Lines.text(line).slice(0, 200)}` : `Replying to ${name}`;
   }
 

@@ -199,6 +199,7 @@ describe('the browser keeps no text of a removed message', () => {
     await tab.page.locator('#answering', { hasText: 'Replying to tester: oolong' }).waitFor();
     await remove('secrets', number);
     await forgets('oolong');
+    await tab.page.locator('.note', { hasText: 'That message was removed.' }).waitFor();
     assert.equal(await tab.page.locator('#answering').textContent(), '');
     assert.equal(await tab.text, 'my answer');
     await tab.box.fill('');
