@@ -9,7 +9,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { top } from '../lib/cluster.mjs';
 import { pack, repack } from '../lib/deb.mjs';
-import { postJson } from '../lib/http.mjs';
+import { postJson, request } from '../lib/http.mjs';
 import { Machine, apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { firstRelease } from '../lib/old_release.mjs';
@@ -154,6 +154,10 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await kari.giveName('Kari');
     await kari.open('https://tea.example/lobby');
     await kari.say('through the proxy');
+    assert.equal((await request('http://10.0.0.11/lobby', { headers: { host: 'tea.example' } })).headers.location, 'https://tea.example/lobby');
+    const tea = named('tea-1');
+    assert.match(await tea.must("ss -Hltn '( sport = :443 )'"), /\[::\]:443/);
+    assert.match(await tea.must('nginx -T'), /^worker_rlimit_nofile 65536;\nevents \{\s+worker_connections 32768;/m);
   });
 
   test('Firewall: strangers reach only the proxies', limit, async () => {
@@ -193,7 +197,15 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await allIsWell(tea);
   });
 
-  test('Add a machine', limit, async () => {
+  test('Test it through the proxies', limit, async () => {
+    assert.match(await follow('Test it through the proxies'), /ok from tea-1\s.*ok from tea-2\s.*ok from tea-3\s/s);
+  });
+
+  test('Add a machine: its node can read the copied hooks file', limit, async () => {
+    await named('tea-1').must(`cd /etc/livetea
+      echo "build http://127.0.0.1:1/ whsec_$(openssl rand -base64 32) nowhere" >hooks
+      chmod 600 hooks
+      sed -i 's|^data_dir.*|&\\nhooks_file = /etc/livetea/hooks|' livetea.conf`);
     const [one, two, three] = guide.get('Add a machine');
     await type(one);
     await start('tea-4', '10.0.0.14', { [path.basename(deb)]: deb });
@@ -223,6 +235,15 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await allIsWell(named('tea-2'));
     assert.deepEqual([await listens('10.0.0.12', 443), await listens('10.0.0.22', 443)], [false, true]);
     await kari.say('under a new address');
+  });
+
+  test('Remove a person: her open page is cut off', limit, async () => {
+    kari.expectsLoss();
+    await follow('Remove a person');
+    await until('her page is refused', async () => {
+      const logs = await Promise.all(machines.map(machine => machine.must('cat /var/log/nginx/access.log')));
+      return / kari .*GET \/live\/websocket\S* HTTP\/1.1" 401/.test(logs.join(''));
+    }, 20_000, 200);
   });
 
   test('When most machines are lost', limit, async () => {

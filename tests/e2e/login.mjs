@@ -1,7 +1,5 @@
 // Names from a login: the proxies of deploy/ ask for a password and name the person to real nodes.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import fs from 'node:fs';
 import http from 'node:http';
 import net from 'node:net';
 import { after, before, describe, test } from 'node:test';
@@ -9,28 +7,12 @@ import { Browser } from '../lib/browser.mjs';
 import { Cluster, freePorts } from '../lib/cluster.mjs';
 import { assertError, json, post, postForm, postJson, request } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
-import { Proxy } from '../lib/proxy.mjs';
+import { Proxy, askForPasswords } from '../lib/proxy.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
-const users = ['kari', 'ola'];
 const password = 'secret';
 const header = 'x-remote-user';
-
-/* Turns on passwords in a configuration of deploy/, but not TLS. */
-function askForPasswords(kind, dir) {
-  // Like a hash of `caddy hash-password`, but cheaper.
-  const hash = kind === 'caddy' ? '$2a$04$LiveTeaLiveTeaLiveTea.ymDDRqC4spWglJIvEU8O9qNrv5/L4M2'
-    : spawnSync('openssl', ['passwd', '-6', password]).stdout.toString().trim();
-  fs.writeFileSync(`${dir}/tea.users`, users.map(user => `${user}:${hash}\n`).join(''));
-  const options = {
-    nginx: text => text.replace(/#(?=auth_basic|proxy_set_header)/g, '').replaceAll('/etc/nginx/', `${dir}/`),
-    haproxy: text => text.replace(/#(?=userlist|http-request)/g, '')
-      .replace(/^( *)#user kari .*$/m, (_, blanks) => users.map(user => `${blanks}user ${user} password ${hash}`).join('\n')),
-    caddy: text => text.replace('#header_up', 'header_up').replace(/#basicauth \{\n.*\n\t#\}/, () => `basicauth {\n${users.map(user => `${user} ${hash}`).join('\n')}\n}`),
-  };
-  return options[kind];
-}
 
 const basic = (user, word = password) => ({ authorization: `Basic ${Buffer.from(`${user}:${word}`).toString('base64')}` });
 const csrfOf = page => page.text.match(/name="csrf-token" content="([^"]+)"/)[1];
@@ -249,14 +231,14 @@ describe('behind a login', () => {
   });
 
   test('an open page changes hands with the login, and ends with it', limit, async () => {
-    await two.stop();
-    await two.start(['--http-user-recheck', '1s']).ready();
     const door = await openDoor(two, '');
     const tab = await browser.visit(door.url, '/shift', { name: 'Guest' }); // gets a cookie
     await tab.say('as a guest');
+    await tab.page.goto('about:blank');
+    await two.stop();
+    await two.start(['--http-user-recheck', '2s']).ready();
     door.user = 'kari';
-    await tab.page.reload();
-    await tab.connected();
+    await tab.open(`${door.url}/shift`);
     await tab.say('as kari');
 
     const { loads } = tab;

@@ -138,6 +138,7 @@ for (const kind of ['haproxy', 'nginx', 'caddy']) {
       fs.writeFileSync(`${dir}/tea.users`, `kari:${hash}\n`);
       const change = text => text.replace(/^(\s*)#(?=\S|\t)/gm, '$1')
         .replace(/\$(6|2a\$14)\$\.\.\./, () => hash)
+        .replace(/^.*listen \[::\].*\n/gm, '') // guide.mjs tests port 80 and IPv6
         .replace(/(bind |listen ):?443/, `$1127.0.0.1:${tlsPort}`)
         .replace(/\/etc\/(nginx|haproxy|caddy)\//g, `${dir}/`);
       const nodes = await Promise.all([1, 2, 3].map(() => new StandIn().start()));

@@ -18,10 +18,10 @@ function deployed(kind, port, nodes, every) {
   const text = fs.readFileSync(path.join(top, 'deploy', files[kind]), 'utf8')
     .replace(/^( *(?:bind |listen )?):?8080/m, (_, before) => `${before}${kind === 'caddy' ? '' : '127.0.0.1'}:${port}`)
     .replace(/(inter|health_interval) 500ms/g, `$1 ${every}`)
-    .replace(/^ *server .*10\.0\.0\.1(\d):4000.*\n/gm, (line, number) => (nodes.length < number ? '' : line))
-    .replace(/ 10\.0\.0\.1(\d):4000/g, (address, number) => (nodes.length < number ? '' : ` 127.0.0.1:${nodes[number - 1].httpPort}`));
+    .replace(/^ *server .*tea-(\d):4000.*\n/gm, (line, number) => (nodes.length < number ? '' : line))
+    .replace(/ tea-(\d):4000/g, (address, number) => (nodes.length < number ? '' : ` 127.0.0.1:${nodes[number - 1].httpPort}`));
   // A proxy contacts its nodes at once. It must never contact a network that the test does not own.
-  if (/\b10\.0\.0\./.test(text)) throw new Error(`deploy/${files[kind]} still has an address of its own`);
+  if (/\btea-\d:/.test(text)) throw new Error(`deploy/${files[kind]} still has an address of its own`);
   return text;
 }
 
@@ -38,6 +38,22 @@ const starts = {
   caddy: file => ['run', '--adapter', 'caddyfile', '--config', file],
   nginx: (file, dir) => ['-p', dir, '-e', `${dir}/nginx.log`, '-c', file],
 };
+
+/* Returns a `change` that turns on the login, but not TLS. Each user has the password "secret". */
+export function askForPasswords(kind, dir, users = ['kari', 'ola']) {
+  // Like a hash of `caddy hash-password`, but cheaper.
+  const hash = kind === 'caddy' ? '$2a$04$LiveTeaLiveTeaLiveTea.ymDDRqC4spWglJIvEU8O9qNrv5/L4M2'
+    : spawnSync('openssl', ['passwd', '-6', 'secret']).stdout.toString().trim();
+  fs.writeFileSync(`${dir}/tea.users`, users.map(user => `${user}:${hash}\n`).join(''));
+  const options = {
+    nginx: text => text.replace(/#(?=auth_basic|proxy_set_header)/g, '').replaceAll('/etc/nginx/', `${dir}/`),
+    haproxy: text => text.replace(/#(?=userlist|http-request)/g, '')
+      .replace(/^( *)#user kari .*$/m, (_, blanks) => users.map(user => `${blanks}user ${user} password ${hash}`).join('\n')),
+    caddy: text => text.replace(/#(?=request_header|uri)/g, '')
+      .replace(/#(basicauth .*)\n.*\n\t#\}/, (_, start) => `${start}\n${users.map(user => `${user} ${hash}`).join('\n')}\n}`),
+  };
+  return options[kind];
+}
 
 export class Proxy {
   static isThere(kind) { return spawnSync('sh', ['-c', `command -v ${kind}`], { env }).status === 0; }

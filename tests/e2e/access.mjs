@@ -1,0 +1,177 @@
+// Tokens pass the login of the proxies in deploy/, and revoked access ends.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import http from 'node:http';
+import { after, before, describe, test } from 'node:test';
+import { Cluster } from '../lib/cluster.mjs';
+import { assertError, postJson, raw, request, statusOf } from '../lib/http.mjs';
+import { change } from '../lib/members.mjs';
+import { Socket, visit } from '../lib/phoenix.mjs';
+import { Proxy, askForPasswords } from '../lib/proxy.mjs';
+import { deadline, until, within } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(60_000) };
+const bearer = token => ({ authorization: `Bearer ${token}` });
+const basic = password => `Basic ${Buffer.from(`kari:${password}`).toString('base64')}`;
+const wrong = `lvt_read_${'x'.repeat(43)}`;
+const messages = '/api/rooms/vault/messages';
+let cluster, node, writer, reader, number;
+
+const start = more => Cluster.start({ nodes: 1, options: ['--chat-rate', '0', '--http-threads', '1', '--http-behind-proxy', 'true',
+  '--http-public-url', 'http://127.0.0.1:1', ...more] });
+
+async function add(name, ...options) {
+  const added = await cluster.cli(['programs', 'add', name, ...options]);
+  assert.equal(added.code, 0, added.err);
+  return added.out.trim();
+}
+
+before(async () => {
+  cluster = await start(['--http-user-header', 'X-Remote-User']);
+  [node] = cluster.nodes;
+  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format >= 2);
+  writer = await add('alarm');
+  ({ number } = await node.post('vault', 'oolong'));
+  await until('the room is listed', async () => /oolong/.test((await request(`${node.url}/api/rooms`)).text));
+}, limit);
+after(() => cluster?.down(), limit);
+
+test('S-66 a node checks the token of a read, and any valid one may read there', limit, async () => {
+  for (const path of [messages, `${messages}/${number}`, '/api/rooms', '/api/search?q=oolong', '/api/events', '/vault']) {
+    assertError(await request(node.url + path, { headers: bearer(wrong) }), 401, 'unauthorized');
+    assert.match((await request(node.url + path, { headers: bearer(writer) })).text, /oolong/, path);
+  }
+  const view = await visit(node.url, '/vault');
+  await assert.rejects(Socket.open(node.url, { csrf: view.page.csrf, headers: bearer(wrong) }), { status: 401 });
+  await view.close();
+});
+
+test('S-67 a poll that waits gets nothing after its token is revoked', limit, async () => {
+  const headers = bearer(await add('spy')), last = await node.barrier();
+  const polls = ['/api/rooms/quiet/messages', '/api/rooms/loud/messages', '/api/events'].map(path => {
+    const outgoing = http.get(`${node.url}${path}?after=${last}&wait=30s`, { headers, agent: false });
+    const event = name => new Promise(resolve => outgoing.on(name, resolve));
+    return { sent: event('finish'), answer: event('response') };
+  });
+  await Promise.all(polls.map(poll => poll.sent));
+  assert.equal((await change(cluster, 'DELETE', 'programs/spy')).status, 200);
+  await node.post('loud', 'not for the spy');
+  for (const poll of polls) assert.equal((await within('the end of the poll', poll.answer)).resume().statusCode, 401);
+});
+
+test('S-67 behind a proxy, a page that only listens and a poll end after user_recheck', limit, async () => {
+  const own = await start(['--http-user-recheck', '2s']), [{ url }] = own.nodes;
+  try {
+    const poll = request(`${url}${messages}?after=0&wait=30s`);
+    const view = await visit(url, '/vault');
+    assert.equal((await within('the end of the WebSocket', view.socket.closed)).code, 1012);
+    assert.equal((await poll).status, 200);
+  } finally {
+    await own.down();
+  }
+});
+
+test('the API creates read tokens too', limit, async () => {
+  assert.match((await change(cluster, 'POST', 'programs', { name: 'digest', read: true })).value.token, /^lvt_read_[\w-]{43}$/);
+  assert.match((await change(cluster, 'POST', 'programs', { name: 'cron', read: false })).value.token, /^lvt_[\w-]{43}$/);
+  assertError(await change(cluster, 'POST', 'programs', { name: 'other', read: 'yes' }), 400, 'bad_body');
+  assert.equal((await cluster.cli(['programs', 'remove', 'cron', '--read'])).code, 2);
+});
+
+/* Requests without a valid login or read token, as raw text, because clients would tidy them. */
+function* intrusions() {
+  const paths = [messages, '/api/rooms', '/api/search?q=oolong', '/vault', '/', '/cluster', '/status', '/metrics', '/api/events', '/api/1',
+    '/api/cluster/programs', '/api/hooks/../../vault', '/api/hooks/%2e%2e/%2e%2e/vault', '/api/hooks/../rooms', '/api/../../../vault',
+    '/api/%2e%2e/%2e%2e/%2e%2e/vault', '/api/..%2f..%2f..%2fvault', '/vault/../api/hooks/a/b', '/vault?/api/hooks/', '/API/hooks/a/b', '//api/hooks/a/b',
+    '/%61pi/hooks/a/b', '/api/by-token/vault', '/api/by-token/status', `/api/by-token${messages}`, `http://x${messages}`];
+  const proofs = [[], [`Bearer ${writer}`], [`bearer  ${wrong}`], [`Bearer ${writer.replace('lvt_', 'lvt_read_')}`], [`Bearer ${cluster.token()}`],
+    [basic('wrong')], [basic('wrong'), `Bearer ${wrong}`], [`Bearer ${wrong}`, basic('wrong')], [`x, Bearer ${wrong}`]];
+  const head = (line, proof, more) => `${line} HTTP/1.1\r\nhost: x\r\nx-remote-user: kari\r\n${proof.map(value => `authorization: ${value}\r\n`).join('')}${more}\r\n`;
+  for (const proof of proofs) {
+    for (const path of paths) yield head(`GET ${path}`, proof, 'connection: close\r\n');
+    yield head(`HEAD ${messages}`, proof, 'connection: close\r\n');
+    yield head('GET /live/websocket?vsn=2.0.0', proof, 'connection: upgrade\r\nupgrade: websocket\r\nsec-websocket-version: 13\r\nsec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\n');
+  }
+  for (const proof of proofs.slice(0, 2)) {
+    for (const path of paths) yield head(`POST ${path}`, proof, 'connection: close\r\ncontent-length: 0\r\n');
+  }
+}
+
+for (const kind of ['nginx', 'haproxy', 'caddy']) {
+  describe(`${kind} with its login`, { skip: Proxy.isThere(kind) ? false : `${kind} is not installed` }, () => {
+    let front;
+    const behind = async (nodes, options) => {
+      await front?.stop();
+      front = await Proxy.start(kind, cluster.dir, nodes, undefined, options);
+      await until('pages come', async () => (await request(`${front.url}/`, { headers: { authorization: basic('secret') } })).status === 200)
+        .catch(error => { throw new Error(`${error.message}\n${front.said}`); });
+    };
+    const send = text => raw(front.port, text, { enough: got => got.includes('\r\n\r\n') });
+    before(() => behind([node], { change: askForPasswords(kind, cluster.dir) }), limit);
+    after(() => front?.stop(), limit);
+
+    test('tools write with their token', limit, async () => {
+      assert.equal((await postJson(`${front.url}/api/hooks/ops/${writer}`, { text: 'a hook' }, { authorization: basic('wrong') })).text, 'ok');
+      const file = `${cluster.dir}/token`, room = 'чай';
+      fs.writeFileSync(file, writer);
+      const cli = async (...args) => {
+        const done = await cluster.cli([...args, '--token-file', file, '-n', front.url]);
+        assert.equal(done.code, 0, done.err);
+      };
+      await cli('send', room, 'fire');
+      const sent = (await node.events()).at(-1);
+      assert.deepEqual([sent.room, sent.sender], [room, 'alarm']);
+      await cli('react', room, `${sent.number}`, '👍');
+      await cli('remove', room, `${sent.number}`);
+      assertError(await postJson(`${front.url}/api/hooks/ops/${wrong}`, { text: 'x' }), 401, 'unauthorized');
+      assertError(await postJson(front.url + messages, { sender: 'ola', text: 'x' }, bearer(wrong)), 401, 'unauthorized');
+    });
+
+    test('S-66 a read token reads the API, and nothing else', limit, async () => {
+      reader ??= await add('bot', '--read');
+      const read = (path, token = reader) => request(front.url + path, { headers: bearer(token) });
+      for (const path of [`${messages}?after=0&limit=1`, '/api/search?q=oolong+in%3Avault']) assert.match((await read(path)).text, /"text":"oolong"/, path);
+      assert.equal((await postJson(`${front.url}/api/rooms/ops/messages`, { text: 'pong' }, bearer(reader))).status, 201);
+      assertError(await read(messages, writer), 403, 'write_only');
+      for (const path of ['/vault', '/status', '/api/events', '/api/by-token/vault', '/api/by-token/status', '/api/by-token/api/events']) {
+        assert.match(`${(await read(path)).status}`, /^40[134]$/, path);
+      }
+    });
+
+    test('S-66 nobody reads with a wrong or write-only token', limit, async () => {
+      for (const text of intrusions()) {
+        const answer = await send(text);
+        assert.match(`${statusOf(answer.text)}`, /^4/, text + answer.text);
+        assert.doesNotMatch(answer.text, /content-security-policy.*text\/html|text\/html.*content-security-policy|oolong/is, text);
+      }
+    });
+
+    // Such a node checks only a webhook's token, and has no path /api/by-token. If no node is
+    // ready, each proxy takes another route.
+    for (const isReady of [true, false]) {
+      test(`S-66 those who skip the login reach nothing else at a node of 0.2.0 that is ${isReady ? '' : 'not '}ready`, limit, async () => {
+        const seen = [], old = http.createServer(({ method, url, headers, socket }, answer) => {
+          if (headers.host === 'x') seen.push(`${method} ${url.replace('http://x', '')} ${headers['x-remote-user'] ?? ''}`);
+          // nginx has no health checks.
+          if (headers.host === 'x' && !isReady && kind === 'nginx') socket.destroy();
+          else answer.writeHead(url === '/readyz' && !isReady ? 503 : 200).end();
+        });
+        await new Promise(resolve => old.listen(0, '127.0.0.1', resolve));
+        try {
+          await behind([{ httpPort: old.address().port }], { every: '100ms', change: askForPasswords(kind, cluster.dir) });
+          for (const text of intrusions()) await send(text);
+          assert.ok(seen.length > 0);
+          assert.equal(seen.find(line => !/^(POST \/api\/hooks|\w+ \/api\/by-token)\/\S* $/.test(line)), undefined);
+        } finally {
+          old.close();
+          old.closeAllConnections();
+        }
+      });
+    }
+
+    test('without the login, any valid token reads', limit, async () => {
+      await behind([node]);
+      assert.match((await request(front.url + messages, { headers: bearer(writer) })).text, /oolong/);
+    });
+  });
+}
