@@ -32,7 +32,7 @@ before(async () => {
   await until('the cluster uses the newest format', async () => (await node.status()).cluster.format >= 2);
   writer = await add('alarm');
   ({ number } = await node.post('vault', 'oolong'));
-  await until('the room is listed', async () => /oolong/.test((await request(`${node.url}/api/rooms`)).text));
+  for (const path of ['/api/rooms', '/api/events']) await until(`${path} has it`, async () => /oolong/.test((await request(node.url + path)).text));
 }, limit);
 after(() => cluster?.down(), limit);
 
