@@ -9,6 +9,9 @@ info:
 
     Later releases may add fields to answers, but never change the meaning of a field. A request
     with an unknown parameter or field is an error.
+
+    Any request with a wrong or revoked token gets 401. Through a proxy's login, a read with a token
+    that may only write gets 403 `write_only`.
 externalDocs: {url: http-api.md}
 servers:
   - url: http://127.0.0.1:4000
@@ -498,6 +501,7 @@ paths:
               required: [name]
               properties:
                 name: {type: string, description: '1 to 32 letters, digits, `-`, `_` and `.`'}
+                read: {type: boolean, description: The token may also read through a proxy's login}
               example: {name: backup}
       responses:
         '201':

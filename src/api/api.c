@@ -7,6 +7,7 @@
 #include "api/access.h"
 #include "api/admin_check.h"
 #include "api/login.h"
+#include "api/programs_api.h"
 #include "api/site.h"
 #include "api/slack_hook.h"
 #include "base/log.h"
@@ -19,10 +20,7 @@
 struct browser { /* one WebSocket */
     enum user_kind kind;
     struct channel channel;
-    uint64_t until_ms; /* when its login has to be checked again, on the loop's clock; 0 = never */
 };
-
-enum { CLOSE_AGAIN = 1012 }; /* the page connects again */
 
 static const struct {
     enum route_access access;
@@ -143,10 +141,13 @@ static bool may_enter(struct exchange *exchange, const struct http_request *requ
     }
 }
 
-static void on_request(void *owner, struct conn *conn, const struct http_request *request)
+static void on_request(void *owner, struct conn *conn, const struct http_request *received)
 {
     struct api *api = owner;
     struct route_match match = {0};
+    struct http_request unprefixed = *received;
+    bool skipped_login = programs_api_take_prefix(&unprefixed);
+    const struct http_request *request = &unprefixed;
     struct exchange *exchange = exchange_new(api, conn, request);
 
     update_origins(api);
@@ -157,6 +158,10 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
         return;
     }
     bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(conn);
+    /* A token opens only the API for programs: no pages, and nothing for administrators. */
+    if (skipped_login && (match.is_admin || !is_api(request))) is_hidden = true;
+    if (route != NULL && !is_hidden) exchange->route = (enum web_route)route->id;
+    if (!programs_api_check(exchange, request, skipped_login)) return;
     if (route == NULL && match.allowed != 0 && !is_hidden) {
         respond_method(api, exchange, request, match.allowed);
         return;
@@ -168,7 +173,6 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
             site_not_found(api->site, exchange, request);
         return;
     }
-    exchange->route = (enum web_route)route->id;
     if (may_enter(exchange, request)) answers[route->id].answer(exchange, request, &match);
 }
 
@@ -179,13 +183,13 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     struct api *api = owner;
     uint8_t csrf[16];
     update_origins(api); /* this may be the first request since the members changed */
-    int status = site_upgrade(api->site, conn, request, csrf);
+    int status = programs_api_check_upgrade(api->thread, request);
+    if (status == 0) status = site_upgrade(api->site, conn, request, csrf);
     if (status != 0) return status;
 
     struct browser *browser = mem_new(sizeof *browser);
     browser->kind = USER_BROWSER;
-    uint64_t open_ms = login_open_ms(csrf, api->thread->config);
-    browser->until_ms = open_ms == 0 ? 0 : uv_now(&api->thread->loop) + open_ms;
+    conn_set_lifetime(conn, login_open_ms(api->thread->config));
     channel_init(&browser->channel, viewers_host(api->thread->viewers), conn, csrf);
     conn_set_user(conn, browser);
     return 0;
@@ -193,13 +197,8 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
 
 static void on_message(void *owner, struct conn *conn, struct slice text)
 {
-    struct api *api = owner;
     struct browser *browser = conn_user(conn);
-    /* Pages send a heartbeat at least every 30 s. A message that is dropped here is sent again. */
-    if (browser->until_ms != 0 && uv_now(&api->thread->loop) >= browser->until_ms) {
-        conn_close(conn, CLOSE_AGAIN, CONN_END_IDLE);
-        return;
-    }
+    (void)owner;
     int code = channel_receive(&browser->channel, text);
     if (code != 0) conn_close(conn, code, CONN_END_PROTOCOL);
 }

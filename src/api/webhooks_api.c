@@ -36,7 +36,7 @@ void answer_webhook_skip(struct exchange *exchange, const struct http_request *r
         exchange_starting(exchange);
         return;
     }
-    if (!admin_read_body(exchange, request, &body)) return;
+    if (!admin_body_read(exchange, request, &body)) return;
     bool is_valid = json_count(body) == 1 && json_to_i64(json_get(body, "number"), &number);
     json_free(body);
 
