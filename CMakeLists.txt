@@ -1,5 +1,5 @@
-# Live Tea: one program, built floor by floor. Each floor is a static library that links the
-# floors below it and nothing else (docs/architecture.md), so code that calls upwards does not link.
+# Live Tea: one program, built layer by layer. Each layer is a static library that links the
+# layers below it and nothing else (docs/architecture.md), so code that calls upwards does not link.
 cmake_minimum_required(VERSION 3.25)
 project(livetea VERSION 0.2.0 LANGUAGES C)
 
@@ -23,7 +23,7 @@ set(LIVETEA_SANITIZE "" CACHE STRING "Sanitizers, as given to -fsanitize=")
 
 include(Dependencies)
 include(Compiler)
-include(Floors)
+include(Layers)
 
 add_subdirectory(src/tools)
 add_subdirectory(src/base)

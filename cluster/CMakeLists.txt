@@ -1,18 +1,18 @@
-livetea_floor(cluster
+livetea_layer(cluster
     SOURCES
-        # a node, from the top down
-        node.c node_status.c node_raft.c node_change_request.c node_change.c node_programs.c
-        node_join.c node_beats.c node_form.c node_old_copy.c node_members.c node_gap.c
-        node_disk.c node_wipe.c node_commands.c node_problems.c node_leader.c node_append.c
-        node_clocks.c node_reads.c node_rivals.c node_raft_io.c node_state.c
-        # its decisions, without raft or libuv
-        backfill.c barrier.c beat.c change.c form.c formats.c forward.c manifest.c membership.c
-        outlook.c peers.c presence.c propose.c reads_exchange.c unreached.c wall_clock.c watchdog.c
-        witness.c
-        # raft
-        guard.c guard_disk.c guard_messages.c guard_policy.c guard_prompt.c machine.c
-        null_transport.c raft_wire.c scan.c
-        # links to other nodes, and reads for them
-        backfill_read.c link.c mesh.c rpc.c seal.c transport.c
+        formats.c node.c node_state.c status.c
+        gossip/heartbeat.c gossip/marker_sync.c gossip/node_clocks.c gossip/node_heartbeats.c
+        gossip/node_markers.c gossip/presence.c gossip/wall_clock.c
+        health/node_disk.c health/node_problems.c health/node_rivals.c health/quorum.c
+        members/bootstrap.c members/change.c members/membership.c members/node_bootstrap.c
+        members/node_bots.c members/node_change.c members/node_change_request.c members/node_join.c
+        members/node_members.c members/node_rollback.c members/peer_progress.c members/peers.c
+        net/cipher.c net/dial_error.c net/link.c net/mesh.c net/rpc.c net/transport.c
+        raft/fsm.c raft/guard.c raft/guard_disk.c raft/guard_messages.c raft/guard_policy.c
+        raft/guard_prompt.c raft/log_check.c raft/manifest.c raft/node_append.c raft/node_leader.c
+        raft/node_raft.c raft/node_raft_io.c raft/node_wipe.c raft/null_transport.c
+        raft/raft_codec.c raft/watchdog.c
+        replicate/backfill.c replicate/backfill_read.c replicate/barrier.c replicate/forward.c
+        replicate/node_commands.c replicate/node_gap.c replicate/propose.c
     BELOW store chat base
     USES PkgConfig::RAFT PkgConfig::CRYPTO m)

@@ -26,13 +26,13 @@ bool format_switch_decode(uint32_t *format, struct slice entry)
 }
 
 uint32_t formats_common(const struct change_view *members, uint64_t self,
-                        const struct witness *witness, const char **oldest)
+                        const struct peer_progress *progress, const char **oldest)
 {
     uint32_t common = DATA_FORMAT_NEWEST;
     *oldest = NULL;
     for (size_t i = 0; i < members->members_count; i++) {
         const struct change_member *member = &members->members[i];
-        uint32_t reads = witness_of(witness, member->id).formats_max;
+        uint32_t reads = peer_progress_of(progress, member->id).formats_max;
         if (reads == 0) reads = 1; /* it has not reported yet */
         if (member->id == self || reads >= common) continue;
         common = reads;

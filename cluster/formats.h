@@ -8,14 +8,14 @@
  *
  *   1   release 0.1.0 (commit 0628ad4)
  *   2   manifests name the format (manifest.h), VERSION has `format 2`, and the log may hold
- *       switches; links between nodes are sealed (transport.h); a command id that was made from a
- *       text may be a sender's own (chat/ids.h); programs can have tokens (chat/programs.h);
+ *       switches; links between nodes are encrypted (transport.h); a command id that was made from a
+ *       text may be a sender's own (chat/ids.h); programs can have tokens (chat/bots.h);
  *       events have salts (chat/event.h), and backups are version 2 (store/backup.h)
  *
- * `livetea finish-upgrade` switches the format with an entry in the log. This is allowed once
- * every member has reported that it reads the new format; for a member that is away, its last
- * report counts (witness.h). A cluster without messages switches by itself. Each node writes the
- * format into VERSION when it applies the entry, and older programs then refuse the directory. A
+ * `livetea finish-upgrade` switches the format with an entry in the log. This is allowed once every
+ * member has reported that it reads the new format; for a member that is away, its last report
+ * counts (peer_progress.h). A cluster without messages switches by itself. Each node writes the
+ * format into VERSION when it applies the entry, and older programs then reject the directory. A
  * node that gets a snapshot instead of the entry learns the format from that.
  *
  *   the entry   "LTEAFORM" | format u32 | zero u64 | CRC-32C of all before u32        = 24 bytes
@@ -24,13 +24,13 @@
  */
 #pragma once
 #include "base/err.h"
-#include "cluster/change.h"
-#include "cluster/witness.h"
+#include "cluster/members/change.h"
+#include "cluster/members/peer_progress.h"
 #include "store/data_dir.h"
 
 enum {
-    FORMAT_SEALED = 2,      /* the first format with which plain links are refused */
-    FORMAT_PROGRAMS = 2,    /* the first format with tokens for programs */
+    FORMAT_ENCRYPTED = 2,   /* the first format with which plain links are rejected */
+    FORMAT_BOTS = 2,        /* the first format with tokens for programs */
     FORMAT_SALTED = 2,      /* the first format in which events have a salt */
     FORMAT_SWITCH_SIZE = 24 /* must be a multiple of 8 */
 };
@@ -43,4 +43,4 @@ bool format_switch_decode(uint32_t *format, struct slice entry);
  * member that keeps it from being newer, or that has not reported yet. `self` is this node, which
  * reads DATA_FORMAT_NEWEST. */
 uint32_t formats_common(const struct change_view *members, uint64_t self,
-                        const struct witness *witness, const char **oldest);
+                        const struct peer_progress *progress, const char **oldest);

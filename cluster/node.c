@@ -11,11 +11,11 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "cluster/formats.h"
-#include "cluster/node_change.h"
-#include "cluster/node_join.h"
-#include "cluster/node_raft.h"
-#include "cluster/node_reads.h"
+#include "cluster/gossip/node_markers.h"
+#include "cluster/members/node_change.h"
+#include "cluster/members/node_join.h"
 #include "cluster/node_state.h"
+#include "cluster/raft/node_raft.h"
 
 enum {
     TICK_MS = 50,
@@ -45,12 +45,12 @@ static void end_turn(struct node *node)
     forward_flush(node->forward, has_leader, now_ms);
     barrier_flush(node->barrier, has_leader, now_ms);
     /* raft does not pass its own entries, such as barriers, to the machine. */
-    machine_drain(&node->machine);
+    fsm_drain(&node->fsm);
     node_bound_log(node);
-    barrier_applied(node->barrier, machine_decided(&node->machine));
+    barrier_applied(node->barrier, fsm_decided(&node->fsm));
     if (!node_leads(node)) return;
     node_changes_step(node);
-    /* Refuse commands at once, instead of keeping them until there is room. The only voter leads
+    /* Reject commands at once, instead of keeping them until there is room. The only voter leads
      * even if it is superseded. */
     if (node_lacks_room(node) || node_is_superseded(node)) propose_turn_away(node->propose);
     if (guard_takes_commands(&node->guard) && !node_is_changing(node)) {
@@ -108,14 +108,14 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
     mesh_accept(node->raft_links, id, link);
 }
 
-/* Once the data format is FORMAT_SEALED, every member can seal its links, so this node insists on
- * it. */
+/* Once the data format is FORMAT_ENCRYPTED, every member can seal its links, so this node insists
+ * on it. */
 static void check_links(struct node *node)
 {
     mesh_keep(node->raft_links, may_link_raft);
-    if (node->refuses_plain || node->options.dir->format < FORMAT_SEALED) return;
+    if (node->refuses_plain || node->options.dir->format < FORMAT_ENCRYPTED) return;
     node->refuses_plain = true;
-    transport_refuse_plain(node->transport);
+    transport_reject_plain(node->transport);
     mesh_close_plain(node->links);
     mesh_close_plain(node->raft_links);
 }
@@ -127,18 +127,18 @@ int node_on_frame(void *owner, const struct rpc_frame *frame)
     struct node *node = owner;
     if (node->phase == NODE_CLOSING) return 0;
     switch (frame->type) {
-    case RPC_FORM: return node_on_form(node, frame);
-    case RPC_BEAT: return node_on_beat(node, frame);
+    case RPC_BOOTSTRAP: return node_on_bootstrap(node, frame);
+    case RPC_HEARTBEAT: return node_on_heartbeat(node, frame);
     case RPC_FORWARD: return node_on_forward(node, frame);
-    case RPC_REFUSED: return node_on_refused(node, frame);
+    case RPC_REJECTED: return node_on_rejected(node, frame);
     case RPC_BARRIER: return node_on_barrier(node, frame);
     case RPC_BARRIER_REPLY: return node_on_barrier_reply(node, frame);
     case RPC_EVENTS_ASK: return node_on_events_ask(node, frame);
     case RPC_EVENTS: return node_on_events(node, frame);
     case RPC_CHANGE: return node_on_change(node, frame);
     case RPC_CHANGE_REPLY: return node_on_change_reply(node, frame);
-    case RPC_READS_ASK: return node_on_reads_ask(node, frame);
-    case RPC_READS: return node_on_reads(node, frame);
+    case RPC_MARKERS_ASK: return node_on_markers_ask(node, frame);
+    case RPC_MARKERS: return node_on_markers(node, frame);
     case RPC_PRESENCE: return presence_hear(node->presence, frame->peer, frame->body, clock_ms());
     default: log_debug("frame of an unknown type", "type=%d", frame->type); return 0;
     }
@@ -158,8 +158,8 @@ static void on_peer_link(void *owner, uint64_t peer)
         node_requests_link_lost(node, peer);
         return;
     }
-    node_form_linked(node, peer);
-    node_reads_linked(node, peer);
+    node_bootstrap_linked(node, peer);
+    node_markers_linked(node, peer);
     node_greet(node, peer);
 }
 
@@ -168,9 +168,9 @@ static void on_peer_link(void *owner, uint64_t peer)
 /* Begins raft if this node has found its place in a cluster. */
 static void find_place(struct node *node)
 {
-    if (node->phase == NODE_FORMING && node_form_step(node)) {
+    if (node->phase == NODE_FORMING && node_bootstrap_step(node)) {
         node_raft_start(node, true);
-        node_form_tell(node);
+        node_bootstrap_tell(node);
     } else if (node_let_in(node)) {
         node_raft_start(node, false);
     }
@@ -184,7 +184,7 @@ static void tick_outside(struct node *node, uint64_t now_ms)
     find_place(node);
     if (node->phase != NODE_FORMING) return;
     node_problems_tick(node, now_ms);
-    node_form_ask(node, now_ms);
+    node_bootstrap_ask(node, now_ms);
 }
 
 static void tick_running(struct node *node, uint64_t now_ms)
@@ -198,12 +198,12 @@ static void tick_running(struct node *node, uint64_t now_ms)
     node_requests_tick(node, now_ms);
     node_fitness_tick(node, now_ms);
     node_gap_tick(node, now_ms);
-    node_reads_tick(node, now_ms);
+    node_markers_tick(node, now_ms);
     node_history_tick(node, now_ms);
     node_wipe_tick(node, now_ms);
     node_problems_tick(node, now_ms);
     check_links(node);
-    node_beats_tick(node, now_ms);
+    node_heartbeats_tick(node, now_ms);
 }
 
 static void close_parts(struct node *node);
@@ -227,7 +227,7 @@ static void on_tick(uv_timer_t *timer)
 {
     struct node *node = timer->data;
     uint64_t now_ms = clock_ms();
-    if (now_ms - node->ticked_ms > PAUSE_MS) node->trust_ms = now_ms + BEAT_AWAY_MS;
+    if (now_ms - node->ticked_ms > PAUSE_MS) node->trust_ms = now_ms + HEARTBEAT_AWAY_MS;
     node->ticked_ms = now_ms;
     if (node->phase == NODE_CLOSING) return;
     node_asking_tick(node, now_ms);
@@ -296,10 +296,10 @@ static void begin(struct node *node)
         break;
     case DATA_DIR_EMPTY:
     case DATA_DIR_FORMING:
-        node_form_start(node);
+        node_bootstrap_start(node);
         find_place(node); /* at once, if it is alone */
         break;
-    case DATA_DIR_REMOVED: break; /* node_take_identity has refused it */
+    case DATA_DIR_REMOVED: break; /* node_take_identity has rejected it */
     }
 }
 

@@ -5,12 +5,12 @@
  *              - after a restart, it goes on as the same member;
  *              - alone, it starts a cluster of its own;
  *              - with `peers`, it waits for all of them, and they start a cluster together
- *                (form.h);
+ *                (bootstrap.h);
  *              - with `join`, it asks the members until `livetea members add` lets it in
  *                (membership.h).
  *   commands   node_send passes a command to the leader, and repeats it if the leader changes or
- *              does not answer (forward.h). on_answer follows when this node has applied it, or
- *              when it was refused (requests.h).
+ *              does not answer (forward.h). on_response follows when this node has applied it, or
+ *              when it was rejected (requests.h).
  *   events     on_event reports each event once, in the order of the log, on every node. After a
  *              restart it begins with the first event that the event store does not have. If the
  *              log no longer has all events, the node first fetches the missing ones from another
@@ -28,13 +28,13 @@
 #include <uv.h>
 
 #include "chat/chat.h"
-#include "cluster/cluster_status.h"
-#include "cluster/peers.h"
-#include "cluster/presence.h"
+#include "cluster/gossip/presence.h"
+#include "cluster/members/peers.h"
 #include "cluster/requests.h"
+#include "cluster/status.h"
 #include "store/data_dir.h"
 #include "store/event_store.h"
-#include "store/reads.h"
+#include "store/read_markers.h"
 
 struct node;
 
@@ -53,7 +53,7 @@ struct node_handler {
     /* The node cannot go on, for example because its disk fails. Must end the process with this
      * exit code: 1 (failed while running), 2 (wrong configuration) or 3 (unusable data). Any
      * thread may call it, as a write may fail on libuv's pool. */
-    void (*on_fatal)(void *owner, int exit_code, const char *sentence);
+    void (*on_fatal)(void *owner, int exit_code, const char *error_message);
     /* This node was removed from the cluster, and its directory is marked. Stop in good order, so
      * that its browsers move to other nodes. */
     void (*on_removed)(void *owner);
@@ -65,8 +65,9 @@ struct node_options {
     struct chat *chat;         /* the caller's; the node applies commands to it */
     struct data_dir *dir;      /* open; the node updates its state */
     struct event_store *store; /* the node reads events for others, and sets the cluster's id */
-    struct reads *reads;       /* the caller's; the node exchanges read positions with the others */
-    struct event_meta meta;    /* of the event store when `chat` was loaded */
+    struct read_markers
+        *markers;           /* the caller's; the node exchanges read markers with the others */
+    struct event_meta meta; /* of the event store when `chat` was loaded */
     const char *name, *cluster_name;
     const char *listen;             /* host:port on which this node listens for others */
     const char *advertise;          /* host:port at which they reach it */
@@ -85,7 +86,7 @@ struct node_options {
 int node_start(struct node **out, const struct node_options *options, struct errmsg *errmsg);
 
 /* Hands leadership over, which takes at most one election timeout, closes everything, frees the
- * node, and calls on_stopped. Waiting requests get an answer first: node_send UNKNOWN, or REFUSED
+ * node, and calls on_stopped. Waiting requests get a response first: node_send UNKNOWN, or REFUSED
  * (no_leader) if it was never sent; node_barrier ERR_CLOSED; node_change UNKNOWN. */
 void node_stop(struct node *node, void (*on_stopped)(void *owner), void *owner);
 
@@ -118,7 +119,7 @@ uint64_t node_raft_durable(const struct node *node);
 
 /* Free space on the disk. Call it once a second. Below DISK_FREE_LOW a leader hands leadership
  * over; below DISK_FREE_MIN the node takes no entries, which raft would keep in memory, and is not
- * ready (cluster_status.h). */
+ * ready (status.h). */
 void node_disk(struct node *node, uint64_t free_bytes);
 
 /* A commit of the event store has succeeded after this time. */
@@ -129,14 +130,14 @@ struct store_use {
     bool is_refusing;          /* the last commit failed for lack of room */
 };
 
-/* Call it at the start and after each commit. An event store that is near its limit or refuses a
+/* Call it at the start and after each commit. An event store that is near its limit or rejects a
  * commit counts as a full disk. */
 void node_store_use(struct node *node, const struct store_use *use);
 
 /* ---- status ---- */
 
-/* Numbers that other nodes show in their status. They go out with the next beat, the report that
- * nodes send each other four times a second (beat.h). */
+/* Numbers that other nodes show in their status. They go out with the next status heartbeat, the
+ * report that nodes send each other four times a second (heartbeat.h). */
 void node_set_browsers(struct node *node, uint64_t browsers, uint64_t disk_bytes);
 /* Who is online. The caller adds and removes its own pages there. */
 struct presence *node_presence(struct node *node);

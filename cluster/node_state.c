@@ -19,30 +19,30 @@ void node_enter(struct node *node, enum node_phase phase)
     node->phase = phase;
 }
 
-static void end(const struct node *node, int exit_code, const char *sentence)
+static void end(const struct node *node, int exit_code, const char *error_message)
 {
-    node->options.handler.on_fatal(node->options.handler.owner, exit_code, sentence);
+    node->options.handler.on_fatal(node->options.handler.owner, exit_code, error_message);
 }
 
 void node_fatal(const struct node *node, int exit_code, const char *format, ...)
 {
-    char sentence[REJOIN_WORDS_MAX];
+    char error_message[REJOIN_WORDS_MAX];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(sentence, sizeof sentence, format, arguments);
+    vsnprintf(error_message, sizeof error_message, format, arguments);
     va_end(arguments);
-    end(node, exit_code, sentence);
+    end(node, exit_code, error_message);
 }
 
 void node_fatal_data(const struct node *node, const char *format, ...)
 {
-    char sentence[REJOIN_WORDS_MAX], rejoin[REJOIN_WORDS_MAX], text[2 * REJOIN_WORDS_MAX + 2];
+    char error_message[REJOIN_WORDS_MAX], rejoin[REJOIN_WORDS_MAX], text[2 * REJOIN_WORDS_MAX + 2];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(sentence, sizeof sentence, format, arguments);
+    vsnprintf(error_message, sizeof error_message, format, arguments);
     va_end(arguments);
     data_dir_rejoin_words(node->options.dir, node->options.advertise, rejoin);
-    snprintf(text, sizeof text, "%s. %s", sentence, rejoin);
+    snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
     end(node, 3, text);
 }
 
@@ -63,7 +63,7 @@ void node_event(const struct node *node, enum cluster_event_kind kind, const cha
 const char *node_name_of(const struct node *node, uint64_t id)
 {
     if (id == node->id) return node->options.name;
-    const struct neighbour *neighbour = beats_know(&node->beats, id);
+    const struct neighbour *neighbour = heartbeats_know(&node->heartbeats, id);
     return neighbour == NULL ? "" : neighbour->name;
 }
 

@@ -23,31 +23,31 @@
 #include <raft.h>
 #include <raft/uv.h>
 
-#include "cluster/backfill.h"
-#include "cluster/backfill_read.h"
-#include "cluster/barrier.h"
-#include "cluster/beat.h"
-#include "cluster/forward.h"
-#include "cluster/guard.h"
-#include "cluster/machine.h"
+#include "cluster/gossip/heartbeat.h"
+#include "cluster/gossip/node_clocks.h"
+#include "cluster/gossip/node_heartbeats.h"
+#include "cluster/health/node_disk.h"
+#include "cluster/health/node_problems.h"
+#include "cluster/health/node_rivals.h"
+#include "cluster/members/node_bootstrap.h"
+#include "cluster/members/node_change_request.h"
+#include "cluster/members/node_members.h"
+#include "cluster/members/node_rollback.h"
+#include "cluster/net/rpc.h"
 #include "cluster/node.h"
-#include "cluster/node_append.h"
-#include "cluster/node_beats.h"
-#include "cluster/node_change_request.h"
-#include "cluster/node_clocks.h"
-#include "cluster/node_commands.h"
-#include "cluster/node_disk.h"
-#include "cluster/node_form.h"
-#include "cluster/node_gap.h"
-#include "cluster/node_leader.h"
-#include "cluster/node_members.h"
-#include "cluster/node_old_copy.h"
-#include "cluster/node_problems.h"
-#include "cluster/node_raft_io.h"
-#include "cluster/node_rivals.h"
-#include "cluster/node_wipe.h"
-#include "cluster/propose.h"
-#include "cluster/rpc.h"
+#include "cluster/raft/fsm.h"
+#include "cluster/raft/guard.h"
+#include "cluster/raft/node_append.h"
+#include "cluster/raft/node_leader.h"
+#include "cluster/raft/node_raft_io.h"
+#include "cluster/raft/node_wipe.h"
+#include "cluster/replicate/backfill.h"
+#include "cluster/replicate/backfill_read.h"
+#include "cluster/replicate/barrier.h"
+#include "cluster/replicate/forward.h"
+#include "cluster/replicate/node_commands.h"
+#include "cluster/replicate/node_gap.h"
+#include "cluster/replicate/propose.h"
 
 enum node_phase {
     NODE_STARTING,
@@ -72,7 +72,7 @@ struct node {
     uint64_t before_ids;
     enum node_phase phase; /* node_enter changes it */
 
-    struct founding founding;                   /* node_form.c */
+    struct founding founding;                   /* node_bootstrap.c */
     struct asking *asking;                      /* node_join.c */
     struct members members;                     /* node_members.c */
     struct changes *changes;                    /* node_change.c */
@@ -80,12 +80,12 @@ struct node {
     struct leadership leadership;               /* node_leader.c */
     struct fitness fitness;                     /* node_disk.c */
     struct gap gap;                             /* node_gap.c */
-    struct history history;                     /* node_old_copy.c */
+    struct history history;                     /* node_rollback.c */
     struct rivals rivals;                       /* node_rivals.c */
     struct log_wipe log_wipe;                   /* node_wipe.c */
     struct problems problems;                   /* node_problems.c */
     struct clocks clocks;                       /* node_clocks.c */
-    struct own_status own;                      /* node_beats.c */
+    struct own_status own;                      /* node_heartbeats.c */
     struct outbox outbox;                       /* node_commands.c */
     struct raft_messages messages;              /* node_raft_io.c */
     struct in_flight *in_flight[ENTRIES_KINDS]; /* node_append.c */
@@ -105,17 +105,17 @@ struct node {
     struct transport *transport;
     struct mesh *links;      /* for everything but raft's messages; NULL once closed */
     struct mesh *raft_links; /* for raft's messages */
-    bool refuses_plain;      /* links must be sealed */
-    struct beats beats;
+    bool refuses_plain;      /* links must be encrypted */
+    struct heartbeats heartbeats;
     struct presence *presence;
-    uint64_t reads_told_ms; /* for reads_take_news */
-    struct buf scratch;     /* for one outgoing frame */
+    uint64_t markers_sent_ms; /* for marker_sync_take_news */
+    struct buf scratch;       /* for one outgoing frame */
 
     /* Commands, and raft: node_raft.c */
     struct propose *propose;
     struct forward *forward;
     struct barrier *barrier;
-    struct machine machine;
+    struct fsm fsm;
     struct guard guard;
     struct raft raft;
     struct raft_io io;

@@ -5,27 +5,27 @@
 #include "base/limits.h"
 #include "chat/chat.h"
 
-enum answer_kind {
-    ANSWER_ACCEPTED,    /* applied here: `number`, `index` and `at_ms` are set */
-    ANSWER_REFUSED,     /* not in the log, and never will be: see `refusal` */
-    ANSWER_UNKNOWN,     /* may be in the log, or get there later */
-    ANSWER_SEARCH_AGAIN /* search the store, then send it again with a newer unseen_up_to */
+enum response_kind {
+    RESPONSE_ACCEPTED,    /* applied here: `number`, `index` and `at_ms` are set */
+    RESPONSE_REJECTED,    /* not in the log, and never will be: see `refusal` */
+    RESPONSE_UNKNOWN,     /* may be in the log, or get there later */
+    RESPONSE_SEARCH_AGAIN /* search the store, then send it again with a newer unseen_up_to */
 };
 
-struct answer {
-    enum answer_kind kind;
-    enum chat_refusal refusal;
-    uint32_t wait_ms; /* for the refusal too_fast: when to try again */
+struct command_response {
+    enum response_kind kind;
+    enum chat_rejection rejection;
+    uint32_t wait_ms; /* for the rejection too_fast: when to try again */
     uint64_t number, index;
     int64_t at_ms;
 };
 
 struct command_request {
-    struct send_message command; /* its slices point into the caller's memory */
-    void (*on_answer)(struct command_request *request, const struct answer *answer);
+    struct command command; /* its slices point into the caller's memory */
+    void (*on_response)(struct command_request *request, const struct command_response *response);
 
     /* Private to forward.c */
-    struct command_request *same;        /* others with this id, which get the same answer */
+    struct command_request *same;        /* others with this id, which get the same response */
     struct command_request *next, *prev; /* in the list of all */
     struct command_request *next_due;    /* in the list to send in this turn of the loop */
     UT_hash_handle hh;
@@ -50,20 +50,20 @@ enum change_kind {
     CHANGE_REMOVE,
     CHANGE_TRANSFER,
     CHANGE_FORMAT, /* switch to the newest data format (formats.h) */
-    CHANGE_PROGRAM_ADD,
-    CHANGE_PROGRAM_REMOVE
+    CHANGE_BOT_ADD,
+    CHANGE_BOT_REMOVE
 };
 
 enum change_result {
-    CHANGE_DONE,    /* committed; after a transfer: the new leader has been heard */
-    CHANGE_REFUSED, /* nothing was changed */
-    CHANGE_UNKNOWN  /* may have happened, or happen later: look at the list of members */
+    CHANGE_DONE,     /* committed; after a transfer: the new leader has been heard */
+    CHANGE_REJECTED, /* nothing was changed */
+    CHANGE_UNKNOWN   /* may have happened, or happen later: look at the list of members */
 };
 
-struct change_answer {
+struct change_response {
     enum change_result result;
-    char word[24];      /* the reason for programs, such as "name_used" */
-    char sentence[200]; /* the reason for people */
+    char error_code[24];     /* the reason for programs, such as "name_used" */
+    char error_message[200]; /* the reason for people */
 };
 
 struct change_request {
@@ -72,7 +72,7 @@ struct change_request {
     /* For a new node: host:port. For a new program: its token's digest in hex. */
     char address[ADDRESS_MAX + 1];
     uint32_t patience_ms; /* how long the caller waits; 0: CHANGE_DEADLINE_MS */
-    void (*on_changed)(struct change_request *request, const struct change_answer *answer);
+    void (*on_changed)(struct change_request *request, const struct change_response *response);
 
     /* Private to node_change_request.c */
     struct change_request *next, *prev;

@@ -16,5 +16,5 @@ while IFS=@ read -r name test title places; do
         echo "$file: the mistake changes nothing: $name"
         wrong=1
     done
-done < <(grep -hvE '^(#|$)' tests/mutations/*.txt tests/sim/mistakes.txt)
+done < <(grep -hvE '^(#|$)' tests/mutations/*.txt tests/sim/mutations.txt)
 exit $wrong

@@ -120,7 +120,7 @@ tidy) step tidy check_tidy ;;
 valgrind) step valgrind check_valgrind ;;
 *)
     step_by clang-format 14.0 format check_format
-    step floors scripts/check-floors.sh
+    step layers scripts/check-layers.sh
     step words scripts/check-words.sh
     step mistakes scripts/check-mutations.sh
     step attacks node tests/attack_list.mjs

@@ -4,7 +4,7 @@
 
 #include "api/admin_check.h"
 #include "api/api.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 
 static const char json_type_name[] = "application/json";
 
@@ -30,70 +30,70 @@ static bool is_json(const struct http_request *request)
            strncasecmp(type.at, json_type_name, type.len) == 0;
 }
 
-bool access_may_change(struct exchange *exchange, const struct http_request *request)
+bool access_may_change(struct request_context *ctx, const struct http_request *request)
 {
     struct slice origin = http_header_get(request, "origin");
-    bool may_say_nothing = exchange->route != ROUTE_API_MESSAGES && request->body.len == 0 &&
+    bool may_say_nothing = ctx->route != ROUTE_API_MESSAGES && request->body.len == 0 &&
                            http_header_get(request, "content-type").len == 0;
-    if (origin.len > 0 && !access_allows(exchange->api, request, origin)) {
-        exchange_error(exchange, 403, "foreign_origin", "Pages of other sites may not do that.");
+    if (origin.len > 0 && !access_allows(ctx->api, request, origin)) {
+        context_error(ctx, 403, "foreign_origin", "Pages of other sites may not do that.");
         return false;
     }
     if (!may_say_nothing && !is_json(request)) {
-        exchange_error(exchange, 415, "not_json", "Content-Type must be application/json.");
+        context_error(ctx, 415, "not_json", "Content-Type must be application/json.");
         return false;
     }
     if (request->query.len > 0) {
-        exchange_error(exchange, 400, "bad_parameter", "There are no parameters here.");
+        context_error(ctx, 400, "bad_parameter", "There are no parameters here.");
         return false;
     }
     return true;
 }
 
-bool access_is_closed(struct exchange *exchange)
+bool access_is_closed(struct request_context *ctx)
 {
-    const struct overview *overview = exchange->thread->overview;
+    const struct overview *overview = ctx->thread->overview;
     if (overview != NULL && overview->door == OVERVIEW_OPEN) return false;
     if (overview == NULL) {
-        exchange_starting(exchange);
+        context_starting(ctx);
     } else if (overview->door == OVERVIEW_JOINING) {
-        exchange_retry_after(exchange, 503, "joining",
-                             "This node is not a member of the cluster yet.", 1000);
+        context_retry_after(ctx, 503, "joining", "This node is not a member of the cluster yet.",
+                            1000);
     } else {
-        exchange_retry_after(
-            exchange, 503, "catching_up",
-            "This node is catching up. Try another node, or try again in a moment.", 1000);
+        context_retry_after(ctx, 503, "catching_up",
+                            "This node is catching up. Try another node, or try again in a moment.",
+                            1000);
     }
     return true;
 }
 
-bool access_is_old(struct exchange *exchange)
+bool access_is_old(struct request_context *ctx)
 {
-    if (access_is_closed(exchange)) return true;
-    if (exchange->thread->overview->behind == 0) return false;
-    exchange_retry_after(exchange, 503, "catching_up",
-                         "This node is catching up. Try another node, or try again in a moment.",
-                         1000);
+    if (access_is_closed(ctx)) return true;
+    if (ctx->thread->overview->behind == 0) return false;
+    context_retry_after(ctx, 503, "catching_up",
+                        "This node is catching up. Try another node, or try again in a moment.",
+                        1000);
     return true;
 }
 
-bool access_sees_inside(const struct exchange *exchange, const struct http_request *request,
-                        struct admin_refusal *refusal)
+bool access_is_trusted(const struct request_context *ctx, const struct http_request *request,
+                       struct admin_rejection *rejection)
 {
-    const struct api *api = exchange->api;
-    bool is_on_admin_listen = access_is_apart(api) && conn_is_admin(exchange->conn);
-    return api->inside.is_open || is_on_admin_listen ||
-           inside_knows(&api->inside, exchange->conn, request) ||
-           admin_check(exchange, request, refusal);
+    const struct api *api = ctx->api;
+    bool is_on_admin_listen = access_is_apart(api) && conn_is_admin(ctx->conn);
+    return api->trusted.is_open || is_on_admin_listen ||
+           trusted_networks_has(&api->trusted, ctx->conn, request) ||
+           admin_check(ctx, request, rejection);
 }
 
-void access_refuse_reader(struct exchange *exchange, struct admin_refusal *refusal)
+void access_reject_reader(struct request_context *ctx, struct admin_rejection *rejection)
 {
-    if (!refusal->is_signed) {
-        refusal->word = "private";
-        errmsg_set(&refusal->sentence,
+    if (!rejection->is_signed) {
+        rejection->error_code = "private";
+        errmsg_set(&rejection->error_message,
                    "Only the node's own machine and administrators may read this. To allow yours, "
                    "add its address to the node's http.inside.");
     }
-    admin_refuse(exchange, refusal);
+    admin_reject(ctx, rejection);
 }

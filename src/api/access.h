@@ -2,9 +2,9 @@
  * this node.
  */
 #pragma once
-#include "api/exchange.h"
+#include "api/context.h"
 
-struct admin_refusal;
+struct admin_rejection;
 
 /* Is there a separate listener for administrators (http.admin_listen)? Web thread 0 owns it. */
 bool access_is_apart(const struct api *api);
@@ -13,17 +13,17 @@ bool access_is_apart(const struct api *api);
 bool access_allows(const struct api *api, const struct http_request *request, struct slice origin);
 
 /* Checks a request that changes something: its origin, its content type, and that it has no
- * parameters. If it is not allowed, answers and returns false. */
-bool access_may_change(struct exchange *exchange, const struct http_request *request);
+ * parameters. If it is not allowed, responds and returns false. */
+bool access_may_change(struct request_context *ctx, const struct http_request *request);
 
-/* While events are missing on this node, answers 503 and returns true. */
-bool access_is_closed(struct exchange *exchange);
-/* Also answers 503 while nothing is missing, but this node is behind the cluster and may be
+/* While events are missing on this node, responds with 503 and returns true. */
+bool access_is_closed(struct request_context *ctx);
+/* Also responds with 503 while nothing is missing, but this node is behind the cluster and may be
  * outdated. */
-bool access_is_old(struct exchange *exchange);
+bool access_is_old(struct request_context *ctx);
 
-/* May the client read internal details (inside.h)? If not, fills `refusal`. */
-bool access_sees_inside(const struct exchange *exchange, const struct http_request *request,
-                        struct admin_refusal *refusal);
-/* Answers with `refusal`, from access_sees_inside. */
-void access_refuse_reader(struct exchange *exchange, struct admin_refusal *refusal);
+/* May the client read internal details (trusted_networks.h)? If not, fills `refusal`. */
+bool access_is_trusted(const struct request_context *ctx, const struct http_request *request,
+                       struct admin_rejection *rejection);
+/* Responds with `refusal`, from access_is_trusted. */
+void access_reject_reader(struct request_context *ctx, struct admin_rejection *rejection);

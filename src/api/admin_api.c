@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 
 enum { PATIENCE_MIN_MS = 500 };
 
@@ -41,7 +41,7 @@ static int take_name(struct change_request *change, struct slice name, struct er
     return ERR_FORMAT;
 }
 
-/* Reads a string from the body. False, with a sentence for the client, if it is not one. */
+/* Reads a string from the body. False, with an error message for the client, if it is not one. */
 static bool take_text(struct slice *out, const struct json *body, const char *key,
                       struct errmsg *errmsg)
 {
@@ -91,10 +91,10 @@ static int parse_member(struct change_request *change, bool is_delete, struct sl
     return ERR_FORMAT;
 }
 
-static int parse_program(struct change_request *change, bool is_delete, struct slice name,
-                         const struct json *body, struct errmsg *errmsg)
+static int parse_bot(struct change_request *change, bool is_delete, struct slice name,
+                     const struct json *body, struct errmsg *errmsg)
 {
-    change->kind = is_delete ? CHANGE_PROGRAM_REMOVE : CHANGE_PROGRAM_ADD;
+    change->kind = is_delete ? CHANGE_BOT_REMOVE : CHANGE_BOT_ADD;
     if (!is_delete && !take_text(&name, body, "name", errmsg)) return ERR_FORMAT;
     const struct json *read = json_get(body, "read");
     if (read != NULL && json_type(read) != JSON_T_BOOL) {
@@ -103,12 +103,12 @@ static int parse_program(struct change_request *change, bool is_delete, struct s
     }
     const char *what = is_delete ? "empty" : "{\"name\"} or {\"name\",\"read\"}";
     if (must_hold(body, is_delete ? 0 : read == NULL ? 1 : 2, what, errmsg) != 0) return ERR_FORMAT;
-    if (programs_name_valid(name)) {
+    if (bots_name_valid(name)) {
         memcpy(change->name, name.at, name.len);
         return 0;
     }
     errmsg_set(errmsg, "A program's name must be 1 to %d letters, digits, '-', '_' and '.'.",
-               (int)PROGRAM_NAME_MAX);
+               (int)BOT_NAME_MAX);
     return ERR_FORMAT;
 }
 
@@ -119,8 +119,8 @@ int admin_change_parse(struct change_request *change, enum web_route route, bool
     *change = (struct change_request){.kind = CHANGE_TRANSFER};
     if (route == ROUTE_MEMBERS) return parse_add(change, body, errmsg);
     if (route == ROUTE_MEMBER) return parse_member(change, is_delete, name, body, errmsg);
-    if (route == ROUTE_PROGRAMS || route == ROUTE_PROGRAM)
-        return parse_program(change, is_delete, name, body, errmsg);
+    if (route == ROUTE_BOTS || route == ROUTE_BOT)
+        return parse_bot(change, is_delete, name, body, errmsg);
     if (route == ROUTE_FINISH_UPGRADE) {
         change->kind = CHANGE_FORMAT;
         return must_hold(body, 0, "empty", errmsg);
@@ -148,13 +148,13 @@ int admin_drain_parse(uint32_t *timeout_ms, const struct json *body, struct errm
 
 /* ---- changes ---- */
 
-int admin_change_status(const struct change_answer *answer)
+int admin_change_status(const struct change_response *response)
 {
-    if (answer->result == CHANGE_DONE) return 200;
-    if (answer->result == CHANGE_UNKNOWN) return 504;
+    if (response->result == CHANGE_DONE) return 200;
+    if (response->result == CHANGE_UNKNOWN) return 504;
     /* Nothing was done. The client can try another node, or this one again. */
-    bool is_nobody =
-        strcmp(answer->word, "no_leader") == 0 || strcmp(answer->word, "stopping") == 0;
+    bool is_nobody = strcmp(response->error_code, "no_leader") == 0 ||
+                     strcmp(response->error_code, "stopping") == 0;
     return is_nobody ? 503 : 409;
 }
 
@@ -163,89 +163,88 @@ static const char *const kind_words[] = {[CHANGE_ADD] = "add",
                                          [CHANGE_REMOVE] = "remove",
                                          [CHANGE_TRANSFER] = "transfer",
                                          [CHANGE_FORMAT] = "format",
-                                         [CHANGE_PROGRAM_ADD] = "add_program",
-                                         [CHANGE_PROGRAM_REMOVE] = "remove_program"};
+                                         [CHANGE_BOT_ADD] = "add_program",
+                                         [CHANGE_BOT_REMOVE] = "remove_program"};
 
 /* Adds the full stop that messages from the cluster lack. */
-static const char *whole_sentence(struct errmsg *out, const char *sentence)
+static const char *with_full_stop(struct errmsg *out, const char *error_message)
 {
-    size_t len = strlen(sentence);
-    bool is_whole = len > 0 && strchr(".?!", sentence[len - 1]) != NULL;
-    errmsg_set(out, "%s%s", len == 0 ? "Done" : sentence, is_whole ? "" : ".");
+    size_t len = strlen(error_message);
+    bool is_whole = len > 0 && strchr(".?!", error_message[len - 1]) != NULL;
+    errmsg_set(out, "%s%s", len == 0 ? "Done" : error_message, is_whole ? "" : ".");
     return out->text;
 }
 
-void admin_change_answered(void *owner, struct change_mail *mail)
+void admin_change_responded(void *owner, struct change_msg *msg)
 {
-    struct exchange *exchange = owner;
-    const struct change_answer *answer = &mail->answer;
+    struct request_context *ctx = owner;
+    const struct change_response *response = &msg->response;
     struct errmsg whole;
-    int status = admin_change_status(answer);
-    const char *sentence = whole_sentence(&whole, answer->sentence);
+    int status = admin_change_status(response);
+    const char *error_message = with_full_stop(&whole, response->error_message);
     log_info("change asked for by an administrator", "kind=%s name=%s status=%d word=%s",
-             kind_words[mail->request.kind],
-             mail->request.name[0] == '\0' ? "-" : mail->request.name, status,
-             answer->word[0] == '\0' ? "-" : answer->word);
+             kind_words[msg->request.kind], msg->request.name[0] == '\0' ? "-" : msg->request.name,
+             status, response->error_code[0] == '\0' ? "-" : response->error_code);
     if (status == 503) {
-        exchange_retry_after(exchange, status, answer->word, sentence, 1000);
+        context_retry_after(ctx, status, response->error_code, error_message, 1000);
         return;
     }
     if (status == 504) {
-        exchange_error(exchange, status, "unknown",
-                       answer->sentence[0] == '\0'
-                           ? "It is not known whether this was done. Check the list of members."
-                           : sentence);
+        context_error(ctx, status, "unknown",
+                      response->error_message[0] == '\0'
+                          ? "It is not known whether this was done. Check the list of members."
+                          : error_message);
         return;
     }
     if (status != 200) {
-        exchange_error(exchange, status, answer->word, sentence);
+        context_error(ctx, status, response->error_code, error_message);
         return;
     }
     struct buf body;
     buf_init(&body, 1024);
     buf_add_char(&body, '{');
     json_add_bool(&body, "done", true);
-    json_add_text(&body, "message", slice_from(sentence));
+    json_add_text(&body, "message", slice_from(error_message));
     buf_add(&body, slice_of("}\n"));
-    exchange_json(exchange, status, buf_slice(&body));
+    context_json(ctx, status, buf_slice(&body));
     buf_close(&body);
 }
 
-static void send_change(struct exchange *exchange, const struct change_request *change)
+static void send_change(struct request_context *ctx, const struct change_request *change)
 {
-    struct change_mail *mail = mem_new(sizeof *mail);
-    *mail = (struct change_mail){.mail.kind = MAIL_CHANGE,
-                                 .thread = exchange->thread,
-                                 .request = *change,
-                                 .on_answer = admin_change_answered,
-                                 .owner = exchange};
-    web_thread_mail_domain(exchange->thread, &mail->mail);
+    struct change_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct change_msg){.msg.kind = MSG_CHANGE,
+                               .thread = ctx->thread,
+                               .request = *change,
+                               .on_response = admin_change_responded,
+                               .owner = ctx};
+    web_thread_to_domain(ctx->thread, &msg->msg);
 }
 
-/* Answers before it starts the drain. The answer's connection stays open until the process ends, so
- * the client learns when that is. */
-static void drain(struct exchange *exchange, uint32_t timeout_ms)
+/* Answers before it starts the drain. The response's connection stays open until the process ends,
+ * so the client learns when that is. */
+static void drain(struct request_context *ctx, uint32_t timeout_ms)
 {
-    struct web_thread *thread = exchange->thread;
-    struct api *api = exchange->api;
-    if (api->drains_held == DRAINS_HELD_MAX || !conn_outlive(exchange->conn)) {
-        exchange_retry_after(exchange, 503, "busy",
-                             "Too many clients are already waiting for this node to stop.", 1000);
+    struct web_thread *thread = ctx->thread;
+    struct api *api = ctx->api;
+    if (api->drains_held == DRAINS_HELD_MAX || !conn_outlive(ctx->conn)) {
+        context_retry_after(ctx, 503, "busy",
+                            "Too many clients are already waiting for this node to stop.", 1000);
         return;
     }
     api->drains_held++;
-    struct drain_mail *mail = mem_new(sizeof *mail);
+    struct drain_msg *msg = mem_new(sizeof *msg);
     struct buf body;
-    *mail = (struct drain_mail){.mail.kind = MAIL_DRAIN_ASKED, .timeout_ms = timeout_ms};
-    snprintf(mail->reason, sizeof mail->reason, "an administrator asked for it");
+    *msg = (struct drain_msg){.msg.kind = MSG_DRAIN_ASKED, .timeout_ms = timeout_ms};
+    snprintf(msg->reason, sizeof msg->reason, "an administrator asked for it");
     buf_init(&body, 256);
     buf_add_char(&body, '{');
     json_add_bool(&body, "draining", true);
     json_add_u64(&body, "timeout_ms", timeout_ms);
     buf_add(&body, slice_of("}\n"));
-    exchange_json(exchange, 202, buf_slice(&body));
+    context_json(ctx, 202, buf_slice(&body));
     buf_close(&body);
-    web_thread_mail_main(thread, &mail->mail);
+    web_thread_to_main(thread, &msg->msg);
 }
 
 /* How long the client waits, by "Prefer: wait=5" (RFC 7240). 0 = not given. */
@@ -259,51 +258,50 @@ static uint32_t patience_of(const struct http_request *request)
     return seconds == 0 ? PATIENCE_MIN_MS : (uint32_t)seconds * 1000;
 }
 
-bool admin_body_read(struct exchange *exchange, const struct http_request *request,
+bool admin_body_read(struct request_context *ctx, const struct http_request *request,
                      struct json **body)
 {
-    struct errmsg errmsg, sentence;
+    struct errmsg errmsg, error_message;
     *body = NULL;
-    if (!access_may_change(exchange, request)) return false;
+    if (!access_may_change(ctx, request)) return false;
     if (request->body.len == 0 || json_parse(body, request->body, &errmsg) == 0) return true;
-    errmsg_set(&sentence, "The body is invalid: %s.", errmsg.text);
-    exchange_error(exchange, 400, "bad_json", sentence.text);
+    errmsg_set(&error_message, "The body is invalid: %s.", errmsg.text);
+    context_error(ctx, 400, "bad_json", error_message.text);
     return false;
 }
 
-void answer_drain(struct exchange *exchange, const struct http_request *request,
+void handle_drain(struct request_context *ctx, const struct http_request *request,
                   const struct route_match *match)
 {
     struct json *body;
     struct errmsg errmsg;
     uint32_t timeout_ms;
     (void)match;
-    if (!admin_body_read(exchange, request, &body)) return;
+    if (!admin_body_read(ctx, request, &body)) return;
     if (admin_drain_parse(&timeout_ms, body, &errmsg) == 0)
-        drain(exchange, timeout_ms);
+        drain(ctx, timeout_ms);
     else
-        exchange_error(exchange, 400, "bad_body", errmsg.text);
+        context_error(ctx, 400, "bad_body", errmsg.text);
     json_free(body);
 }
 
-bool admin_change_read(struct exchange *exchange, const struct http_request *request,
+bool admin_change_read(struct request_context *ctx, const struct http_request *request,
                        struct slice name, const struct json *body, struct change_request *change)
 {
     struct errmsg errmsg;
-    int rv = admin_change_parse(change, exchange->route, request->method == HTTP_METHOD_DELETE,
-                                name, body, &errmsg);
+    int rv = admin_change_parse(change, ctx->route, request->method == HTTP_METHOD_DELETE, name,
+                                body, &errmsg);
     change->patience_ms = patience_of(request);
-    if (rv != 0) exchange_error(exchange, 400, "bad_body", errmsg.text);
+    if (rv != 0) context_error(ctx, 400, "bad_body", errmsg.text);
     return rv == 0;
 }
 
-void answer_change(struct exchange *exchange, const struct http_request *request,
+void handle_change(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
     struct change_request change;
     struct json *body;
-    if (!admin_body_read(exchange, request, &body)) return;
-    if (admin_change_read(exchange, request, match->values[0], body, &change))
-        send_change(exchange, &change);
+    if (!admin_body_read(ctx, request, &body)) return;
+    if (admin_change_read(ctx, request, match->values[0], body, &change)) send_change(ctx, &change);
     json_free(body);
 }

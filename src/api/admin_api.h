@@ -5,39 +5,39 @@
  *     POST   /api/cluster/members         {"name", "address"}     admits a joining node as stand-by
  *     POST   /api/cluster/members/:name   {"role": "voter"}       promotes a stand-by
  *     DELETE /api/cluster/members/:name
- *     GET, POST, DELETE /api/cluster/programs[/:name]              programs_api.h
+ *     GET, POST, DELETE /api/cluster/programs[/:name]              bots_api.h
  *     GET    /api/cluster/backup                                  backup_api.h
  *
- * Any node accepts a change and passes it to the leader. The answer waits for the commit: 200
+ * Any node accepts a change and passes it to the leader. The response waits for the commit: 200
  * {"done":true}, 409 rejected, 503 no leader and nothing done, 504 unknown. A drain is answered
  * with 202 before it begins; that connection ends with the process.
  *
  * Others get 401 with a nonce to sign the request with, or 421 if it was signed for another node
- * (addressee.h). No CORS header is sent, so web pages cannot use these routes.
+ * (audience.h). No CORS header is sent, so web pages cannot use these routes.
  */
 #pragma once
-#include "api/exchange.h"
-#include "node/mails.h"
+#include "api/context.h"
+#include "node/thread_messages.h"
 
 struct json;
 
 /* Parses the body, which the caller frees. An empty one is NULL. If the request is not allowed or
- * the body is not JSON, answers and returns false. */
-bool admin_body_read(struct exchange *exchange, const struct http_request *request,
+ * the body is not JSON, responds and returns false. */
+bool admin_body_read(struct request_context *ctx, const struct http_request *request,
                      struct json **body);
-/* Reads a requested change. If it is invalid, answers and returns false. `name`: from the path. */
-bool admin_change_read(struct exchange *exchange, const struct http_request *request,
+/* Reads a requested change. If it is invalid, responds and returns false. `name`: from the path. */
+bool admin_change_read(struct request_context *ctx, const struct http_request *request,
                        struct slice name, const struct json *body, struct change_request *change);
-/* The on_answer of a change_mail. Its owner is the exchange to answer. */
-void admin_change_answered(void *owner, struct change_mail *mail);
+/* The on_response of a change_msg. Its owner is the exchange to answer. */
+void admin_change_responded(void *owner, struct change_msg *msg);
 
 /* ---- for tests; pure ---- */
 
 /* Parses a requested change. `name` comes from the path; `body` may be NULL, which means {}.
- * Returns 0, or ERR_FORMAT with a sentence for the client. */
+ * Returns 0, or ERR_FORMAT with an error message for the client. */
 int admin_change_parse(struct change_request *change, enum web_route route, bool is_delete,
                        struct slice name, const struct json *body, struct errmsg *errmsg);
 int admin_drain_parse(uint32_t *timeout_ms, const struct json *body, struct errmsg *errmsg);
 
-/* The HTTP status for an answer. */
-int admin_change_status(const struct change_answer *answer);
+/* The HTTP status for a response. */
+int admin_change_status(const struct change_response *response);

@@ -6,15 +6,15 @@
 
 #include "api/access.h"
 #include "api/admin_check.h"
-#include "api/login.h"
-#include "api/programs_api.h"
+#include "api/bots_api.h"
+#include "api/proxy_login.h"
 #include "api/site.h"
-#include "api/slack_hook.h"
+#include "api/slack_webhook.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "live/channel.h"
-#include "node/viewers.h"
-#include "node/web_thread.h"
+#include "node/worker/viewers.h"
+#include "node/worker/web_thread.h"
 #include "web/assets.h"
 
 struct browser { /* one WebSocket */
@@ -24,40 +24,40 @@ struct browser { /* one WebSocket */
 
 static const struct {
     enum route_access access;
-    answer_fn *answer;
-} answers[] = {
-#define WEB_ROUTE_ANSWER(id, pattern, methods, access, answer) [id] = {(access), (answer)},
-    WEB_ROUTE_TABLE(WEB_ROUTE_ANSWER)
-#undef WEB_ROUTE_ANSWER
+    route_handler *handler;
+} handlers[] = {
+#define WEB_ROUTE_HANDLER(id, pattern, methods, access, handler) [id] = {(access), (handler)},
+    WEB_ROUTE_TABLE(WEB_ROUTE_HANDLER)
+#undef WEB_ROUTE_HANDLER
 };
 
 /* ---- requests ---- */
 
-static void respond_asset(struct exchange *exchange, const struct http_request *request,
+static void respond_asset(struct request_context *ctx, const struct http_request *request,
                           struct slice name)
 {
-    struct conn *conn = exchange_over(exchange, assets_find(name) != NULL ? 200 : 404);
+    struct conn *conn = context_finish(ctx, assets_find(name) != NULL ? 200 : 404);
     assets_respond(conn, request, name);
 }
 
-void answer_asset(struct exchange *exchange, const struct http_request *request,
+void handle_asset(struct request_context *ctx, const struct http_request *request,
                   const struct route_match *match)
 {
-    respond_asset(exchange, request, match->values[0]);
+    respond_asset(ctx, request, match->values[0]);
 }
 
-void answer_favicon(struct exchange *exchange, const struct http_request *request,
+void handle_favicon(struct request_context *ctx, const struct http_request *request,
                     const struct route_match *match)
 {
     (void)match;
-    respond_asset(exchange, request, slice_of("favicon.svg"));
+    respond_asset(ctx, request, slice_of("favicon.svg"));
 }
 
-void answer_robots(struct exchange *exchange, const struct http_request *request,
+void handle_robots(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
     (void)match;
-    respond_asset(exchange, request, slice_of("robots.txt"));
+    respond_asset(ctx, request, slice_of("robots.txt"));
 }
 
 static bool is_api(const struct http_request *request)
@@ -65,7 +65,7 @@ static bool is_api(const struct http_request *request)
     return slice_starts(request->path, slice_of("/api/"));
 }
 
-static void respond_method(struct api *api, struct exchange *exchange,
+static void respond_method(struct api *api, struct request_context *ctx,
                            const struct http_request *request, unsigned allowed)
 {
     char allow[64];
@@ -75,37 +75,36 @@ static void respond_method(struct api *api, struct exchange *exchange,
     memcpy(allow, api->decoded.at, len);
     allow[len] = '\0';
     if (!is_api(request)) {
-        http_respond_method(exchange_over(exchange, 405), allow);
+        http_respond_method(context_finish(ctx, 405), allow);
         return;
     }
     char header[sizeof allow + 16];
     snprintf(header, sizeof header, "Allow: %s\r\n", allow);
-    exchange_refuse(exchange, 405, "method_not_allowed", "This address does not have that method.",
-                    slice_from(header));
+    context_reject(ctx, 405, "method_not_allowed", "This address does not have that method.",
+                   slice_from(header));
 }
 
-static void refuse_host(struct api *api, struct exchange *exchange,
+static void reject_host(struct api *api, struct request_context *ctx,
                         const struct http_request *request)
 {
-    struct errmsg sentence;
+    struct errmsg error_message;
     char host[URL_MAX];
     struct slice asked = slice_first(request->host, URL_MAX);
     log_warn("a browser was refused that used an unknown host name",
              "host=%s hint=\"if the name is yours, add its URL to http.allowed_origins\"",
              log_quote(host, sizeof host, asked));
     errmsg_set(
-        &sentence,
+        &error_message,
         "This server does not know the name %.*s. Open %s instead. If the name is yours, add "
         "http://%.*s to http.allowed_origins, or set http.public_url to it.",
         (int)asked.len, asked.at, api->thread->config->http.public_url, (int)asked.len, asked.at);
     if (!http_header_has(request, "accept", "text/html")) {
-        exchange_error(exchange, 421, "unknown_host", sentence.text);
+        context_error(ctx, 421, "unknown_host", error_message.text);
         return;
     }
-    exchange_respond(exchange,
-                     &(struct http_response){.status = 421,
-                                             .type = slice_of("text/plain; charset=utf-8"),
-                                             .body = slice_from(sentence.text)});
+    context_respond(ctx, &(struct http_response){.status = 421,
+                                                 .type = slice_of("text/plain; charset=utf-8"),
+                                                 .body = slice_from(error_message.text)});
 }
 
 /* Members may come and go, so their URLs are taken from each new report. */
@@ -119,22 +118,20 @@ static void update_origins(struct api *api)
                      report->cluster.members[i].address);
 }
 
-/* Checks the route's access. If the client has none, answers and returns false. */
-static bool may_enter(struct exchange *exchange, const struct http_request *request)
+/* Checks the route's access. If the client has none, responds and returns false. */
+static bool may_enter(struct request_context *ctx, const struct http_request *request)
 {
-    struct admin_refusal refusal;
-    switch (answers[exchange->route].access) {
+    struct admin_rejection rejection;
+    switch (handlers[ctx->route].access) {
     case FOR_PROBES:
-    case FOR_MONITORS:
-        exchange->sees_inside = access_sees_inside(exchange, request, &refusal);
-        return true;
-    case FOR_INSIDE:
-        if (access_sees_inside(exchange, request, &refusal)) return true;
-        access_refuse_reader(exchange, &refusal);
+    case FOR_MONITORS: ctx->is_trusted = access_is_trusted(ctx, request, &rejection); return true;
+    case FOR_TRUSTED:
+        if (access_is_trusted(ctx, request, &rejection)) return true;
+        access_reject_reader(ctx, &rejection);
         return false;
     case FOR_ADMINS:
-        if (admin_check(exchange, request, &refusal)) return true;
-        admin_refuse(exchange, &refusal);
+        if (admin_check(ctx, request, &rejection)) return true;
+        admin_reject(ctx, &rejection);
         return false;
     case FOR_ALL:
     default: return true;
@@ -146,34 +143,34 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
     struct api *api = owner;
     struct route_match match = {0};
     struct http_request unprefixed = *received;
-    bool skipped_login = programs_api_take_prefix(&unprefixed);
+    bool skipped_login = bots_api_take_prefix(&unprefixed);
     const struct http_request *request = &unprefixed;
-    struct exchange *exchange = exchange_new(api, conn, request);
+    struct request_context *ctx = context_new(api, conn, request);
 
     update_origins(api);
     const struct route *route = router_find(web_routes, ROUTE_NONE, request, &api->decoded, &match);
-    bool is_probe = route != NULL && answers[route->id].access == FOR_PROBES;
+    bool is_probe = route != NULL && handlers[route->id].access == FOR_PROBES;
     if (!is_probe && !origins_accept(&api->origins, request)) {
-        refuse_host(api, exchange, request);
+        reject_host(api, ctx, request);
         return;
     }
     bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(conn);
     /* A token opens only the API for programs: no pages, and nothing for administrators. */
     if (skipped_login && (match.is_admin || !is_api(request))) is_hidden = true;
-    if (route != NULL && !is_hidden) exchange->route = (enum web_route)route->id;
-    if (!programs_api_check(exchange, request, skipped_login)) return;
+    if (route != NULL && !is_hidden) ctx->route = (enum web_route)route->id;
+    if (!bots_api_check(ctx, request, skipped_login)) return;
     if (route == NULL && match.allowed != 0 && !is_hidden) {
-        respond_method(api, exchange, request, match.allowed);
+        respond_method(api, ctx, request, match.allowed);
         return;
     }
     if (route == NULL || is_hidden) {
         if (is_api(request) || is_hidden)
-            exchange_error(exchange, 404, "not_found", "There is nothing at this address.");
+            context_error(ctx, 404, "not_found", "There is nothing at this address.");
         else
-            site_not_found(api->site, exchange, request);
+            site_not_found(api->site, ctx, request);
         return;
     }
-    if (may_enter(exchange, request)) answers[route->id].answer(exchange, request, &match);
+    if (may_enter(ctx, request)) handlers[route->id].handler(ctx, request, &match);
 }
 
 /* ---- WebSockets ---- */
@@ -183,7 +180,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     struct api *api = owner;
     uint8_t csrf[16];
     update_origins(api); /* this may be the first request since the members changed */
-    int status = programs_api_check_upgrade(api->thread, request);
+    int status = bots_api_check_upgrade(api->thread, request);
     if (status == 0) status = site_upgrade(api->site, conn, request, csrf);
     if (status != 0) return status;
 
@@ -206,12 +203,12 @@ static void on_message(void *owner, struct conn *conn, struct slice text)
 static void on_closed(void *owner, struct conn *conn, enum conn_end end)
 {
     enum user_kind *kind =
-        conn_user(conn); /* the first member of struct browser and of struct exchange */
+        conn_user(conn); /* the first member of struct browser and of struct request_context */
     (void)owner;
     (void)end;
     if (kind == NULL) return;
-    if (*kind == USER_EXCHANGE) {
-        ((struct exchange *)(void *)kind)->conn = NULL;
+    if (*kind == USER_REQUEST) {
+        ((struct request_context *)(void *)kind)->conn = NULL;
         return;
     }
     struct browser *browser = (struct browser *)(void *)kind;
@@ -248,12 +245,12 @@ static void find_machine(struct origins *origins)
     res_nclose(&resolver);
 }
 
-struct api *api_new(struct web_thread *thread, const struct inside *inside,
+struct api *api_new(struct web_thread *thread, const struct trusted_networks *trusted,
                     const struct secret *secret, struct nonces *nonces)
 {
     struct api *api = mem_new(sizeof *api);
     api->thread = thread;
-    api->inside = *inside;
+    api->trusted = *trusted;
     api->secret = secret;
     api->nonces = nonces;
     api->origins.public_url = thread->config->http.public_url;

@@ -1,12 +1,12 @@
 /* Answers the HTTP requests of one web thread: pages, forms, and the API for programs and
  * administrators. routes.h lists the addresses.
  *
- * API errors have the form {"error":"word","message":"A sentence."}. Unknown parameters and members
- * are errors too, because they may be misspelt.
+ * API errors have the form {"error":"word","message":"An error message."}. Unknown parameters and
+ * members are errors too, because they may be misspelt.
  */
 #pragma once
-#include "api/inside.h"
 #include "api/origin.h"
+#include "api/trusted_networks.h"
 #include "config/secret.h"
 #include "web/conn.h"
 
@@ -17,9 +17,9 @@ struct web_thread;
 
 struct api {
     struct web_thread *thread;
-    struct inside inside;        /* who may read internal details */
-    const struct secret *secret; /* recognises administrators */
-    struct nonces *nonces;       /* shared by the APIs of all web threads */
+    struct trusted_networks trusted; /* who may read internal details */
+    const struct secret *secret;     /* recognises administrators */
+    struct nonces *nonces;           /* shared by the APIs of all web threads */
     struct origins origins;
     struct site *site;
     unsigned drains_held; /* connections that stay open until the process ends */
@@ -29,7 +29,7 @@ struct api {
     struct buf decoded;                /* values from the path of the current request */
 };
 
-struct api *api_new(struct web_thread *thread, const struct inside *inside,
+struct api *api_new(struct web_thread *thread, const struct trusted_networks *trusted,
                     const struct secret *secret, struct nonces *nonces);
 /* Call it after web_thread_join, which may still answer requests. */
 void api_free(struct api *api);

@@ -4,11 +4,11 @@
 #include <stdio.h>
 
 #include "api/admin_check.h"
-#include "api/refusal.h"
+#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 #include "store/backup.h"
 
 enum { GONE_MS = 5000 }; /* a voter that is away for longer counts as gone */
@@ -34,7 +34,7 @@ int backup_portion_parse(struct backup_portion *portion, struct slice query, str
 }
 
 struct copy { /* a request that is being answered */
-    struct exchange *exchange;
+    struct request_context *ctx;
     struct backup_portion portion;
     struct backup_head head;
     struct buf body;
@@ -67,7 +67,7 @@ static bool on_copied(void *owner, const struct event *event, struct slice bytes
     little_store(length, bytes.len, sizeof length);
     buf_append(&copy->body, length, sizeof length);
     buf_add(&copy->body, bytes);
-    return copy->body.len < BACKUP_ANSWER_BYTES;
+    return copy->body.len < BACKUP_RESPONSE_BYTES;
 }
 
 /* Runs on the pool. The head's number and digest come from the same transaction. */
@@ -93,17 +93,17 @@ static void read_copy(void *owner, struct event_reader *reader, int status)
     }
 }
 
-/* Answers 200, with a nonce for the next request. */
-static void give(struct exchange *exchange, struct slice body)
+/* Responds with 200, with a nonce for the next request. */
+static void give(struct request_context *ctx, struct slice body)
 {
     struct buf headers;
     buf_init(&headers, HTTP_LINE_MAX);
     buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
-    admin_add_nonce(exchange, &headers);
-    exchange_respond(exchange, &(struct http_response){.status = 200,
-                                                       .type = slice_of("application/octet-stream"),
-                                                       .headers = buf_slice(&headers),
-                                                       .body = body});
+    admin_add_nonce(ctx, &headers);
+    context_respond(ctx, &(struct http_response){.status = 200,
+                                                 .type = slice_of("application/octet-stream"),
+                                                 .headers = buf_slice(&headers),
+                                                 .body = body});
     buf_close(&headers);
 }
 
@@ -116,27 +116,26 @@ static void drop(struct copy *copy)
 static void finish_copy(void *owner)
 {
     struct copy *copy = owner;
-    struct exchange *exchange = copy->exchange;
+    struct request_context *ctx = copy->ctx;
     if (copy->status != 0) {
-        exchange_error(exchange, 500, "unreadable", "The history could not be read.");
+        context_error(ctx, 500, "unreadable", "The history could not be read.");
     } else if (copy->portion.to > copy->last) {
-        struct errmsg sentence;
-        errmsg_set(&sentence, "The history of this node ends at %" PRIu64 ".", copy->last);
-        exchange_error(exchange, 404, "no_such_number", sentence.text);
+        struct errmsg error_message;
+        errmsg_set(&error_message, "The history of this node ends at %" PRIu64 ".", copy->last);
+        context_error(ctx, 404, "no_such_number", error_message.text);
     } else {
-        give(exchange, buf_slice(&copy->body));
+        give(ctx, buf_slice(&copy->body));
     }
     drop(copy);
 }
 
 static void start_read(struct copy *copy)
 {
-    struct exchange *exchange = copy->exchange;
-    if (background_scan(exchange->thread->background, exchange_address(exchange), read_copy,
-                        finish_copy, copy) == 0)
+    struct request_context *ctx = copy->ctx;
+    if (background_scan(ctx->thread->background, context_ip(ctx), read_copy, finish_copy, copy) ==
+        0)
         return;
-    exchange_retry_after(exchange, 503, "busy", "Too much is being read. Try again in a moment.",
-                         1000);
+    context_retry_after(ctx, 503, "busy", "Too much is being read. Try again in a moment.", 1000);
     drop(copy);
 }
 
@@ -147,7 +146,7 @@ static void on_barrier(void *owner, int status)
         start_read(copy);
         return;
     }
-    refusal_outdated(copy->exchange, status);
+    rejection_outdated(copy->ctx, status);
     drop(copy);
 }
 
@@ -162,65 +161,65 @@ bool backup_is_cut_off(const struct cluster_status *cluster)
     return gone > 0 && gone * 2 >= cluster->voters;
 }
 
-static void refuse_full(struct exchange *exchange, const struct cluster_status *cluster)
+static void reject_full(struct request_context *ctx, const struct cluster_status *cluster)
 {
-    struct errmsg sentence;
-    errmsg_set(&sentence, "%s. Its history may lack messages; --stale copies what it has.",
+    struct errmsg error_message;
+    errmsg_set(&error_message, "%s. Its history may lack messages; --stale copies what it has.",
                cluster->is_map_full
                    ? "This node has reached store.map_size: raise it and restart the node"
                    : "The disk of this node is full");
-    exchange_retry_after(exchange, 503, "disk_full", sentence.text, 1000);
+    context_retry_after(ctx, 503, "disk_full", error_message.text, 1000);
 }
 
-/* If this node cannot provide a head, answers and returns true. */
-static bool has_no_head(struct exchange *exchange, const struct cluster_status *cluster,
+/* If this node cannot provide a head, responds and returns true. */
+static bool has_no_head(struct request_context *ctx, const struct cluster_status *cluster,
                         bool is_stale)
 {
     if (cluster->is_joining || cluster->is_forming) {
-        exchange_retry_after(exchange, 503, "joining",
-                             "This node is not a member of a cluster yet.", 1000);
+        context_retry_after(ctx, 503, "joining", "This node is not a member of a cluster yet.",
+                            1000);
         return true;
     }
     if (is_stale) return false;
     if (cluster->is_disk_full) {
-        refuse_full(exchange, cluster);
+        reject_full(ctx, cluster);
         return true;
     }
     if (backup_is_cut_off(cluster) || cluster->superseded_by[0] != '\0') {
-        refusal_outdated(exchange, ERR_NO_LEADER);
+        rejection_outdated(ctx, ERR_NO_LEADER);
         return true;
     }
     if (!cluster->has_gap) return false;
-    exchange_retry_after(exchange, 503, "catching_up",
-                         "This node is catching up. Copy the history of another one.", 1000);
+    context_retry_after(ctx, 503, "catching_up",
+                        "This node is catching up. Copy the history of another one.", 1000);
     return true;
 }
 
-void answer_backup(struct exchange *exchange, const struct http_request *request,
+void handle_backup(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
     (void)match;
-    const struct report *report = exchange->thread->report;
+    const struct report *report = ctx->thread->report;
     struct backup_portion portion;
     struct errmsg errmsg;
     if (backup_portion_parse(&portion, request->query, &errmsg) != 0) {
-        exchange_error(exchange, 400, "bad_parameter", errmsg.text);
+        context_error(ctx, 400, "bad_parameter", errmsg.text);
         return;
     }
     if (report == NULL) {
-        exchange_starting(exchange);
+        context_starting(ctx);
         return;
     }
     bool is_head = portion.from == 0;
-    if (is_head && has_no_head(exchange, &report->cluster, portion.is_stale)) return;
+    if (is_head && has_no_head(ctx, &report->cluster, portion.is_stale)) return;
     struct copy *copy = mem_new(sizeof *copy);
-    copy->exchange = exchange;
+    copy->ctx = ctx;
     copy->portion = portion;
     copy->head.at_ms = clock_wall_ms();
     describe(&copy->head, report);
     buf_init(&copy->body, RESPONSE_MAX);
     if (is_head && !portion.is_stale)
-        web_thread_mail_barrier(exchange->thread, on_barrier, copy);
+        web_thread_barrier(ctx->thread, on_barrier, copy);
     else
         start_read(copy);
 }

@@ -5,7 +5,7 @@
  *     GET /api/cluster/backup?from=N&to=M      events from N on, as many as fit
  *
  * A head covers every message that any node acknowledged before the request. The domain thread asks
- * the leader to make sure (MAIL_BARRIER). If it gets no answer, the client gets 503.
+ * the leader to make sure (MSG_BARRIER). If it gets no response, the client gets 503.
  *
  * A backup takes several requests to one node. The head names the last event and its digest. Since
  * the history only grows, the events up to that one are the same in every later request.
@@ -23,5 +23,5 @@ struct backup_portion { /* a request for the head, if `from` is 0 */
 /* Is a majority of the voters away for more than a moment, so that no leader will answer? */
 bool backup_is_cut_off(const struct cluster_status *cluster);
 
-/* Parses a query string. Returns 0, or ERR_FORMAT with a sentence for the client. */
+/* Parses a query string. Returns 0, or ERR_FORMAT with an error message for the client. */
 int backup_portion_parse(struct backup_portion *portion, struct slice query, struct errmsg *errmsg);

@@ -5,23 +5,23 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "chat/event_json.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 
 enum {
-    EVENTS_BYTES_MAX = 2 * 1024 * 1024, /* of one answer; the client then asks for what follows */
+    EVENTS_BYTES_MAX = 2 * 1024 * 1024, /* of one response; the client then asks for what follows */
     EVENTS_STEP = 20000,                /* events in one read; the next one goes on after them */
     EVENTS_POLL_MS = 50
 };
 
 struct history { /* a request for /api/events */
-    struct exchange *exchange;
+    struct request_context *ctx;
     struct api_query query;
     uint64_t deadline_ms;
     struct buf body;
     uint64_t seen;  /* number of the last event that was read */
     uint32_t count; /* lines in `body` */
     size_t step;    /* events in the last read */
-    bool has_more;  /* the answer is full, and another event of these kinds follows */
+    bool has_more;  /* the response is full, and another event of these kinds follows */
     int status;
 };
 
@@ -59,14 +59,14 @@ static void read_history(void *owner, struct event_reader *reader, int status)
     history->status = status == ERR_NOT_FOUND ? 0 : status;
 }
 
-static void answer(struct history *history)
+static void respond(struct history *history)
 {
-    struct exchange *exchange = history->exchange;
+    struct request_context *ctx = history->ctx;
     if (history->has_more) event_json_add_more(&history->body);
     if (history->status != 0) {
-        exchange_error(exchange, 500, "unreadable", "The history could not be read.");
+        context_error(ctx, 500, "unreadable", "The history could not be read.");
     } else {
-        exchange_answer(exchange, 200, "application/x-ndjson", buf_slice(&history->body));
+        context_respond_with(ctx, 200, "application/x-ndjson", buf_slice(&history->body));
     }
     buf_close(&history->body);
     mem_free(history);
@@ -76,19 +76,19 @@ static void on_history_read(void *owner);
 
 static void start_read(struct history *history)
 {
-    struct exchange *exchange = history->exchange;
-    if (background_read(exchange->thread->background, exchange_address(exchange), read_history,
-                        on_history_read, history) == 0)
+    struct request_context *ctx = history->ctx;
+    if (background_read(ctx->thread->background, context_ip(ctx), read_history, on_history_read,
+                        history) == 0)
         return;
-    exchange_retry_after(exchange, 503, "busy",
-                         "Too many requests are reading the history. Try again in a moment.", 1000);
+    context_retry_after(ctx, 503, "busy",
+                        "Too many requests are reading the history. Try again in a moment.", 1000);
     buf_close(&history->body);
     mem_free(history);
 }
 
 static bool is_there(struct history *history)
 {
-    struct web_thread *thread = history->exchange->thread;
+    struct web_thread *thread = history->ctx->thread;
     uint64_t number;
     if (newest_stored(&thread->newest_stored, uv_now(&thread->loop), &number) != 0)
         return true; /* the read will report the error */
@@ -97,18 +97,18 @@ static bool is_there(struct history *history)
 
 static bool is_over(const struct history *history)
 {
-    return history->exchange->thread->is_draining || clock_ms() >= history->deadline_ms;
+    return history->ctx->thread->is_draining || clock_ms() >= history->deadline_ms;
 }
 
 static void wait_for_history(void *owner)
 {
     struct history *history = owner;
-    if (history->exchange->conn == NULL)
-        answer(history); /* the client is gone */
+    if (history->ctx->conn == NULL)
+        respond(history); /* the client is gone */
     else if (is_over(history) || is_there(history))
         start_read(history);
     else
-        background_later(history->exchange->thread->background, EVENTS_POLL_MS, wait_for_history,
+        background_later(history->ctx->thread->background, EVENTS_POLL_MS, wait_for_history,
                          history);
 }
 
@@ -116,27 +116,25 @@ static void on_history_read(void *owner)
 {
     struct history *history = owner;
     bool is_at_end = history->step < EVENTS_STEP;
-    if (history->status != 0 || history->has_more || history->exchange->conn == NULL)
-        answer(history);
+    if (history->status != 0 || history->has_more || history->ctx->conn == NULL)
+        respond(history);
     else if (!is_at_end)
         start_read(history);
     else if (history->count == 0 && !is_over(history))
         wait_for_history(history);
     else
-        answer(history);
+        respond(history);
 }
 
-void answer_events(struct exchange *exchange, const struct http_request *request,
+void handle_events(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
     struct api_query query;
     (void)match;
-    if (!api_query_read(exchange, request, &query)) return;
+    if (!api_query_read(ctx, request, &query)) return;
     struct history *history = mem_new(sizeof *history);
-    *history = (struct history){.exchange = exchange,
-                                .query = query,
-                                .seen = query.after,
-                                .deadline_ms = clock_ms() + query.wait_ms};
+    *history = (struct history){
+        .ctx = ctx, .query = query, .seen = query.after, .deadline_ms = clock_ms() + query.wait_ms};
     buf_init(&history->body, 2 * (size_t)EVENTS_BYTES_MAX);
     wait_for_history(history);
 }

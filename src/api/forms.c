@@ -1,50 +1,50 @@
 /* The forms of the pages. They work without JavaScript. */
-#include "api/site_inside.h"
+#include "api/site_internal.h"
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "node/commands.h"
+#include "node/worker/submit.h"
 #include "pages/pages.h"
 
 struct posted { /* a message from a form without JavaScript */
     struct site *site;
-    struct exchange *exchange;
+    struct request_context *ctx;
     char room[ROOM_MAX];
     uint8_t room_len;
 };
 
-static void respond_see_other(struct site *site, struct exchange *exchange, struct slice to)
+static void respond_see_other(struct site *site, struct request_context *ctx, struct slice to)
 {
     buf_add(&site->headers, slice_of("Location: "));
     buf_add(&site->headers, to);
     buf_add(&site->headers, slice_of("\r\nCache-Control: no-store\r\n"));
     struct http_response response = {.status = 303, .headers = buf_slice(&site->headers)};
-    exchange_respond(exchange, &response);
+    context_respond(ctx, &response);
 }
 
-static enum chat_refusal take_name(struct site *site, struct slice name, struct who *who)
+static enum chat_rejection take_name(struct site *site, struct slice name, struct cookie *cookie)
 {
     buf_reset(&site->text);
     if (!text_name(&site->text, name)) return CHAT_NAME_INVALID;
-    if (site_is_programs(site, buf_slice(&site->text))) return CHAT_NAME_TAKEN;
-    who->identity.name_len = (uint8_t)site->text.len;
-    memcpy(who->identity.name, site->text.at, site->text.len);
-    site_add_cookie(site, who);
+    if (site_is_bot_name(site, buf_slice(&site->text))) return CHAT_NAME_TAKEN;
+    cookie->session.name_len = (uint8_t)site->text.len;
+    memcpy(cookie->session.name, site->text.at, site->text.len);
+    site_add_cookie(site, cookie);
     return CHAT_ACCEPTED;
 }
 
 /* Gives the browser a name or, with "forget", removes its cookie. */
-static void post_session(struct site *site, struct exchange *exchange, const struct params *params,
-                         struct who *who)
+static void post_session(struct site *site, struct request_context *ctx,
+                         const struct params *params, struct cookie *cookie)
 {
-    struct live_address address;
+    struct live_route address;
     struct slice back = params_get(params, "back");
-    enum chat_refusal refusal = CHAT_ACCEPTED;
+    enum chat_rejection rejection = CHAT_ACCEPTED;
     if (params_get(params, "forget").len > 0)
-        who_forget(&site->headers, &site->thread->keys, who, site_is_secure(site));
+        cookie_forget(&site->headers, &site->thread->keys, cookie, site_is_secure(site));
     else
-        refusal = take_name(site, params_get(params, "name"), who);
+        rejection = take_name(site, params_get(params, "name"), cookie);
     /* Redirect only to one of our own paths. pages_find ignores a query or fragment, which could
      * inject header lines, so cut them off. */
     buf_reset(&site->text);
@@ -53,11 +53,12 @@ static void post_session(struct site *site, struct exchange *exchange, const str
     if (pages_find(back, &address, &site->text) != LIVE_FOUND) back = slice_of("/");
     buf_reset(&site->text);
     buf_add(&site->text, back);
-    if (refusal != CHAT_ACCEPTED) buf_printf(&site->text, "?e=%s", chat_refusal_word(refusal));
-    respond_see_other(site, exchange, buf_slice(&site->text));
+    if (rejection != CHAT_ACCEPTED)
+        buf_printf(&site->text, "?e=%s", chat_rejection_code(rejection));
+    respond_see_other(site, ctx, buf_slice(&site->text));
 }
 
-static void post_rooms(struct site *site, struct exchange *exchange, const struct params *params)
+static void post_rooms(struct site *site, struct request_context *ctx, const struct params *params)
 {
     struct buf room;
     buf_init(&room, ROOM_MAX);
@@ -69,10 +70,10 @@ static void post_rooms(struct site *site, struct exchange *exchange, const struc
         buf_add(&site->text, slice_of("/?e=invalid_room"));
     }
     buf_close(&room);
-    respond_see_other(site, exchange, buf_slice(&site->text));
+    respond_see_other(site, ctx, buf_slice(&site->text));
 }
 
-static void on_posted(void *owner, struct command_mail *mail)
+static void on_posted(void *owner, struct command_msg *msg)
 {
     struct posted *posted = owner;
     struct site *site = posted->site;
@@ -80,11 +81,11 @@ static void on_posted(void *owner, struct command_mail *mail)
     buf_reset(&site->text);
     buf_add_char(&site->text, '/');
     text_escape_url(&site->text, slice_make(posted->room, posted->room_len));
-    if (mail->answer.kind == ANSWER_REFUSED)
-        buf_printf(&site->text, "?e=%s", chat_refusal_word(mail->answer.refusal));
-    else if (mail->answer.kind == ANSWER_UNKNOWN)
+    if (msg->response.kind == RESPONSE_REJECTED)
+        buf_printf(&site->text, "?e=%s", chat_rejection_code(msg->response.rejection));
+    else if (msg->response.kind == RESPONSE_UNKNOWN)
         buf_add(&site->text, slice_of("?e=unknown"));
-    respond_see_other(site, posted->exchange, buf_slice(&site->text));
+    respond_see_other(site, posted->ctx, buf_slice(&site->text));
     mem_free(posted);
 }
 
@@ -103,17 +104,17 @@ static struct slice lines_of(struct buf *out, struct slice text)
     return buf_slice(out);
 }
 
-static void post_message(struct site *site, struct exchange *exchange,
+static void post_message(struct site *site, struct request_context *ctx,
                          const struct http_request *request, const struct params *params,
-                         const struct identity *identity)
+                         const struct session *session)
 {
-    struct live_address address = {0};
+    struct live_route address = {0};
     struct command_id id;
     uint8_t random[10];
     buf_reset(&site->text);
     if (pages_find(request->path, &address, &site->text) != LIVE_FOUND ||
-        address.view != &chat_view) {
-        site_not_found(site, exchange, request);
+        address.view != &room_view) {
+        site_not_found(site, ctx, request);
         return;
     }
 
@@ -122,101 +123,100 @@ static void post_message(struct site *site, struct exchange *exchange,
     if (nonce.len == 0)
         command_id_make(&id, clock_wall_ms(), random);
     else if (!command_id_from(&id, nonce)) {
-        exchange_error(exchange, 400, "invalid_nonce", "The form's nonce is too long.");
+        context_error(ctx, 400, "invalid_nonce", "The form's nonce is too long.");
         return;
     }
 
     struct posted *posted = mem_new(sizeof *posted);
-    *posted = (struct posted){.site = site, .exchange = exchange, .room_len = address.room_len};
+    *posted = (struct posted){.site = site, .ctx = ctx, .room_len = address.room_len};
     memcpy(posted->room, address.room, address.room_len);
-    struct send_message command = {.room = slice_make(address.room, address.room_len),
-                                   .sender = identity_name(identity),
-                                   .text = lines_of(&site->text, params_get(params, "message")),
-                                   .sender_id = identity->sender_id,
-                                   .id = id};
-    struct command_mail *mail = command_mail_new(site->thread, &command);
-    mail->on_answer = on_posted;
-    mail->owner = posted;
-    commands_send(site->thread, mail, exchange->conn);
+    struct command command = {.room = slice_make(address.room, address.room_len),
+                              .sender = session_name(session),
+                              .text = lines_of(&site->text, params_get(params, "message")),
+                              .sender_id = session->sender_id,
+                              .id = id};
+    struct command_msg *msg = command_msg_new(site->thread, &command);
+    msg->on_response = on_posted;
+    msg->owner = posted;
+    commands_send(site->thread, msg, ctx->conn);
 }
 
 /* Is the form's token valid, and was it made for this browser? */
 static bool form_is_allowed(struct site *site, const struct http_request *request,
-                            const struct params *params, const struct identity *identity)
+                            const struct params *params, const struct session *session)
 {
     uint8_t csrf[16];
     struct slice origin = http_header_get(request, "Origin");
     if (origin.len > 0 && !access_allows(site->api, request, origin)) return false;
     return token_read_csrf(csrf, &site->thread->keys, params_get(params, "_csrf_token")) &&
-           crypto_equal(csrf, identity->csrf, sizeof csrf);
+           crypto_equal(csrf, session->csrf, sizeof csrf);
 }
 
 /* Uses the session token of a page that moved here from a node with another host name, so that its
  * cookie is missing. This requires an Origin header, which is checked later: no other site can give
  * the reader an identity. */
 static void read_session(const struct site *site, const struct http_request *request,
-                         const struct params *params, struct who *who)
+                         const struct params *params, struct cookie *cookie)
 {
-    struct identity identity;
+    struct session session;
     struct slice token = params_get(params, "session");
     if (token.len == 0 || http_header_get(request, "Origin").len == 0) return;
-    if (token_read_session(&identity, &site->thread->keys, token, clock_wall_ms() / 1000) &&
-        !identity_is_login(identity.session) && !identity_is_login(who->identity.session))
-        who->identity = identity;
+    if (token_read_session(&session, &site->thread->keys, token, clock_wall_ms() / 1000) &&
+        !session_is_login(session.id) && !session_is_login(cookie->session.id))
+        cookie->session = session;
 }
 
-static void post_form(struct site *site, struct exchange *exchange,
+static void post_form(struct site *site, struct request_context *ctx,
                       const struct http_request *request)
 {
-    struct who who;
+    struct cookie cookie;
     struct params params;
-    if (site_is_closed(site, exchange, request)) return;
+    if (site_is_closed(site, ctx, request)) return;
     struct slice type = http_header_get(request, "Content-Type");
     struct slice media = slice_trim(slice_cut(&type, ';'));
     if (!slice_is(media, "application/x-www-form-urlencoded")) {
-        exchange_error(exchange, 415, "unsupported_type",
-                       "Forms must be sent as application/x-www-form-urlencoded.");
+        context_error(ctx, 415, "unsupported_type",
+                      "Forms must be sent as application/x-www-form-urlencoded.");
         return;
     }
-    if (!site_identify(site, exchange, request, &who)) return;
+    if (!site_identify(site, ctx, request, &cookie)) return;
     params_init(&params);
     params_read_form(&params, request->body);
-    if (exchange->route == ROUTE_SESSION) read_session(site, request, &params, &who);
+    if (ctx->route == ROUTE_SESSION) read_session(site, request, &params, &cookie);
     buf_reset(&site->headers);
 
     if (params.is_broken) {
-        exchange_error(exchange, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!form_is_allowed(site, request, &params, &who.identity)) {
-        exchange_error(
-            exchange, 403, "forbidden",
-            "This form does not belong to a current page of this site. Reload the page.");
-    } else if (exchange->route == ROUTE_SESSION && identity_is_login(who.identity.session)) {
-        site_refuse_login(
-            site, exchange, 403,
+        context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
+    } else if (!form_is_allowed(site, request, &params, &cookie.session)) {
+        context_error(ctx, 403, "forbidden",
+                      "This form does not belong to a current page of this site. Reload the page.");
+    } else if (ctx->route == ROUTE_SESSION && session_is_login(cookie.session.id)) {
+        site_reject_login(
+            site, ctx, 403,
             "Your name comes from your login, so it cannot be changed here. To sign out, "
             "sign out of your login.");
-    } else if (exchange->route == ROUTE_SESSION) {
-        post_session(site, exchange, &params, &who);
-    } else if (exchange->route == ROUTE_ROOMS) {
-        post_rooms(site, exchange, &params);
+    } else if (ctx->route == ROUTE_SESSION) {
+        post_session(site, ctx, &params, &cookie);
+    } else if (ctx->route == ROUTE_ROOMS) {
+        post_rooms(site, ctx, &params);
     } else {
-        post_message(site, exchange, request, &params, &who.identity);
+        post_message(site, ctx, request, &params, &cookie.session);
     }
     params_close(&params);
 }
 
-void answer_form(struct exchange *exchange, const struct http_request *request,
+void handle_form(struct request_context *ctx, const struct http_request *request,
                  const struct route_match *match)
 {
     (void)match;
-    post_form(exchange->api->site, exchange, request);
+    post_form(ctx->api->site, ctx, request);
 }
 
-void answer_room(struct exchange *exchange, const struct http_request *request,
+void handle_room(struct request_context *ctx, const struct http_request *request,
                  const struct route_match *match)
 {
-    if (exchange->method == HTTP_METHOD_POST)
-        answer_form(exchange, request, match);
+    if (ctx->method == HTTP_METHOD_POST)
+        handle_form(ctx, request, match);
     else
-        answer_page(exchange, request, match);
+        handle_page(ctx, request, match);
 }

@@ -1,11 +1,11 @@
 #include "api/messages.h"
 
-#include "api/refusal.h"
+#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
 #include "chat/event_json.h"
-#include "node/rooms.h"
+#include "node/worker/rooms.h"
 
 enum {
     PAGE_BYTES_MAX = 2 * 1024 * 1024, /* bytes at which no more messages are added */
@@ -16,7 +16,7 @@ enum {
 enum reading_state { READING_OPENS, READING_STORE, READING_WAITS };
 
 struct reading {
-    struct exchange *exchange;
+    struct request_context *ctx;
     struct api_query query;
     struct room_waiter waiter;
     enum reading_state state;
@@ -28,8 +28,8 @@ struct reading {
     struct buf text;
     uint32_t starts[API_MESSAGES_MAX + 1]; /* start of each message in `text` */
     uint32_t count;
-    uint64_t next_seq;       /* if has_next: the seq that the next message must have */
-    uint64_t tail_first_seq; /* descending: the first seq in memory when the store was asked */
+    uint64_t next_seq;         /* if has_next: the seq that the next message must have */
+    uint64_t recent_first_seq; /* descending: the first seq in memory when the store was asked */
     bool has_next, is_full, has_gap;
     int status; /* result of reading the store */
 };
@@ -76,12 +76,12 @@ static bool page_add(struct reading *reading, const struct event *event)
 }
 
 /* The index of the first message in the tail with a number above `number`. */
-static size_t place_above(const struct room_tail *tail, uint64_t number)
+static size_t place_above(const struct recent_messages *recent, uint64_t number)
 {
-    size_t low = 0, high = tail->count;
+    size_t low = 0, high = recent->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (room_tail_at(tail, middle)->event.number > number) {
+        if (recent_at(recent, middle)->event.number > number) {
             high = middle;
         } else {
             low = middle + 1;
@@ -90,47 +90,48 @@ static size_t place_above(const struct room_tail *tail, uint64_t number)
     return low;
 }
 
-static uint64_t first_seq(const struct room_tail *tail)
+static uint64_t first_seq(const struct recent_messages *recent)
 {
-    return tail->next_seq - tail->count;
+    return recent->next_seq - recent->count;
 }
 
 /* Builds the page from the tail in memory. False if the store has to provide a part of it. */
-static bool page_from_tail(struct reading *reading, const struct room_tail *tail)
+static bool page_from_recent(struct reading *reading, const struct recent_messages *recent)
 {
     const struct api_query *query = &reading->query;
     page_reset(reading);
     if (is_upwards(reading)) {
-        size_t place = place_above(tail, query->after);
-        if (place == 0 && !room_tail_whole(tail)) return false;
-        while (place < tail->count && page_add(reading, &room_tail_at(tail, place)->event))
+        size_t place = place_above(recent, query->after);
+        if (place == 0 && !recent_whole(recent)) return false;
+        while (place < recent->count && page_add(reading, &recent_at(recent, place)->event))
             place++;
         return true;
     }
-    size_t end = tail->count;
-    if (query->has_before) end = query->before == 0 ? 0 : place_above(tail, query->before - 1);
-    while (end > 0 && page_add(reading, &room_tail_at(tail, end - 1)->event))
+    size_t end = recent->count;
+    if (query->has_before) end = query->before == 0 ? 0 : place_above(recent, query->before - 1);
+    while (end > 0 && page_add(reading, &recent_at(recent, end - 1)->event))
         end--;
-    reading->tail_first_seq = first_seq(tail);
-    return reading->is_full || room_tail_whole(tail) || (query->has_before && query->before <= 1);
+    reading->recent_first_seq = first_seq(recent);
+    return reading->is_full || recent_whole(recent) || (query->has_before && query->before <= 1);
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 static void reading_free(struct reading *reading)
 {
-    struct web_thread *thread = reading->exchange->thread;
+    struct web_thread *thread = reading->ctx->thread;
     if (reading->later != NULL) background_cancel(reading->later);
     rooms_leave(thread->rooms, &reading->waiter);
     buf_close(&reading->text);
     mem_free(reading);
 }
 
-static void fail(struct reading *reading, int status, const char *word, const char *sentence)
+static void fail(struct reading *reading, int status, const char *error_code,
+                 const char *error_message)
 {
-    struct exchange *exchange = reading->exchange;
+    struct request_context *ctx = reading->ctx;
     reading_free(reading);
-    exchange_error(exchange, status, word, sentence);
+    context_error(ctx, status, error_code, error_message);
 }
 
 static void add_list(struct reading *reading, struct buf *out)
@@ -151,13 +152,13 @@ static void add_list(struct reading *reading, struct buf *out)
     buf_add(out, slice_of("]}"));
 }
 
-static void answer(struct reading *reading)
+static void respond(struct reading *reading)
 {
-    struct exchange *exchange = reading->exchange;
+    struct request_context *ctx = reading->ctx;
     struct buf body;
     if (reading->query.is_single && reading->count == 0) {
         reading_free(reading);
-        refusal_answer(exchange, CHAT_NO_MESSAGE, 0);
+        rejection_respond(ctx, CHAT_NO_MESSAGE, 0);
         return;
     }
     buf_init(&body, RESPONSE_MAX);
@@ -167,7 +168,7 @@ static void answer(struct reading *reading)
         add_list(reading, &body);
     buf_add_char(&body, '\n');
     reading_free(reading);
-    exchange_json(exchange, 200, buf_slice(&body));
+    context_json(ctx, 200, buf_slice(&body));
     buf_close(&body);
 }
 
@@ -208,7 +209,7 @@ static int read_upwards(struct reading *reading, struct event_reader *reader)
 /* Descending: reads from the start of the tail, or from `before` if that is older. */
 static int read_downwards(struct reading *reading, struct event_reader *reader)
 {
-    uint64_t below = reading->tail_first_seq, found = 0;
+    uint64_t below = reading->recent_first_seq, found = 0;
     int rv = 0;
     if (!reading->has_next && reading->query.has_before) {
         rv = event_reader_room_after(reader, room_of(reading), reading->query.before - 1, 1,
@@ -235,7 +236,7 @@ static void read_store(void *owner, struct event_reader *reader, int status)
         is_upwards(reading) ? read_upwards(reading, reader) : read_downwards(reading, reader);
 }
 
-static void wait_or_answer(struct reading *reading);
+static void wait_or_respond(struct reading *reading);
 
 /* Back in the loop. The tail may have more messages by now. */
 static void on_store_read(void *owner)
@@ -246,11 +247,11 @@ static void on_store_read(void *owner)
         return;
     }
     if (is_upwards(reading) && !reading->is_full) {
-        const struct room_tail *tail = room_tail_of(reading->waiter.room);
-        uint64_t first = first_seq(tail);
+        const struct recent_messages *recent = room_recent(reading->waiter.room);
+        uint64_t first = first_seq(recent);
         reading->has_gap = reading->next_seq < first;
-        for (uint64_t seq = reading->next_seq; !reading->has_gap && seq < tail->next_seq; seq++) {
-            const struct message *message = room_tail_at(tail, (size_t)(seq - first));
+        for (uint64_t seq = reading->next_seq; !reading->has_gap && seq < recent->next_seq; seq++) {
+            const struct message *message = recent_at(recent, (size_t)(seq - first));
             bool is_old = message->event.number <= reading->query.after;
             if (is_old) reading->next_seq = seq + 1;
             if (!is_old && !page_add(reading, &message->event)) break;
@@ -260,20 +261,20 @@ static void on_store_read(void *owner)
         fail(reading, 503, "busy", "The history is being written. Try again in a moment.");
         return;
     }
-    wait_or_answer(reading);
+    wait_or_respond(reading);
 }
 
 /* ---- opening the room, looking, waiting ---- */
 
 static void look(struct reading *reading)
 {
-    if (page_from_tail(reading, room_tail_of(reading->waiter.room))) {
-        wait_or_answer(reading);
+    if (page_from_recent(reading, room_recent(reading->waiter.room))) {
+        wait_or_respond(reading);
         return;
     }
     reading->state = READING_STORE;
-    if (background_read(reading->exchange->thread->background, exchange_address(reading->exchange),
-                        read_store, on_store_read, reading) != 0)
+    if (background_read(reading->ctx->thread->background, context_ip(reading->ctx), read_store,
+                        on_store_read, reading) != 0)
         fail(reading, 503, "busy",
              "Too many requests are reading the history. Try again in a moment.");
 }
@@ -284,15 +285,15 @@ static void wait_on(struct reading *reading)
 {
     uint64_t now_ms = clock_ms();
     uint64_t left_ms = reading->deadline_ms > now_ms ? reading->deadline_ms - now_ms : 0;
-    reading->later = background_later(reading->exchange->thread->background,
+    reading->later = background_later(reading->ctx->thread->background,
                                       left_ms < WAIT_STEP_MS ? (uint32_t)left_ms : WAIT_STEP_MS,
                                       on_wait_step, reading);
 }
 
 static bool may_wait(const struct reading *reading)
 {
-    return clock_ms() < reading->deadline_ms && reading->exchange->conn != NULL &&
-           !reading->exchange->thread->is_draining && !exchange_is_revoked(reading->exchange);
+    return clock_ms() < reading->deadline_ms && reading->ctx->conn != NULL &&
+           !reading->ctx->thread->is_draining && !context_is_revoked(reading->ctx);
 }
 
 static void on_wait_step(void *owner)
@@ -304,14 +305,14 @@ static void on_wait_step(void *owner)
     if (may_wait(reading)) {
         wait_on(reading);
     } else {
-        answer(reading);
+        respond(reading);
     }
 }
 
-static void wait_or_answer(struct reading *reading)
+static void wait_or_respond(struct reading *reading)
 {
     if (reading->count > 0 || reading->is_full || !may_wait(reading)) {
-        answer(reading);
+        respond(reading);
         return;
     }
     reading->state = READING_WAITS;
@@ -348,12 +349,12 @@ static void on_open_too_long(void *owner)
     fail(reading, 503, "busy", "This node is busy. Try again in a moment.");
 }
 
-void messages_answer(struct exchange *exchange, struct slice room, const struct api_query *query)
+void messages_respond(struct request_context *ctx, struct slice room, const struct api_query *query)
 {
-    struct web_thread *thread = exchange->thread;
+    struct web_thread *thread = ctx->thread;
     struct reading *reading = mem_new(sizeof *reading);
     assert(room.len > 0 && room.len <= ROOM_MAX);
-    reading->exchange = exchange;
+    reading->ctx = ctx;
     reading->query = *query;
     reading->deadline_ms = clock_ms() + query->wait_ms;
     reading->waiter.on_ready = on_ready;

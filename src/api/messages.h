@@ -5,7 +5,7 @@
  *
  * Messages come in the order of the history. The newest are in memory, older ones are read from the
  * store on libuv's pool. The store lags slightly. `seq`, which has no gaps in a room, shows whether
- * messages are missing between the two. If so, the answer ends before them, or is 503 `busy`. A
+ * messages are missing between the two. If so, the response ends before them, or is 503 `busy`. A
  * large answer may stop before `limit`; the client then asks for what follows.
  *
  * One web thread.
@@ -14,4 +14,5 @@
 #include "api/parameters.h"
 
 /* Answers now or later. `room` is a valid name and is copied. */
-void messages_answer(struct exchange *exchange, struct slice room, const struct api_query *query);
+void messages_respond(struct request_context *ctx, struct slice room,
+                      const struct api_query *query);

@@ -279,7 +279,7 @@ static void add_http(struct buf *out, const struct web_counters *web)
 
 static void add_webhooks(struct buf *out, const struct report *report)
 {
-    char labels[ENDPOINTS_MAX][PROGRAM_NAME_MAX + 16];
+    char labels[ENDPOINTS_MAX][BOT_NAME_MAX + 16];
     if (report->webhooks_count == 0) return;
     add_head(out, "livetea_webhook_stuck", "gauge",
              "1 if events have waited 20 s for this outgoing webhook without any progress.");
@@ -296,15 +296,15 @@ static void add_webhooks(struct buf *out, const struct report *report)
     }
 }
 
-static void add_refused_webhooks(struct buf *out, const struct web_counters *web)
+static void add_rejected_webhooks(struct buf *out, const struct web_counters *web)
 {
     static const char name[] = "livetea_incoming_webhooks_refused_total";
-    char labels[PROGRAM_NAME_MAX + 16];
-    if (web->refusals_used > 0)
+    char labels[BOT_NAME_MAX + 16];
+    if (web->rejections_used > 0)
         add_head(out, name, "counter", "Refused requests to this bot's webhook.");
-    for (size_t i = 0; i < web->refusals_used; i++) {
-        snprintf(labels, sizeof labels, "bot=\"%s\"", web->refusals[i].bot);
-        add_value(out, name, labels, web->refusals[i].count);
+    for (size_t i = 0; i < web->rejections_used; i++) {
+        snprintf(labels, sizeof labels, "bot=\"%s\"", web->rejections[i].bot);
+        add_value(out, name, labels, web->rejections[i].count);
     }
 }
 
@@ -346,7 +346,7 @@ void metrics_write(struct buf *out, const struct metrics_input *input)
     add_browsers(out, report);
     add_http(out, &report->web);
     add_webhooks(out, report);
-    add_refused_webhooks(out, &report->web);
+    add_rejected_webhooks(out, &report->web);
     add_process(out, input);
 }
 

@@ -1,4 +1,4 @@
-/* Nonces for signed requests (base/proof.h). Each is valid for one request to this process,
+/* Nonces for signed requests (base/signature.h). Each is valid for one request to this process,
  * within NONCE_MS.
  *
  * A nonce consists of the time and an authentication code with a key of this process. So the node

@@ -3,7 +3,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "chat/event.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 
 static bool parse_wait(struct slice text, uint32_t *wait_ms)
 {
@@ -107,14 +107,14 @@ int api_query_parse(struct api_query *query, struct slice text, enum web_route r
     return ERR_FORMAT;
 }
 
-/* Parses the query. If it is invalid, answers and returns false. */
-bool api_query_read(struct exchange *exchange, const struct http_request *request,
+/* Parses the query. If it is invalid, responds and returns false. */
+bool api_query_read(struct request_context *ctx, const struct http_request *request,
                     struct api_query *query)
 {
-    const struct config *config = exchange->thread->config;
+    const struct config *config = ctx->thread->config;
     struct errmsg errmsg;
-    if (api_query_parse(query, request->query, exchange->route, &errmsg) != 0) {
-        exchange_error(exchange, 400, "bad_parameter", errmsg.text);
+    if (api_query_parse(query, request->query, ctx->route, &errmsg) != 0) {
+        context_error(ctx, 400, "bad_parameter", errmsg.text);
         return false;
     }
     /* Like a WebSocket, a long poll must pass the proxy's login again in time. */

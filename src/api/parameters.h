@@ -3,10 +3,10 @@
  * they may be misspelt.
  */
 #pragma once
-#include "api/exchange.h"
+#include "api/context.h"
 
 struct api_query {  /* of a GET under /api */
-    bool is_single; /* for one message, which is the answer itself */
+    bool is_single; /* for one message, which is the response itself */
     bool has_after, has_before;
     uint64_t after, before; /* numbers */
     uint32_t limit;
@@ -18,10 +18,10 @@ struct api_query {  /* of a GET under /api */
 
 enum { API_EVENTS_MAX = 10000, API_EVENTS_DEFAULT = 1000, API_MESSAGES_DEFAULT = 50 };
 
-/* Parses a query string. Returns 0, or ERR_FORMAT with a sentence for the client. */
+/* Parses a query string. Returns 0, or ERR_FORMAT with an error message for the client. */
 int api_query_parse(struct api_query *query, struct slice text, enum web_route route,
                     struct errmsg *errmsg);
 
-/* Parses the request's query. If it is invalid, answers and returns false. */
-bool api_query_read(struct exchange *exchange, const struct http_request *request,
+/* Parses the request's query. If it is invalid, responds and returns false. */
+bool api_query_read(struct request_context *ctx, const struct http_request *request,
                     struct api_query *query);

@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/chat.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 #include "pages/pages.h"
 
 enum { BODY_MAX = 1024 * 1024 };
@@ -27,17 +27,17 @@ static void add_room(struct buf *out, const struct overview_room *room)
     buf_add_char(out, '}');
 }
 
-void answer_rooms(struct exchange *exchange, const struct http_request *request,
+void handle_rooms(struct request_context *ctx, const struct http_request *request,
                   const struct route_match *match)
 {
     (void)match;
     struct buf body;
     if (request->query.len > 0) {
-        exchange_error(exchange, 400, "bad_parameter", "There are no parameters here.");
+        context_error(ctx, 400, "bad_parameter", "There are no parameters here.");
         return;
     }
-    if (access_is_old(exchange)) return;
-    const struct overview *overview = exchange->thread->overview;
+    if (access_is_old(ctx)) return;
+    const struct overview *overview = ctx->thread->overview;
     buf_init(&body, BODY_MAX);
     buf_add(&body, slice_of("{\"rooms\":["));
     for (size_t i = 0; i < overview->rooms_count; i++)
@@ -45,26 +45,26 @@ void answer_rooms(struct exchange *exchange, const struct http_request *request,
     buf_add(&body, slice_of("]"));
     json_add_u64(&body, "total", overview->rooms_total);
     buf_add(&body, slice_of("}\n"));
-    exchange_json(exchange, 200, buf_slice(&body));
+    context_json(ctx, 200, buf_slice(&body));
     buf_close(&body);
 }
 
-void answer_messages(struct exchange *exchange, const struct http_request *request,
+void handle_messages(struct request_context *ctx, const struct http_request *request,
                      const struct route_match *match)
 {
     struct slice room = match->values[0];
     struct api_query query;
     struct buf name;
-    if (exchange->method == HTTP_METHOD_POST) {
-        api_send(exchange, request, &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = room});
+    if (ctx->method == HTTP_METHOD_POST) {
+        api_send(ctx, request, &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = room});
         return;
     }
-    if (!api_query_read(exchange, request, &query) || access_is_old(exchange)) return;
+    if (!api_query_read(ctx, request, &query) || access_is_old(ctx)) return;
     buf_init(&name, ROOM_MAX);
     if (!text_room(&name, room) || pages_is_reserved(buf_slice(&name))) {
-        exchange_error(exchange, 404, "no_room", chat_refusal_sentence(CHAT_ROOM_INVALID));
+        context_error(ctx, 404, "no_room", chat_rejection_message(CHAT_ROOM_INVALID));
     } else {
-        messages_answer(exchange, buf_slice(&name), &query);
+        messages_respond(ctx, buf_slice(&name), &query);
     }
     buf_close(&name);
 }

@@ -1,7 +1,7 @@
 #include "api/routes.h"
 
 const struct route web_routes[ROUTE_NONE] = {
-#define WEB_ROUTE_ROW(id, pattern, methods, access, answer) \
+#define WEB_ROUTE_ROW(id, pattern, methods, access, response) \
     {(pattern), (methods), (id), (access) >= FOR_MONITORS},
     WEB_ROUTE_TABLE(WEB_ROUTE_ROW)
 #undef WEB_ROUTE_ROW

@@ -17,65 +17,64 @@ enum route_access {
     FOR_ALL,
     FOR_PROBES, /* also under a host name that is not ours: load balancers and monitors */
     /* If http.admin_listen is set, only that listener serves the following ones. */
-    FOR_MONITORS, /* everybody, but see exchange->sees_inside */
-    FOR_INSIDE,   /* see api/inside.h */
+    FOR_MONITORS, /* everybody, but see exchange->is_trusted */
+    FOR_TRUSTED,  /* see api/trusted_networks.h */
     FOR_ADMINS
 };
 
 /* id, pattern (also the label `route` in the metrics), methods, access, function */
-#define WEB_ROUTE_TABLE(X)                                                                    \
-    X(ROUTE_HOME, "/", ROUTE_READS, FOR_ALL, answer_page)                                     \
-    X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_ALL, answer_page)                           \
-    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_ALL, answer_form)                          \
-    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_ALL, answer_rooms_page)          \
-    X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, answer_asset)                      \
-    X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, answer_favicon)                    \
-    X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, answer_robots)                       \
-    X(ROUTE_SOCKET, "/live/websocket", ROUTE_READS, FOR_ALL, answer_socket)                   \
-    X(ROUTE_LIVEZ, "/livez", ROUTE_READS, FOR_PROBES, answer_livez)                           \
-    X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, answer_readyz)                        \
-    X(ROUTE_STATUS, "/status", ROUTE_READS, FOR_MONITORS, answer_status)                      \
-    X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_INSIDE, answer_metrics)                     \
-    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_ALL, answer_rooms)                      \
-    X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_ALL, answer_search)                   \
-    X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_ALL,   \
-      answer_messages)                                                                        \
-    X(ROUTE_HOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_ALL, answer_hook)              \
-    X(ROUTE_API_MESSAGE, "/api/rooms/:room/messages/:number",                                 \
-      ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_ALL, answer_message)                   \
-    X(ROUTE_API_REACTION, "/api/rooms/:room/messages/:number/reactions/:emoji",               \
-      ROUTE_PUTS | ROUTE_DELETES, FOR_ALL, answer_reaction)                                   \
-    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_ALL, answer_description)         \
-    X(ROUTE_API_EVENTS, "/api/events", ROUTE_READS, FOR_INSIDE, answer_events)                \
-    X(ROUTE_TRANSFER, "/api/cluster/transfer", ROUTE_WRITES, FOR_ADMINS, answer_change)       \
-    X(ROUTE_DRAIN, "/api/cluster/drain", ROUTE_WRITES, FOR_ADMINS, answer_drain)              \
-    X(ROUTE_MEMBERS, "/api/cluster/members", ROUTE_WRITES, FOR_ADMINS, answer_change)         \
-    X(ROUTE_MEMBER, "/api/cluster/members/:name", ROUTE_WRITES | ROUTE_DELETES, FOR_ADMINS,   \
-      answer_change)                                                                          \
-    X(ROUTE_PROGRAMS, "/api/cluster/programs", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS,        \
-      answer_programs)                                                                        \
-    X(ROUTE_PROGRAM, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, answer_change) \
-    X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,  \
-      answer_removal)                                                                         \
-    X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,       \
-      answer_webhook_skip)                                                                    \
-    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, answer_backup)            \
-    X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,          \
-      answer_change)                                                                          \
-    X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_ALL, answer_page)                       \
-    X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_ALL, answer_room)
+#define WEB_ROUTE_TABLE(X)                                                                      \
+    X(ROUTE_HOME, "/", ROUTE_READS, FOR_ALL, handle_page)                                       \
+    X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_ALL, handle_page)                             \
+    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_ALL, handle_form)                            \
+    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_ALL, handle_rooms_page)            \
+    X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                        \
+    X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_favicon)                      \
+    X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_robots)                         \
+    X(ROUTE_SOCKET, "/live/websocket", ROUTE_READS, FOR_ALL, handle_socket)                     \
+    X(ROUTE_LIVEZ, "/livez", ROUTE_READS, FOR_PROBES, handle_livez)                             \
+    X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, handle_readyz)                          \
+    X(ROUTE_STATUS, "/status", ROUTE_READS, FOR_MONITORS, handle_status)                        \
+    X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_TRUSTED, handle_metrics)                      \
+    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_ALL, handle_rooms)                        \
+    X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_ALL, handle_search)                     \
+    X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_ALL,     \
+      handle_messages)                                                                          \
+    X(ROUTE_WEBHOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_ALL, handle_webhook)          \
+    X(ROUTE_API_MESSAGE, "/api/rooms/:room/messages/:number",                                   \
+      ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_ALL, handle_message)                     \
+    X(ROUTE_API_REACTION, "/api/rooms/:room/messages/:number/reactions/:emoji",                 \
+      ROUTE_PUTS | ROUTE_DELETES, FOR_ALL, handle_reaction)                                     \
+    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_ALL, handle_description)           \
+    X(ROUTE_API_EVENTS, "/api/events", ROUTE_READS, FOR_TRUSTED, handle_events)                 \
+    X(ROUTE_TRANSFER, "/api/cluster/transfer", ROUTE_WRITES, FOR_ADMINS, handle_change)         \
+    X(ROUTE_DRAIN, "/api/cluster/drain", ROUTE_WRITES, FOR_ADMINS, handle_drain)                \
+    X(ROUTE_MEMBERS, "/api/cluster/members", ROUTE_WRITES, FOR_ADMINS, handle_change)           \
+    X(ROUTE_MEMBER, "/api/cluster/members/:name", ROUTE_WRITES | ROUTE_DELETES, FOR_ADMINS,     \
+      handle_change)                                                                            \
+    X(ROUTE_BOTS, "/api/cluster/programs", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_bots) \
+    X(ROUTE_BOT, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, handle_change)       \
+    X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,    \
+      handle_removal)                                                                           \
+    X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,         \
+      handle_webhook_skip)                                                                      \
+    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, handle_backup)              \
+    X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,            \
+      handle_change)                                                                            \
+    X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_ALL, handle_page)                         \
+    X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_ALL, handle_room)
 
-#define WEB_ROUTE_ENUM(id, pattern, methods, access, answer) id,
+#define WEB_ROUTE_ENUM(id, pattern, methods, access, handler) id,
 enum web_route { WEB_ROUTE_TABLE(WEB_ROUTE_ENUM) ROUTE_NONE, WEB_ROUTES };
 #undef WEB_ROUTE_ENUM
 
-struct exchange;
+struct request_context;
 
 /* Answers a request, now or later. `match` and `request` are only valid during the call. */
-typedef void answer_fn(struct exchange *exchange, const struct http_request *request,
-                       const struct route_match *match);
+typedef void route_handler(struct request_context *ctx, const struct http_request *request,
+                           const struct route_match *match);
 
-#define WEB_ROUTE_DECLARE(id, pattern, methods, access, answer) answer_fn answer;
+#define WEB_ROUTE_DECLARE(id, pattern, methods, access, handler) route_handler handler;
 WEB_ROUTE_TABLE(WEB_ROUTE_DECLARE)
 #undef WEB_ROUTE_DECLARE
 

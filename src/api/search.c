@@ -9,6 +9,8 @@
  * for SLICE_MS at a time on libuv's pool, so that others get their turn and no read of the store
  * stays open for long.
  */
+#include "pages/search.h"
+
 #include "api/access.h"
 #include "api/api.h"
 #include "api/site.h"
@@ -17,8 +19,7 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "chat/event_json.h"
-#include "node/web_thread.h"
-#include "pages/results.h"
+#include "node/worker/web_thread.h"
 #include "store/find.h"
 
 enum {
@@ -31,13 +32,13 @@ enum {
 };
 
 struct searching {
-    struct exchange *exchange;
+    struct request_context *ctx;
     struct search search;
     struct finding finding;
     uint64_t deadline_ns;
     uint64_t next;
     size_t found;
-    struct buf body; /* the answer so far: JSON or, for the page, HTML */
+    struct buf body; /* the response so far: JSON or, for the page, HTML */
     int status;
     /* for the page */
     bool is_page;
@@ -84,12 +85,12 @@ static void drop(struct searching *searching)
 
 static void finish_page(struct searching *searching)
 {
-    struct exchange *exchange = searching->exchange;
+    struct request_context *ctx = searching->ctx;
     results_end(&searching->body, buf_slice(&searching->words), searching->found, searching->next);
-    site_respond(exchange->api->site, exchange, 200, "Search", buf_slice(&searching->body));
+    site_respond(ctx->api->site, ctx, 200, "Search", buf_slice(&searching->body));
 }
 
-static void finish_for_program(struct searching *searching)
+static void finish_for_bot(struct searching *searching)
 {
     struct buf *body = &searching->body;
     buf_add(body, slice_of("]"));
@@ -98,17 +99,17 @@ static void finish_for_program(struct searching *searching)
     else
         json_add_u64(body, "next", searching->next);
     buf_add(body, slice_of("}\n"));
-    exchange_json(searching->exchange, 200, buf_slice(body));
+    context_json(searching->ctx, 200, buf_slice(body));
 }
 
-static void answer(struct searching *searching)
+static void respond(struct searching *searching)
 {
     if (searching->status != 0)
-        exchange_error(searching->exchange, 500, "unreadable", "The history could not be read.");
+        context_error(searching->ctx, 500, "unreadable", "The history could not be read.");
     else if (searching->is_page)
         finish_page(searching);
     else
-        finish_for_program(searching);
+        finish_for_bot(searching);
     drop(searching);
 }
 
@@ -119,9 +120,9 @@ static void on_slice(void *owner)
     struct searching *searching = owner;
     bool is_over = searching->status != 0 || searching->next == 0 ||
                    searching->finding.limit == 0 || clock_ns() >= searching->deadline_ns ||
-                   searching->exchange->conn == NULL;
+                   searching->ctx->conn == NULL;
     if (is_over)
-        answer(searching);
+        respond(searching);
     else
         search_on(searching);
 }
@@ -129,16 +130,16 @@ static void on_slice(void *owner)
 static void search_on(void *owner)
 {
     struct searching *searching = owner;
-    struct exchange *exchange = searching->exchange;
-    if (background_search(exchange->thread->background, exchange_address(exchange), read_slice,
-                          on_slice, searching) == 0)
+    struct request_context *ctx = searching->ctx;
+    if (background_search(ctx->thread->background, context_ip(ctx), read_slice, on_slice,
+                          searching) == 0)
         return;
     if (searching->next != 0) {
-        answer(searching); /* what it has; `next` goes on from there */
+        respond(searching); /* what it has; `next` goes on from there */
         return;
     }
-    exchange_retry_after(exchange, 503, "busy",
-                         "Too many requests are reading the history. Try again in a moment.", 1000);
+    context_retry_after(ctx, 503, "busy",
+                        "Too many requests are reading the history. Try again in a moment.", 1000);
     drop(searching);
 }
 
@@ -179,25 +180,25 @@ static const char *read_query(struct searching *searching, const struct http_req
     return NULL;
 }
 
-static struct searching *searching_new(struct exchange *exchange)
+static struct searching *searching_new(struct request_context *ctx)
 {
     struct searching *searching = mem_new(sizeof *searching);
-    searching->exchange = exchange;
+    searching->ctx = ctx;
     buf_init(&searching->body, BODY_MAX);
     buf_init(&searching->words, 2 * SEARCH_BYTES_MAX);
     return searching;
 }
 
-void answer_search(struct exchange *exchange, const struct http_request *request,
+void handle_search(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
     struct errmsg errmsg;
     (void)match;
-    if (access_is_old(exchange)) return;
-    struct searching *searching = searching_new(exchange);
+    if (access_is_old(ctx)) return;
+    struct searching *searching = searching_new(ctx);
     const char *wrong = read_query(searching, request, &errmsg);
     if (wrong != NULL) {
-        exchange_error(exchange, 400, "bad_parameter", wrong);
+        context_error(ctx, 400, "bad_parameter", wrong);
         drop(searching);
         return;
     }
@@ -205,14 +206,14 @@ void answer_search(struct exchange *exchange, const struct http_request *request
     search_on(searching);
 }
 
-static void search_for_page(struct exchange *exchange, const struct http_request *request)
+static void search_for_page(struct request_context *ctx, const struct http_request *request)
 {
     struct errmsg errmsg;
-    struct searching *searching = searching_new(exchange);
+    struct searching *searching = searching_new(ctx);
     const char *wrong = read_query(searching, request, &errmsg);
     bool is_asked = searching->words.len > 0; /* otherwise somebody has only opened the page */
     searching->is_page = true;
-    searching->search.zone = site_zone(exchange->api->site, request);
+    searching->search.zone = site_zone(ctx->api->site, request);
     searching->now_ms = clock_wall_ms();
     results_begin(&searching->body, buf_slice(&searching->words), is_asked ? wrong : NULL);
     if (wrong == NULL) {
@@ -220,14 +221,14 @@ static void search_for_page(struct exchange *exchange, const struct http_request
         return;
     }
     buf_reset(&searching->words); /* nothing was searched */
-    answer(searching);
+    respond(searching);
 }
 
-void answer_rooms_page(struct exchange *exchange, const struct http_request *request,
+void handle_rooms_page(struct request_context *ctx, const struct http_request *request,
                        const struct route_match *match)
 {
-    if (exchange->method == HTTP_METHOD_POST)
-        answer_form(exchange, request, match);
-    else if (!site_is_closed(exchange->api->site, exchange, request))
-        search_for_page(exchange, request);
+    if (ctx->method == HTTP_METHOD_POST)
+        handle_form(ctx, request, match);
+    else if (!site_is_closed(ctx->api->site, ctx, request))
+        search_for_page(ctx, request);
 }

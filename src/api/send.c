@@ -1,16 +1,16 @@
 #include "api/send.h"
 
 #include "api/access.h"
-#include "api/login.h"
-#include "api/programs_api.h"
-#include "api/refusal.h"
+#include "api/bots_api.h"
+#include "api/proxy_login.h"
+#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "node/commands.h"
-#include "node/web_thread.h"
+#include "node/worker/submit.h"
+#include "node/worker/web_thread.h"
 #include "pages/pages.h"
 
 enum { KNOWN_POLL_MS = 10, KNOWN_MAX_MS = 2000 };
@@ -74,46 +74,46 @@ int api_post_parse(struct api_post *post, enum event_kind kind, const struct jso
 }
 
 /* Only POST makes something that has an address of its own. */
-static bool is_post(const struct exchange *exchange)
+static bool is_post(const struct request_context *ctx)
 {
-    return exchange->method == HTTP_METHOD_POST;
+    return ctx->method == HTTP_METHOD_POST;
 }
 
-static void answer_sent(struct exchange *exchange, const struct answer *answer)
+static void respond_sent(struct request_context *ctx, const struct command_response *response)
 {
     struct buf body;
     buf_init(&body, 512);
     buf_add_char(&body, '{');
-    json_add_u64(&body, "number", answer->number);
-    if (answer->index != 0) {
-        json_add_u64(&body, "index", answer->index);
-        json_add_time(&body, "at", answer->at_ms);
+    json_add_u64(&body, "number", response->number);
+    if (response->index != 0) {
+        json_add_u64(&body, "index", response->index);
+        json_add_time(&body, "at", response->at_ms);
     } else {
         json_add_null(&body, "index");
         json_add_null(&body, "at");
     }
     buf_add(&body, slice_of("}\n"));
-    exchange_json(exchange, is_post(exchange) ? 201 : 200, buf_slice(&body));
+    context_json(ctx, is_post(ctx) ? 201 : 200, buf_slice(&body));
     buf_close(&body);
 }
 
 /* A message that was sent before but is not yet in the store. So far only its number is known. The
  * rest is read from the store some milliseconds later. */
 struct known {
-    struct exchange *exchange;
-    struct answer answer;
+    struct request_context *ctx;
+    struct command_response response;
     uint64_t deadline_ms;
 };
 
 static bool read_known(struct known *known)
 {
-    struct event_reader *reader = known->exchange->thread->reader;
+    struct event_reader *reader = known->ctx->thread->reader;
     struct event event;
     if (event_reader_begin(reader, NULL) != 0) return false;
-    bool found = event_reader_get(reader, known->answer.number, &event, NULL) == 0;
+    bool found = event_reader_get(reader, known->response.number, &event, NULL) == 0;
     if (found) {
-        known->answer.index = event.index;
-        known->answer.at_ms = event.at_ms;
+        known->response.index = event.index;
+        known->response.at_ms = event.at_ms;
     }
     event_reader_end(reader);
     return found;
@@ -122,61 +122,61 @@ static bool read_known(struct known *known)
 static void look_for_known(void *owner)
 {
     struct known *known = owner;
-    struct web_thread *thread = known->exchange->thread;
+    struct web_thread *thread = known->ctx->thread;
     bool is_over =
-        known->exchange->conn == NULL || thread->is_draining || clock_ms() >= known->deadline_ms;
+        known->ctx->conn == NULL || thread->is_draining || clock_ms() >= known->deadline_ms;
     if (!read_known(known) && !is_over) {
         background_later(thread->background, KNOWN_POLL_MS, look_for_known, known);
         return;
     }
-    answer_sent(known->exchange, &known->answer);
+    respond_sent(known->ctx, &known->response);
     mem_free(known);
 }
 
-static void answer_accepted(struct exchange *exchange, const struct answer *answer)
+static void respond_accepted(struct request_context *ctx, const struct command_response *response)
 {
-    if (answer->index != 0) {
-        answer_sent(exchange, answer);
+    if (response->index != 0) {
+        respond_sent(ctx, response);
         return;
     }
     struct known *known = mem_new(sizeof *known);
-    *known = (struct known){
-        .exchange = exchange, .answer = *answer, .deadline_ms = clock_ms() + KNOWN_MAX_MS};
+    *known =
+        (struct known){.ctx = ctx, .response = *response, .deadline_ms = clock_ms() + KNOWN_MAX_MS};
     look_for_known(known);
 }
 
-static void refuse(struct exchange *exchange, const struct send_message *command,
-                   enum chat_refusal refusal, uint32_t wait_ms)
+static void reject(struct request_context *ctx, const struct command *command,
+                   enum chat_rejection rejection, uint32_t wait_ms)
 {
-    struct errmsg sentence;
-    if (refusal != CHAT_TEXT_TOO_LONG) {
-        refusal_answer(exchange, refusal, wait_ms);
+    struct errmsg error_message;
+    if (rejection != CHAT_TEXT_TOO_LONG) {
+        rejection_respond(ctx, rejection, wait_ms);
         return;
     }
     if (command->kind == EVENT_ROOM_DESCRIBED)
-        errmsg_set(&sentence, "A description has at most %d characters.",
+        errmsg_set(&error_message, "A description has at most %d characters.",
                    (int)DESCRIPTION_CODE_POINTS_MAX);
     else
-        chat_explain_length(&sentence, command->text, exchange->thread->config->chat.message_max);
-    exchange_error(exchange, 422, chat_refusal_word(CHAT_TEXT_TOO_LONG), sentence.text);
+        chat_explain_length(&error_message, command->text, ctx->thread->config->chat.message_max);
+    context_error(ctx, 422, chat_rejection_code(CHAT_TEXT_TOO_LONG), error_message.text);
 }
 
-static void on_answer(void *owner, struct command_mail *mail)
+static void on_response(void *owner, struct command_msg *msg)
 {
-    struct exchange *exchange = owner;
-    switch (mail->answer.kind) {
-    case ANSWER_ACCEPTED: answer_accepted(exchange, &mail->answer); return;
-    case ANSWER_REFUSED:
-        refuse(exchange, &mail->request.command, mail->answer.refusal, mail->answer.wait_ms);
+    struct request_context *ctx = owner;
+    switch (msg->response.kind) {
+    case RESPONSE_ACCEPTED: respond_accepted(ctx, &msg->response); return;
+    case RESPONSE_REJECTED:
+        reject(ctx, &msg->request.command, msg->response.rejection, msg->response.wait_ms);
         return;
-    case ANSWER_UNKNOWN:
-    case ANSWER_SEARCH_AGAIN:
-        exchange_error(exchange, 504, "unknown",
-                       is_post(exchange)
-                           ? "It is not known whether the message was sent. Send it again with the "
-                             "same id to find out."
-                           : "It is not known whether this was done. Repeat it with the same id to "
-                             "find out.");
+    case RESPONSE_UNKNOWN:
+    case RESPONSE_SEARCH_AGAIN:
+        context_error(ctx, 504, "unknown",
+                      is_post(ctx)
+                          ? "It is not known whether the message was sent. Send it again with the "
+                            "same id to find out."
+                          : "It is not known whether this was done. Repeat it with the same id to "
+                            "find out.");
         return;
     }
 }
@@ -188,18 +188,18 @@ static void make_id(struct command_id *id)
     command_id_make(id, clock_wall_ms(), random);
 }
 
-static void send_on(struct exchange *exchange, const struct send_message *command,
-                    const struct api_target *target, bool is_program)
+static void send_on(struct request_context *ctx, const struct command *command,
+                    const struct api_target *target, bool is_bot)
 {
-    struct command_mail *mail = command_mail_new(exchange->thread, command);
-    mail->is_by_admin = target->is_by_admin;
-    mail->on_answer = on_answer;
-    mail->owner = exchange;
-    bool is_known = is_program || target->is_by_admin;
-    commands_send(exchange->thread, mail, is_known ? NULL : exchange->conn);
+    struct command_msg *msg = command_msg_new(ctx->thread, command);
+    msg->is_by_admin = target->is_by_admin;
+    msg->on_response = on_response;
+    msg->owner = ctx;
+    bool is_known = is_bot || target->is_by_admin;
+    commands_send(ctx->thread, msg, is_known ? NULL : ctx->conn);
 }
 
-static bool take_id(struct send_message *command, const struct api_post *post)
+static bool take_id(struct command *command, const struct api_post *post)
 {
     if (!post->has_id) {
         make_id(&command->id);
@@ -209,46 +209,45 @@ static bool take_id(struct send_message *command, const struct api_post *post)
     return command_id_from(&command->id, post->id);
 }
 
-static void take_post(struct exchange *exchange, const struct api_target *target,
+static void take_post(struct request_context *ctx, const struct api_target *target,
                       const struct api_post *post)
 {
     bool is_message = target->kind == EVENT_MESSAGE_SENT;
-    struct send_message command = {.kind = target->kind,
-                                   .about = is_message ? post->reply_to : target->about,
-                                   .text =
-                                       target->reaction.len > 0 ? target->reaction : post->text};
+    struct command command = {.kind = target->kind,
+                              .about = is_message ? post->reply_to : target->about,
+                              .text = target->reaction.len > 0 ? target->reaction : post->text};
     struct buf room_name, sender;
     if (!take_id(&command, post)) {
-        exchange_error(exchange, 400, "bad_id", "'id' must be a UUID or 1 to 64 bytes of text.");
+        context_error(ctx, 400, "bad_id", "'id' must be a UUID or 1 to 64 bytes of text.");
         return;
     }
     buf_init(&room_name, ROOM_MAX);
     buf_init(&sender, NAME_MAX_BYTES);
     if (!text_room(&room_name, target->room) || pages_is_reserved(buf_slice(&room_name))) {
-        refusal_answer(exchange, CHAT_ROOM_INVALID, 0);
+        rejection_respond(ctx, CHAT_ROOM_INVALID, 0);
     } else if (!text_name(&sender, post->sender)) {
-        refusal_answer(exchange, CHAT_NAME_INVALID, 0);
+        rejection_respond(ctx, CHAT_NAME_INVALID, 0);
     } else {
         command.room = buf_slice(&room_name);
         command.sender = buf_slice(&sender);
         sender_id_of_api(&command.sender_id, command.sender);
-        if (post->is_program)
-            sender_id_of_program(&command.sender_id, command.sender);
+        if (post->is_bot)
+            sender_id_of_bot(&command.sender_id, command.sender);
         else if (post->is_login)
             command.sender_id = post->person;
         else
-            command.address = address_number(conn_address(exchange->conn));
-        send_on(exchange, &command, target, post->is_program);
+            command.address = ip_number(conn_ip(ctx->conn));
+        send_on(ctx, &command, target, post->is_bot);
     }
     buf_close(&sender);
     buf_close(&room_name);
 }
 
-static void answer_bad_json(struct exchange *exchange, const struct errmsg *why)
+static void respond_bad_json(struct request_context *ctx, const struct errmsg *why)
 {
-    struct errmsg sentence;
-    errmsg_set(&sentence, "The body is invalid: %s.", why->text);
-    exchange_error(exchange, 400, "bad_json", sentence.text);
+    struct errmsg error_message;
+    errmsg_set(&error_message, "The body is invalid: %s.", why->text);
+    context_error(ctx, 400, "bad_json", error_message.text);
 }
 
 /* Without a token or a login, nobody can prove that a name is theirs. So everybody can add
@@ -261,69 +260,68 @@ static bool needs_token(const struct api_target *target)
 }
 
 /* Finds the sender. A program's name follows from its token, a person's from their login. If
- * something is wrong, answers and returns false. The caller owns `identity`, which may have the
+ * something is wrong, responds and returns false. The caller owns `identity`, which may have the
  * name. */
-static bool take_sender(struct exchange *exchange, const struct http_request *request,
+static bool take_sender(struct request_context *ctx, const struct http_request *request,
                         const struct api_target *target, struct api_post *post,
-                        struct identity *identity)
+                        struct session *session)
 {
-    struct slice program;
+    struct slice bot;
     struct errmsg errmsg;
     if (target->is_by_admin) {
         /* No program can have this name, because it contains a blank. */
         if (post->sender.at == NULL) post->sender = slice_of("an administrator");
         return true;
     }
-    if (!programs_api_sender(exchange, request, &program)) return false;
-    post->is_program = program.len > 0;
-    if (!post->is_program) {
-        enum login login = login_read(identity, exchange->thread->config, exchange->conn, request);
+    if (!bots_api_sender(ctx, request, &bot)) return false;
+    post->is_bot = bot.len > 0;
+    if (!post->is_bot) {
+        enum login login = login_read(session, ctx->thread->config, ctx->conn, request);
         if (login == LOGIN_INVALID) {
-            exchange_error(exchange, 400, "invalid_login",
-                           "The name that came with your login cannot be used here.");
+            context_error(ctx, 400, "invalid_login",
+                          "The name that came with your login cannot be used here.");
             return false;
         }
         post->is_login = login == LOGIN_KNOWN;
         if (post->is_login) {
-            post->sender = identity_name(identity);
-            post->person = identity->sender_id;
+            post->sender = session_name(session);
+            post->person = session->sender_id;
         }
     }
-    if (!post->is_program && !post->is_login && needs_token(target)) {
-        exchange_refuse(exchange, 401, "needs_token",
-                        "Only a program with a token can change or take back what it sent.",
-                        slice_of("WWW-Authenticate: Bearer\r\n"));
+    if (!post->is_bot && !post->is_login && needs_token(target)) {
+        context_reject(ctx, 401, "needs_token",
+                       "Only a program with a token can change or take back what it sent.",
+                       slice_of("WWW-Authenticate: Bearer\r\n"));
         return false;
     }
-    if (!post->is_program && post->sender.at == NULL) {
-        exchange_error(exchange, 400, "bad_body", "The body's member 'sender' is missing.");
+    if (!post->is_bot && post->sender.at == NULL) {
+        context_error(ctx, 400, "bad_body", "The body's member 'sender' is missing.");
         return false;
     }
-    if (post->is_program && post->sender.at != NULL && !slice_equal(post->sender, program)) {
-        errmsg_set(&errmsg, "This is the token of %.*s: leave 'sender' out.", (int)program.len,
-                   program.at);
-        exchange_error(exchange, 400, "bad_body", errmsg.text);
+    if (post->is_bot && post->sender.at != NULL && !slice_equal(post->sender, bot)) {
+        errmsg_set(&errmsg, "This is the token of %.*s: leave 'sender' out.", (int)bot.len, bot.at);
+        context_error(ctx, 400, "bad_body", errmsg.text);
         return false;
     }
-    if (post->is_program) post->sender = program;
+    if (post->is_bot) post->sender = bot;
     return true;
 }
 
-void api_send(struct exchange *exchange, const struct http_request *request,
+void api_send(struct request_context *ctx, const struct http_request *request,
               const struct api_target *target)
 {
     struct json *body = NULL;
     struct api_post post;
-    struct identity identity;
+    struct session session;
     struct errmsg errmsg;
     bool may_be_empty = event_kinds[target->kind].member == NULL && request->body.len == 0;
-    if (!access_may_change(exchange, request) || access_is_closed(exchange)) return;
+    if (!access_may_change(ctx, request) || access_is_closed(ctx)) return;
     if (json_parse(&body, may_be_empty ? slice_of("{}") : request->body, &errmsg) != 0) {
-        answer_bad_json(exchange, &errmsg);
+        respond_bad_json(ctx, &errmsg);
     } else if (api_post_parse(&post, target->kind, body, &errmsg) != 0) {
-        exchange_error(exchange, 400, "bad_body", errmsg.text);
-    } else if (take_sender(exchange, request, target, &post, &identity)) {
-        take_post(exchange, target, &post);
+        context_error(ctx, 400, "bad_body", errmsg.text);
+    } else if (take_sender(ctx, request, target, &post, &session)) {
+        take_post(ctx, target, &post);
     }
     json_free(body);
 }

@@ -1,15 +1,15 @@
 /* Sends the commands of programs: messages, edits, removals, reactions and descriptions of rooms.
  * Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the others.
  *
- * The answer is final (2xx, 404, 409, 410, 422), or nothing was done (400, 401, 403, 415, 429,
+ * The response is final (2xx, 404, 409, 410, 422), or nothing was done (400, 401, 403, 415, 429,
  * 503), or the result is unknown (504). In that case the client can send the same id again, as
  * often as it likes.
  *
- * Programs with a token (programs_api.h) and people with a login (login.h) need no sender. If a
+ * Bots (bots_api.h) and people with a login (proxy_login.h) need no sender. If a
  * login comes with another sender, the login counts.
  */
 #pragma once
-#include "api/exchange.h"
+#include "api/context.h"
 #include "chat/ids.h"
 #include "chat/kinds.h"
 
@@ -22,7 +22,7 @@ struct api_target { /* what follows from the method and the path */
 };
 
 /* Answers now or later. */
-void api_send(struct exchange *exchange, const struct http_request *request,
+void api_send(struct request_context *ctx, const struct http_request *request,
               const struct api_target *target);
 
 /* ---- for tests; pure ---- */
@@ -31,12 +31,12 @@ struct api_post { /* the slices point into the parsed body */
     struct slice sender, text, id;
     uint64_t reply_to; /* 0 = the message is not a reply */
     bool has_id;
-    bool is_program;         /* the sender has a program's token */
+    bool is_bot;             /* the sender has a program's token */
     bool is_login;           /* the sender has logged in at the proxy */
     struct sender_id person; /* of a login; their pages have the same one */
 };
 
 struct json;
-/* Returns 0, or ERR_FORMAT with a sentence for the client. */
+/* Returns 0, or ERR_FORMAT with an error message for the client. */
 int api_post_parse(struct api_post *post, enum event_kind kind, const struct json *body,
                    struct errmsg *errmsg);

@@ -1,12 +1,12 @@
 #include "api/site.h"
 
-#include "api/site_inside.h"
+#include "api/site_internal.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "node/older.h"
-#include "node/rooms.h"
-#include "node/viewers.h"
+#include "node/worker/history_page.h"
+#include "node/worker/rooms.h"
+#include "node/worker/viewers.h"
 #include "pages/pages.h"
 #include "pages/when.h"
 #include "web/assets.h"
@@ -14,9 +14,9 @@
 struct visit { /* a page being prepared; its room may have to be loaded first */
     struct room_waiter waiter;
     struct site *site;
-    struct exchange *exchange;
-    struct live_address address;
-    struct who who;
+    struct request_context *ctx;
+    struct live_route address;
+    struct cookie cookie;
     bool by_address; /* the browser used this node's IP address to open the page */
 };
 
@@ -52,15 +52,15 @@ bool site_is_secure(const struct site *site)
     return slice_starts(slice_from(config->http.public_url), slice_of("https:"));
 }
 
-void site_add_cookie(struct site *site, const struct who *who)
+void site_add_cookie(struct site *site, const struct cookie *cookie)
 {
-    who_add_cookie(&site->headers, &site->thread->keys, who, site_is_secure(site));
+    cookie_add(&site->headers, &site->thread->keys, cookie, site_is_secure(site));
 }
 
-bool site_is_programs(const struct site *site, struct slice name)
+bool site_is_bot_name(const struct site *site, struct slice name)
 {
     const struct report *report = site->thread->report;
-    return report != NULL && programs_reserve(&report->programs, name);
+    return report != NULL && bots_reserve(&report->bots, name);
 }
 
 /* ---- pages ---- */
@@ -92,7 +92,7 @@ static struct slice nodes_of(struct site *site, bool by_address)
     return buf_slice(&site->nodes);
 }
 
-static void respond_page(struct site *site, struct exchange *exchange, int status,
+static void respond_page(struct site *site, struct request_context *ctx, int status,
                          const struct frame *frame, const char *nonce)
 {
     buf_reset(&site->page);
@@ -103,14 +103,14 @@ static void respond_page(struct site *site, struct exchange *exchange, int statu
                                      "X-Content-Type-Options: nosniff\r\n"
                                      "Cache-Control: no-store\r\n"));
     if (site->page.overflowed || site->headers.overflowed) {
-        exchange_error(exchange, 500, "too_large", "The page became too large.");
+        context_error(ctx, 500, "too_large", "The page became too large.");
         return;
     }
     struct http_response response = {.status = status,
                                      .type = slice_of("text/html; charset=utf-8"),
                                      .headers = buf_slice(&site->headers),
                                      .body = buf_slice(&site->page)};
-    exchange_respond(exchange, &response);
+    context_respond(ctx, &response);
 }
 
 static struct frame frame_of(struct site *site, struct slice title, struct slice nodes)
@@ -122,22 +122,22 @@ static struct frame frame_of(struct site *site, struct slice title, struct slice
                           .content = buf_slice(&site->html)};
 }
 
-/* Answers with a page that is not live. */
-static void respond_plain(struct site *site, struct exchange *exchange, int status,
+/* Responds with a page that is not live. */
+static void respond_plain(struct site *site, struct request_context *ctx, int status,
                           struct slice title)
 {
     struct frame frame = frame_of(site, title, nodes_of(site, false));
-    respond_page(site, exchange, status, &frame, NULL);
+    respond_page(site, ctx, status, &frame, NULL);
 }
 
-/* Answers 503. A page reloads itself later; a form cannot be sent again like that. */
-static void respond_unavailable(struct site *site, struct exchange *exchange, struct slice path,
-                                struct slice sentence)
+/* Responds with 503. A page reloads itself later; a form cannot be sent again like that. */
+static void respond_unavailable(struct site *site, struct request_context *ctx, struct slice path,
+                                struct slice error_message)
 {
     struct buf words;
-    bool is_form = exchange->method == HTTP_METHOD_POST;
+    bool is_form = ctx->method == HTTP_METHOD_POST;
     buf_init(&words, 1024);
-    buf_add(&words, sentence);
+    buf_add(&words, error_message);
     buf_add(&words, is_form ? slice_of(" Nothing was sent: go back, and try again in a moment.")
                             : slice_of(" This page reloads by itself."));
     buf_reset(&site->html);
@@ -145,50 +145,50 @@ static void respond_unavailable(struct site *site, struct exchange *exchange, st
     buf_add(&site->headers, slice_of("Retry-After: 1\r\n"));
     if (!is_form) buf_add(&site->headers, slice_of("Refresh: 2\r\n"));
     pages_unavailable(&site->html, buf_slice(&words), site->thread->overview, path);
-    respond_plain(site, exchange, 503, slice_of("Unavailable"));
+    respond_plain(site, ctx, 503, slice_of("Unavailable"));
     buf_close(&words);
 }
 
-/* Answers and returns true if this node is not ready for new visitors. */
-bool site_is_closed(struct site *site, struct exchange *exchange,
+/* Responds and returns true if this node is not ready for new visitors. */
+bool site_is_closed(struct site *site, struct request_context *ctx,
                     const struct http_request *request)
 {
     const struct overview *overview = site->thread->overview;
-    struct buf sentence;
-    buf_init(&sentence, 512);
+    struct buf error_message;
+    buf_init(&error_message, 512);
     if (overview == NULL) {
-        buf_add(&sentence, slice_of("This node is starting."));
+        buf_add(&error_message, slice_of("This node is starting."));
     } else if (overview->door == OVERVIEW_GAP) {
-        buf_add(&sentence, slice_of("This node is catching up: "));
-        when_add_count(&sentence, overview->number);
-        buf_add(&sentence, slice_of(" of "));
-        when_add_count(&sentence, overview->goal);
-        buf_add(&sentence, slice_of(" messages."));
+        buf_add(&error_message, slice_of("This node is catching up: "));
+        when_add_count(&error_message, overview->number);
+        buf_add(&error_message, slice_of(" of "));
+        when_add_count(&error_message, overview->goal);
+        buf_add(&error_message, slice_of(" messages."));
     } else if (overview->door == OVERVIEW_JOINING) {
-        buf_add(&sentence, slice_of("This node is not a member of the cluster yet."));
+        buf_add(&error_message, slice_of("This node is not a member of the cluster yet."));
     }
-    bool closed = sentence.len > 0;
-    if (closed) respond_unavailable(site, exchange, request->path, buf_slice(&sentence));
-    buf_close(&sentence);
+    bool closed = error_message.len > 0;
+    if (closed) respond_unavailable(site, ctx, request->path, buf_slice(&error_message));
+    buf_close(&error_message);
     return closed;
 }
 
-void site_not_found(struct site *site, struct exchange *exchange,
+void site_not_found(struct site *site, struct request_context *ctx,
                     const struct http_request *request)
 {
     buf_reset(&site->html);
     buf_reset(&site->headers);
     pages_not_found(&site->html, request->path);
-    respond_plain(site, exchange, 404, slice_of("Not found"));
+    respond_plain(site, ctx, 404, slice_of("Not found"));
 }
 
-void site_respond(struct site *site, struct exchange *exchange, int status, const char *title,
+void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,
                   struct slice html)
 {
     buf_reset(&site->html);
     buf_reset(&site->headers);
     buf_add(&site->html, html);
-    respond_plain(site, exchange, status, slice_from(title));
+    respond_plain(site, ctx, status, slice_from(title));
 }
 
 struct zone site_zone(const struct site *site, const struct http_request *request)
@@ -202,8 +202,8 @@ struct zone site_zone(const struct site *site, const struct http_request *reques
     return (struct zone){.offset_minutes = (int16_t)config->ui.timezone_offset};
 }
 
-void site_refuse_login(struct site *site, struct exchange *exchange, int status,
-                       const char *sentence)
+void site_reject_login(struct site *site, struct request_context *ctx, int status,
+                       const char *error_message)
 {
     buf_reset(&site->html);
     buf_reset(&site->headers);
@@ -211,15 +211,15 @@ void site_refuse_login(struct site *site, struct exchange *exchange, int status,
                "<div class=\"app on-home\"><main class=\"main\"><div class=\"page\">"
                "<div class=\"narrow notice\"><h1>Your login</h1><p>%s</p>"
                "<p><a class=\"btn\" href=\"/\">All rooms</a></p></div></div></main></div>",
-               sentence);
-    respond_plain(site, exchange, status, slice_of("Your login"));
+               error_message);
+    respond_plain(site, ctx, status, slice_of("Your login"));
 }
 
-bool site_identify(struct site *site, struct exchange *exchange, const struct http_request *request,
-                   struct who *who)
+bool site_identify(struct site *site, struct request_context *ctx,
+                   const struct http_request *request, struct cookie *cookie)
 {
-    const char *problem = login_identify(who, exchange, request);
-    if (problem != NULL) site_refuse_login(site, exchange, 400, problem);
+    const char *problem = login_identify(cookie, ctx, request);
+    if (problem != NULL) site_reject_login(site, ctx, 400, problem);
     return problem == NULL;
 }
 
@@ -229,9 +229,9 @@ static void render_visit(struct visit *visit, struct topic *place)
     struct site *site = visit->site;
     struct rooms *rooms = site->thread->rooms;
     struct zone zone = site_zone(site, NULL);
-    const struct live_address *address = &visit->address;
+    const struct live_route *address = &visit->address;
     struct topic *topic = place != NULL ? place
-                          : address->view == &chat_view
+                          : address->view == &room_view
                               ? room_topic(rooms, visit->waiter.room, zone)
                           : address->view == &cluster_view ? rooms_cluster_topic(rooms, zone)
                                                            : rooms_home_topic(rooms, zone);
@@ -241,38 +241,38 @@ static void render_visit(struct visit *visit, struct topic *place)
 
     /* Complete the identity first. The page's nonce and those of later joins are
      * derived from it. */
-    visit->who.identity.issued_s = clock_wall_ms() / 1000;
-    visit->who.identity.node_len = (uint8_t)strlen(node);
-    memcpy(visit->who.identity.node, node, visit->who.identity.node_len);
-    pages_style_nonce(nonce, &visit->who.identity);
+    visit->cookie.session.issued_s = clock_wall_ms() / 1000;
+    visit->cookie.session.node_len = (uint8_t)strlen(node);
+    memcpy(visit->cookie.session.node, node, visit->cookie.session.node_len);
+    pages_style_nonce(nonce, &visit->cookie.session);
     buf_reset(&site->html);
     buf_reset(&site->title);
-    live_dead_render(viewers_host(site->thread->viewers), address, &visit->who.identity, topic,
+    live_dead_render(viewers_host(site->thread->viewers), address, &visit->cookie.session, topic,
                      zone, nonce, &site->html, &site->title);
 
     buf_reset(&site->headers);
-    if (visit->who.needs_cookie) site_add_cookie(site, &visit->who);
+    if (visit->cookie.needs_cookie) site_add_cookie(site, &visit->cookie);
 
     buf_init(&tokens, 2 * TOKEN_MAX);
-    token_add_csrf(&tokens, &site->thread->keys, visit->who.identity.csrf);
+    token_add_csrf(&tokens, &site->thread->keys, visit->cookie.session.csrf);
     size_t csrf_len = tokens.len;
-    token_add_session(&tokens, &site->thread->keys, &visit->who.identity);
+    token_add_session(&tokens, &site->thread->keys, &visit->cookie.session);
 
     struct frame frame = frame_of(site, buf_slice(&site->title), nodes_of(site, visit->by_address));
     frame.csrf = slice_first(buf_slice(&tokens), csrf_len);
     frame.session = slice_skip(buf_slice(&tokens), csrf_len);
-    respond_page(site, visit->exchange, 200, &frame, nonce);
+    respond_page(site, visit->ctx, 200, &frame, nonce);
     buf_close(&tokens);
 }
 
 /* The request is already freed. */
-static void refuse_visit(struct visit *visit)
+static void reject_visit(struct visit *visit)
 {
     struct buf path;
     buf_init(&path, HTTP_LINE_MAX);
     buf_add_char(&path, '/');
     text_escape_url(&path, slice_make(visit->address.room, visit->address.room_len));
-    respond_unavailable(visit->site, visit->exchange, buf_slice(&path),
+    respond_unavailable(visit->site, visit->ctx, buf_slice(&path),
                         slice_of("This room cannot be loaded at the moment."));
     buf_close(&path);
 }
@@ -288,39 +288,39 @@ static void finish_visit(struct visit *visit)
 enum { PLACE_AHEAD = 11 }; /* that message and ten later ones: it is in sight without scrolling */
 
 struct place {
-    struct older older;
+    struct history_page page;
     struct visit *visit;
 };
 
 static void respond_no_message(const struct visit *visit)
 {
     struct site *site = visit->site;
-    const struct live_address *address = &visit->address;
+    const struct live_route *address = &visit->address;
     buf_reset(&site->html);
     buf_reset(&site->headers);
     pages_no_message(&site->html, slice_make(address->room, address->room_len), address->number);
-    respond_plain(site, visit->exchange, 404, slice_of("No such message"));
+    respond_plain(site, visit->ctx, 404, slice_of("No such message"));
 }
 
-static bool has_message(const struct older *older)
+static bool has_message(const struct history_page *page)
 {
-    for (size_t i = 0; i < older->count; i++)
-        if (older->messages[i].event.number == older->number) return true;
+    for (size_t i = 0; i < page->count; i++)
+        if (page->messages[i].event.number == page->number) return true;
     return false;
 }
 
-static void on_place_read(struct older *older)
+static void on_place_read(struct history_page *page)
 {
-    struct place *place = (struct place *)older; /* `older` is the first member */
+    struct place *place = (struct place *)page; /* `older` is the first member */
     struct visit *visit = place->visit;
     struct site *site = visit->site;
-    if (older->is_busy) {
-        refuse_visit(visit);
-    } else if (!has_message(older)) {
+    if (page->is_busy) {
+        reject_visit(visit);
+    } else if (!has_message(page)) {
         respond_no_message(visit);
     } else {
         struct topic *topic = rooms_place_new(site->thread->rooms, visit->waiter.room,
-                                              site_zone(site, NULL), older->messages, older->count);
+                                              site_zone(site, NULL), page->messages, page->count);
         render_visit(visit, topic);
         rooms_place_free(topic);
     }
@@ -330,17 +330,17 @@ static void on_place_read(struct older *older)
 
 static void read_place(struct visit *visit)
 {
-    const struct live_address *address = &visit->address;
+    const struct live_route *address = &visit->address;
     struct place *place = mem_new(sizeof *place);
-    *place = (struct place){.older = {.thread = visit->site->thread,
-                                      .room_len = address->room_len,
-                                      .number = address->number,
-                                      .ahead = PLACE_AHEAD,
-                                      .address = exchange_address(visit->exchange),
-                                      .on_read = on_place_read},
+    *place = (struct place){.page = {.thread = visit->site->thread,
+                                     .room_len = address->room_len,
+                                     .number = address->number,
+                                     .ahead = PLACE_AHEAD,
+                                     .address = context_ip(visit->ctx),
+                                     .on_read = on_place_read},
                             .visit = visit};
-    memcpy(place->older.room, address->room, address->room_len);
-    older_read(&place->older, room_tail_of(visit->waiter.room));
+    memcpy(place->page.room, address->room, address->room_len);
+    history_page_read(&place->page, room_recent(visit->waiter.room));
 }
 
 static void on_visit_ready(struct room_waiter *waiter, int status)
@@ -353,18 +353,18 @@ static void on_visit_ready(struct room_waiter *waiter, int status)
     if (status == 0)
         render_visit(visit, NULL);
     else
-        refuse_visit(visit);
+        reject_visit(visit);
     finish_visit(visit);
 }
 
-static void respond_moved(struct site *site, struct exchange *exchange, struct slice to)
+static void respond_moved(struct site *site, struct request_context *ctx, struct slice to)
 {
     buf_reset(&site->headers);
     buf_add(&site->headers, slice_of("Location: "));
     buf_add(&site->headers, to);
     buf_add(&site->headers, slice_of("\r\n"));
     struct http_response response = {.status = 301, .headers = buf_slice(&site->headers)};
-    exchange_respond(exchange, &response);
+    context_respond(ctx, &response);
 }
 
 static void open_room(struct visit *visit)
@@ -380,7 +380,7 @@ static void on_barrier(void *owner, int status)
         open_room(visit);
         return;
     }
-    refuse_visit(visit);
+    reject_visit(visit);
     mem_free(visit);
 }
 
@@ -388,49 +388,49 @@ static void begin_visit(void *owner)
 {
     struct visit *visit = owner;
     struct web_thread *thread = visit->site->thread;
-    if (visit->address.view != &chat_view)
+    if (visit->address.view != &room_view)
         on_visit_ready(&visit->waiter, 0);
     else if (visit->address.number > thread->applied) /* another node may have that message */
-        web_thread_mail_barrier(thread, on_barrier, visit);
+        web_thread_barrier(thread, on_barrier, visit);
     else
         open_room(visit);
 }
 
-void answer_page(struct exchange *exchange, const struct http_request *request,
+void handle_page(struct request_context *ctx, const struct http_request *request,
                  const struct route_match *match)
 {
-    struct site *site = exchange->api->site;
+    struct site *site = ctx->api->site;
     (void)match;
-    struct live_address address = {0};
+    struct live_route address = {0};
     buf_reset(&site->text);
     enum live_find found = pages_find(request->target, &address, &site->text);
     if (found == LIVE_ELSEWHERE) {
-        respond_moved(site, exchange, buf_slice(&site->text));
+        respond_moved(site, ctx, buf_slice(&site->text));
         return;
     }
     if (found == LIVE_NOWHERE) {
-        site_not_found(site, exchange, request);
+        site_not_found(site, ctx, request);
         return;
     }
     if (site->thread->is_draining) {
-        respond_unavailable(site, exchange, request->path, slice_of("This node is stopping."));
+        respond_unavailable(site, ctx, request->path, slice_of("This node is stopping."));
         return;
     }
-    if (site_is_closed(site, exchange, request)) return;
+    if (site_is_closed(site, ctx, request)) return;
 
-    struct who who;
-    if (!site_identify(site, exchange, request, &who)) return;
+    struct cookie cookie;
+    if (!site_identify(site, ctx, request, &cookie)) return;
     struct sockaddr_storage there, here;
     struct visit *visit = mem_new(sizeof *visit);
     *visit = (struct visit){.site = site,
-                            .exchange = exchange,
+                            .ctx = ctx,
                             .address = address,
-                            .who = who,
+                            .cookie = cookie,
                             .waiter.on_ready = on_visit_ready};
-    visit->by_address = conn_ends(exchange->conn, &there, &here) &&
+    visit->by_address = conn_ends(ctx->conn, &there, &here) &&
                         origin_host_is_address(request->host, (const struct sockaddr *)&here);
     /* If a program has taken this person's name since, the page asks for another one. */
-    if (site_is_programs(site, identity_name(&visit->who.identity)))
-        visit->who.identity.name_len = 0;
-    login_take_reads(site->thread, &visit->who, begin_visit, visit);
+    if (site_is_bot_name(site, session_name(&visit->cookie.session)))
+        visit->cookie.session.name_len = 0;
+    login_take_markers(site->thread, &visit->cookie, begin_visit, visit);
 }

@@ -1,12 +1,12 @@
 /* The website: the pages, the forms that work without JavaScript, and the upgrade to a WebSocket.
  *
- * The site identifies a person by their login at a proxy (api/login.h), or else by the browser's
- * cookie (live/token.h). A browser without a valid one gets a new identity. Forms need a CSRF token
- * that matches the identity, or get 403. The upgrade ignores the cookie: it checks the origin, the
- * CSRF token and the login, and the join then says who the reader is.
+ * The site identifies a person by their login at a proxy (api/proxy_login.h), or else by the
+ * browser's cookie (live/token.h). A browser without a valid one gets a new identity. Forms need a
+ * CSRF token that matches the identity, or get 403. The upgrade ignores the cookie: it checks the
+ * origin, the CSRF token and the login, and the join then says who the reader is.
  */
 #pragma once
-#include "api/exchange.h"
+#include "api/context.h"
 #include "base/zone.h"
 
 struct site; /* of one web thread */
@@ -14,15 +14,15 @@ struct site; /* of one web thread */
 struct site *site_new(struct api *api);
 void site_free(struct site *site);
 
-/* Answers 404 with a page. */
-void site_not_found(struct site *site, struct exchange *exchange,
+/* Responds with 404 with a page. */
+void site_not_found(struct site *site, struct request_context *ctx,
                     const struct http_request *request);
 
-/* Answers with a page that is not live. `html`: the content of its body. */
-void site_respond(struct site *site, struct exchange *exchange, int status, const char *title,
+/* Responds with a page that is not live. `html`: the content of its body. */
+void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,
                   struct slice html);
-/* Answers and returns true if this node is not ready for new visitors. */
-bool site_is_closed(struct site *site, struct exchange *exchange,
+/* Responds and returns true if this node is not ready for new visitors. */
+bool site_is_closed(struct site *site, struct request_context *ctx,
                     const struct http_request *request);
 /* The time zone for pages that are not live: that of the reader, which our script has put into a
  * cookie, or else `ui.timezone`. Without `request` always the latter. */

@@ -36,7 +36,7 @@ static bool has_icons(const struct json *block)
 static void add_parts(struct slack_text *text, const struct json *block, const struct json *parts,
                       unsigned depth)
 {
-    /* The parts of a sentence have their own blanks. */
+    /* The parts of an error message have their own blanks. */
     bool is_sentence = slice_starts(member(block, "type"), slice_of("rich_text_"));
     bool skips_images = has_icons(block);
     for (size_t i = 0; i < json_count(parts); i++) {

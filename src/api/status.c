@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
-#include "cluster/outlook.h"
+#include "cluster/health/quorum.h"
 #include "node/health.h"
 #include "node/readiness.h"
 
@@ -83,19 +83,19 @@ static const char *own_role(const struct cluster_status *cluster)
     return stands_by ? "standby" : state_word(cluster, self);
 }
 
-/* Adds the overview's sentence. While the node has no cluster yet, the sentence contains reasons
- * that only some readers may see. */
-static void add_sentence(struct buf *out, const struct report *report,
-                         const struct status_view *view)
+/* Adds the overview's sentence. While the node has no cluster yet, the error message contains
+ * reasons that only some readers may see. */
+static void add_summary(struct buf *out, const struct report *report,
+                        const struct status_view *view)
 {
     const struct cluster_status *cluster = &report->cluster;
-    char whole[HEALTH_SENTENCE_MAX];
-    const char *sentence = overview_of(report->overview)->sentence;
-    if (view->has_inside && (cluster->is_forming || cluster->is_joining)) {
-        health_sentence(whole, cluster, true);
-        sentence = whole;
+    char whole[HEALTH_SUMMARY_MAX];
+    const char *summary = overview_of(report->overview)->summary;
+    if (view->is_trusted && (cluster->is_forming || cluster->is_joining)) {
+        health_summary(whole, cluster, true);
+        summary = whole;
     }
-    json_add_text(out, "sentence", slice_from(sentence));
+    json_add_text(out, "sentence", slice_from(summary));
 }
 
 static void add_cluster(struct buf *out, const struct report *report,
@@ -106,15 +106,15 @@ static void add_cluster(struct buf *out, const struct report *report,
     open_object(out, "cluster");
     json_add_text(out, "name", slice_from(report->cluster_name));
     json_add_text(out, "health", slice_from(health_words[overview->health]));
-    add_sentence(out, report, view);
+    add_summary(out, report, view);
     add_word_or_null(out, "leader", cluster->leader);
     json_add_u64(out, "term", cluster->term);
     json_add_u64(out, "voters", cluster->voters);
     json_add_u64(out, "voters_up", cluster->voters_up);
-    json_add_u64(out, "may_fail", outlook_of(cluster).may_fail);
+    json_add_u64(out, "may_fail", quorum_of(cluster).may_fail);
     json_add_u64(out, "leader_changes", cluster->leader_changes);
     add_word_or_null(out, "waiting_for", cluster->is_forming ? cluster->waiting_for : NULL);
-    bool has_reason = cluster->is_forming && view->has_inside;
+    bool has_reason = cluster->is_forming && view->is_trusted;
     add_word_or_null(out, "waiting_reason", has_reason ? cluster->waiting_reason : NULL);
     json_add_u64(out, "history_copies", cluster->history_copies);
     json_add_bool(out, "changing", cluster->is_changing);
@@ -135,15 +135,15 @@ static void add_joining(struct buf *out, const struct cluster_status *cluster,
                         const struct status_view *view)
 {
     if (cluster->is_joining)
-        json_add_text(out, "joining", slice_from(readiness_joining(cluster, view->has_inside)));
+        json_add_text(out, "joining", slice_from(readiness_joining(cluster, view->is_trusted)));
     else
         json_add_null(out, "joining");
 }
 
-static void add_inside(struct buf *out, const char *key, const struct status_view *view,
-                       const char *word)
+static void add_private(struct buf *out, const char *key, const struct status_view *view,
+                        const char *word)
 {
-    if (view->has_inside)
+    if (view->is_trusted)
         json_add_text(out, key, slice_from(word));
     else
         json_add_null(out, key);
@@ -158,9 +158,9 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     json_add_text(out, "name", slice_from(report->name));
     json_add_text(out, "id", buf_slice(&id));
     json_add_text(out, "role", slice_from(own_role(&report->cluster)));
-    add_inside(out, "version", view, view->version);
-    add_inside(out, "commit", view, view->commit);
-    add_u64_or_null(out, "pid", view->has_inside, (uint64_t)report->pid);
+    add_private(out, "version", view, view->version);
+    add_private(out, "commit", view, view->commit);
+    add_u64_or_null(out, "pid", view->is_trusted, (uint64_t)report->pid);
     add_second(out, "started_at", report->started_at_ms);
     json_add_u64(out, "uptime_seconds", report->uptime_ms / 1000);
     json_add_bool(out, "draining", report->draining);
@@ -169,8 +169,8 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     json_add_bool(out, "map_full", report->cluster.is_map_full);
     add_joining(out, &report->cluster, view);
     json_add_text(out, "http", slice_from(report->http));
-    add_inside(out, "address", view, report->address);
-    add_inside(out, "data_dir", view, report->data_dir);
+    add_private(out, "address", view, report->address);
+    add_private(out, "data_dir", view, report->data_dir);
     buf_add_char(out, '}');
     buf_close(&id);
 }
@@ -221,7 +221,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     bool is_up = member->state != MEMBER_AWAY, known = member->known || member->is_self;
     open_object(out, NULL);
     json_add_text(out, "name", slice_from(member->name));
-    add_inside(out, "address", view, member->address);
+    add_private(out, "address", view, member->address);
     add_word_or_null(out, "http", member->http);
     json_add_text(out, "role", slice_from(member->is_voter ? "voter" : "standby"));
     json_add_text(out, "state", slice_from(state_word(cluster, member)));
@@ -232,7 +232,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     MEMBER_FIGURES(ADD_FIGURE)
 #undef ADD_FIGURE
     json_add_double(out, "rtt_ms", is_up && !member->is_self ? member->rtt_ms : (double)NAN, 3);
-    add_word_or_null(out, "version", view->has_inside ? member->version : NULL);
+    add_word_or_null(out, "version", view->is_trusted ? member->version : NULL);
     json_add_bool(out, "disk_full", member->is_disk_full);
     json_add_bool(out, "disk_slow", member->is_disk_slow);
     json_add_bool(out, "map_low", member->is_map_low);
@@ -338,37 +338,38 @@ static void add_happened(struct buf *out, const struct report *report)
 }
 
 /* How far the outgoing webhooks are; only for readers who may see it. */
-static void add_hooks(struct buf *out, const struct report *report, const struct status_view *view)
+static void add_webhooks(struct buf *out, const struct report *report,
+                         const struct status_view *view)
 {
     json_add_key(out, "hooks");
     buf_add_char(out, '[');
-    for (size_t i = 0; i < report->webhooks_count && view->has_inside; i++) {
-        const struct webhook_status *hook = &report->webhooks[i];
-        uint64_t number = hook->next > 0 ? hook->next - 1 : 0;
+    for (size_t i = 0; i < report->webhooks_count && view->is_trusted; i++) {
+        const struct webhook_status *webhook = &report->webhooks[i];
+        uint64_t number = webhook->next > 0 ? webhook->next - 1 : 0;
         open_object(out, NULL);
-        json_add_text(out, "name", slice_from(hook->name));
-        add_u64_or_null(out, "number", hook->next > 0, number);
-        add_u64_or_null(out, "behind", hook->next > 0,
+        json_add_text(out, "name", slice_from(webhook->name));
+        add_u64_or_null(out, "number", webhook->next > 0, number);
+        add_u64_or_null(out, "behind", webhook->next > 0,
                         report->events > number ? report->events - number : 0);
-        json_add_bool(out, "stuck", hook->is_stuck);
-        add_word_or_null(out, "problem", hook->problem.text);
+        json_add_bool(out, "stuck", webhook->is_stuck);
+        add_word_or_null(out, "problem", webhook->problem.text);
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
 }
 
-static void add_refused_webhooks(struct buf *out, const struct web_counters *web,
-                                 const struct status_view *view)
+static void add_rejected_webhooks(struct buf *out, const struct web_counters *web,
+                                  const struct status_view *view)
 {
     json_add_key(out, "refused_webhooks");
     buf_add_char(out, '[');
-    for (size_t i = 0; i < web->refusals_used && view->has_inside; i++) {
-        const struct bot_refusals *refusals = &web->refusals[i];
+    for (size_t i = 0; i < web->rejections_used && view->is_trusted; i++) {
+        const struct bot_rejections *rejections = &web->rejections[i];
         open_object(out, NULL);
-        json_add_text(out, "bot", slice_from(refusals->bot));
-        json_add_u64(out, "count", refusals->count);
-        add_second(out, "last_at", refusals->last_at_ms);
-        json_add_text(out, "last_error", slice_from(refusals->last_cause));
+        json_add_text(out, "bot", slice_from(rejections->bot));
+        json_add_u64(out, "count", rejections->count);
+        add_second(out, "last_at", rejections->last_at_ms);
+        json_add_text(out, "last_error", slice_from(rejections->last_cause));
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
@@ -384,8 +385,8 @@ void status_write(struct buf *out, const struct report *report, const struct sta
     add_members(out, &report->cluster, view);
     add_figures(out, report);
     add_happened(out, report);
-    add_hooks(out, report, view);
-    add_refused_webhooks(out, &report->web, view);
+    add_webhooks(out, report, view);
+    add_rejected_webhooks(out, &report->web, view);
     buf_add_char(out, '}');
 }
 

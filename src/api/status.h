@@ -9,9 +9,9 @@ enum { STATUS_MAX = 256 * 1024 };
 
 struct status_view {
     const char *version, *commit;
-    /* The client may read internal details (inside.h). If not, addresses, paths, versions and the
-     * process are null. */
-    bool has_inside;
+    /* The client may read internal details (trusted_networks.h). If not, addresses, paths, versions
+     * and the process are null. */
+    bool is_trusted;
 };
 
 void status_write(struct buf *out, const struct report *report, const struct status_view *view);

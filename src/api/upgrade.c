@@ -1,41 +1,40 @@
 /* Upgrades from HTTP to a WebSocket. */
-#include "api/site_inside.h"
+#include "api/site_internal.h"
 #include "base/log.h"
-#include "node/viewers.h"
+#include "node/worker/viewers.h"
 
 enum { BACKLOG_MAX_MS = 3000 };
 
-void answer_socket(struct exchange *exchange, const struct http_request *request,
+void handle_socket(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
-    struct site *site = exchange->api->site;
+    struct site *site = ctx->api->site;
     (void)match;
     static const char upgrade[] = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
-    struct errmsg sentence;
+    struct errmsg error_message;
     buf_reset(&site->text);
     if (!http_query_get(request, "origin", &site->text)) {
-        exchange_respond(
-            exchange,
-            &(struct http_response){.status = 426,
-                                    .type = slice_of("application/json"),
-                                    .headers = slice_from(upgrade),
-                                    .body = slice_of("{\"error\":\"upgrade_required\",\"message\":"
-                                                     "\"This address is for WebSockets.\"}\n")});
+        context_respond(ctx, &(struct http_response){
+                                 .status = 426,
+                                 .type = slice_of("application/json"),
+                                 .headers = slice_from(upgrade),
+                                 .body = slice_of("{\"error\":\"upgrade_required\",\"message\":"
+                                                  "\"This address is for WebSockets.\"}\n")});
         return;
     }
     if (access_allows(site->api, request, buf_slice(&site->text))) {
-        exchange_respond(exchange, &(struct http_response){.status = 204});
+        context_respond(ctx, &(struct http_response){.status = 204});
         return;
     }
-    errmsg_set(&sentence,
+    errmsg_set(&error_message,
                "The server does not know the address that you opened, so this page cannot connect. "
                "Open %s instead, or ask the administrator to add the address to allowed_origins.",
                site->thread->config->http.public_url);
-    exchange_error(exchange, 403, "foreign_origin", sentence.text);
+    context_error(ctx, 403, "foreign_origin", error_message.text);
 }
 
 /* Logs why an upgrade failed, because browsers do not tell the page or the user. */
-static void log_refused(const struct http_request *request, struct slice origin)
+static void log_rejected(const struct http_request *request, struct slice origin)
 {
     char page[URL_MAX], host[URL_MAX];
     if (origin.len == 0) return; /* a program, not a browser */
@@ -53,7 +52,7 @@ int site_upgrade(struct site *site, const struct conn *conn, const struct http_r
     if (!http_query_get(request, "vsn", &site->text) || !slice_is(buf_slice(&site->text), "2.0.0"))
         return 400;
     if (!access_allows(site->api, request, origin)) {
-        log_refused(request, origin);
+        log_rejected(request, origin);
         return 403;
     }
     buf_reset(&site->text);

@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 
 static const struct webhook_status *find_webhook(const struct report *report, struct slice name)
 {
@@ -14,44 +14,44 @@ static const struct webhook_status *find_webhook(const struct report *report, st
     return NULL;
 }
 
-static void skip(struct exchange *exchange, const struct webhook_status *webhook, uint64_t number)
+static void skip(struct request_context *ctx, const struct webhook_status *webhook, uint64_t number)
 {
-    struct webhook_skip_mail *mail = mem_new(sizeof *mail);
-    *mail = (struct webhook_skip_mail){.mail.kind = MAIL_WEBHOOK_SKIP, .number = number};
-    memcpy(mail->name, webhook->name, sizeof mail->name);
-    web_thread_mail_domain(exchange->thread, &mail->mail);
+    struct webhook_skip_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct webhook_skip_msg){.msg.kind = MSG_WEBHOOK_SKIP, .number = number};
+    memcpy(msg->name, webhook->name, sizeof msg->name);
+    web_thread_to_domain(ctx->thread, &msg->msg);
     log_info("an administrator skips events of a webhook", "name=%s number=%" PRIu64, webhook->name,
              number);
-    exchange_json(exchange, 202, slice_of("{\"skipping\":true}\n"));
+    context_json(ctx, 202, slice_of("{\"skipping\":true}\n"));
 }
 
-void answer_webhook_skip(struct exchange *exchange, const struct http_request *request,
+void handle_webhook_skip(struct request_context *ctx, const struct http_request *request,
                          const struct route_match *match)
 {
-    const struct report *report = exchange->thread->report;
+    const struct report *report = ctx->thread->report;
     struct json *body;
-    struct errmsg sentence;
+    struct errmsg error_message;
     int64_t number = 0;
     if (report == NULL) {
-        exchange_starting(exchange);
+        context_starting(ctx);
         return;
     }
-    if (!admin_body_read(exchange, request, &body)) return;
+    if (!admin_body_read(ctx, request, &body)) return;
     bool is_valid = json_count(body) == 1 && json_to_i64(json_get(body, "number"), &number);
     json_free(body);
 
     const struct webhook_status *webhook = find_webhook(report, match->values[0]);
     if (!is_valid || number < 1) {
-        exchange_error(exchange, 400, "bad_body",
-                       "The body must be {\"number\":N}, with the last event to skip.");
+        context_error(ctx, 400, "bad_body",
+                      "The body must be {\"number\":N}, with the last event to skip.");
     } else if (webhook == NULL) {
-        exchange_error(exchange, 404, "no_webhook",
-                       "This node's hooks_file has no webhook with that name.");
+        context_error(ctx, 404, "no_webhook",
+                      "This node's hooks_file has no webhook with that name.");
     } else if ((uint64_t)number > report->events) {
-        errmsg_set(&sentence, "There is no event %" PRId64 " yet. The newest is %" PRIu64 ".",
+        errmsg_set(&error_message, "There is no event %" PRId64 " yet. The newest is %" PRIu64 ".",
                    number, report->events);
-        exchange_error(exchange, 409, "no_event", sentence.text);
+        context_error(ctx, 409, "no_event", error_message.text);
     } else {
-        skip(exchange, webhook, (uint64_t)number);
+        skip(ctx, webhook, (uint64_t)number);
     }
 }

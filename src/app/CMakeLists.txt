@@ -1,4 +1,4 @@
-livetea_floor(app SOURCES config_commands.c serve.c
+livetea_layer(app SOURCES config_commands.c serve.c
     BELOW api node offline config pages live web cli cluster store chat base)
 
 add_executable(livetea main.c program.c)

@@ -15,7 +15,7 @@
 #include "base/version.h"
 #include "config/admin.h"
 #include "config/settings.h"
-#include "node/background.h"
+#include "node/worker/background.h"
 
 enum { TEXT_MAX = 256 * 1024, FDS_RESERVE = 256 + LINK_HALF_OPEN_MAX };
 
@@ -144,7 +144,7 @@ static int start(const struct cli *cli, struct config *config, struct buf *warni
             errno == ENOSPC || errno == EDQUOT; /* temporary, so another start may succeed */
         fprintf(cli->err, "[log] file = %s: cannot be opened: %s\n", config->log.file,
                 strerror(errno));
-        return is_full ? CLI_REFUSED : CLI_USAGE;
+        return is_full ? CLI_REJECTED : CLI_USAGE;
     }
     log_warnings(warnings);
     fit_connections(config);
@@ -293,7 +293,7 @@ int cli_tokens_read(const struct cli *cli, const char *secret_file, const char *
     *tokens = (struct cli_tokens){.count = secret.count};
     snprintf(tokens->from, sizeof tokens->from, "%s", path);
     for (size_t i = 0; i < secret.count; i++) {
-        proof_key(tokens->keys[i], secret_slice(&secret, i));
+        signature_key(tokens->keys[i], secret_slice(&secret, i));
         admin_token(tokens->text[i], secret_slice(&secret, i));
     }
     crypto_forget(&secret, sizeof secret);

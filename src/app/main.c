@@ -18,7 +18,7 @@ static bool fill_standard_streams(void)
 
 int main(int argc, char **argv)
 {
-    if (!fill_standard_streams()) return CLI_REFUSED;
+    if (!fill_standard_streams()) return CLI_REJECTED;
     struct cli cli = {.in = stdin,
                       .out = stdout,
                       .err = stderr,

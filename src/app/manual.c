@@ -30,5 +30,5 @@ int main(int argc, char **argv)
                write_file(argv[1], "livetea", manual_bash) &&
                write_file(argv[1], "_livetea", manual_zsh) &&
                write_file(argv[1], "livetea.fish", manual_fish);
-    return all ? CLI_DONE : CLI_REFUSED;
+    return all ? CLI_DONE : CLI_REJECTED;
 }

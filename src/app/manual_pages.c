@@ -42,7 +42,7 @@ static void add_heading(FILE *out, const char *kind, const char *text)
 }
 
 /* Adds a command's summary as a sentence, with a capital and a full stop. */
-static void add_sentence(FILE *out, const char *words)
+static void add_summary(FILE *out, const char *words)
 {
     char first = (char)toupper((unsigned char)words[0]);
     add_text(out, slice_make(&first, 1));
@@ -140,7 +140,7 @@ static void add_command(FILE *out, const struct cli_command *command)
     add_words(out, command->name);
     add_words(out, command->arguments);
     fputs(".PP\n", out);
-    add_sentence(out, command->summary);
+    add_summary(out, command->summary);
     if (command->help != NULL) {
         fputs(".PP\n", out);
         add_help(out, command->help);

@@ -9,7 +9,7 @@ const struct cli_command *const program_commands[] = {
     &remove_command,     &react_command,   &describe_command,       &search_command,
     &backup_command,     &export_command,  &verify_command,         &restore_command,
     &recover_command,    &import_command,  &check_config_command,   &default_config_command,
-    &gen_secret_command, &version_command, &finish_upgrade_command, &programs_command,
+    &gen_secret_command, &version_command, &finish_upgrade_command, &bots_command,
     &webhooks_command,
 };
 const size_t program_commands_count = sizeof program_commands / sizeof *program_commands;

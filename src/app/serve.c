@@ -6,12 +6,12 @@
  * and all loops.
  *
  * Stop: requested by a signal, an administrator, or a cluster that has removed this node
- * (MAIL_DRAIN_ASKED). A second request can only shorten the time that browsers get. The order
- * matters, because each thread still sends mail to those that stop after it:
+ * (MSG_DRAIN_ASKED). A second request can only shorten the time that browsers get. The order
+ * matters, because each thread still sends thread messages to those that stop after it:
  *
- *     DRAIN -> domain    hands leadership over; /readyz answers 503
+ *     DRAIN -> domain    hands leadership over; /readyz responds with 503
  *     DRAIN -> web       closes the listener, then all WebSockets with 1012
- *     QUIET -> domain    stops the node and answers all waiting commands; sends no more mail
+ *     QUIET -> domain    stops the node and responses all waiting commands; sends no more thread messages
  *     STOP  -> web       joined
  *     STOP  -> store     commits the rest, reports to the domain thread; joined
  *     STOP  -> domain    joined
@@ -35,10 +35,10 @@
 #include "base/mem.h"
 #include "base/version.h"
 #include "config/secret.h"
-#include "node/domain_thread.h"
+#include "node/domain/domain_thread.h"
 #include "node/fatal.h"
 #include "node/store_thread.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 #include "webhooks/delivery.h"
 
 enum { HAND_OVER_MS = 100, DRAIN_BY_SIGNAL_MS = 3000, POLL_MS = 10 };
@@ -73,11 +73,11 @@ struct server {
     bool was_signalled;
 };
 
-static void mail_to(struct mailbox *box, int kind)
+static void send_to(struct mailbox *box, int kind)
 {
-    struct mail *mail = mem_new(sizeof *mail);
-    mail->kind = kind;
-    mailbox_send(box, mail);
+    struct msg *msg = mem_new(sizeof *msg);
+    msg->kind = kind;
+    mailbox_send(box, msg);
 }
 
 /* ---- stopping ---- */
@@ -85,10 +85,10 @@ static void mail_to(struct mailbox *box, int kind)
 static void enter(struct server *server, enum phase phase)
 {
     server->phase = phase;
-    if (phase == HANDING_OVER) mail_to(domain_thread_mailbox(server->domain), MAIL_DRAIN);
+    if (phase == HANDING_OVER) send_to(domain_thread_mailbox(server->domain), MSG_DRAIN);
     if (phase == DRAINING)
         for (uint32_t i = 0; i < server->web_count; i++)
-            mail_to(web_thread_mailbox(server->web[i]), MAIL_DRAIN);
+            send_to(web_thread_mailbox(server->web[i]), MSG_DRAIN);
     if (phase == STOPPING) uv_stop(&server->loop);
 }
 
@@ -140,14 +140,14 @@ static void on_stop_signal(uv_signal_t *handle, int number)
     stop_within(server, DRAIN_BY_SIGNAL_MS);
 }
 
-static void on_mail(void *owner, struct mail *mail)
+static void on_msg(void *owner, struct msg *msg)
 {
     struct server *server = owner;
-    assert(mail->kind == MAIL_DRAIN_ASKED);
-    const struct drain_mail *drain = (const struct drain_mail *)mail;
+    assert(msg->kind == MSG_DRAIN_ASKED);
+    const struct drain_msg *drain = (const struct drain_msg *)msg;
     log_info("stopping", "reason=\"%s\" timeout_ms=%u", drain->reason, (unsigned)drain->timeout_ms);
     stop_within(server, drain->timeout_ms);
-    mem_free(mail);
+    mem_free(msg);
 }
 
 /* systemd copies a credential when it starts the unit, so the copy never changes. */
@@ -199,7 +199,7 @@ static void on_usr1(uv_signal_t *handle, int number)
     if (server->phase == OPENING)
         log_info("opening data", "data=%s", server->config->node.data_dir);
     else
-        mail_to(domain_thread_mailbox(server->domain), MAIL_LOG_STATUS);
+        send_to(domain_thread_mailbox(server->domain), MSG_LOG_STATUS);
 }
 
 static void watch_signal(struct server *server, uv_signal_t *handle, uv_signal_cb on_signal,
@@ -239,17 +239,17 @@ static void stop_all(struct server *server)
     struct sigaction action = {.sa_handler = on_alarm, .sa_flags = (int)SA_RESETHAND | SA_NODEFER};
     sigaction(SIGALRM, &action, NULL);
     alarm(STOP_MAX_S);
-    mail_to(domain_thread_mailbox(server->domain), MAIL_QUIET);
+    send_to(domain_thread_mailbox(server->domain), MSG_QUIET);
     domain_thread_wait_quiet(server->domain);
     webhooks_stop(server->webhooks);
     for (uint32_t i = 0; i < server->web_count; i++)
-        mail_to(web_thread_mailbox(server->web[i]), MAIL_STOP);
+        send_to(web_thread_mailbox(server->web[i]), MSG_STOP);
     for (uint32_t i = 0; i < server->web_count; i++)
         close_web(server, i);
     /* The store thread reports its last commit to the domain thread, so it must end first. */
-    mail_to(store_thread_mailbox(server->store), MAIL_STOP);
+    send_to(store_thread_mailbox(server->store), MSG_STOP);
     store_thread_join(server->store);
-    mail_to(domain_thread_mailbox(server->domain), MAIL_STOP);
+    send_to(domain_thread_mailbox(server->domain), MSG_STOP);
     domain_thread_join(server->domain);
 }
 
@@ -289,12 +289,12 @@ static int rebuild(struct event_store *store, struct errmsg *errmsg)
 }
 
 /* Ends the process before damaged data can spread. The message says how to repair the node. */
-static _Noreturn void end_damaged(struct server *server, const char *sentence)
+static _Noreturn void end_damaged(struct server *server, const char *error_message)
 {
     char rejoin[REJOIN_WORDS_MAX], text[REJOIN_WORDS_MAX + 1024];
     snprintf(server->dir.node, sizeof server->dir.node, "%s", server->config->node.name);
     data_dir_rejoin_words(&server->dir, server->config->cluster.advertise, rejoin);
-    snprintf(text, sizeof text, "%s. %s", sentence, rejoin);
+    snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
     fatal(3, "data not usable", text);
 }
 
@@ -302,9 +302,10 @@ static _Noreturn void end_damaged(struct server *server, const char *sentence)
 static void on_damage(void *owner, const char *what)
 {
     struct server *server = owner;
-    char sentence[512];
-    snprintf(sentence, sizeof sentence, "the history in %s is damaged: %s", server->dir.path, what);
-    end_damaged(server, sentence);
+    char error_message[512];
+    snprintf(error_message, sizeof error_message, "the history in %s is damaged: %s",
+             server->dir.path, what);
+    end_damaged(server, error_message);
 }
 
 static int open_history(struct server *server, struct errmsg *errmsg)
@@ -338,7 +339,8 @@ static int open_data(struct server *server, struct errmsg *errmsg)
     rv = open_history(server, errmsg);
     if (rv != 0) return rv;
 
-    /* Without a cluster so far, the node binds the store later (cluster/node_form.h). */
+    /* Without a cluster so far, the node binds the store later
+     * (cluster/members/node_bootstrap.h). */
     enum data_dir_state state = server->dir.state;
     if (state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING || state == DATA_DIR_JOINING) return 0;
     return event_store_bind(server->event_store, server->dir.cluster, errmsg);
@@ -346,10 +348,10 @@ static int open_data(struct server *server, struct errmsg *errmsg)
 
 /* Logs who may read /metrics. A new data directory may have made a node private that was open
  * before, and people who monitor it must notice. */
-static void log_readers(const struct config *config, const struct inside *inside)
+static void log_readers(const struct config *config, const struct trusted_networks *trusted)
 {
     if (config->http.inside[0] != '\0' || config->http.admin_listen[0] != '\0') return;
-    if (inside->is_open)
+    if (trusted->is_open)
         log_warn("everybody may read /status, /metrics and /api/events",
                  "hint=\"set http.inside to private, or to open if that is meant\"");
     else
@@ -360,9 +362,9 @@ static void log_readers(const struct config *config, const struct inside *inside
 static int start_threads(struct server *server, struct errmsg *errmsg)
 {
     const struct config *config = server->config;
-    struct inside inside = inside_of(config, &server->dir, "/");
+    struct trusted_networks trusted = trusted_networks_of(config, &server->dir, "/");
     struct domain_thread_options domain = {.config = config,
-                                           .is_open = inside.is_open,
+                                           .is_open = trusted.is_open,
                                            .dir = &server->dir,
                                            .store = server->event_store,
                                            .version = LIVETEA_VERSION,
@@ -373,7 +375,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
     if (rv != 0) return rv;
     struct mailbox *domain_box = domain_thread_mailbox(server->domain);
 
-    log_readers(config, &inside);
+    log_readers(config, &trusted);
     server->web_count = config->http.threads;
     for (uint32_t i = 0; i < server->web_count; i++) {
         struct web_thread_options web = {.config = config,
@@ -386,7 +388,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                          .drained = &server->drained};
         rv = web_thread_start(&server->web[i], &web, errmsg);
         if (rv != 0) return rv;
-        server->apis[i] = api_new(server->web[i], &inside, &server->secret, &server->nonces);
+        server->apis[i] = api_new(server->web[i], &trusted, &server->secret, &server->nonces);
         struct conn_handler handler = api_handler(server->apis[i]);
         rv = web_thread_listen(server->web[i], &handler, errmsg);
         if (rv != 0) return rv;
@@ -437,7 +439,7 @@ static void on_opened(uv_work_t *work, int status)
     uv_stop(&server->loop);
 }
 
-/* Signals are handled from the beginning, because anybody who gets an answer may send one. Those
+/* Signals are handled from the beginning, because anybody who gets a response may send one. Those
  * that arrive while the threads start are handled in the loop afterwards. */
 static int start(struct server *server)
 {
@@ -465,7 +467,7 @@ int serve(const struct config *config)
     uv_sem_init(&server->drained, 0);
     nonces_init(&server->nonces);
     uv_loop_init(&server->loop);
-    mailbox_init(&server->mailbox, &server->loop, on_mail, server);
+    mailbox_init(&server->mailbox, &server->loop, on_msg, server);
     uv_timer_init(&server->loop, &server->timer);
     server->timer.data = server;
     int rv = start(server);

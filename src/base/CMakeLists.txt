@@ -20,8 +20,8 @@ add_custom_target(livetea_version
         -P ${CMAKE_CURRENT_SOURCE_DIR}/version.cmake
     BYPRODUCTS ${version_header} VERBATIM)
 
-livetea_floor(base
-    SOURCES buf.c checksum.c clock.c crypto.c err.c file.c fold.c histogram.c ip.c json.c log.c mailbox.c mem.c proof.c shared.c text.c
+livetea_layer(base
+    SOURCES buf.c checksum.c clock.c crypto.c err.c file.c fold.c histogram.c ip.c json.c log.c mailbox.c mem.c signature.c shared.c text.c
         unseen.c zone.c zones.c
     USES PkgConfig::JANSSON PkgConfig::CRYPTO PkgConfig::UTF8PROC)
 target_link_libraries(livetea_base PUBLIC PkgConfig::UV)

@@ -24,21 +24,21 @@ enum {
     COMMANDS_WAITING_MAX = 8192, /* per node: queued, in flight or forwarded */
 
     /* reading */
-    TAIL_MIN = 50,                 /* messages loaded when a room is first shown */
-    TAIL_MAX = 200,                /* messages of a shown room kept in memory */
-    TAIL_LOADS_RUNNING_MAX = 2,    /* rooms loaded from the store at the same time */
-    TAIL_LOADS_WAITING_MAX = 4096, /* rooms waiting to be loaded; more get ERR_BUSY */
-    READS_MAX = 256,               /* other reads per web thread, running or waiting */
-    READS_RUNNING_MAX = 2,         /* other reads per web thread that run at the same time */
-    READS_PER_ADDRESS_MAX = 32,    /* other reads per client address; more get "busy" */
-    POOL_OTHERS = 6,               /* threads of libuv's pool kept free of those other reads */
-    ROOMS_IDLE_MAX = 256,          /* rooms without readers that a web thread keeps */
-    PAGE_MESSAGES = 50,            /* messages on one page of history */
-    ZONE_TOPICS_MAX = 64,          /* time zones that one room is rendered for; see rooms.c */
-    LIST_ROOMS_MAX = 200,          /* rooms listed on the home page */
-    SIDEBAR_ROOMS_MAX = 50,        /* rooms listed next to an open room */
-    PRESENT_MAX = 50,              /* names of people present shown in a room */
-    PRESENCE_ENTRIES_MAX = 2000,   /* people present that one node reports to the others */
+    RECENT_MIN = 50,                /* messages loaded when a room is first shown */
+    RECENT_MAX = 200,               /* messages of a shown room kept in memory */
+    CACHE_LOADS_RUNNING_MAX = 2,    /* rooms loaded from the store at the same time */
+    CACHE_LOADS_WAITING_MAX = 4096, /* rooms waiting to be loaded; more get ERR_BUSY */
+    READS_MAX = 256,                /* other reads per web thread, running or waiting */
+    READS_RUNNING_MAX = 2,          /* other reads per web thread that run at the same time */
+    READS_PER_IP_MAX = 32,          /* other reads per client address; more get "busy" */
+    POOL_OTHERS = 6,                /* threads of libuv's pool kept free of those other reads */
+    ROOMS_IDLE_MAX = 256,           /* rooms without readers that a web thread keeps */
+    PAGE_MESSAGES = 50,             /* messages on one page of history */
+    ZONE_TOPICS_MAX = 64,           /* time zones that one room is rendered for; see rooms.c */
+    LIST_ROOMS_MAX = 200,           /* rooms listed on the home page */
+    SIDEBAR_ROOMS_MAX = 50,         /* rooms listed next to an open room */
+    PRESENT_MAX = 50,               /* names of people present shown in a room */
+    PRESENCE_ENTRIES_MAX = 2000,    /* people present that one node reports to the others */
     API_MESSAGES_MAX = 500,
     API_WAIT_MAX_MS = 30 * 1000,
 
@@ -70,7 +70,7 @@ enum {
     STORE_READERS_MAX = 126,
     WIPE_AFTER_MS = 30 * 60 * 1000, /* from a removal until its text is overwritten on disk */
 
-    /* read positions: store/reads.h */
+    /* read markers: store/read_markers.h */
     READ_BUCKETS = 1024,          /* parts of the table; each person is in one of them */
     READ_BUCKET_MAX = 512,        /* positions in one part */
     READ_ROOMS_MAX = 200,         /* positions of one person */
@@ -85,19 +85,19 @@ enum {
     HTTP_HEADERS_MAX = 64,
     HTTP_BODY_MAX = 64 * 1024,
     HTTP_HEAD_DEADLINE_MS = 10 * 1000,
-    HTTP_IDLE_MS = 60 * 1000,       /* between two requests on one connection */
-    HTTP_ANSWER_MAX_MS = 40 * 1000, /* then the client gets 504, and cannot know what was done */
+    HTTP_IDLE_MS = 60 * 1000,         /* between two requests on one connection */
+    HTTP_RESPONSE_MAX_MS = 40 * 1000, /* then the client gets 504, and cannot know what was done */
     WS_JOIN_DEADLINE_MS = 15 * 1000,
     WS_PING_EVERY_MS = 30 * 1000,
     WS_SILENCE_MAX_MS = 90 * 1000,
     WS_MESSAGE_MAX = 64 * 1024, /* bytes in one message from a browser */
     WS_CONTROL_PER_SECOND_MAX = 50,
-    WS_CLOSE_MS = 1000,                  /* how long we wait for the answer to our close frame */
-    CONN_OUT_MAX = 2 * 1024 * 1024,      /* bytes queued for a slow browser before it is closed */
-    CONN_OUT_FRAMES_MAX = 256,           /* frames queued for it before it is closed */
-    CONN_STALLED_MS = 30 * 1000,         /* longest time without progress while sending */
-    ANSWER_BYTES_PER_S_MIN = 16 * 1024,  /* slowest client allowed after CONN_STALLED_MS */
-    ANSWERS_HELD_MAX = 64 * 1024 * 1024, /* bytes per web thread queued for slow clients */
+    WS_CLOSE_MS = 1000,                   /* how long we wait for the response to our close frame */
+    CONN_OUT_MAX = 2 * 1024 * 1024,       /* bytes queued for a slow browser before it is closed */
+    CONN_OUT_FRAMES_MAX = 256,            /* frames queued for it before it is closed */
+    CONN_STALLED_MS = 30 * 1000,          /* longest time without progress while sending */
+    RESPONSE_BYTES_PER_S_MIN = 16 * 1024, /* slowest client allowed after CONN_STALLED_MS */
+    RESPONSES_HELD_MAX = 64 * 1024 * 1024, /* bytes per web thread queued for slow clients */
     RESPONSE_MAX = 4 * 1024 * 1024,
     JOINS_PER_TURN_MAX = 64,
     CHANNEL_JOINS_MAX = 100,     /* joins and live patches of one connection in a burst */
@@ -108,12 +108,13 @@ enum {
     FOLLOWED_MAX = 64,   /* rooms that one page can follow for notifications */
     REF_MAX = 32,        /* bytes of a ref or join_ref */
     TOPIC_MAX = 64,
-    EVENTS_PENDING_MAX = 16, /* events of one view that wait for their answer */
+    EVENTS_PENDING_MAX = 16, /* events of one view that wait for their response */
     JSON_DEPTH_MAX = 16,
     JSON_TEXT_MAX = 8 * 1024 * 1024, /* bytes of one JSON text, from anywhere */
     PARAMS_MAX = 64,                 /* fields in one form */
     SEEN_HOLD_MS = 2000, /* a join waits this long for the node to catch up with its page */
-    REACH_WAITING_MAX = 16 * 1024, /* such joins waiting on one node; see node/event_waits.h */
+    REACH_WAITING_MAX =
+        16 * 1024, /* such joins waiting on one node; see node/domain/event_waits.h */
     TOKEN_MAX = 1024,
     TOKEN_AGE_MAX_S = 14 * 24 * 3600,
     COOKIE_AGE_S = 365 * 24 * 3600,
@@ -150,11 +151,11 @@ enum {
     DRAIN_MAX_MS = 5 * 60 * 1000,
     DRAINS_HELD_MAX = 16, /* clients per web thread that wait for the process to end */
     STOP_MAX_S = 20,      /* after the drain: the process ends by then in any case */
-    BACKUP_ANSWER_BYTES = 2 * 1024 * 1024,  /* of events in one answer */
-    PROPOSE_BYTES_MAX = 64 * 1024 * 1024,   /* of commands that a leader has queued or in flight */
-    STORE_LAG_BYTES_MAX = 64 * 1024 * 1024, /* of events that wait for the event store's disk */
-    STORE_STUCK_MS = 2000,                  /* without a write at that lag, a leader steps down */
-    COMMIT_STILL_MAX_MS = 10 * 1000,        /* a node ends if committed entries stay unapplied */
+    BACKUP_RESPONSE_BYTES = 2 * 1024 * 1024, /* of events in one response */
+    PROPOSE_BYTES_MAX = 64 * 1024 * 1024,    /* of commands that a leader has queued or in flight */
+    STORE_LAG_BYTES_MAX = 64 * 1024 * 1024,  /* of events that wait for the event store's disk */
+    STORE_STUCK_MS = 2000,                   /* without a write at that lag, a leader steps down */
+    COMMIT_STILL_MAX_MS = 10 * 1000,         /* a node ends if committed entries stay unapplied */
     LOG_STILL_LEADER_MS = 5 * 1000,     /* a leader steps down if its log does not get written */
     LOG_STILL_MAX_MS = 30 * 1000,       /* a follower ends if its log does not get written */
     LOG_STILL_BYTES_PER_S = 256 * 1024, /* adds time for large writes to a slow disk */
@@ -180,11 +181,11 @@ static_assert(LIST_ROOMS_MAX * LIST_ROOM_MAX + PAGE_REST_MAX <= PAGE_MAX,
 static_assert(PAGE_MAX < RESPONSE_MAX, "a full page fits an answer, a join and a diff");
 static_assert(PAGE_MAX < CONN_OUT_MAX, "a browser still reading its page gets the next diff");
 static_assert(BATCH_BYTES_MAX > CHAT_TEXT_MAX + 4096, "one message always fits an entry");
-static_assert(CHANGE_DEADLINE_MS + 5000 <= HTTP_ANSWER_MAX_MS,
+static_assert(CHANGE_DEADLINE_MS + 5000 <= HTTP_RESPONSE_MAX_MS,
               "the client learns how a change ended");
-static_assert(BACKUP_ANSWER_BYTES + CHAT_TEXT_MAX + 4096 < RESPONSE_MAX,
+static_assert(BACKUP_RESPONSE_BYTES + CHAT_TEXT_MAX + 4096 < RESPONSE_MAX,
               "a part of a backup fits an answer");
-static_assert(ANSWERS_HELD_MAX >= 4 * RESPONSE_MAX, "slow clients do not crowd out fast ones");
+static_assert(RESPONSES_HELD_MAX >= 4 * RESPONSE_MAX, "slow clients do not crowd out fast ones");
 static_assert(RPC_OUT_MAX >= 2 * RPC_FRAME_MAX, "a link holds at least one whole frame");
 static_assert(RAFT_MESSAGE_MAX >= RAFT_ENTRIES_MAX * (BATCH_BYTES_MAX + 1024), "all entries fit");
 static_assert(RAFT_OUT_MAX > RAFT_SENT_MAX + 64 * 1024 && RAFT_OUT_MAX < 2 * RAFT_SENT_MAX,
@@ -192,7 +193,7 @@ static_assert(RAFT_OUT_MAX > RAFT_SENT_MAX + 64 * 1024 && RAFT_OUT_MAX < 2 * RAF
 static_assert(BACKFILL_CHUNK_BYTES + CHAT_TEXT_MAX + 4096 < RPC_FRAME_MAX, "a chunk fits a frame");
 static_assert(BACKFILL_LAG_MAX < STORE_LAG_BYTES_MAX, "backfill alone never blocks the log");
 static_assert(LOG_STILL_LEADER_MS < LOG_STILL_MAX_MS, "a leader steps down before a node ends");
-static_assert(TAIL_MAX >= TAIL_MIN && TAIL_MIN >= PAGE_MESSAGES,
+static_assert(RECENT_MAX >= RECENT_MIN && RECENT_MIN >= PAGE_MESSAGES,
               "a first page comes from the tail");
 static_assert(WINDOW_EVENTS >= 3 * (COMMANDS_WAITING_MAX + STORE_BATCH_EVENTS_MAX),
               "the window still covers a command after its look-up in the store");

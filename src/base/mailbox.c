@@ -1,8 +1,8 @@
 /* A linked list with a mutex, and a libuv handle that wakes the receiver.
  *
- * The receiver takes the whole queue at once. So only a mail that finds the queue empty has to
- * wake it. The mails wait in `taken` until they are delivered: on_mail may close the mailbox, and
- * then mailbox_close delivers the rest in order.
+ * The receiver takes the whole queue at once. So only a thread message that finds the queue empty
+ * has to wake it. The thread messages wait in `taken` until they are delivered: on_msg may close
+ * the mailbox, and then mailbox_close delivers the rest in order.
  */
 #include "base/mailbox.h"
 
@@ -21,10 +21,10 @@ static void take_all(struct mailbox *box)
 static void deliver_taken(struct mailbox *box)
 {
     while (box->taken != NULL) {
-        struct mail *mail = box->taken;
-        box->taken = mail->next;
-        mail->next = NULL;
-        box->on_mail(box->owner, mail);
+        struct msg *msg = box->taken;
+        box->taken = msg->next;
+        msg->next = NULL;
+        box->on_msg(box->owner, msg);
     }
 }
 
@@ -35,9 +35,9 @@ static void on_doorbell(uv_async_t *doorbell)
     deliver_taken(box);
 }
 
-void mailbox_init(struct mailbox *box, uv_loop_t *loop, mail_fn on_mail, void *owner)
+void mailbox_init(struct mailbox *box, uv_loop_t *loop, msg_fn on_msg, void *owner)
 {
-    *box = (struct mailbox){.owner = owner, .on_mail = on_mail};
+    *box = (struct mailbox){.owner = owner, .on_msg = on_msg};
     box->last = &box->first;
     int rv = uv_mutex_init(&box->mutex);
     assert(rv == 0);
@@ -46,13 +46,13 @@ void mailbox_init(struct mailbox *box, uv_loop_t *loop, mail_fn on_mail, void *o
     box->doorbell.data = box;
 }
 
-void mailbox_send(struct mailbox *box, struct mail *mail)
+void mailbox_send(struct mailbox *box, struct msg *msg)
 {
-    mail->next = NULL;
+    msg->next = NULL;
     uv_mutex_lock(&box->mutex);
     bool was_empty = box->first == NULL;
-    *box->last = mail;
-    box->last = &mail->next;
+    *box->last = msg;
+    box->last = &msg->next;
     uv_mutex_unlock(&box->mutex);
     if (was_empty) uv_async_send(&box->doorbell);
 }
@@ -69,7 +69,7 @@ bool mailbox_has_more(struct mailbox *box)
 void mailbox_close(struct mailbox *box)
 {
     deliver_taken(box);
-    while (box->first != NULL) { /* on_mail may have sent another mail */
+    while (box->first != NULL) { /* on_msg may have sent another thread messages */
         take_all(box);
         deliver_taken(box);
     }

@@ -1,5 +1,5 @@
-livetea_floor(chat
-    SOURCES kinds.c ids.c command.c event.c event_json.c duplicates.c rate.c programs.c chat.c changes.c removals.c search.c read_model.c
+livetea_layer(chat
+    SOURCES kinds.c ids.c command.c event.c event_json.c dedup.c rate.c bots.c chat.c changes.c removals.c search.c read_model.c
         split.c
     BELOW base
     USES PkgConfig::MSGPACK)

@@ -67,21 +67,22 @@ uint64_t changes_edit(const struct changes *changes, uint32_t place)
 }
 
 /* Returns the person's place in the reaction, or reaction->people. */
-static uint32_t place_of(const struct reaction *reaction, const struct sender_id *who)
+static uint32_t place_of(const struct reaction *reaction, const struct sender_id *sender_id)
 {
     uint32_t place = 0;
-    while (place < reaction->people && memcmp(reaction->ids + (size_t)ID * place, who, ID) != 0)
+    while (place < reaction->people &&
+           memcmp(reaction->ids + (size_t)ID * place, sender_id, ID) != 0)
         place++;
     return place;
 }
 
-bool reaction_is_by(const struct reaction *reaction, const struct sender_id *who)
+bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sender_id)
 {
-    return place_of(reaction, who) < reaction->people;
+    return place_of(reaction, sender_id) < reaction->people;
 }
 
 /* The number of reactions that the message can take, counting this one. */
-static uint32_t reactions_left(const struct changes *changes, const struct send_message *command)
+static uint32_t reactions_left(const struct changes *changes, const struct command *command)
 {
     uint32_t kinds_left = REACTIONS_MAX - (uint32_t)changes->reactions_count;
     for (size_t i = 0; i < changes->reactions_count; i++) {
@@ -94,7 +95,7 @@ static uint32_t reactions_left(const struct changes *changes, const struct send_
     return kinds_left;
 }
 
-bool changes_take(const struct changes *changes, struct send_message *command)
+bool changes_take(const struct changes *changes, struct command *command)
 {
     bool is_edit = command->kind == EVENT_MESSAGE_EDITED;
     bool is_reaction =
@@ -121,15 +122,15 @@ static void add(struct buf *out, uint64_t value, size_t size)
 
 /* Adds a reaction without the person at `left_out`, and with `who`, unless that is NULL. */
 static void add_reaction(struct buf *out, const struct reaction *reaction, uint32_t left_out,
-                         const struct sender_id *who)
+                         const struct sender_id *sender_id)
 {
     bool leaves = left_out < reaction->people;
     add(out, reaction->emoji.len, 1);
     buf_add(out, reaction->emoji);
-    add(out, reaction->people - (leaves ? 1u : 0u) + (who == NULL ? 0u : 1u), 2);
+    add(out, reaction->people - (leaves ? 1u : 0u) + (sender_id == NULL ? 0u : 1u), 2);
     for (uint32_t i = 0; i < reaction->people; i++)
         if (i != left_out) buf_append(out, reaction->ids + (size_t)ID * i, ID);
-    if (who != NULL) buf_append(out, who->bytes, ID);
+    if (sender_id != NULL) buf_append(out, sender_id->bytes, ID);
 }
 
 /* Writes all reactions, with the change of `event`, which may be NULL. */
@@ -145,16 +146,16 @@ static void add_reactions(struct buf *out, const struct changes *changes, const 
     for (size_t i = 0; i < changes->reactions_count; i++) {
         const struct reaction *reaction = &changes->reactions[i];
         uint32_t place = reaction->people;
-        const struct sender_id *who = NULL;
+        const struct sender_id *sender_id = NULL;
         if (event != NULL && slice_equal(reaction->emoji, emoji)) {
             bool has_it = reaction_is_by(reaction, &event->sender_id);
             is_known = true;
             if (is_added && !has_it && reaction->people < REACTION_PEOPLE_MAX)
-                who = &event->sender_id;
+                sender_id = &event->sender_id;
             if (!is_added) place = place_of(reaction, &event->sender_id);
             if (place < reaction->people && reaction->people == 1) continue; /* the last one */
         }
-        add_reaction(out, reaction, place, who);
+        add_reaction(out, reaction, place, sender_id);
         count++;
     }
     if (!is_known && is_added && count < REACTIONS_MAX) {

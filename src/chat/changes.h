@@ -40,10 +40,10 @@ struct changes { /* the slices point into the value */
 bool changes_read(struct changes *changes, struct slice value);
 /* Returns the number of an edit's event; 0 is the place of the first edit. */
 uint64_t changes_edit(const struct changes *changes, uint32_t place);
-bool reaction_is_by(const struct reaction *reaction, const struct sender_id *who);
+bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sender_id);
 
 /* Can the message take this edit or reaction? Sets command->changes_left. */
-bool changes_take(const struct changes *changes, struct send_message *command);
+bool changes_take(const struct changes *changes, struct command *command);
 
 /* Does this event show that the message `about` was removed? An erased edit does, too: only a
  * removal erases it, and a backup or an export may end before that removal. */

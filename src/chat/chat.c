@@ -12,21 +12,21 @@
 static_assert(sizeof(((struct chat_room *)NULL)->name) == ROOM_MAX, "a room's name fits");
 
 static const struct {
-    const char *word, *sentence;
-} refusals[] = {
-#define CHAT_REFUSAL_WORDS(name, word, sentence) [name] = {word, sentence},
-    CHAT_REFUSAL_TABLE(CHAT_REFUSAL_WORDS)
-#undef CHAT_REFUSAL_WORDS
+    const char *error_code, *error_message;
+} rejections[] = {
+#define CHAT_REJECTION_ROW(name, error_code, error_message) [name] = {error_code, error_message},
+    CHAT_REJECTION_TABLE(CHAT_REJECTION_ROW)
+#undef CHAT_REJECTION_ROW
 };
 
-const char *chat_refusal_word(enum chat_refusal refusal)
+const char *chat_rejection_code(enum chat_rejection rejection)
 {
-    return refusals[refusal].word;
+    return rejections[rejection].error_code;
 }
 
-const char *chat_refusal_sentence(enum chat_refusal refusal)
+const char *chat_rejection_message(enum chat_rejection rejection)
 {
-    return refusals[refusal].sentence;
+    return rejections[rejection].error_message;
 }
 
 void chat_explain_length(struct errmsg *out, struct slice text, uint32_t code_points_max)
@@ -42,7 +42,7 @@ void chat_explain_length(struct errmsg *out, struct slice text, uint32_t code_po
 void chat_init(struct chat *chat, const struct chat_limits *limits)
 {
     *chat = (struct chat){.limits = *limits};
-    duplicates_init(&chat->window, WINDOW_EVENTS);
+    dedup_init(&chat->window, WINDOW_EVENTS);
     rate_init(&chat->rate, limits->rate, limits->rate_window_ms);
     uint32_t bot_burst = BOT_BURST * limits->rate;
     uint32_t bot_window_ms = BOT_WINDOWS * limits->rate_window_ms;
@@ -66,11 +66,11 @@ void chat_close(struct chat *chat)
         HASH_DEL(chat->removed, removed);
         mem_free(removed);
     }
-    duplicates_close(&chat->window);
+    dedup_close(&chat->window);
     rate_close(&chat->rate);
     rate_close(&chat->bot_room_rate);
     rate_close(&chat->bot_rate);
-    programs_use(&chat->programs, (struct slice){NULL, 0});
+    bots_use(&chat->bots, (struct slice){NULL, 0});
     *chat = (struct chat){.limits = chat->limits};
 }
 
@@ -78,7 +78,7 @@ void chat_close(struct chat *chat)
 
 /* chat_execute and chat_apply both use these checks. No version of Unicode's tables changes
  * them. */
-static enum chat_refusal check_names(struct slice sender, struct slice room)
+static enum chat_rejection check_names(struct slice sender, struct slice room)
 {
     if (sender.len == 0 || sender.len > NAME_MAX_BYTES) return CHAT_NAME_INVALID;
     if (!text_valid(sender) || text_blank(sender)) return CHAT_NAME_INVALID;
@@ -90,11 +90,11 @@ static enum chat_refusal check_names(struct slice sender, struct slice room)
     return text_room_lawful(room) ? CHAT_ACCEPTED : CHAT_ROOM_INVALID;
 }
 
-static enum chat_refusal check_lawful(const struct send_message *command)
+static enum chat_rejection check_lawful(const struct command *command)
 {
-    enum chat_refusal refusal =
+    enum chat_rejection rejection =
         chat_check_body(command->kind, command->text, command->about, command->about_seq);
-    return refusal == CHAT_ACCEPTED ? check_names(command->sender, command->room) : refusal;
+    return rejection == CHAT_ACCEPTED ? check_names(command->sender, command->room) : rejection;
 }
 
 static bool is_body_lawful(const struct event *event)
@@ -128,15 +128,15 @@ static bool is_plain_word(struct slice text)
 }
 
 /* Release 0.2.0 accepted words as reactions. Their senders can still take them back. */
-static bool adds_reaction(const struct send_message *command)
+static bool adds_reaction(const struct command *command)
 {
     return command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("+"));
 }
 
-enum chat_refusal chat_check(const struct chat_limits *limits, const struct send_message *command)
+enum chat_rejection chat_check(const struct chat_limits *limits, const struct command *command)
 {
-    enum chat_refusal refusal = check_lawful(command);
-    if (refusal != CHAT_ACCEPTED) return refusal;
+    enum chat_rejection rejection = check_lawful(command);
+    if (rejection != CHAT_ACCEPTED) return rejection;
     if (text_code_points(command->text) > limits->text_code_points_max) return CHAT_TEXT_TOO_LONG;
     if (adds_reaction(command) && !text_is_emoji(slice_skip(command->text, 1)))
         return CHAT_REACTION_INVALID;
@@ -149,7 +149,7 @@ enum chat_refusal chat_check(const struct chat_limits *limits, const struct send
 
 /* Was the message that the command is about removed by one of the last WINDOW_EVENTS events? The
  * first node has looked for earlier ones. */
-static bool is_removed(const struct chat *chat, const struct send_message *command)
+static bool is_removed(const struct chat *chat, const struct command *command)
 {
     const struct chat_removed *removed;
     if (command->about == 0) return false;
@@ -158,19 +158,19 @@ static bool is_removed(const struct chat *chat, const struct send_message *comma
 }
 
 /* Only a message can create a room. */
-static bool has_room(const struct chat *chat, const struct send_message *command)
+static bool has_room(const struct chat *chat, const struct command *command)
 {
     return command->kind == EVENT_MESSAGE_SENT || chat_find_room(chat, command->room) != NULL;
 }
 
-enum chat_refusal chat_judge(const struct chat *chat, const struct send_message *command)
+enum chat_rejection chat_judge(const struct chat *chat, const struct command *command)
 {
-    const struct known_command *known = duplicates_find(&chat->window, &command->id);
+    const struct known_command *known = dedup_find(&chat->window, &command->id);
     bool is_same = known != NULL && content_matches(known->content, command_content(command));
     if (is_same) return CHAT_DUPLICATE; /* even if it is older than the settings checked below */
 
-    enum chat_refusal refusal = chat_check(&chat->limits, command);
-    if (refusal != CHAT_ACCEPTED) return refusal;
+    enum chat_rejection rejection = chat_check(&chat->limits, command);
+    if (rejection != CHAT_ACCEPTED) return rejection;
     /* Release 0.1.0 created rooms with invisible characters, and people still use them. */
     if (text_has_unseen(command->room) && chat_find_room(chat, command->room) == NULL)
         return CHAT_ROOM_INVALID;
@@ -178,12 +178,12 @@ enum chat_refusal chat_judge(const struct chat *chat, const struct send_message 
     if (!has_room(chat, command)) return CHAT_NO_MESSAGE;
     if (is_removed(chat, command)) return CHAT_REMOVED;
     /* Checked last, because a message that is in the log may be older than the program. */
-    bool is_allowed = programs_allow(&chat->programs, command->sender, &command->sender_id);
+    bool is_allowed = bots_allow(&chat->bots, command->sender, &command->sender_id);
     return is_allowed ? CHAT_ACCEPTED : CHAT_NAME_TAKEN;
 }
 
 /* The sender that the rate limit counts: the same name at another address is another sender. */
-static struct sender_id payer_of(const struct send_message *command)
+static struct sender_id payer_of(const struct command *command)
 {
     struct sender_id payer = command->sender_id;
     for (size_t i = 0; i < sizeof command->address; i++)
@@ -193,15 +193,15 @@ static struct sender_id payer_of(const struct send_message *command)
 
 /* The first copy of a retried command may have used up the bucket, so this one can use the reserve.
  * It still needs a token, because a page can call any message retried. */
-static uint32_t pay(struct rate *rate, const struct sender_id *payer,
-                    const struct send_message *command, uint64_t now_ms)
+static uint32_t pay(struct rate *rate, const struct sender_id *payer, const struct command *command,
+                    uint64_t now_ms)
 {
     return command->retried ? rate_take_again(rate, payer, now_ms) : rate_take(rate, payer, now_ms);
 }
 
-/* Takes a token from both of a bot's buckets, or from neither. So the refused messages of one room
- * cost the other rooms nothing, and a refused message allocates no bucket. */
-static uint32_t pay_as_bot(struct chat *chat, const struct send_message *command, uint64_t now_ms)
+/* Takes a token from both of a bot's buckets, or from neither. So the rejected messages of one room
+ * cost the other rooms nothing, and a rejected message allocates no bucket. */
+static uint32_t pay_as_bot(struct chat *chat, const struct command *command, uint64_t now_ms)
 {
     struct sender_id in_room = command->sender_id;
     struct room_key room;
@@ -217,32 +217,32 @@ static uint32_t pay_as_bot(struct chat *chat, const struct send_message *command
 /* Does the command's sender id follow from its sender's name by this function? The first node
  * chooses the function by how the client authenticated. */
 static bool has_id_of(void (*make)(struct sender_id *id, struct slice name),
-                      const struct send_message *command)
+                      const struct command *command)
 {
     struct sender_id id;
     make(&id, command->sender);
     return memcmp(&id, &command->sender_id, sizeof id) == 0;
 }
 
-static bool is_by_bot(const struct chat *chat, const struct send_message *command)
+static bool is_by_bot(const struct chat *chat, const struct command *command)
 {
-    return programs_find(programs_list(&chat->programs), command->sender, NULL) &&
-           has_id_of(sender_id_of_program, command);
+    return bots_find(bots_list(&chat->bots), command->sender, NULL) &&
+           has_id_of(sender_id_of_bot, command);
 }
 
 /* Pages, logins and bots have other kinds of sender ids, and the API accepts a removal from nobody
  * else but an administrator (api/send.c). */
-static bool is_removal_by_admin(const struct send_message *command)
+static bool is_removal_by_admin(const struct command *command)
 {
     return command->kind == EVENT_MESSAGE_REMOVED && has_id_of(sender_id_of_api, command);
 }
 
-enum chat_refusal chat_execute(struct chat *chat, const struct send_message *command,
-                               uint64_t now_ms, uint32_t *wait_ms)
+enum chat_rejection chat_execute(struct chat *chat, const struct command *command, uint64_t now_ms,
+                                 uint32_t *wait_ms)
 {
     *wait_ms = 0;
-    enum chat_refusal refusal = chat_judge(chat, command);
-    if (refusal != CHAT_ACCEPTED || is_removal_by_admin(command)) return refusal;
+    enum chat_rejection rejection = chat_judge(chat, command);
+    if (rejection != CHAT_ACCEPTED || is_removal_by_admin(command)) return rejection;
     struct sender_id payer = payer_of(command);
     *wait_ms = is_by_bot(chat, command) ? pay_as_bot(chat, command, now_ms)
                                         : pay(&chat->rate, &payer, command, now_ms);
@@ -308,7 +308,7 @@ static void remember_change(struct chat *chat, const struct event *event)
 }
 
 /* May later changes have used up what the message could take when the first node looked? */
-static bool is_crowded(const struct chat *chat, const struct send_message *command)
+static bool is_crowded(const struct chat *chat, const struct command *command)
 {
     uint64_t left = command->changes_left;
     if (left == 0) return false;
@@ -346,7 +346,7 @@ static void take_up(struct chat *chat, struct chat_room *room, const struct even
 }
 
 /* Did the node that took the command search all events that are older than the window? */
-static bool is_decidable(const struct chat *chat, const struct send_message *command)
+static bool is_decidable(const struct chat *chat, const struct command *command)
 {
     return command->unseen_up_to >= chat->window.first - 1;
 }
@@ -358,7 +358,7 @@ static uint64_t seq_of(const struct chat_room *room, enum event_kind kind, uint6
     return event_kinds[kind].subject == SUBJECT_ROOM ? room->seq : about_seq;
 }
 
-static void make_event(struct chat *chat, const struct send_message *command, uint64_t index,
+static void make_event(struct chat *chat, const struct command *command, uint64_t index,
                        struct event *event)
 {
     struct chat_room *room = chat_find_room(chat, command->room);
@@ -385,7 +385,7 @@ static void make_event(struct chat *chat, const struct send_message *command, ui
     take_up(chat, room, event);
 }
 
-enum chat_outcome chat_apply(struct chat *chat, const struct send_message *command, uint64_t index,
+enum chat_outcome chat_apply(struct chat *chat, const struct command *command, uint64_t index,
                              struct event *event)
 {
     if (index > chat->index) chat->index = index;
@@ -395,7 +395,7 @@ enum chat_outcome chat_apply(struct chat *chat, const struct send_message *comma
     if (!command->salt.is_set && !command_is_plain(command)) return CHAT_INVALID;
 
     uint64_t content = command_content(command);
-    const struct known_command *known = duplicates_find(&chat->window, &command->id);
+    const struct known_command *known = dedup_find(&chat->window, &command->id);
     if (known != NULL) {
         if (!content_matches(known->content, content)) return CHAT_USED;
         *event = (struct event){.number = known->number};
@@ -407,7 +407,7 @@ enum chat_outcome chat_apply(struct chat *chat, const struct send_message *comma
     if (is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
 
     make_event(chat, command, index, event);
-    duplicates_add(&chat->window, event->number, &event->id, content);
+    dedup_add(&chat->window, event->number, &event->id, content);
     return CHAT_APPLIED;
 }
 
@@ -436,7 +436,7 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
     if (event->run != (has_seq ? run_of(room, event) : 0))
         return "its place under its heading is wrong";
     if (!event_follows(event, &chat->digest)) return "its digest does not follow from the last one";
-    if (duplicates_find(&chat->window, &event->id) != NULL) return "its command id was used before";
+    if (dedup_find(&chat->window, &event->id) != NULL) return "its command id was used before";
     return NULL;
 }
 
@@ -452,7 +452,7 @@ int chat_take(struct chat *chat, const struct event *event, struct errmsg *errms
     }
     if (room == NULL) room = room_new(chat, event->room);
     take_up(chat, room, event);
-    duplicates_add(&chat->window, event->number, &event->id, event_content(event));
+    dedup_add(&chat->window, event->number, &event->id, event_content(event));
     return 0;
 }
 
@@ -512,15 +512,15 @@ struct chat_room *chat_restore_room(struct chat *chat, const struct chat_room *r
 
 void chat_restore_event(struct chat *chat, const struct event *event)
 {
-    if (chat->window.first > chat->window.last) duplicates_reset(&chat->window, event->number);
-    duplicates_add(&chat->window, event->number, &event->id, event_content(event));
+    if (chat->window.first > chat->window.last) dedup_reset(&chat->window, event->number);
+    dedup_add(&chat->window, event->number, &event->id, event_content(event));
     remember_change(chat, event);
 }
 
 void chat_restore(struct chat *chat, uint64_t number, uint64_t index, int64_t at_ms,
                   const struct digest *digest)
 {
-    if (chat->window.first > chat->window.last) duplicates_reset(&chat->window, number + 1);
+    if (chat->window.first > chat->window.last) dedup_reset(&chat->window, number + 1);
     assert(chat->window.last == number);
     chat->number = number;
     chat->index = index;

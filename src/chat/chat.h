@@ -1,6 +1,6 @@
 /* The rules of the chat: which messages are accepted, and what the commands in the log lead to.
  *
- *   chat_execute   on the leader, before a command goes into the log: accepts or refuses it
+ *   chat_execute   on the leader, before a command goes into the log: accepts or rejects it
  *   chat_apply     on every node, after the commit, in the log's order: makes the next event, or
  *                  finds that the command is a duplicate
  *
@@ -24,7 +24,7 @@
  *
  * The rate limit counts for each sender. Any program can use any name, so a program's name counts
  * separately for each address. Nobody can use up what a program may send from elsewhere.
- * A bot, which is a program with a token, has a higher limit for each room. An administrator's
+ * A bot, which is a bot, has a higher limit for each room. An administrator's
  * removals have no limit.
  *
  * For the domain thread.
@@ -32,14 +32,14 @@
 #pragma once
 
 #include "base/hash_table.h"
-#include "chat/duplicates.h"
+#include "chat/bots.h"
+#include "chat/dedup.h"
 #include "chat/event.h"
-#include "chat/programs.h"
 #include "chat/rate.h"
 #include "chat/removals.h"
 
 /* name, word for programs and metrics, sentence for people */
-#define CHAT_REFUSAL_TABLE(X)                                                                      \
+#define CHAT_REJECTION_TABLE(X)                                                                    \
     X(CHAT_ACCEPTED, "accepted", "Sent.")                                                          \
     X(CHAT_TEXT_EMPTY, "empty", "The message is empty.")                                           \
     X(CHAT_TEXT_TOO_LONG, "too_long", "That message is too long.")                                 \
@@ -64,15 +64,15 @@
       "This works once an administrator has upgraded all nodes and run `livetea finish-upgrade`.") \
     X(CHAT_EDITS_FULL, "too_many_edits", "This message was edited as often as possible.")
 
-#define CHAT_REFUSAL_ENUM(name, word, sentence) name,
-enum chat_refusal { CHAT_REFUSAL_TABLE(CHAT_REFUSAL_ENUM) };
-#undef CHAT_REFUSAL_ENUM
-#define CHAT_REFUSAL_PLACE(name, word, sentence) name##_PLACE,
-enum { CHAT_REFUSAL_TABLE(CHAT_REFUSAL_PLACE) CHAT_REFUSALS }; /* their number */
-#undef CHAT_REFUSAL_PLACE
+#define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
+enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };
+#undef CHAT_REJECTION_ENUM
+#define CHAT_REJECTION_PLACE(name, error_code, error_message) name##_PLACE,
+enum { CHAT_REJECTION_TABLE(CHAT_REJECTION_PLACE) CHAT_REJECTIONS }; /* their number */
+#undef CHAT_REJECTION_PLACE
 
-const char *chat_refusal_word(enum chat_refusal refusal);
-const char *chat_refusal_sentence(enum chat_refusal refusal);
+const char *chat_rejection_code(enum chat_rejection rejection);
+const char *chat_rejection_message(enum chat_rejection rejection);
 /* The sentence for CHAT_TEXT_TOO_LONG, with the text's length and the limit. */
 void chat_explain_length(struct errmsg *out, struct slice text, uint32_t code_points_max);
 
@@ -83,7 +83,7 @@ enum chat_outcome {
     CHAT_USED,         /* the id belongs to another message */
     CHAT_GONE,         /* the message that the command is about was removed */
     CHAT_SEARCH_AGAIN, /* the first node must search its store again */
-    CHAT_INVALID       /* chat_execute would have refused it */
+    CHAT_INVALID       /* chat_execute would have rejected it */
 };
 
 struct chat_room {
@@ -132,12 +132,12 @@ struct chat {
     uint64_t index;  /* of the last raft entry that was applied */
     int64_t at_ms;   /* of the last event */
     struct digest digest;
-    struct duplicates window;
+    struct dedup window;
     struct rate rate;          /* of each sender without a token */
     struct rate bot_room_rate; /* of each bot in each room */
     struct rate bot_rate;      /* of each bot in all rooms together */
     struct chat_limits limits;
-    struct programs programs;     /* their names are reserved; from the log, too */
+    struct bots bots;             /* their names are reserved; from the log, too */
     struct chat_removed *removed; /* by `about`; also some that are older than the window */
     struct chat_change latest_changes[CHAT_LATEST_CHANGES]; /* a ring */
     size_t changes_count;                                   /* all that were put into the ring */
@@ -152,25 +152,25 @@ void chat_close(struct chat *chat);
 /* May this command go into the log? If it is CHAT_TOO_FAST, sets wait_ms to the time to wait.
  * `now_ms` is the leader's monotonic clock, for the rate limit. CHAT_DUPLICATE and CHAT_ID_USED
  * come from the window alone and save the log an entry; chat_apply decides. The rate is checked
- * last, so refused commands do not count. Retried commands can also use its reserve (rate.h). */
-enum chat_refusal chat_execute(struct chat *chat, const struct send_message *command,
-                               uint64_t now_ms, uint32_t *wait_ms);
+ * last, so rejected commands do not count. Retried commands can also use its reserve (rate.h). */
+enum chat_rejection chat_execute(struct chat *chat, const struct command *command, uint64_t now_ms,
+                                 uint32_t *wait_ms);
 
 /* The same without the rate limit, for a command that has passed it already. */
-enum chat_refusal chat_judge(const struct chat *chat, const struct send_message *command);
+enum chat_rejection chat_judge(const struct chat *chat, const struct command *command);
 
 /* The checks that need no state, so any thread and node can do them first. */
-enum chat_refusal chat_check(const struct chat_limits *limits, const struct send_message *command);
+enum chat_rejection chat_check(const struct chat_limits *limits, const struct command *command);
 
 /* Checks the body of a command or event. `about_seq` is the seq of the message `about`. In
  * kinds.c. */
-enum chat_refusal chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
-                                  uint64_t about_seq);
+enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
+                                    uint64_t about_seq);
 
 /* Applies one committed command. CHAT_APPLIED fills in `event`, whose slices point into the
  * command; the caller encodes it and calls chat_remember with the bytes. CHAT_KNOWN sets
  * event->number. */
-enum chat_outcome chat_apply(struct chat *chat, const struct send_message *command, uint64_t index,
+enum chat_outcome chat_apply(struct chat *chat, const struct command *command, uint64_t index,
                              struct event *event);
 
 /* Sets what follows from the room alone, previous_at_ms and run, for chat_take. */

@@ -22,7 +22,7 @@ static const char batch_magic[4] = {'L', 'T', 'E', 'B'};
 
 /* ---- commands ---- */
 
-size_t command_texts_len(const struct send_message *command)
+size_t command_texts_len(const struct command *command)
 {
     return command->room.len + command->sender.len + command->text.len;
 }
@@ -35,7 +35,7 @@ static struct slice copy_text(char **at, struct slice text)
     return copy;
 }
 
-void command_copy(struct send_message *out, const struct send_message *command, char *bytes)
+void command_copy(struct command *out, const struct command *command, char *bytes)
 {
     *out = *command;
     out->room = copy_text(&bytes, command->room);
@@ -44,8 +44,7 @@ void command_copy(struct send_message *out, const struct send_message *command, 
 }
 
 /* The salt and the text are one member. */
-static void pack_command(struct buf *out, const struct send_message *command,
-                         const struct salt *salt)
+static void pack_command(struct buf *out, const struct command *command, const struct salt *salt)
 {
     msgpack_packer packer;
     msgpack_packer_init(&packer, out, pack_to_buf);
@@ -68,17 +67,17 @@ static void pack_command(struct buf *out, const struct send_message *command,
     msgpack_pack_uint64(&packer, command->changes_left);
 }
 
-void command_encode(struct buf *out, const struct send_message *command)
+void command_encode(struct buf *out, const struct command *command)
 {
     static const struct salt none;
     pack_command(out, command, &none);
 }
 
-static void take_command(struct cursor *cursor, struct send_message *command, bool is_salted)
+static void take_command(struct cursor *cursor, struct command *command, bool is_salted)
 {
     uint64_t members = take_array_size(cursor, "command");
     if (members != COMMAND_MEMBERS && members != COMMAND_MEMBERS_ALL) fail(cursor, "command");
-    *command = (struct send_message){.room = take_text(cursor, ROOM_MAX, "room")};
+    *command = (struct command){.room = take_text(cursor, ROOM_MAX, "room")};
     command->sender = take_text(cursor, NAME_MAX_BYTES, "sender");
     if (is_salted) {
         command->text = take_salted(cursor, CHAT_TEXT_MAX, &command->salt, "text");
@@ -100,7 +99,7 @@ static void take_command(struct cursor *cursor, struct send_message *command, bo
     command->changes_left = take_u64(cursor, "changes_left");
 }
 
-int command_decode(struct send_message *command, struct slice *rest, struct errmsg *errmsg)
+int command_decode(struct command *command, struct slice *rest, struct errmsg *errmsg)
 {
     struct cursor cursor = cursor_make(*rest);
     take_command(&cursor, command, false);
@@ -114,7 +113,7 @@ int command_decode(struct send_message *command, struct slice *rest, struct errm
 
 /* ---- batches ---- */
 
-bool batch_add(struct buf *batch, const struct send_message *command)
+bool batch_add(struct buf *batch, const struct command *command)
 {
     size_t most = batch->len + BATCH_HEADER + BATCH_ARRAY_HEAD + COMMAND_OVERHEAD_MAX +
                   command->room.len + command->sender.len + command->text.len + 8;
@@ -180,7 +179,7 @@ static const char *batch_open(struct slice bytes, struct slice *packed, uint32_t
 
 int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errmsg *errmsg)
 {
-    struct send_message commands[BATCH_COMMANDS_MAX]; /* reads all before the first call */
+    struct command commands[BATCH_COMMANDS_MAX]; /* reads all before the first call */
     struct slice packed;
     uint32_t version = 0, count = 0;
     const char *wrong = batch_open(bytes, &packed, &version, &count);
@@ -203,7 +202,7 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
 
 /* ---- content ---- */
 
-uint64_t command_content(const struct send_message *command)
+uint64_t command_content(const struct command *command)
 {
     char words[16 + 8 + 8 + 8];
     size_t len = 32;

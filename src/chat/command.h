@@ -22,7 +22,7 @@
  *   kind           uint     enum event_kind
  *   about          uint     number of another message
  *   about_seq      uint     its seq
- *   changes_left   uint     see struct send_message
+ *   changes_left   uint     see struct command
  *
  * The version is 1 in a cluster with data format 1, else 2. Between nodes, a command has neither a
  * salt nor a time, and `at_ms` has the number of the client's address.
@@ -39,7 +39,7 @@
 
 struct buf;
 
-struct send_message {
+struct command {
     enum event_kind kind;
     struct slice room, sender, text;
     struct sender_id sender_id;
@@ -55,11 +55,11 @@ struct send_message {
     struct salt salt; /* random, for its event (event.h); the leader sets it */
     /* not in the log */
     bool id_is_text;  /* the id was made from a text, which others may use too: ids.h */
-    uint64_t address; /* address_number of a program without a token, for the rate limit; else 0 */
+    uint64_t address; /* ip_number of a program without a token, for the rate limit; else 0 */
 };
 
 /* Is it a message that answers no other? Data format 1 has only these. */
-static inline bool command_is_plain(const struct send_message *command)
+static inline bool command_is_plain(const struct command *command)
 {
     return command->kind == EVENT_MESSAGE_SENT && command->about == 0;
 }
@@ -73,11 +73,11 @@ static inline bool command_is_plain(const struct send_message *command)
  * Returns false and changes nothing if the batch might exceed BATCH_BYTES_MAX or the buffer's own
  * limit. The caller counts the commands. Either all commands of a batch have a salt or none. The
  * command must have passed chat_execute, so its texts are within their limits. */
-bool batch_add(struct buf *batch, const struct send_message *command);
+bool batch_add(struct buf *batch, const struct command *command);
 /* Completes the batch with the number of commands, at least 1, the checksum and the padding. */
 void batch_finish(struct buf *batch, uint32_t commands_count);
 
-typedef void (*batch_fn)(void *owner, const struct send_message *command);
+typedef void (*batch_fn)(void *owner, const struct command *command);
 
 /* Calls on_command for each command, in order. Returns 0, or ERR_FORMAT before the first call if
  * anything in the batch is invalid. */
@@ -86,22 +86,22 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
 /* ---- copying a command ---- */
 
 /* The number of bytes in its room, sender and text. */
-size_t command_texts_len(const struct send_message *command);
+size_t command_texts_len(const struct command *command);
 /* Copies the command, and its texts into `bytes`, which has room for command_texts_len. */
-void command_copy(struct send_message *out, const struct send_message *command, char *bytes);
+void command_copy(struct command *out, const struct command *command, char *bytes);
 
 /* ---- a single command, as nodes forward it ---- */
 
 /* Leaves out the salt, which only the leader sets. */
-void command_encode(struct buf *out, const struct send_message *command);
+void command_encode(struct buf *out, const struct command *command);
 /* Removes one command from the front of `rest`. Returns 0 or ERR_FORMAT. */
-int command_decode(struct send_message *command, struct slice *rest, struct errmsg *errmsg);
+int command_decode(struct command *command, struct slice *rest, struct errmsg *errmsg);
 
 /* ---- is it the same command? ---- */
 
 /* Two commands with one id are the same if this hash of kind, sender id, room, text and `about` is
  * equal. Never 0. */
-uint64_t command_content(const struct send_message *command);
+uint64_t command_content(const struct command *command);
 /* Compares with the content of an event. If that is 0, its body was erased, and the id alone
  * decides. */
 static inline bool content_matches(uint64_t of_event, uint64_t content)

@@ -270,9 +270,9 @@ struct shared *event_erase(const struct event *event)
 uint64_t event_content(const struct event *event)
 {
     if (event->is_erased) return 0;
-    return command_content(&(struct send_message){.kind = event->kind,
-                                                  .about = event->about,
-                                                  .room = event->room,
-                                                  .text = event->body,
-                                                  .sender_id = event->sender_id});
+    return command_content(&(struct command){.kind = event->kind,
+                                             .about = event->about,
+                                             .room = event->room,
+                                             .text = event->body,
+                                             .sender_id = event->sender_id});
 }

@@ -94,7 +94,7 @@ void command_id_text(char out[COMMAND_ID_TEXT], const struct command_id *id)
     }
 }
 
-void sender_id_of_program(struct sender_id *id, struct slice name)
+void sender_id_of_bot(struct sender_id *id, struct slice name)
 {
     short_hash(id->bytes, slice_of("livetea program\n"), name);
 }
@@ -109,7 +109,7 @@ void sender_id_of_api(struct sender_id *id, struct slice name)
     short_hash(id->bytes, slice_of("livetea api sender\n"), name);
 }
 
-void sender_id_of_hook(struct sender_id *id, struct slice name)
+void sender_id_of_webhook(struct sender_id *id, struct slice name)
 {
     short_hash(id->bytes, slice_of("livetea hook\n"), name);
 }
@@ -121,7 +121,7 @@ void room_key_of(struct room_key *key, struct slice room)
     memcpy(key->bytes, hash, sizeof key->bytes);
 }
 
-uint64_t address_number(struct slice address)
+uint64_t ip_number(struct slice address)
 {
     uint8_t hash[16];
     short_hash(hash, slice_of("livetea address\n"), address);

@@ -3,8 +3,8 @@
  * Programs identify their messages by a UUID or by a text such as `backup-2026-11-25`. Nobody can
  * guess a UUID, so it counts everywhere. A text counts for each sender in each room: whoever uses
  * it first gets the id of command_id_from, and everybody else an id of their own (command_id_own).
- * node/commands.h says how a node chooses between the two. Release 0.1.0 gives everybody the first
- * id, so messages that were sent before an upgrade are recognised.
+ * node/worker/submit.h says how a node chooses between the two. Release 0.1.0 gives everybody the
+ * first id, so messages that were sent before an upgrade are recognised.
  *
  * hash() is the first 16 bytes of SHA-256 over its arguments:
  *
@@ -14,9 +14,9 @@
  *                              the first 4 bytes are replaced by "own" and a zero byte
  *   sender in a browser        hash("livetea session\n", session id)
  *   sender with a login        hash("livetea session\n", SHA-256("livetea login\n", name))
- *   program with a token       hash("livetea program\n", name)
+ *   bot       hash("livetea program\n", name)
  *   program without a token    hash("livetea api sender\n", name)
- *   room in a read position    hash("livetea room\n", room), the first 8 bytes
+ *   room in a read marker    hash("livetea room\n", room), the first 8 bytes
  *
  * All functions are pure.
  */
@@ -70,16 +70,16 @@ enum { COMMAND_ID_TEXT = 36 }; /* bytes of a UUID's text form, without a NUL */
 /* Writes the text form, without a NUL. */
 void command_id_text(char out[COMMAND_ID_TEXT], const struct command_id *id);
 
-/* For a program with a token (programs.h). */
-void sender_id_of_program(struct sender_id *id, struct slice name);
+/* For a bot (bots.h). */
+void sender_id_of_bot(struct sender_id *id, struct slice name);
 /* For a browser: `session` is the session id in its cookie. For a login: the hash of its name. */
 void sender_id_of_session(struct sender_id *id, struct slice session);
 /* For a program without a token. */
 void sender_id_of_api(struct sender_id *id, struct slice name);
 /* For an outgoing webhook, whose cursor is kept among the read markers. */
-void sender_id_of_hook(struct sender_id *id, struct slice name);
+void sender_id_of_webhook(struct sender_id *id, struct slice name);
 
 void room_key_of(struct room_key *key, struct slice room);
 
 /* A number below 2^47 for a client's address. */
-uint64_t address_number(struct slice address);
+uint64_t ip_number(struct slice address);

@@ -21,9 +21,9 @@ bool event_find_kind(struct slice type, enum event_kind *kind)
 
 /* ---- what a body may contain ---- */
 
-/* The answers stay the same for ever, with any version of Unicode's tables: chat_apply uses them,
+/* The responses stay the same for ever, with any version of Unicode's tables: chat_apply uses them,
  * too. */
-static enum chat_refusal check_text(struct slice text)
+static enum chat_rejection check_text(struct slice text)
 {
     if (text.len == 0) return CHAT_TEXT_EMPTY;
     if (text.len > CHAT_TEXT_MAX) return CHAT_TEXT_TOO_LONG;
@@ -34,7 +34,7 @@ static enum chat_refusal check_text(struct slice text)
 }
 
 /* "+" or "-" and an emoji: one to ten characters, none of them a letter, a control or a blank. */
-static enum chat_refusal check_reaction(struct slice body)
+static enum chat_rejection check_reaction(struct slice body)
 {
     bool has_sign = slice_starts(body, slice_of("+")) || slice_starts(body, slice_of("-"));
     struct slice emoji = slice_skip(body, 1);
@@ -49,7 +49,7 @@ static enum chat_refusal check_reaction(struct slice body)
     return CHAT_ACCEPTED;
 }
 
-static enum chat_refusal check_description(struct slice text)
+static enum chat_rejection check_description(struct slice text)
 {
     if (text.len == 0) return CHAT_ACCEPTED; /* removes the line */
     if (slice_find(text, '\n') < text.len || slice_find(text, '\t') < text.len)
@@ -58,8 +58,8 @@ static enum chat_refusal check_description(struct slice text)
     return check_text(text);
 }
 
-enum chat_refusal chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
-                                  uint64_t about_seq)
+enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
+                                    uint64_t about_seq)
 {
     uint8_t digest[16];
     bool has_message = about != 0 && about_seq != 0;

@@ -16,7 +16,7 @@
  *   kinds.c           the check of its body
  *   changes.h         what it changes in a message or a room
  *   src/api           an address for it: routes.h and message.c
- *   src/pages         what people see: additions.c for a message, chat.heex for a room
+ *   src/pages         what people see: additions.c for a message, room.heex for a room
  *
  * The log, the event store, other nodes, backups, export and import need no change.
  */

@@ -8,7 +8,7 @@
 #include "base/mem.h"
 
 struct rate_bucket {
-    struct sender_id who;
+    struct sender_id sender_id;
     uint64_t full_us;
     UT_hash_handle hh;
 };
@@ -42,10 +42,10 @@ static void sweep(struct rate *rate, uint64_t now_ms)
     rate->swept_ms = now_ms;
 }
 
-static struct rate_bucket *find(const struct rate *rate, const struct sender_id *who)
+static struct rate_bucket *find(const struct rate *rate, const struct sender_id *sender_id)
 {
     struct rate_bucket *bucket = NULL;
-    HASH_FIND(hh, rate->buckets, who, sizeof *who, bucket);
+    HASH_FIND(hh, rate->buckets, sender_id, sizeof *sender_id, bucket);
     return bucket;
 }
 
@@ -65,39 +65,39 @@ static uint32_t wait_for(const struct rate *rate, const struct rate_bucket *buck
     return ahead_us > ahead_us_max ? (uint32_t)((ahead_us - ahead_us_max + 999) / 1000) : 0;
 }
 
-static uint32_t take(struct rate *rate, const struct sender_id *who, uint64_t now_ms,
+static uint32_t take(struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms,
                      uint64_t buckets_max)
 {
     if (rate->burst == 0 || rate->window_ms == 0) return 0;
     if (now_ms - rate->swept_ms >= rate->window_ms) sweep(rate, now_ms);
 
-    struct rate_bucket *bucket = find(rate, who);
+    struct rate_bucket *bucket = find(rate, sender_id);
     uint32_t wait_ms = wait_for(rate, bucket, now_ms, buckets_max);
     if (wait_ms > 0) return wait_ms;
     if (bucket == NULL) {
         bucket = mem_new(sizeof *bucket);
-        bucket->who = *who;
-        HASH_ADD(hh, rate->buckets, who, sizeof bucket->who, bucket);
+        bucket->sender_id = *sender_id;
+        HASH_ADD(hh, rate->buckets, sender_id, sizeof bucket->sender_id, bucket);
     }
     if (bucket->full_us < now_ms * 1000) bucket->full_us = now_ms * 1000;
     bucket->full_us += token_us(rate);
     return 0;
 }
 
-uint32_t rate_wait(const struct rate *rate, const struct sender_id *who, uint64_t now_ms,
+uint32_t rate_wait(const struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms,
                    bool is_again)
 {
-    return wait_for(rate, find(rate, who), now_ms, is_again ? 2 : 1);
+    return wait_for(rate, find(rate, sender_id), now_ms, is_again ? 2 : 1);
 }
 
-uint32_t rate_take(struct rate *rate, const struct sender_id *who, uint64_t now_ms)
+uint32_t rate_take(struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms)
 {
-    return take(rate, who, now_ms, 1);
+    return take(rate, sender_id, now_ms, 1);
 }
 
-uint32_t rate_take_again(struct rate *rate, const struct sender_id *who, uint64_t now_ms)
+uint32_t rate_take_again(struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms)
 {
-    return take(rate, who, now_ms, 2);
+    return take(rate, sender_id, now_ms, 2);
 }
 
 uint32_t rate_senders(const struct rate *rate)

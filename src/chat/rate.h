@@ -24,11 +24,11 @@ struct rate {
 void rate_init(struct rate *rate, uint32_t burst, uint32_t window_ms);
 void rate_close(struct rate *rate);
 /* Takes one token and returns 0, or returns the time in ms until there is one. */
-uint32_t rate_take(struct rate *rate, const struct sender_id *who, uint64_t now_ms);
+uint32_t rate_take(struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms);
 /* The same for a message that is sent again: uses the reserve if the bucket is empty. */
-uint32_t rate_take_again(struct rate *rate, const struct sender_id *who, uint64_t now_ms);
+uint32_t rate_take_again(struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms);
 /* Returns what rate_take or, with `is_again`, rate_take_again would return, but takes no token. */
-uint32_t rate_wait(const struct rate *rate, const struct sender_id *who, uint64_t now_ms,
+uint32_t rate_wait(const struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms,
                    bool is_again);
 /* The number of buckets. Some may have become full since the last sweep. */
 uint32_t rate_senders(const struct rate *rate);

@@ -5,31 +5,31 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 
-void room_tail_init(struct room_tail *tail)
+void recent_init(struct recent_messages *recent)
 {
-    *tail = (struct room_tail){.next_seq = 1};
+    *recent = (struct recent_messages){.next_seq = 1};
 }
 
-static void drop_oldest(struct room_tail *tail)
+static void drop_oldest(struct recent_messages *recent)
 {
-    message_drop(&tail->ring[tail->first]);
-    tail->first = (tail->first + 1) % TAIL_MAX;
-    tail->count--;
+    message_drop(&recent->ring[recent->first]);
+    recent->first = (recent->first + 1) % RECENT_MAX;
+    recent->count--;
 }
 
-void room_tail_reset(struct room_tail *tail, uint64_t next_seq)
+void recent_reset(struct recent_messages *recent, uint64_t next_seq)
 {
-    while (tail->count > 0)
-        drop_oldest(tail);
-    tail->first = 0;
-    tail->next_seq = next_seq;
+    while (recent->count > 0)
+        drop_oldest(recent);
+    recent->first = 0;
+    recent->next_seq = next_seq;
 }
 
-void room_tail_close(struct room_tail *tail)
+void recent_close(struct recent_messages *recent)
 {
-    room_tail_reset(tail, 1);
-    mem_free(tail->ring);
-    tail->ring = NULL;
+    recent_reset(recent, 1);
+    mem_free(recent->ring);
+    recent->ring = NULL;
 }
 
 static void set_changes(struct message *message, struct shared *changes)
@@ -71,36 +71,36 @@ void message_change(struct message *message, const struct event *change)
     set_changes(message, changes_apply(message->event.changes, change));
 }
 
-bool room_tail_add(struct room_tail *tail, struct shared *bytes, const struct event *event)
+bool recent_add(struct recent_messages *recent, struct shared *bytes, const struct event *event)
 {
-    if (event->seq < tail->next_seq) return false;
-    assert(event->seq == tail->next_seq);
+    if (event->seq < recent->next_seq) return false;
+    assert(event->seq == recent->next_seq);
 
-    if (tail->ring == NULL) tail->ring = mem_new_array(TAIL_MAX, sizeof *tail->ring);
-    if (tail->count == TAIL_MAX) drop_oldest(tail);
-    message_keep(&tail->ring[(tail->first + tail->count) % TAIL_MAX], bytes, event);
-    tail->count++;
-    tail->next_seq++;
+    if (recent->ring == NULL) recent->ring = mem_new_array(RECENT_MAX, sizeof *recent->ring);
+    if (recent->count == RECENT_MAX) drop_oldest(recent);
+    message_keep(&recent->ring[(recent->first + recent->count) % RECENT_MAX], bytes, event);
+    recent->count++;
+    recent->next_seq++;
     return true;
 }
 
-const struct message *room_tail_change(struct room_tail *tail, const struct event *change)
+const struct message *recent_change(struct recent_messages *recent, const struct event *change)
 {
-    uint64_t first = tail->next_seq - tail->count;
-    if (change->seq < first || change->seq >= tail->next_seq) return NULL;
-    struct message *message = &tail->ring[(tail->first + change->seq - first) % TAIL_MAX];
+    uint64_t first = recent->next_seq - recent->count;
+    if (change->seq < first || change->seq >= recent->next_seq) return NULL;
+    struct message *message = &recent->ring[(recent->first + change->seq - first) % RECENT_MAX];
     if (message->event.number != change->about) return NULL;
     message_change(message, change);
     return message;
 }
 
-const struct message *room_tail_at(const struct room_tail *tail, size_t place)
+const struct message *recent_at(const struct recent_messages *recent, size_t place)
 {
-    assert(place < tail->count);
-    return &tail->ring[(tail->first + place) % TAIL_MAX];
+    assert(place < recent->count);
+    return &recent->ring[(recent->first + place) % RECENT_MAX];
 }
 
-bool room_tail_whole(const struct room_tail *tail)
+bool recent_whole(const struct recent_messages *recent)
 {
-    return tail->next_seq - tail->count == 1;
+    return recent->next_seq - recent->count == 1;
 }

@@ -1,8 +1,8 @@
 /* The newest messages of a room, in order and without a gap, as pages show them.
  *
- * A tail is a ring of up to TAIL_MAX messages. The domain thread has one for each room that a page
- * on this node shows. Each web thread has a copy for the rooms of its own pages. The copies share
- * the bytes of the messages. One thread for each tail.
+ * A tail is a ring of up to RECENT_MAX messages. The domain thread has one for each room that a
+ * page on this node shows. Each web thread has a copy for the rooms of its own pages. The copies
+ * share the bytes of the messages. One thread for each tail.
  */
 #pragma once
 #include "base/limits.h"
@@ -23,23 +23,23 @@ struct message message_copy(const struct message *message);
 /* Applies an event that changes this message (changes.h). */
 void message_change(struct message *message, const struct event *change);
 
-struct room_tail {
-    struct message *ring; /* TAIL_MAX places, allocated at the first message */
+struct recent_messages {
+    struct message *ring; /* RECENT_MAX places, allocated at the first message */
     size_t first, count;
     uint64_t next_seq; /* of the next message; 1 for an empty room */
 };
 
-void room_tail_init(struct room_tail *tail);
-void room_tail_close(struct room_tail *tail);
+void recent_init(struct recent_messages *recent);
+void recent_close(struct recent_messages *recent);
 /* Empties the tail; the next message must have this seq. */
-void room_tail_reset(struct room_tail *tail, uint64_t next_seq);
+void recent_reset(struct recent_messages *recent, uint64_t next_seq);
 /* Adds the next message and keeps a reference to its bytes. Returns false if the tail has had that
  * seq already. A seq above next_seq fails an assertion. */
-bool room_tail_add(struct room_tail *tail, struct shared *bytes, const struct event *event);
+bool recent_add(struct recent_messages *recent, struct shared *bytes, const struct event *event);
 /* Applies an event that changes a message. Returns the message, or NULL if the tail does not have
  * it. */
-const struct message *room_tail_change(struct room_tail *tail, const struct event *change);
+const struct message *recent_change(struct recent_messages *recent, const struct event *change);
 /* Place 0 is the oldest message that the tail has. */
-const struct message *room_tail_at(const struct room_tail *tail, size_t place);
+const struct message *recent_at(const struct recent_messages *recent, size_t place);
 /* Does it have the room's first message? */
-bool room_tail_whole(const struct room_tail *tail);
+bool recent_whole(const struct recent_messages *recent);

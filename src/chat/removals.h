@@ -1,9 +1,9 @@
 /* Which of a room's newest messages were removed. Removed messages do not count as unread.
  *
- * Unread counts are made from seqs (store/reads.h), which a removed message keeps. Each room has a
- * bit for each of its newest REMOVALS_MAX messages, so a count takes a few steps, however many
- * people read the room. Older removed messages count. To notice it, somebody must have missed more
- * than REMOVALS_MAX messages.
+ * Unread counts are made from seqs (store/read_markers.h), which a removed message keeps. Each room
+ * has a bit for each of its newest REMOVALS_MAX messages, so a count takes a few steps, however
+ * many people read the room. Older removed messages count. To notice it, somebody must have missed
+ * more than REMOVALS_MAX messages.
  *
  * Pure.
  */

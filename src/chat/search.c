@@ -151,7 +151,7 @@ static const char *set_filter(struct search *search, enum filter filter, struct 
             text_room(&room, slice_starts(value, slice_of("#")) ? slice_skip(value, 1) : value);
         search->room = keep(search, buf_slice(&room));
         buf_close(&room);
-        return is_room ? NULL : chat_refusal_sentence(CHAT_ROOM_INVALID);
+        return is_room ? NULL : chat_rejection_message(CHAT_ROOM_INVALID);
     case FILTER_SINCE:
         if (read_day(value, &search->since_ms)) return NULL;
         return "A day is written as 2026-12-24.";

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/standing.h"
+#include "cli/diagnosis.h"
 
 enum {
     DURATION_MIN_MS = 1000,
@@ -41,28 +41,29 @@ int admin_one_node(const struct admin *admin)
                            admin->client.nodes_count);
 }
 
-const char *admin_why_not_signed(const struct admin *admin, const struct client_answer *answer)
+const char *admin_why_not_signed(const struct admin *admin, const struct client_response *response)
 {
-    if (client_is_refused_by_proxy(answer))
+    if (client_is_rejected_by_proxy(response))
         return "a proxy refuses this. Give -n a node's own address";
-    if (answer->status != 401 || admin->sends_token || answer->nonce[0] != '\0') return NULL;
+    if (response->status != 401 || admin->sends_token || response->nonce[0] != '\0') return NULL;
     return "it cannot check signed requests. If it runs 0.1.0, add --old-token. Anyone who sees "
            "that token on the network can use it";
 }
 
 int admin_ask(struct admin *admin, const struct client_request *request,
-              struct client_answer *answer, struct errmsg *errmsg)
+              struct client_response *response, struct errmsg *errmsg)
 {
-    for (size_t refused = 0;;) {
+    for (size_t rejected = 0;;) {
         struct client_request proved = *request;
         if (admin->sends_token)
             proved.bearer = admin->tokens.text[admin->token];
         else
             proved.key = admin->tokens.keys[admin->token];
-        int rv = client_ask(&admin->client, &proved, answer, errmsg);
-        if (rv != 0 || answer->status != 401) return rv;
-        if (admin_why_not_signed(admin, answer) != NULL) return 0;
-        if (client_answer_is(answer, "nonce_used") || ++refused == admin->tokens.count) return 0;
+        int rv = client_ask(&admin->client, &proved, response, errmsg);
+        if (rv != 0 || response->status != 401) return rv;
+        if (admin_why_not_signed(admin, response) != NULL) return 0;
+        if (client_response_is(response, "nonce_used") || ++rejected == admin->tokens.count)
+            return 0;
         admin->token = (admin->token + 1) % admin->tokens.count;
     }
 }
@@ -78,71 +79,71 @@ static int tell_unknown(const struct admin *admin, const char *why)
     return CLI_UNKNOWN;
 }
 
-int admin_tell(const struct admin *admin, int rv, const struct client_answer *answer,
+int admin_tell(const struct admin *admin, int rv, const struct client_response *response,
                const struct errmsg *errmsg)
 {
     FILE *err = admin->cli->err;
-    if (rv != 0 && answer->was_sent) return tell_unknown(admin, errmsg->text);
+    if (rv != 0 && response->was_sent) return tell_unknown(admin, errmsg->text);
     if (rv != 0) {
         fprintf(err, "livetea %s: %s\n", admin->command, errmsg->text);
         return CLI_UNREACHABLE;
     }
-    if (answer->status == 504) return tell_unknown(admin, "no answer from the leader in time");
-    const char *why_not_signed = admin_why_not_signed(admin, answer);
+    if (response->status == 504) return tell_unknown(admin, "no answer from the leader in time");
+    const char *why_not_signed = admin_why_not_signed(admin, response);
     if (why_not_signed != NULL) {
-        fprintf(err, "livetea %s: %s: %s\n", admin->command, answer->node, why_not_signed);
-    } else if (client_answer_is(answer, "unauthorized")) {
+        fprintf(err, "livetea %s: %s: %s\n", admin->command, response->node, why_not_signed);
+    } else if (client_response_is(response, "unauthorized")) {
         fprintf(err,
                 "livetea %s: %s does not accept the secret in %s. Give the node's own with "
                 "--secret-file\n",
-                admin->command, answer->node, admin->tokens.from);
-    } else if (client_answer_is(answer, "not_found")) {
+                admin->command, response->node, admin->tokens.from);
+    } else if (client_response_is(response, "not_found")) {
         fprintf(
             err,
             "livetea %s: %s does not know this request. With http.admin_listen set, a node takes "
             "it only there; an older release may lack this command\n",
-            admin->command, answer->node);
+            admin->command, response->node);
     } else {
-        cli_tell_answer(admin->cli, admin->command, answer);
+        cli_tell_response(admin->cli, admin->command, response);
     }
-    return CLI_REFUSED;
+    return CLI_REJECTED;
 }
 
-static bool is_one_of(const struct client_answer *answer, const char *const *words,
+static bool is_one_of(const struct client_response *response, const char *const *words,
                       size_t words_count)
 {
     for (size_t i = 0; i < words_count; i++)
-        if (client_answer_is(answer, words[i])) return true;
+        if (client_response_is(response, words[i])) return true;
     return false;
 }
 
-/* Is it a refusal that soon passes, so that the caller can try again? */
-static bool passes(const struct client_answer *answer)
+/* Is it a rejection that soon passes, so that the caller can try again? */
+static bool passes(const struct client_response *response)
 {
     static const char *const words[] = {"not_asking",     "behind",           "catching_up",
                                         "change_running", "transfer_running", "not_ready",
                                         "busy",           "no_leader"};
-    return is_one_of(answer, words, sizeof words / sizeof *words);
+    return is_one_of(response, words, sizeof words / sizeof *words);
 }
 
-static bool is_done(const struct admin_change *change, const struct client_answer *answer)
+static bool is_done(const struct admin_change *change, const struct client_response *response)
 {
-    if (answer->status >= 200 && answer->status < 300) return true;
-    return change->already != NULL && client_answer_is(answer, change->already);
+    if (response->status >= 200 && response->status < 300) return true;
+    return change->already != NULL && client_response_is(response, change->already);
 }
 
-/* Was there no answer, or a refusal that repeats while the cluster cannot decide? */
-static bool may_be_stuck(int rv, const struct client_answer *answer)
+/* Was there no response, or a rejection that repeats while the cluster cannot decide? */
+static bool may_be_stuck(int rv, const struct client_response *response)
 {
     static const char *const words[] = {"no_leader",      "not_ready",        "busy",
                                         "change_running", "transfer_running", "not_healthy"};
-    if (rv != 0) return answer->was_sent;
-    return answer->status == 504 || is_one_of(answer, words, sizeof words / sizeof *words);
+    if (rv != 0) return response->was_sent;
+    return response->status == 504 || is_one_of(response, words, sizeof words / sizeof *words);
 }
 
 int admin_change(struct admin *admin, const struct admin_change *change)
 {
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg = {{0}};
     struct client_request request = {.method = change->method,
                                      .path = change->path,
@@ -150,25 +151,25 @@ int admin_change(struct admin *admin, const struct admin_change *change)
                                      .deadline_ms = ADMIN_CHANGE_MS,
                                      .once = true};
     int code = CLI_DONE;
-    client_answer_init(&answer);
+    client_response_init(&response);
     uint64_t until_ms = admin->client.until_ms;
     if (until_ms != 0) admin->client.until_ms -= CAUSE_MS;
-    int rv = admin_ask(admin, &request, &answer, &errmsg);
+    int rv = admin_ask(admin, &request, &response, &errmsg);
     admin->client.until_ms = until_ms;
-    bool is_unknown = rv != 0 || answer.status == 504;
-    if (rv == 0 && is_done(change, &answer))
+    bool is_unknown = rv != 0 || response.status == 504;
+    if (rv == 0 && is_done(change, &response))
         fprintf(admin->cli->out, "%s\n", change->done);
-    else if (rv == 0 && change->may_wait && passes(&answer))
+    else if (rv == 0 && change->may_wait && passes(&response))
         code = ADMIN_WAIT;
-    else if (may_be_stuck(rv, &answer) &&
-             standing_tell(admin->cli, admin->command, &admin->client,
-                           is_unknown ? "It is not known whether the change was made: check "
-                                        "'livetea members'"
-                                      : "Nothing was changed."))
-        code = is_unknown ? CLI_UNKNOWN : CLI_REFUSED;
+    else if (may_be_stuck(rv, &response) &&
+             diagnosis_print(admin->cli, admin->command, &admin->client,
+                             is_unknown ? "It is not known whether the change was made: check "
+                                          "'livetea members'"
+                                        : "Nothing was changed."))
+        code = is_unknown ? CLI_UNKNOWN : CLI_REJECTED;
     else
-        code = admin_tell(admin, rv, &answer, &errmsg);
-    client_answer_close(&answer);
+        code = admin_tell(admin, rv, &response, &errmsg);
+    client_response_close(&response);
     return code;
 }
 

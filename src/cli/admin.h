@@ -9,7 +9,7 @@
  */
 #pragma once
 #include "cli/cli.h"
-#include "cli/client.h"
+#include "client/client.h"
 
 /* The first options of each of these commands. A command numbers its own from ADMIN_OPTIONS. */
 enum { ADMIN_NODE, ADMIN_SECRET, ADMIN_CONFIG, ADMIN_OLD_TOKEN, ADMIN_OPTIONS };
@@ -30,7 +30,7 @@ enum { ADMIN_NODE, ADMIN_SECRET, ADMIN_CONFIG, ADMIN_OLD_TOKEN, ADMIN_OPTIONS };
                          .help = "Send the token that nodes of 0.1.0 need. It can be intercepted."}
 /* clang-format on */
 
-/* Longer than a node's own limit, after which it answers 504. */
+/* Longer than a node's own limit, after which it responds with 504. */
 enum { ADMIN_CHANGE_MS = CHANGE_DEADLINE_MS + 5000 };
 
 struct admin {
@@ -53,22 +53,22 @@ int admin_one_node(const struct admin *admin);
 
 /* Like client_ask, but signs the request. */
 int admin_ask(struct admin *admin, const struct client_request *request,
-              struct client_answer *answer, struct errmsg *errmsg);
+              struct client_response *response, struct errmsg *errmsg);
 
-/* Explains why no signed request could be sent: a proxy refused it, or the node gave no nonce.
+/* Explains why no signed request could be sent: a proxy rejected it, or the node gave no nonce.
  * Returns NULL for any other answer. */
-const char *admin_why_not_signed(const struct admin *admin, const struct client_answer *answer);
+const char *admin_why_not_signed(const struct admin *admin, const struct client_response *response);
 
 /* Reports a failed request on err; `rv` is the result of admin_ask. Returns the exit code:
- * CLI_REFUSED, CLI_UNREACHABLE or CLI_UNKNOWN. */
-int admin_tell(const struct admin *admin, int rv, const struct client_answer *answer,
+ * CLI_REJECTED, CLI_UNREACHABLE or CLI_UNKNOWN. */
+int admin_tell(const struct admin *admin, int rv, const struct client_response *response,
                const struct errmsg *errmsg);
 
 struct admin_change {
     const char *method;
     struct slice path, body;
     const char *done;    /* printed on out after success */
-    bool may_wait;       /* return ADMIN_WAIT, without a report, for a refusal that soon passes */
+    bool may_wait;       /* return ADMIN_WAIT, without a report, for a rejection that soon passes */
     const char *already; /* the error word that means "already done", which is a success; or NULL */
 };
 

@@ -44,7 +44,7 @@ static int read_old(struct backup *backup)
     bool is_read = old != NULL && !ferror(old);
     if (old != NULL) fclose(old);
     if (!is_read)
-        return new_file_refuse(&backup->file, "%s cannot be read, and is not replaced",
+        return new_file_reject(&backup->file, "%s cannot be read, and is not replaced",
                                backup->file.path);
     if (len == 0) return 0;
     if (backup_head_decode(head, slice_make(bytes, len), NULL) != 0)
@@ -61,12 +61,12 @@ static bool is_same_cluster(const struct backup *backup)
 }
 
 /* Before the events are copied: the heads alone show it. */
-static int refuse_shorter(const struct backup *backup)
+static int reject_shorter(const struct backup *backup)
 {
     const struct backup_head *old = &backup->old_head, *head = &backup->history.head;
     if (backup->old != OLD_BACKUP || !is_same_cluster(backup) || old->number <= head->number)
         return 0;
-    return new_file_refuse(&backup->file,
+    return new_file_reject(&backup->file,
                            "%s has %" PRIu64 " events of this cluster, %s only %" PRIu64
                            ". It is not replaced: give another FILE, or move it away",
                            backup->file.path, old->number, head->node, head->number);
@@ -79,7 +79,7 @@ static int make_room(const struct backup *backup)
         return new_file_keep_old(&backup->file, "was not a backup that can be read");
     if (backup->old != OLD_BACKUP) return 0;
     if (!is_same_cluster(backup)) return new_file_keep_old(&backup->file, "has another history");
-    return new_file_refuse(&backup->file,
+    return new_file_reject(&backup->file,
                            "%s has another history of this cluster: its event %" PRIu64
                            " differs. It is not replaced: give another FILE, or move it away",
                            backup->file.path, backup->old_head.number);
@@ -112,7 +112,7 @@ static int copy_all(struct backup *backup)
     char end[BACKUP_END_SIZE];
     int code = read_old(backup);
     if (code == 0) code = history_find(&backup->history);
-    if (code == 0) code = refuse_shorter(backup);
+    if (code == 0) code = reject_shorter(backup);
     if (code == 0) code = write_head(backup);
     if (code == 0) code = history_read(&backup->history, on_event, backup);
     if (code != 0) return code;

@@ -7,8 +7,8 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "cli/client.h"
 #include "cli/table.h"
+#include "client/client.h"
 
 enum { HELP_MAX = 64 * 1024, NEAR = 3 };
 
@@ -67,35 +67,36 @@ int cli_client(const struct cli *cli, const char *command, const char *nodes, st
     return 0;
 }
 
-bool cli_is_private(const struct client_answer *answer)
+bool cli_is_private(const struct client_response *response)
 {
-    return answer->status == 401 || answer->status == 403;
+    return response->status == 401 || response->status == 403;
 }
 
-void cli_tell_answer(const struct cli *cli, const char *command, const struct client_answer *answer)
+void cli_tell_response(const struct cli *cli, const char *command,
+                       const struct client_response *response)
 {
     struct json *body = NULL;
     struct buf plain;
     buf_init(&plain, 4096);
-    if (json_parse(&body, buf_slice(&answer->body), NULL) == 0)
+    if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
         table_add_plain(&plain, slice_first(json_slice(json_get(body, "message")), 1000));
     if (plain.len > 0) {
         fprintf(cli->err, "livetea %s: %.*s", command, (int)plain.len, plain.at);
-    } else if (answer->location[0] != '\0') {
-        table_add_plain(&plain, slice_from(answer->location));
+    } else if (response->location[0] != '\0') {
+        table_add_plain(&plain, slice_from(response->location));
         fprintf(cli->err,
                 "livetea %s: %s redirects to %.*s. Redirects are not followed: give the right "
                 "address with -n",
-                command, answer->node, (int)plain.len, plain.at);
+                command, response->node, (int)plain.len, plain.at);
     } else {
-        fprintf(cli->err, "livetea %s: %s answers with status %d", command, answer->node,
-                answer->status);
+        fprintf(cli->err, "livetea %s: %s answers with status %d", command, response->node,
+                response->status);
     }
     /* The node's message may already contain the advice. */
     buf_add_char(&plain, '\0');
     bool says_so = strstr(plain.at, "ry again") != NULL;
-    if (answer->retry_after_s > 0 && !says_so)
-        fprintf(cli->err, " Try again in %u s.", answer->retry_after_s);
+    if (response->retry_after_s > 0 && !says_so)
+        fprintf(cli->err, " Try again in %u s.", response->retry_after_s);
     fputc('\n', cli->err);
     json_free(body);
     buf_close(&plain);
@@ -105,7 +106,7 @@ int cli_finish(const struct cli *cli, int code)
 {
     if (fflush(cli->out) == 0 && !ferror(cli->out)) return code;
     fprintf(cli->err, "livetea: the output could not be written\n");
-    return CLI_REFUSED;
+    return CLI_REJECTED;
 }
 
 /* ---- help ---- */

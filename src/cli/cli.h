@@ -16,7 +16,7 @@
 
 enum cli_exit {
     CLI_DONE = 0,
-    CLI_REFUSED = 1,     /* from status: messages can be sent, but a node is missing */
+    CLI_REJECTED = 1,    /* from status: messages can be sent, but a node is missing */
     CLI_USAGE = 2,       /* invalid option or configuration */
     CLI_NO_MAJORITY = 3, /* from serve: the data is unusable */
     CLI_UNREACHABLE = 4, /* from serve: cannot bind */
@@ -31,7 +31,7 @@ enum { CLI_TOKENS_MAX = 2, CLI_TOKEN_MAX = 63 };
 /* An administrator's keys and tokens: one of each for every line of the secret, newest first. */
 struct cli_tokens {
     size_t count;
-    uint8_t keys[CLI_TOKENS_MAX][SHA256_SIZE];    /* to sign requests (base/proof.h) */
+    uint8_t keys[CLI_TOKENS_MAX][SHA256_SIZE];    /* to sign requests (base/signature.h) */
     char text[CLI_TOKENS_MAX][CLI_TOKEN_MAX + 1]; /* for --old-token */
     char from[1024];                              /* the secret's file, for messages */
 };
@@ -67,7 +67,7 @@ struct cli_command {
 
 extern const struct cli_command status_command, members_command, transfer_command, drain_command,
     backup_command, export_command, send_command, tail_command, finish_upgrade_command,
-    programs_command, edit_command, remove_command, react_command, describe_command, search_command,
+    bots_command, edit_command, remove_command, react_command, describe_command, search_command,
     webhooks_command;
 
 /* Explains NODE in the help of commands that have -n. */
@@ -94,17 +94,17 @@ struct client;
 int cli_client(const struct cli *cli, const char *command, const char *nodes,
                struct client *client);
 
-struct client_answer;
+struct client_response;
 
-/* Was /status refused? The proxies of deploy/ do that. CLI_PRIVATE_WORDS explains it, and takes the
- * answer's node and status. */
-bool cli_is_private(const struct client_answer *answer);
+/* Was /status rejected? The proxies of deploy/ do that. CLI_PRIVATE_WORDS explains it, and takes
+ * the response's node and status. */
+bool cli_is_private(const struct client_response *response);
 #define CLI_PRIVATE_WORDS \
     "%s does not show /status (%d). If it is a proxy, give -n a node's own address"
 
 /* Reports an error response on err: the "message" of its body, or its status. */
-void cli_tell_answer(const struct cli *cli, const char *command,
-                     const struct client_answer *answer);
+void cli_tell_response(const struct cli *cli, const char *command,
+                       const struct client_response *response);
 
-/* Flushes `out`. Returns `code`, or CLI_REFUSED, reported, if the output could not be written. */
+/* Flushes `out`. Returns `code`, or CLI_REJECTED, reported, if the output could not be written. */
 int cli_finish(const struct cli *cli, int code);

@@ -74,11 +74,11 @@ static const struct option_spec drain_options[] = {
                            .help = "Time for browsers to leave, 1s to 5m. Default: 30s."}};
 
 /* The node keeps the connection open until its process ends. */
-static int wait_for_end(struct admin *admin, struct client_answer *answer)
+static int wait_for_end(struct admin *admin, struct client_response *response)
 {
     const char *url = admin->client.nodes[0].url;
     uint64_t now = clock_ms(), until_ms = admin->client.until_ms;
-    int rv = client_wait_end(answer, until_ms > now ? (unsigned)(until_ms - now) : 0);
+    int rv = client_wait_end(response, until_ms > now ? (unsigned)(until_ms - now) : 0);
     if (rv == 0) {
         fprintf(admin->cli->out, "%s has stopped.\n", url);
         return CLI_DONE;
@@ -91,7 +91,7 @@ static int wait_for_end(struct admin *admin, struct client_answer *answer)
 
 static int drain(struct admin *admin, uint64_t timeout_ms)
 {
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg = {{0}};
     char body[64];
     int len = snprintf(body, sizeof body, "{\"timeout_ms\":%llu}", (unsigned long long)timeout_ms);
@@ -101,21 +101,21 @@ static int drain(struct admin *admin, uint64_t timeout_ms)
                                      .deadline_ms = ADMIN_CHANGE_MS,
                                      .once = true,
                                      .hold = true};
-    client_answer_init(&answer);
+    client_response_init(&response);
     admin->client.until_ms = clock_ms() + timeout_ms + STOP_MORE_MS;
-    int code, rv = admin_ask(admin, &request, &answer, &errmsg);
-    if (rv == 0 && answer.is_held) {
-        code = wait_for_end(admin, &answer);
-    } else if (rv == 0 && answer.status == 202) {
+    int code, rv = admin_ask(admin, &request, &response, &errmsg);
+    if (rv == 0 && response.is_held) {
+        code = wait_for_end(admin, &response);
+    } else if (rv == 0 && response.status == 202) {
         fprintf(admin->cli->err,
                 "livetea drain: a node behind %s is draining. Through a proxy, this command cannot "
                 "see when its process ends\n",
-                answer.node);
+                response.node);
         code = CLI_UNKNOWN;
     } else {
-        code = admin_tell(admin, rv, &answer, &errmsg);
+        code = admin_tell(admin, rv, &response, &errmsg);
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
     return code;
 }
 

@@ -13,12 +13,12 @@ enum { ASK_MS = 30 * 1000, BUSY_MAX = 20, BUSY_REST_MS = 500, REASONS_MAX = 16 *
 static const char no_history[] = "what it sent is not the history that it spoke of";
 static const char may_lack[] = "which may lack messages that other nodes have";
 
-static int refuse_node(const struct history *history, const char *why)
+static int reject_node(const struct history *history, const char *why)
 {
     const struct client *client = &history->admin.client;
     fprintf(history->admin.cli->err, "livetea %s: %s: %s\n", history->admin.command,
             client->nodes[client->preferred].url, why);
-    return CLI_REFUSED;
+    return CLI_REJECTED;
 }
 
 static void ask_only(struct history *history, const struct address *node)
@@ -30,9 +30,9 @@ static void ask_only(struct history *history, const struct address *node)
 }
 
 /* It passes by itself in a moment. */
-static bool is_busy(const struct client_answer *answer)
+static bool is_busy(const struct client_response *response)
 {
-    return client_answer_is(answer, "busy") || client_answer_is(answer, "starting");
+    return client_response_is(response, "busy") || client_response_is(response, "starting");
 }
 
 /* ---- the head ---- */
@@ -43,7 +43,7 @@ struct search { /* for the node that the history is taken from */
     bool has_best;
     bool is_busy;       /* some node was */
     bool has_history;   /* some node has one, and does not know whether it is complete */
-    bool has_answer;    /* some node gave one */
+    bool has_response;  /* some node gave one */
     struct buf reasons; /* why each node was passed over, a line each */
 };
 
@@ -54,59 +54,60 @@ static void pass_over(struct search *search, const char *url, struct slice why)
     buf_add_char(&search->reasons, '\n');
 }
 
-static void pass_over_answer(struct search *search, const char *url,
-                             const struct client_answer *answer)
+static void pass_over_response(struct search *search, const char *url,
+                               const struct client_response *response)
 {
     struct json *body = NULL;
     struct errmsg status;
     struct slice why = {NULL, 0};
-    search->is_busy |= is_busy(answer);
+    search->is_busy |= is_busy(response);
     search->has_history |=
-        client_answer_is(answer, "no_leader") || client_answer_is(answer, "catching_up");
-    errmsg_set(&status, "it answers with status %d", answer->status);
-    if (json_parse(&body, buf_slice(&answer->body), NULL) == 0)
+        client_response_is(response, "no_leader") || client_response_is(response, "catching_up");
+    errmsg_set(&status, "it answers with status %d", response->status);
+    if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
         why = slice_first(json_slice(json_get(body, "message")), 1000);
     pass_over(search, url, why.len > 0 ? why : slice_from(status.text));
     json_free(body);
 }
 
 /* A node that knows no ?stale gives what it has anyway. */
-static int ask_head(struct history *history, struct client_answer *answer, struct errmsg *errmsg)
+static int ask_head(struct history *history, struct client_response *response,
+                    struct errmsg *errmsg)
 {
     struct client_request request = {
         .method = "GET", .path = slice_of("/api/cluster/backup?stale"), .deadline_ms = ASK_MS};
     if (history->is_stale) {
-        int rv = admin_ask(&history->admin, &request, answer, errmsg);
-        if (rv != 0 || answer->status != 400) return rv;
+        int rv = admin_ask(&history->admin, &request, response, errmsg);
+        if (rv != 0 || response->status != 400) return rv;
     }
     request.path = slice_of("/api/cluster/backup");
-    return admin_ask(&history->admin, &request, answer, errmsg);
+    return admin_ask(&history->admin, &request, response, errmsg);
 }
 
 /* The client has this one node alone. Returns 0 or an exit code that ends the search. */
-static int try_node(struct search *search, struct client_answer *answer)
+static int try_node(struct search *search, struct client_response *response)
 {
     struct history *history = search->history;
     const struct address *node = &history->admin.client.nodes[0];
     struct backup_head head;
     struct errmsg errmsg = {{0}};
-    int rv = ask_head(history, answer, &errmsg);
+    int rv = ask_head(history, response, &errmsg);
     if (rv != 0) {
         buf_printf(&search->reasons, "livetea %s: %s\n", history->admin.command, errmsg.text);
         return 0;
     }
-    search->has_answer = true;
-    if (answer->status >= 500 || client_may_ask_next(answer)) {
-        pass_over_answer(search, node->url, answer);
+    search->has_response = true;
+    if (response->status >= 500 || client_may_ask_next(response)) {
+        pass_over_response(search, node->url, response);
         return 0;
     }
-    const char *why_not_signed = admin_why_not_signed(&history->admin, answer);
+    const char *why_not_signed = admin_why_not_signed(&history->admin, response);
     if (why_not_signed != NULL) {
         pass_over(search, node->url, slice_from(why_not_signed));
         return 0;
     }
-    if (answer->status != 200) return admin_tell(&history->admin, 0, answer, &errmsg);
-    if (backup_head_decode(&head, buf_slice(&answer->body), &errmsg) != 0) {
+    if (response->status != 200) return admin_tell(&history->admin, 0, response, &errmsg);
+    if (backup_head_decode(&head, buf_slice(&response->body), &errmsg) != 0) {
         pass_over(search, node->url, slice_from(errmsg.text));
         return 0;
     }
@@ -121,15 +122,15 @@ static int try_node(struct search *search, struct client_answer *answer)
 static int try_all(struct search *search, const struct client *all)
 {
     struct history *history = search->history;
-    struct client_answer answer;
+    struct client_response response;
     int code = 0;
-    client_answer_init(&answer);
+    client_response_init(&response);
     for (size_t i = 0; i < all->nodes_count && code == 0; i++) {
         ask_only(history, &all->nodes[i]);
-        code = try_node(search, &answer);
+        code = try_node(search, &response);
         if (search->has_best && history->head.number > 0 && !history->is_stale) break;
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
     return code;
 }
 
@@ -141,7 +142,7 @@ static int tell_none(const struct search *search)
     if (search->has_history)
         fprintf(err, "livetea %s: with --stale it takes what a node has, %s\n",
                 history->admin.command, may_lack);
-    return search->has_answer ? CLI_REFUSED : CLI_UNREACHABLE;
+    return search->has_response ? CLI_REJECTED : CLI_UNREACHABLE;
 }
 
 int history_find(struct history *history)
@@ -153,7 +154,7 @@ int history_find(struct history *history)
     for (int tries = 0; tries < BUSY_MAX; tries++) {
         if (tries > 0) admin_rest(BUSY_REST_MS);
         buf_reset(&search.reasons);
-        search.is_busy = search.has_history = search.has_answer = false;
+        search.is_busy = search.has_history = search.has_response = false;
         code = try_all(&search, &all);
         if (code != 0 || search.has_best || !search.is_busy) break;
     }
@@ -166,7 +167,7 @@ int history_find(struct history *history)
 /* ---- the events ---- */
 
 /* A busy node is asked again. Returns 0 with a body, or an exit code. */
-static int ask_events(struct history *history, struct client_answer *answer)
+static int ask_events(struct history *history, struct client_response *response)
 {
     char path[128];
     struct errmsg errmsg = {{0}};
@@ -176,13 +177,13 @@ static int ask_events(struct history *history, struct client_answer *answer)
         .method = "GET", .path = slice_make(path, (size_t)len), .deadline_ms = ASK_MS};
     int rv = 0;
     for (int tries = 0; tries < BUSY_MAX; tries++) {
-        rv = admin_ask(&history->admin, &request, answer, &errmsg);
-        if (rv != 0 || !is_busy(answer)) break;
+        rv = admin_ask(&history->admin, &request, response, &errmsg);
+        if (rv != 0 || !is_busy(response)) break;
         admin_rest(BUSY_REST_MS);
     }
-    if (rv == 0 && answer->status == 200) return 0;
-    answer->was_sent = false; /* it changes nothing */
-    return admin_tell(&history->admin, rv, answer, &errmsg);
+    if (rv == 0 && response->status == 200) return 0;
+    response->was_sent = false; /* it changes nothing */
+    return admin_tell(&history->admin, rv, response, &errmsg);
 }
 
 /* Is it the event that comes next? Returns 0 or an exit code. */
@@ -190,9 +191,9 @@ static int check_event(struct history *history, struct slice bytes, struct event
 {
     struct errmsg why;
     int rv = event_decode(event, bytes, &why);
-    if (rv == ERR_TOO_LARGE) return refuse_node(history, why.text);
+    if (rv == ERR_TOO_LARGE) return reject_node(history, why.text);
     if (rv != 0 || event->number != history->number + 1 || !event_follows(event, &history->digest))
-        return refuse_node(history, no_history);
+        return reject_node(history, no_history);
     history->number = event->number;
     history->digest = event->digest;
     return 0;
@@ -205,13 +206,13 @@ static int take_events(struct history *history, struct slice rest, history_event
     while (rest.len > 0 && history->number < history->head.number) {
         struct event event;
         size_t len = rest.len < 4 ? 0 : little_load_u32(rest.at);
-        if (len == 0 || len > rest.len - 4) return refuse_node(history, no_history);
+        if (len == 0 || len > rest.len - 4) return reject_node(history, no_history);
         int code = check_event(history, slice_make(rest.at + 4, len), &event);
         if (code == 0) code = on_event(owner, &event, slice_first(rest, 4 + len));
         if (code != 0) return code;
         rest = slice_skip(rest, 4 + len);
     }
-    return rest.len == 0 && history->number > before ? 0 : refuse_node(history, no_history);
+    return rest.len == 0 && history->number > before ? 0 : reject_node(history, no_history);
 }
 
 static void tell_progress(const struct history *history)
@@ -225,18 +226,18 @@ static void tell_progress(const struct history *history)
 
 int history_read(struct history *history, history_event_fn on_event, void *owner)
 {
-    struct client_answer answer;
+    struct client_response response;
     int code = 0;
-    client_answer_init(&answer);
+    client_response_init(&response);
     while (code == 0 && history->number < history->head.number) {
-        code = ask_events(history, &answer);
-        if (code == 0) code = take_events(history, buf_slice(&answer.body), on_event, owner);
+        code = ask_events(history, &response);
+        if (code == 0) code = take_events(history, buf_slice(&response.body), on_event, owner);
         if (code == 0) tell_progress(history);
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
     if (code != 0 || memcmp(&history->digest, &history->head.digest, sizeof history->digest) == 0)
         return code;
-    return refuse_node(history, "its history does not end with the digest that it spoke of");
+    return reject_node(history, "its history does not end with the digest that it spoke of");
 }
 
 /* ---- the command line ---- */

@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/admin.h"
-#include "cli/standing.h"
+#include "cli/diagnosis.h"
 #include "cli/table.h"
 
 enum {
@@ -117,7 +117,7 @@ static int list(struct wishes *wishes)
     int code = cli_client(admin->cli, admin->command, admin->nodes, &admin->client);
     if (code != 0) return code;
     begin(wishes, 0);
-    struct json *status = standing_ask(&admin->client, &errmsg);
+    struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
     if (status == NULL) {
         fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, errmsg.text);
         return CLI_UNREACHABLE;
@@ -139,8 +139,8 @@ static int list(struct wishes *wishes)
     else
         buf_add(&out, slice_of("]}\n"));
     fwrite(out.at, 1, out.len, admin->cli->out);
-    if (standing_is_hidden(status))
-        fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, STANDING_HIDDEN_WORDS);
+    if (diagnosis_is_hidden(status))
+        fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, DIAGNOSIS_HIDDEN);
     table_close(&table);
     buf_close(&out);
     json_free(status);
@@ -155,7 +155,7 @@ static void add_path(struct buf *path, struct slice name)
     text_escape_url(path, name);
 }
 
-/* `is_addition`: it is the last step of `add --promote`. Then a refusal that soon passes returns
+/* `is_addition`: it is the last step of `add --promote`. Then a rejection that soon passes returns
  * ADMIN_WAIT, and a member that is a voter already counts as a success: an earlier answer may have
  * been lost. */
 static int promote(struct admin *admin, struct slice name, bool is_addition)
@@ -230,7 +230,7 @@ static int promote_when_level(struct wishes *wishes, struct slice name)
     fprintf(admin->cli->err, "waiting until it has caught up\n");
     while (has_time(admin, PROMOTION_MS)) {
         int code;
-        struct json *status = standing_ask(&admin->client, &errmsg);
+        struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
         bool is_level = status != NULL && is_near(lacks(status, name));
         if (status == NULL && !was_silent) /* reported once, because the nodes may come back */
             fprintf(admin->cli->err, "livetea members: %s: still waiting\n", errmsg.text);
@@ -246,7 +246,7 @@ static int promote_when_level(struct wishes *wishes, struct slice name)
             (int)name.len, name.at,
             was_silent ? "no node could be reached" : "it has not caught up", (int)name.len,
             name.at);
-    return was_silent ? CLI_UNREACHABLE : CLI_REFUSED;
+    return was_silent ? CLI_UNREACHABLE : CLI_REJECTED;
 }
 
 static int add(struct wishes *wishes, struct slice name, struct slice address)

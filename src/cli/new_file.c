@@ -15,7 +15,7 @@ bool new_file_is_stream(const struct new_file *file)
     return strcmp(file->path, "-") == 0;
 }
 
-int new_file_refuse(const struct new_file *file, const char *why, ...)
+int new_file_reject(const struct new_file *file, const char *why, ...)
 {
     va_list args;
     va_start(args, why);
@@ -23,12 +23,12 @@ int new_file_refuse(const struct new_file *file, const char *why, ...)
     vfprintf(file->cli->err, why, args);
     fputc('\n', file->cli->err);
     va_end(args);
-    return CLI_REFUSED;
+    return CLI_REJECTED;
 }
 
 static int fail(const struct new_file *file, const char *path)
 {
-    return new_file_refuse(file, "%s: %s", path, strerror(errno));
+    return new_file_reject(file, "%s: %s", path, strerror(errno));
 }
 
 /* ---- opening ---- */
@@ -39,9 +39,9 @@ static int check_place(const struct new_file *file)
     struct stat about;
     if (lstat(file->path, &about) != 0) return 0; /* opening the partial file reports the error */
     if (!S_ISREG(about.st_mode))
-        return new_file_refuse(file, "%s is not a regular file, so it is not replaced", file->path);
+        return new_file_reject(file, "%s is not a regular file, so it is not replaced", file->path);
     if (file->may_replace) return 0;
-    return new_file_refuse(file, "%s exists already; %s", file->path, file->way_out);
+    return new_file_reject(file, "%s exists already; %s", file->path, file->way_out);
 }
 
 /* If two commands write to the same FILE, the second gives up. The first keeps a lock on the
@@ -55,22 +55,22 @@ static bool lock_partial(const struct new_file *file, int fd)
            ours.st_dev == named.st_dev;
 }
 
-static int refuse_second(const struct new_file *file)
+static int reject_second(const struct new_file *file)
 {
-    return new_file_refuse(file, "%s is being written by another %s", file->partial, file->command);
+    return new_file_reject(file, "%s is being written by another %s", file->partial, file->command);
 }
 
-/* Removes the partial file of a killed command. Refuses if another command still writes to it. */
+/* Removes the partial file of a killed command. Rejects if another command still writes to it. */
 static int remove_partial(const struct new_file *file)
 {
     struct stat about;
     if (lstat(file->partial, &about) != 0) return errno == ENOENT ? 0 : fail(file, file->partial);
     if (!S_ISREG(about.st_mode))
-        return new_file_refuse(file, "%s is not a regular file, so it is not replaced",
+        return new_file_reject(file, "%s is not a regular file, so it is not replaced",
                                file->partial);
     int fd = open(file->partial, O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     if (fd < 0) return fail(file, file->partial);
-    int code = lock_partial(file, fd) ? 0 : refuse_second(file);
+    int code = lock_partial(file, fd) ? 0 : reject_second(file);
     if (code == 0 && unlink(file->partial) != 0) code = fail(file, file->partial);
     close(fd);
     return code;
@@ -94,7 +94,7 @@ int new_file_open(struct new_file *file)
     if (fd < 0) return fail(file, file->partial);
     if (!lock_partial(file, fd)) {
         close(fd);
-        return refuse_second(file);
+        return reject_second(file);
     }
     file->file = fdopen(fd, "wb");
     if (file->file != NULL) return 0;
@@ -125,7 +125,7 @@ int new_file_keep_old(const struct new_file *file, const char *why)
     struct stat about;
     snprintf(old, sizeof old, "%s.old", file->path);
     for (int i = 2; lstat(old, &about) == 0; i++) {
-        if (i > OLD_NAMES_MAX) return new_file_refuse(file, "%s: too many old files", old);
+        if (i > OLD_NAMES_MAX) return new_file_reject(file, "%s: too many old files", old);
         snprintf(old, sizeof old, "%s.old.%d", file->path, i);
     }
     if (errno != ENOENT || name_also(file->path, old) != 0) return fail(file, file->path);

@@ -27,6 +27,6 @@ int new_file_write(struct new_file *file, struct slice bytes);
 int new_file_close(struct new_file *file, int code);
 /* Renames the file at `path` to the first free one of FILE.old, FILE.old.2, ... Reports `why`. */
 int new_file_keep_old(const struct new_file *file, const char *why);
-/* Reports "livetea COMMAND: why". Returns CLI_REFUSED. */
-__attribute__((format(printf, 2, 3))) int new_file_refuse(const struct new_file *file,
+/* Reports "livetea COMMAND: why". Returns CLI_REJECTED. */
+__attribute__((format(printf, 2, 3))) int new_file_reject(const struct new_file *file,
                                                           const char *why, ...);

@@ -4,8 +4,8 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/cli.h"
+#include "cli/diagnosis.h"
 #include "cli/options.h"
-#include "cli/standing.h"
 #include "cli/table.h"
 
 enum {
@@ -103,7 +103,7 @@ static void add_text(struct buf *out, const struct json *message)
     buf_add_char(out, '\n');
 }
 
-/* Prints an answer. Returns false if it is not one of a node. */
+/* Prints a response. Returns false if it is not one of a node. */
 static bool print_results(const struct cli *cli, struct wishes *wishes, struct slice body)
 {
     struct json *tree = NULL;
@@ -111,9 +111,9 @@ static bool print_results(const struct cli *cli, struct wishes *wishes, struct s
     int64_t next = 0;
     if (json_parse(&tree, body, NULL) != 0) return false;
     const struct json *results = json_get(tree, "results");
-    bool is_answer = json_type(results) == JSON_T_ARRAY;
+    bool is_response = json_type(results) == JSON_T_ARRAY;
     buf_init(&out, 2 * (size_t)CLIENT_BODY_MAX);
-    for (size_t i = 0; is_answer && i < json_count(results); i++) {
+    for (size_t i = 0; is_response && i < json_count(results); i++) {
         if (wishes->is_json) {
             json_add_tree(&out, json_at(results, i));
             buf_add_char(&out, '\n');
@@ -126,17 +126,17 @@ static bool print_results(const struct cli *cli, struct wishes *wishes, struct s
     wishes->before = json_to_i64(json_get(tree, "next"), &next) ? (uint64_t)next : 0;
     buf_close(&out);
     json_free(tree);
-    return is_answer;
+    return is_response;
 }
 
 /* Requests the next results. Returns 0 or an exit code. */
 static int search_part(const struct cli *cli, struct client *client, struct wishes *wishes)
 {
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     struct buf path;
     int code = 0;
-    client_answer_init(&answer);
+    client_response_init(&response);
     buf_init(&path, PATH_MAX_BYTES);
     buf_printf(&path, "/api/search?wait_ms=2000&limit=%d",
                (int)(wishes->lines < PART_MAX ? wishes->lines : PART_MAX));
@@ -145,18 +145,18 @@ static int search_part(const struct cli *cli, struct client *client, struct wish
     text_escape_url(&path, buf_slice(&wishes->words));
     const struct client_request request = {
         .method = "GET", .path = buf_slice(&path), .deadline_ms = ASK_MS};
-    if (client_ask(client, &request, &answer, &errmsg) != 0) {
+    if (client_ask(client, &request, &response, &errmsg) != 0) {
         fprintf(cli->err, "livetea search: %s\n", errmsg.text);
         code = CLI_UNREACHABLE;
-    } else if (answer.status != 200) {
-        cli_tell_answer(cli, "search", &answer);
-        code = answer.status >= 500 ? CLI_UNREACHABLE : CLI_REFUSED;
-    } else if (!print_results(cli, wishes, buf_slice(&answer.body))) {
-        fprintf(cli->err, "livetea search: %s is not a Live Tea node\n", answer.node);
+    } else if (response.status != 200) {
+        cli_tell_response(cli, "search", &response);
+        code = response.status >= 500 ? CLI_UNREACHABLE : CLI_REJECTED;
+    } else if (!print_results(cli, wishes, buf_slice(&response.body))) {
+        fprintf(cli->err, "livetea search: %s is not a Live Tea node\n", response.node);
         code = CLI_UNREACHABLE;
     }
     buf_close(&path);
-    client_answer_close(&answer);
+    client_response_close(&response);
     return code;
 }
 

@@ -4,7 +4,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/split.h"
-#include "cli/letter.h"
+#include "cli/write_request.h"
 
 #define EXIT_WORDS                                                             \
     "Exit: 0 done, 1 refused, 2 invalid option, 4 no node could be reached,\n" \
@@ -16,65 +16,65 @@
     }
 
 /* "/api/rooms/ROOM/messages/NUMBER" */
-static int add_message(struct letter *letter)
+static int add_message(struct write_request *write)
 {
     uint64_t number;
-    int code = letter_take_number(letter, letter->words[1], &number);
-    letter_add_room(&letter->path, letter->words[0]);
-    buf_printf(&letter->path, "/messages/%llu", (unsigned long long)number);
+    int code = write_request_take_number(write, write->words[1], &number);
+    write_request_add_room(&write->path, write->words[0]);
+    buf_printf(&write->path, "/messages/%llu", (unsigned long long)number);
     return code;
 }
 
 /* ---- send ---- */
 
-enum { SEND_AS = LETTER_OPTIONS, SEND_REPLY, SEND_SPLIT };
+enum { SEND_AS = WRITE_REQUEST_OPTIONS, SEND_REPLY, SEND_SPLIT };
 static const struct option_spec send_options[] = {
-    LETTER_OPTION_ROWS, [SEND_AS] = AS_ROW,
+    WRITE_REQUEST_OPTION_ROWS, [SEND_AS] = AS_ROW,
     [SEND_REPLY] = {.name = "reply-to",
                     .argument = "N",
                     .help = "The number of the message that this one answers."},
     [SEND_SPLIT] = {.name = "split", .help = "Send a long text as several messages."}};
 
 /* Sends the text as one message or, with --split, as several. `reply_to`: 0 = no reply. */
-static int send_text(struct letter *letter, uint64_t reply_to)
+static int send_text(struct write_request *write, uint64_t reply_to)
 {
-    struct slice rest = buf_slice(&letter->text);
-    struct slice text = letter->is_split ? split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX) : rest;
+    struct slice rest = buf_slice(&write->text);
+    struct slice text = write->is_split ? split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX) : rest;
     int code;
     do {
-        json_add_text(&letter->body, "text", text);
-        if (reply_to != 0 && letter->part == 0) json_add_u64(&letter->body, "reply_to", reply_to);
-        code = letter_send(letter, "POST");
-        if (code != 0 || !letter->is_split) break;
-        letter->part++;
+        json_add_text(&write->body, "text", text);
+        if (reply_to != 0 && write->part == 0) json_add_u64(&write->body, "reply_to", reply_to);
+        code = write_request_send(write, "POST");
+        if (code != 0 || !write->is_split) break;
+        write->part++;
         text = split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX);
     } while (text.len > 0);
-    if (code != 0 && letter->part > 0)
-        fprintf(letter->admin.cli->err,
+    if (code != 0 && write->part > 0)
+        fprintf(write->admin.cli->err,
                 "livetea send: Only a part of the text was sent. To send the rest, repeat the "
                 "command with --id %s\n",
-                letter->id);
+                write->id);
     return code;
 }
 
 static int run_send(const struct cli *cli, int argc, char *const *argv)
 {
-    struct letter letter;
+    struct write_request write;
     uint64_t reply_to = 0;
-    int code = letter_open(&letter, cli, &send_command, 2, argc, argv);
-    letter.sender = letter.more[SEND_AS - LETTER_OPTIONS];
-    const char *reply = letter.more[SEND_REPLY - LETTER_OPTIONS];
-    letter.is_split = letter.more[SEND_SPLIT - LETTER_OPTIONS] != NULL;
-    if (!letter.is_split) letter.too_long_hint = "Use --split to send it as several messages.";
-    if (code == 0) code = letter_take_sender(&letter);
-    if (code == 0 && reply != NULL) code = letter_take_number(&letter, reply, &reply_to);
-    if (code == 0) code = letter_take_text(&letter, letter.words[1]);
+    int code = write_request_open(&write, cli, &send_command, 2, argc, argv);
+    write.sender = write.more[SEND_AS - WRITE_REQUEST_OPTIONS];
+    const char *reply = write.more[SEND_REPLY - WRITE_REQUEST_OPTIONS];
+    write.is_split = write.more[SEND_SPLIT - WRITE_REQUEST_OPTIONS] != NULL;
+    if (!write.is_split) write.too_long_hint = "Use --split to send it as several messages.";
+    if (code == 0) code = write_request_take_sender(&write);
+    if (code == 0 && reply != NULL) code = write_request_take_number(&write, reply, &reply_to);
+    if (code == 0) code = write_request_take_text(&write, write.words[1]);
     if (code == 0) {
-        letter_add_room(&letter.path, letter.words[0]);
-        buf_add(&letter.path, slice_of("/messages"));
-        code = send_text(&letter, reply_to);
+        write_request_add_room(&write.path, write.words[0]);
+        buf_add(&write.path, slice_of("/messages"));
+        code = send_text(&write, reply_to);
     }
-    letter_close(&letter);
+    write_request_close(&write);
     return code;
 }
 
@@ -93,28 +93,28 @@ const struct cli_command send_command = {
 
 /* ---- edit ---- */
 
-static int need_token(const struct letter *letter)
+static int need_token(const struct write_request *write)
 {
-    if (letter->token[0] != '\0') return 0;
-    return cli_usage_error(letter->admin.cli, letter->command->name,
+    if (write->token[0] != '\0') return 0;
+    return cli_usage_error(write->admin.cli, write->command->name,
                            "this needs the token of the program that sent it: use --token-file");
 }
 
-static const struct option_spec edit_options[] = {LETTER_OPTION_ROWS};
+static const struct option_spec edit_options[] = {WRITE_REQUEST_OPTION_ROWS};
 
 static int run_edit(const struct cli *cli, int argc, char *const *argv)
 {
-    struct letter letter;
-    int code = letter_open(&letter, cli, &edit_command, 3, argc, argv);
-    if (code == 0) code = add_message(&letter);
-    if (code == 0) code = need_token(&letter);
-    if (code == 0) code = letter_take_text(&letter, letter.words[2]);
+    struct write_request write;
+    int code = write_request_open(&write, cli, &edit_command, 3, argc, argv);
+    if (code == 0) code = add_message(&write);
+    if (code == 0) code = need_token(&write);
+    if (code == 0) code = write_request_take_text(&write, write.words[2]);
     if (code == 0) {
-        letter.done = "The message was edited.";
-        json_add_text(&letter.body, "text", buf_slice(&letter.text));
-        code = letter_send(&letter, "PATCH");
+        write.done = "The message was edited.";
+        json_add_text(&write.body, "text", buf_slice(&write.text));
+        code = write_request_send(&write, "PATCH");
     }
-    letter_close(&letter);
+    write_request_close(&write);
     return code;
 }
 
@@ -130,9 +130,9 @@ const struct cli_command edit_command = {
 
 /* ---- remove ---- */
 
-enum { REMOVE_SECRET = LETTER_OPTIONS, REMOVE_CONFIG };
+enum { REMOVE_SECRET = WRITE_REQUEST_OPTIONS, REMOVE_CONFIG };
 static const struct option_spec remove_options[] = {
-    LETTER_OPTION_ROWS,
+    WRITE_REQUEST_OPTION_ROWS,
     [REMOVE_SECRET] = {.name = "secret-file",
                        .argument = "FILE",
                        .help = "The cluster's secret, if not /etc/livetea/secret."},
@@ -142,30 +142,30 @@ static const struct option_spec remove_options[] = {
                        .help = "A node's settings, which may name that file."}};
 
 /* Without a token, an administrator removes the message. */
-static int sign(struct letter *letter)
+static int sign(struct write_request *write)
 {
     struct buf rest;
-    letter->is_signed = true;
-    letter->admin.secret_file = letter->more[REMOVE_SECRET - LETTER_OPTIONS];
-    letter->admin.config_file = letter->more[REMOVE_CONFIG - LETTER_OPTIONS];
-    buf_init(&rest, LETTER_PATH_MAX);
-    buf_add(&rest, slice_skip(buf_slice(&letter->path), strlen("/api")));
-    buf_truncate(&letter->path, strlen("/api"));
-    buf_add(&letter->path, slice_of("/cluster"));
-    buf_add(&letter->path, buf_slice(&rest));
+    write->is_signed = true;
+    write->admin.secret_file = write->more[REMOVE_SECRET - WRITE_REQUEST_OPTIONS];
+    write->admin.config_file = write->more[REMOVE_CONFIG - WRITE_REQUEST_OPTIONS];
+    buf_init(&rest, WRITE_REQUEST_PATH_MAX);
+    buf_add(&rest, slice_skip(buf_slice(&write->path), strlen("/api")));
+    buf_truncate(&write->path, strlen("/api"));
+    buf_add(&write->path, slice_of("/cluster"));
+    buf_add(&write->path, buf_slice(&rest));
     buf_close(&rest);
-    return admin_open(&letter->admin);
+    return admin_open(&write->admin);
 }
 
 static int run_remove(const struct cli *cli, int argc, char *const *argv)
 {
-    struct letter letter;
-    int code = letter_open(&letter, cli, &remove_command, 2, argc, argv);
-    if (code == 0) code = add_message(&letter);
-    if (code == 0 && letter.token[0] == '\0') code = sign(&letter);
-    letter.done = "The message was removed.";
-    if (code == 0) code = letter_send(&letter, "DELETE");
-    letter_close(&letter);
+    struct write_request write;
+    int code = write_request_open(&write, cli, &remove_command, 2, argc, argv);
+    if (code == 0) code = add_message(&write);
+    if (code == 0 && write.token[0] == '\0') code = sign(&write);
+    write.done = "The message was removed.";
+    if (code == 0) code = write_request_send(&write, "DELETE");
+    write_request_close(&write);
     return code;
 }
 
@@ -181,28 +181,28 @@ const struct cli_command remove_command = {
 
 /* ---- react ---- */
 
-enum { REACT_AS = LETTER_OPTIONS, REACT_UNDO };
+enum { REACT_AS = WRITE_REQUEST_OPTIONS, REACT_UNDO };
 static const struct option_spec react_options[] = {
-    LETTER_OPTION_ROWS, [REACT_AS] = AS_ROW,
+    WRITE_REQUEST_OPTION_ROWS, [REACT_AS] = AS_ROW,
     [REACT_UNDO] = {.name = "undo", .help = "Take the reaction back. Needs a token."}};
 
 static int run_react(const struct cli *cli, int argc, char *const *argv)
 {
-    struct letter letter;
-    int code = letter_open(&letter, cli, &react_command, 3, argc, argv);
-    bool is_undo = letter.more[REACT_UNDO - LETTER_OPTIONS] != NULL;
-    letter.sender = letter.more[REACT_AS - LETTER_OPTIONS];
-    if (code == 0) code = add_message(&letter);
-    if (code == 0 && (letter.words[2] == NULL || letter.words[2][0] == '\0'))
+    struct write_request write;
+    int code = write_request_open(&write, cli, &react_command, 3, argc, argv);
+    bool is_undo = write.more[REACT_UNDO - WRITE_REQUEST_OPTIONS] != NULL;
+    write.sender = write.more[REACT_AS - WRITE_REQUEST_OPTIONS];
+    if (code == 0) code = add_message(&write);
+    if (code == 0 && (write.words[2] == NULL || write.words[2][0] == '\0'))
         code = cli_usage_error(cli, "react", "the emoji is missing");
-    if (code == 0) code = is_undo ? need_token(&letter) : letter_take_sender(&letter);
+    if (code == 0) code = is_undo ? need_token(&write) : write_request_take_sender(&write);
     if (code == 0) {
-        letter.done = is_undo ? "The reaction was taken back." : "The reaction was added.";
-        buf_add(&letter.path, slice_of("/reactions/"));
-        text_escape_url(&letter.path, slice_from(letter.words[2]));
-        code = letter_send(&letter, is_undo ? "DELETE" : "PUT");
+        write.done = is_undo ? "The reaction was taken back." : "The reaction was added.";
+        buf_add(&write.path, slice_of("/reactions/"));
+        text_escape_url(&write.path, slice_from(write.words[2]));
+        code = write_request_send(&write, is_undo ? "DELETE" : "PUT");
     }
-    letter_close(&letter);
+    write_request_close(&write);
     return code;
 }
 
@@ -217,23 +217,24 @@ const struct cli_command react_command = {
 
 /* ---- describe ---- */
 
-enum { DESCRIBE_AS = LETTER_OPTIONS };
-static const struct option_spec describe_options[] = {LETTER_OPTION_ROWS, [DESCRIBE_AS] = AS_ROW};
+enum { DESCRIBE_AS = WRITE_REQUEST_OPTIONS };
+static const struct option_spec describe_options[] = {WRITE_REQUEST_OPTION_ROWS, [DESCRIBE_AS] =
+                                                                                     AS_ROW};
 
 static int run_describe(const struct cli *cli, int argc, char *const *argv)
 {
-    struct letter letter;
-    int code = letter_open(&letter, cli, &describe_command, 2, argc, argv);
-    letter.sender = letter.more[DESCRIBE_AS - LETTER_OPTIONS];
-    if (code == 0) code = letter_take_sender(&letter);
-    if (code == 0) code = letter_take_text(&letter, letter.words[1]);
+    struct write_request write;
+    int code = write_request_open(&write, cli, &describe_command, 2, argc, argv);
+    write.sender = write.more[DESCRIBE_AS - WRITE_REQUEST_OPTIONS];
+    if (code == 0) code = write_request_take_sender(&write);
+    if (code == 0) code = write_request_take_text(&write, write.words[1]);
     if (code == 0) {
-        letter.done = "The description was changed.";
-        letter_add_room(&letter.path, letter.words[0]);
-        json_add_text(&letter.body, "description", buf_slice(&letter.text));
-        code = letter_send(&letter, "PATCH");
+        write.done = "The description was changed.";
+        write_request_add_room(&write.path, write.words[0]);
+        json_add_text(&write.body, "description", buf_slice(&write.text));
+        code = write_request_send(&write, "PATCH");
     }
-    letter_close(&letter);
+    write_request_close(&write);
     return code;
 }
 

@@ -5,9 +5,9 @@
 
 #include "base/json.h"
 #include "cli/cli.h"
-#include "cli/client.h"
-#include "cli/standing.h"
+#include "cli/diagnosis.h"
 #include "cli/table.h"
+#include "client/client.h"
 
 enum { ASK_MS = 1000, WATCH_MS = 1000, OUT_MAX = 256 * 1024 };
 
@@ -141,7 +141,7 @@ static void print_status(struct buf *out, const struct json *status)
     buf_add(out, slice_of("\n\n"));
     table_print(&table, out);
     add_upgrade(out, status);
-    if (standing_is_hidden(status)) buf_add(out, slice_of("\n" STANDING_HIDDEN_WORDS "\n"));
+    if (diagnosis_is_hidden(status)) buf_add(out, slice_of("\n" DIAGNOSIS_HIDDEN "\n"));
     table_close(&table);
 }
 
@@ -149,56 +149,58 @@ static int exit_code(const struct json *status)
 {
     struct slice health = json_slice(json_get(json_get(status, "cluster"), "health"));
     if (slice_is(health, "ok")) return CLI_DONE;
-    return slice_is(health, "no_majority") ? CLI_NO_MAJORITY : CLI_REFUSED;
+    return slice_is(health, "no_majority") ? CLI_NO_MAJORITY : CLI_REJECTED;
 }
 
 static int ask_ready(struct client *client)
 {
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
-    client_answer_init(&answer);
+    client_response_init(&response);
     int rv = client_ask(client,
                         &(struct client_request){
                             .method = "GET", .path = slice_of("/readyz"), .deadline_ms = ASK_MS},
-                        &answer, &errmsg);
-    int code = rv != 0 ? CLI_UNREACHABLE : answer.status == 200 ? CLI_DONE : CLI_REFUSED;
-    client_answer_close(&answer);
+                        &response, &errmsg);
+    int code = rv != 0 ? CLI_UNREACHABLE : response.status == 200 ? CLI_DONE : CLI_REJECTED;
+    client_response_close(&response);
     return code;
 }
 
 static int show_once(const struct cli *cli, struct client *client, const struct wishes *wishes)
 {
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     struct json *status = NULL;
     struct buf out;
     int code = CLI_UNREACHABLE;
-    client_answer_init(&answer);
+    client_response_init(&response);
     buf_init(&out, OUT_MAX);
     int rv = client_ask(client,
                         &(struct client_request){
                             .method = "GET", .path = slice_of("/status"), .deadline_ms = ASK_MS},
-                        &answer, &errmsg);
+                        &response, &errmsg);
     if (rv != 0) {
         fprintf(cli->err, "livetea status: %s\n", errmsg.text);
-    } else if (client_answer_is(&answer, "not_found")) {
+    } else if (client_response_is(&response, "not_found")) {
         fprintf(
             cli->err,
             "livetea status: %s has no /status. With http.admin_listen set, a node serves it only "
             "there\n",
-            answer.node);
-    } else if (cli_is_private(&answer)) {
-        fprintf(cli->err, "livetea status: " CLI_PRIVATE_WORDS "\n", answer.node, answer.status);
-    } else if (answer.status >= 500 || answer.location[0] != '\0') {
-        cli_tell_answer(cli, "status", &answer);
-    } else if (answer.status != 200 || json_parse(&status, buf_slice(&answer.body), &errmsg) != 0) {
+            response.node);
+    } else if (cli_is_private(&response)) {
+        fprintf(cli->err, "livetea status: " CLI_PRIVATE_WORDS "\n", response.node,
+                response.status);
+    } else if (response.status >= 500 || response.location[0] != '\0') {
+        cli_tell_response(cli, "status", &response);
+    } else if (response.status != 200 ||
+               json_parse(&status, buf_slice(&response.body), &errmsg) != 0) {
         fprintf(cli->err, "livetea status: %s is not a Live Tea node: it answers /status with %d\n",
-                answer.node, answer.status);
+                response.node, response.status);
     } else {
         if (wishes->is_table) {
             print_status(&out, status);
         } else {
-            buf_add(&out, buf_slice(&answer.body));
+            buf_add(&out, buf_slice(&response.body));
         }
         if (!wishes->is_table && out.len > 0 && out.at[out.len - 1] != '\n')
             buf_add_char(&out, '\n');
@@ -207,7 +209,7 @@ static int show_once(const struct cli *cli, struct client *client, const struct 
     }
     json_free(status);
     buf_close(&out);
-    client_answer_close(&answer);
+    client_response_close(&response);
     return code;
 }
 

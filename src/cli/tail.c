@@ -6,9 +6,9 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/cli.h"
-#include "cli/client.h"
-#include "cli/letter.h"
 #include "cli/table.h"
+#include "cli/write_request.h"
+#include "client/client.h"
 
 enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_S = 1, LINES_DEFAULT = 50 };
 
@@ -201,14 +201,14 @@ static void add_history(struct buf *path, const char *room)
 }
 
 static int ask_messages(struct client *client, const struct reading *reading, enum part part,
-                        struct client_answer *answer, struct errmsg *errmsg)
+                        struct client_response *response, struct errmsg *errmsg)
 {
     struct buf path;
-    buf_init(&path, LETTER_PATH_MAX);
+    buf_init(&path, WRITE_REQUEST_PATH_MAX);
     if (part == PART_CHANGES) {
         add_history(&path, reading->room);
     } else {
-        letter_add_room(&path, reading->room);
+        write_request_add_room(&path, reading->room);
         buf_add(&path, slice_of("/messages?"));
     }
     if (part == PART_NEWEST) {
@@ -226,7 +226,7 @@ static int ask_messages(struct client *client, const struct reading *reading, en
                    &(struct client_request){.method = "GET",
                                             .path = buf_slice(&path),
                                             .deadline_ms = ASK_MS + (waits ? WAIT_S * 1000 : 0)},
-                   answer, errmsg);
+                   response, errmsg);
     buf_close(&path);
     return rv;
 }
@@ -234,7 +234,7 @@ static int ask_messages(struct client *client, const struct reading *reading, en
 static int show_part(const struct cli *cli, struct client *client, struct reading *reading,
                      enum part part);
 
-/* Prints older messages first if the answer has fewer than requested: its size is limited too.
+/* Prints older messages first if the response has fewer than requested: its size is limited too.
  * `seq` counts a room's messages from 1, so it shows whether there are older ones. */
 static int show_older(const struct cli *cli, struct client *client, struct reading *reading,
                       const struct json *messages)
@@ -268,16 +268,16 @@ static struct json *read_lines(struct slice lines)
 }
 
 /* Prints the messages. Returns their number, or minus an exit code. */
-static int show_answer(const struct cli *cli, struct client *client, struct reading *reading,
-                       enum part part, const struct client_answer *answer)
+static int show_response(const struct cli *cli, struct client *client, struct reading *reading,
+                         enum part part, const struct client_response *response)
 {
-    struct json *tree = part == PART_CHANGES ? read_lines(buf_slice(&answer->body)) : NULL;
+    struct json *tree = part == PART_CHANGES ? read_lines(buf_slice(&response->body)) : NULL;
     const struct json *messages = tree;
-    if (part != PART_CHANGES && json_parse(&tree, buf_slice(&answer->body), NULL) == 0)
+    if (part != PART_CHANGES && json_parse(&tree, buf_slice(&response->body), NULL) == 0)
         messages = json_get(tree, "messages");
     if (json_type(messages) != JSON_T_ARRAY) {
         json_free(tree);
-        fprintf(cli->err, "livetea tail: %s is not a Live Tea node\n", answer->node);
+        fprintf(cli->err, "livetea tail: %s is not a Live Tea node\n", response->node);
         return -CLI_UNREACHABLE;
     }
     int count = (int)json_count(messages);
@@ -291,31 +291,31 @@ static int show_answer(const struct cli *cli, struct client *client, struct read
 static int show_part(const struct cli *cli, struct client *client, struct reading *reading,
                      enum part part)
 {
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
-    client_answer_init(&answer);
+    client_response_init(&response);
     int count = -CLI_UNREACHABLE;
-    if (ask_messages(client, reading, part, &answer, &errmsg) != 0) {
+    if (ask_messages(client, reading, part, &response, &errmsg) != 0) {
         fprintf(cli->err, "livetea tail: %s\n", errmsg.text);
-    } else if (answer.status != 200) {
-        cli_tell_answer(cli, "tail", &answer);
-        bool is_late = answer.status == 429 || answer.status == 408; /* `follow` tries again */
-        bool passes = answer.status >= 500 || (reading->follow && is_late);
-        count = passes ? -CLI_UNREACHABLE : -CLI_REFUSED;
+    } else if (response.status != 200) {
+        cli_tell_response(cli, "tail", &response);
+        bool is_late = response.status == 429 || response.status == 408; /* `follow` tries again */
+        bool passes = response.status >= 500 || (reading->follow && is_late);
+        count = passes ? -CLI_UNREACHABLE : -CLI_REJECTED;
     } else {
-        count = show_answer(cli, client, reading, part, &answer);
+        count = show_response(cli, client, reading, part, &response);
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
     return count;
 }
 
-/* Goes on when nodes fail. Ends only when a node refuses or the reader has closed the pipe. */
+/* Goes on when nodes fail. Ends only when a node rejects or the reader has closed the pipe. */
 static int follow(const struct cli *cli, struct client *client, struct reading *reading)
 {
     for (;;) {
         if (fflush(cli->out) != 0) return CLI_DONE;
         int count = show_part(cli, client, reading, reading->changes ? PART_CHANGES : PART_WAIT);
-        if (count == -CLI_REFUSED) return CLI_REFUSED;
+        if (count == -CLI_REJECTED) return CLI_REJECTED;
         if (count >= 0) continue;
         client->preferred = (client->preferred + 1) % client->nodes_count;
         struct timespec rest = {.tv_sec = AGAIN_S};
@@ -338,7 +338,7 @@ static int run_tail(const struct cli *cli, int argc, char *const *argv)
     enum part part = reading.all ? PART_AFTER : PART_NEWEST;
     reading.is_quiet = !reading.all && reading.lines == 0;
     if (reading.is_quiet) reading.lines = 1; /* to learn the number of the newest message */
-    do { /* until an answer is empty: one with few messages may have reached its limit in bytes */
+    do { /* until a response is empty: one with few messages may have reached its limit in bytes */
         after = reading.after;
         count = show_part(cli, &client, &reading, part);
     } while (reading.all && count > 0 && reading.after > after);

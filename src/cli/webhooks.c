@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/admin.h"
-#include "cli/standing.h"
+#include "cli/diagnosis.h"
 #include "cli/table.h"
 
 enum { OUT_MAX = 64 * 1024, WORDS_MAX = 3 };
@@ -41,23 +41,23 @@ static void add_problem(struct buf *out, const struct json *webhook)
     buf_printf(out, " %" PRId64 "\n", number + 1);
 }
 
-static void add_refusals(struct buf *out, const struct json *refusals)
+static void add_rejections(struct buf *out, const struct json *rejections)
 {
     int64_t count = 0;
-    json_to_i64(json_get(refusals, "count"), &count);
+    json_to_i64(json_get(rejections, "count"), &count);
     buf_add(out, slice_of("\nIncoming webhooks of "));
-    table_add_plain(out, json_slice(json_get(refusals, "bot")));
+    table_add_plain(out, json_slice(json_get(rejections, "bot")));
     buf_printf(out, ": this node has refused %" PRId64 ", the last one at ", count);
-    table_add_plain(out, json_slice(json_get(refusals, "last_at")));
+    table_add_plain(out, json_slice(json_get(rejections, "last_at")));
     buf_add(out, slice_of(" with "));
-    table_add_plain(out, json_slice(json_get(refusals, "last_error")));
+    table_add_plain(out, json_slice(json_get(rejections, "last_error")));
     buf_add_char(out, '\n');
 }
 
 static void print_list(FILE *file, const struct json *status)
 {
     const struct json *webhooks = json_get(status, "hooks");
-    const struct json *refused = json_get(status, "refused_webhooks");
+    const struct json *rejected = json_get(status, "refused_webhooks");
     struct table table;
     struct buf out;
     buf_init(&out, OUT_MAX);
@@ -75,8 +75,8 @@ static void print_list(FILE *file, const struct json *status)
         buf_add(&out, slice_of("This node has no outgoing webhooks.\n"));
     for (size_t i = 0; i < json_count(webhooks); i++)
         add_problem(&out, json_at(webhooks, i));
-    for (size_t i = 0; i < json_count(refused); i++)
-        add_refusals(&out, json_at(refused, i));
+    for (size_t i = 0; i < json_count(rejected); i++)
+        add_rejections(&out, json_at(rejected, i));
     fwrite(out.at, 1, out.len, file);
     table_close(&table);
     buf_close(&out);
@@ -87,11 +87,11 @@ static int list(struct admin *admin)
     struct errmsg errmsg = {{0}};
     int code = cli_client(admin->cli, admin->command, admin->nodes, &admin->client);
     if (code != 0) return code;
-    struct json *status = standing_ask(&admin->client, &errmsg);
-    if (status == NULL || standing_is_hidden(status)) {
+    struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
+    if (status == NULL || diagnosis_is_hidden(status)) {
         fprintf(admin->cli->err, "livetea webhooks: %s\n",
-                status == NULL ? errmsg.text : STANDING_HIDDEN_WORDS);
-        code = status == NULL ? CLI_UNREACHABLE : CLI_REFUSED;
+                status == NULL ? errmsg.text : DIAGNOSIS_HIDDEN);
+        code = status == NULL ? CLI_UNREACHABLE : CLI_REJECTED;
     } else {
         print_list(admin->cli->out, status);
     }

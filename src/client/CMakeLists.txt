@@ -1,4 +1,4 @@
-livetea_floor(client
-    SOURCES address.c outgoing.c
+livetea_layer(client
+    SOURCES address.c client.c connection.c outgoing.c response.c tls.c wait.c
     BELOW base
-    USES PkgConfig::CURL)
+    USES livetea_llhttp PkgConfig::CURL PkgConfig::SSL)

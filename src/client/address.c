@@ -7,13 +7,13 @@
 
 enum { HOST_NAME_MAX_BYTES = 253, LABEL_MAX = 63, SHOWN_MAX = 200 };
 
-static int refuse(struct errmsg *errmsg, struct slice text, const char *why)
+static int reject(struct errmsg *errmsg, struct slice text, const char *why)
 {
     errmsg_set(errmsg, "'%.*s' %s", (int)slice_first(text, SHOWN_MAX).len, text.at, why);
     return ERR_CONFIG;
 }
 
-/* Refuses passwords and control characters without printing them. */
+/* Rejects passwords and control characters without printing them. */
 static int check_bytes(struct slice text, struct errmsg *errmsg)
 {
     if (slice_find(text, '@') < text.len) {
@@ -138,18 +138,18 @@ int address_parse(struct address *address, struct slice text, struct errmsg *err
     const char *wrong;
     *address = (struct address){0};
     if (check_bytes(text, errmsg) != 0) return ERR_CONFIG;
-    if (text.len >= sizeof address->url) return refuse(errmsg, text, "is too long");
+    if (text.len >= sizeof address->url) return reject(errmsg, text, "is too long");
     if (!take_scheme(address, &rest))
-        return refuse(errmsg, text, "must start with http:// or https://");
+        return reject(errmsg, text, "must start with http:// or https://");
     while (rest.len > 0 && rest.at[rest.len - 1] == '/')
         rest.len--;
     for (size_t i = 0; i < rest.len; i++) {
         if (strchr("/?#", rest.at[i]) != NULL)
-            return refuse(errmsg, text, "has a path after the host: leave it out");
+            return reject(errmsg, text, "has a path after the host: leave it out");
     }
     if (!address->has_scheme && is_number(rest)) {
         wrong = take_port(address, rest);
-        if (wrong != NULL) return refuse(errmsg, text, wrong);
+        if (wrong != NULL) return reject(errmsg, text, wrong);
         snprintf(address->host, sizeof address->host, "127.0.0.1");
         snprintf(address->url, sizeof address->url, "127.0.0.1:%s", address->port);
         return 0;
@@ -162,5 +162,5 @@ int address_parse(struct address *address, struct slice text, struct errmsg *err
         wrong = rest.at[0] == ':' ? take_port(address, slice_skip(rest, 1))
                                   : "needs a colon and a port after the ']'";
     }
-    return wrong == NULL ? 0 : refuse(errmsg, text, wrong);
+    return wrong == NULL ? 0 : reject(errmsg, text, wrong);
 }

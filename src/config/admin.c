@@ -42,14 +42,14 @@ bool admin_believes(const struct secret *secret, struct slice authorization)
     return is_one;
 }
 
-bool admin_signed(const struct secret *secret, const struct proof_request *request,
-                  struct slice proof)
+bool admin_signed(const struct secret *secret, const struct signed_request *request,
+                  struct slice signature)
 {
     bool is_one = false;
     for (size_t i = 0; i < secret->count; i++) {
         uint8_t key[SHA256_SIZE];
-        proof_key(key, secret_slice(secret, i));
-        is_one |= proof_holds(key, request, proof);
+        signature_key(key, secret_slice(secret, i));
+        is_one |= signature_verify(key, request, signature);
         crypto_forget(key, sizeof key);
     }
     return is_one;

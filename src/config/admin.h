@@ -1,7 +1,7 @@
 /* Recognises administrators: they know the cluster's secret, which is never sent. While the secret
  * is being changed, its file has two lines, and both are accepted.
  *
- * Our commands sign each request (base/proof.h). Scripts and older releases send a fixed token,
+ * Our commands sign each request (base/signature.h). Scripts and older releases send a fixed token,
  * which anybody who sees it could reuse:
  *
  *     token = base64url(HMAC-SHA-256(secret, "admin"))        Authorization: Bearer TOKEN
@@ -9,7 +9,7 @@
  * Comparisons take constant time. Pure.
  */
 #pragma once
-#include "base/proof.h"
+#include "base/signature.h"
 #include "config/secret.h"
 
 enum { ADMIN_TOKEN_LEN = 43 };
@@ -24,5 +24,5 @@ struct slice admin_bearer(struct slice authorization);
 bool admin_believes(const struct secret *secret, struct slice authorization);
 
 /* Was this request signed with the secret? */
-bool admin_signed(const struct secret *secret, const struct proof_request *request,
-                  struct slice proof);
+bool admin_signed(const struct secret *secret, const struct signed_request *request,
+                  struct slice signature);

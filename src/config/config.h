@@ -57,17 +57,18 @@ struct config {
         char admin_listen[ADDRESS_MAX + 1]; /* empty: the same as `listen` */
         char public_url[URL_MAX + 1];       /* without a final slash */
         bool behind_proxy;
-        bool admin_token;                           /* accept the administrator's fixed token */
-        char user_header[CONFIG_HEADER_MAX + 1];    /* see login.h; empty: no names from a login */
+        bool admin_token; /* accept the administrator's fixed token */
+        char user_header[CONFIG_HEADER_MAX +
+                         1]; /* see proxy_login.h; empty: no names from a login */
         char user_header_from[CONFIG_LIST_MAX + 1]; /* separated by blanks; empty: loopback */
         bool user_header_encoded;                   /* the proxy percent-encodes the name */
-        uint32_t user_recheck_ms;                   /* see login.h */
+        uint32_t user_recheck_ms;                   /* see proxy_login.h */
         char allowed_origins[CONFIG_LIST_MAX + 1];  /* separated by blanks */
         uint32_t max_connections;                   /* of the whole process */
         uint32_t max_per_address;                   /* 0 = no limit */
         uint64_t send_queue;                        /* bytes */
         uint32_t threads;                           /* at least 1 */
-        char inside[CONFIG_LIST_MAX + 1];           /* see inside.h; separated by blanks */
+        char inside[CONFIG_LIST_MAX + 1]; /* see trusted_networks.h; separated by blanks */
     } http;
     struct {
         char name[CONFIG_CLUSTER_NAME_MAX + 1];

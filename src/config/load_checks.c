@@ -191,7 +191,7 @@ static void check_secret(struct load *load)
                    : "");
 }
 
-static void check_hooks(struct load *load)
+static void check_webhooks(struct load *load)
 {
     struct endpoints *endpoints;
     struct errmsg errmsg;
@@ -300,7 +300,7 @@ void load_complete(struct load *load, bool has_errors)
     check_cluster(load);
     check_login(load);
     check_secret(load);
-    check_hooks(load);
+    check_webhooks(load);
     check_zones(load);
     check_timezone(load);
     if (load->errors->len == before) check_ports(load);

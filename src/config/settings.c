@@ -491,7 +491,7 @@ static const char *set_words(void *place, const struct setting *setting, struct 
 static const char *set_number(void *place, const struct setting *setting, struct slice text)
 {
     /* Only one thread sets settings, so the sentence may stay here until the next call. */
-    static char sentence[128];
+    static char error_message[128];
     uint64_t value;
     struct buf words;
     bool is_size = setting->kind == SETTING_SIZE, is_duration = setting->kind == SETTING_DURATION;
@@ -500,7 +500,7 @@ static const char *set_number(void *place, const struct setting *setting, struct
     if (is_size && !setting_size(text, &value)) return "must be a size, like 64KiB, 1MiB or 1GiB";
     if (!is_size && !is_duration && !slice_to_u64(text, &value)) return "must be a whole number";
     if (value < setting->min || value > setting->max) {
-        buf_init(&words, sizeof sentence - 1);
+        buf_init(&words, sizeof error_message - 1);
         void (*add)(struct buf *, uint64_t) = is_size       ? setting_add_size
                                               : is_duration ? setting_add_duration
                                                             : buf_add_u64;
@@ -508,9 +508,9 @@ static const char *set_number(void *place, const struct setting *setting, struct
         add(&words, setting->min);
         buf_add(&words, slice_of(" to "));
         add(&words, setting->max);
-        snprintf(sentence, sizeof sentence, "%.*s", (int)words.len, words.at);
+        snprintf(error_message, sizeof error_message, "%.*s", (int)words.len, words.at);
         buf_close(&words);
-        return sentence;
+        return error_message;
     }
     if (is_size) {
         *(uint64_t *)place = value;
@@ -528,16 +528,17 @@ static bool is_word(struct slice text, const char *word)
 
 static const char *set_choice(void *place, const struct setting *setting, struct slice text)
 {
-    static char sentence[128];
-    int len = snprintf(sentence, sizeof sentence, "must be one of");
+    static char error_message[128];
+    int len = snprintf(error_message, sizeof error_message, "must be one of");
     for (int i = 0; i < SETTING_CHOICES_MAX && setting->choices[i] != NULL; i++) {
         if (is_word(text, setting->choices[i])) {
             *(int *)place = i;
             return NULL;
         }
-        len += snprintf(sentence + len, sizeof sentence - (size_t)len, " %s", setting->choices[i]);
+        len += snprintf(error_message + len, sizeof error_message - (size_t)len, " %s",
+                        setting->choices[i]);
     }
-    return sentence;
+    return error_message;
 }
 
 static const char *set_switch(bool *place, struct slice text)

@@ -1,4 +1,4 @@
-livetea_floor(live
+livetea_layer(live
     SOURCES channel.c channel_base.c live.c params.c pubsub.c render.c say.c token.c topic.c
     BELOW chat base)
 # Every join reply contains the client's version.

@@ -121,7 +121,7 @@ static void on_join(struct channel *channel, const struct request *request)
     const struct json *url = json_get(request->payload, "url");
     bool is_redirect = !json_is_string(url);
     if (is_redirect) url = json_get(request->payload, "redirect");
-    struct live_address address;
+    struct live_route address;
     enum live_find found = channel_find(channel, json_slice(url), &address);
     if (found == LIVE_NOWHERE) {
         reply_error(channel, request,
@@ -175,7 +175,7 @@ static void on_event(struct channel *channel, const struct request *request)
 static int on_live_patch(struct channel *channel, const struct request *request)
 {
     struct slice url = json_slice(json_get(request->payload, "url"));
-    struct live_address address;
+    struct live_route address;
     struct live_ref ref;
     enum live_find found = channel_find(channel, url, &address);
     if (found == LIVE_ELSEWHERE) {
@@ -187,7 +187,7 @@ static int on_live_patch(struct channel *channel, const struct request *request)
                       slice_of("{\"link_redirect\":true}"));
         return 0;
     }
-    bool is_elsewhere = !live_address_equal(&channel->live->address, &address);
+    bool is_elsewhere = !live_route_equal(&channel->live->address, &address);
     if (is_elsewhere && !may_open(channel)) return CLOSE_POLICY;
     live_ref_set(&ref, request->ref);
     live_patch(channel->live, &ref, &address);

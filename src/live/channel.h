@@ -22,10 +22,10 @@ extern const char channel_client_version[];
 
 struct channel {
     const struct live_host *host;
-    void *connection;         /* belongs to the host, and is passed to host->send */
-    uint8_t csrf[16];         /* the csrf id that the WebSocket was opened with */
-    struct live *live;        /* the view that is joined or being joined, or NULL */
-    struct identity identity; /* from the last join */
+    void *connection;       /* belongs to the host, and is passed to host->send */
+    uint8_t csrf[16];       /* the csrf id that the WebSocket was opened with */
+    struct live *live;      /* the view that is joined or being joined, or NULL */
+    struct session session; /* from the last join */
     /* The session token that the first topic's join has proved, until the second one joins with it;
      * or NULL. */
     char *token;
@@ -34,8 +34,8 @@ struct channel {
     /* ---- the topic "say" ---- */
     bool may_say; /* the topic is joined */
     uint8_t sayings_count;
-    struct saying *sayings;    /* messages that wait for their answer */
-    struct saying *say_join;   /* the join that waits for its answer, or NULL */
+    struct saying *sayings;    /* messages that wait for their response */
+    struct saying *say_join;   /* the join that waits for its response, or NULL */
     uint64_t pushes_full_ms;   /* for channel_take: frames of this topic */
     struct followed *followed; /* NULL = no rooms */
 };
@@ -59,8 +59,7 @@ int channel_receive(struct channel *channel, struct slice text);
 /* Sets channel->identity from the session token. Returns false if that is missing or invalid. */
 bool channel_identify(struct channel *channel, const struct request *request);
 /* Finds the page that a URL or path shows. */
-enum live_find channel_find(struct channel *channel, struct slice url,
-                            struct live_address *address);
+enum live_find channel_find(struct channel *channel, struct slice url, struct live_route *address);
 /* A rate limit: allows `max` at once, and then one every `every_ms`. Returns 0, or how many ms to
  * wait. `full_ms` is its only state: the time when `max` are allowed again, on host->now_ms. */
 uint32_t channel_take(const struct channel *channel, uint64_t *full_ms, uint32_t max,

@@ -102,12 +102,12 @@ static bool path_of(struct slice url, struct slice *path)
     return path->len > 0 && path->at[0] == '/';
 }
 
-enum live_find channel_find(struct channel *channel, struct slice url, struct live_address *address)
+enum live_find channel_find(struct channel *channel, struct slice url, struct live_route *address)
 {
     const struct live_host *host = channel->host;
     struct slice path;
     buf_reset(host->words);
-    *address = (struct live_address){.view = NULL};
+    *address = (struct live_route){.view = NULL};
     if (!path_of(url, &path)) return LIVE_NOWHERE;
     return host->find(host->owner, path, address, host->words);
 }
@@ -128,14 +128,14 @@ bool channel_identify(struct channel *channel, const struct request *request)
     const struct live_host *host = channel->host;
     struct slice token = json_slice(json_get(request->payload, "session"));
     if (is_proven(channel, token)) return true;
-    struct identity who;
+    struct session session;
     int64_t now_s = host->wall_ms(host->owner) / 1000;
-    if (!token_read_session(&who, &host->keys, token, now_s)) return false;
+    if (!token_read_session(&session, &host->keys, token, now_s)) return false;
     uint8_t difference = 0; /* compares in constant time */
-    for (size_t i = 0; i < sizeof who.csrf; i++)
-        difference |= (uint8_t)(who.csrf[i] ^ channel->csrf[i]);
+    for (size_t i = 0; i < sizeof session.csrf; i++)
+        difference |= (uint8_t)(session.csrf[i] ^ channel->csrf[i]);
     if (difference != 0) return false;
-    channel->identity = who;
+    channel->session = session;
     channel->token = mem_string(token.at, token.len);
     return true;
 }

@@ -20,7 +20,7 @@ void live_ref_set(struct live_ref *ref, struct slice text)
     if (text.len > 0) memcpy(ref->text, text.at, text.len);
 }
 
-bool live_address_equal(const struct live_address *a, const struct live_address *b)
+bool live_route_equal(const struct live_route *a, const struct live_route *b)
 {
     return a->view == b->view &&
            slice_equal(slice_make(a->room, a->room_len), slice_make(b->room, b->room_len));
@@ -163,11 +163,11 @@ static void crash(struct live *live)
 static void send_changes(struct live *live, const struct live_ref *ref)
 {
     const struct view *view = live->address.view;
-    bool is_answer = ref != NULL && ref->len > 0;
-    struct slice ref_text = is_answer ? live_ref_text(ref) : slice_of("");
+    bool is_response = ref != NULL && ref->len > 0;
+    struct slice ref_text = is_response ? live_ref_text(ref) : slice_of("");
     struct buf *out = channel_begin(live->channel, live_ref_text(&live->join_ref), ref_text,
-                                    is_answer ? "phx_reply" : "diff");
-    if (is_answer) buf_add(out, slice_of("{\"status\":\"ok\",\"response\":{\"diff\":"));
+                                    is_response ? "phx_reply" : "diff");
+    if (is_response) buf_add(out, slice_of("{\"status\":\"ok\",\"response\":{\"diff\":"));
 
     struct render r;
     bool has_stream = live->stream_shared != NULL;
@@ -185,9 +185,9 @@ static void send_changes(struct live *live, const struct live_ref *ref)
     if (out->overflowed) {
         crash(live);
     } else if (changed) {
-        if (is_answer) buf_append(out, "}}", 2);
+        if (is_response) buf_append(out, "}}", 2);
         if (!channel_end(live->channel)) crash(live);
-    } else if (is_answer) {
+    } else if (is_response) {
         reply_ok(live, ref);
     }
 }
@@ -208,19 +208,19 @@ static const char *redirect_word(const struct live *live)
 
 static void send_redirect(struct live *live, const struct live_ref *ref, const char *status)
 {
-    bool is_answer = ref != NULL && ref->len > 0;
+    bool is_response = ref != NULL && ref->len > 0;
     struct slice join_ref = live_ref_text(&live->join_ref);
     struct buf *out =
-        channel_begin(live->channel, join_ref, is_answer ? live_ref_text(ref) : slice_of(""),
-                      is_answer ? "phx_reply" : redirect_word(live));
-    if (is_answer) {
+        channel_begin(live->channel, join_ref, is_response ? live_ref_text(ref) : slice_of(""),
+                      is_response ? "phx_reply" : redirect_word(live));
+    if (is_response) {
         buf_add_char(out, '{');
         json_add_text(out, "status", slice_from(status));
         buf_add(out, slice_of(",\"response\":{"));
         json_add_key(out, redirect_word(live));
     }
     add_redirect(out, live);
-    if (is_answer) buf_append(out, "}}", 2);
+    if (is_response) buf_append(out, "}}", 2);
     channel_end(live->channel);
 }
 
@@ -310,7 +310,7 @@ void live_opened(struct live *live, struct topic *topic, bool behind)
     }
     if (!send_tree(live)) {
         log_error("page does not fit into an answer", "view=%s", live->address.view->name);
-        live_refused(live, "too large");
+        live_rejected(live, "too large");
         return;
     }
     live->state = LIVE_MOUNTED;
@@ -320,7 +320,7 @@ void live_opened(struct live *live, struct topic *topic, bool behind)
     say_page_joined(live->channel);
 }
 
-void live_refused(struct live *live, const char *reason)
+void live_rejected(struct live *live, const char *reason)
 {
     assert(live->state == LIVE_OPENING);
     struct buf response;
@@ -369,7 +369,7 @@ void live_join(struct channel *channel, const struct live_join *join)
                           .line = join->line,
                           .zone = join->zone,
                           .address = *join->address,
-                          .identity = &channel->identity};
+                          .session = &channel->session};
     if (join->from.len > 0 && join->from.len <= NODE_NAME_MAX)
         memcpy(live->from, join->from.at, join->from.len);
     live_ref_set(&live->ref, join->ref);
@@ -397,7 +397,7 @@ void live_event(struct live *live, const struct live_ref *ref, struct slice even
 }
 
 /* Answers all waiting events with {}, before the page goes to another address. */
-static void answer_pending(struct live *live)
+static void respond_pending(struct live *live)
 {
     while (live->pending != NULL) {
         struct live_ref ref = live->pending->ref;
@@ -406,17 +406,17 @@ static void answer_pending(struct live *live)
     }
 }
 
-void live_patch(struct live *live, const struct live_ref *ref, const struct live_address *address)
+void live_patch(struct live *live, const struct live_ref *ref, const struct live_route *address)
 {
     bool is_joining = live->state == LIVE_OPENING && !live->is_patch;
-    if (is_joining || live_address_equal(&live->address, address)) {
+    if (is_joining || live_route_equal(&live->address, address)) {
         reply_ok(live, ref); /* a view cannot be patched before its join is answered */
         return;
     }
     bool was_patching = live->state == LIVE_OPENING;
     struct live_ref before = live->ref;
     detach(live);
-    answer_pending(live);
+    respond_pending(live);
     forget_wishes(live);
     if (was_patching) reply_ok(live, &before); /* the user left that page before it came */
 
@@ -439,11 +439,11 @@ static const struct live_ref *waiting(const struct live *live)
 void live_dispatch(struct live *live, struct slice text, const struct command_id *id)
 {
     if (live->state == LIVE_DEAD) return;
-    struct send_message command = {.room = slice_make(live->address.room, live->address.room_len),
-                                   .sender = identity_name(live->identity),
-                                   .text = text,
-                                   .sender_id = live->identity->sender_id,
-                                   .id = *id};
+    struct command command = {.room = slice_make(live->address.room, live->address.room_len),
+                              .sender = session_name(live->session),
+                              .text = text,
+                              .sender_id = live->session->sender_id,
+                              .id = *id};
     live->host->dispatch(live->host->owner, live, waiting(live), &command);
 }
 
@@ -519,15 +519,15 @@ void live_stream(struct live *live, const void *shared, int at)
 /* ---- the HTML for a GET ---- */
 
 /* NOLINTNEXTLINE(readability-function-size): a page needs all of these, and there is one caller */
-void live_dead_render(const struct live_host *host, const struct live_address *address,
-                      const struct identity *identity, struct topic *topic, struct zone zone,
+void live_dead_render(const struct live_host *host, const struct live_route *address,
+                      const struct session *session, struct topic *topic, struct zone zone,
                       const char *style_nonce, struct buf *html, struct buf *title)
 {
     struct live live = {.host = host,
                         .state = LIVE_DEAD,
                         .zone = zone,
                         .address = *address,
-                        .identity = identity,
+                        .session = session,
                         .style_nonce = style_nonce};
     struct render r;
     mount(&live, topic);

@@ -4,11 +4,11 @@
  *                  v                                              |
  *   join ----> OPENING ----opened----> MOUNTED ------------------'
  *                  |                      |
- *                  '--refused, leave------'--leave, close, replaced, crash----> gone
+ *                  '--rejected, leave------'--leave, close, replaced, crash----> gone
  *
  * The engine opens no sockets and reads no clock. It calls its thread through struct live_host. The
- * host answers later from its loop, with live_opened, live_refused and live_inform. Only `open` may
- * answer before it returns.
+ * host answers later from its loop, with live_opened, live_rejected and live_inform. Only `open`
+ * may answer before it returns.
  *
  * Each event gets exactly one reply, with status ok and the changes in the reader's private holes.
  * If the page returns LIVE_LATER, live_inform with the event's ref sends the reply. When a view
@@ -33,12 +33,12 @@ struct live_ref { /* the client's reference for a request */
 /* For a form that was sent without JavaScript: it is not known whether its message was accepted. */
 enum { LIVE_HINT_UNKNOWN = -1 };
 
-struct live_address { /* the page at a path */
+struct live_route { /* the page at a path */
     const struct view *view;
     char room[ROOM_MAX]; /* canonical; only for a room's page */
     uint8_t room_len;
     uint64_t number; /* of the message that the page opens at; 0 = the newest ones */
-    int hint; /* result of a form sent without JavaScript: enum chat_refusal or LIVE_HINT_UNKNOWN */
+    int hint; /* result of a form sent without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
 };
 
 enum live_find { LIVE_FOUND, LIVE_NOWHERE, LIVE_ELSEWHERE /* the browser must load `to` */ };
@@ -59,12 +59,12 @@ struct live_host {
     void (*send_frame)(void *owner, void *connection, struct shared *frame);
 
     /* Finds the view for a path such as "/lobby?x". Sets `to` for LIVE_ELSEWHERE. Pure. */
-    enum live_find (*find)(void *owner, struct slice path, struct live_address *address,
+    enum live_find (*find)(void *owner, struct slice path, struct live_route *address,
                            struct buf *to);
 
     /* Prepares what live->address shows, such as the room's newest messages. Waits until this node
      * has applied event number `seen`, but at most SEEN_HOLD_MS. Then calls live_opened or
-     * live_refused, perhaps before it returns. */
+     * live_rejected, perhaps before it returns. */
     void (*open)(void *owner, struct live *live, uint64_t seen);
     /* The live ends, or leaves live->address for another one: the host must drop all references to
      * it. It is no longer a reader of its topic. */
@@ -74,7 +74,7 @@ struct live_host {
      * ended. `ref` belongs to the event that is being handled; copy it. Its len is 0 if no reply is
      * expected. The command's slices are borrowed. For `history`, see live_history. */
     void (*dispatch)(void *owner, struct live *live, const struct live_ref *ref,
-                     const struct send_message *command);
+                     const struct command *command);
     void (*history)(void *owner, struct live *live, const struct live_ref *ref, uint64_t number,
                     unsigned ahead);
     /* Sends LIVE_WOKEN after `ms`. Each live has one such timer; a new call replaces it. */
@@ -84,9 +84,9 @@ struct live_host {
     void (*read)(void *owner, struct live *live, uint64_t seq);
     uint64_t (*read_up_to)(void *owner, const struct live *live, const struct room_key *room);
     /* Sends a message for the user of `connection`, whichever page is open there. Calls
-     * say_answered later. */
+     * say_responded later. */
     void (*say)(void *owner, void *connection, struct saying *saying,
-                const struct send_message *command);
+                const struct command *command);
 
     /* Adds the newest text of a message as it was typed. Returns false if there is none. */
     bool (*source)(void *owner, struct slice room, uint64_t number, struct buf *out);
@@ -118,9 +118,9 @@ struct live {
     uint64_t read, line; /* with is_rejoin: see struct live_join */
     bool has_say;        /* the page's script sends messages over the topic "say" */
     struct zone zone;    /* the reader's time zone */
-    struct live_address address;
-    const struct identity *identity; /* belongs to the channel, or to the request if LIVE_DEAD */
-    struct topic *topic;             /* NULL while OPENING */
+    struct live_route address;
+    const struct session *session; /* belongs to the channel, or to the request if LIVE_DEAD */
+    struct topic *topic;           /* NULL while OPENING */
     struct live *next_reader, *prev_reader;
     void *page; /* view->page_size bytes; NULL while OPENING */
     void *
@@ -151,7 +151,7 @@ void live_history(struct live *live, uint64_t number, unsigned ahead);
 void live_wake(struct live *live, uint32_t ms); /* LIVE_WOKEN comes once; a new call replaces it */
 void live_typing(struct live *live);
 
-/* All pages of a person share their read positions, on every node. The positions survive reloads
+/* All pages of a person share their read markers, on every node. The positions survive reloads
  * and restarts. live_read reports that the person has seen all messages of this live's room before
  * `seq`. It can be called for every message: other pages are informed about once a second. */
 void live_read(struct live *live, uint64_t seq);
@@ -181,15 +181,15 @@ void live_opened(struct live *live, struct topic *topic, bool behind);
 /* Answers `open` when the page cannot be shown. `reason` is one of the errors in docs/liveview.md,
  * under "Joins"; after "stale" or "reload" the browser reloads the page. If it was a patch, the
  * client joins the new address instead. Frees the live. */
-void live_refused(struct live *live, const char *reason);
+void live_rejected(struct live *live, const char *reason);
 /* Passes `info` to the page, then sends the reply to `ref`. If `ref` is NULL or was answered
  * already, sends a diff if anything private changed. Does nothing while the live is OPENING. The
  * live may be freed. */
 void live_inform(struct live *live, const struct live_ref *ref, const struct live_info *info);
 
 /* Renders the page for a GET: the HTML inside the root element, and the title. */
-void live_dead_render(const struct live_host *host, const struct live_address *address,
-                      const struct identity *identity, struct topic *topic, struct zone zone,
+void live_dead_render(const struct live_host *host, const struct live_route *address,
+                      const struct session *session, struct topic *topic, struct zone zone,
                       const char *style_nonce, struct buf *html, struct buf *title);
 
 /* ---- for the channel ---- */
@@ -197,7 +197,7 @@ void live_dead_render(const struct live_host *host, const struct live_address *a
 struct live_join {
     struct slice ref, join_ref;
     struct slice from; /* node that served the page before, according to the page */
-    const struct live_address *address;
+    const struct live_route *address;
     struct zone zone;
     bool touch, has_say, is_rejoin;
     bool is_redirect; /* first join after navigation: `seen` belongs to the previous page's room */
@@ -215,10 +215,10 @@ void live_close(struct live *live);
 void live_event(struct live *live, const struct live_ref *ref, struct slice event,
                 const struct params *params);
 /* Goes to another address. */
-void live_patch(struct live *live, const struct live_ref *ref, const struct live_address *address);
+void live_patch(struct live *live, const struct live_ref *ref, const struct live_route *address);
 void live_ref_set(struct live_ref *ref, struct slice text); /* at most REF_MAX bytes */
 static inline struct slice live_ref_text(const struct live_ref *ref)
 {
     return slice_make(ref->text, ref->len);
 }
-bool live_address_equal(const struct live_address *a, const struct live_address *b);
+bool live_route_equal(const struct live_route *a, const struct live_route *b);

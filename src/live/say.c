@@ -4,20 +4,20 @@
 #include "base/mem.h"
 #include "live/channel.h"
 
-enum { ANSWER_MAX = 2048 };
+enum { REPLY_MAX = 2048 };
 
 static void reply(struct channel *channel, const struct live_ref *join_ref,
-                  const struct live_ref *ref, const struct say_answer *answer)
+                  const struct live_ref *ref, const struct say_response *result)
 {
     struct buf response;
-    buf_init(&response, ANSWER_MAX);
+    buf_init(&response, REPLY_MAX);
     buf_add_char(&response, '{');
-    if (answer->number != 0)
-        json_add_u64(&response, "number", answer->number);
-    else if (answer->refused != NULL)
-        json_add_text(&response, "refused", slice_from(answer->refused));
+    if (result->number != 0)
+        json_add_u64(&response, "number", result->number);
+    else if (result->rejected != NULL)
+        json_add_text(&response, "refused", slice_from(result->rejected));
     else
-        json_add_u64(&response, "wait", answer->wait_ms);
+        json_add_u64(&response, "wait", result->wait_ms);
     buf_add_char(&response, '}');
     channel_reply(channel, live_ref_text(join_ref), live_ref_text(ref), say_topic, "ok",
                   buf_slice(&response));
@@ -33,15 +33,15 @@ static void drop(struct saying *saying)
     saying->channel->sayings_count--;
 }
 
-void say_answered(struct saying *saying, const struct say_answer *answer)
+void say_responded(struct saying *saying, const struct say_response *result)
 {
     struct channel *channel = saying->channel;
     if (channel != NULL) {
         drop(saying);
         /* The page first: it may have to remove its "New" line. */
-        struct live_info info = {.kind = LIVE_SAID, .number = answer->number};
-        if (answer->number != 0 && channel->live != NULL) live_inform(channel->live, NULL, &info);
-        reply(channel, &saying->join_ref, &saying->ref, answer);
+        struct live_info info = {.kind = LIVE_SAID, .number = result->number};
+        if (result->number != 0 && channel->live != NULL) live_inform(channel->live, NULL, &info);
+        reply(channel, &saying->join_ref, &saying->ref, result);
     }
     mem_free(saying);
 }
@@ -78,7 +78,7 @@ void say_close(struct channel *channel)
 
 /* Reads the kind of command and the message that it is about. Returns false for an unknown kind.
  * Pages of release 0.1.0 send neither. */
-static bool read_kind(struct send_message *command, const struct json *payload)
+static bool read_kind(struct command *command, const struct json *payload)
 {
     struct slice name = json_slice(json_get(payload, "kind"));
     int64_t about;
@@ -90,30 +90,30 @@ static bool read_kind(struct send_message *command, const struct json *payload)
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
 static void on_say(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
-    const struct identity *who = &channel->identity;
-    struct live_address address;
+    const struct session *session = &channel->session;
+    struct live_route address;
     struct live_ref join_ref, ref;
-    struct send_message command = {.sender = identity_name(who),
-                                   .sender_id = who->sender_id,
-                                   .text = json_slice(json_get(request->payload, "text"))};
+    struct command command = {.sender = session_name(session),
+                              .sender_id = session->sender_id,
+                              .text = json_slice(json_get(request->payload, "text"))};
     live_ref_set(&join_ref, request->join_ref);
     live_ref_set(&ref, request->ref);
     if (request->ref.len == 0) return; /* without a reply, the page could not learn the result */
     if (wait_ms == 0 && channel->sayings_count >= EVENTS_PENDING_MAX) wait_ms = SAY_AGAIN_MS;
     if (wait_ms > 0) {
-        reply(channel, &join_ref, &ref, &(struct say_answer){.wait_ms = wait_ms});
+        reply(channel, &join_ref, &ref, &(struct say_response){.wait_ms = wait_ms});
         return;
     }
-    const char *refused = NULL;
+    const char *rejected = NULL;
     if (!command_id_from(&command.id, json_slice(json_get(request->payload, "id"))))
-        refused = "This message has no valid id.";
-    if (!read_kind(&command, request->payload)) refused = "This node does not know that command.";
+        rejected = "This message has no valid id.";
+    if (!read_kind(&command, request->payload)) rejected = "This node does not know that command.";
     struct slice path = json_slice(json_get(request->payload, "room"));
     if (channel_find(channel, path, &address) != LIVE_FOUND || address.room_len == 0)
-        refused = chat_refusal_sentence(CHAT_ROOM_INVALID);
-    if (who->name_len == 0) refused = chat_refusal_sentence(CHAT_NAME_INVALID);
-    if (refused != NULL) {
-        reply(channel, &join_ref, &ref, &(struct say_answer){.refused = refused});
+        rejected = chat_rejection_message(CHAT_ROOM_INVALID);
+    if (session->name_len == 0) rejected = chat_rejection_message(CHAT_NAME_INVALID);
+    if (rejected != NULL) {
+        reply(channel, &join_ref, &ref, &(struct say_response){.rejected = rejected});
         return;
     }
     command.room = slice_make(address.room, address.room_len);
@@ -129,7 +129,7 @@ static void on_say(struct channel *channel, const struct request *request, uint3
 /* {"room":"/lobby","number":48214} */
 static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
-    struct live_address address;
+    struct live_route address;
     struct buf text, response;
     int64_t number;
     buf_init(&text, CHAT_TEXT_MAX);
@@ -150,7 +150,7 @@ static void on_source(struct channel *channel, const struct request *request, ui
 static void on_typing(struct channel *channel)
 {
     struct live *live = channel->live;
-    if (live != NULL && live->state == LIVE_MOUNTED && channel->identity.name_len > 0)
+    if (live != NULL && live->state == LIVE_MOUNTED && channel->session.name_len > 0)
         live_typing(live);
 }
 
@@ -169,7 +169,7 @@ static void on_look(struct channel *channel, const struct request *request)
 static void on_follow(struct channel *channel, const struct request *request)
 {
     const struct json *rooms = json_get(request->payload, "rooms");
-    struct live_address address;
+    struct live_route address;
     if (channel->followed == NULL) channel->followed = mem_new(sizeof *channel->followed);
     struct followed *followed = channel->followed;
     followed->count = 0;

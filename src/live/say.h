@@ -24,10 +24,10 @@ struct followed {    /* rooms that the page gets notices of, whichever room it s
     struct room_key rooms[FOLLOWED_MAX];
 };
 
-struct say_answer {
+struct say_response {
     uint64_t number; /* of the message in the history; 0 = not accepted */
     const char
-        *refused; /* with number 0: the reason, for the user; NULL = try again after wait_ms */
+        *rejected; /* with number 0: the reason, for the user; NULL = try again after wait_ms */
     uint32_t wait_ms;
 };
 
@@ -45,4 +45,4 @@ void say_page_joined(struct channel *channel);
 void say_close(struct channel *channel);
 
 /* The host calls this once for each live_host.say, after that has returned. Frees `saying`. */
-void say_answered(struct saying *saying, const struct say_answer *answer);
+void say_responded(struct saying *saying, const struct say_response *response);

@@ -15,39 +15,39 @@ enum token_kind { TOKEN_COOKIE, TOKEN_SESSION, TOKEN_CSRF };
 /* The session and csrf ids of logins begin with this. It is so long that no random id ever does. */
 static const uint8_t login_mark[8] = {'a', ' ', 'l', 'o', 'g', 'i', 'n', ':'};
 
-bool identity_is_login(const uint8_t id[16])
+bool session_is_login(const uint8_t id[16])
 {
     return memcmp(id, login_mark, sizeof login_mark) == 0;
 }
 
 /* Uses no secret, because all nodes must derive the same ids while a secret is being
  * changed. A visitor's session id cannot be computed from them. */
-void identity_derive(struct identity *identity)
+void session_derive(struct session *session)
 {
     uint8_t sum[SHA256_SIZE];
     uint8_t login[SHA256_SIZE];
-    bool is_login = identity_is_login(identity->session);
-    struct slice person = slice_make(identity->session, sizeof identity->session);
+    bool is_login = session_is_login(session->id);
+    struct slice person = slice_make(session->id, sizeof session->id);
     if (is_login) {
-        struct slice words[] = {SLICE("livetea login\n"), identity_name(identity)};
+        struct slice words[] = {SLICE("livetea login\n"), session_name(session)};
         crypto_sha256(login, words, 2);
         person = slice_make(login, sizeof login);
     }
     struct slice parts[] = {SLICE("livetea csrf id"), person};
     crypto_sha256(sum, parts, 2);
-    memcpy(identity->csrf, sum, sizeof identity->csrf);
-    if (is_login) memcpy(identity->csrf, login_mark, sizeof login_mark);
-    sender_id_of_session(&identity->sender_id, person);
+    memcpy(session->csrf, sum, sizeof session->csrf);
+    if (is_login) memcpy(session->csrf, login_mark, sizeof login_mark);
+    sender_id_of_session(&session->sender_id, person);
 }
 
-void identity_of_login(struct identity *identity, struct slice name)
+void session_of_login(struct session *session, struct slice name)
 {
-    *identity = (struct identity){.name_len = (uint8_t)name.len};
-    assert(name.len <= sizeof identity->name);
-    memcpy(identity->name, name.at, name.len);
-    crypto_random(identity->session, sizeof identity->session);
-    memcpy(identity->session, login_mark, sizeof login_mark);
-    identity_derive(identity);
+    *session = (struct session){.name_len = (uint8_t)name.len};
+    assert(name.len <= sizeof session->name);
+    memcpy(session->name, name.at, name.len);
+    crypto_random(session->id, sizeof session->id);
+    memcpy(session->id, login_mark, sizeof login_mark);
+    session_derive(session);
 }
 
 static void make_key(uint8_t key[SHA256_SIZE], struct slice secret, enum token_kind kind)
@@ -92,30 +92,31 @@ static void add_text(struct buf *out, const char *at, uint8_t len)
     buf_append(out, at, len);
 }
 
-static void add_identity(struct buf *out, enum token_kind kind, const struct token_keys *keys,
-                         const struct identity *who)
+static void add_session(struct buf *out, enum token_kind kind, const struct token_keys *keys,
+                        const struct session *session)
 {
     struct buf payload;
     uint8_t issued[TIME_SIZE];
     buf_init(&payload, TOKEN_MAX);
     buf_add_char(&payload, TOKEN_VERSION);
-    buf_append(&payload, who->session, sizeof who->session);
-    little_store(issued, (uint64_t)who->issued_s, sizeof issued);
+    buf_append(&payload, session->id, sizeof session->id);
+    little_store(issued, (uint64_t)session->issued_s, sizeof issued);
     buf_append(&payload, issued, sizeof issued);
-    add_text(&payload, who->name, who->name_len);
-    add_text(&payload, who->node, kind == TOKEN_SESSION ? who->node_len : 0);
+    add_text(&payload, session->name, session->name_len);
+    add_text(&payload, session->node, kind == TOKEN_SESSION ? session->node_len : 0);
     add_token(out, kind, keys, &payload);
     buf_close(&payload);
 }
 
-void token_add_cookie(struct buf *out, const struct token_keys *keys, const struct identity *who)
+void token_add_cookie(struct buf *out, const struct token_keys *keys, const struct session *session)
 {
-    add_identity(out, TOKEN_COOKIE, keys, who);
+    add_session(out, TOKEN_COOKIE, keys, session);
 }
 
-void token_add_session(struct buf *out, const struct token_keys *keys, const struct identity *who)
+void token_add_session(struct buf *out, const struct token_keys *keys,
+                       const struct session *session)
 {
-    add_identity(out, TOKEN_SESSION, keys, who);
+    add_session(out, TOKEN_SESSION, keys, session);
 }
 
 void token_add_csrf(struct buf *out, const struct token_keys *keys, const uint8_t csrf[16])
@@ -162,57 +163,58 @@ static bool take_text(struct slice *rest, char *out, uint8_t *len, size_t max)
 
 /* Applies today's rules to the name, because cookies from 0.1.0 can have invisible characters in
  * it. If nothing is left, the page asks for a new name. */
-static void renew_name(struct identity *who)
+static void renew_name(struct session *session)
 {
     struct buf name;
-    buf_init(&name, sizeof who->name);
-    if (!text_name(&name, identity_name(who))) buf_reset(&name);
-    if (name.len > 0) memcpy(who->name, name.at, name.len);
-    who->name_len = (uint8_t)name.len;
+    buf_init(&name, sizeof session->name);
+    if (!text_name(&name, session_name(session))) buf_reset(&name);
+    if (name.len > 0) memcpy(session->name, name.at, name.len);
+    session->name_len = (uint8_t)name.len;
     buf_close(&name);
 }
 
-static bool read_payload(struct identity *who, struct slice rest)
+static bool read_payload(struct session *session, struct slice rest)
 {
     if (rest.len < ID_SIZE + TIME_SIZE) return false;
-    struct identity made = {.name_len = 0};
-    memcpy(made.session, rest.at, ID_SIZE);
+    struct session made = {.name_len = 0};
+    memcpy(made.id, rest.at, ID_SIZE);
     made.issued_s = (int64_t)little_load(rest.at + ID_SIZE, TIME_SIZE);
     rest = slice_skip(rest, ID_SIZE + TIME_SIZE);
     if (!take_text(&rest, made.name, &made.name_len, sizeof made.name)) return false;
     if (!take_text(&rest, made.node, &made.node_len, sizeof made.node)) return false;
     if (rest.len > 0) return false;
     renew_name(&made);
-    identity_derive(&made);
-    *who = made;
+    session_derive(&made);
+    *session = made;
     return true;
 }
 
-static bool read_identity(struct identity *who, enum token_kind kind, const struct token_keys *keys,
-                          struct slice token, int64_t now_s, int64_t age_max_s)
+static bool read_signed_session(struct session *session, enum token_kind kind,
+                                const struct token_keys *keys, struct slice token, int64_t now_s,
+                                int64_t age_max_s)
 {
     struct buf bytes;
     struct slice payload;
-    struct identity made;
+    struct session made;
     buf_init(&bytes, TOKEN_MAX);
     bool good = open_token(&bytes, &payload, kind, keys, token) && read_payload(&made, payload);
     buf_close(&bytes);
     if (!good) return false;
     if (made.issued_s < now_s - age_max_s || made.issued_s > now_s + FUTURE_MAX_S) return false;
-    *who = made;
+    *session = made;
     return true;
 }
 
-bool token_read_cookie(struct identity *who, const struct token_keys *keys, struct slice token,
+bool token_read_cookie(struct session *session, const struct token_keys *keys, struct slice token,
                        int64_t now_s)
 {
-    return read_identity(who, TOKEN_COOKIE, keys, token, now_s, COOKIE_AGE_S);
+    return read_signed_session(session, TOKEN_COOKIE, keys, token, now_s, COOKIE_AGE_S);
 }
 
-bool token_read_session(struct identity *who, const struct token_keys *keys, struct slice token,
+bool token_read_session(struct session *session, const struct token_keys *keys, struct slice token,
                         int64_t now_s)
 {
-    return read_identity(who, TOKEN_SESSION, keys, token, now_s, TOKEN_AGE_MAX_S);
+    return read_signed_session(session, TOKEN_SESSION, keys, token, now_s, TOKEN_AGE_MAX_S);
 }
 
 bool token_read_csrf(uint8_t csrf[16], const struct token_keys *keys, struct slice token)

@@ -18,10 +18,10 @@
  * can be valid; the first one signs. The csrf id is derived from the session id, so every node can
  * check that a form belongs to its cookie, and a join to its WebSocket. Pure.
  *
- * If a person has logged in at a proxy (api/login.h), each page has a session id of its own, which
- * begins with "a login:". The csrf id and the sender id are then derived from the name instead. So
- * all devices of a person share them, and they survive a new secret. Such a csrf id begins with
- * "a login:", too. No cookie has such an identity.
+ * If a person has logged in at a proxy (api/proxy_login.h), each page has a session id of its own,
+ * which begins with "a login:". The csrf id and the sender id are then derived from the name
+ * instead. So all devices of a person share them, and they survive a new secret. Such a csrf id
+ * begins with "a login:", too. No cookie has such an identity.
  */
 #pragma once
 #include "base/buf.h"
@@ -29,8 +29,8 @@
 #include "base/limits.h"
 #include "chat/ids.h"
 
-struct identity {               /* a browser and its user */
-    uint8_t session[16];        /* random; a visitor keeps it, a login gets one for each page */
+struct session {                /* a browser and its user */
+    uint8_t id[16];             /* random; a visitor keeps it, a login gets one for each page */
     uint8_t csrf[16];           /* derived from session, or from a login's name */
     struct sender_id sender_id; /* derived in the same way */
     int64_t issued_s;           /* wall clock */
@@ -54,25 +54,27 @@ struct token_keys {
 void token_codes_make(struct token_codes *codes, const struct token_keys *keys);
 
 /* Fills csrf and sender_id from session and, for a login, from name. */
-void identity_derive(struct identity *identity);
+void session_derive(struct session *session);
 /* Makes the identity of a person who has logged in. `name` has passed text_name. */
-void identity_of_login(struct identity *identity, struct slice name);
+void session_of_login(struct session *session, struct slice name);
 /* Does this session or csrf id belong to a login? */
-bool identity_is_login(const uint8_t id[16]);
-static inline struct slice identity_name(const struct identity *identity)
+bool session_is_login(const uint8_t id[16]);
+static inline struct slice session_name(const struct session *session)
 {
-    return slice_make(identity->name, identity->name_len);
+    return slice_make(session->name, session->name_len);
 }
 
-void token_add_cookie(struct buf *out, const struct token_keys *keys, const struct identity *who);
-void token_add_session(struct buf *out, const struct token_keys *keys, const struct identity *who);
+void token_add_cookie(struct buf *out, const struct token_keys *keys,
+                      const struct session *session);
+void token_add_session(struct buf *out, const struct token_keys *keys,
+                       const struct session *session);
 void token_add_csrf(struct buf *out, const struct token_keys *keys, const uint8_t csrf[16]);
 
 /* These return false if the token is invalid, of another kind, longer than TOKEN_MAX or too old. A
  * cookie is valid for COOKIE_AGE_S and a session for TOKEN_AGE_MAX_S; a csrf token does not expire.
  * A token from more than a day in the future is invalid. A name that text_name rejects is empty. */
-bool token_read_cookie(struct identity *who, const struct token_keys *keys, struct slice token,
+bool token_read_cookie(struct session *session, const struct token_keys *keys, struct slice token,
                        int64_t now_s);
-bool token_read_session(struct identity *who, const struct token_keys *keys, struct slice token,
+bool token_read_session(struct session *session, const struct token_keys *keys, struct slice token,
                         int64_t now_s);
 bool token_read_csrf(uint8_t csrf[16], const struct token_keys *keys, struct slice token);

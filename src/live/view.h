@@ -24,24 +24,24 @@ enum live_reply {
 };
 
 enum live_info_kind {
-    LIVE_ANSWERED,     /* result of live_dispatch */
+    LIVE_RESPONDED,    /* result of live_dispatch */
     LIVE_HISTORY,      /* result of live_history */
     LIVE_STREAM_RESET, /* the page's stream now has the messages that a join shows */
     LIVE_SAID,         /* the reader's message, sent over the topic "say", is in the history */
     LIVE_LOOKED,       /* the page's script reported which message is in sight */
-    LIVE_LISTS,        /* rooms, people, nodes or the reader's read positions have changed */
+    LIVE_LISTS,        /* rooms, people, nodes or the reader's read markers have changed */
     LIVE_WOKEN         /* the time of live_wake is over */
 };
 
-enum live_outcome { LIVE_ACCEPTED, LIVE_REFUSED, LIVE_UNKNOWN };
+enum live_outcome { LIVE_ACCEPTED, LIVE_REJECTED, LIVE_UNKNOWN };
 
 struct live_info {
     enum live_info_kind kind;
     struct command_id id;           /* ANSWERED */
     struct slice text;              /* ANSWERED: the message; borrowed */
     enum live_outcome outcome;      /* ANSWERED */
-    enum chat_refusal refusal;      /* REFUSED */
-    struct slice sentence;          /* REFUSED: the reason, for the reader; borrowed */
+    enum chat_rejection rejection;  /* REFUSED */
+    struct slice error_message;     /* REFUSED: the reason, for the reader; borrowed */
     uint64_t number;                /* of the message; LOOKED: 0 = the newest is out of sight */
     bool is_away;                   /* LOOKED: the page is hidden */
     const struct message *messages; /* HISTORY: newest first */

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "cluster/outlook.h"
+#include "cluster/health/quorum.h"
 
 /* When voters are away for this long, the sentence says what to do if they are lost. */
 enum { LOST_MS = 60 * 1000 };
@@ -12,22 +12,22 @@ static const char *const small_numbers[] = {"No", "One", "Two", "Three"};
 
 enum health health_of(const struct cluster_status *cluster)
 {
-    struct outlook outlook = outlook_of(cluster);
-    if (cluster->voters_up * 2 <= cluster->voters || !outlook.goes_on) return HEALTH_NO_MAJORITY;
+    struct quorum quorum = quorum_of(cluster);
+    if (cluster->voters_up * 2 <= cluster->voters || !quorum.goes_on) return HEALTH_NO_MAJORITY;
     if (cluster->leader[0] == '\0') return HEALTH_ELECTING;
-    bool is_well = cluster->voters_up == cluster->voters && outlook.may_fail == outlook.designed;
-    return is_well && !outlook.has_warning ? HEALTH_OK : HEALTH_DEGRADED;
+    bool is_well = cluster->voters_up == cluster->voters && quorum.may_fail == quorum.designed;
+    return is_well && !quorum.has_warning ? HEALTH_OK : HEALTH_DEGRADED;
 }
 
-static void add(char out[HEALTH_SENTENCE_MAX], const char *format, ...)
+static void add(char out[HEALTH_SUMMARY_MAX], const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-static void add(char out[HEALTH_SENTENCE_MAX], const char *format, ...)
+static void add(char out[HEALTH_SUMMARY_MAX], const char *format, ...)
 {
     va_list arguments;
     size_t len = strlen(out);
     va_start(arguments, format);
-    vsnprintf(out + len, HEALTH_SENTENCE_MAX - len, format, arguments);
+    vsnprintf(out + len, HEALTH_SUMMARY_MAX - len, format, arguments);
     va_end(arguments);
 }
 
@@ -37,10 +37,10 @@ static const char *voters_word(const struct cluster_status *cluster)
     return cluster->members_count > cluster->voters ? "voters" : "nodes";
 }
 
-static void add_how_many_are_up(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster)
+static void add_how_many_are_up(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster)
 {
     size_t all = cluster->voters, up = cluster->voters_up;
-    size_t may_fail = outlook_of(cluster).may_fail;
+    size_t may_fail = quorum_of(cluster).may_fail;
     if (all == 1) {
         add(out, "Only one node has a vote. If it fails, the chat stops.");
     } else if (up == all) {
@@ -59,7 +59,7 @@ static void add_how_many_are_up(char out[HEALTH_SENTENCE_MAX], const struct clus
 }
 
 /* "tea-2 is catching up." */
-static void add_who_catches_up(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster)
+static void add_who_catches_up(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster)
 {
     const char *name = NULL;
     size_t count = 0;
@@ -72,10 +72,10 @@ static void add_who_catches_up(char out[HEALTH_SENTENCE_MAX], const struct clust
     if (count > 1) add(out, " %zu are catching up.", count);
 }
 
-static void add_causes(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster)
+static void add_causes(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster)
 {
-    char causes[OUTLOOK_WORDS_MAX];
-    outlook_causes(causes, cluster);
+    char causes[QUORUM_CAUSES_MAX];
+    quorum_causes(causes, cluster);
     if (causes[0] != '\0') add(out, " %s", causes);
 }
 
@@ -104,7 +104,7 @@ static bool is_split(const struct cluster_status *cluster)
 }
 
 /* Explains why no messages can be sent, and what to do. */
-static void add_why_stuck(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster)
+static void add_why_stuck(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster)
 {
     size_t all = cluster->voters, up = cluster->voters_up;
     if (2 * up > all) {
@@ -131,28 +131,28 @@ static void add_why_stuck(char out[HEALTH_SENTENCE_MAX], const struct cluster_st
     add_causes(out, cluster);
 }
 
-static void add_forming(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster,
-                        bool has_inside)
+static void add_forming(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster,
+                        bool is_trusted)
 {
     add(out, "The cluster is being formed. Waiting for %s",
         cluster->waiting_for[0] == '\0' ? "the others" : cluster->waiting_for);
-    if (!has_inside || cluster->waiting_reason[0] == '\0')
+    if (!is_trusted || cluster->waiting_reason[0] == '\0')
         add(out, ".");
     else
         add(out, ": %s", cluster->waiting_reason);
 }
 
-void health_sentence(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster,
-                     bool has_inside)
+void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster,
+                    bool is_trusted)
 {
     size_t all = cluster->voters, up = cluster->voters_up;
     bool is_alone = all == 1 && cluster->members_count == 1;
     out[0] = '\0';
     if (cluster->is_joining) {
-        const char *note = has_inside ? cluster->joining_note : "";
+        const char *note = is_trusted ? cluster->joining_note : "";
         add(out, "This node is not a member of the cluster yet%s%s", note[0] ? ": " : ".", note);
     } else if (cluster->is_forming) {
-        add_forming(out, cluster, has_inside);
+        add_forming(out, cluster, is_trusted);
     } else if (all == 0) { /* it joined, and restarted before it got the first log entry */
         add(out, "This node has joined, and is waiting for the cluster to connect to it.");
     } else if (cluster->superseded_by[0] != '\0') {
@@ -182,7 +182,7 @@ void health_sentence(char out[HEALTH_SENTENCE_MAX], const struct cluster_status 
         case HEALTH_ELECTING:
             add(out, "%zu of %zu %s are up. They are choosing a leader.", up, all,
                 voters_word(cluster));
-            if (outlook_of(cluster).has_warning) add_causes(out, cluster);
+            if (quorum_of(cluster).has_warning) add_causes(out, cluster);
             return;
         case HEALTH_NO_MAJORITY:
         default: add_why_stuck(out, cluster); return;

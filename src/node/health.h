@@ -5,10 +5,11 @@
 
 /* HEALTH_OK: all voters are up, and as many may fail as in a healthy cluster of this size.
  *            No member needs the operator.
- * HEALTH_NO_MAJORITY: no messages can be sent. See cluster/outlook.h. */
+ * HEALTH_NO_MAJORITY: no messages can be sent. See cluster/health/quorum.h. */
 enum health health_of(const struct cluster_status *cluster);
 /* Describes the cluster: "All 3 nodes are up. Any one may fail." Counts only voters. With
- * `has_inside`, the sentence also says why a cluster is not formed yet or does not accept this
- * node. These reasons contain addresses, so not everybody may read them (api/inside.h). */
-void health_sentence(char out[HEALTH_SENTENCE_MAX], const struct cluster_status *cluster,
-                     bool has_inside);
+ * `is_trusted`, the sentence also says why a cluster is not formed yet or does not accept this
+ * node. These reasons contain addresses, so not everybody may read them
+ * (api/trusted_networks.h). */
+void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster,
+                    bool is_trusted);

@@ -3,9 +3,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-const char *readiness_joining(const struct cluster_status *cluster, bool has_inside)
+const char *readiness_joining(const struct cluster_status *cluster, bool is_trusted)
 {
-    bool is_told = has_inside && cluster->joining_note[0] != '\0';
+    bool is_told = is_trusted && cluster->joining_note[0] != '\0';
     return is_told ? cluster->joining_note : "asking to join";
 }
 
@@ -45,11 +45,11 @@ static void check_level(struct ready_check *check, const struct report *report)
 }
 
 static void check_joined(struct ready_check *check, const struct cluster_status *cluster,
-                         bool has_inside)
+                         bool is_trusted)
 {
     check->holds = !cluster->is_joining && !cluster->is_forming;
     if (cluster->is_joining) {
-        snprintf(check->why, sizeof check->why, "%s", readiness_joining(cluster, has_inside));
+        snprintf(check->why, sizeof check->why, "%s", readiness_joining(cluster, is_trusted));
     } else {
         snprintf(check->why, sizeof check->why, "waiting for %s to form the cluster",
                  cluster->waiting_for[0] == '\0' ? "the others" : cluster->waiting_for);
@@ -57,7 +57,7 @@ static void check_joined(struct ready_check *check, const struct cluster_status 
 }
 
 bool readiness_checks(struct ready_check checks[READY_CHECKS], const struct report *report,
-                      bool has_inside)
+                      bool is_trusted)
 {
     enum { LEADER, CAUGHT_UP, DISK, NOT_DRAINING, JOINED };
     const struct cluster_status *cluster = &report->cluster;
@@ -75,20 +75,20 @@ bool readiness_checks(struct ready_check checks[READY_CHECKS], const struct repo
     checks[NOT_DRAINING] =
         (struct ready_check){.name = "not_draining", .holds = !report->draining, .why = "draining"};
     checks[JOINED] = (struct ready_check){.name = "joined"};
-    check_joined(&checks[JOINED], cluster, has_inside);
+    check_joined(&checks[JOINED], cluster, is_trusted);
     for (size_t i = 0; i < READY_CHECKS; i++)
         all = all && checks[i].holds;
     return all;
 }
 
-bool readiness_write(struct buf *out, const struct report *report, bool has_inside)
+bool readiness_write(struct buf *out, const struct report *report, bool is_trusted)
 {
     struct ready_check checks[READY_CHECKS];
     if (report == NULL) {
         if (out != NULL) buf_add(out, slice_of("[-]started not yet\n"));
         return false;
     }
-    bool ready = readiness_checks(checks, report, has_inside);
+    bool ready = readiness_checks(checks, report, is_trusted);
     for (size_t i = 0; out != NULL && i < READY_CHECKS; i++) {
         buf_printf(out, "[%c]%s %s\n", checks[i].holds ? '+' : '-', checks[i].name,
                    checks[i].holds ? "ok" : checks[i].why);

@@ -10,15 +10,15 @@ struct ready_check {
     char why[READY_WORDS_MAX]; /* the reason if it does not hold */
 };
 
-/* Runs the checks of /readyz in order. Returns true if all hold. `has_inside`: the client may read
- * addresses (api/inside.h). */
+/* Runs the checks of /readyz in order. Returns true if all hold. `is_trusted`: the client may read
+ * addresses (api/trusted_networks.h). */
 bool readiness_checks(struct ready_check checks[READY_CHECKS], const struct report *report,
-                      bool has_inside);
+                      bool is_trusted);
 
 /* Would /readyz answer 200? Appends a line for each check unless `out` is NULL. `report` is NULL
  * if there is none yet. */
-bool readiness_write(struct buf *out, const struct report *report, bool has_inside);
+bool readiness_write(struct buf *out, const struct report *report, bool is_trusted);
 
-/* Returns the members' last answer to this node's request to join. Without an answer or
- * `has_inside`, returns "asking to join". */
-const char *readiness_joining(const struct cluster_status *cluster, bool has_inside);
+/* Returns the members' last answer to this node's request to join. Without a response or
+ * `is_trusted`, returns "asking to join". */
+const char *readiness_joining(const struct cluster_status *cluster, bool is_trusted);

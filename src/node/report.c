@@ -13,15 +13,15 @@ void report_unref(struct report *report)
     if (report == NULL) return;
     if (atomic_fetch_sub_explicit(&report->references, 1, memory_order_acq_rel) != 1) return;
     shared_unref(report->overview);
-    shared_unref(report->programs.list);
+    shared_unref(report->bots.list);
     mem_free(report);
 }
 
-void web_counters_add_refusals(struct web_counters *counters, const struct bot_refusals *more)
+void web_counters_add_rejections(struct web_counters *counters, const struct bot_rejections *more)
 {
-    struct bot_refusals *oldest = counters->refusals;
-    for (size_t i = 0; i < counters->refusals_used; i++) {
-        struct bot_refusals *known = &counters->refusals[i];
+    struct bot_rejections *oldest = counters->rejections;
+    for (size_t i = 0; i < counters->rejections_used; i++) {
+        struct bot_rejections *known = &counters->rejections[i];
         if (known->last_at_ms < oldest->last_at_ms) oldest = known;
         if (strcmp(known->bot, more->bot) != 0) continue;
         uint64_t count = known->count + more->count;
@@ -29,7 +29,7 @@ void web_counters_add_refusals(struct web_counters *counters, const struct bot_r
         known->count = count;
         return;
     }
-    if (counters->refusals_used < PROGRAMS_MAX)
-        oldest = &counters->refusals[counters->refusals_used++];
+    if (counters->rejections_used < BOTS_MAX)
+        oldest = &counters->rejections[counters->rejections_used++];
     *oldest = *more;
 }

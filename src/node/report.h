@@ -7,7 +7,7 @@
  */
 #pragma once
 #include "base/histogram.h"
-#include "chat/programs.h"
+#include "chat/bots.h"
 #include "cluster/node.h"
 #include "pages/overview.h"
 #include "web/conn.h"
@@ -21,8 +21,8 @@ struct http_count {
     uint64_t count;
 };
 
-struct bot_refusals { /* of one bot's incoming webhook, on this node */
-    char bot[PROGRAM_NAME_MAX + 1];
+struct bot_rejections { /* of one bot's incoming webhook, on this node */
+    char bot[BOT_NAME_MAX + 1];
     uint64_t count;
     int64_t last_at_ms;     /* wall clock */
     const char *last_cause; /* an error code such as "bad_json"; a string constant */
@@ -35,8 +35,8 @@ struct web_counters { /* of one web thread; in a report, the sum of all */
     uint64_t rooms_shown;
     size_t http_counts_used;
     struct http_count http_counts[HTTP_COUNTS_MAX];
-    size_t refusals_used;
-    struct bot_refusals refusals[PROGRAMS_MAX];
+    size_t rejections_used;
+    struct bot_rejections rejections[BOTS_MAX];
     struct histogram http_duration[HTTP_ROUTES_MAX];
     struct histogram command_duration; /* from taking a command to answering it */
     struct histogram push;       /* from applying an event until its last local frame is queued */
@@ -69,13 +69,13 @@ struct report {
     size_t happened_count;
     struct webhook_status webhooks[ENDPOINTS_MAX];
     size_t webhooks_count;
-    struct programs programs; /* holds a reference to the list */
-    struct shared *overview;  /* made at the same moment; the report holds a reference */
+    struct bots bots;        /* holds a reference to the list */
+    struct shared *overview; /* made at the same moment; the report holds a reference */
     atomic_uint references;
 };
 
-/* Adds to a bot's refusals. If the table is full, replaces the entry that is quiet longest. */
-void web_counters_add_refusals(struct web_counters *counters, const struct bot_refusals *more);
+/* Adds to a bot's rejections. If the table is full, replaces the entry that is quiet longest. */
+void web_counters_add_rejections(struct web_counters *counters, const struct bot_rejections *more);
 
 struct report *report_ref(struct report *report);
 void report_unref(struct report *report); /* any thread; accepts NULL */

@@ -18,7 +18,7 @@ struct store_thread {
     struct event_store *store;
     struct shared **events; /* waiting for the next commit; one reference each */
     size_t count, size;
-    uint64_t index, raft_durable; /* from the newest MAIL_APPEND */
+    uint64_t index, raft_durable; /* from the newest MSG_APPEND */
     uint64_t number;              /* of the last event on disk */
     struct histogram fsync;
     uint64_t took_ms; /* of the last commit */
@@ -27,14 +27,14 @@ struct store_thread {
 
 static void tell_domain(struct store_thread *store)
 {
-    struct durable_mail *mail = mem_new(sizeof *mail);
-    *mail = (struct durable_mail){.mail.kind = MAIL_DURABLE,
-                                  .number = store->number,
-                                  .disk_bytes = event_store_disk_bytes(store->store),
-                                  .took_ms = store->took_ms,
-                                  .is_full = store->is_full,
-                                  .fsync = store->fsync};
-    mailbox_send(store->domain, &mail->mail);
+    struct durable_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct durable_msg){.msg.kind = MSG_DURABLE,
+                                .number = store->number,
+                                .disk_bytes = event_store_disk_bytes(store->store),
+                                .took_ms = store->took_ms,
+                                .is_full = store->is_full,
+                                .fsync = store->fsync};
+    mailbox_send(store->domain, &msg->msg);
 }
 
 /* ---- removed texts ---- */
@@ -105,24 +105,24 @@ static void on_timer(uv_timer_t *timer)
     commit(timer->data);
 }
 
-static void keep(struct store_thread *store, const struct events_mail *mail)
+static void keep(struct store_thread *store, const struct events_msg *msg)
 {
-    if (store->count + mail->count > store->size) {
-        store->size = 2 * (store->count + mail->count);
+    if (store->count + msg->count > store->size) {
+        store->size = 2 * (store->count + msg->count);
         store->events = mem_grow(store->events, store->size * sizeof *store->events);
     }
-    if (mail->count > 0) {
-        memcpy(store->events + store->count, mail->events, mail->count * sizeof *store->events);
+    if (msg->count > 0) {
+        memcpy(store->events + store->count, msg->events, msg->count * sizeof *store->events);
     }
-    store->count += mail->count;
-    store->index = mail->index;
-    store->raft_durable = mail->raft_durable;
+    store->count += msg->count;
+    store->index = msg->index;
+    store->raft_durable = msg->raft_durable;
 }
 
-static void append(struct store_thread *store, struct events_mail *mail)
+static void append(struct store_thread *store, struct events_msg *msg)
 {
-    keep(store, mail);
-    mem_free(mail);
+    keep(store, msg);
+    mem_free(msg);
     if (!uv_is_active((uv_handle_t *)&store->timer))
         uv_timer_start(&store->timer, on_timer, STORE_BATCH_MS, STORE_FULL_RETRY_MS);
     if (store->is_full) return; /* the timer tries again */
@@ -140,15 +140,15 @@ static void stop(struct store_thread *store)
     mailbox_close(&store->mailbox);
 }
 
-static void on_mail(void *owner, struct mail *mail)
+static void on_msg(void *owner, struct msg *msg)
 {
     struct store_thread *store = owner;
-    if (mail->kind == MAIL_APPEND) {
-        append(store, (struct events_mail *)mail);
+    if (msg->kind == MSG_APPEND) {
+        append(store, (struct events_msg *)msg);
         return;
     }
-    assert(mail->kind == MAIL_STOP);
-    mem_free(mail);
+    assert(msg->kind == MSG_STOP);
+    mem_free(msg);
     stop(store);
 }
 
@@ -174,7 +174,7 @@ int store_thread_start(struct store_thread **out, struct event_store *event_stor
     uv_timer_init(&store->loop, &store->wipe_timer);
     store->timer.data = store->wipe_timer.data = store;
     plan_wipe(store); /* the last run may have ended before it was done */
-    mailbox_init(&store->mailbox, &store->loop, on_mail, store);
+    mailbox_init(&store->mailbox, &store->loop, on_msg, store);
 
     rv = uv_thread_create(&store->thread, run, store);
     if (rv != 0) goto fail;

@@ -3,7 +3,7 @@
  * It collects events for STORE_BATCH_MS, or until it has STORE_BATCH_EVENTS, and writes them in one
  * durable transaction. Then it tells the domain thread. If more events already wait, as during a
  * backfill, a transaction has up to STORE_BATCH_EVENTS_MAX, because large ones cost less for each
- * event. A mail without events only updates the store's marks (struct event_meta).
+ * event. A thread message without events only updates the store's marks (struct event_meta).
  *
  * The thread may lag, because a majority of the nodes has the events in raft's log. If the disk or
  * the map is full, it keeps the batch and tries again every STORE_FULL_RETRY_MS. It also tells the
@@ -14,7 +14,7 @@
  * of its text in the file, a step at a time between the commits (store/wipe.h).
  */
 #pragma once
-#include "node/mails.h"
+#include "node/thread_messages.h"
 #include "store/event_store.h"
 
 struct store_thread;
@@ -22,6 +22,6 @@ struct store_thread;
 int store_thread_start(struct store_thread **out, struct event_store *store, struct mailbox *domain,
                        struct errmsg *errmsg);
 struct mailbox *store_thread_mailbox(struct store_thread *store);
-/* Call it after MAIL_STOP. Waits until the thread has written its events, or failed because the
+/* Call it after MSG_STOP. Waits until the thread has written its events, or failed because the
  * disk is full, and frees it. */
 void store_thread_join(struct store_thread *store);

@@ -65,7 +65,7 @@ int data_exit(int rv)
     if (rv == 0) return CLI_DONE;
     if (rv == ERR_CONFIG) return CLI_USAGE;
     return rv == ERR_DATA || rv == ERR_FORMAT || rv == ERR_TOO_LARGE ? DATA_NOT_USABLE
-                                                                     : CLI_REFUSED;
+                                                                     : CLI_REJECTED;
 }
 
 int data_failed(const struct cli *cli, const struct cli_command *command, int code,

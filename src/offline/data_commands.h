@@ -1,7 +1,7 @@
 /* Commands for the files of a stopped node: verify, restore, import and recover.
  *
  * They lock the data directory, so they cannot run beside its node. Exit codes: 0 done, 1 failed or
- * refused (the disk, a running node, a directory that is not empty), 2 invalid option, 3 the data
+ * rejected (the disk, a running node, a directory that is not empty), 2 invalid option, 3 the data
  * cannot be used. Standard error says what is wrong and what to do.
  */
 #pragma once

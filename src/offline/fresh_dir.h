@@ -4,7 +4,7 @@
  *   DIR/history           the same directory, renamed when it is complete and on disk
  *   DIR/VERSION           written last: state `alone`, and a new cluster id
  *
- * DIR must be empty or missing. A node refuses it until VERSION is there. If the process is
+ * DIR must be empty or missing. A node rejects it until VERSION is there. If the process is
  * killed, the next fresh_dir_begin removes what it left. The caller applies each event to the chat
  * first, and then adds its bytes. One thread.
  */

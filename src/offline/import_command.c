@@ -2,10 +2,10 @@
  * write it.
  *
  * A file is complete if its last line has no "more":true (chat/event_json.h). An incomplete one is
- * refused, unless --incomplete is given.
+ * rejected, unless --incomplete is given.
  *
  * Number, seq and digest of each line must follow from the lines before it. So a history that was
- * edited or has a gap is refused.
+ * edited or has a gap is rejected.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -274,7 +274,7 @@ static int import_file(const struct cli *cli, const struct data_options *options
     }
     if (import.file == NULL) {
         errmsg_set(&import.errmsg, "cannot open %s: %s", options->file, strerror(errno));
-        return data_failed(cli, &import_command, CLI_REFUSED, &import.errmsg);
+        return data_failed(cli, &import_command, CLI_REJECTED, &import.errmsg);
     }
     buf_init(&import.text, LINE_MAX_BYTES + BLOCK);
     int rv = fill(&import, cli, options->data_dir, node);

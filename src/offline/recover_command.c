@@ -22,10 +22,10 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "cluster/node.h"
-#include "cluster/scan.h"
+#include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
 #include "offline/progress.h"
-#include "store/reads_file.h"
+#include "store/markers_file.h"
 
 enum { PATH_SIZE = 512, BATCH_EVENTS = 16 * 1024, ASIDE_MAX = 1000 };
 
@@ -40,7 +40,7 @@ struct recover {
     struct event_store *store;
     struct event_meta meta;
     struct chat chat;
-    struct scan_found raft;
+    struct log_check_found raft;
     bool is_raft_bad;
     uint64_t after;       /* the store has the events of all raft entries up to this one */
     uint64_t index, last; /* the raft entry that is being applied, and the last one that can be */
@@ -101,7 +101,7 @@ static int look_at_raft(struct recover *recover)
 {
     struct errmsg reason;
     data_dir_path(&recover->dir, "raft", recover->raft_path, sizeof recover->raft_path);
-    int rv = scan_raft_dir(&recover->raft, recover->raft_path, SCAN_ALL, &reason);
+    int rv = log_check_raft_dir(&recover->raft, recover->raft_path, LOG_CHECK_ALL, &reason);
     if (rv == ERR_IO) {
         recover->errmsg = reason;
         return rv;
@@ -114,8 +114,8 @@ static int look_at_raft(struct recover *recover)
     bool is_covered = recover->raft.has_snapshot && manifest->number <= recover->meta.number;
     recover->after = recover->meta.index;
     if (is_covered && manifest->index > recover->after) recover->after = manifest->index;
-    rv = scan_entries(recover->raft_path, recover->after, count_entry, recover, &recover->last,
-                      &recover->errmsg);
+    rv = log_check_entries(recover->raft_path, recover->after, count_entry, recover, &recover->last,
+                           &recover->errmsg);
     if (rv == ERR_CLOSED) {
         recover->last--; /* this entry cannot be used */
         return 0;
@@ -129,7 +129,7 @@ static int look_at_raft(struct recover *recover)
 
 static void tell_loss(const struct recover *recover)
 {
-    const struct scan_found *raft = &recover->raft;
+    const struct log_check_found *raft = &recover->raft;
     const struct event_meta *meta = &recover->meta;
     uint64_t log_end = raft->segments > 0 ? raft->last : raft->snapshot_index;
     FILE *out = recover->cli->out;
@@ -180,17 +180,18 @@ static void tell(const struct recover *recover)
 
 static int confirm(const struct recover *recover, bool yes)
 {
-    char answer[16] = "";
+    char response[16] = "";
     int fd = fileno(recover->cli->in);
     if (yes) return CLI_DONE;
     if (fd < 0 || isatty(fd) != 1)
         return cli_usage_error(recover->cli, "recover", "nothing was done: use --yes to go on");
     fprintf(recover->cli->out, "Go on? Type yes: ");
     fflush(recover->cli->out);
-    if (fgets(answer, sizeof answer, recover->cli->in) != NULL && strcmp(answer, "yes\n") == 0)
+    if (fgets(response, sizeof response, recover->cli->in) != NULL &&
+        strcmp(response, "yes\n") == 0)
         return CLI_DONE;
     fprintf(recover->cli->err, "livetea recover: nothing was done.\n");
-    return CLI_REFUSED;
+    return CLI_REJECTED;
 }
 
 /* ---- recovering ---- */
@@ -205,7 +206,7 @@ static int flush(struct recover *recover)
     return rv;
 }
 
-static void on_command(void *owner, const struct send_message *command)
+static void on_command(void *owner, const struct command *command)
 {
     struct recover *recover = owner;
     struct event event = {.number = 0};
@@ -216,7 +217,7 @@ static void on_command(void *owner, const struct send_message *command)
     recover->taken++;
 }
 
-/* Like machine_apply, treats an entry that cannot be read as one without commands. */
+/* Like fsm_apply, treats an entry that cannot be read as one without commands. */
 static int apply_entry(void *owner, uint64_t index, struct slice bytes)
 {
     struct recover *recover = owner;
@@ -232,8 +233,8 @@ static int take_up(struct recover *recover)
     uint64_t last;
     recover->events = mem_new_array(BATCH_EVENTS, sizeof(struct shared *));
     recover->index = recover->after;
-    int rv = scan_entries(recover->raft_path, recover->after, apply_entry, recover, &last,
-                          &recover->errmsg);
+    int rv = log_check_entries(recover->raft_path, recover->after, apply_entry, recover, &last,
+                               &recover->errmsg);
     if (rv == 0 || rv == ERR_CLOSED) rv = flush(recover);
     shared_unref_all(recover->events, recover->count);
     mem_free(recover->events);
@@ -269,7 +270,7 @@ static void forget_members(const struct data_dir *dir)
     (void)unlink(path);
 }
 
-/* ---- read positions ---- */
+/* ---- read markers ---- */
 
 struct room_end {
     struct room_key room;
@@ -293,13 +294,13 @@ static uint64_t highest_position(const void *owner, const struct room_key *room)
     return end == NULL ? 0 : end->seq + 1;
 }
 
-/* Binds the read positions to the new cluster. If that fails, the node starts without them. */
+/* Binds the read markers to the new cluster. If that fails, the node starts without them. */
 static void keep_reads(const struct recover *recover, const uint8_t cluster[16])
 {
     char path[PATH_SIZE];
-    struct reads_file file;
+    struct markers_file file;
     struct errmsg errmsg = {.text = ""};
-    struct reads *reads = reads_new();
+    struct read_markers *markers = markers_new();
     struct room_ends ends = {.all = mem_new_array(recover->chat.rooms_count + 1, sizeof *ends.all)};
     ends.all[ends.count++].seq = recover->chat.number; /* of all rooms: for webhooks/delivery.h */
     for (const struct chat_room *room = recover->chat.rooms; room != NULL; room = room->hh.next) {
@@ -308,13 +309,13 @@ static void keep_reads(const struct recover *recover, const uint8_t cluster[16])
     }
     qsort(ends.all, ends.count, sizeof *ends.all, by_key);
     data_dir_path(&recover->dir, "reads", path, sizeof path);
-    int rv = reads_file_load(&file, path, recover->dir.cluster, reads, &errmsg);
-    reads_shorten(reads, highest_position, &ends);
+    int rv = markers_file_load(&file, path, recover->dir.cluster, markers, &errmsg);
+    markers_shorten(markers, highest_position, &ends);
     file.must_rewrite = file.size > 0;
-    if (reads_file_begin(&file, reads, cluster)) rv = reads_file_write(&file, &errmsg);
+    if (markers_file_begin(&file, markers, cluster)) rv = markers_file_write(&file, &errmsg);
     if (rv != 0) fprintf(recover->cli->err, "livetea recover: %s.\n", errmsg.text);
-    reads_file_close(&file);
-    reads_free(reads);
+    markers_file_close(&file);
+    markers_free(markers);
     mem_free(ends.all);
 }
 
@@ -342,14 +343,14 @@ static int recover_dir(struct recover *recover, bool yes)
     if (recover->dir.state == DATA_DIR_ALONE) {
         fprintf(cli->err, "livetea recover: %s is the start of a new cluster already.\n",
                 recover->dir.path);
-        return CLI_REFUSED;
+        return CLI_REJECTED;
     }
     if (recover->dir.state == DATA_DIR_JOINING) {
         fprintf(cli->err,
                 "livetea recover: %s belongs to a node that has never joined a cluster: it has no "
                 "history.\n",
                 recover->dir.path);
-        return CLI_REFUSED;
+        return CLI_REJECTED;
     }
     int rv = open_history(recover);
     if (rv == 0) rv = look_at_raft(recover);

@@ -173,7 +173,7 @@ static int run_restore(const struct cli *cli, int argc, char *const *argv)
     }
     if (restore.file == NULL) {
         errmsg_set(&restore.errmsg, "cannot open %s: %s", options.file, strerror(errno));
-        return data_failed(cli, &restore_command, CLI_REFUSED, &restore.errmsg);
+        return data_failed(cli, &restore_command, CLI_REJECTED, &restore.errmsg);
     }
     int rv = read_head(&restore);
     const char *node = options.node_name == NULL ? restore.head.node : options.node_name;

@@ -9,13 +9,13 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "cluster/scan.h"
+#include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
 #include "offline/progress.h"
 #include "store/data_dir.h"
 #include "store/event_store.h"
 #include "store/lmdb_file.h"
-#include "store/reads_file.h"
+#include "store/markers_file.h"
 
 enum { PATH_SIZE = 512 };
 
@@ -29,7 +29,7 @@ struct verify {
     const struct cli *cli;
     bool must_rebuild;
     struct data_dir dir;
-    struct scan_found raft;
+    struct log_check_found raft;
     struct event_store *store;
     struct event_meta meta;
     bool is_bad[PARTS];
@@ -79,9 +79,9 @@ static void look_at_raft(struct verify *verify)
 {
     char path[PATH_SIZE];
     struct errmsg errmsg;
-    struct scan_found *raft = &verify->raft;
+    struct log_check_found *raft = &verify->raft;
     data_dir_path(&verify->dir, "raft", path, sizeof path);
-    int rv = scan_raft_dir(raft, path, SCAN_ALL, &errmsg);
+    int rv = log_check_raft_dir(raft, path, LOG_CHECK_ALL, &errmsg);
     if (rv != 0) {
         tell_bad(verify, PART_RAFT, rv, &errmsg);
         return;
@@ -168,16 +168,17 @@ static void look_at_history(struct verify *verify)
 static void look_at_reads(const struct verify *verify)
 {
     char path[PATH_SIZE], count[GROUPED_SIZE];
-    struct reads_file file;
+    struct markers_file file;
     struct errmsg errmsg = {.text = ""};
-    struct reads *reads = reads_new();
+    struct read_markers *markers = markers_new();
     data_dir_path(&verify->dir, "reads", path, sizeof path);
-    (void)reads_file_load(&file, path, verify->dir.cluster, reads, &errmsg);
+    (void)markers_file_load(&file, path, verify->dir.cluster, markers, &errmsg);
     if (file.size > 0 || errmsg.text[0] != '\0')
-        tell(verify, "reads", "%s read positions%s%s", progress_grouped(count, reads_count(reads)),
+        tell(verify, "reads", "%s read positions%s%s",
+             progress_grouped(count, markers_count(markers)),
              errmsg.text[0] == '\0' ? "" : ". The node goes on without the others: ", errmsg.text);
-    reads_file_close(&file);
-    reads_free(reads);
+    markers_file_close(&file);
+    markers_free(markers);
 }
 
 /* ---- do they fit each other? ---- */
@@ -203,7 +204,7 @@ static void look_whether_they_fit(struct verify *verify)
     struct errmsg errmsg = {.text = ""};
     static const uint8_t unbound[16];
     const struct event_meta *meta = &verify->meta;
-    const struct scan_found *raft = &verify->raft;
+    const struct log_check_found *raft = &verify->raft;
     uint64_t last =
         raft->segments > 0 && raft->last > raft->snapshot_index ? raft->last : raft->snapshot_index;
     bool is_bound = memcmp(meta->cluster, unbound, sizeof unbound) != 0;
@@ -265,7 +266,7 @@ static int look(struct verify *verify)
         tell_what_to_do(verify);
         return DATA_NOT_USABLE;
     }
-    if (verify->has_failed) return CLI_REFUSED;
+    if (verify->has_failed) return CLI_REJECTED;
     fprintf(verify->cli->out, "All is well.\n");
     return CLI_DONE;
 }

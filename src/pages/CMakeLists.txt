@@ -1,7 +1,8 @@
-livetea_floor(pages
-    SOURCES additions.c arena.c blocks.c bodies.c chat.c chat_shared.c cluster.c find.c
-        home.c line.c lists.c markup.c missed.c names.c pages.c results.c sidebar.c spans.c
-        unread.c visitor.c web_address.c when.c
+livetea_layer(pages
+    SOURCES
+        additions.c arena.c bodies.c cluster.c home.c line.c lists.c missed.c pages.c room.c
+        room_shared.c search.c sidebar.c table.c unread.c visitor.c when.c
+        markup/blocks.c markup/markup.c markup/names.c markup/spans.c markup/url.c
     BELOW live chat base
     USES m)
-livetea_template(livetea_pages home.heex chat.heex cluster.heex)
+livetea_template(livetea_pages home.heex room.heex cluster.heex)

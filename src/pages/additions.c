@@ -2,7 +2,7 @@
 
 #include "base/clock.h"
 #include "base/limits.h"
-#include "pages/markup.h"
+#include "pages/markup/markup.h"
 #include "pages/sidebar.h"
 
 enum {
@@ -65,9 +65,9 @@ static const struct event *find_in_memory(const struct bodies *bodies, uint64_t 
 {
     for (size_t i = 0; i < bodies->older_count; i++)
         if (bodies->older[i].event.number == number) return &bodies->older[i].event;
-    for (size_t i = bodies->tail == NULL ? 0 : bodies->tail->count; i > 0; i--)
-        if (room_tail_at(bodies->tail, i - 1)->event.number == number)
-            return &room_tail_at(bodies->tail, i - 1)->event;
+    for (size_t i = bodies->recent == NULL ? 0 : bodies->recent->count; i > 0; i--)
+        if (recent_at(bodies->recent, i - 1)->event.number == number)
+            return &recent_at(bodies->recent, i - 1)->event;
     return NULL;
 }
 

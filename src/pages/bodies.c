@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/additions.h"
-#include "pages/markup.h"
+#include "pages/markup/markup.h"
 
 enum { LONG_LINES = 25, LONG_CODE_POINTS = 2000 };
 
@@ -41,8 +41,8 @@ static void find_names(struct names *names, const struct bodies *bodies, struct 
 {
     memset(names, 0, sizeof *names);
     if (bodies == NULL) return;
-    for (size_t i = 0; bodies->tail != NULL && i < bodies->tail->count; i++)
-        name_set_add(&names->people, room_tail_at(bodies->tail, i)->event.sender);
+    for (size_t i = 0; bodies->recent != NULL && i < bodies->recent->count; i++)
+        name_set_add(&names->people, recent_at(bodies->recent, i)->event.sender);
     for (size_t i = 0; bodies->older != NULL && i < bodies->older_count; i++)
         name_set_add(&names->people, bodies->older[i].event.sender);
     if (bodies->overview == NULL) return;

@@ -40,12 +40,12 @@ struct cluster_tile {
 };
 
 struct cluster_happening {
-    struct slice time, node, sentence;
+    struct slice time, node, summary;
 };
 
 struct cluster_shared {
     struct sidebar sidebar;
-    struct slice ui_title, sentence;
+    struct slice ui_title, summary;
     struct zone zone;
     bool has_status;
     struct cluster_node *nodes; /* in sidebar.arena, as `events` is */
@@ -253,7 +253,7 @@ static void make_event(struct cluster_shared *shared, struct cluster_happening *
     *row = (struct cluster_happening){
         .time = keep(shared, scratch),
         .node = slice_from(event->node),
-        .sentence = slice_from(event->sentence),
+        .summary = slice_from(event->summary),
     };
 }
 
@@ -264,7 +264,7 @@ bool cluster_shared_lists(void *shared_at, struct lists *lists)
     struct buf scratch;
     sidebar_make(&shared->sidebar, lists, SIDEBAR_ROOMS_MAX);
     buf_init(&scratch, SCRATCH_MAX);
-    shared->sentence = slice_from(overview->sentence);
+    shared->summary = slice_from(overview->summary);
 
     shared->nodes_count = overview->nodes_count;
     shared->nodes = arena_take(&shared->sidebar.arena, (MEMBERS_MAX + 1) * sizeof *shared->nodes);

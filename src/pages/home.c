@@ -29,7 +29,7 @@ enum room_state { ROOM_IDLE, ROOM_INVALID };
 struct home_model {
     struct visitor visitor;
     uint8_t room_state;
-    uint8_t refusal; /* enum chat_refusal, if ROOM_INVALID */
+    uint8_t rejection; /* enum chat_rejection, if ROOM_INVALID */
 };
 
 void *home_shared_new(const struct shared_options *options)
@@ -93,7 +93,7 @@ static void home_mount(struct live *live, void *page)
     int hint = live_hint(live);
     if (hint > CHAT_ACCEPTED && hint != CHAT_NAME_INVALID) {
         model->room_state = ROOM_INVALID;
-        model->refusal = (uint8_t)hint;
+        model->rejection = (uint8_t)hint;
     }
 }
 
@@ -115,7 +115,7 @@ static void open_room(struct live *live, struct home_model *model, const struct 
         live_navigate(live, buf_slice(&path));
     } else {
         model->room_state = ROOM_INVALID;
-        model->refusal = CHAT_ROOM_INVALID;
+        model->rejection = CHAT_ROOM_INVALID;
     }
     buf_close(&room);
     buf_close(&path);
@@ -156,7 +156,7 @@ static void home_view_render(struct render *r, const void *page, const void *at)
     view.style.text = buf_slice(&style);
     visitor_fill(&view.v, &model->visitor);
     if (model->room_state == ROOM_INVALID) {
-        view.room_hint = slice_from(chat_refusal_sentence((enum chat_refusal)model->refusal));
+        view.room_hint = slice_from(chat_rejection_message((enum chat_rejection)model->rejection));
     }
     home_render(r, &view, shared);
     buf_close(&style);

@@ -126,7 +126,7 @@ static void make_reading_only(struct lists *lists, struct buf *scratch)
     if (overview->health != HEALTH_NO_MAJORITY) return;
     uint32_t needed = overview->voters / 2 + 1;
     if (overview->voters_up >= needed) { /* the reason is another one */
-        buf_add(scratch, slice_from(overview->sentence));
+        buf_add(scratch, slice_from(overview->summary));
         lists->reading_only = keep(lists, scratch);
         return;
     }

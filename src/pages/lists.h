@@ -17,7 +17,7 @@ struct sidebar_room {
     struct slice name, path;
     struct slice current; /* "page" for the open room, else empty */
     struct slice mark;    /* a class for readers' private styles: "r-" and 8 hex digits */
-    struct room_key key;  /* for read positions */
+    struct room_key key;  /* for read markers */
     uint64_t messages;    /* number of messages in the room */
     struct removals removals;
 };

@@ -3,7 +3,7 @@
 #include "pages/unread.h"
 
 /* Returns 0 if the message is not among the page's newest ones. */
-static uint64_t seq_of(const struct chat_shared *shared, uint64_t number)
+static uint64_t seq_of(const struct room_shared *shared, uint64_t number)
 {
     for (size_t i = shared->lines_count; i > 0; i--) {
         if (shared->lines[i - 1].number == number) return shared->lines[i - 1].seq;
@@ -12,14 +12,14 @@ static uint64_t seq_of(const struct chat_shared *shared, uint64_t number)
 }
 
 /* The room may already have newer messages than the page. */
-static uint64_t removed_from(const struct chat_shared *shared, uint64_t from)
+static uint64_t removed_from(const struct room_shared *shared, uint64_t from)
 {
     const struct sidebar_room *room = sidebar_open_room(&shared->sidebar);
     return removals_from(&room->removals, room->messages, from) -
            removals_from(&room->removals, room->messages, shared->seq + 1);
 }
 
-static void put_line(struct missed *missed, const struct chat_shared *shared, uint64_t from)
+static void put_line(struct missed *missed, const struct room_shared *shared, uint64_t from)
 {
     const struct sidebar_room *room = sidebar_open_room(&shared->sidebar);
     while (removals_has(&room->removals, room->messages, from))
@@ -40,7 +40,7 @@ static uint64_t unseen_from(const struct live *live)
     return reader_unseen_from(live, &room);
 }
 
-void missed_begin(struct missed *missed, struct live *live, const struct chat_shared *shared)
+void missed_begin(struct missed *missed, struct live *live, const struct room_shared *shared)
 {
     *missed = (struct missed){.is_away = false};
     bool is_back = live->is_rejoin && !live->is_patch;
@@ -57,7 +57,7 @@ void missed_begin(struct missed *missed, struct live *live, const struct chat_sh
     missed_look(missed, live, shared);
 }
 
-void missed_looked(struct missed *missed, struct live *live, const struct chat_shared *shared,
+void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
                    const struct live_info *info)
 {
     uint64_t seen = info->number == 0 ? 0 : seq_of(shared, info->number);
@@ -66,7 +66,7 @@ void missed_looked(struct missed *missed, struct live *live, const struct chat_s
     if (seen > 0) reader_saw(live, seen);
 }
 
-void missed_look(struct missed *missed, struct live *live, const struct chat_shared *shared)
+void missed_look(struct missed *missed, struct live *live, const struct room_shared *shared)
 {
     if (live->state != LIVE_DEAD && !live->has_say) { /* does not report what is in sight */
         reader_saw(live, shared->seq);

@@ -1,6 +1,6 @@
 /* The "New" line above the first message that the reader has missed in the open room.
  *
- *   opens the room or returns to the page   the line appears after the read position
+ *   opens the room or returns to the page   the line appears after the read marker
  *   reads the messages                      it stays, although they count as read now
  *   sends a message or leaves               it disappears
  *
@@ -12,7 +12,7 @@
  */
 #pragma once
 #include "live/live.h"
-#include "pages/chat_shared.h"
+#include "pages/room_shared.h"
 
 struct missed {
     uint64_t from;  /* seq of the first missed message; 0 = no line */
@@ -22,12 +22,12 @@ struct missed {
 };
 
 /* Call this when the room is opened. */
-void missed_begin(struct missed *missed, struct live *live, const struct chat_shared *shared);
+void missed_begin(struct missed *missed, struct live *live, const struct room_shared *shared);
 /* Call this when the page's script reports which message is in sight. */
-void missed_looked(struct missed *missed, struct live *live, const struct chat_shared *shared,
+void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
                    const struct live_info *info);
 /* Call this when new messages may have come. */
-void missed_look(struct missed *missed, struct live *live, const struct chat_shared *shared);
+void missed_look(struct missed *missed, struct live *live, const struct room_shared *shared);
 /* Call this when older messages were loaded. */
 void missed_older(struct missed *missed, const struct message *messages, size_t count);
 /* Removes the line. */

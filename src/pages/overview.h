@@ -9,11 +9,11 @@
 #include "base/shared.h"
 #include "chat/ids.h"
 #include "chat/removals.h"
-#include "cluster/cluster_status.h"
+#include "cluster/status.h"
 
 enum {
     OVERVIEW_TEXT_MAX = 120,
-    HEALTH_SENTENCE_MAX = 512,
+    HEALTH_SUMMARY_MAX = 512,
     OVERVIEW_EVENT_MAX = 256,
     OVERVIEW_SPARK = 60,
     OVERVIEW_PEOPLE_MAX = 2000
@@ -25,7 +25,7 @@ struct overview_room { /* sorted by activity, newest first */
     char name[ROOM_MAX];
     char sender[NAME_MAX_BYTES];     /* of the last message */
     char text[OVERVIEW_TEXT_MAX];    /* beginning of that message, with controls as blanks */
-    char preview[OVERVIEW_TEXT_MAX]; /* the same without formatting marks (pages/markup.h) */
+    char preview[OVERVIEW_TEXT_MAX]; /* the same without formatting marks (pages/markup/markup.h) */
     uint64_t messages, last_number;
     struct removals removals;
     int64_t last_at_ms;
@@ -50,7 +50,7 @@ static_assert(sizeof(struct overview_person) ==
 struct overview_event {
     int64_t at_ms;
     char node[NODE_NAME_MAX + 1];
-    char sentence[OVERVIEW_EVENT_MAX];
+    char summary[OVERVIEW_EVENT_MAX];
 };
 
 /* Does this node open new pages? Pages that are open already stay, and show a strip. */
@@ -71,8 +71,8 @@ struct overview {
     uint64_t goal;     /* with OVERVIEW_GAP: number of the last event that is missing */
     bool is_disk_full; /* stores nothing new until there is room again */
     enum health health;
-    char sentence[HEALTH_SENTENCE_MAX]; /* "All 3 nodes are up. Any one may fail." */
-    char leader[NODE_NAME_MAX + 1];     /* or empty */
+    char summary[HEALTH_SUMMARY_MAX]; /* "All 3 nodes are up. Any one may fail." */
+    char leader[NODE_NAME_MAX + 1];   /* or empty */
     char self[NODE_NAME_MAX + 1];
     uint32_t voters, voters_up, rooms_total, people_total;
     size_t rooms_count, people_count, nodes_count, events_count;

@@ -105,14 +105,14 @@ void pages_add_unread(struct buf *out, uint64_t unread)
         buf_printf(out, "(%" PRIu64 ") ", unread);
 }
 
-void pages_style_nonce(char out[PAGES_NONCE], const struct identity *identity)
+void pages_style_nonce(char out[PAGES_NONCE], const struct session *session)
 {
     enum { NONCE_BYTES = 16 };
     uint8_t digest[SHA256_SIZE];
     struct slice parts[] = {
         SLICE("style nonce"),
-        slice_make(identity->session, sizeof identity->session),
-        slice_make(&identity->issued_s, sizeof identity->issued_s),
+        slice_make(session->id, sizeof session->id),
+        slice_make(&session->issued_s, sizeof session->issued_s),
     };
     struct buf text;
     crypto_sha256(digest, parts, sizeof parts / sizeof parts[0]);
@@ -234,11 +234,11 @@ void pages_no_message(struct buf *out, struct slice room, uint64_t number)
     end_notice(out);
 }
 
-void pages_unavailable(struct buf *out, struct slice sentence, const struct overview *overview,
+void pages_unavailable(struct buf *out, struct slice error_message, const struct overview *overview,
                        struct slice path)
 {
     begin_notice(out, "One moment");
-    buf_add_html(out, sentence);
+    buf_add_html(out, error_message);
     if (overview != NULL) side_add_elsewhere(out, overview, path);
     end_notice(out);
 }

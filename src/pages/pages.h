@@ -11,12 +11,12 @@
 #include "live/live.h"
 #include "pages/overview.h"
 
-extern const struct view home_view, chat_view, cluster_view;
+extern const struct view home_view, room_view, cluster_view;
 
 /* Finds the view for a path ("/lobby?e=too_fast", still encoded). Returns LIVE_ELSEWHERE and sets
  * `to` if the room's name is not in its canonical form ("/Lobby"). Returns LIVE_NOWHERE for
  * reserved words and invalid names. */
-enum live_find pages_find(struct slice path, struct live_address *address, struct buf *to);
+enum live_find pages_find(struct slice path, struct live_route *address, struct buf *to);
 
 /* Is the first part of a path reserved, so that it cannot be a room? */
 bool pages_is_reserved(struct slice word);
@@ -41,7 +41,7 @@ void pages_add_unread(struct buf *out, uint64_t unread);
  * token_add_session. Joins then derive the same nonce, which the client needs when it navigates to
  * another page. */
 enum { PAGES_NONCE = 23 }; /* including the final NUL */
-void pages_style_nonce(char out[PAGES_NONCE], const struct identity *identity);
+void pages_style_nonce(char out[PAGES_NONCE], const struct session *session);
 
 /* Adds the value of Content-Security-Policy. `nodes`: as in struct frame. `nonce` may be NULL. */
 void pages_csp(struct buf *out, struct slice nodes, const char *nonce);
@@ -50,7 +50,7 @@ void pages_csp(struct buf *out, struct slice nodes, const char *nonce);
  * catches up or stops. The 503 links to the same path on other nodes, unless `overview` is NULL. */
 void pages_not_found(struct buf *out, struct slice path);
 void pages_no_message(struct buf *out, struct slice room, uint64_t number);
-void pages_unavailable(struct buf *out, struct slice sentence, const struct overview *overview,
+void pages_unavailable(struct buf *out, struct slice error_message, const struct overview *overview,
                        struct slice path);
 
 /* ---- shared models ----
@@ -78,42 +78,42 @@ void *cluster_shared_new(const struct shared_options *options);
 void cluster_shared_free(void *shared);
 bool cluster_shared_lists(void *shared, struct lists *lists);
 
-void *chat_shared_new(const struct shared_options *options);
-void chat_shared_free(void *shared);
-bool chat_shared_lists(void *shared, struct lists *lists);
+void *room_shared_new(const struct shared_options *options);
+void room_shared_free(void *shared);
+bool room_shared_lists(void *shared, struct lists *lists);
 
 /* Sets the line in the room's head; NULL = none. Keeps a reference. Then call topic_broadcast. */
-void chat_shared_describe(void *shared, struct shared *description);
+void room_shared_describe(void *shared, struct shared *description);
 
 /* How to add a room's new messages and send them:
  *
- *     chat_shared_add(shared, message) ...      for each new message of this turn
- *     chat_shared_fresh(shared); topic_broadcast(...); chat_shared_settle(shared);
+ *     room_shared_add(shared, message) ...      for each new message of this turn
+ *     room_shared_fresh(shared); topic_broadcast(...); room_shared_settle(shared);
  *     topic_stream_changed(topic);
  *
- * Normally the stream's list has what a join shows, the newest PAGE_MESSAGES. chat_shared_fresh
- * replaces it with the messages that are new since the last chat_shared_settle, which restores it.
+ * Normally the stream's list has what a join shows, the newest PAGE_MESSAGES. room_shared_fresh
+ * replaces it with the messages that are new since the last room_shared_settle, which restores it.
  * Broadcast a new overview between these two as well, or the whole list is sent again. Add at most
  * PAGE_MESSAGES at a time, so that a diff is never larger than a page.
  *
  * `now_ms` is the wall clock, for the names of days ("Today").
  *
- * chat_shared_tail adds the first messages of a new model. */
-void chat_shared_tail(void *shared, const struct room_tail *tail, int64_t now_ms);
+ * room_shared_recent adds the first messages of a new model. */
+void room_shared_recent(void *shared, const struct recent_messages *recent, int64_t now_ms);
 /* Returns true if the sender was shown as typing. Then use topic_broadcast, not only the stream. */
-bool chat_shared_add(void *shared, const struct message *message, int64_t now_ms);
-void chat_shared_fresh(void *shared);
+bool room_shared_add(void *shared, const struct message *message, int64_t now_ms);
+void room_shared_fresh(void *shared);
 /* Renders a message again that has changed, and sets the stream's list to it. Then call
- * topic_broadcast_updates, chat_shared_settle and topic_stream_changed. */
-void chat_shared_change(void *shared, const struct message *message, int64_t now_ms);
-void chat_shared_settle(void *shared);
+ * topic_broadcast_updates, room_shared_settle and topic_stream_changed. */
+void room_shared_change(void *shared, const struct message *message, int64_t now_ms);
+void room_shared_settle(void *shared);
 /* Adds a page of messages from the past to a new model, newest first. `has_later`: the room has
  * messages after them. */
-void chat_shared_place(void *shared, const struct message *messages, size_t count, bool has_later,
+void room_shared_place(void *shared, const struct message *messages, size_t count, bool has_later,
                        int64_t now_ms);
 /* Replaces all messages by the newest ones of the tail, when too many came at once to show them
  * all. Send the result with topic_broadcast_reset. */
-void chat_shared_restart(void *shared, const struct room_tail *tail, int64_t now_ms);
+void room_shared_restart(void *shared, const struct recent_messages *recent, int64_t now_ms);
 /* Updates the names of days after midnight, for later joins. Open pages do that themselves
  * (assets/days.js). If it returns true, call topic_stream_changed. */
-bool chat_shared_next_day(void *shared, int64_t now_ms);
+bool room_shared_next_day(void *shared, int64_t now_ms);

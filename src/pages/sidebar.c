@@ -92,10 +92,10 @@ static void add_typist(struct sidebar *sidebar, const struct sidebar_person *per
             (struct typist){.name = person->name, .mark = person->mark, .sender_id = *id};
 }
 
-bool sidebar_said(struct sidebar *sidebar, const struct sender_id *who)
+bool sidebar_said(struct sidebar *sidebar, const struct sender_id *sender_id)
 {
     for (size_t i = 0; i < sidebar->typists_count; i++) {
-        if (memcmp(&sidebar->typists[i].sender_id, who, sizeof *who) != 0) continue;
+        if (memcmp(&sidebar->typists[i].sender_id, sender_id, sizeof *sender_id) != 0) continue;
         sidebar->has_said = true;
         sidebar->typists_count--;
         memmove(&sidebar->typists[i], &sidebar->typists[i + 1],

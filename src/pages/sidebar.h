@@ -64,7 +64,7 @@ bool sidebar_update(struct sidebar *sidebar, struct lists *lists);
 const struct sidebar_room *sidebar_open_room(const struct sidebar *sidebar);
 
 /* A message has come, so its sender is no longer typing. Returns false if they were not. */
-bool sidebar_said(struct sidebar *sidebar, const struct sender_id *who);
+bool sidebar_said(struct sidebar *sidebar, const struct sender_id *sender_id);
 
 /* Adds a person's class, by which their private style finds their name. It has 64 bits of the
  * sender's id in PERSON_MARK characters, so nobody can make an id with the same class. */

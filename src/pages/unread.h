@@ -1,9 +1,9 @@
 /* Counts a reader's unread messages, in the open room and the others.
  *
- * The counts are computed from the read positions (store/reads.h) and the rooms' removed messages
- * (chat/removals.h), so they are the same on every node and after a reload. Only a node that has
- * restarted may count removed messages in rooms where nobody had written for long. A room that the
- * person has never opened has no count, until somebody mentions them there.
+ * The counts are computed from the read markers (store/read_markers.h) and the rooms' removed
+ * messages (chat/removals.h), so they are the same on every node and after a reload. Only a node
+ * that has restarted may count removed messages in rooms where nobody had written for long. A room
+ * that the person has never opened has no count, until somebody mentions them there.
  *
  * The node's table of positions is up to a second late. Until then the page uses its own positions
  * for the last few rooms, which struct reader has. That struct survives a change of rooms

@@ -9,11 +9,11 @@ void visitor_mount(struct visitor *visitor, struct live *live)
     struct buf token;
     *visitor = (struct visitor){.live = live};
     buf_init(&token, TOKEN_MAX);
-    token_add_csrf(&token, &live->host->keys, live->identity->csrf);
+    token_add_csrf(&token, &live->host->keys, live->session->csrf);
     visitor->csrf = mem_string(token.at, token.len);
     visitor->csrf_len = (uint16_t)token.len;
     buf_close(&token);
-    name_ways(visitor->ways, identity_name(live->identity));
+    name_ways(visitor->ways, session_name(live->session));
     if (live_hint(live) == CHAT_NAME_INVALID) visitor->name_state = NAME_INVALID;
     if (live_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
 }
@@ -41,8 +41,8 @@ void visitor_set_name(struct visitor *visitor, const struct params *params)
 
 void visitor_fill(struct visitor_view *view, const struct visitor *visitor)
 {
-    struct slice name = identity_name(visitor->live->identity);
-    bool is_login = identity_is_login(visitor->live->identity->session);
+    struct slice name = session_name(visitor->live->session);
+    bool is_login = session_is_login(visitor->live->session->id);
     *view = (struct visitor_view){
         .csrf = slice_make(visitor->csrf, visitor->csrf_len),
         .name = name,
@@ -53,9 +53,9 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor)
     };
     if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
     if (visitor->name_state == NAME_INVALID)
-        view->name_hint = slice_from(chat_refusal_sentence(CHAT_NAME_INVALID));
+        view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_INVALID));
     if (visitor->name_state == NAME_TAKEN)
-        view->name_hint = slice_from(chat_refusal_sentence(CHAT_NAME_TAKEN));
+        view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_TAKEN));
 }
 
 void visitor_add_style(struct buf *out, const struct visitor *visitor,
@@ -67,13 +67,13 @@ void visitor_add_style(struct buf *out, const struct visitor *visitor,
         SLICE(".re{--own:1;border-color:var(--leaf);background:var(--leaf-bg);color:var(--leaf)}")};
     const struct live *live = visitor->live;
     char nonce[PAGES_NONCE];
-    pages_style_nonce(nonce, live->identity);
+    pages_style_nonce(nonce, live->session);
     buf_add(out, slice_of("<style nonce=\""));
     buf_add_html(out, slice_from(live->style_nonce != NULL ? live->style_nonce : nonce));
     buf_add(out, slice_of("\">"));
     for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
         buf_add_char(out, '.');
-        side_add_mark(out, &live->identity->sender_id);
+        side_add_mark(out, &live->session->sender_id);
         buf_add(out, own[i]);
     }
     for (size_t i = 0; i < NAME_WAYS; i++) {

@@ -6,7 +6,7 @@
  */
 #pragma once
 #include "live/live.h"
-#include "pages/names.h"
+#include "pages/markup/names.h"
 #include "pages/unread.h"
 
 enum name_state {

@@ -1,4 +1,4 @@
-livetea_floor(store
+livetea_layer(store
     SOURCES
         about.c
         backup.c
@@ -9,8 +9,8 @@ livetea_floor(store
         fault.c find.c
         lmdb_file.c
         load_chat.c
-        reads.c
-        reads_file.c
+        read_markers.c
+        markers_file.c
         rebuild.c
         rows.c
         verify.c

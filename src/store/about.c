@@ -4,8 +4,8 @@
 
 #include "chat/changes.h"
 
-static enum chat_refusal judge(const struct event *message, struct send_message *command,
-                               bool is_by_admin, struct digest_text *digest)
+static enum chat_rejection judge(const struct event *message, struct command *command,
+                                 bool is_by_admin, struct digest_text *digest)
 {
     struct changes changes;
     if (!slice_equal(message->room, command->room)) return CHAT_NO_MESSAGE;
@@ -25,11 +25,11 @@ static enum chat_refusal judge(const struct event *message, struct send_message 
     return CHAT_ACCEPTED;
 }
 
-int about_check(struct event_reader *reader, struct send_message *command, bool is_by_admin,
-                struct digest_text *digest, enum chat_refusal *refusal)
+int about_check(struct event_reader *reader, struct command *command, bool is_by_admin,
+                struct digest_text *digest, enum chat_rejection *rejection)
 {
     struct event event;
     int rv = event_reader_message(reader, command->about, &event, NULL);
-    *refusal = rv == 0 ? judge(&event, command, is_by_admin, digest) : CHAT_NO_MESSAGE;
+    *rejection = rv == 0 ? judge(&event, command, is_by_admin, digest) : CHAT_NO_MESSAGE;
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }

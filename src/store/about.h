@@ -13,5 +13,5 @@ struct digest_text {
 /* Call it between event_reader_begin and event_reader_end. Completes the command with what the
  * store knows of the message. Sets the text of a removal, which then points into `digest`. Returns
  * 0 with `refusal` set, or an error of the reader. */
-int about_check(struct event_reader *reader, struct send_message *command, bool is_by_admin,
-                struct digest_text *digest, enum chat_refusal *refusal);
+int about_check(struct event_reader *reader, struct command *command, bool is_by_admin,
+                struct digest_text *digest, enum chat_rejection *rejection);

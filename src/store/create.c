@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 
 enum { PATH_SIZE = 512 };
 

@@ -8,7 +8,7 @@
  *   raft/     libraft's log
  *   history/  the event store
  *
- * The directory has mode 0700. If its group or others can reach it, it is refused. It is opened
+ * The directory has mode 0700. If its group or others can reach it, it is rejected. It is opened
  * before the threads start. After that only the node changes VERSION, when it forms, joins or
  * leaves a cluster.
  */
@@ -40,7 +40,7 @@ struct data_dir {
     uint64_t raft_id;
     uint8_t cluster[16];
     uint64_t joined; /* raft index of the list of members that added it; 0 for a founder */
-    bool is_private; /* metrics and addresses are private by default: api/inside.h */
+    bool is_private; /* metrics and addresses are private by default: api/trusted_networks.h */
     bool has_begun;  /* after joining, raft's log has had entries: if it is empty, data was lost */
 };
 

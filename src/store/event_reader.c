@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "chat/changes.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 
 struct event_reader {
     struct event_store *store;

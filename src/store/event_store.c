@@ -19,7 +19,7 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "chat/changes.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 #include "store/fault.h"
 #include "store/lmdb_file.h"
 #include "store/rows.h"
@@ -110,7 +110,7 @@ bool event_store_must_retry(struct event_store *store)
 /* Commits or aborts the transaction.
  *
  * On btrfs even overwriting a page needs free space. If LMDB cannot write a head of the file, it
- * refuses all further work until the file is reopened, so the space is checked first.
+ * rejects all further work until the file is reopened, so the space is checked first.
  *
  * LMDB reports a short write as EIO. The usual cause is a full disk or a quota, so that is checked
  * afterwards. The caller may retry: a failed transaction is rebuilt as a whole, on unused pages.

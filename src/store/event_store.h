@@ -18,7 +18,7 @@
  * If an event removes a message, the store erases that message's body and those of its edits. Their
  * bytes stay in unused parts of the file until wipe.h overwrites them.
  *
- * The store does not decide anything. It refuses what does not fit: a gap in the numbers, the
+ * The store does not decide anything. It rejects what does not fit: a gap in the numbers, the
  * directory of another cluster, or a newer format.
  */
 #pragma once

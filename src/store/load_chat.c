@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 
 struct room_list {
     struct chat_room *rooms;

@@ -4,7 +4,7 @@
  */
 #include <assert.h>
 
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 #include "store/rows.h"
 
 enum { REBUILD_EVENTS = 256 * 1024, REBUILD_BYTES = 64 * REBUILD_EVENTS };

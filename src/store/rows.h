@@ -12,7 +12,7 @@
  * The texts of the events must stay valid until rows_put. For the thread of the transaction.
  */
 #pragma once
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 
 struct rows_room { /* a room after the events that were added */
     struct slice name;

@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 #include "chat/changes.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 
 enum { PROGRESS_EVERY = 8192 };
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 #include "store/lmdb_file.h"
 
 enum {

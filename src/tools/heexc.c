@@ -1,8 +1,8 @@
 /* heexc compiles a template to C. It runs during the build.
  *
- *     livetea_heexc chat.heex chat.heex.h [chat.heex.d]
+ *     livetea_heexc room.heex room.heex.h [room.heex.d]
  *
- * The output has the template's static text, chat_template, and the function chat_render(r, page,
+ * The output has the template's static text, room_template, and the function room_render(r, page,
  * shared), which calls render_* (live/render.h) for each hole in order. The optional third file
  * lists the included templates for the build.
  *
@@ -509,7 +509,7 @@ static void set_name(const char *path)
     for (size_t i = 0; i < name.len; i++)
         good = good && is_name(name.at[i]);
     if (!good) {
-        fprintf(stderr, "heexc: %s: the name must have the form chat.heex\n", path);
+        fprintf(stderr, "heexc: %s: the name must have the form room.heex\n", path);
         exit(1);
     }
     memcpy(c.name, name.at, name.len);

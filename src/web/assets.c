@@ -38,7 +38,7 @@ static struct slice asset_bytes(const struct asset *asset, enum encoding encodin
 
 /* Is the weight 0, as in "q=0" or "q=0.0"? Other weights are ignored: we choose the smallest
  * encoding that the client accepts. */
-static bool is_refused(struct slice parameters)
+static bool is_rejected(struct slice parameters)
 {
     while (parameters.len > 0) {
         struct slice value = slice_trim(slice_cut(&parameters, ';'));
@@ -62,9 +62,9 @@ static bool accepts(struct slice header, const char *name)
         struct slice parameters = slice_cut(&header, ',');
         struct slice coding = slice_trim(slice_cut(&parameters, ';'));
         if (coding.len == strlen(name) && strncasecmp(coding.at, name, coding.len) == 0) {
-            return !is_refused(parameters);
+            return !is_rejected(parameters);
         }
-        if (slice_is(coding, "*")) by_star = !is_refused(parameters);
+        if (slice_is(coding, "*")) by_star = !is_rejected(parameters);
     }
     return by_star;
 }

@@ -82,11 +82,11 @@ static void conn_shut(struct conn *conn)
 /* The kernel has accepted everything queued. */
 static void conn_all_sent(struct conn *conn)
 {
-    bool is_idle = conn->state == CONN_HTTP && conn->phase != PHASE_ANSWER;
+    bool is_idle = conn->state == CONN_HTTP && conn->phase != PHASE_RESPONSE;
 
     if (conn->line == &conn->server->slow) conn_leave_line(conn);
     if (is_idle && conn->pending != NULL) {
-        conn_resume(conn); /* handles one request; its answer is sent in the next flush */
+        conn_resume(conn); /* handles one request; its response is sent in the next flush */
         return;
     }
     if (conn->is_eof && (is_idle || conn->state == CONN_WEBSOCKET)) {
@@ -191,11 +191,11 @@ static void conn_on_eof(struct conn *conn)
 {
     conn->is_eof = true;
     uv_read_stop((uv_stream_t *)&conn->tcp);
-    /* A client may close its half after its last request and still expect the answer. */
-    bool is_working = conn->state == CONN_HTTP &&
-                      (conn->phase == PHASE_ANSWER || conn->pending != NULL || conn->out.count > 0);
+    /* A client may close its half after its last request and still expect the response. */
+    bool is_working = conn->state == CONN_HTTP && (conn->phase == PHASE_RESPONSE ||
+                                                   conn->pending != NULL || conn->out.count > 0);
     bool is_sending = conn->state == CONN_DRAINING && !conn->was_websocket && conn->out.count > 0;
-    /* Send first what the kernel accepts, such as the answer to the upgrade. */
+    /* Send first what the kernel accepts, such as the response to the upgrade. */
     if (conn->state == CONN_WEBSOCKET) conn_flush(conn);
     if (!is_working && !is_sending) conn_end(conn, CONN_END_CLIENT);
 }
@@ -230,7 +230,7 @@ void *conn_user(const struct conn *conn)
     return conn->user;
 }
 
-struct slice conn_address(const struct conn *conn)
+struct slice conn_ip(const struct conn *conn)
 {
     return address_text(conn->address);
 }
@@ -263,7 +263,7 @@ bool conn_outlive(struct conn *conn)
 {
     uv_os_fd_t fd = -1;
 
-    assert(conn->state == CONN_HTTP && conn->phase == PHASE_ANSWER);
+    assert(conn->state == CONN_HTTP && conn->phase == PHASE_RESPONSE);
     if (uv_fileno((uv_handle_t *)&conn->tcp, &fd) != 0) return false;
     if (fcntl(fd, F_DUPFD_CLOEXEC, 0) < 0) return false;
     conn->is_outlived = true;

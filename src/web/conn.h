@@ -7,19 +7,20 @@
  *    +------------------+------------------ error, deadline --------------------------+
  *
  * A connection belongs to one web thread, which also has one server (struct conn_server). The
- * server holds the limits, the headers of all answers and the callbacks.
+ * server holds the limits, the headers of all responds and the callbacks.
  *
  * Sending. Frames are queued by reference and written together at the end of each turn of the
  * loop. If the kernel accepts no more, one write waits with the rest of the current frame. A
  * browser that does not read gets close code 4000 at CONN_OUT_MAX bytes or CONN_OUT_FRAMES_MAX
  * frames, or after CONN_STALLED_MS without progress. Frames not yet started are then dropped.
  *
- * Slow HTTP clients. An answer may take CONN_STALLED_MS, plus the time it needs at
- * ANSWER_BYTES_PER_S_MIN. If more than ANSWERS_HELD_MAX bytes of answers wait for slow clients,
- * the server closes the one that has waited longest. Assets do not count, since they are shared.
+ * Slow HTTP clients. A response may take CONN_STALLED_MS, plus the time it needs at
+ * RESPONSE_BYTES_PER_S_MIN. If more than RESPONSES_HELD_MAX bytes of responses wait for slow
+ * clients, the server closes the one that has waited longest. Assets do not count, since they are
+ * shared.
  *
  * Fairness. In each turn, the server reads a connection once, at most CONN_READ_SIZE bytes, and
- * answers one of its pipelined requests per flush.
+ * responses one of its pipelined requests per flush.
  *
  * Memory. An idle WebSocket has no buffer, parser or timer of its own. All deadlines share one
  * wheel, and all connections are read into one buffer.
@@ -62,8 +63,8 @@ struct conn_handler { /* the loop's thread calls each of these as its last step 
     /* Sets the limit for a large body. NULL = HTTP_BODY_MAX for all requests. */
     http_body_max_fn body_max;
     /* A complete request. Answer it with http_respond, now or later. If the connection ends first,
-     * on_closed is called. After HTTP_ANSWER_MAX_MS the client gets 504, because nobody knows what
-     * the owner has done or will still do. */
+     * on_closed is called. After HTTP_RESPONSE_MAX_MS the client gets 504, because nobody knows
+     * what the owner has done or will still do. */
     void (*on_request)(void *owner, struct conn *conn, const struct http_request *request);
     /* A valid WebSocket upgrade for `request->path`. To accept it, call conn_set_user and return
      * 0. To reject it, return an HTTP status. */
@@ -82,10 +83,10 @@ struct conn_limits {
     /* WebSockets per client address and thread; twice as many connections are
      * allowed. 0 = no limit. */
     uint32_t per_address_max;
-    size_t out_max;     /* bytes; 0 = CONN_OUT_MAX */
-    size_t answers_max; /* bytes; 0 = ANSWERS_HELD_MAX */
-    size_t message_max; /* bytes in one message; 0 = WS_MESSAGE_MAX */
-    bool behind_proxy;  /* take the client's address from the last element of X-Forwarded-For */
+    size_t out_max;       /* bytes; 0 = CONN_OUT_MAX */
+    size_t responses_max; /* bytes; 0 = RESPONSES_HELD_MAX */
+    size_t message_max;   /* bytes in one message; 0 = WS_MESSAGE_MAX */
+    bool behind_proxy;    /* take the client's address from the last element of X-Forwarded-For */
 };
 
 struct conn_server;
@@ -94,7 +95,7 @@ struct conn_server_options {
     uv_loop_t *loop;
     struct conn_handler handler;
     struct conn_limits limits;
-    /* Header lines for each answer, each with CRLF, such as "X-Livetea-Node: ...". Copied. */
+    /* Header lines for each response, each with CRLF, such as "X-Livetea-Node: ...". Copied. */
     struct slice every;
     bool admin; /* its connections come from the admin listener */
 };
@@ -123,9 +124,9 @@ void conn_server_skip(struct conn_server *server, uint64_t ms);
 void conn_set_user(struct conn *conn, void *user);
 void *conn_user(const struct conn *conn);
 
-/* The client's address as limits count it: "192.0.2.1" or "2001:db8:0:1::/64" (addresses.h).
+/* The client's address as limits count it: "192.0.2.1" or "2001:db8:0:1::/64" (ip_counts.h).
  * Behind a trusted proxy, the one that the proxy reports. Borrowed. */
-struct slice conn_address(const struct conn *conn);
+struct slice conn_ip(const struct conn *conn);
 bool conn_is_admin(const struct conn *conn);
 
 /* Queues a whole frame and takes its own reference. Does nothing if the connection is closing.
@@ -151,10 +152,10 @@ void conn_joined(struct conn *conn);
  * from on_upgrade. 0 = no limit. */
 void conn_set_lifetime(struct conn *conn, uint32_t ms);
 
-/* Lets the client learn when this process ends. Call it while a request waits for its answer. That
- * answer is then the connection's last, but the stream stays open until the process ends, through
- * a copy of the descriptor that is never closed. False if there is no free descriptor. The caller
- * limits how often this happens. */
+/* Lets the client learn when this process ends. Call it while a request waits for its response.
+ * That answer is then the connection's last, but the stream stays open until the process ends,
+ * through a copy of the descriptor that is never closed. False if there is no free descriptor. The
+ * caller limits how often this happens. */
 bool conn_outlive(struct conn *conn);
 
 /* ---- for assets.c ---- */

@@ -58,7 +58,7 @@ void conn_server_remove(struct conn_server *server, struct conn *conn)
 void conn_leave_line(struct conn *conn)
 {
     if (conn->line == NULL) return;
-    if (conn->line == &conn->server->slow) conn->server->answers_held -= conn->answer_held;
+    if (conn->line == &conn->server->slow) conn->server->responses_held -= conn->response_held;
     DL_DELETE2(*conn->line, conn, line_prev, line_next);
     conn->line = NULL;
 }
@@ -68,7 +68,7 @@ void conn_line_up(struct conn *conn, struct conn **line)
     conn_leave_line(conn);
     DL_APPEND2(*line, conn, line_prev, line_next);
     conn->line = line;
-    if (line == &conn->server->slow) conn->server->answers_held += conn->answer_held;
+    if (line == &conn->server->slow) conn->server->responses_held += conn->response_held;
 }
 
 void conn_add_dirty(struct conn *conn)
@@ -154,7 +154,7 @@ static void on_conn_gone(uv_handle_t *handle)
     conn_server_remove(server, conn);
     server->ending--;
     if (conn->is_owed) server->handler.on_closed(server->handler.owner, conn, conn->end);
-    addresses_leave(&server->addresses, conn->address);
+    ip_counts_leave(&server->addresses, conn->address);
     mem_free(conn);
     conn_server_finish(server);
 }
@@ -188,11 +188,11 @@ void conn_is_slow(struct conn *conn)
     struct conn_server *server = conn->server;
 
     if (conn->was_websocket || conn->line == &server->slow) return;
-    if (conn->answer_held <= HTTP_HEAD_MAX) return; /* ending it would free little memory */
+    if (conn->response_held <= HTTP_HEAD_MAX) return; /* ending it would free little memory */
     conn_line_up(conn, &server->slow);
-    while (server->answers_held > server->limits.answers_max && server->slow != conn) {
+    while (server->responses_held > server->limits.responses_max && server->slow != conn) {
         log_warn("an answer is not sent to its end: too many are read too slowly",
-                 "held_bytes=%zu bytes=%u", server->answers_held, server->slow->answer_len);
+                 "held_bytes=%zu bytes=%u", server->responses_held, server->slow->response_len);
         conn_end(server->slow, CONN_END_SLOW);
     }
 }

@@ -1,4 +1,4 @@
-/* Requests on a connection, their answers, pipelined requests, and the upgrade to WebSocket. */
+/* Requests on a connection, their responses, pipelined requests, and the upgrade to WebSocket. */
 #include <assert.h>
 #include <strings.h>
 
@@ -15,10 +15,10 @@ enum {
 
 static const char *const ALLOWED = "GET, HEAD, POST";
 
-static void conn_begin_answer(struct conn *conn, const struct http_request *request)
+static void conn_begin_response(struct conn *conn, const struct http_request *request)
 {
     conn_leave_line(conn);
-    conn->phase = PHASE_ANSWER;
+    conn->phase = PHASE_RESPONSE;
     conn->since_ms = conn_now(conn->server);
     conn->is_head = request->method == HTTP_METHOD_HEAD;
     conn->keep = request->keep;
@@ -26,11 +26,11 @@ static void conn_begin_answer(struct conn *conn, const struct http_request *requ
     conn->is_read_by_people = http_header_has(request, "accept", "text/html");
 }
 
-static struct buf *conn_answer_begin(struct conn *conn, struct http_frame *frame)
+static struct buf *conn_response_begin(struct conn *conn, struct http_frame *frame)
 {
     struct conn_server *server = conn->server;
 
-    if (conn->state != CONN_HTTP || conn->phase != PHASE_ANSWER) return NULL;
+    if (conn->state != CONN_HTTP || conn->phase != PHASE_RESPONSE) return NULL;
     *frame = (struct http_frame){
         .is_head = conn->is_head,
         .keep = conn->keep && !server->is_draining && (!conn->is_eof || conn->has_more),
@@ -42,14 +42,15 @@ static struct buf *conn_answer_begin(struct conn *conn, struct http_frame *frame
     return &server->scratch;
 }
 
-static void conn_answer_end(struct conn *conn, struct shared *head, struct shared *body, bool keep)
+static void conn_response_end(struct conn *conn, struct shared *head, struct shared *body,
+                              bool keep)
 {
     conn->is_owed = false;
     conn->phase = PHASE_NEXT;
     conn->since_ms = conn_now(conn->server);
     conn_leave_line(conn);
-    conn->answer_held = (uint32_t)head->len;
-    conn->answer_len = (uint32_t)(head->len + (body == NULL ? 0 : body->len));
+    conn->response_held = (uint32_t)head->len;
+    conn->response_len = (uint32_t)(head->len + (body == NULL ? 0 : body->len));
     conn_queue(conn, head, body == NULL);
     if (body != NULL) conn_queue(conn, body, true);
     if (keep) {
@@ -62,7 +63,7 @@ static void conn_answer_end(struct conn *conn, struct shared *head, struct share
 void http_respond(struct conn *conn, const struct http_response *response)
 {
     struct http_frame frame;
-    struct buf *out = conn_answer_begin(conn, &frame);
+    struct buf *out = conn_response_begin(conn, &frame);
 
     if (out == NULL) {
         shared_unref(response->body_shared);
@@ -88,18 +89,19 @@ void http_respond(struct conn *conn, const struct http_response *response)
         shared_unref(shared);
         shared = NULL;
     }
-    conn_answer_end(conn, head, shared, frame.keep);
+    conn_response_end(conn, head, shared, frame.keep);
 }
 
-void http_respond_error(struct conn *conn, int status, const char *word, const char *sentence)
+void http_respond_error(struct conn *conn, int status, const char *error_code,
+                        const char *error_message)
 {
     struct slice headers = slice_from(status == 503 ? "Retry-After: 1\r\n" : "");
     struct buf body;
 
     buf_init(&body, HTTP_HEAD_MAX);
     buf_add_char(&body, '{');
-    json_add_text(&body, "error", slice_from(word));
-    json_add_text(&body, "message", slice_from(sentence));
+    json_add_text(&body, "error", slice_from(error_code));
+    json_add_text(&body, "message", slice_from(error_message));
     buf_add(&body, slice_of("}\n"));
     http_respond(conn, &(struct http_response){.status = status,
                                                .type = slice_of("application/json"),
@@ -169,7 +171,7 @@ void conn_give_up(struct conn *conn)
     buf_close(&body);
 }
 
-void conn_refuse(struct conn *conn, int status, enum conn_end end)
+void conn_reject(struct conn *conn, int status, enum conn_end end)
 {
     struct buf lines;
     buf_init(&lines, 256);
@@ -180,8 +182,8 @@ void conn_refuse(struct conn *conn, int status, enum conn_end end)
     }
     if (status == 503) buf_printf(&lines, "Retry-After: 1\r\n");
     struct slice headers = buf_slice(&lines);
-    if (conn->phase != PHASE_ANSWER) {
-        conn_begin_answer(conn, &(struct http_request){.method = HTTP_METHOD_GET});
+    if (conn->phase != PHASE_RESPONSE) {
+        conn_begin_response(conn, &(struct http_request){.method = HTTP_METHOD_GET});
     }
     conn_respond(conn,
                  &(struct http_response){.status = status,
@@ -194,10 +196,10 @@ void conn_refuse(struct conn *conn, int status, enum conn_end end)
 }
 
 /* Closes the connection only for some statuses. */
-static void conn_refuse_upgrade(struct conn *conn, int status)
+static void conn_reject_upgrade(struct conn *conn, int status)
 {
     if (status == 426 || status == 503 || status == 405) {
-        conn_refuse(conn, status, CONN_END_CLIENT);
+        conn_reject(conn, status, CONN_END_CLIENT);
     } else {
         http_respond_text(conn, status, slice_from(http_status_words(status)));
     }
@@ -219,11 +221,12 @@ static void conn_believe_proxy(struct conn *conn, const struct http_request *req
     text = address_counted(text, counted);
     if (text.len == 0) return;
     struct address *before = conn->address;
-    conn->address = addresses_enter(&conn->server->addresses, text);
-    addresses_leave(&conn->server->addresses, before);
+    conn->address = ip_counts_enter(&conn->server->addresses, text);
+    ip_counts_leave(&conn->server->addresses, before);
 }
 
-/* Checks the handshake by RFC 6455. Returns 0 and appends the answer's key, or returns a status. */
+/* Checks the handshake by RFC 6455. Returns 0 and appends the response's key, or returns a
+ * status. */
 static int check_upgrade(const struct http_request *request, struct buf *accept)
 {
     if (request->method != HTTP_METHOD_GET || !request->is_upgrade) return 400;
@@ -276,7 +279,7 @@ static void conn_upgrade(struct conn *conn, const struct http_request *request)
         if (status == 0) {
             conn_upgraded(conn, buf_slice(&accept));
         } else {
-            conn_refuse_upgrade(conn, status);
+            conn_reject_upgrade(conn, status);
         }
     }
     buf_close(&accept);
@@ -291,7 +294,7 @@ static void conn_dispatch(struct conn *conn)
 
     conn->http = NULL;
     conn->server->counters.http_requests++;
-    conn_begin_answer(conn, request);
+    conn_begin_response(conn, request);
     if (conn->server->limits.behind_proxy) conn_believe_proxy(conn, request);
     bool is_upgrade = request->is_upgrade || http_header_has(request, "upgrade", "websocket") ||
                       http_header_get(request, "Sec-WebSocket-Key").len > 0;
@@ -299,7 +302,7 @@ static void conn_dispatch(struct conn *conn)
         conn_upgrade(conn, request);
     } else {
         conn->is_owed = true;
-        conn_look_in(conn, HTTP_ANSWER_MAX_MS);
+        conn_look_in(conn, HTTP_RESPONSE_MAX_MS);
         handler->on_request(handler->owner, conn, request);
     }
     http_reader_free(reader);
@@ -311,7 +314,7 @@ static void conn_bad_request(struct conn *conn)
 
     conn->server->counters.http_bad++;
     log_debug("request refused", "status=%d", status);
-    conn_refuse(conn, status, CONN_END_PROTOCOL);
+    conn_reject(conn, status, CONN_END_PROTOCOL);
 }
 
 struct slice conn_take_request(struct conn *conn, struct slice bytes)
@@ -327,7 +330,7 @@ struct slice conn_take_request(struct conn *conn, struct slice bytes)
             conn_line_up(conn, &conn->server->quiet);
         }
         conn->phase = PHASE_HEAD;
-        conn->answer_held = 0;
+        conn->response_held = 0;
         conn_look_in(conn, HTTP_HEAD_DEADLINE_MS);
     }
     enum http_progress progress = http_read(conn->http, bytes, &used);
@@ -353,7 +356,7 @@ struct slice conn_take_request(struct conn *conn, struct slice bytes)
 
 bool conn_is_between(const struct conn *conn)
 {
-    return conn->phase != PHASE_ANSWER && conn->out.count == 0;
+    return conn->phase != PHASE_RESPONSE && conn->out.count == 0;
 }
 
 static size_t conn_unread(const struct conn *conn)

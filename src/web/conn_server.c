@@ -24,10 +24,11 @@ static void conn_server_add(struct conn_server *server, struct conn *conn)
 
 /* ---- deadlines ---- */
 
-/* The longest time that an answer may take, even if it makes progress. */
-static uint32_t answer_ms(const struct conn *conn)
+/* The longest time that a response may take, even if it makes progress. */
+static uint32_t response_ms(const struct conn *conn)
 {
-    return CONN_STALLED_MS + (uint32_t)((uint64_t)conn->answer_len * 1000 / ANSWER_BYTES_PER_S_MIN);
+    return CONN_STALLED_MS +
+           (uint32_t)((uint64_t)conn->response_len * 1000 / RESPONSE_BYTES_PER_S_MIN);
 }
 
 /* Has the waiting write taken too long? */
@@ -40,9 +41,9 @@ static bool conn_is_stalled(struct conn *conn)
         conn->moved_ms = conn_now(conn->server);
     }
     if (conn_ms_since(conn, conn->moved_ms) + WHEEL_TICK_MS >= CONN_STALLED_MS) return true;
-    bool is_answer =
+    bool is_response =
         !conn->was_websocket && (conn->state == CONN_DRAINING || conn->phase == PHASE_NEXT);
-    return is_answer && conn_ms_since(conn, conn->since_ms) > answer_ms(conn);
+    return is_response && conn_ms_since(conn, conn->since_ms) > response_ms(conn);
 }
 
 /* Returns true if `limit_ms` have passed since `since_ms`. Otherwise plans the next check. */
@@ -63,17 +64,17 @@ static void conn_check_http(struct conn *conn)
             conn_end(conn, CONN_END_IDLE);
         break;
     case PHASE_NEXT:
-        /* since_ms is the start of the answer, which may take longer than this to send. */
+        /* since_ms is the start of the response, which may take longer than this to send. */
         if (conn_is_over(conn, conn->moved_ms, HTTP_IDLE_MS)) conn_end(conn, CONN_END_IDLE);
         break;
     case PHASE_HEAD:
     case PHASE_BODY:
         if (!conn_is_over(conn, conn->since_ms, HTTP_HEAD_DEADLINE_MS)) break;
         conn->server->counters.http_bad++;
-        conn_refuse(conn, 408, CONN_END_IDLE);
+        conn_reject(conn, 408, CONN_END_IDLE);
         break;
-    case PHASE_ANSWER:
-        if (!conn_is_over(conn, conn->since_ms, HTTP_ANSWER_MAX_MS)) break;
+    case PHASE_RESPONSE:
+        if (!conn_is_over(conn, conn->since_ms, HTTP_RESPONSE_MAX_MS)) break;
         conn_give_up(conn);
         break;
     }
@@ -96,7 +97,7 @@ static void conn_check_websocket(struct conn *conn)
     bool was_heard = conn_ms_since(conn, conn->heard_ms) < conn_ms_since(conn, conn->pinged_ms);
     if (conn_is_over(conn, was_heard ? conn->heard_ms : conn->pinged_ms, WS_PING_EVERY_MS)) {
         conn->pinged_ms = conn_now(conn->server);
-        /* If a write is waiting, its deadline is shorter than the one for an answer to a ping. */
+        /* If a write is waiting, its deadline is shorter than the one for a response to a ping. */
         if (conn->write == NULL) conn_queue(conn, shared_ref(conn->server->ping), true);
         conn_look_in(conn, WS_PING_EVERY_MS);
     }
@@ -203,7 +204,7 @@ void conn_accept(struct conn_server *server, int fd)
     conn->tcp.data = conn;
     rv = uv_tcp_open(&conn->tcp, fd);
     if (rv == 0) (void)uv_tcp_nodelay(&conn->tcp, 1);
-    conn->address = addresses_enter(&server->addresses, peer_address(&conn->tcp, counted));
+    conn->address = ip_counts_enter(&server->addresses, peer_address(&conn->tcp, counted));
     if (rv == 0) rv = conn_start_reading(conn);
     if (rv != 0) {
         conn_end(conn, CONN_END_CLIENT);
@@ -211,7 +212,7 @@ void conn_accept(struct conn_server *server, int fd)
     }
     int status = server_turns_away(server, conn);
     if (status != 0) {
-        conn_refuse(conn, status, CONN_END_LIMIT);
+        conn_reject(conn, status, CONN_END_LIMIT);
     } else {
         conn_line_up(conn, &server->quiet);
         conn_look_in(conn, HTTP_HEAD_DEADLINE_MS);
@@ -276,7 +277,7 @@ struct conn_server *conn_server_new(const struct conn_server_options *options)
     server->limits = options->limits;
     if (server->limits.connections_max == 0) server->limits.connections_max = UINT32_MAX;
     if (server->limits.out_max == 0) server->limits.out_max = CONN_OUT_MAX;
-    if (server->limits.answers_max == 0) server->limits.answers_max = ANSWERS_HELD_MAX;
+    if (server->limits.responses_max == 0) server->limits.responses_max = RESPONSES_HELD_MAX;
     server->admin = options->admin;
     buf_init(&server->every, HTTP_HEAD_MAX);
     buf_add(&server->every, options->every);

@@ -14,8 +14,8 @@
  * rest of a callback, which only has to check the state.
  */
 #pragma once
-#include "web/addresses.h"
 #include "web/conn.h"
+#include "web/ip_counts.h"
 #include "web/out.h"
 #include "web/wheel.h"
 
@@ -29,11 +29,11 @@ enum conn_state { CONN_HTTP, CONN_WEBSOCKET, CONN_DRAINING, CONN_CLOSED };
 
 /* In CONN_HTTP: what the connection waits for. */
 enum conn_phase {
-    PHASE_FIRST, /* the first byte of the first request */
-    PHASE_NEXT,  /* the first byte of a later request */
-    PHASE_HEAD,  /* the rest of a request's head */
-    PHASE_BODY,  /* the rest of its body */
-    PHASE_ANSWER /* the owner's answer */
+    PHASE_FIRST,   /* the first byte of the first request */
+    PHASE_NEXT,    /* the first byte of a later request */
+    PHASE_HEAD,    /* the rest of a request's head */
+    PHASE_BODY,    /* the rest of its body */
+    PHASE_RESPONSE /* the owner's response */
 };
 
 struct conn_write; /* a write that waits for the kernel */
@@ -58,11 +58,11 @@ struct conn {
     uint32_t pinged_ms; /* when we last sent a ping */
     uint32_t moved_ms;  /* when output started to queue, or the kernel last accepted some */
     uint32_t write_left;
-    uint32_t lifetime_ms;  /* how long a WebSocket may stay open; 0 = no limit */
-    uint32_t answer_len;   /* bytes of the last answer */
-    uint32_t answer_held;  /* the part of it that is not shared with other connections */
-    uint32_t pending_read; /* bytes of `pending` already processed */
-    uint32_t read_turn;    /* the turn (server->turns) in which it was last read */
+    uint32_t lifetime_ms;   /* how long a WebSocket may stay open; 0 = no limit */
+    uint32_t response_len;  /* bytes of the last answer */
+    uint32_t response_held; /* the part of it that is not shared with other connections */
+    uint32_t pending_read;  /* bytes of `pending` already processed */
+    uint32_t read_turn;     /* the turn (server->turns) in which it was last read */
     uint8_t state, phase, end;
     bool is_dirty : 1;
     bool is_owed : 1; /* the owner must be told when it ends */
@@ -98,7 +98,7 @@ struct conn_server {
     unsigned drain_per_turn;
     struct conn *drain_at; /* the next connection to close */
     struct buf every;
-    struct buf scratch; /* for the head of an answer */
+    struct buf scratch; /* for the head of a response */
     struct conn *conns, *conns_last;
     struct conn *dirty;    /* connections with something to send or to continue */
     struct conn *flushing; /* the part of them that the current flush still has to handle */
@@ -106,8 +106,8 @@ struct conn_server {
     /* Connections that wait for a request, and those that wait for a large answer to be sent. In
      * both lists the one that has waited longest is first. */
     struct conn *quiet, *slow;
-    size_t answers_held; /* bytes of answers that `slow` holds */
-    struct addresses addresses;
+    size_t responses_held; /* bytes of responses that `slow` holds */
+    struct ip_counts addresses;
     struct wheel wheel;
     struct ws_pool *ws_pool;
     struct shared *ping;
@@ -143,7 +143,7 @@ void conn_drop_pending(struct conn *conn);
 void conn_end(struct conn *conn, enum conn_end end);
 /* Takes over the reference. */
 void conn_queue(struct conn *conn, struct shared *piece, bool ends_frame);
-/* Call when the kernel accepts no more of an answer. May end the connection that has waited
+/* Call when the kernel accepts no more of a response. May end the connection that has waited
  * longest, if answers hold too much memory. */
 void conn_is_slow(struct conn *conn);
 int conn_start_reading(struct conn *conn);
@@ -165,16 +165,16 @@ void conn_take_frames(struct conn *conn, struct slice bytes);
 
 /* Reads one request. Returns the bytes that are left. */
 struct slice conn_take_request(struct conn *conn, struct slice bytes);
-/* Are all answers sent, so that the next request may be handled? */
+/* Are all responses sent, so that the next request may be handled? */
 bool conn_is_between(const struct conn *conn);
-/* Stores bytes received before the current request is answered and its answer sent. */
+/* Stores bytes received before the current request is answered and its response sent. */
 void conn_keep_for_later(struct conn *conn, struct slice bytes);
-/* Continues with the stored bytes after an answer is sent, up to the end of one request. */
+/* Continues with the stored bytes after a response is sent, up to the end of one request. */
 void conn_resume(struct conn *conn);
-/* Answers with a status and closes the connection. */
-void conn_refuse(struct conn *conn, int status, enum conn_end end);
-/* Answers 504 because the owner did not answer in time. Not 503, which would mean that nothing was
- * done: the owner may still do it. */
+/* Responds with a status and closes the connection. */
+void conn_reject(struct conn *conn, int status, enum conn_end end);
+/* Responds with 504 because the owner did not answer in time. Not 503, which would mean that
+ * nothing was done: the owner may still do it. */
 void conn_give_up(struct conn *conn);
 
 /* ---- conn.c ---- */

@@ -49,9 +49,9 @@ struct http_reader {
 
 /* ---- characters ---- */
 
-static bool slice_is_word(struct slice a, const char *word)
+static bool slice_is_word(struct slice a, const char *error_code)
 {
-    return a.len == strlen(word) && strncasecmp(a.at, word, a.len) == 0;
+    return a.len == strlen(error_code) && strncasecmp(a.at, error_code, a.len) == 0;
 }
 
 static bool is_token_byte(unsigned char c)
@@ -126,13 +126,13 @@ bool http_header_is_there(const struct http_request *request, const char *name)
     return header_count(request, name) > 0;
 }
 
-bool http_header_has(const struct http_request *request, const char *name, const char *word)
+bool http_header_has(const struct http_request *request, const char *name, const char *error_code)
 {
     for (size_t i = 0; i < request->headers_count; i++) {
         struct slice rest = request->headers[i].value;
         if (!slice_is_word(request->headers[i].name, name)) continue;
         while (rest.len > 0) {
-            if (slice_is_word(slice_trim(slice_cut(&rest, ',')), word)) return true;
+            if (slice_is_word(slice_trim(slice_cut(&rest, ',')), error_code)) return true;
         }
     }
     return false;
@@ -168,7 +168,7 @@ bool http_query_get(const struct http_request *request, const char *name, struct
 
 /* ---- the head, line by line ---- */
 
-static enum http_progress refuse(struct http_reader *reader, int status)
+static enum http_progress reject(struct http_reader *reader, int status)
 {
     reader->stage = STAGE_BAD;
     reader->status = status;
@@ -423,9 +423,9 @@ static bool split_absolute(struct http_reader *reader)
     return true;
 }
 
-static enum http_progress refuse_body(struct http_reader *reader)
+static enum http_progress reject_body(struct http_reader *reader)
 {
-    if (!reader->has_owners_limit) return refuse(reader, 413);
+    if (!reader->has_owners_limit) return reject(reader, 413);
     reader->stage = STAGE_COMPLETE;
     reader->request.is_too_large = true;
     reader->request.keep = false; /* the rest of the body must not pass for a request */
@@ -442,7 +442,7 @@ static enum http_progress begin_body(struct http_reader *reader)
     reader->has_owners_limit = max > 0;
     if (max > 0) buf_init(&reader->body, max);
     reader->stage = STAGE_BODY;
-    return reader->length > reader->body.max ? refuse_body(reader) : HTTP_READ_HEAD;
+    return reader->length > reader->body.max ? reject_body(reader) : HTTP_READ_HEAD;
 }
 
 /* Parses the complete head with llhttp. */
@@ -455,12 +455,12 @@ static enum http_progress take_head(struct http_reader *reader)
     llhttp_init(&reader->parser, HTTP_REQUEST, &settings);
     reader->parser.data = reader;
     llhttp_errno_t rv = llhttp_execute(&reader->parser, head.at, head.len);
-    if (rv != HPE_OK && !reader->is_complete) return refuse(reader, 400);
+    if (rv != HPE_OK && !reader->is_complete) return reject(reader, 400);
     int status = check_head(reader, &has_body);
-    if (status != 0) return refuse(reader, status);
+    if (status != 0) return reject(reader, status);
     if (reader->is_complete == has_body)
-        return refuse(reader, 400); /* llhttp and we disagree about the body */
-    if (!split_absolute(reader)) return refuse(reader, 400);
+        return reject(reader, 400); /* llhttp and we disagree about the body */
+    if (!split_absolute(reader)) return reject(reader, 400);
 
     struct slice rest = head;
     request->method_name = slice_cut(&rest, ' ');
@@ -483,21 +483,21 @@ static enum http_progress read_head(struct http_reader *reader, struct slice byt
     /* Recognise other protocols, such as TLS, by the first byte. */
     if (reader->head.len == 0 && bytes.len > 0 && !is_token_byte((unsigned char)bytes.at[0]) &&
         bytes.at[0] != '\r' && bytes.at[0] != '\n') {
-        return refuse(reader, 400);
+        return reject(reader, 400);
     }
     while (bytes.len > 0) {
         size_t len = slice_find(bytes, '\n') + 1;
         if (len > bytes.len) len = bytes.len;
         bool is_line = bytes.at[len - 1] == '\n';
         size_t line_len = reader->head.len - reader->line_at + len;
-        if (line_len > HTTP_LINE_MAX) return refuse(reader, too_long(reader));
-        if (reader->head.len + len > HTTP_HEAD_MAX) return refuse(reader, too_long(reader));
+        if (line_len > HTTP_LINE_MAX) return reject(reader, too_long(reader));
+        if (reader->head.len + len > HTTP_HEAD_MAX) return reject(reader, too_long(reader));
         buf_add(&reader->head, slice_first(bytes, len));
         bytes = slice_skip(bytes, len);
         *used += len;
         if (!is_line) break;
         int status = take_line(reader, &is_last);
-        if (status != 0) return refuse(reader, status);
+        if (status != 0) return reject(reader, status);
         if (is_last) return take_head(reader);
     }
     return HTTP_READ_MORE;
@@ -509,11 +509,11 @@ static enum http_progress read_body(struct http_reader *reader, struct slice byt
 
     reader->framing = bytes.at;
     llhttp_errno_t rv = llhttp_execute(&reader->parser, bytes.at, bytes.len);
-    if (reader->body.overflowed) return refuse_body(reader);
+    if (reader->body.overflowed) return reject_body(reader);
     if (reader->is_complete) end = llhttp_get_error_pos(&reader->parser);
-    if (rv != HPE_OK && !reader->is_complete) return refuse(reader, 400);
+    if (rv != HPE_OK && !reader->is_complete) return reject(reader, 400);
     /* on_body takes all of a body with Content-Length, so nothing is left here to check. */
-    if (!framing_is_clean(reader, end)) return refuse(reader, 400);
+    if (!framing_is_clean(reader, end)) return reject(reader, 400);
     *used += (size_t)(end - bytes.at);
     if (!reader->is_complete) return HTTP_READ_MORE;
     reader->stage = STAGE_COMPLETE;

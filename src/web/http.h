@@ -97,18 +97,18 @@ bool http_header_is_there(const struct http_request *request, const char *name);
 
 /* Does a header with this name contain `word`, in any case, as one of its
  * comma-separated elements? */
-bool http_header_has(const struct http_request *request, const char *name, const char *word);
+bool http_header_has(const struct http_request *request, const char *name, const char *error_code);
 
 /* ---- writing ---- */
 
-struct http_frame { /* what the head of an answer depends on besides the response */
+struct http_frame { /* what the head of a response depends on besides the response */
     bool is_head;   /* the request was HEAD: send no body */
     bool keep;      /* the connection stays open */
     bool is_old;    /* HTTP/1.0: say so if it stays open */
     struct slice every, date;
 };
 
-/* Appends the head of an answer. */
+/* Appends the head of a response. */
 void http_add_head(struct buf *out, const struct http_response *response,
                    const struct http_frame *frame, size_t body_len);
 
@@ -118,10 +118,11 @@ void http_add_head(struct buf *out, const struct http_response *response,
 void http_respond(struct conn *conn, const struct http_response *response);
 
 /* Answers an API request with {"error":word,"message":sentence}. Adds "Retry-After: 1" to a 503. */
-void http_respond_error(struct conn *conn, int status, const char *word, const char *sentence);
-/* Answers with one line of plain text. */
+void http_respond_error(struct conn *conn, int status, const char *error_code,
+                        const char *error_message);
+/* Responds with one line of plain text. */
 void http_respond_text(struct conn *conn, int status, struct slice text);
-/* Answers 405 with an Allow header. */
+/* Responds with 405 with an Allow header. */
 void http_respond_method(struct conn *conn, const char *allow);
 
 const char *http_status_words(int status);

@@ -1,3 +1,3 @@
-livetea_floor(webhooks
+livetea_layer(webhooks
     SOURCES delivery.c endpoints.c
     BELOW client store chat base)

@@ -297,7 +297,7 @@ void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored)
     if (is_leader) outgoing_wake(webhooks->outgoing);
 }
 
-void webhooks_sync(struct webhooks *webhooks, struct reads *reads)
+void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers)
 {
     static const struct room_key all_rooms = {{0}};
     if (webhooks == NULL) return;
@@ -305,9 +305,9 @@ void webhooks_sync(struct webhooks *webhooks, struct reads *reads)
     for (size_t i = 0; i < webhooks->count; i++) {
         struct delivery *delivery = &webhooks->all[i];
         struct sender_id id;
-        sender_id_of_hook(&id, slice_from(delivery->endpoint.name));
-        advance(delivery, reads_position(reads, &id, &all_rooms));
-        reads_raise(reads, &id, true, &all_rooms, delivery->next);
+        sender_id_of_webhook(&id, slice_from(delivery->endpoint.name));
+        advance(delivery, markers_position(markers, &id, &all_rooms));
+        markers_raise(markers, &id, true, &all_rooms, delivery->next);
     }
     pthread_mutex_unlock(&webhooks->mutex);
 }

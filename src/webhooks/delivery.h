@@ -10,13 +10,14 @@
  * Only a 2xx status counts as delivered. After a failure the event is retried with exponential
  * backoff, or after Retry-After if that is longer. After 410 Gone this leader stops retrying.
  *
- * Each endpoint's cursor is kept among the read markers (store/reads.h). All nodes know it about
- * two seconds later, and a new leader continues there. A new endpoint starts at the moment when a
- * leader first saw it. Its cursor may still be on another node, so the leader waits WEBHOOK_NEW_MS.
+ * Each endpoint's cursor is kept among the read markers (store/read_markers.h). All nodes know it
+ * about two seconds later, and a new leader continues there. A new endpoint starts at the moment
+ * when a leader first saw it. Its cursor may still be on another node, so the leader waits
+ * WEBHOOK_NEW_MS.
  */
 #pragma once
 #include "store/event_store.h"
-#include "store/reads.h"
+#include "store/read_markers.h"
 #include "webhooks/endpoints.h"
 
 enum {
@@ -31,7 +32,7 @@ enum {
 struct webhooks;
 
 struct webhook_status {
-    char name[PROGRAM_NAME_MAX + 1];
+    char name[BOT_NAME_MAX + 1];
     uint64_t next;         /* number of the first event that is not delivered; 0 = not known yet */
     bool is_stuck;         /* every node can tell this from the cursor, not only the leader */
     struct errmsg problem; /* why event `next` failed; empty unless this node leads */
@@ -48,7 +49,7 @@ void webhooks_stop(struct webhooks *webhooks);
 /* `stored` is the number of the newest event in the event store. */
 void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored);
 /* Merges the cursors with those that other nodes have reported. Call it once a second. */
-void webhooks_sync(struct webhooks *webhooks, struct reads *reads);
+void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers);
 /* Moves an endpoint's cursor past the event `number`. Works on any node. */
 void webhooks_skip(struct webhooks *webhooks, const char *name, uint64_t number);
 /* Returns the number of endpoints. */

@@ -96,7 +96,7 @@ static const char *take_line(struct endpoint *endpoint, struct slice line, struc
 {
     struct slice name = take_word(&line);
     const char *problem;
-    if (!programs_name_valid(name))
+    if (!bots_name_valid(name))
         return "needs a name of letters, digits, '-', '_' and '.' at its beginning";
     snprintf(endpoint->name, sizeof endpoint->name, "%.*s", (int)name.len, name.at);
     problem = take_url(endpoint, take_word(&line), errmsg);

@@ -10,12 +10,12 @@
 #pragma once
 #include "base/err.h"
 #include "base/limits.h"
-#include "chat/programs.h"
+#include "chat/bots.h"
 
 enum { ENDPOINTS_MAX = 16, ENDPOINT_KEY_MIN = 24, ENDPOINT_KEY_MAX = 64, ENDPOINT_LINE_MAX = 4096 };
 
 struct endpoint {
-    char name[PROGRAM_NAME_MAX + 1];
+    char name[BOT_NAME_MAX + 1];
     char url[URL_MAX + 1];
     char server[URL_MAX + 1]; /* for messages: the URL without its path, which may be a secret */
     uint8_t key[ENDPOINT_KEY_MAX];

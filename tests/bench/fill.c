@@ -149,12 +149,12 @@ static void make_event(struct fill *fill)
     size_t room = draw_uneven(fill, fill->rooms_count);
     uint64_t done = fill->chat.number;
     double share = (double)done / (double)fill->events;
-    struct send_message command = {
-        .room = slice_from(fill->rooms[room]),
-        .sender = slice_from(fill->people[person]),
-        .text = slice_make(text, put_text(fill, text)),
-        .unseen_up_to = done,
-        .at_ms = fill->from_ms + (int64_t)(share * (double)(fill->to_ms - fill->from_ms))};
+    struct command command = {.room = slice_from(fill->rooms[room]),
+                              .sender = slice_from(fill->people[person]),
+                              .text = slice_make(text, put_text(fill, text)),
+                              .unseen_up_to = done,
+                              .at_ms = fill->from_ms +
+                                       (int64_t)(share * (double)(fill->to_ms - fill->from_ms))};
     sender_id_of_session(&command.sender_id, command.sender);
     make_id(fill, &command.id, command.at_ms);
     command.salt.is_set = true;

@@ -8,7 +8,7 @@
 #include "chat/split.h"
 #include "costs.h"
 #include "live/params.h"
-#include "pages/markup.h"
+#include "pages/markup/markup.h"
 #include "pages/pages.h"
 #include "web/http.h"
 
@@ -146,11 +146,11 @@ static void parse_form(struct slice input)
 }
 
 /* pages_find returns only the addresses of these. The real ones would link the whole engine. */
-const struct view home_view, chat_view, cluster_view;
+const struct view home_view, room_view, cluster_view;
 
 static void parse_url(struct slice input)
 {
-    struct live_address address;
+    struct live_route address;
     struct http_request request = {.query = input};
     slice_cut(&request.query, '?');
     pages_find(input, &address, output());

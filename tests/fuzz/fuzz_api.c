@@ -175,55 +175,56 @@ static void believe(struct slice header)
 {
     static const struct secret secret = {
         .count = 1, .lens = {32}, .bytes = {"0123456789abcdef0123456789abcdef"}};
-    struct proof_request request = {.method = slice_of("GET"), .target = slice_of("/")};
+    struct signed_request request = {.method = slice_of("GET"), .target = slice_of("/")};
     struct slice proof;
     /* Without the secret, nobody can make a token or a signature. */
     FUZZ_HOLDS(!admin_believes(&secret, header));
-    FUZZ_HOLDS(!proof_read(&request, &proof, header) || !admin_signed(&secret, &request, proof));
+    FUZZ_HOLDS(!signature_read(&request, &proof, header) ||
+               !admin_signed(&secret, &request, proof));
 }
 
 static void read_tokens(char kind, struct slice token)
 {
-    struct identity who = {.issued_s = 1};
+    struct session cookie = {.issued_s = 1};
     uint8_t csrf[16];
     switch (kind) {
-    case 'c': FUZZ_HOLDS(!token_read_cookie(&who, &keys, token, NOW_S)); break;
-    case 's': FUZZ_HOLDS(!token_read_session(&who, &keys, token, NOW_S)); break;
+    case 'c': FUZZ_HOLDS(!token_read_cookie(&cookie, &keys, token, NOW_S)); break;
+    case 's': FUZZ_HOLDS(!token_read_session(&cookie, &keys, token, NOW_S)); break;
     default: FUZZ_HOLDS(!token_read_csrf(csrf, &keys, token)); break;
     }
-    FUZZ_HOLDS(who.issued_s == 1);
+    FUZZ_HOLDS(cookie.issued_s == 1);
 }
 
 /* A token can be read back with the name as text_name writes it. It is not valid as another kind of
  * token, or with one changed bit. */
 static void make_token(char kind, struct slice rest)
 {
-    struct identity who = {.issued_s = NOW_S}, read;
+    struct session cookie = {.issued_s = NOW_S}, read;
     struct buf token, normal;
     size_t place = rest.len > 0 ? (unsigned char)rest.at[0] : 0;
     rest = slice_skip(rest, 1);
     struct slice name = slice_first(rest, rest.len % (NAME_MAX_BYTES + 1u));
     struct slice node = slice_first(slice_skip(rest, name.len), NODE_NAME_MAX);
-    if (name.len > 0) memcpy(who.name, name.at, name.len);
-    if (node.len > 0) memcpy(who.node, node.at, node.len);
-    who.name_len = (uint8_t)name.len;
-    who.node_len = (uint8_t)node.len;
-    memset(who.session, (int)place, sizeof who.session);
-    identity_derive(&who);
+    if (name.len > 0) memcpy(cookie.name, name.at, name.len);
+    if (node.len > 0) memcpy(cookie.node, node.at, node.len);
+    cookie.name_len = (uint8_t)name.len;
+    cookie.node_len = (uint8_t)node.len;
+    memset(cookie.id, (int)place, sizeof cookie.id);
+    session_derive(&cookie);
     buf_init(&token, 2 * TOKEN_MAX);
     if (kind == 'C')
-        token_add_cookie(&token, &keys, &who);
+        token_add_cookie(&token, &keys, &cookie);
     else
-        token_add_session(&token, &keys, &who);
+        token_add_session(&token, &keys, &cookie);
     bool is_cookie = token_read_cookie(&read, &keys, buf_slice(&token), NOW_S);
     bool is_session = token_read_session(&read, &keys, buf_slice(&token), NOW_S);
     FUZZ_HOLDS(is_cookie == (kind == 'C') && is_session == (kind == 'S'));
     buf_init(&normal, NAME_MAX_BYTES);
     if (!text_name(&normal, name)) buf_reset(&normal);
-    FUZZ_HOLDS(slice_equal(identity_name(&read), buf_slice(&normal)));
+    FUZZ_HOLDS(slice_equal(session_name(&read), buf_slice(&normal)));
     buf_close(&normal);
-    FUZZ_HOLDS(memcmp(read.session, who.session, sizeof who.session) == 0);
-    FUZZ_HOLDS(memcmp(read.csrf, who.csrf, sizeof who.csrf) == 0);
+    FUZZ_HOLDS(memcmp(read.id, cookie.id, sizeof cookie.id) == 0);
+    FUZZ_HOLDS(memcmp(read.csrf, cookie.csrf, sizeof cookie.csrf) == 0);
     FUZZ_HOLDS(kind == 'C' || slice_equal(slice_make(read.node, read.node_len), node));
     token.at[place % token.len] ^= 1;
     read_tokens(kind == 'C' ? 'c' : 's', buf_slice(&token));

@@ -17,7 +17,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "call.h"
-#include "cluster/node_join.h"
+#include "cluster/members/node_join.h"
 #include "cluster/node_state.h"
 #include "folder.h"
 
@@ -41,7 +41,7 @@ struct member { /* a node and its parts */
 static struct {
     uv_loop_t loop;
     struct member lone, joining;
-    struct reads *reads; /* of both nodes */
+    struct read_markers *markers; /* of both nodes */
     int listener;
     char address[32]; /* of the listener */
     uint64_t now_ms;
@@ -81,10 +81,10 @@ static void check_line(struct slice line)
 }
 
 /* Called for an answer from a cluster with another name. In the program it does not return. */
-static void on_fatal(void *owner, int exit_code, const char *sentence)
+static void on_fatal(void *owner, int exit_code, const char *error_message)
 {
     FUZZ_HOLDS(owner == &world.joining && exit_code == 2);
-    check_line(slice_from(sentence));
+    check_line(slice_from(error_message));
 }
 
 /* ---- the nodes ---- */
@@ -113,7 +113,7 @@ static void start_member(struct member *member, const char *name, const char *jo
                                                .chat = &member->chat,
                                                .dir = &member->dir,
                                                .store = member->store,
-                                               .reads = world.reads,
+                                               .markers = world.markers,
                                                .keep_log = 8192,
                                                .name = name,
                                                .cluster_name = "fuzz",
@@ -140,7 +140,7 @@ static void open_world(void)
     (void)signal(SIGPIPE, SIG_IGN);
     log_open(&quiet);
     uv_loop_init(&world.loop);
-    world.reads = reads_new();
+    world.markers = markers_new();
     world.listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     FUZZ_HOLDS(bind(world.listener, (struct sockaddr *)&here, size) == 0);
     FUZZ_HOLDS(listen(world.listener, 8) == 0);
@@ -205,7 +205,7 @@ static int call_lone(void)
 static void ask(struct slice bytes)
 {
     static char back[4 + MEMBERSHIP_BYTES_MAX + 1];
-    struct membership_answer answer;
+    struct membership_response response;
     int fd = call_lone();
     say(fd, bytes);
     shutdown(fd, SHUT_WR);
@@ -213,9 +213,9 @@ static void ask(struct slice bytes)
     close(fd);
     if (got == 0) return;
     FUZZ_HOLDS(got > 4 && little_load(back, 4) == got - 4);
-    FUZZ_HOLDS(membership_answer_decode(&answer, slice_make(back + 4, got - 4)) == 0);
-    FUZZ_HOLDS(answer.verdict != MEMBERSHIP_FOREIGN || answer.members_count == 0);
-    check_line(slice_from(answer.sentence));
+    FUZZ_HOLDS(membership_response_decode(&response, slice_make(back + 4, got - 4)) == 0);
+    FUZZ_HOLDS(response.verdict != MEMBERSHIP_FOREIGN || response.members_count == 0);
+    check_line(slice_from(response.error_message));
 }
 
 /* ---- being asked ---- */

@@ -17,11 +17,11 @@
 
 enum { LINES_MAX = 64, FRAME_MAX = 256 * 1024 };
 
-static enum live_find (*find)(void *owner, struct slice path, struct live_address *address,
+static enum live_find (*find)(void *owner, struct slice path, struct live_route *address,
                               struct buf *to);
 
 /* The demo has only a few rooms. */
-static enum live_find find_one(void *owner, struct slice path, struct live_address *address,
+static enum live_find find_one(void *owner, struct slice path, struct live_route *address,
                                struct buf *to)
 {
     enum live_find found = find(owner, path, address, to);

@@ -36,8 +36,9 @@ static struct {
     uv_loop_t loop;
     struct conn_server *server;
     struct conn *waiting, *browser;
-    unsigned asked, upgrades, refused; /* requests received, accepted upgrades, rejected upgrades */
-    unsigned handed, closed;           /* how often on_closed must be called, and was called */
+    unsigned asked, upgrades,
+        rejected;            /* requests received, accepted upgrades, rejected upgrades */
+    unsigned handed, closed; /* how often on_closed must be called, and was called */
     struct shared *large;
     struct buf out, body;
     bool is_open;
@@ -77,7 +78,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
 {
     (void)owner;
     FUZZ_HOLDS(request->is_upgrade && request->method == HTTP_METHOD_GET && request->body.len == 0);
-    host.refused += slice_is(request->path, "/origin") ? 1 : 0;
+    host.rejected += slice_is(request->path, "/origin") ? 1 : 0;
     if (slice_is(request->path, "/origin")) return 403;
     host.upgrades++;
     host.handed++;
@@ -217,19 +218,19 @@ static bool cut_line(struct slice *rest, struct slice *line)
     return line->len > 0;
 }
 
-struct answer {
+struct command_response {
     unsigned status;
     size_t body_len;
     bool is_last;
 };
 
-static void read_head(struct slice *rest, struct answer *answer)
+static void read_head(struct slice *rest, struct command_response *response)
 {
     struct slice line;
     cut_line(rest, &line);
     FUZZ_HOLDS(slice_starts(line, slice_of("HTTP/1.1 ")) && line.len >= 13);
-    *answer = (struct answer){.status = (unsigned)atoi(line.at + 9)};
-    FUZZ_HOLDS(answer->status >= 100 && answer->status < 600);
+    *response = (struct command_response){.status = (unsigned)atoi(line.at + 9)};
+    FUZZ_HOLDS(response->status >= 100 && response->status < 600);
     while (cut_line(rest, &line)) {
         struct slice value = line;
         struct slice name = slice_cut(&value, ':');
@@ -237,9 +238,9 @@ static void read_head(struct slice *rest, struct answer *answer)
         uint64_t number = 0;
         if (slice_is(name, "Content-Length")) {
             FUZZ_HOLDS(slice_to_u64(value, &number) && number < OUT_MAX);
-            answer->body_len = (size_t)number;
+            response->body_len = (size_t)number;
         }
-        if (slice_is(name, "Connection")) answer->is_last = slice_is(value, "close");
+        if (slice_is(name, "Connection")) response->is_last = slice_is(value, "close");
     }
 }
 
@@ -247,26 +248,26 @@ static void read_head(struct slice *rest, struct answer *answer)
  * answer. */
 static void check_out(struct slice rest)
 {
-    unsigned answers = 0, bad = 0, upgrades = 0;
+    unsigned responses = 0, bad = 0, upgrades = 0;
     bool is_over = false;
     while (rest.len > 0) {
-        struct answer answer;
+        struct command_response response;
         FUZZ_HOLDS(!is_over);
-        read_head(&rest, &answer);
-        if (answer.status == 100) continue;
-        if (answer.status == 101) {
+        read_head(&rest, &response);
+        if (response.status == 100) continue;
+        if (response.status == 101) {
             upgrades++;
             check_frames(rest);
             break;
         }
-        is_over = answer.is_last;
-        bool has_body = rest.len >= answer.body_len && !slice_starts(rest, slice_of("HTTP/1.1 "));
-        if (has_body) rest = slice_skip(rest, answer.body_len);
-        if (answer.status >= 400 && (answer.status != 405 || is_over)) bad++;
-        answers++;
+        is_over = response.is_last;
+        bool has_body = rest.len >= response.body_len && !slice_starts(rest, slice_of("HTTP/1.1 "));
+        if (has_body) rest = slice_skip(rest, response.body_len);
+        if (response.status >= 400 && (response.status != 405 || is_over)) bad++;
+        responses++;
     }
     FUZZ_HOLDS(upgrades == host.upgrades && upgrades <= 1);
-    FUZZ_HOLDS(answers <= host.asked + bad);
+    FUZZ_HOLDS(responses <= host.asked + bad);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -274,7 +275,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     int pair[2];
     if (size < 2) return 0;
     if (!host.is_open) start_host();
-    host.asked = host.upgrades = host.refused = host.handed = host.closed = 0;
+    host.asked = host.upgrades = host.rejected = host.handed = host.closed = 0;
     buf_reset(&host.out);
     FUZZ_HOLDS(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) == 0);
     conn_accept(host.server, pair[1]);

@@ -14,7 +14,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "cluster/scan.h"
+#include "cluster/raft/log_check.h"
 #include "folder.h"
 #include "store/data_dir.h"
 
@@ -107,7 +107,7 @@ static void read_segment(struct slice bytes, bool is_mended)
 {
     struct errmsg errmsg = {""};
     if (is_mended) mend_segment((char *)(uintptr_t)bytes.at, bytes.len);
-    if (scan_segment(bytes, &errmsg) != 0) check_words(&errmsg);
+    if (log_check_segment(bytes, &errmsg) != 0) check_words(&errmsg);
 }
 
 /* Accepts only names in raft's form, so that each file has one name. */
@@ -154,10 +154,10 @@ static int on_entry(void *owner, uint64_t index, struct slice bytes)
     return sum == 0xa5 ? ERR_FORMAT : 0; /* rejects some */
 }
 
-static int look(const char *path, enum scan_depth depth, struct scan_found *found)
+static int look(const char *path, enum log_check_depth depth, struct log_check_found *found)
 {
     struct errmsg errmsg = {""};
-    int rv = scan_raft_dir(found, path, depth, &errmsg);
+    int rv = log_check_raft_dir(found, path, depth, &errmsg);
     if (rv != 0) check_words(&errmsg);
     FUZZ_HOLDS(rv != 0 || found->segments == 0 || found->first <= found->last + 1);
     return rv;
@@ -165,23 +165,23 @@ static int look(const char *path, enum scan_depth depth, struct scan_found *foun
 
 static void read_directory(struct slice bytes, bool is_mended)
 {
-    struct scan_found found, again;
+    struct log_check_found found, again;
     struct errmsg errmsg = {""};
     char path[FOLDER_PATH_MAX];
     uint64_t last = 0, given = 0;
     folder_path(path, "raft");
     FUZZ_HOLDS(mkdir(path, 0700) == 0);
     write_files(bytes, is_mended);
-    int rv = look(path, SCAN_ALL, &found);
+    int rv = look(path, LOG_CHECK_ALL, &found);
     FUZZ_HOLDS(rv == 0 || rv == ERR_DATA);
-    FUZZ_HOLDS(look(path, SCAN_ALL, &again) == rv && found.last == again.last);
-    (void)look(path, SCAN_START, &again);
-    (void)scan_entries(path, 0, on_entry, &given, &last, &errmsg);
+    FUZZ_HOLDS(look(path, LOG_CHECK_ALL, &again) == rv && found.last == again.last);
+    (void)look(path, LOG_CHECK_START, &again);
+    (void)log_check_entries(path, 0, on_entry, &given, &last, &errmsg);
     FUZZ_HOLDS(given <= last);
-    FUZZ_HOLDS(scan_clear(path, &errmsg) == 0);
-    FUZZ_HOLDS(scan_clear(path, &errmsg) == 0);
-    FUZZ_HOLDS(rv != 0 || look(path, SCAN_ALL, &again) == 0); /* a valid log stays valid */
-    FUZZ_HOLDS(scan_forget_beginning(path, &errmsg) == 0);
+    FUZZ_HOLDS(log_check_clear(path, &errmsg) == 0);
+    FUZZ_HOLDS(log_check_clear(path, &errmsg) == 0);
+    FUZZ_HOLDS(rv != 0 || look(path, LOG_CHECK_ALL, &again) == 0); /* a valid log stays valid */
+    FUZZ_HOLDS(log_check_forget_beginning(path, &errmsg) == 0);
     folder_remove(path);
 }
 

@@ -15,7 +15,7 @@ static void put_u32(char *at, uint32_t value)
         at[i] = (char)(unsigned char)(value >> (8 * i));
 }
 
-static void on_command(void *owner, const struct send_message *command)
+static void on_command(void *owner, const struct command *command)
 {
     size_t *count = owner;
     FUZZ_HOLDS(command->text.len <= CHAT_TEXT_MAX && command->room.len <= ROOM_MAX);
@@ -34,7 +34,7 @@ static void read_batch(struct slice bytes)
 /* A decoded value can be encoded again, and is then the same. */
 static void read_command(struct slice bytes)
 {
-    struct send_message command, again;
+    struct command command, again;
     struct errmsg errmsg = {""};
     struct buf out;
     while (bytes.len > 0 && command_decode(&command, &bytes, &errmsg) == 0) {

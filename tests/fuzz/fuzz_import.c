@@ -30,7 +30,7 @@ static struct slice digest_of(struct chat *chat, struct slice line, char text[33
     bool has_more = false;
     bool is_event =
         json_parse(&json, line, NULL) == 0 && event_json_read(&said, &has_more, json) == NULL;
-    struct send_message command = {.unseen_up_to = chat->number};
+    struct command command = {.unseen_up_to = chat->number};
     if (is_event) {
         command.room = said.room;
         command.sender = said.sender;

@@ -20,9 +20,15 @@
 #include "base/little_endian.h"
 #include "base/log.h"
 #include "call.h"
-#include "cluster/rpc.h"
+#include "cluster/net/rpc.h"
 
-enum { HELLO_SIZE = 384, HELLO_SEALS = 9, CHALLENGE_SIZE = 64, PROOF_SIZE = 32, WANTED_MAX = 256 };
+enum {
+    HELLO_SIZE = 384,
+    HELLO_ENCRYPTS = 9,
+    CHALLENGE_SIZE = 64,
+    PROOF_SIZE = 32,
+    WANTED_MAX = 256
+};
 
 static const char secret[] = "a shared secret of thirty-two bytes";
 
@@ -126,7 +132,7 @@ static bool prove(int fd, const uint8_t hello[HELLO_SIZE])
     char challenge[CHALLENGE_SIZE];
     say(fd, slice_make(hello, HELLO_SIZE));
     if (hear(fd, challenge, sizeof challenge) < sizeof challenge) return false;
-    struct slice parts[] = {hello[HELLO_SEALS] == 0 ? slice_of("cli") : slice_of("cl2"),
+    struct slice parts[] = {hello[HELLO_ENCRYPTS] == 0 ? slice_of("cli") : slice_of("cl2"),
                             slice_make(hello, HELLO_SIZE), slice_make(challenge, CHALLENGE_SIZE)};
     crypto_hmac(proof, slice_of(secret), parts, 3);
     say(fd, slice_make(proof, PROOF_SIZE));
@@ -134,14 +140,14 @@ static bool prove(int fd, const uint8_t hello[HELLO_SIZE])
 }
 
 /* Returns false if this process was stopped so long that the deadline passed. */
-static bool prove_ourselves(int fd, bool seals)
+static bool prove_ourselves(int fd, bool encrypts)
 {
     uint8_t hello[HELLO_SIZE];
     char next;
     unsigned links = port.linked;
     uint64_t begun_ms = clock_ms();
     fill_hello(hello);
-    hello[HELLO_SEALS] = seals;
+    hello[HELLO_ENCRYPTS] = encrypts;
     bool goes_on = prove(fd, hello);
     while (goes_on && port.linked == links) {
         goes_on = recv(fd, &next, 1, MSG_PEEK | MSG_DONTWAIT) != 0;

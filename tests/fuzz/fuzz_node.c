@@ -21,7 +21,7 @@ static struct {
     uv_loop_t loop;
     struct data_dir dir;
     struct event_store *store;
-    struct reads *reads;
+    struct read_markers *markers;
     struct chat chat;
     struct peer peers[2];
     size_t peers_count;
@@ -55,10 +55,10 @@ static void on_cluster_event(void *owner, const struct cluster_event *event)
     (void)event;
 }
 
-static void on_fatal(void *owner, int exit_code, const char *sentence)
+static void on_fatal(void *owner, int exit_code, const char *error_message)
 {
     (void)owner;
-    fprintf(stderr, "fatal %d: %s\n", exit_code, sentence);
+    fprintf(stderr, "fatal %d: %s\n", exit_code, error_message);
     abort();
 }
 
@@ -80,7 +80,7 @@ static void open_house(void)
                          &(struct event_store_options){.dir = history, .map_bytes = MAP_BYTES},
                          &errmsg) == 0);
     uv_loop_init(&house.loop);
-    house.reads = reads_new();
+    house.markers = markers_new();
     house.is_open = true;
 }
 
@@ -101,7 +101,7 @@ static void start_node(void)
                                           .chat = &house.chat,
                                           .dir = &house.dir,
                                           .store = house.store,
-                                          .reads = house.reads,
+                                          .markers = house.markers,
                                           .keep_log = 8192,
                                           .name = "n1",
                                           .cluster_name = "fuzz",
@@ -138,7 +138,7 @@ static void look_at(struct node *node)
     node_status(node, &status);
     FUZZ_HOLDS(status.members_count <= MEMBERS_MAX);
     for (size_t i = 0; i < READ_BUCKETS; i++)
-        FUZZ_HOLDS(house.reads->buckets[i].len % READ_RECORD_SIZE == 0);
+        FUZZ_HOLDS(house.markers->buckets[i].len % READ_RECORD_SIZE == 0);
 }
 
 static void play(struct node *node, struct slice bytes)

@@ -19,7 +19,7 @@
 enum { LINES_MAX = 48, SHOWN_MAX = 3 };
 
 static struct chat_pages pages;
-static struct identity kari, maja, nobody;
+static struct session kari, maja, nobody;
 static struct saying *saying; /* waits for its answer */
 
 /* ---- what goes out ---- */
@@ -74,14 +74,14 @@ static void answer_saying(void)
     saying = NULL;
     if (waiting == NULL) return;
     times++;
-    say_answered(waiting, &(struct say_answer){.number = times % 3 == 0 ? pages.number + 1 : 0,
-                                               .refused = times % 3 == 1 ? "No <zq" : NULL,
-                                               .wait_ms = 100});
+    say_responded(waiting, &(struct say_response){.number = times % 3 == 0 ? pages.number + 1 : 0,
+                                                  .rejected = times % 3 == 1 ? "No <zq" : NULL,
+                                                  .wait_ms = 100});
 }
 
 /* Each is answered when the next one comes, or after the connection has closed. */
 static void on_say(void *owner, void *connection, struct saying *next,
-                   const struct send_message *command)
+                   const struct command *command)
 {
     (void)owner;
     (void)connection;
@@ -95,7 +95,7 @@ static struct message message_of(struct slice text)
     uint64_t number = ++pages.number;
     return (struct message){.event = {.number = number,
                                       .seq = number,
-                                      .sender = identity_name(&maja),
+                                      .sender = session_name(&maja),
                                       .sender_id = maja.sender_id,
                                       .room = slice_of("lobby"),
                                       .body = text,
@@ -111,23 +111,24 @@ static void inform(const struct fake_request *request, struct slice line)
     struct message messages[SHOWN_MAX];
     size_t count = is_history ? digit % (SHOWN_MAX + 1) : 0;
     FUZZ_HOLDS(is_history ||
-               slice_equal(buf_slice(&request->sender), identity_name(request->live->identity)));
+               slice_equal(buf_slice(&request->sender), session_name(request->live->session)));
     for (size_t i = 0; i < count; i++)
         messages[i] = message_of(slice_of("<zq> \"zq **older** `<zq`"));
-    live_inform(request->live, &request->ref,
-                &(struct live_info){.kind = is_history ? LIVE_HISTORY : LIVE_ANSWERED,
-                                    .id = request->id,
-                                    .text = buf_slice(&request->text),
-                                    .outcome = (enum live_outcome)(digit % (LIVE_UNKNOWN + 1u)),
-                                    .refusal = (enum chat_refusal)(reason % (CHAT_NAME_TAKEN + 1u)),
-                                    .number = pages.number + 1,
-                                    .sentence = slice_of("No <zq"),
-                                    .messages = messages,
-                                    .messages_count = count,
-                                    .reached_start = digit % 2 == 0});
+    live_inform(
+        request->live, &request->ref,
+        &(struct live_info){.kind = is_history ? LIVE_HISTORY : LIVE_RESPONDED,
+                            .id = request->id,
+                            .text = buf_slice(&request->text),
+                            .outcome = (enum live_outcome)(digit % (LIVE_UNKNOWN + 1u)),
+                            .rejection = (enum chat_rejection)(reason % (CHAT_NAME_TAKEN + 1u)),
+                            .number = pages.number + 1,
+                            .error_message = slice_of("No <zq"),
+                            .messages = messages,
+                            .messages_count = count,
+                            .reached_start = digit % 2 == 0});
 }
 
-static void answer(struct slice line)
+static void respond(struct slice line)
 {
     struct fake_request *request = fake_host_take(&pages.fake);
     if (request != NULL && request->live != NULL) inform(request, line);
@@ -148,7 +149,7 @@ static void show_overview(struct slice name)
     overview->voters_up = 2;
     overview->health = HEALTH_DEGRADED;
     snprintf(overview->self, sizeof overview->self, "tea-2");
-    snprintf(overview->sentence, sizeof overview->sentence, "2 of 3 nodes are up.");
+    snprintf(overview->summary, sizeof overview->summary, "2 of 3 nodes are up.");
     overview->nodes[overview->nodes_count++] = (struct member_status){
         .name = "tea-2", .http = "http://h:1", .is_self = true, .known = true};
     struct overview_room *room = &overview->rooms[overview->rooms_count++];
@@ -184,7 +185,7 @@ static void receive(struct slice line)
     while (line.len > 0) {
         bool is_named = slice_starts(line, slice_of("%S"));
         if (is_named || slice_starts(line, slice_of("%N"))) {
-            const struct identity *who = is_named ? &kari : &nobody;
+            const struct session *who = is_named ? &kari : &nobody;
             if (pages.channel.live == NULL) chat_pages_connect(&pages, who);
             token_add_session(&frame, &pages.fake.host.keys, who);
             line = slice_skip(line, 2);
@@ -200,7 +201,7 @@ static void receive(struct slice line)
 static void wake(struct slice line)
 {
     pages.fake.now_ms += line.len > 0 ? 24 * 3600 * 1000 : 1000;
-    if (chat_shared_next_day(pages.chat.shared, pages.fake.now_ms))
+    if (room_shared_next_day(pages.chat.shared, pages.fake.now_ms))
         topic_stream_changed(&pages.chat);
     if (pages.channel.live == NULL || pages.fake.wakes == 0) return;
     pages.fake.wakes = 0;
@@ -210,7 +211,7 @@ static void wake(struct slice line)
 static void dead_page(struct slice path)
 {
     struct buf html, title, frame;
-    struct live_address address;
+    struct live_route address;
     buf_init(&html, FAKE_FRAME_MAX);
     buf_init(&title, HTTP_LINE_MAX * 6);
     buf_init(&frame, FAKE_FRAME_MAX);
@@ -263,7 +264,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         case '<': receive(words); break;
         case 's': say(words); break;
         case 'b': show_overview(words); break;
-        case 'a': answer(words); break;
+        case 'a': respond(words); break;
         case 'w': wake(words); break;
         case 'd': dead_page(words); break;
         default: break;

@@ -10,10 +10,10 @@
 #include "base/checksum.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
-#include "chat/programs.h"
-#include "cluster/backfill.h"
-#include "cluster/manifest.h"
-#include "cluster/membership.h"
+#include "chat/bots.h"
+#include "cluster/members/membership.h"
+#include "cluster/raft/manifest.h"
+#include "cluster/replicate/backfill.h"
 #include "fuzz.h"
 
 enum { CHECKSUM = 4 };
@@ -40,36 +40,36 @@ static void read_question(struct slice bytes)
 
 static void read_answer(struct slice bytes)
 {
-    struct membership_answer answer, again;
+    struct membership_response response, again;
     struct buf out;
-    if (membership_answer_decode(&answer, bytes) != 0) return;
-    FUZZ_HOLDS(answer.members_count <= MEMBERS_MAX && answer.verdict <= MEMBERSHIP_FOREIGN);
-    FUZZ_HOLDS(is_ended(answer.cluster_name, sizeof answer.cluster_name));
-    FUZZ_HOLDS(is_ended(answer.sentence, sizeof answer.sentence));
-    for (size_t i = 0; i < answer.members_count; i++)
-        FUZZ_HOLDS(is_ended(answer.members[i].self, sizeof answer.members[i].self));
+    if (membership_response_decode(&response, bytes) != 0) return;
+    FUZZ_HOLDS(response.members_count <= MEMBERS_MAX && response.verdict <= MEMBERSHIP_FOREIGN);
+    FUZZ_HOLDS(is_ended(response.cluster_name, sizeof response.cluster_name));
+    FUZZ_HOLDS(is_ended(response.error_message, sizeof response.error_message));
+    for (size_t i = 0; i < response.members_count; i++)
+        FUZZ_HOLDS(is_ended(response.members[i].self, sizeof response.members[i].self));
     buf_init(&out, MEMBERSHIP_BYTES_MAX);
-    membership_answer_encode(&out, &answer);
+    membership_response_encode(&out, &response);
     FUZZ_HOLDS(!out.overflowed);
-    FUZZ_HOLDS(membership_answer_decode(&again, buf_slice(&out)) == 0);
-    FUZZ_HOLDS(again.verdict == answer.verdict && again.index == answer.index);
-    FUZZ_HOLDS(again.members_count == answer.members_count);
+    FUZZ_HOLDS(membership_response_decode(&again, buf_slice(&out)) == 0);
+    FUZZ_HOLDS(again.verdict == response.verdict && again.index == response.index);
+    FUZZ_HOLDS(again.members_count == response.members_count);
     buf_close(&out);
 }
 
 static void read_programs(struct slice list)
 {
     struct buf again;
-    FUZZ_HOLDS(programs_count(list) <= PROGRAMS_MAX);
-    buf_init(&again, PROGRAMS_SIZE_MAX);
-    for (size_t i = 0; i < programs_count(list); i++) {
-        struct program program = programs_at(list, i);
-        FUZZ_HOLDS(program.name.len > 0 && program.name.len <= PROGRAM_NAME_MAX);
-        FUZZ_HOLDS(programs_find(list, program.name, NULL));
+    FUZZ_HOLDS(bots_count(list) <= BOTS_MAX);
+    buf_init(&again, BOTS_SIZE_MAX);
+    for (size_t i = 0; i < bots_count(list); i++) {
+        struct bot bot = bots_at(list, i);
+        FUZZ_HOLDS(bot.name.len > 0 && bot.name.len <= BOT_NAME_MAX);
+        FUZZ_HOLDS(bots_find(list, bot.name, NULL));
         buf_reset(&again);
-        programs_remove(&again, list, program.name);
-        FUZZ_HOLDS(programs_valid(buf_slice(&again)));
-        FUZZ_HOLDS(!programs_find(buf_slice(&again), program.name, NULL));
+        bots_remove(&again, list, bot.name);
+        FUZZ_HOLDS(bots_valid(buf_slice(&again)));
+        FUZZ_HOLDS(!bots_find(buf_slice(&again), bot.name, NULL));
     }
     buf_close(&again);
 }
@@ -83,9 +83,9 @@ static void read_manifest(struct slice bytes)
         FUZZ_HOLDS(errmsg.text[0] != '\0');
         return;
     }
-    FUZZ_HOLDS(bytes.len == MANIFEST_SIZE + manifest.programs_size);
-    read_programs(manifest_programs(bytes));
-    manifest.programs_size = 0;
+    FUZZ_HOLDS(bytes.len == MANIFEST_SIZE + manifest.bots_size);
+    read_programs(manifest_bots(bytes));
+    manifest.bots_size = 0;
     manifest_encode(out, &manifest);
     struct manifest again;
     FUZZ_HOLDS(manifest_decode(&again, slice_make(out, sizeof out), &errmsg) == 0);

@@ -2,7 +2,7 @@
 
 #include "pages/sidebar.h"
 
-static enum live_find on_find(void *owner, struct slice path, struct live_address *address,
+static enum live_find on_find(void *owner, struct slice path, struct live_route *address,
                               struct buf *to)
 {
     (void)owner;
@@ -23,7 +23,7 @@ void chat_pages_init(struct chat_pages *pages)
     fake_host_init(&pages->fake);
     pages->fake.host.find = on_find;
     pages->fake.host.open = on_open;
-    topic_init(&pages->chat, &chat_view, chat_shared_new(&options));
+    topic_init(&pages->chat, &room_view, room_shared_new(&options));
     topic_init(&pages->home, &home_view, home_shared_new(&options));
     topic_init(&pages->cluster, &cluster_view, cluster_shared_new(&options));
 }
@@ -35,7 +35,7 @@ void chat_pages_close(struct chat_pages *pages)
     topic_close(&pages->chat);
     topic_close(&pages->home);
     topic_close(&pages->cluster);
-    chat_shared_free(chat);
+    room_shared_free(chat);
     home_shared_free(home);
     cluster_shared_free(cluster);
     shared_unref(pages->overview);
@@ -48,7 +48,7 @@ struct topic *chat_pages_topic(struct chat_pages *pages, const struct view *view
     return view == &cluster_view ? &pages->cluster : &pages->chat;
 }
 
-void chat_pages_connect(struct chat_pages *pages, const struct identity *who)
+void chat_pages_connect(struct chat_pages *pages, const struct session *who)
 {
     channel_close(&pages->channel);
     channel_init(&pages->channel, &pages->fake.host, NULL, who->csrf);
@@ -63,15 +63,15 @@ static void broadcast(struct chat_pages *pages, struct topic *topic)
 void chat_pages_show(struct chat_pages *pages, struct shared *bytes)
 {
     struct lists *lists = lists_new(bytes);
-    chat_shared_lists(pages->chat.shared, lists);
+    room_shared_lists(pages->chat.shared, lists);
     home_shared_lists(pages->home.shared, lists);
     cluster_shared_lists(pages->cluster.shared, lists);
     lists_unref(lists);
     shared_unref(pages->overview);
     pages->overview = bytes;
-    chat_shared_fresh(pages->chat.shared);
+    room_shared_fresh(pages->chat.shared);
     broadcast(pages, &pages->chat);
-    chat_shared_settle(pages->chat.shared);
+    room_shared_settle(pages->chat.shared);
     broadcast(pages, &pages->home);
     broadcast(pages, &pages->cluster);
     if (pages->channel.live != NULL)
@@ -80,10 +80,10 @@ void chat_pages_show(struct chat_pages *pages, struct shared *bytes)
 
 void chat_pages_say(struct chat_pages *pages, const struct message *message)
 {
-    chat_shared_add(pages->chat.shared, message, pages->fake.now_ms);
-    chat_shared_fresh(pages->chat.shared);
+    room_shared_add(pages->chat.shared, message, pages->fake.now_ms);
+    room_shared_fresh(pages->chat.shared);
     broadcast(pages, &pages->chat);
-    chat_shared_settle(pages->chat.shared);
+    room_shared_settle(pages->chat.shared);
     topic_stream_changed(&pages->chat);
     pages->number = message->event.number;
 }

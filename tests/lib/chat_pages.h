@@ -18,7 +18,7 @@ void chat_pages_close(struct chat_pages *pages);
 
 struct topic *chat_pages_topic(struct chat_pages *pages, const struct view *view);
 /* Opens a connection for this person, and closes the one before. */
-void chat_pages_connect(struct chat_pages *pages, const struct identity *who);
+void chat_pages_connect(struct chat_pages *pages, const struct session *who);
 /* Shows a overview, and owns it from now on. */
 void chat_pages_show(struct chat_pages *pages, struct shared *overview);
 /* Adds a message to the room. */

@@ -42,15 +42,15 @@ struct run {
 #define OK(body) "HTTP/1.1 200 OK\r\n\r\n" body
 
 /* Runs it until the node has given all answers. */
-void run(struct run *run, const char *const *answers, const char *const *words);
-void run_with(struct run *run, const struct fake_answer *answers, size_t answers_count,
+void run(struct run *run, const char *const *responses, const char *const *words);
+void run_with(struct run *run, const struct fake_answer *responses, size_t answers_count,
               const char *const *words);
 void run_close(struct run *run);
 
 void assert_has(const char *text, const char *words);
 /* `out` is the whole output. `err` and `heard` are parts of the messages and of the requests. Each
  * may be NULL. */
-void expect(const char *const *answers, const char *const *words, int code, const char *out,
+void expect(const char *const *responses, const char *const *words, int code, const char *out,
             const char *err, const char *heard);
 /* Finds the next signature in the requests that a node heard, and moves `heard` there. Fails unless
  * it is for this request, made with this line of the secret. */

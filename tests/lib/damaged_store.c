@@ -24,14 +24,14 @@ int damage_setup(void **state)
         int len = snprintf(text, sizeof text, "message %d", (int)number);
         if (number % 50 == 7) text[len] = 'x';
         apply(fixture,
-              &(struct send_message){.room = slice_from(room_of(number)),
-                                     .sender = slice_of("Maja"),
-                                     .text = slice_from(text),
-                                     .sender_id = {.bytes = {(uint8_t)(number / 3 % 2)}},
-                                     .id = id_of(number),
-                                     .unseen_up_to = number - 1,
-                                     .at_ms = 1000 * (int64_t)number,
-                                     .salt = {.is_set = number > SALTED_FROM}},
+              &(struct command){.room = slice_from(room_of(number)),
+                                .sender = slice_of("Maja"),
+                                .text = slice_from(text),
+                                .sender_id = {.bytes = {(uint8_t)(number / 3 % 2)}},
+                                .id = id_of(number),
+                                .unseen_up_to = number - 1,
+                                .at_ms = 1000 * (int64_t)number,
+                                .salt = {.is_set = number > SALTED_FROM}},
               number);
     }
     struct event_append all = {

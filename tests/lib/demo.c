@@ -78,7 +78,7 @@ static struct demo_room *room_of(struct demo *demo, struct slice name)
     return NULL;
 }
 
-static struct demo_room *address_room(struct demo *demo, const struct live_address *address)
+static struct demo_room *address_room(struct demo *demo, const struct live_route *address)
 {
     if (address->view == &demo_home_view) return demo->home;
     return room_of(demo, slice_make(address->room, address->room_len));
@@ -121,15 +121,15 @@ static void add_message(struct demo *demo, struct demo_room *room, const struct 
 
 /* ---- answers ---- */
 
-static void answer(struct fake_request *request, const struct live_info *info)
+static void respond(struct fake_request *request, const struct live_info *info)
 {
     if (request->kind == REQUEST_SAY) {
-        bool is_refused = info->outcome == LIVE_REFUSED;
-        say_answered(request->saying,
-                     &(struct say_answer){
-                         .number = info->number,
-                         .refused = is_refused ? chat_refusal_sentence(info->refusal) : NULL,
-                         .wait_ms = SAY_AGAIN_MS});
+        bool is_rejected = info->outcome == LIVE_REJECTED;
+        say_responded(request->saying,
+                      &(struct say_response){
+                          .number = info->number,
+                          .rejected = is_rejected ? chat_rejection_message(info->rejection) : NULL,
+                          .wait_ms = SAY_AGAIN_MS});
     } else if (request->live != NULL) {
         live_inform(request->live, &request->ref, info);
     }
@@ -141,7 +141,7 @@ static void answer_command(struct demo *demo, struct fake_request *request)
     struct demo_room *here = address_room(demo, &request->address);
     struct demo_room *there = NULL;
     struct stored_message *known = find_id(demo, &request->id, &there);
-    struct live_info info = {.kind = LIVE_ANSWERED, .id = request->id, .text = text};
+    struct live_info info = {.kind = LIVE_RESPONDED, .id = request->id, .text = text};
     bool is_same = known != NULL && there == here && slice_equal(known->shown.text, text);
     if (demo->has_no_leader) {
         info.outcome = LIVE_UNKNOWN;
@@ -149,14 +149,14 @@ static void answer_command(struct demo *demo, struct fake_request *request)
         info.outcome = LIVE_ACCEPTED;
         info.number = known->number;
     } else if (known != NULL) {
-        info.outcome = LIVE_REFUSED;
-        info.refusal = CHAT_ID_USED;
+        info.outcome = LIVE_REJECTED;
+        info.rejection = CHAT_ID_USED;
     } else {
         info.outcome = LIVE_ACCEPTED;
         info.number = demo->number + 1;
         add_message(demo, here, &request->id, buf_slice(&request->sender), text);
     }
-    answer(request, &info);
+    respond(request, &info);
 }
 
 static void answer_history(struct demo *demo, struct fake_request *request)
@@ -171,10 +171,10 @@ static void answer_history(struct demo *demo, struct fake_request *request)
                                                        .sender = stored->shown.sender,
                                                        .body = stored->shown.text}};
     }
-    answer(request, &(struct live_info){.kind = LIVE_HISTORY,
-                                        .messages = messages,
-                                        .messages_count = count,
-                                        .reached_start = count < DEMO_PAGE_MESSAGES});
+    respond(request, &(struct live_info){.kind = LIVE_HISTORY,
+                                         .messages = messages,
+                                         .messages_count = count,
+                                         .reached_start = count < DEMO_PAGE_MESSAGES});
 }
 
 static void answer_open(struct demo *demo, struct fake_request *request)
@@ -210,7 +210,7 @@ void demo_refuse(struct demo *demo, const char *reason)
     struct fake_request *request = demo->fake.requests;
     for (; request != NULL; request = request->next) {
         if (request->kind != REQUEST_OPEN || request->live == NULL) continue;
-        live_refused(request->live, reason); /* closing removes `live` from the request */
+        live_rejected(request->live, reason); /* closing removes `live` from the request */
     }
 }
 
@@ -244,13 +244,13 @@ static void on_send_frame(void *owner, void *connection, struct shared *frame)
     on_sent(owner, browser, shared_slice(frame));
 }
 
-static enum live_find on_find(void *owner, struct slice path, struct live_address *address,
+static enum live_find on_find(void *owner, struct slice path, struct live_route *address,
                               struct buf *to)
 {
     struct buf raw, name;
     (void)owner;
     path = slice_skip(slice_first(path, slice_find(path, '?')), 1);
-    *address = (struct live_address){.view = path.len == 0 ? &demo_home_view : &demo_room_view};
+    *address = (struct live_route){.view = path.len == 0 ? &demo_home_view : &demo_room_view};
     if (path.len == 0) return LIVE_FOUND;
     buf_init(&raw, HTTP_LINE_MAX);
     buf_init(&name, HTTP_LINE_MAX);
@@ -280,11 +280,11 @@ struct demo_browser *demo_browser(struct demo *demo, char name)
 struct demo_browser *demo_open(struct demo *demo, char name, struct slice who)
 {
     struct demo_browser *browser = demo_browser(demo, name);
-    struct identity identity = fake_identity(&demo->fake, who, who);
+    struct session session = fake_identity(&demo->fake, who, who);
     demo_shut(demo, name);
     *browser = (struct demo_browser){.is_open = true};
     client_tree_init(&browser->tree);
-    channel_init(&browser->channel, &demo->fake.host, browser, identity.csrf);
+    channel_init(&browser->channel, &demo->fake.host, browser, session.csrf);
     return browser;
 }
 
@@ -337,8 +337,8 @@ void demo_close(struct demo *demo)
 
 void demo_session(struct demo *demo, struct buf *out, struct slice who)
 {
-    struct identity identity = fake_identity(&demo->fake, who, who);
-    token_add_session(out, &demo->fake.host.keys, &identity);
+    struct session session = fake_identity(&demo->fake, who, who);
+    token_add_session(out, &demo->fake.host.keys, &session);
 }
 
 void demo_say(struct demo *demo, struct slice room, struct slice sender, struct slice text)
@@ -389,13 +389,12 @@ void demo_lists(struct demo *demo)
 void demo_dead(struct demo *demo, struct slice path, struct slice who, struct buf *html,
                struct buf *title)
 {
-    struct live_address address;
+    struct live_route address;
     struct buf to;
     buf_init(&to, HTTP_LINE_MAX);
-    struct identity identity = fake_identity(&demo->fake, who, who);
+    struct session session = fake_identity(&demo->fake, who, who);
     if (on_find(demo, path, &address, &to) == LIVE_FOUND)
-        live_dead_render(&demo->fake.host, &address, &identity,
-                         &address_room(demo, &address)->topic, (struct zone){.rules = NULL}, NULL,
-                         html, title);
+        live_dead_render(&demo->fake.host, &address, &session, &address_room(demo, &address)->topic,
+                         (struct zone){.rules = NULL}, NULL, html, title);
     buf_close(&to);
 }

@@ -94,9 +94,9 @@ static void room_handle_info(struct live *live, void *self, const struct live_in
 {
     struct demo_room_page *page = self;
     switch (info->kind) {
-    case LIVE_ANSWERED:
+    case LIVE_RESPONDED:
         if (info->outcome == LIVE_ACCEPTED) fresh_nonce(live, page);
-        if (info->refusal == CHAT_ID_USED) used(live, page);
+        if (info->rejection == CHAT_ID_USED) used(live, page);
         if (info->outcome == LIVE_UNKNOWN) page->notice = slice_of("Not sent: no leader.");
         return;
     case LIVE_SAID: page->unread = 0; return;

@@ -22,7 +22,7 @@ static struct fake_request *add_request(struct fake_host *fake, enum fake_reques
     return request;
 }
 
-static void keep_command(struct fake_request *request, const struct send_message *command)
+static void keep_command(struct fake_request *request, const struct command *command)
 {
     request->id = command->id;
     buf_add(&request->text, command->text);
@@ -83,13 +83,13 @@ static void host_close(void *owner, struct live *live)
 }
 
 static void host_dispatch(void *owner, struct live *live, const struct live_ref *ref,
-                          const struct send_message *command)
+                          const struct command *command)
 {
     keep_command(add_request(owner, REQUEST_SEND, live, ref), command);
 }
 
 static void host_say(void *owner, void *connection, struct saying *saying,
-                     const struct send_message *command)
+                     const struct command *command)
 {
     struct fake_request *request = add_request(owner, REQUEST_SAY, NULL, NULL);
     (void)connection;
@@ -216,12 +216,12 @@ void fake_host_close(struct fake_host *fake)
     buf_close(&fake->words);
 }
 
-struct identity fake_identity(const struct fake_host *fake, struct slice session, struct slice name)
+struct session fake_identity(const struct fake_host *fake, struct slice session, struct slice name)
 {
-    struct identity who = {.issued_s = fake->now_ms / 1000 - 60, .name_len = (uint8_t)name.len};
-    assert(session.len <= sizeof who.session && name.len <= sizeof who.name);
-    memcpy(who.session, session.at, session.len);
+    struct session who = {.issued_s = fake->now_ms / 1000 - 60, .name_len = (uint8_t)name.len};
+    assert(session.len <= sizeof who.id && name.len <= sizeof who.name);
+    memcpy(who.id, session.at, session.len);
     if (name.len > 0) memcpy(who.name, name.at, name.len);
-    identity_derive(&who);
+    session_derive(&who);
     return who;
 }

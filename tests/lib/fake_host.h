@@ -22,7 +22,7 @@ struct fake_request {
     struct live *live; /* NULL = closed meanwhile, or REQUEST_SAY */
     struct saying *saying;
     struct live_ref ref;
-    struct live_address address;
+    struct live_route address;
     uint64_t number; /* REQUEST_OPEN: `seen`. REQUEST_HISTORY: older than this */
     struct command_id id;
     struct buf text, sender;
@@ -56,7 +56,6 @@ struct fake_request *fake_host_take(struct fake_host *fake);
 void fake_request_free(struct fake_request *request);
 
 /* Somebody whose session began a minute ago. `session` has at most 16 bytes. */
-struct identity fake_identity(const struct fake_host *fake, struct slice session,
-                              struct slice name);
+struct session fake_identity(const struct fake_host *fake, struct slice session, struct slice name);
 /* Says that the person has read everything in a room before `seq`. */
 void fake_host_read(struct fake_host *fake, struct slice room, uint64_t seq);

@@ -67,22 +67,22 @@ static bool hear(const struct line *line, int heard_fd)
     return len > 0 && asks_for_nonce(request);
 }
 
-static void say(const struct line *line, const struct fake_answer *answer)
+static void say(const struct line *line, const struct fake_answer *response)
 {
     char byte;
-    if (answer->at == fake_silence) {
+    if (response->at == fake_silence) {
         while (hear_some(line, &byte, 1) > 0)
             continue;
         return;
     }
-    for (size_t sent = 0; sent < answer->len;) {
-        ssize_t part = say_some(line, answer->at + sent, answer->len - sent);
+    for (size_t sent = 0; sent < response->len;) {
+        ssize_t part = say_some(line, response->at + sent, response->len - sent);
         if (part < 0) _exit(1);
         sent += (size_t)part;
     }
 }
 
-static void serve(int listener, int heard_fd, const struct fake_answer *answers, size_t count,
+static void serve(int listener, int heard_fd, const struct fake_answer *responses, size_t count,
                   SSL_CTX *tls)
 {
     alarm(UNASKED_S); /* if no client comes, the test fails instead of hanging */
@@ -94,11 +94,11 @@ static void serve(int listener, int heard_fd, const struct fake_answer *answers,
             SSL_set_fd(line.ssl, line.fd);
         }
         if (line.ssl == NULL || SSL_accept(line.ssl) == 1) {
-            bool has_no_nonce = answers[i].len > 0 && answers[i].at[0] == FAKE_NO_NONCE[0];
+            bool has_no_nonce = responses[i].len > 0 && responses[i].at[0] == FAKE_NO_NONCE[0];
             bool is_besides = hear(&line, heard_fd) && !has_no_nonce;
-            struct fake_answer answer = is_besides ? nonce : answers[i];
-            if (has_no_nonce) answer = (struct fake_answer){answer.at + 1, answer.len - 1};
-            say(&line, &answer);
+            struct fake_answer response = is_besides ? nonce : responses[i];
+            if (has_no_nonce) response = (struct fake_answer){response.at + 1, response.len - 1};
+            say(&line, &response);
             if (!is_besides) i++;
             if (line.ssl != NULL) SSL_shutdown(line.ssl);
         } else {
@@ -129,7 +129,7 @@ unsigned fake_node_gone(void)
     return port;
 }
 
-static void start(struct fake_node *node, const struct fake_answer *answers, size_t answers_count,
+static void start(struct fake_node *node, const struct fake_answer *responses, size_t answers_count,
                   SSL_CTX *tls)
 {
     int heard[2];
@@ -141,31 +141,31 @@ static void start(struct fake_node *node, const struct fake_answer *answers, siz
     fflush(NULL);
     node->child = fork();
     assert_true(node->child >= 0);
-    if (node->child == 0) serve(listener, heard[1], answers, answers_count, tls);
+    if (node->child == 0) serve(listener, heard[1], responses, answers_count, tls);
     close(listener);
     close(heard[1]);
 }
 
-void fake_node_start(struct fake_node *node, const struct fake_answer *answers,
+void fake_node_start(struct fake_node *node, const struct fake_answer *responses,
                      size_t answers_count)
 {
-    start(node, answers, answers_count, NULL);
+    start(node, responses, answers_count, NULL);
 }
 
-static size_t take_texts(struct fake_answer texts[ANSWERS_MAX], const char *const *answers)
+static size_t take_texts(struct fake_answer texts[ANSWERS_MAX], const char *const *responses)
 {
     size_t count = 0;
-    for (; answers[count] != NULL; count++) {
+    for (; responses[count] != NULL; count++) {
         assert_true(count < ANSWERS_MAX);
-        texts[count] = (struct fake_answer){answers[count], strlen(answers[count])};
+        texts[count] = (struct fake_answer){responses[count], strlen(responses[count])};
     }
     return count;
 }
 
-void fake_node_say(struct fake_node *node, const char *const *answers)
+void fake_node_say(struct fake_node *node, const char *const *responses)
 {
     struct fake_answer texts[ANSWERS_MAX];
-    size_t count = take_texts(texts, answers);
+    size_t count = take_texts(texts, responses);
     start(node, texts, count, NULL);
 }
 
@@ -191,11 +191,11 @@ static X509 *make_certificate(EVP_PKEY *key, const struct fake_certificate *abou
     return made;
 }
 
-void fake_proxy_say(struct fake_node *node, const char *const *answers,
+void fake_proxy_say(struct fake_node *node, const char *const *responses,
                     const struct fake_certificate *about)
 {
     struct fake_answer texts[ANSWERS_MAX];
-    size_t count = take_texts(texts, answers);
+    size_t count = take_texts(texts, responses);
     SSL_CTX *tls = SSL_CTX_new(TLS_server_method());
     EVP_PKEY *key = EVP_EC_gen("P-256");
     X509 *certificate = make_certificate(key, about);

@@ -25,10 +25,10 @@ extern const char fake_silence[];
 #define FAKE_NO_NONCE "!"
 
 /* The node ends by itself after the last answer. */
-void fake_node_start(struct fake_node *node, const struct fake_answer *answers,
+void fake_node_start(struct fake_node *node, const struct fake_answer *responses,
                      size_t answers_count);
 /* The same with strings. The last element is NULL. */
-void fake_node_say(struct fake_node *node, const char *const *answers);
+void fake_node_say(struct fake_node *node, const char *const *responses);
 /* Waits until all answers are given. Fails the test if they are not. */
 void fake_node_stop(struct fake_node *node);
 
@@ -39,7 +39,7 @@ struct fake_certificate { /* self-signed */
 };
 
 /* The same with TLS, like a node behind a proxy. A failed handshake counts as an answer. */
-void fake_proxy_say(struct fake_node *node, const char *const *answers,
+void fake_proxy_say(struct fake_node *node, const char *const *responses,
                     const struct fake_certificate *certificate);
 
 /* A port of this machine at which nobody listens as long as the process runs. */

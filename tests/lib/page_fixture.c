@@ -1,7 +1,7 @@
 #include "page_fixture.h"
 
 struct chat_pages pages;
-struct identity kari, maja, nobody;
+struct session kari, maja, nobody;
 struct buf sent;
 const char first_id[] = "018f6c1e-7a40-7cc3-9b1d-2f0e5a6d41c7";
 
@@ -48,7 +48,7 @@ void receive(const char *frame)
     assert_int_equal(channel_receive(&pages.channel, slice_from(frame)), 0);
 }
 
-static void join_by(const char *word, const struct identity *who, const char *path,
+static void join_by(const char *word, const struct session *who, const char *path,
                     const char *params)
 {
     struct buf session, frame;
@@ -67,12 +67,12 @@ static void join_by(const char *word, const struct identity *who, const char *pa
     buf_close(&session);
 }
 
-void join_as(const struct identity *who, const char *path, const char *params)
+void join_as(const struct session *who, const char *path, const char *params)
 {
     join_by("url", who, path, params);
 }
 
-void join_redirected(const struct identity *who, const char *path, const char *params)
+void join_redirected(const struct session *who, const char *path, const char *params)
 {
     join_by("redirect", who, path, params);
 }
@@ -113,7 +113,7 @@ void inform(struct live_info info)
 {
     struct fake_request *request = fake_host_take(&pages.fake);
     buf_reset(&sent);
-    if (request != NULL && info.kind == LIVE_ANSWERED) {
+    if (request != NULL && info.kind == LIVE_RESPONDED) {
         info.id = request->id;
         info.text = buf_slice(&request->text);
     }
@@ -121,12 +121,12 @@ void inform(struct live_info info)
     fake_request_free(request);
 }
 
-void answer(enum live_outcome outcome, enum chat_refusal refusal)
+void respond(enum live_outcome outcome, enum chat_rejection rejection)
 {
-    inform((struct live_info){.kind = LIVE_ANSWERED,
+    inform((struct live_info){.kind = LIVE_RESPONDED,
                               .outcome = outcome,
-                              .refusal = refusal,
-                              .sentence = slice_of("That is why."),
+                              .rejection = rejection,
+                              .error_message = slice_of("That is why."),
                               .number = pages.number + 1});
 }
 
@@ -136,12 +136,12 @@ void wake(void)
     inform((struct live_info){.kind = LIVE_WOKEN});
 }
 
-struct message message_of(const struct identity *who, const char *text, uint64_t seq, int64_t at_ms,
+struct message message_of(const struct session *who, const char *text, uint64_t seq, int64_t at_ms,
                           int64_t previous_at_ms, uint32_t run)
 {
     return (struct message){.event = {.number = 1000 + seq,
                                       .seq = seq,
-                                      .sender = identity_name(who),
+                                      .sender = session_name(who),
                                       .sender_id = who->sender_id,
                                       .room = slice_of("lobby"),
                                       .body = slice_from(text),
@@ -150,7 +150,7 @@ struct message message_of(const struct identity *who, const char *text, uint64_t
                                       .run = run}};
 }
 
-void say(const struct identity *who, const char *text, uint64_t seq, uint32_t run)
+void say(const struct session *who, const char *text, uint64_t seq, uint32_t run)
 {
     int64_t at_ms = MORNING_MS + (int64_t)seq;
     struct message message = message_of(who, text, seq, at_ms, at_ms - 1, run);
@@ -158,9 +158,9 @@ void say(const struct identity *who, const char *text, uint64_t seq, uint32_t ru
     chat_pages_say(&pages, &message);
 }
 
-struct identity person(const char *session, const char *name, const char *node)
+struct session person(const char *session, const char *name, const char *node)
 {
-    struct identity who = fake_identity(&pages.fake, slice_from(session), slice_from(name));
+    struct session who = fake_identity(&pages.fake, slice_from(session), slice_from(name));
     who.node_len = (uint8_t)strlen(node);
     memcpy(who.node, node, who.node_len);
     return who;
@@ -179,7 +179,7 @@ void add_room(struct overview *overview, const char *name, uint64_t messages, ui
     overview->rooms_total++;
 }
 
-void add_person(struct overview *overview, const struct identity *who, bool is_typing)
+void add_person(struct overview *overview, const struct session *who, bool is_typing)
 {
     struct overview_person *one = &overview->people[overview->people_count++];
     *one = (struct overview_person){.room_len = 5,
@@ -201,7 +201,7 @@ struct overview *new_overview(struct shared **bytes)
                                   .health = HEALTH_OK,
                                   .self = "tea-2",
                                   .leader = "tea-3",
-                                  .sentence = "All 3 nodes are up. Any one may fail."};
+                                  .summary = "All 3 nodes are up. Any one may fail."};
     for (size_t i = 0; i < 3; i++) {
         struct member_status *node = &overview->nodes[overview->nodes_count++];
         *node = (struct member_status){.is_self = i == 1,

@@ -17,8 +17,8 @@
 #include "promise.h"
 
 extern struct chat_pages pages;
-extern struct identity kari, maja, nobody; /* nobody has no name */
-extern struct buf sent; /* all frames since the last event, each with a newline */
+extern struct session kari, maja, nobody; /* nobody has no name */
+extern struct buf sent;                   /* all frames since the last event, each with a newline */
 
 int page_setup(void **state);
 int page_teardown(void **state);
@@ -29,9 +29,9 @@ int page_teardown(void **state);
 
 void join(void);
 /* `params`: more parameters for the join, such as ",\"touch\":true". */
-void join_as(const struct identity *who, const char *path, const char *params);
+void join_as(const struct session *who, const char *path, const char *params);
 /* The same after a navigation from another page. */
-void join_redirected(const struct identity *who, const char *path, const char *params);
+void join_redirected(const struct session *who, const char *path, const char *params);
 void receive(const char *frame);
 void event(const char *name, const char *value);
 void patch(const char *path);
@@ -43,22 +43,22 @@ extern const char first_id[]; /* under which send_text sends */
 /* Informs the page. Answers the oldest request, if one waits. */
 void inform(struct live_info info);
 /* Answers the oldest message. */
-void answer(enum live_outcome outcome, enum chat_refusal refusal);
+void respond(enum live_outcome outcome, enum chat_rejection rejection);
 /* Lets the time pass that the page wanted to wait. */
 void wake(void);
 
 /* A message in the lobby. `run`: how many messages its sender sent just before it. */
-struct message message_of(const struct identity *who, const char *text, uint64_t seq, int64_t at_ms,
+struct message message_of(const struct session *who, const char *text, uint64_t seq, int64_t at_ms,
                           int64_t previous_at_ms, uint32_t run);
-void say(const struct identity *who, const char *text, uint64_t seq, uint32_t run);
+void say(const struct session *who, const char *text, uint64_t seq, uint32_t run);
 
 /* A overview of three healthy nodes, tea-1 to tea-3, without rooms and people. */
 struct overview *new_overview(struct shared **bytes);
 void add_room(struct overview *overview, const char *name, uint64_t messages, uint64_t last_number);
-void add_person(struct overview *overview, const struct identity *who, bool is_typing);
+void add_person(struct overview *overview, const struct session *who, bool is_typing);
 /* Shows the overview and nothing else in `sent`. */
 void show_overview(struct shared *bytes);
-struct identity person(const char *session, const char *name, const char *node);
+struct session person(const char *session, const char *name, const char *node);
 
 /* ---- what the browser got ---- */
 

@@ -3,20 +3,20 @@
 #include <stdio.h>
 
 #include "base/mem.h"
-#include "pages/chat_shared.h"
+#include "pages/room_shared.h"
 
 struct room_fixture fixture;
 
 /* ---- what rooms ask of the thread ---- */
 
-void web_thread_mail_domain(struct web_thread *thread, struct mail *mail)
+void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
 {
     (void)thread;
-    if (mail->kind == MAIL_ROOM_CLOSE && fixture.closed_count++ == 0) {
-        const struct room_mail *room = (const struct room_mail *)mail;
+    if (msg->kind == MSG_ROOM_CLOSE && fixture.closed_count++ == 0) {
+        const struct room_msg *room = (const struct room_msg *)msg;
         memcpy(fixture.closed_first, room->room, room->room_len);
     }
-    mem_free(mail); /* requests for a tail are ignored, because tests send tails themselves */
+    mem_free(msg); /* requests for a tail are ignored, because tests send tails themselves */
 }
 
 /* ---- the browser ---- */
@@ -32,7 +32,7 @@ static void on_sent(struct fake_host *fake, void *connection, struct slice frame
     if (problem != NULL) fail_msg("%s", problem);
 }
 
-static enum live_find on_find(void *owner, struct slice path, struct live_address *address,
+static enum live_find on_find(void *owner, struct slice path, struct live_route *address,
                               struct buf *to)
 {
     (void)owner;
@@ -100,9 +100,9 @@ int room_setup(void **state)
     fixture.kari = fake_identity(&fixture.fake, slice_of("1"), slice_of("Kari"));
     channel_init(&fixture.channel, &fixture.fake.host, NULL, fixture.kari.csrf);
 
-    struct room_mail tail = {.room_len = 5, .room = "lobby", .next_seq = 1};
+    struct room_msg recent = {.room_len = 5, .room = "lobby", .next_seq = 1};
     join();
-    rooms_tail_came(fixture.thread.rooms, &tail);
+    rooms_loaded(fixture.thread.rooms, &recent);
     assert_non_null(fixture.tree.root);
     return 0;
 }

@@ -10,15 +10,15 @@
 
 #include "client_tree.h"
 #include "fake_host.h"
-#include "node/rooms.h"
-#include "node/web_thread.h"
+#include "node/worker/rooms.h"
+#include "node/worker/web_thread.h"
 
 struct room_fixture {
     struct web_thread thread;
     struct config config;
     struct fake_host fake;
     struct channel channel;
-    struct identity kari;
+    struct session kari;
     struct room_waiter waiter;
     struct live *live;
     /* the browser */

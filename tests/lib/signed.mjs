@@ -1,4 +1,4 @@
-// Signs administrators' requests, independently of src/base/proof.h, for tests that change a
+// Signs administrators' requests, independently of src/base/signature.h, for tests that change a
 // request, delay it or send it again.
 import { createHash, createHmac } from 'node:crypto';
 import { request } from './http.mjs';

@@ -53,7 +53,7 @@ struct command_id id_of(uint64_t n)
     return id;
 }
 
-void apply(struct fixture *fixture, const struct send_message *command, uint64_t index)
+void apply(struct fixture *fixture, const struct command *command, uint64_t index)
 {
     struct event event;
     assert_int_equal(chat_apply(&fixture->chat, command, index, &event), CHAT_APPLIED);
@@ -64,14 +64,14 @@ void apply(struct fixture *fixture, const struct send_message *command, uint64_t
 
 void say(struct fixture *fixture, const char *room, const char *text)
 {
-    struct send_message command = {.room = slice_from(room),
-                                   .sender = slice_of("Maja"),
-                                   .text = slice_from(text),
-                                   .sender_id = {.bytes = {(uint8_t)(fixture->count % 3)}},
-                                   .id = id_of(fixture->count + 1),
-                                   .unseen_up_to = fixture->count,
-                                   .at_ms = 1000 + (int64_t)fixture->count,
-                                   .salt = {.is_set = fixture->count % 4 >= 2, .bytes = {7}}};
+    struct command command = {.room = slice_from(room),
+                              .sender = slice_of("Maja"),
+                              .text = slice_from(text),
+                              .sender_id = {.bytes = {(uint8_t)(fixture->count % 3)}},
+                              .id = id_of(fixture->count + 1),
+                              .unseen_up_to = fixture->count,
+                              .at_ms = 1000 + (int64_t)fixture->count,
+                              .salt = {.is_set = fixture->count % 4 >= 2, .bytes = {7}}};
     apply(fixture, &command, fixture->count / 2 + 1);
 }
 

@@ -38,7 +38,7 @@ void reopen(struct fixture *fixture);
 /* The id of the message with this number. */
 struct command_id id_of(uint64_t number);
 /* The chat applies a command; the store does not have its event yet. */
-void apply(struct fixture *fixture, const struct send_message *command, uint64_t index);
+void apply(struct fixture *fixture, const struct command *command, uint64_t index);
 void say(struct fixture *fixture, const char *room, const char *text);
 /* `count` messages in three rooms, most of them in "tea". */
 void say_many(struct fixture *fixture, size_t count);

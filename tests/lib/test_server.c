@@ -54,7 +54,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     struct test_server *server = owner;
 
     (void)request;
-    if (server->refuse != 0) return server->refuse;
+    if (server->reject != 0) return server->reject;
     conn_set_user(conn, server);
     server->browsers[server->browsers_count++] = conn;
     return 0;

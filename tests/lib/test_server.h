@@ -47,7 +47,7 @@ struct test_server {
     struct buf received;    /* targets, bodies and messages, with a '|' after each request */
     unsigned closed_count;  /* calls of on_closed */
     enum conn_end last_end; /* of the last one */
-    int refuse;             /* answers upgrades with this status; 0 = accepts them */
+    int reject;             /* answers upgrades with this status; 0 = accepts them */
     bool is_stopped;
 };
 

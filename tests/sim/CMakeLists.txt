@@ -32,10 +32,10 @@ foreach(function
         clock_ns clock_ms clock_wall_ms crypto_random log_enabled log_line # process.c
         EVP_CIPHER_CTX_new EVP_CIPHER_CTX_free
         getaddrinfo scan_forget_beginning                                  # names.c, raft_disk.c
-        fallocate beat_encode formats_common propose_pump)                 # computer.c
+        fallocate heartbeat_encode formats_common propose_pump)                 # computer.c
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
 endforeach()
-foreach(name simulation mistakes scenarios reads_exchange members nodes unfit first_start troubles
+foreach(name simulation mutations scenarios marker_sync members nodes unfit first_start troubles
         copies leading messages disk_errors rivals)
     livetea_sim_test(${name})
     target_link_libraries(test_${name} PRIVATE livetea_simulation)
@@ -43,7 +43,7 @@ endforeach()
 target_link_options(test_scenarios PRIVATE
     -Wl,--wrap=guard_send_commit,--wrap=raft_set_max_inflight_entries)
 target_link_options(test_troubles PRIVATE
-    -Wl,--wrap=transport_open,--wrap=transport_close,--wrap=raft_wire_encode)
+    -Wl,--wrap=transport_open,--wrap=transport_close,--wrap=raft_codec_encode)
 
 # Some seeds for every change; scripts/soak runs more.
 add_executable(soak soak.c)

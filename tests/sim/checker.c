@@ -15,7 +15,7 @@ struct command {
     unsigned client;
     uint64_t floor; /* greatest number that was acknowledged when it was first sent */
     uint64_t number;
-    bool is_acknowledged, is_refused, is_changed;
+    bool is_acknowledged, is_rejected, is_changed;
     bool is_present; /* in R */
     UT_hash_handle hh;
 };
@@ -133,7 +133,7 @@ void checker_acknowledged(struct checker *checker, uint64_t id, uint64_t number)
 void checker_refused(struct checker *checker, uint64_t id)
 {
     struct command *command = find(checker, id);
-    if (command != NULL) command->is_refused = true;
+    if (command != NULL) command->is_rejected = true;
 }
 
 void checker_denied(struct checker *checker, enum checker_error reason,
@@ -280,7 +280,7 @@ static void check_command(struct checker *checker, struct command *command,
         checker_found(checker, CHECKER_DUPLICATE, "id %" PRIx64 " again at %" PRIu64, line->id,
                       line->number);
     command->is_present = true;
-    if (command->is_refused)
+    if (command->is_rejected)
         checker_found(checker, CHECKER_FAIL_APPEARED, "id %" PRIx64 " at %" PRIu64, line->id,
                       line->number);
     if (line->number <= command->floor)
@@ -375,9 +375,9 @@ static void check_answers(struct checker *checker)
     HASH_ITER(hh, checker->commands, command, next) {
         report->commands++;
         if (!command->is_acknowledged) {
-            report->refused += command->is_refused;
-            report->unknown += !command->is_refused;
-            report->unknown_present += !command->is_refused && command->is_present;
+            report->rejected += command->is_rejected;
+            report->unknown += !command->is_rejected;
+            report->unknown_present += !command->is_rejected && command->is_present;
             continue;
         }
         report->acknowledged++;

@@ -95,7 +95,7 @@ struct checker_report {
     uint64_t counts[CHECKER_ERRORS];
     enum checker_error first; /* the error that was found first; CHECKER_ERRORS: none */
     char words[200];          /* about it */
-    uint64_t commands, acknowledged, unknown, unknown_present, refused, mounts, views, length;
+    uint64_t commands, acknowledged, unknown, unknown_present, rejected, mounts, views, length;
 };
 
 struct checker;

@@ -1,10 +1,10 @@
-/* Commands at a simulated computer: as src/node/commands.c, it searches the store for each, and
- * answers after the events of an entry are shown. */
+/* Commands at a simulated computer: as src/node/worker/submit.c, it searches the store for each,
+ * and answers after the events of an entry are shown. */
 #include <string.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "cluster/forward.h"
+#include "cluster/replicate/forward.h"
 #include "simulation.h"
 #include "store/about.h"
 #include "users.h"
@@ -17,32 +17,33 @@ struct taken {
     uint64_t attempt, deadline_ms;
     struct digest_text digest;
     struct taken *next; /* answered in the same entry */
-    struct answer answer;
+    struct command_response response;
     char bytes[];
 };
 
-static void deliver(struct taken *taken, const struct answer *answer)
+static void deliver(struct taken *taken, const struct command_response *response)
 {
-    users_answered(taken->computer->simulation->users, taken->attempt, answer);
+    users_answered(taken->computer->simulation->users, taken->attempt, response);
     mem_free(taken);
 }
 
 /* Is it the event of this command? Two commands under one id have other senders. */
-static bool is_same(const struct event *event, const struct send_message *command)
+static bool is_same(const struct event *event, const struct command *command)
 {
     return memcmp(&event->sender_id, &command->sender_id, sizeof event->sender_id) == 0;
 }
 
-/* Searches the store, as src/node/commands.c does. Returns ERR_NOT_FOUND with unseen_up_to set, 0
- * with an answer, or ERR_BUSY if the store does not have the message that it is about yet. */
-static int search(struct taken *taken, struct answer *answer)
+/* Searches the store, as src/node/worker/submit.c does. Returns ERR_NOT_FOUND with unseen_up_to
+ * set, 0 with an answer, or ERR_BUSY if the store does not have the message that it is about
+ * yet. */
+static int search(struct taken *taken, struct command_response *response)
 {
     struct computer *computer = taken->computer;
-    struct send_message *command = &taken->request.command;
+    struct command *command = &taken->request.command;
     struct event_meta meta;
     struct event event;
     uint64_t number = 0;
-    enum chat_refusal refusal = CHAT_ACCEPTED;
+    enum chat_rejection rejection = CHAT_ACCEPTED;
     command->unseen_up_to = 0;
     if (event_reader_begin(computer->reader, &meta) != 0)
         return command_is_plain(command) ? ERR_NOT_FOUND : ERR_BUSY;
@@ -50,18 +51,18 @@ static int search(struct taken *taken, struct answer *answer)
     if (rv == ERR_NOT_FOUND) command->unseen_up_to = meta.number;
     if (rv == 0) rv = event_reader_get(computer->reader, number, &event, NULL);
     if (rv == 0) {
-        refusal = is_same(&event, command) ? CHAT_ACCEPTED : CHAT_ID_USED;
+        rejection = is_same(&event, command) ? CHAT_ACCEPTED : CHAT_ID_USED;
     } else if (computer->dir.format < 2 && !command_is_plain(command)) {
-        refusal = CHAT_NOT_YET;
+        rejection = CHAT_NOT_YET;
     } else if (command->about > meta.number ||
                (command->about != 0 &&
-                about_check(computer->reader, command, false, &taken->digest, &refusal) != 0)) {
+                about_check(computer->reader, command, false, &taken->digest, &rejection) != 0)) {
         rv = ERR_BUSY;
     }
     event_reader_end(computer->reader);
-    *answer = (struct answer){.kind = ANSWER_ACCEPTED, .number = number};
-    if (refusal == CHAT_ACCEPTED) return rv;
-    *answer = (struct answer){.kind = ANSWER_REFUSED, .refusal = refusal};
+    *response = (struct command_response){.kind = RESPONSE_ACCEPTED, .number = number};
+    if (rejection == CHAT_ACCEPTED) return rv;
+    *response = (struct command_response){.kind = RESPONSE_REJECTED, .rejection = rejection};
     return 0;
 }
 
@@ -72,8 +73,8 @@ static void send_command(void *argument)
         node_send(taken->computer->node, &taken->request);
         return;
     }
-    struct answer answer = forward_not_taken(&taken->request.command, CHAT_NO_LEADER);
-    taken->request.on_answer(&taken->request, &answer);
+    struct command_response response = forward_not_taken(&taken->request.command, CHAT_NO_LEADER);
+    taken->request.on_response(&taken->request, &response);
 }
 
 static void look(void *argument);
@@ -92,60 +93,60 @@ static void look(void *argument)
     struct taken *taken = argument;
     struct computer *computer = taken->computer;
     struct simulation *simulation = computer->simulation;
-    struct answer answer;
-    int rv = search(taken, &answer);
+    struct command_response response;
+    int rv = search(taken, &response);
     if (rv == ERR_BUSY && look_again(taken)) return;
-    if (rv == ERR_BUSY) answer = (struct answer){.kind = ANSWER_UNKNOWN};
+    if (rv == ERR_BUSY) response = (struct command_response){.kind = RESPONSE_UNKNOWN};
     if (rv != ERR_NOT_FOUND) {
-        simulation->found += answer.kind == ANSWER_ACCEPTED;
-        deliver(taken, &answer);
+        simulation->found += response.kind == RESPONSE_ACCEPTED;
+        deliver(taken, &response);
         return;
     }
     process_call(&computer->process, draw(&simulation->schedule, simulation->lookup_ms + 1),
                  send_command, taken);
 }
 
-static void on_answer(struct command_request *request, const struct answer *answer)
+static void on_response(struct command_request *request, const struct command_response *response)
 {
     struct taken *taken = (struct taken *)request;
     struct computer *computer = taken->computer;
-    struct answer given = *answer;
-    if (given.kind == ANSWER_SEARCH_AGAIN && look_again(taken)) {
+    struct command_response given = *response;
+    if (given.kind == RESPONSE_SEARCH_AGAIN && look_again(taken)) {
         computer->simulation->searched_again++;
         request->command.retried = true;
         return;
     }
-    if (given.kind == ANSWER_SEARCH_AGAIN) given.kind = ANSWER_UNKNOWN;
+    if (given.kind == RESPONSE_SEARCH_AGAIN) given.kind = RESPONSE_UNKNOWN;
     if (!computer->is_in_entry) {
         deliver(taken, &given);
         return;
     }
-    taken->answer = given;
+    taken->response = given;
     taken->next = NULL;
     *computer->answered_last = taken;
     computer->answered_last = &taken->next;
 }
 
-void computer_take(struct computer *computer, const struct send_message *command, uint64_t attempt)
+void computer_take(struct computer *computer, const struct command *command, uint64_t attempt)
 {
     struct taken *taken = mem_new(sizeof *taken + command_texts_len(command));
     taken->computer = computer;
     taken->attempt = attempt;
     taken->deadline_ms = clock_ms() + FORWARD_DEADLINE_MS;
-    taken->request.on_answer = on_answer;
+    taken->request.on_response = on_response;
     command_copy(&taken->request.command, command, taken->bytes);
     look(taken);
 }
 
 void computer_answer(struct computer *computer)
 {
-    struct taken *answered = computer->answered;
+    struct taken *responded = computer->responded;
     computer->is_in_entry = false;
-    computer->answered = NULL;
-    computer->answered_last = &computer->answered;
-    while (answered != NULL) {
-        struct taken *next = answered->next;
-        deliver(answered, &answered->answer);
-        answered = next;
+    computer->responded = NULL;
+    computer->answered_last = &computer->responded;
+    while (responded != NULL) {
+        struct taken *next = responded->next;
+        deliver(responded, &responded->response);
+        responded = next;
     }
 }

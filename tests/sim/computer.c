@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "cluster/beat.h"
 #include "cluster/formats.h"
-#include "cluster/propose.h"
+#include "cluster/gossip/heartbeat.h"
+#include "cluster/replicate/propose.h"
 #include "loop.h"
 #include "simulation.h"
 #include "users.h"
@@ -133,9 +133,9 @@ static void on_cluster_event(void *owner, const struct cluster_event *event)
     if (event->kind == CLUSTER_CATCHING_UP) simulation->gaps++;
 }
 
-static void on_fatal(void *owner, int exit_code, const char *sentence)
+static void on_fatal(void *owner, int exit_code, const char *error_message)
 {
-    process_exit(exit_code, sentence);
+    process_exit(exit_code, error_message);
 }
 
 static void stop(void *argument);
@@ -205,8 +205,8 @@ static void open_store(struct computer *computer, struct event_meta *meta)
     bool is_new = state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING || state == DATA_DIR_JOINING;
     if (!is_new) must(event_store_bind(computer->store, computer->dir.cluster, &errmsg), &errmsg);
     chat_init(&computer->chat, &limits);
-    duplicates_close(&computer->chat.window);
-    duplicates_init(&computer->chat.window, computer->simulation->window);
+    dedup_close(&computer->chat.window);
+    dedup_init(&computer->chat.window, computer->simulation->window);
     must(event_store_restore(computer->store, &computer->chat, &errmsg), &errmsg);
     must(event_reader_open(&computer->reader, computer->store, &errmsg), &errmsg);
     event_store_meta(computer->store, meta);
@@ -243,7 +243,7 @@ static void start(void *argument)
     raft_disk_attach(&computer->disk, &computer->process);
     must(data_dir_open(&computer->dir, computer->path, computer->name, &errmsg), &errmsg);
     open_store(computer, &meta);
-    computer->reads = reads_new();
+    computer->markers = markers_new();
     if (computer->joins) write_join_line(computer);
     const char *line = computer->peers[0] == '\0' ? simulation->peers : computer->peers;
     if (peers_parse(peers, &peers_count, slice_from(line), &errmsg) != 0)
@@ -260,7 +260,7 @@ static void start(void *argument)
         .chat = &computer->chat,
         .dir = &computer->dir,
         .store = computer->store,
-        .reads = computer->reads,
+        .markers = computer->markers,
         .meta = meta,
         .name = computer->name,
         .cluster_name = "simulated",
@@ -336,11 +336,11 @@ static void check_exit(const struct computer *computer)
              computer->exit_code, computer->last_words);
 }
 
-static void on_ended(struct process *process, int exit_code, const char *sentence)
+static void on_ended(struct process *process, int exit_code, const char *error_message)
 {
     struct computer *computer = computer_of(process);
     computer->exit_code = exit_code;
-    snprintf(computer->last_words, sizeof computer->last_words, "%s", sentence);
+    snprintf(computer->last_words, sizeof computer->last_words, "%s", error_message);
     computer->simulation->exits++;
     check_exit(computer);
     clean_up(computer, false, false);
@@ -375,9 +375,9 @@ bool computer_start(struct computer *computer)
     if (computer->process.is_running) return true;
     trace(computer->process.schedule, "---- start %s", computer->name);
     computer->is_in_entry = computer->is_removed = computer->is_stopping = false;
-    computer->answered = NULL;
+    computer->responded = NULL;
     computer->committed = 0;
-    computer->answered_last = &computer->answered;
+    computer->answered_last = &computer->responded;
     computer->dir.lock_fd = -1;
     process_begin(&computer->process);
     return process_run(&computer->process, start, computer);
@@ -454,23 +454,24 @@ void computer_fill_disk(struct computer *computer, bool is_full)
 
 /* Release 0.1.0 knows one data format, and its beats are shorter. */
 WRAP(uint32_t, formats_common, const struct change_view *members, uint64_t self,
-     const struct witness *witness, const char **oldest);
+     const struct peer_progress *progress, const char **oldest);
 uint32_t __wrap_formats_common(const struct change_view *members, uint64_t self,
-                               const struct witness *witness, const char **oldest)
+                               const struct peer_progress *progress, const char **oldest)
 {
     const struct computer *computer = (const struct computer *)process_now();
-    uint32_t common = __real_formats_common(members, self, witness, oldest);
+    uint32_t common = __real_formats_common(members, self, progress, oldest);
     return computer != NULL && computer->is_old ? 1 : common;
 }
 
-WRAP(void, beat_encode, struct buf *out, const struct beat *mine, const struct neighbour *to,
-     const struct progress_mark *reached, uint64_t now_ns);
-void __wrap_beat_encode(struct buf *out, const struct beat *mine, const struct neighbour *to,
-                        const struct progress_mark *reached, uint64_t now_ns)
+WRAP(void, heartbeat_encode, struct buf *out, const struct heartbeat *mine,
+     const struct neighbour *to, const struct progress_mark *reached, uint64_t now_ns);
+void __wrap_heartbeat_encode(struct buf *out, const struct heartbeat *mine,
+                             const struct neighbour *to, const struct progress_mark *reached,
+                             uint64_t now_ns)
 {
     const struct computer *computer = (const struct computer *)process_now();
     size_t rest = 51 + 8 * (size_t)mine->hears_count;
-    __real_beat_encode(out, mine, to, reached, now_ns);
+    __real_heartbeat_encode(out, mine, to, reached, now_ns);
     if (computer->is_old) buf_truncate(out, out->len - rest);
 }
 
@@ -479,14 +480,14 @@ WRAP(void, propose_pump, struct propose *propose, uint64_t now_ms, int64_t wall_
 void __wrap_propose_pump(struct propose *propose, uint64_t now_ms, int64_t wall_ms)
 {
     struct computer *computer = (struct computer *)process_now();
-    struct duplicates *window = &computer->chat.window, kept = *window;
+    struct dedup *window = &computer->chat.window, kept = *window;
     if (!computer->simulation->is_blind) {
         __real_propose_pump(propose, now_ms, wall_ms);
         return;
     }
-    duplicates_init(window, 1);
+    dedup_init(window, 1);
     __real_propose_pump(propose, now_ms, wall_ms);
-    duplicates_close(window);
+    dedup_close(window);
     *window = kept;
 }
 

@@ -54,7 +54,7 @@ struct computer {
     struct chat chat;
     struct event_store *store;
     struct event_reader *reader;
-    struct reads *reads;
+    struct read_markers *markers;
     struct node *node;
     struct shared **unstored; /* events that are not in the store yet */
     size_t unstored_count, unstored_size;
@@ -62,7 +62,7 @@ struct computer {
     uint64_t marked;    /* node_raft_durable that the store has */
     uint64_t committed; /* raft's commit index */
     bool is_storing, is_in_entry, is_removed, is_stopping;
-    struct taken *answered, **answered_last; /* in this entry */
+    struct taken *responded, **answered_last; /* in this entry */
 };
 
 void computer_init(struct computer *computer, struct simulation *simulation, unsigned place);
@@ -94,6 +94,6 @@ bool computer_status(struct computer *computer, struct cluster_status *status);
 
 /* Sends a command to the node. The answer goes to users_answered with `attempt`. Copies the
  * texts. */
-void computer_take(struct computer *computer, const struct send_message *command, uint64_t attempt);
+void computer_take(struct computer *computer, const struct command *command, uint64_t attempt);
 /* The node has applied an entry: sends the answers that waited for its events. */
 void computer_answer(struct computer *computer);

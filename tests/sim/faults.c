@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
+#include "cluster/health/quorum.h"
 #include "cluster/node_state.h"
-#include "cluster/outlook.h"
 #include "faulty_io.h"
 #include "operator.h"
 
@@ -132,8 +132,9 @@ static bool is_remembered(const struct simulation *simulation, const struct comp
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *other = &simulation->computers[i];
         if (other == victim || !other->process.is_running) continue;
-        const struct witness *witness = &other->node->history.witness;
-        if (witness_of(witness, victim->node->id).reached.stored < node_raft_durable(victim->node))
+        const struct peer_progress *progress = &other->node->history.progress;
+        if (peer_progress_of(progress, victim->node->id).reached.stored <
+            node_raft_durable(victim->node))
             return false;
     }
     return true;
@@ -144,7 +145,7 @@ static void put_back(struct simulation *simulation, struct computer *victim)
     if (!may_be_odd(simulation) || !victim->process.is_running) return;
     bool is_image = draw_chance(&simulation->schedule, 50);
     computer_save(victim, is_image);
-    /* The others' memory on disk is up to 10 s old (cluster/node_old_copy.c). */
+    /* The others' memory on disk is up to 10 s old (cluster/members/node_rollback.c). */
     bool is_alone = draw_chance(&simulation->schedule, 50);
     uint64_t age_ms = is_alone ? 22 * 1000 : 100;
     simulation_run(simulation, draw_between(&simulation->schedule, age_ms, age_ms + 5000));
@@ -296,7 +297,7 @@ static const struct computer *find_optimist(struct simulation *simulation, size_
         struct computer *computer = &simulation->computers[(first + i) % simulation->count];
         struct cluster_status status;
         if (computer->process.is_paused || !computer_status(computer, &status)) continue;
-        *may_fail = outlook_of(&status).may_fail;
+        *may_fail = quorum_of(&status).may_fail;
         if (*may_fail > 0) return computer;
     }
     return NULL;
@@ -307,9 +308,9 @@ void faults_try_outlook(struct simulation *simulation)
     size_t may_fail;
     if (simulation->is_rough || simulation->is_upgraded || simulation->complaint[0] != '\0') return;
     simulation_run(simulation, NOTICED_MS);
-    const struct computer *witness = find_optimist(simulation, &may_fail);
-    if (witness == NULL) return;
-    trace(&simulation->schedule, "---- %s says that any %zu may fail", witness->name, may_fail);
+    const struct computer *progress = find_optimist(simulation, &may_fail);
+    if (progress == NULL) return;
+    trace(&simulation->schedule, "---- %s says that any %zu may fail", progress->name, may_fail);
     simulation->outlooks++;
     kill_some(simulation, (unsigned)may_fail, false);
     uint64_t until_ms = simulation->schedule.now_ms + GOES_ON_MS;
@@ -318,7 +319,7 @@ void faults_try_outlook(struct simulation *simulation)
         simulation_run(simulation, 100);
     if (somebody_is_ready(simulation)) return;
     snprintf(simulation->complaint, sizeof simulation->complaint,
-             "%s said that any %zu may fail, but now nobody leads", witness->name, may_fail);
+             "%s said that any %zu may fail, but now nobody leads", progress->name, may_fail);
 }
 
 void faults_repair(struct simulation *simulation)

@@ -40,7 +40,7 @@ static struct addrinfo *address_new(const char *host, const char *port)
 int __wrap_getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
                        struct addrinfo **found);
 
-/* cluster/transport.c wants numeric addresses only. */
+/* cluster/net/transport.c wants numeric addresses only. */
 int __wrap_getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
                        struct addrinfo **found)
 {

@@ -7,7 +7,7 @@
 #include "sockets.h"
 
 enum {
-    TIMEOUT_MS = 5000, /* TCP_USER_TIMEOUT, as cluster/transport.c sets it */
+    TIMEOUT_MS = 5000, /* TCP_USER_TIMEOUT, as cluster/net/transport.c sets it */
     RESEND_MS = 200,
     SOCKETS_OLD = 64 /* new ones until old ones are freed */
 };

@@ -174,62 +174,63 @@ void nodes_agree(void)
 
 /* ---- messages ---- */
 
-static void on_answer(struct command_request *request, const struct answer *answer)
+static void on_response(struct command_request *request, const struct command_response *response)
 {
     struct message *message = (struct message *)request;
-    message->is_answered = true;
-    message->answer = *answer;
+    message->has_response = true;
+    message->response = *response;
 }
 
 void message_init(struct message *message, const char *text)
 {
-    *message = (struct message){.request = {.on_answer = on_answer}};
-    message->request.command = (struct send_message){
+    *message = (struct message){.request = {.on_response = on_response}};
+    message->request.command = (struct command){
         .room = slice_of("tea"), .sender = slice_of("Ann"), .text = slice_from(text)};
     crypto_random(&message->request.command.id, sizeof message->request.command.id);
 }
 
 void message_send(struct message *message, unsigned place)
 {
-    message->is_answered = false;
+    message->has_response = false;
     nodes_send(&cluster.computers[place], &message->request);
-    WAIT_FOR(message->is_answered);
+    WAIT_FOR(message->has_response);
 }
 
 /* Nobody took the message, or the result is unknown: the leader may have been lost. */
-static bool passes(const struct answer *answer)
+static bool passes(const struct command_response *response)
 {
-    bool is_refused = answer->kind == ANSWER_REFUSED && answer->refusal == CHAT_NO_LEADER;
-    return is_refused || answer->kind == ANSWER_UNKNOWN || answer->kind == ANSWER_SEARCH_AGAIN;
+    bool is_rejected = response->kind == RESPONSE_REJECTED && response->rejection == CHAT_NO_LEADER;
+    return is_rejected || response->kind == RESPONSE_UNKNOWN ||
+           response->kind == RESPONSE_SEARCH_AGAIN;
 }
 
 void message_settle(struct message *message, unsigned place)
 {
     uint64_t until_ms = cluster.schedule.now_ms + PATIENCE_MS;
-    WAIT_FOR(message->is_answered);
-    while (passes(&message->answer) && cluster.schedule.now_ms < until_ms) {
-        if (message->answer.kind != ANSWER_REFUSED) message->request.command.retried = true;
+    WAIT_FOR(message->has_response);
+    while (passes(&message->response) && cluster.schedule.now_ms < until_ms) {
+        if (message->response.kind != RESPONSE_REJECTED) message->request.command.retried = true;
         message_send(message, place);
     }
 }
 
-struct answer nodes_write(unsigned place, const char *text)
+struct command_response nodes_write(unsigned place, const char *text)
 {
     struct message message;
     message_init(&message, text);
     message_send(&message, place);
     message_settle(&message, place);
-    return message.answer;
+    return message.response;
 }
 
 uint64_t nodes_write_many(unsigned place, unsigned count, const char *text)
 {
-    struct answer answer = {.number = 0};
+    struct command_response response = {.number = 0};
     for (; count > 0; count--) {
-        answer = nodes_write(place, text);
-        assert_int_equal(answer.kind, ANSWER_ACCEPTED);
+        response = nodes_write(place, text);
+        assert_int_equal(response.kind, RESPONSE_ACCEPTED);
     }
-    return answer.number;
+    return response.number;
 }
 
 /* ---- calls to a node ---- */
@@ -317,10 +318,10 @@ static void add_event(struct event_store *store, struct chat *chat)
 {
     struct event event;
     struct errmsg errmsg;
-    struct send_message command = {.room = slice_of("tea"),
-                                   .sender = slice_of("Ann"),
-                                   .text = slice_of("long ago"),
-                                   .unseen_up_to = chat->number};
+    struct command command = {.room = slice_of("tea"),
+                              .sender = slice_of("Ann"),
+                              .text = slice_of("long ago"),
+                              .unseen_up_to = chat->number};
     memcpy(command.id.bytes, &chat->number, sizeof chat->number);
     assert_int_equal(chat_apply(chat, &command, 0, &event), CHAT_APPLIED);
     struct shared *bytes = event_encode(&event);

@@ -58,8 +58,8 @@ void nodes_agree(void);
 
 struct message {                    /* that somebody writes */
     struct command_request request; /* first */
-    struct answer answer;
-    bool is_answered;
+    struct command_response response;
+    bool has_response;
 };
 
 void message_init(struct message *message, const char *text);
@@ -68,7 +68,7 @@ void message_send(struct message *message, unsigned place);
 /* It was sent to that node: repeats it until the answer is final. */
 void message_settle(struct message *message, unsigned place);
 /* Writes another message there. */
-struct answer nodes_write(unsigned place, const char *text);
+struct command_response nodes_write(unsigned place, const char *text);
 /* Writes messages one after another, which must be accepted. Returns the number of the last one. */
 uint64_t nodes_write_many(unsigned place, unsigned count, const char *text);
 

@@ -10,13 +10,13 @@ enum { STEP_MS = 100, PATIENCE_MS = 10 * 1000, JOIN_MS = 1500 };
 
 /* ---- requests ---- */
 
-static void on_changed(struct change_request *request, const struct change_answer *answer)
+static void on_changed(struct change_request *request, const struct change_response *response)
 {
     struct operator_request *asked = (struct operator_request *)request;
     struct simulation *simulation = asked->simulation;
     trace(&simulation->schedule, "operator: %s: %s %s", request->name,
-          answer->result == CHANGE_DONE ? "done" : answer->word, answer->sentence);
-    if (answer->result == CHANGE_DONE) simulation->changes++;
+          response->result == CHANGE_DONE ? "done" : response->error_code, response->error_message);
+    if (response->result == CHANGE_DONE) simulation->changes++;
 }
 
 static void ask(void *argument)

@@ -104,9 +104,9 @@ void *outside_copy(const void *at, size_t size)
 /* As at the end of a process without memory, which aborts. */
 void mem_exhausted(size_t size)
 {
-    char sentence[64];
-    snprintf(sentence, sizeof sentence, "out of memory: %zu bytes", size);
-    process_exit(OUT_OF_MEMORY, sentence);
+    char error_message[64];
+    snprintf(error_message, sizeof error_message, "out of memory: %zu bytes", size);
+    process_exit(OUT_OF_MEMORY, error_message);
 }
 
 void *mem_new(size_t size)
@@ -325,20 +325,20 @@ bool process_run(struct process *process, void (*what)(void *argument), void *ar
     faulty_disarm();
     running = NULL;
     trace(process->schedule, "%s exits %d: %s", process->name, process->exit_code,
-          process->sentence);
-    process->on_exit(process, process->exit_code, process->sentence);
+          process->error_message);
+    process->on_exit(process, process->exit_code, process->error_message);
     return false;
 }
 
-void process_exit(int exit_code, const char *sentence)
+void process_exit(int exit_code, const char *error_message)
 {
     struct process *process = running;
     if (process == NULL) {
-        fprintf(stderr, "the simulation ends: %s\n", sentence);
+        fprintf(stderr, "the simulation ends: %s\n", error_message);
         abort();
     }
     process->exit_code = exit_code;
-    snprintf(process->sentence, sizeof process->sentence, "%s", sentence);
+    snprintf(process->error_message, sizeof process->error_message, "%s", error_message);
     longjmp(process->exit, 1);
 }
 

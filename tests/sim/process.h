@@ -37,14 +37,14 @@ struct process {
     /* Called at the end of each turn of its loop. */
     void (*on_turn)(struct process *process);
     /* Called after process_exit, outside of the process. Must call process_end. */
-    void (*on_exit)(struct process *process, int exit_code, const char *sentence);
+    void (*on_exit)(struct process *process, int exit_code, const char *error_message);
     uv_loop_t loop;
     struct raft_disk *disk; /* of its computer */
     jmp_buf exit;
     uint64_t allocations_left; /* until one fails, which ends the process; 0: none does */
     bool has_faulty_files;     /* faulty_io.h counts its calls */
     int exit_code;
-    char sentence[1024];
+    char error_message[1024];
 };
 
 struct process_event { /* first member of its maker's struct, which on_due frees */
@@ -72,7 +72,7 @@ uint64_t process_time(const struct schedule *schedule);
  * exited. */
 bool process_run(struct process *process, void (*what)(void *argument), void *argument);
 /* Ends the process that is running. */
-_Noreturn void process_exit(int exit_code, const char *sentence);
+_Noreturn void process_exit(int exit_code, const char *error_message);
 /* The process that is running; NULL outside. */
 struct process *process_now(void);
 /* Code of the simulation that a process calls runs between these two. */

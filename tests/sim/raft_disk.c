@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "cluster/scan.h"
+#include "cluster/raft/log_check.h"
 #include "loop.h"
 
 static struct raft_disk *disk_of(struct raft_io *io)
@@ -99,7 +99,7 @@ static void call_back(const struct disk_work *work, int status)
         get->cb(get, status == 0 ? disk_log_read_snapshot(&work->disk->log) : NULL, status);
 }
 
-static void answer(struct disk_work *work, int status)
+static void respond(struct disk_work *work, int status)
 {
     struct disk_work done = *work;
     free_work(work); /* before raft may end the process */
@@ -135,7 +135,7 @@ static void on_worked(void *argument)
         DL_DELETE(disk->works, work);
         do_work(work);
         if (work->kind == WORK_TRUNCATE) report_cut(work, true);
-        answer(work, 0);
+        respond(work, 0);
     }
     disk->working = 0;
     start_work(disk);
@@ -175,7 +175,7 @@ static void on_read(void *expected)
         fail(work);
     }
     DL_DELETE(disk->reads, work);
-    answer(work, 0);
+    respond(work, 0);
 }
 
 static struct disk_work *work_new(struct raft_disk *disk, enum work_kind kind)
@@ -493,7 +493,7 @@ static void cancel(struct disk_work **works)
     while (*works != NULL) {
         struct disk_work *work = *works;
         DL_DELETE(*works, work);
-        answer(work, RAFT_CANCELED);
+        respond(work, RAFT_CANCELED);
     }
 }
 
@@ -563,11 +563,11 @@ void raft_uv_set_auto_recovery(struct raft_io *io, bool flag)
 {
 }
 
-/* ---- cluster/scan.h, for a log that is not in files ---- */
+/* ---- cluster/raft/log_check.h, for a log that is not in files ---- */
 
-int __wrap_scan_forget_beginning(const char *raft_dir, struct errmsg *errmsg);
+int __wrap_log_check_forget_beginning(const char *raft_dir, struct errmsg *errmsg);
 
-int __wrap_scan_forget_beginning(const char *raft_dir, struct errmsg *errmsg)
+int __wrap_log_check_forget_beginning(const char *raft_dir, struct errmsg *errmsg)
 {
     struct raft_disk *disk = process_now()->disk;
     if (disk->log.snapshot.index > 0 || disk->log.count > 1) return 0;

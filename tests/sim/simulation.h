@@ -2,7 +2,7 @@
  * checks what they saw. */
 #pragma once
 #include "computer.h"
-#include "mistakes.h"
+#include "mutations.h"
 
 enum { HEARTBEAT_MS = 100, ELECTION_MS = 1000, ROOMS = 2, RATE_MS = 4000 };
 

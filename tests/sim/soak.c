@@ -21,7 +21,7 @@ struct settings {
 };
 
 struct totals {
-    uint64_t seeds, failed, commands, acknowledged, unknown, present, refused, mounts, views;
+    uint64_t seeds, failed, commands, acknowledged, unknown, present, rejected, mounts, views;
     uint64_t virtual_ms, events, elections, kills, exits, gaps, searched_again, found, changes;
     uint64_t rejoined, outlooks, backups, restored, faults, kinds[FAULTS], level_ms, level_max_ms,
         proof_ms, proof_max_ms;
@@ -72,7 +72,7 @@ static void add(struct totals *totals, const struct run_result *result)
     totals->acknowledged += report->acknowledged;
     totals->unknown += report->unknown;
     totals->present += report->unknown_present;
-    totals->refused += report->refused;
+    totals->rejected += report->rejected;
     totals->mounts += report->mounts;
     totals->views += report->views;
     totals->virtual_ms += counts->schedule.now_ms;
@@ -106,7 +106,7 @@ static void report(const struct totals *t, double seconds)
            t->seeds, t->failed, seconds, 60 * seeds / seconds, (double)t->virtual_ms / 3600e3);
     printf("commands %" PRIu64 ": %" PRIu64 " acknowledged, %" PRIu64 " unknown (%" PRIu64
            " of them in the log), %" PRIu64 " refused\n",
-           t->commands, t->acknowledged, t->unknown, t->present, t->refused);
+           t->commands, t->acknowledged, t->unknown, t->present, t->rejected);
     printf("pages: %" PRIu64 " mounts, %" PRIu64 " messages shown\n", t->mounts, t->views);
     printf("faults %" PRIu64 ":", t->faults);
     for (int i = 0; i < FAULTS; i++)

@@ -194,7 +194,7 @@ static void whose_messages_the_cluster_has_replaced_is_refused_until_it_rejoins(
 static bool takes(struct node *node, enum raft_message_type type, uint64_t waited_ms)
 {
     const struct raft_message message = {.type = type, .server_id = 7};
-    beats_find(&node->beats, 7)->first_raft_ms = clock_ms() - waited_ms;
+    heartbeats_find(&node->heartbeats, 7)->first_raft_ms = clock_ms() - waited_ms;
     return node_may_receive(node, &message);
 }
 
@@ -202,13 +202,13 @@ static bool takes(struct node *node, enum raft_message_type type, uint64_t waite
 static void a_vote_waits_for_the_first_beat_longer_than_entries_do(void **state)
 {
     struct node *node = mem_new(sizeof *node); /* zeros */
-    beats_add(&node->beats, 7, "tea-7", "127.0.0.1:7", clock_ms());
+    heartbeats_add(&node->heartbeats, 7, "tea-7", "127.0.0.1:7", clock_ms());
     assert_false(takes(node, RAFT_APPEND_ENTRIES, 0));
-    assert_true(takes(node, RAFT_APPEND_ENTRIES, BEAT_AWAY_MS));
+    assert_true(takes(node, RAFT_APPEND_ENTRIES, HEARTBEAT_AWAY_MS));
     assert_false(takes(node, RAFT_REQUEST_VOTE, 2 * LINK_DEADLINE_MS));
     assert_false(takes(node, RAFT_REQUEST_VOTE_RESULT, 2 * LINK_DEADLINE_MS));
     assert_true(takes(node, RAFT_REQUEST_VOTE, 4 * LINK_DEADLINE_MS));
-    beats_find(&node->beats, 7)->is_known = true;
+    heartbeats_find(&node->heartbeats, 7)->is_known = true;
     assert_true(takes(node, RAFT_REQUEST_VOTE, 0));
     mem_free(node);
 }

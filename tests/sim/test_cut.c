@@ -13,8 +13,8 @@
 #include <uv.h>
 
 #include "base/mem.h"
-#include "cluster/guard.h"
-#include "cluster/null_transport.h"
+#include "cluster/raft/guard.h"
+#include "cluster/raft/null_transport.h"
 #include "promise.h"
 #include "scratch.h"
 

@@ -118,7 +118,7 @@ static void a_message_at_once_does_not_keep_the_oldest_format(void **state)
     message_init(&message, "at once");
     message_send(&message, 0);
     message_settle(&message, 0);
-    assert_int_equal(message.answer.number, 1);
+    assert_int_equal(message.response.number, 1);
     WAIT_FOR(all_use_the_newest_format());
 }
 
@@ -136,7 +136,7 @@ static void a_founder_that_is_heard_late_does_not_keep_it_either(void **state)
     simulation_run(&cluster, 3000);
     simulation_isolate(&cluster, 2, false);
     message_settle(&message, 0);
-    assert_int_equal(message.answer.number, 1);
+    assert_int_equal(message.response.number, 1);
     WAIT_FOR(all_use_the_newest_format());
 }
 
@@ -175,8 +175,8 @@ static void nobody_was_away_before_the_cluster_formed(void **state)
     nodes_start(0);
     struct node *first = cluster.computers[0].node;
     first->started_ms -= 60000;
-    for (unsigned i = 0; i < first->beats.count; i++)
-        first->beats.neighbours[i].heard_ms -= 60000;
+    for (unsigned i = 0; i < first->heartbeats.count; i++)
+        first->heartbeats.neighbours[i].heard_ms -= 60000;
     nodes_start(1);
     nodes_start(2);
     WAIT_FOR(nodes_are_ready());

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/wire.h"
+#include "cluster/net/wire.h"
 #include "nodes.h"
 
 enum { PATIENCE_MS = 60000, ANYBODY = COMPUTERS_MAX };
@@ -47,15 +47,15 @@ static void prove(unsigned place)
 
 struct change {
     struct change_request request;
-    struct change_answer answer;
-    bool is_answered;
+    struct change_response response;
+    bool has_response;
 };
 
-static void on_changed(struct change_request *request, const struct change_answer *answer)
+static void on_changed(struct change_request *request, const struct change_response *response)
 {
     struct change *change = (struct change *)request;
-    change->is_answered = true;
-    change->answer = *answer;
+    change->has_response = true;
+    change->response = *response;
 }
 
 /* Asks a node for a change of the member `about`. */
@@ -72,18 +72,19 @@ static void ask(unsigned at, struct change *change, enum change_kind kind, unsig
 
 /* As `livetea members` does, repeats the request while the answer is another one. */
 static void expect(unsigned at, enum change_kind kind, unsigned about, enum change_result result,
-                   const char *word)
+                   const char *error_code)
 {
     static struct change change; /* may outlive a test that fails */
     uint64_t end_ms = cluster.schedule.now_ms + PATIENCE_MS;
-    const struct change_answer *answer = &change.answer;
+    const struct change_response *response = &change.response;
     do {
-        if (cluster.schedule.now_ms > end_ms) fail_msg("%s: %s", answer->word, answer->sentence);
+        if (cluster.schedule.now_ms > end_ms)
+            fail_msg("%s: %s", response->error_code, response->error_message);
         simulation_run(&cluster, 1);
         ask(at, &change, kind, about);
-        WAIT_FOR(change.is_answered);
-    } while (answer->result != result ||
-             (result != CHANGE_DONE && strcmp(answer->word, word) != 0));
+        WAIT_FOR(change.has_response);
+    } while (response->result != result ||
+             (result != CHANGE_DONE && strcmp(response->error_code, error_code) != 0));
 }
 
 static void until_done(unsigned at, enum change_kind kind, unsigned about)
@@ -91,9 +92,9 @@ static void until_done(unsigned at, enum change_kind kind, unsigned about)
     expect(at, kind, about, CHANGE_DONE, "");
 }
 
-static void refuses(unsigned at, enum change_kind kind, unsigned about, const char *word)
+static void refuses(unsigned at, enum change_kind kind, unsigned about, const char *error_code)
 {
-    expect(at, kind, about, CHANGE_REFUSED, word);
+    expect(at, kind, about, CHANGE_REJECTED, error_code);
 }
 
 static unsigned join(unsigned at, const char *name)
@@ -152,11 +153,11 @@ static void an_add_waits_for_its_node(void **state)
     unsigned place = nodes_add("tea-2");
     ask(0, &change, CHANGE_ADD, place);
     prove(0);
-    assert_false(change.is_answered);
+    assert_false(change.has_response);
     nodes_start(place);
     cluster.computers[place].node->started_ms -= 60000; /* it has asked for a while */
-    WAIT_FOR(change.is_answered);
-    assert_int_equal(change.answer.result, CHANGE_DONE);
+    WAIT_FOR(change.has_response);
+    assert_int_equal(change.response.result, CHANGE_DONE);
     nodes_agree();
     assert_int_equal(cluster.computers[place].told[CLUSTER_AWAY], 0);
 }
@@ -201,8 +202,9 @@ static void who_cannot_read_the_data_format_gets_no_vote(void **state)
 
 static bool is_known_to_be_full(const char *name)
 {
-    const struct neighbour *one = beats_named(&cluster.computers[leader()].node->beats, name);
-    return one != NULL && (one->last.flags & BEAT_DISK_FULL) != 0;
+    const struct neighbour *one =
+        heartbeats_named(&cluster.computers[leader()].node->heartbeats, name);
+    return one != NULL && (one->last.flags & HEARTBEAT_DISK_FULL) != 0;
 }
 
 /* It would be one of two voters, and take no entries. */
@@ -232,7 +234,7 @@ static void a_stand_by_applies_and_has_no_vote(void **state)
     /* One of two voters and the stand-by are not a majority. */
     message_init(&message, "anybody?");
     message_send(&message, standby);
-    assert_int_not_equal(message.answer.kind, ANSWER_ACCEPTED);
+    assert_int_not_equal(message.response.kind, RESPONSE_ACCEPTED);
     assert_false(nodes_status(standby).is_leader);
 }
 
@@ -363,9 +365,9 @@ static void a_second_change_is_refused_while_one_runs(void **state)
     ask(led, &first, CHANGE_REMOVE, other);
     WAIT_FOR(nodes_status(led).is_changing);
     ask(led, &second, CHANGE_REMOVE, 3 - led - other);
-    WAIT_FOR(first.is_answered && second.is_answered);
-    assert_string_equal(second.answer.word, "change_running");
-    assert_int_equal(first.answer.result, CHANGE_DONE);
+    WAIT_FOR(first.has_response && second.has_response);
+    assert_string_equal(second.response.error_code, "change_running");
+    assert_int_equal(first.response.result, CHANGE_DONE);
     assert_int_equal(nodes_status(led).members_count, 2);
 }
 
@@ -384,9 +386,9 @@ static void the_log_pauses_while_a_change_is_on_its_way(void **state)
     simulation_run(&cluster, ELECTION_MS / 4);
     assert_int_equal(nodes_status(led).last_index, last);
     simulation_isolate(&cluster, led, false);
-    WAIT_FOR(change.is_answered && message.is_answered);
-    assert_int_equal(change.answer.result, CHANGE_DONE);
-    assert_int_equal(message.answer.kind, ANSWER_ACCEPTED);
+    WAIT_FOR(change.has_response && message.has_response);
+    assert_int_equal(change.response.result, CHANGE_DONE);
+    assert_int_equal(message.response.kind, RESPONSE_ACCEPTED);
 }
 
 /* ---- changes that get stuck half-way ---- */
@@ -430,8 +432,8 @@ static void an_add_that_is_not_committed_is_not_done(void **state)
     begin_with_half_an_add(&cluster.computers[fresh]);
     ask(leader(), &again, CHANGE_ADD, fresh);
     assert_int_not_equal(nodes_raft(leader())->configuration_uncommitted_index, 0);
-    assert_false(again.is_answered);
-    WAIT_FOR(again.is_answered);
+    assert_false(again.has_response);
+    WAIT_FOR(again.has_response);
     until_done(leader(), CHANGE_ADD, fresh);
     assert_int_equal(nodes_status(leader()).members_count, 4);
 }
@@ -450,8 +452,8 @@ static void an_add_that_is_in_the_list_is_not_told_as_refused(void **state)
     ask(led, &add, CHANGE_ADD, fresh);
     WAIT_FOR(nodes_raft(leader())->configuration_uncommitted_index != 0);
     assert_int_equal(node_hand_over(cluster.computers[led].node, heir, NULL), 0);
-    WAIT_FOR(add.is_answered);
-    if (add.answer.result == CHANGE_REFUSED) fail_msg("%s", add.answer.sentence);
+    WAIT_FOR(add.has_response);
+    if (add.response.result == CHANGE_REJECTED) fail_msg("%s", add.response.error_message);
     WAIT_FOR(has_whole_members(4));
 }
 
@@ -463,12 +465,12 @@ static void an_answer_to_the_run_before_is_for_nobody(void **state)
     unsigned at = a_follower(), fresh = nodes_add("tea-4");
     ask(at, &before, CHANGE_ADD, fresh);
     nodes_stop(at);
-    assert_int_equal(before.answer.result, CHANGE_UNKNOWN);
+    assert_int_equal(before.response.result, CHANGE_UNKNOWN);
     nodes_start(at);
     WAIT_FOR(all_see(3));
     ask(at, &now, CHANGE_ADD, nodes_add("tea-6"));
     buf_init(&body, 100);
-    wire_put_u8(&body, CHANGE_REFUSED);
+    wire_put_u8(&body, CHANGE_REJECTED);
     wire_put_text(&body, slice_of("not_asking"));
     wire_put_text(&body, slice_of("tea-4 does not ask to be let in"));
     const struct rpc_frame late = {.peer = now.request.leader,
@@ -477,7 +479,7 @@ static void an_answer_to_the_run_before_is_for_nobody(void **state)
                                    .body = buf_slice(&body)};
     assert_int_equal(node_on_change_reply(cluster.computers[at].node, &late), 0);
     buf_close(&body);
-    assert_false(now.is_answered);
+    assert_false(now.has_response);
 }
 
 static void leadership_goes_where_it_is_asked_to(void **state)

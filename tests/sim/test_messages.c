@@ -1,7 +1,7 @@
 /* Messages that libraft handles wrongly: late ones, repeated ones, and those of release 0.1.0. */
 #include <string.h>
 
-#include "cluster/raft_wire.h"
+#include "cluster/raft/raft_codec.h"
 #include "nodes.h"
 #include "operator.h"
 
@@ -34,12 +34,12 @@ static struct guard *guard_at(unsigned place)
 
 static int (*send_below)(struct raft_io *, struct raft_io_send *, const struct raft_message *,
                          raft_io_send_cb);
-static unsigned answers;
+static unsigned responses;
 
 static int count_answers(struct raft_io *io, struct raft_io_send *request,
                          const struct raft_message *message, raft_io_send_cb on_sent)
 {
-    answers += message->type == RAFT_APPEND_ENTRIES_RESULT;
+    responses += message->type == RAFT_APPEND_ENTRIES_RESULT;
     return send_below(io, request, message, on_sent);
 }
 
@@ -49,10 +49,10 @@ static unsigned answers_to(struct raft_message *message)
     struct guard *guard = guard_at(follower);
     send_below = guard->real.send;
     guard->real.send = count_answers;
-    answers = 0;
+    responses = 0;
     nodes_hear(follower, id_of(leader), message);
     guard->real.send = send_below;
-    return answers;
+    return responses;
 }
 
 static struct raft_message heartbeat(raft_index previous)
@@ -71,7 +71,7 @@ static void a_notice_gets_no_answer(void **state)
 {
     struct raft_message message = heartbeat(last);
     assert_int_equal(answers_to(&message), 1);
-    message.append_entries.version = RAFT_WIRE_NO_ANSWER;
+    message.append_entries.version = RAFT_CODEC_NO_RESPONSE;
     assert_int_equal(answers_to(&message), 0);
 }
 
@@ -237,7 +237,7 @@ static void our_own_heartbeats_lower_no_commit_index(void **state)
 
 /* ---- a follower that refuses what it has acknowledged ---- */
 
-static void refuse(void)
+static void reject(void)
 {
     struct raft_message message = {
         .type = RAFT_APPEND_ENTRIES_RESULT,
@@ -252,7 +252,7 @@ static void a_late_refusal_keeps_nobody_from_catching_up(void **state)
 {
     simulation_isolate(&cluster, follower, true);
     simulation_run(&cluster, 3 * ELECTION_MS); /* the leader counts it as away */
-    refuse();
+    reject();
     simulation_run(&cluster, 3 * HEARTBEAT_MS);
     network_break(&cluster.network, leader, follower); /* what was sent is lost */
     simulation_isolate(&cluster, follower, false);
@@ -272,11 +272,11 @@ static void a_follower_that_lost_entries_is_logged_once_a_minute(void **state)
 {
     raft_time before = 0;
     unsigned lines = 0;
-    refuse(); /* one of them is late */
+    reject(); /* one of them is late */
     simulation_run(&cluster, 3 * ELECTION_MS);
     simulation_isolate(&cluster, follower, true);
     for (unsigned s = 0; s < 100; s++) {
-        refuse();
+        reject();
         assert_true(s >= 2 || logged_at() == 0);
         lines += logged_at() != before;
         before = logged_at();

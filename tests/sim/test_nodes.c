@@ -29,9 +29,9 @@ static void on_barrier(struct barrier_request *request, int status)
 
 static void a_refusal_of_the_leader_comes_back(void **state)
 {
-    struct answer answer = nodes_write(nodes_follower(), " \t ");
-    assert_int_equal(answer.kind, ANSWER_REFUSED);
-    assert_int_equal(answer.refusal, CHAT_TEXT_EMPTY);
+    struct command_response response = nodes_write(nodes_follower(), " \t ");
+    assert_int_equal(response.kind, RESPONSE_REJECTED);
+    assert_int_equal(response.rejection, CHAT_TEXT_EMPTY);
 }
 
 static void behind_a_barrier_everything_accepted_before_is_here(void **state)
@@ -56,10 +56,10 @@ static void a_node_that_forms_lets_nobody_wait_for_ever(void **state)
     message_init(&message, "anybody?");
     nodes_send(&cluster.computers[0], &message.request);
     nodes_ask_barrier(&cluster.computers[0], &barrier.request);
-    WAIT_FOR(message.is_answered && barrier.is_over);
+    WAIT_FOR(message.has_response && barrier.is_over);
     assert_int_equal(barrier.status, ERR_NO_LEADER);
-    assert_int_equal(message.answer.kind, ANSWER_REFUSED);
-    assert_int_equal(message.answer.refusal, CHAT_NO_LEADER);
+    assert_int_equal(message.response.kind, RESPONSE_REJECTED);
+    assert_int_equal(message.response.rejection, CHAT_NO_LEADER);
 }
 
 /* ---- who is there ---- */

@@ -28,8 +28,8 @@ static struct {
     struct event_store *store;
     struct node *node;
     struct command_request request;
-    struct answer answer;
-    bool is_answered;
+    struct command_response response;
+    bool has_response;
     struct shared *events[MANY]; /* of one entry */
     size_t events_count;
     uint64_t stored;
@@ -37,9 +37,9 @@ static struct {
 
 /* ---- in the process of the node ---- */
 
-static void on_fatal(void *owner, int exit_code, const char *sentence)
+static void on_fatal(void *owner, int exit_code, const char *error_message)
 {
-    fprintf(stderr, "exit %d: %s\n", exit_code, sentence);
+    fprintf(stderr, "exit %d: %s\n", exit_code, error_message);
     _exit(exit_code);
 }
 
@@ -76,10 +76,10 @@ static void on_stopped(void *owner)
     _exit(0);
 }
 
-static void on_answer(struct command_request *request, const struct answer *answer)
+static void on_response(struct command_request *request, const struct command_response *response)
 {
-    run.answer = *answer;
-    run.is_answered = true;
+    run.response = *response;
+    run.has_response = true;
 }
 
 static void open_node(void)
@@ -109,7 +109,7 @@ static void open_node(void)
                                          .chat = &run.chat,
                                          .dir = &run.dir,
                                          .store = run.store,
-                                         .reads = reads_new(),
+                                         .markers = markers_new(),
                                          .meta = meta,
                                          .name = "tea-1",
                                          .cluster_name = "files",
@@ -129,16 +129,16 @@ static void open_node(void)
 static void write_one(void)
 {
     run.request = (struct command_request){
-        .on_answer = on_answer,
+        .on_response = on_response,
         .command = {.room = slice_of("tea"), .sender = slice_of("Ann"), .text = slice_of("hello")}};
     crypto_random(&run.request.command.id, sizeof run.request.command.id);
     do {
-        run.is_answered = false;
+        run.has_response = false;
         node_send(run.node, &run.request);
-        while (!run.is_answered)
+        while (!run.has_response)
             uv_run(&run.loop, UV_RUN_ONCE);
-    } while (run.answer.kind == ANSWER_REFUSED);
-    if (run.answer.kind != ANSWER_ACCEPTED) _exit(95);
+    } while (run.response.kind == RESPONSE_REJECTED);
+    if (run.response.kind != RESPONSE_ACCEPTED) _exit(95);
 }
 
 /* ---- in the test ---- */

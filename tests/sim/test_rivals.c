@@ -1,5 +1,5 @@
 /* Two clusters with the same history, after `livetea recover` or `restore` (node_rivals.h). */
-#include "cluster/outlook.h"
+#include "cluster/health/quorum.h"
 #include "nodes.h"
 #include "restoring.h"
 
@@ -32,12 +32,12 @@ static bool accepts(unsigned place)
     struct message message;
     message_init(&message, "after");
     message_send(&message, place);
-    return message.answer.kind == ANSWER_ACCEPTED;
+    return message.response.kind == RESPONSE_ACCEPTED;
 }
 
 static void old_members_that_come_back_accept_nothing(void **state)
 {
-    char causes[OUTLOOK_WORDS_MAX];
+    char causes[QUORUM_CAUSES_MAX];
     begin(3);
     lose_power();
     recover(2);
@@ -47,10 +47,10 @@ static void old_members_that_come_back_accept_nothing(void **state)
     assert_true(!accepts(0) && !accepts(1) && accepts(2));
     struct cluster_status old = nodes_status(0), new = nodes_status(2);
     assert_string_equal(old.superseded_by, "tea-3");
-    assert_true(!old.is_ready && !outlook_of(&old).goes_on);
+    assert_true(!old.is_ready && !quorum_of(&old).goes_on);
     assert_int_equal(cluster.computers[0].applied, 3);
-    outlook_causes(causes, &new);
-    assert_true(outlook_of(&new).has_warning && strstr(causes, "tea-1") && strstr(causes, "tea-2"));
+    quorum_causes(causes, &new);
+    assert_true(quorum_of(&new).has_warning && strstr(causes, "tea-1") && strstr(causes, "tea-2"));
 
     nodes_stop(2); /* a restart of the new cluster gives the old one no chance */
     simulation_run(&cluster, 10 * ELECTION_MS);

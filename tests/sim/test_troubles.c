@@ -3,21 +3,21 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cluster/outlook.h"
-#include "cluster/raft_wire.h"
+#include "cluster/health/quorum.h"
+#include "cluster/raft/raft_codec.h"
 #include "nodes.h"
 
 static const uint64_t little = 1024 * 1024, plenty = (uint64_t)1 << 40;
 
-static struct change_answer changed;
+static struct change_response changed;
 
 static bool all_is_well(void)
 {
     for (unsigned i = 0; i < cluster.count; i++) {
         struct cluster_status status = nodes_status(i);
-        struct outlook outlook = outlook_of(&status);
-        bool is_up = status.is_ready && status.voters_up == cluster.count && outlook.goes_on;
-        if (!is_up || outlook.may_fail != outlook.designed) return false;
+        struct quorum quorum = quorum_of(&status);
+        bool is_up = status.is_ready && status.voters_up == cluster.count && quorum.goes_on;
+        if (!is_up || quorum.may_fail != quorum.designed) return false;
     }
     return nodes_leader() != NULL;
 }
@@ -32,13 +32,13 @@ static void a_lone_node_with_a_full_disk_refuses_and_goes_on_when_there_is_room(
 {
     begin(1);
     nodes_disk(&cluster.computers[0], little);
-    struct answer answer = nodes_write(0, "hello");
-    assert_int_equal(answer.kind, ANSWER_REFUSED); /* not: unknown */
-    assert_int_equal(answer.refusal, CHAT_BUSY);
+    struct command_response response = nodes_write(0, "hello");
+    assert_int_equal(response.kind, RESPONSE_REJECTED); /* not: unknown */
+    assert_int_equal(response.rejection, CHAT_BUSY);
     struct cluster_status status = nodes_status(0);
-    assert_false(outlook_of(&status).goes_on);
+    assert_false(quorum_of(&status).goes_on);
     nodes_disk(&cluster.computers[0], plenty);
-    assert_int_equal(nodes_write(0, "hello").kind, ANSWER_ACCEPTED);
+    assert_int_equal(nodes_write(0, "hello").kind, RESPONSE_ACCEPTED);
 }
 
 /* On btrfs a write may fail for lack of space while the node still believes that there is some. */
@@ -67,32 +67,32 @@ static void a_clock_that_is_off_for_a_moment_leaves_no_trace_in_the_history(void
     begin(1);
     int64_t before_ms = nodes_write(0, "before").at_ms;
     cluster.computers[0].process.clock_wrong_ms = 5 * 365 * 24 * hour;
-    struct answer answer = nodes_write(0, "meanwhile");
+    struct command_response response = nodes_write(0, "meanwhile");
     cluster.computers[0].process.clock_wrong_ms = 0;
-    assert_int_equal(answer.kind, ANSWER_ACCEPTED);
-    assert_in_range(answer.at_ms, before_ms, before_ms + hour);
-    answer = nodes_write(0, "after");
-    assert_in_range(answer.at_ms, before_ms, before_ms + hour);
+    assert_int_equal(response.kind, RESPONSE_ACCEPTED);
+    assert_in_range(response.at_ms, before_ms, before_ms + hour);
+    response = nodes_write(0, "after");
+    assert_in_range(response.at_ms, before_ms, before_ms + hour);
 }
 
 static bool a_full_disk_is_known_everywhere(void)
 {
     for (unsigned i = 0; i < cluster.count; i++) {
         struct cluster_status status = nodes_status(i);
-        struct outlook outlook = outlook_of(&status);
-        if (!outlook.goes_on || outlook.may_fail != 0) return false;
+        struct quorum quorum = quorum_of(&status);
+        if (!quorum.goes_on || quorum.may_fail != 0) return false;
     }
     return true;
 }
 
 static void with_one_full_disk_of_three_none_may_fail(void **state)
 {
-    char causes[OUTLOOK_WORDS_MAX];
+    char causes[QUORUM_CAUSES_MAX];
     begin(3);
     nodes_disk(&cluster.computers[1], little);
     WAIT_FOR(a_full_disk_is_known_everywhere());
     struct cluster_status status = nodes_status(2);
-    outlook_causes(causes, &status);
+    quorum_causes(causes, &status);
     assert_string_equal(causes, "tea-2 has a full disk.");
     nodes_disk(&cluster.computers[1], plenty);
     WAIT_FOR(all_is_well());
@@ -109,7 +109,7 @@ static void a_node_promises_nothing_for_one_that_it_does_not_hear(void **state)
     for (unsigned ms = 0; ms < 15000; ms += 50) {
         simulation_run(&cluster, 50);
         struct cluster_status status = nodes_status(2);
-        assert_int_equal(outlook_of(&status).may_fail, 0);
+        assert_int_equal(quorum_of(&status).may_fail, 0);
     }
 }
 
@@ -127,12 +127,12 @@ static void a_node_does_not_count_on_links_that_it_cannot_see(void **state)
         simulation_run(&cluster, 50);
         for (unsigned i = 0; i < 5; i++) {
             struct cluster_status status = nodes_status(i);
-            assert_int_equal(outlook_of(&status).may_fail, 0);
+            assert_int_equal(quorum_of(&status).may_fail, 0);
         }
     }
 }
 
-static void on_changed(struct change_request *request, const struct change_answer *given)
+static void on_changed(struct change_request *request, const struct change_response *given)
 {
     changed = *given;
 }
@@ -145,9 +145,9 @@ static void one_of_two_names_the_other_one_and_the_way_out(void **state)
     WAIT_FOR(nodes_status(0).leader[0] == '\0' && nodes_status(0).voters_up == 1);
     snprintf(request.name, sizeof request.name, "tea-2");
     nodes_change(&cluster.computers[0], &request);
-    assert_string_equal(changed.word, "no_leader");
-    assert_non_null(strstr(changed.sentence, "Bring tea-2 back"));
-    assert_non_null(strstr(changed.sentence, "livetea recover"));
+    assert_string_equal(changed.error_code, "no_leader");
+    assert_non_null(strstr(changed.error_message, "Bring tea-2 back"));
+    assert_non_null(strstr(changed.error_message, "livetea recover"));
 }
 
 /* An old member starts again after its neighbour was restored. */
@@ -165,12 +165,12 @@ static void a_neighbour_in_another_cluster_is_found_out(void **state)
 
 static size_t largest_sent; /* bytes of a raft message */
 
-WRAP(size_t, raft_wire_encode, struct buf *head, struct slice parts[RAFT_WIRE_PARTS_MAX],
+WRAP(size_t, raft_codec_encode, struct buf *head, struct slice parts[RAFT_CODEC_PARTS_MAX],
      const struct raft_message *message);
-size_t __wrap_raft_wire_encode(struct buf *head, struct slice parts[RAFT_WIRE_PARTS_MAX],
-                               const struct raft_message *message)
+size_t __wrap_raft_codec_encode(struct buf *head, struct slice parts[RAFT_CODEC_PARTS_MAX],
+                                const struct raft_message *message)
 {
-    size_t size = 0, count = __real_raft_wire_encode(head, parts, message);
+    size_t size = 0, count = __real_raft_codec_encode(head, parts, message);
     for (size_t i = 0; i < count; i++)
         size += parts[i].len;
     if (size > largest_sent) largest_sent = size;

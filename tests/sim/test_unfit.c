@@ -1,6 +1,6 @@
 /* Nodes that are up and should not lead: without disk space, with a store or a log that stands
  * still, or while events are missing. */
-#include "cluster/outlook.h"
+#include "cluster/health/quorum.h"
 #include "nodes.h"
 
 static void a_leader_with_a_gap_hands_over(void **state)
@@ -42,8 +42,8 @@ static void a_follower_whose_disk_is_full_refuses_what_it_is_asked(void **state)
     nodes_write_many(place, 5, "without it");
     message_init(&message, "hello");
     message_send(&message, unfit->place);
-    assert_int_equal(message.answer.kind, ANSWER_REFUSED);
-    assert_int_equal(message.answer.refusal, CHAT_NO_LEADER);
+    assert_int_equal(message.response.kind, RESPONSE_REJECTED);
+    assert_int_equal(message.response.rejection, CHAT_NO_LEADER);
     assert_int_equal(unfit->applied, 0);
     nodes_disk(unfit, DISK_FREE_AGAIN);
     WAIT_FOR(nodes_are_level());
@@ -70,8 +70,9 @@ static void a_leader_with_little_room_tries_again_until_somebody_takes_over(void
 static bool all_know_that_it_is_full(const struct computer *full)
 {
     for (unsigned i = 0; i < cluster.count; i++) {
-        const struct neighbour *one = beats_named(&cluster.computers[i].node->beats, full->name);
-        if (one != NULL && (one->last.flags & BEAT_DISK_FULL) == 0) return false;
+        const struct neighbour *one =
+            heartbeats_named(&cluster.computers[i].node->heartbeats, full->name);
+        if (one != NULL && (one->last.flags & HEARTBEAT_DISK_FULL) == 0) return false;
     }
     return true;
 }
@@ -109,10 +110,10 @@ static void use_store(unsigned place, uint64_t mib, uint64_t map_mib, bool is_re
 
 static bool reports(unsigned place, const char *words)
 {
-    char causes[OUTLOOK_WORDS_MAX];
+    char causes[QUORUM_CAUSES_MAX];
     struct cluster_status status = nodes_status(place);
-    outlook_causes(causes, &status);
-    return outlook_of(&status).has_warning && strstr(causes, words) != NULL;
+    quorum_causes(causes, &status);
+    return quorum_of(&status).has_warning && strstr(causes, words) != NULL;
 }
 
 static void a_full_map_counts_as_a_full_disk_and_is_announced(void **state)

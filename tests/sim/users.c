@@ -19,7 +19,7 @@ enum {
 struct attempt {
     struct deed deed;
     int client; /* -1: nobody waits for it */
-    bool is_answered, is_late;
+    bool has_response, is_late;
     uint64_t number;
     unsigned place;
     uint64_t asked_ms;
@@ -116,7 +116,8 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     char room[8], sender[16], text[32];
     mem_free(event);
     if (is_dropped) {
-        users_answered(arriving.users, arriving.attempt, &(struct answer){.kind = ANSWER_UNKNOWN});
+        users_answered(arriving.users, arriving.attempt,
+                       &(struct command_response){.kind = RESPONSE_UNKNOWN});
         return;
     }
     uint64_t id = deed->id & ~OTHER_MESSAGE;
@@ -124,11 +125,11 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     snprintf(room, sizeof room, "tea%u", deed->room);
     snprintf(sender, sizeof sender, "c%u", name_of(id));
     write_text(deed, text, sizeof text);
-    struct send_message command = {.kind = kinds[deed->kind],
-                                   .room = slice_from(room),
-                                   .sender = slice_from(sender),
-                                   .text = slice_from(text),
-                                   .about = deed->about};
+    struct command command = {.kind = kinds[deed->kind],
+                              .room = slice_from(room),
+                              .sender = slice_from(sender),
+                              .text = slice_from(text),
+                              .about = deed->about};
     memcpy(command.sender_id.bytes, &client, sizeof client);
     memcpy(command.id.bytes, &id, sizeof id);
     computer_take((struct computer *)arriving.event.process, &command, arriving.attempt);
@@ -155,7 +156,7 @@ static uint64_t send_to(struct users *users, int client, const struct deed *deed
           sequence_of(id), computer->name, (unsigned)attempt, (int)deed->kind,
           (unsigned)deed->about);
     if (!computer->process.is_running) {
-        users_answered(users, attempt, &(struct answer){.kind = ANSWER_UNKNOWN});
+        users_answered(users, attempt, &(struct command_response){.kind = RESPONSE_UNKNOWN});
         return attempt;
     }
     struct arriving *arriving = outside_new(sizeof *arriving);
@@ -320,7 +321,7 @@ static void accepted(struct client *client, uint64_t attempt)
     pause_then_next(client);
 }
 
-static void refused(struct client *client, bool is_final, bool is_current)
+static void rejected(struct client *client, bool is_final, bool is_current)
 {
     struct users *users = client->users;
     client->unsettled--;
@@ -340,9 +341,9 @@ static void refused(struct client *client, bool is_final, bool is_current)
 }
 
 /* Why a command about a message cannot be done. Returns CHECKER_ERRORS for other refusals. */
-static enum checker_error reason_of(enum chat_refusal refusal)
+static enum checker_error reason_of(enum chat_rejection rejection)
 {
-    switch ((int)refusal) {
+    switch ((int)rejection) {
     case CHAT_NO_MESSAGE: return CHECKER_NO_MESSAGE;
     case CHAT_NOT_YOURS: return CHECKER_NOT_YOURS;
     case CHAT_REMOVED: return CHECKER_REMOVED;
@@ -373,27 +374,27 @@ static void hear(struct users *users, const struct deed *deed, uint64_t number)
 static void trace_answer(const struct users *users, const struct soon *soon)
 {
     const struct attempt *attempt = &users->attempts[soon->a - 1];
-    const struct answer *answer = &soon->answer;
+    const struct command_response *response = &soon->response;
     const char *words = "unknown";
-    if (answer->kind == ANSWER_ACCEPTED) words = "accepted";
-    if (answer->kind == ANSWER_REFUSED) words = chat_refusal_word(answer->refusal);
+    if (response->kind == RESPONSE_ACCEPTED) words = "accepted";
+    if (response->kind == RESPONSE_REJECTED) words = chat_rejection_code(response->rejection);
     trace(&users->simulation->schedule, "c%u-%u try %u: %s %llu", client_of(attempt->deed.id),
           sequence_of(attempt->deed.id), (unsigned)soon->a, words,
-          (unsigned long long)answer->number);
+          (unsigned long long)response->number);
 }
 
 static void answer_arrives(struct users *users, const struct soon *soon)
 {
     struct attempt *attempt = &users->attempts[soon->a - 1];
     struct checker *checker = users->simulation->checker;
-    bool is_accepted = soon->answer.kind == ANSWER_ACCEPTED;
-    bool is_refused = soon->answer.kind == ANSWER_REFUSED;
+    bool is_accepted = soon->response.kind == RESPONSE_ACCEPTED;
+    bool is_rejected = soon->response.kind == RESPONSE_REJECTED;
     const struct deed *deed = &attempt->deed;
-    enum checker_error reason = is_refused ? reason_of(soon->answer.refusal) : CHECKER_ERRORS;
+    enum checker_error reason = is_rejected ? reason_of(soon->response.rejection) : CHECKER_ERRORS;
     trace_answer(users, soon);
     if (reason != CHECKER_ERRORS) denied(users, deed, reason);
     if (is_accepted) {
-        attempt->number = soon->answer.number;
+        attempt->number = soon->response.number;
         checker_acknowledged(checker, deed->id, attempt->number);
         if (attempt->number > users->simulation->acknowledged)
             users->simulation->acknowledged = attempt->number;
@@ -402,16 +403,16 @@ static void answer_arrives(struct users *users, const struct soon *soon)
             pages_acknowledged(users, (unsigned)attempt->client, attempt->number);
     }
     bool is_only_try = (deed->id & OTHER_MESSAGE) != 0;
-    if (is_refused && is_only_try) checker_refused(checker, deed->id);
+    if (is_rejected && is_only_try) checker_refused(checker, deed->id);
     if (attempt->client < 0) return;
     struct client *client = &users->clients[attempt->client];
     if (client->deed.id != deed->id || !client->is_waiting) return;
     if (is_accepted) {
         accepted(client, soon->a);
-    } else if (is_refused) {
+    } else if (is_rejected) {
         /* After these, further tries are pointless. */
-        bool is_final = soon->answer.refusal == CHAT_ID_USED || reason != CHECKER_ERRORS;
-        refused(client, is_final, client->attempt == soon->a);
+        bool is_final = soon->response.rejection == CHAT_ID_USED || reason != CHECKER_ERRORS;
+        rejected(client, is_final, client->attempt == soon->a);
     } else if (client->attempt == soon->a) {
         try_again(client);
     }
@@ -454,10 +455,10 @@ static void look_for_leaders(struct users *users)
 void users_check_waits(struct users *users)
 {
     look_for_leaders(users);
-    while (users->settled < users->attempts_count && users->attempts[users->settled].is_answered)
+    while (users->settled < users->attempts_count && users->attempts[users->settled].has_response)
         users->settled++;
     for (size_t i = users->settled; i < users->attempts_count; i++)
-        if (!users->attempts[i].is_answered) check_wait(users, &users->attempts[i]);
+        if (!users->attempts[i].has_response) check_wait(users, &users->attempts[i]);
 }
 
 void users_asks_again(struct users *users, uint64_t attempt)
@@ -465,13 +466,13 @@ void users_asks_again(struct users *users, uint64_t attempt)
     users->attempts[attempt - 1].asked_ms = users->simulation->schedule.now_ms;
 }
 
-void users_answered(struct users *users, uint64_t attempt, const struct answer *answer)
+void users_answered(struct users *users, uint64_t attempt, const struct command_response *response)
 {
     struct process *process = process_leave();
     check_wait(users, &users->attempts[attempt - 1]);
-    users->attempts[attempt - 1].is_answered = true;
+    users->attempts[attempt - 1].has_response = true;
     uint64_t in_ms = draw_between(&users->simulation->schedule, 1, 4);
-    users_later(users, in_ms, answer_arrives, attempt, 0)->answer = *answer;
+    users_later(users, in_ms, answer_arrives, attempt, 0)->response = *response;
     process_return(process);
 }
 
@@ -547,8 +548,8 @@ static void answer_open_attempts(struct users *users, const struct computer *com
 {
     for (size_t i = users->settled; i < users->attempts_count; i++) {
         const struct attempt *attempt = &users->attempts[i];
-        if (attempt->is_answered || attempt->place != computer->place) continue;
-        users_answered(users, i + 1, &(struct answer){.kind = ANSWER_UNKNOWN});
+        if (attempt->has_response || attempt->place != computer->place) continue;
+        users_answered(users, i + 1, &(struct command_response){.kind = RESPONSE_UNKNOWN});
     }
 }
 

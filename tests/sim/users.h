@@ -39,7 +39,7 @@ void users_send(struct users *users, unsigned client, unsigned n, unsigned place
 
 /* ---- for computer.c; `users` may be NULL ---- */
 
-void users_answered(struct users *users, uint64_t attempt, const struct answer *answer);
+void users_answered(struct users *users, uint64_t attempt, const struct command_response *response);
 /* The node searches its store again, and its time for an answer starts anew. */
 void users_asks_again(struct users *users, uint64_t attempt);
 void users_event(struct users *users, struct computer *computer, const struct checker_line *line);

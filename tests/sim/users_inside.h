@@ -67,7 +67,7 @@ struct soon {
     struct users *users;
     void (*what)(struct users *users, const struct soon *soon);
     uint64_t a, b;
-    struct answer answer;
+    struct command_response response;
 };
 
 struct soon *users_later(struct users *users, uint64_t in_ms,

@@ -129,16 +129,16 @@ static void programs_have_names_like_words(void **state)
     struct change_request change;
     struct errmsg errmsg;
     (void)state;
-    assert_int_equal(parse(&change, ROUTE_PROGRAMS, NULL, "{\"name\":\"backup\"}", NULL), 0);
-    assert_int_equal(change.kind, CHANGE_PROGRAM_ADD);
+    assert_int_equal(parse(&change, ROUTE_BOTS, NULL, "{\"name\":\"backup\"}", NULL), 0);
+    assert_int_equal(change.kind, CHANGE_BOT_ADD);
     assert_string_equal(change.name, "backup");
-    assert_int_not_equal(parse(&change, ROUTE_PROGRAMS, NULL, "{\"name\":\"a b\"}", &errmsg), 0);
+    assert_int_not_equal(parse(&change, ROUTE_BOTS, NULL, "{\"name\":\"a b\"}", &errmsg), 0);
     assert_non_null(strstr(errmsg.text, "1 to 32 letters"));
-    assert_int_not_equal(parse(&change, ROUTE_PROGRAMS, NULL, "{}", NULL), 0);
-    assert_int_not_equal(parse(&change, ROUTE_PROGRAMS, NULL, "{\"name\":\"a\",\"x\":1}", NULL), 0);
-    assert_int_equal(
-        admin_change_parse(&change, ROUTE_PROGRAM, true, slice_of("backup"), NULL, NULL), 0);
-    assert_int_equal(change.kind, CHANGE_PROGRAM_REMOVE);
+    assert_int_not_equal(parse(&change, ROUTE_BOTS, NULL, "{}", NULL), 0);
+    assert_int_not_equal(parse(&change, ROUTE_BOTS, NULL, "{\"name\":\"a\",\"x\":1}", NULL), 0);
+    assert_int_equal(admin_change_parse(&change, ROUTE_BOT, true, slice_of("backup"), NULL, NULL),
+                     0);
+    assert_int_equal(change.kind, CHANGE_BOT_REMOVE);
     assert_string_equal(change.name, "backup");
 }
 
@@ -199,15 +199,15 @@ static void an_invalid_change_is_rejected_with_a_sentence(void **state)
 
 static void rejected_and_unknown_changes_have_a_status(void **state)
 {
-    struct change_answer answer = {.result = CHANGE_DONE};
+    struct change_response response = {.result = CHANGE_DONE};
     (void)state;
-    assert_int_equal(admin_change_status(&answer), 200);
-    answer = (struct change_answer){.result = CHANGE_REFUSED, .word = "name_used"};
-    assert_int_equal(admin_change_status(&answer), 409);
-    answer = (struct change_answer){.result = CHANGE_REFUSED, .word = "no_leader"};
-    assert_int_equal(admin_change_status(&answer), 503);
-    answer = (struct change_answer){.result = CHANGE_UNKNOWN, .word = "no_leader"};
-    assert_int_equal(admin_change_status(&answer), 504);
+    assert_int_equal(admin_change_status(&response), 200);
+    response = (struct change_response){.result = CHANGE_REJECTED, .error_code = "name_used"};
+    assert_int_equal(admin_change_status(&response), 409);
+    response = (struct change_response){.result = CHANGE_REJECTED, .error_code = "no_leader"};
+    assert_int_equal(admin_change_status(&response), 503);
+    response = (struct change_response){.result = CHANGE_UNKNOWN, .error_code = "no_leader"};
+    assert_int_equal(admin_change_status(&response), 504);
 }
 
 /* ---- drain ---- */

@@ -7,12 +7,12 @@
 #include "cli_run.h"
 
 #define DONE OK("{\"done\":true,\"message\":\"\"}")
-#define REFUSED(word, sentence) \
-    "HTTP/1.1 409 Conflict\r\n\r\n{\"error\":\"" word "\",\"message\":\"" sentence "\"}"
+#define REFUSED(word, error_message) \
+    "HTTP/1.1 409 Conflict\r\n\r\n{\"error\":\"" word "\",\"message\":\"" error_message "\"}"
 #define NODE "HTTP/1.1 401 Unauthorized\r\nX-Livetea-Node: tea-1\r\n"
-#define UNPROVED(word, sentence)                                                                 \
-    NODE "X-Livetea-Nonce: another-nonce\r\n\r\n{\"error\":\"" word "\",\"message\":\"" sentence \
-         "\"}"
+#define UNPROVED(word, error_message)                               \
+    NODE "X-Livetea-Nonce: another-nonce\r\n\r\n{\"error\":\"" word \
+         "\",\"message\":\"" error_message "\"}"
 #define STRANGER UNPROVED("unauthorized", "No.")
 #define LATE     UNPROVED("nonce_used", "Its nonce is too old.")
 #define FIRST_RELEASE \
@@ -254,11 +254,11 @@ static void the_old_token_is_sent_only_on_request(void **state)
 
 static void no_hint_suggests_sending_the_token_to_a_proxy(void **state)
 {
-    static const char *const refusals[] = {PROXY("401"), PROXY("403")};
+    static const char *const rejections[] = {PROXY("401"), PROXY("403")};
     (void)state;
     for (size_t i = 0; i < 2; i++) {
         struct run it;
-        run(&it, ANSWERS(refusals[i]), WORDS("transfer"));
+        run(&it, ANSWERS(rejections[i]), WORDS("transfer"));
         assert_int_equal(it.code, 1);
         assert_has(it.err, "a proxy refuses this. Give -n a node's own address\n");
         assert_null(strstr(it.err, "token"));

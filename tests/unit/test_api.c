@@ -14,8 +14,8 @@
 #include "api/status.h"
 #include "base/json.h"
 #include "chat/event_json.h"
+#include "node/domain/report_make.h"
 #include "node/readiness.h"
-#include "node/report_make.h"
 
 /* ---- parameters ---- */
 
@@ -188,10 +188,10 @@ static int set_up(void **state)
     struct overview *overview = overview_fill(report->overview);
     memset(overview, 0, offsetof(struct overview, people));
     overview->health = HEALTH_DEGRADED;
-    snprintf(overview->sentence, sizeof overview->sentence,
+    snprintf(overview->summary, sizeof overview->summary,
              "2 of 3 nodes are up. No other may fail.");
     fixture->view =
-        (struct status_view){.version = "0.1.0", .commit = "abc1234", .has_inside = true};
+        (struct status_view){.version = "0.1.0", .commit = "abc1234", .is_trusted = true};
     report->name = "tea-2";
     report->cluster_name = "livetea";
     report->http = "http://10.0.0.12:4000";
@@ -257,7 +257,7 @@ static void strangers_learn_nothing_of_the_inside(void **state)
 {
     struct fixture *fixture = *state;
     static const char *const inside[] = {"version", "commit", "pid", "address", "data_dir"};
-    fixture->view.has_inside = false;
+    fixture->view.is_trusted = false;
     const struct json *status = status_of(fixture);
     const struct json *node = json_get(status, "node");
     const struct json *member = json_at(json_get(status, "members"), 0);
@@ -278,16 +278,16 @@ static void strangers_learn_no_reasons(void **state)
     snprintf(cluster->waiting_reason, sizeof cluster->waiting_reason, "nothing listens on c:7000");
     snprintf(cluster->joining_note, sizeof cluster->joining_note,
              "10.0.0.11:7000 does not know it");
-    for (int has_inside = 0; has_inside < 2; has_inside++) {
+    for (int is_trusted = 0; is_trusted < 2; is_trusted++) {
         buf_reset(&fixture->out);
-        fixture->view.has_inside = has_inside == 1;
+        fixture->view.is_trusted = is_trusted == 1;
         status_write(&fixture->out, &fixture->report, &fixture->view);
-        assert_false(readiness_write(&fixture->out, &fixture->report, has_inside == 1));
+        assert_false(readiness_write(&fixture->out, &fixture->report, is_trusted == 1));
         buf_add_char(&fixture->out, '\0');
-        assert_int_equal(strstr(fixture->out.at, "c:7000") != NULL, has_inside);
-        assert_int_equal(strstr(fixture->out.at, "[-]joined 10.0.0.11") != NULL, has_inside);
-        assert_int_equal(strstr(fixture->out.at, "yet: 10.0.0.11") != NULL, has_inside);
-        assert_int_equal(strstr(fixture->out.at, "10.0.0.11") != NULL, has_inside);
+        assert_int_equal(strstr(fixture->out.at, "c:7000") != NULL, is_trusted);
+        assert_int_equal(strstr(fixture->out.at, "[-]joined 10.0.0.11") != NULL, is_trusted);
+        assert_int_equal(strstr(fixture->out.at, "yet: 10.0.0.11") != NULL, is_trusted);
+        assert_int_equal(strstr(fixture->out.at, "10.0.0.11") != NULL, is_trusted);
     }
 }
 

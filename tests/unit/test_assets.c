@@ -47,7 +47,7 @@ static void on_closed(void *owner, struct conn *conn, enum conn_end end)
 }
 
 /* Sends one request and returns the answer. */
-static void ask(const char *method, const char *target, const char *lines, struct buf *answer)
+static void ask(const char *method, const char *target, const char *lines, struct buf *response)
 {
     struct asking asking;
     struct buf request;
@@ -70,12 +70,12 @@ static void ask(const char *method, const char *target, const char *lines, struc
                lines);
     assert_int_equal(send(fds[1], request.at, request.len, 0), (ssize_t)request.len);
     buf_close(&request);
-    buf_reset(answer);
+    buf_reset(response);
     for (;;) {
         uv_run(&asking.loop, UV_RUN_NOWAIT);
         ssize_t count = recv(fds[1], bytes, sizeof bytes, MSG_DONTWAIT);
         if (count == 0) break;
-        if (count > 0) buf_append(answer, bytes, (size_t)count);
+        if (count > 0) buf_append(response, bytes, (size_t)count);
     }
     (void)close(fds[1]);
     conn_server_stop(asking.server, NULL, NULL);
@@ -83,14 +83,14 @@ static void ask(const char *method, const char *target, const char *lines, struc
     assert_int_equal(uv_loop_close(&asking.loop), 0);
 }
 
-static bool has(const struct buf *answer, const char *words)
+static bool has(const struct buf *response, const char *words)
 {
-    return memmem(answer->at, answer->len, words, strlen(words)) != NULL;
+    return memmem(response->at, response->len, words, strlen(words)) != NULL;
 }
 
-static bool ends_with(const struct buf *answer, const unsigned char *at, size_t len)
+static bool ends_with(const struct buf *response, const unsigned char *at, size_t len)
 {
-    return answer->len >= len && memcmp(answer->at + answer->len - len, at, len) == 0;
+    return response->len >= len && memcmp(response->at + response->len - len, at, len) == 0;
 }
 
 static void every_file_has_its_hash(void **state)
@@ -126,73 +126,74 @@ static void the_browser_gets_an_encoding_that_it_accepts(void **state)
         {"Accept-Encoding: brx, xgzip\r\n", 0},
     };
     const struct asset *asset = assets_find(slice_of("phoenix.min.js"));
-    struct buf answer;
+    struct buf response;
 
     (void)state;
-    buf_init(&answer, 1 << 22);
+    buf_init(&response, 1 << 22);
     assert_non_null(asset);
     for (size_t i = 0; i < sizeof table / sizeof *table; i++) {
-        ask("GET", "/assets/phoenix.min.js", table[i].line, &answer);
-        assert_true(has(&answer, "HTTP/1.1 200 OK\r\n"));
-        assert_true(has(&answer, "Content-Type: text/javascript; charset=utf-8\r\n"));
-        assert_true(has(&answer, "Vary: Accept-Encoding\r\n"));
-        assert_true(has(&answer, "X-Content-Type-Options: nosniff\r\n"));
-        assert_true(has(&answer, "Cache-Control: no-cache\r\n"));
-        assert_int_equal(has(&answer, "Content-Encoding: gzip\r\n"), table[i].encoding == 1);
-        assert_int_equal(has(&answer, "Content-Encoding: br\r\n"), table[i].encoding == 2);
-        if (table[i].encoding == 0) assert_true(ends_with(&answer, asset->plain, asset->plain_len));
-        if (table[i].encoding == 1) assert_true(ends_with(&answer, asset->gzip, asset->gzip_len));
+        ask("GET", "/assets/phoenix.min.js", table[i].line, &response);
+        assert_true(has(&response, "HTTP/1.1 200 OK\r\n"));
+        assert_true(has(&response, "Content-Type: text/javascript; charset=utf-8\r\n"));
+        assert_true(has(&response, "Vary: Accept-Encoding\r\n"));
+        assert_true(has(&response, "X-Content-Type-Options: nosniff\r\n"));
+        assert_true(has(&response, "Cache-Control: no-cache\r\n"));
+        assert_int_equal(has(&response, "Content-Encoding: gzip\r\n"), table[i].encoding == 1);
+        assert_int_equal(has(&response, "Content-Encoding: br\r\n"), table[i].encoding == 2);
+        if (table[i].encoding == 0)
+            assert_true(ends_with(&response, asset->plain, asset->plain_len));
+        if (table[i].encoding == 1) assert_true(ends_with(&response, asset->gzip, asset->gzip_len));
         if (table[i].encoding == 2) {
-            assert_true(ends_with(&answer, asset->brotli, asset->brotli_len));
+            assert_true(ends_with(&response, asset->brotli, asset->brotli_len));
         }
     }
-    buf_close(&answer);
+    buf_close(&response);
 }
 
 static void an_address_with_a_hash_is_cached_for_a_year(void **state)
 {
-    struct buf answer;
+    struct buf response;
     struct buf url;
 
     (void)state;
-    buf_init(&answer, 1 << 22);
+    buf_init(&response, 1 << 22);
     buf_init(&url, 200);
     assets_add_url(&url, "favicon.svg");
     buf_add_char(&url, '\0');
-    ask("GET", url.at, "", &answer);
-    assert_true(has(&answer, "Cache-Control: public, max-age=31536000, immutable\r\n"));
-    ask("GET", "/assets/favicon.svg?v=0000000000000000", "", &answer);
-    assert_true(has(&answer, "Cache-Control: no-cache\r\n"));
+    ask("GET", url.at, "", &response);
+    assert_true(has(&response, "Cache-Control: public, max-age=31536000, immutable\r\n"));
+    ask("GET", "/assets/favicon.svg?v=0000000000000000", "", &response);
+    assert_true(has(&response, "Cache-Control: no-cache\r\n"));
     buf_close(&url);
-    buf_close(&answer);
+    buf_close(&response);
 }
 
 static void an_unchanged_file_is_not_sent_again(void **state)
 {
     const struct asset *asset = assets_find(slice_of("favicon.svg"));
-    struct buf answer;
+    struct buf response;
     struct buf line;
 
     (void)state;
-    buf_init(&answer, 1 << 22);
+    buf_init(&response, 1 << 22);
     buf_init(&line, 200);
     buf_printf(&line, "If-None-Match: \"x\", W/\"%s\"\r\n%c", asset->hash, '\0');
-    ask("GET", "/assets/favicon.svg", line.at, &answer);
-    assert_true(has(&answer, "HTTP/1.1 304 Not Modified\r\n"));
-    assert_true(has(&answer, "ETag: W/\""));
-    assert_true(ends_with(&answer, (const unsigned char *)"\r\n\r\n", 4));
-    ask("GET", "/assets/favicon.svg", "If-None-Match: \"0000000000000000\"\r\n", &answer);
-    assert_true(has(&answer, "HTTP/1.1 200 OK\r\n"));
-    ask("HEAD", "/assets/favicon.svg", "", &answer);
-    assert_true(has(&answer, "HTTP/1.1 200 OK\r\n"));
-    assert_true(ends_with(&answer, (const unsigned char *)"\r\n\r\n", 4));
-    ask("POST", "/assets/favicon.svg", "", &answer);
-    assert_true(has(&answer, "HTTP/1.1 405 "));
-    assert_true(has(&answer, "Allow: GET, HEAD\r\n"));
-    ask("GET", "/assets/../CMakeLists.txt", "", &answer);
-    assert_true(has(&answer, "HTTP/1.1 404 "));
+    ask("GET", "/assets/favicon.svg", line.at, &response);
+    assert_true(has(&response, "HTTP/1.1 304 Not Modified\r\n"));
+    assert_true(has(&response, "ETag: W/\""));
+    assert_true(ends_with(&response, (const unsigned char *)"\r\n\r\n", 4));
+    ask("GET", "/assets/favicon.svg", "If-None-Match: \"0000000000000000\"\r\n", &response);
+    assert_true(has(&response, "HTTP/1.1 200 OK\r\n"));
+    ask("HEAD", "/assets/favicon.svg", "", &response);
+    assert_true(has(&response, "HTTP/1.1 200 OK\r\n"));
+    assert_true(ends_with(&response, (const unsigned char *)"\r\n\r\n", 4));
+    ask("POST", "/assets/favicon.svg", "", &response);
+    assert_true(has(&response, "HTTP/1.1 405 "));
+    assert_true(has(&response, "Allow: GET, HEAD\r\n"));
+    ask("GET", "/assets/../CMakeLists.txt", "", &response);
+    assert_true(has(&response, "HTTP/1.1 404 "));
     buf_close(&line);
-    buf_close(&answer);
+    buf_close(&response);
 }
 
 int main(void)

@@ -5,14 +5,14 @@
 
 #include <cmocka.h>
 
-#include "cluster/backfill.h"
-#include "cluster/wire.h"
+#include "cluster/net/wire.h"
+#include "cluster/replicate/backfill.h"
 #include "promise.h"
 
 /* ---- fixture: a node that lacks events, and three that may have them ----
  *
- * An event is its number and the history that it belongs to, so that a test sees at once what was taken
- * in, and from whom it would have been wrong. */
+ * An event is its number and the history that it belongs to, so that a test sees at once what was
+ * taken in, and from whom it would have been wrong. */
 
 enum {
     A = 11,
@@ -149,7 +149,7 @@ static int hear(const struct request *request, struct slice body)
     return backfill_heard(backfill, request->peer, request->id, body, now_ms);
 }
 
-static int answer(uint32_t count)
+static int respond(uint32_t count)
 {
     struct request request = *last_ask();
     return hear(&request, events(request.from, count, GOOD));
@@ -178,10 +178,10 @@ static void a_gap_is_filled_chunk_by_chunk_up_to_the_goal_and_no_further(void **
     assert_int_equal(asks_count, 1);
     assert_int_equal(last_ask()->from, 1);
     assert_int_equal(last_ask()->up_to, 250);
-    assert_int_equal(answer(100), 0);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(last_ask()->from, 201);
-    assert_int_equal(answer(50), 0);
+    assert_int_equal(respond(50), 0);
     assert_int_equal(number, 250);
     assert_int_equal(chunks, 3);
     assert_int_equal(asks_count, 3);
@@ -196,7 +196,7 @@ static void the_ids_of_requests_rise_from_where_they_are_told_to(void **state)
     (void)state;
     want(250);
     assert_int_equal(last_ask()->id, BEFORE_IDS + 1);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(last_ask()->id, BEFORE_IDS + 2);
 }
 
@@ -219,7 +219,7 @@ static void the_next_is_asked_for_before_the_answer_is_taken_in(void **state)
                                                                    .on_shunned = on_shunned});
     number_at_second_ask = 999;
     want(250);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(asks_count, 2);
     assert_int_equal(last_ask()->from, 101);
     assert_int_equal(number_at_second_ask, 0);
@@ -232,10 +232,10 @@ static void a_goal_that_grows_meanwhile_is_reached_too(void **state)
     want(100);
     backfill_want(backfill, 0, 300, now_ms); /* another manifest, with a request on its way */
     assert_int_equal(asks_count, 1);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(last_ask()->from, 101);
     assert_int_equal(last_ask()->up_to, 300);
-    assert_int_equal(answer(200), 0);
+    assert_int_equal(respond(200), 0);
     assert_int_equal(number, 300);
     assert_int_equal(asks_count, 2);
 }
@@ -245,7 +245,7 @@ static void who_takes_in_may_close_the_gap_from_within(void **state)
     (void)state;
     goal_within = 60;
     want(100);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(number, 60);
     assert_int_equal(progress().peer, 0);
     assert_int_equal(chunks, 1);
@@ -263,7 +263,7 @@ static void what_is_filled_otherwise_is_not_asked_for_again(void **state)
     assert_int_equal(last_ask()->from, 41);
     assert_int_equal(hear(&old, events(1, 100, GOOD)), 0); /* nobody waits for it */
     assert_int_equal(number, 40);
-    assert_int_equal(answer(60), 0);
+    assert_int_equal(respond(60), 0);
     assert_int_equal(number, 100);
 }
 
@@ -274,13 +274,13 @@ static void a_peer_that_dies_on_the_way_is_left_for_another(void **state)
     (void)state;
     want(300);
     assert_int_equal(last_ask()->peer, A);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     peers[0].is_up = false;
     tick();
     assert_int_equal(asks_count, 3);
     assert_int_equal(last_ask()->peer, B);
     assert_int_equal(last_ask()->from, 101);
-    assert_int_equal(answer(200), 0);
+    assert_int_equal(respond(200), 0);
     assert_int_equal(number, 300);
 }
 
@@ -296,7 +296,7 @@ static void a_peer_without_a_link_is_passed_over(void **state)
 static void answer_quickly(int times)
 {
     for (; times > 0; times--)
-        assert_int_equal(answer(1), 0);
+        assert_int_equal(respond(1), 0);
 }
 
 static void more_is_asked_for_while_answers_come_quickly(void **state)
@@ -309,7 +309,7 @@ static void more_is_asked_for_while_answers_come_quickly(void **state)
     answer_quickly(10);
     assert_int_equal(last_ask()->bytes, BACKFILL_CHUNK_BYTES);
     now_ms += BACKFILL_SLOW_MS + 1;
-    assert_int_equal(answer(1), 0);
+    assert_int_equal(respond(1), 0);
     assert_int_equal(last_ask()->bytes, BACKFILL_CHUNK_BYTES / 2);
     peers[0].is_up = false; /* what was asked for may have been too much for the line */
     tick();
@@ -335,7 +335,7 @@ static void a_silent_peer_is_left_for_another_and_less_is_asked_for(void **state
     assert_int_equal(shunned[0], A);
     assert_int_equal(hear(&old, events(old.from, 100, GOOD)), 0); /* too late */
     assert_int_equal(number, 4);
-    assert_int_equal(answer(50), 0);
+    assert_int_equal(respond(50), 0);
     assert_int_equal(last_ask()->bytes, BACKFILL_CHUNK_BYTES);
     for (int i = 0; i < 12; i++) { /* nobody answers any more */
         now_ms += BACKFILL_REPLY_MS;
@@ -356,7 +356,7 @@ static void a_slow_line_is_asked_for_less_until_that_gets_through(void **state)
         size_t before = asks_count;
         if (takes_ms < BACKFILL_REPLY_MS) {
             now_ms += takes_ms;
-            assert_int_equal(answer(1), 0);
+            assert_int_equal(respond(1), 0);
             continue;
         }
         now_ms += BACKFILL_REPLY_MS;
@@ -383,7 +383,7 @@ static void a_foreign_history_is_refused_and_its_peer_shunned(void **state)
     assert_int_equal(hear(&asks[1], events(101, 100, GOOD)), 0);
     assert_int_equal(number, 0);
 
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     peers[1].is_up = peers[2].is_up = false;
     tick();
     assert_int_equal(asks_count, 4); /* not A */
@@ -441,7 +441,7 @@ static void a_peer_that_lacks_events_itself_gives_what_it_has(void **state)
     peers[2].is_up = false;
     want(100);
     assert_int_equal(last_ask()->peer, B); /* has most of it */
-    assert_int_equal(answer(90), 0);
+    assert_int_equal(respond(90), 0);
     assert_int_equal(number, 90);
     tick();
     assert_int_equal(asks_count, 1); /* nobody has more */
@@ -458,7 +458,7 @@ static void nothing_is_asked_for_while_the_disk_is_behind(void **state)
     (void)state;
     want(300);
     backfill_lag(backfill, BACKFILL_LAG_MAX + 1, now_ms);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(number, 100); /* what has come is taken in */
     now_ms += 10000;
     tick();
@@ -477,7 +477,7 @@ static void the_pace_is_that_of_the_last_seconds(void **state)
     (void)state;
     want(1000);
     for (int i = 0; i < 8; i++) {
-        assert_int_equal(answer(50), 0);
+        assert_int_equal(respond(50), 0);
         now_ms += 500;
         tick();
     }
@@ -486,7 +486,7 @@ static void the_pace_is_that_of_the_last_seconds(void **state)
     assert_int_equal(found.events, 400);
     assert_int_equal(found.peer, A);
     for (int i = 0; i < 8; i++) {
-        assert_int_equal(answer(10), 0);
+        assert_int_equal(respond(10), 0);
         now_ms += 500;
         tick();
     }
@@ -586,7 +586,7 @@ static void an_answer_to_nobody_is_passed_over(void **state)
     assert_int_equal(backfill_heard(backfill, B, request.id, events(1, 5, GOOD), now_ms), 0);
     assert_int_equal(backfill_heard(backfill, A, request.id + 1, events(1, 5, GOOD), now_ms), 0);
     assert_int_equal(number, 0);
-    assert_int_equal(answer(100), 0);
+    assert_int_equal(respond(100), 0);
     assert_int_equal(hear(&request, events(1, 100, GOOD)), 0); /* twice */
     assert_int_equal(number, 100);
 }

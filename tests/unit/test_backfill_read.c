@@ -15,7 +15,7 @@
 #include <uv.h>
 
 #include "chat/chat.h"
-#include "cluster/backfill_read.h"
+#include "cluster/replicate/backfill_read.h"
 #include "promise.h"
 
 enum { EVENTS_MAX = 3000, REPLIES_MAX = 16, PEER = 5 };
@@ -128,11 +128,11 @@ static void say(struct world *world, struct slice text)
 {
     struct event event;
     uint64_t n = world->count + 1;
-    struct send_message command = {.room = slice_of("tea"),
-                                   .sender = slice_of("Maja"),
-                                   .text = text,
-                                   .unseen_up_to = world->count,
-                                   .at_ms = 1000 + (int64_t)n};
+    struct command command = {.room = slice_of("tea"),
+                              .sender = slice_of("Maja"),
+                              .text = text,
+                              .unseen_up_to = world->count,
+                              .at_ms = 1000 + (int64_t)n};
     memcpy(command.id.bytes, &n, sizeof n);
     assert_int_equal(chat_apply(&world->chat, &command, n, &event), CHAT_APPLIED);
     world->events[world->count] = event_encode(&event);
@@ -386,7 +386,7 @@ static void to_client(void *owner, uint64_t peer, uint64_t request, struct slice
 }
 
 /* Until no answer brings another question: there are no ticks here. */
-static void exchange(struct world *world)
+static void ctx(struct world *world)
 {
     struct buf body;
     for (;;) {
@@ -419,7 +419,7 @@ static void an_empty_node_gets_the_same_history(void **state)
     struct backfill_peer peer = {.id = PEER, .number = 2500, .is_up = true};
     backfill_want(client.backfill, 0, 2500, 1000);
     backfill_tick(client.backfill, &peer, 1, 1000);
-    exchange(world);
+    ctx(world);
     assert_int_equal(client.chat.number, 2500);
     assert_memory_equal(&client.chat.digest, &world->chat.digest, sizeof world->chat.digest);
     backfill_free(client.backfill);

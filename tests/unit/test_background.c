@@ -10,9 +10,9 @@
 
 #include <cmocka.h>
 
-#include "node/background.h"
+#include "node/worker/background.h"
 
-enum { THREADS = 5, ADDRESSES = READS_MAX / READS_PER_ADDRESS_MAX };
+enum { THREADS = 5, ADDRESSES = READS_MAX / READS_PER_IP_MAX };
 
 static uv_loop_t loop;
 static uv_sem_t gate; /* all reads wait for this */
@@ -139,13 +139,13 @@ static void one_address_has_a_limited_number_of_reads(void **state)
 {
     struct background *background = background_new(&loop, NULL);
     (void)state;
-    for (int i = 0; i < READS_PER_ADDRESS_MAX; i++)
+    for (int i = 0; i < READS_PER_IP_MAX; i++)
         assert_int_equal(read_for(background, "192.0.2.1"), 0);
     assert_int_equal(read_for(background, "192.0.2.1"), ERR_BUSY);
     assert_int_equal(read_for(background, "192.0.2.12"), 0);
     assert_int_equal(read_for(background, ""), 0); /* for a client that has left */
     assert_int_equal(read_for(background, "192.0.2.1"), ERR_BUSY);
-    finish(READS_PER_ADDRESS_MAX + 2);
+    finish(READS_PER_IP_MAX + 2);
     background_free(background);
 }
 
@@ -153,7 +153,7 @@ static void an_address_can_read_again_after_its_reads_are_done(void **state)
 {
     struct background *background = background_new(&loop, NULL);
     (void)state;
-    for (int i = 0; i < READS_PER_ADDRESS_MAX; i++)
+    for (int i = 0; i < READS_PER_IP_MAX; i++)
         assert_int_equal(read_for(background, "2001:db8:0:1::/64"), 0);
     uv_sem_post(&gate);
     while (done == 0)
@@ -161,7 +161,7 @@ static void an_address_can_read_again_after_its_reads_are_done(void **state)
     done = 0;
     assert_int_equal(read_for(background, "2001:db8:0:1::/64"), 0);
     assert_int_equal(read_for(background, "2001:db8:0:1::/64"), ERR_BUSY);
-    finish(READS_PER_ADDRESS_MAX);
+    finish(READS_PER_IP_MAX);
     background_free(background);
 }
 
@@ -172,7 +172,7 @@ static void all_addresses_together_have_a_limited_number_of_reads(void **state)
     (void)state;
     for (int i = 0; i < ADDRESSES; i++) {
         snprintf(address, sizeof address, "192.0.2.%d", i);
-        for (int read = 0; read < READS_PER_ADDRESS_MAX; read++)
+        for (int read = 0; read < READS_PER_IP_MAX; read++)
             assert_int_equal(read_for(background, address), 0);
     }
     assert_int_equal(read_for(background, "198.51.100.1"), ERR_BUSY);
@@ -202,7 +202,7 @@ static void searches_do_not_hold_up_other_reads(void **state)
     (void)state;
     for (int i = 0; i < ADDRESSES; i++) {
         snprintf(address, sizeof address, "192.0.2.%d", i);
-        for (int search = 0; search < READS_PER_ADDRESS_MAX; search++)
+        for (int search = 0; search < READS_PER_IP_MAX; search++)
             assert_int_equal(search_for(background, address), 0);
         assert_int_equal(search_for(background, address), ERR_BUSY);
     }
@@ -234,16 +234,16 @@ static void note_priority(void *owner, struct event_reader *reader, int status)
 static void a_scan_has_a_lower_priority_but_the_pool_does_not(void **state)
 {
     struct background *background = background_new(&loop, NULL);
-    int usual = getpriority(PRIO_PROCESS, 0), scan = usual, later[READS_PER_ADDRESS_MAX];
+    int usual = getpriority(PRIO_PROCESS, 0), scan = usual, later[READS_PER_IP_MAX];
     (void)state;
     has_store = true;
     assert_int_equal(background_scan(background, slice_of(""), note_priority, on_read, &scan), 0);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_true(scan > usual);
-    for (int i = 0; i < READS_PER_ADDRESS_MAX; i++)
+    for (int i = 0; i < READS_PER_IP_MAX; i++)
         background_read(background, slice_of(""), note_priority, on_read, &later[i]);
     uv_run(&loop, UV_RUN_DEFAULT);
-    for (int i = 0; i < READS_PER_ADDRESS_MAX; i++)
+    for (int i = 0; i < READS_PER_IP_MAX; i++)
         assert_int_equal(later[i], usual);
     background_free(background);
 }

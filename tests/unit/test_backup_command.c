@@ -12,7 +12,7 @@ enum { EVENTS = 5 };
 
 struct history {
     struct backup_head head;
-    struct buf answers[3];      /* head, events 1 to 2, events 3 to 5 */
+    struct buf responses[3];    /* head, events 1 to 2, events 3 to 5 */
     struct buf file;            /* the backup that results */
     size_t events_at[EVENTS];   /* where each event begins in its answer */
     struct fake_answer said[3]; /* the node's answers */
@@ -32,9 +32,9 @@ static void history_init(struct history *history)
     *history = (struct history){
         .head = {.version = 2, .number = EVENTS, .node = "tea-1", .cluster_name = "tea"}};
     for (size_t i = 0; i < 3; i++)
-        begin_answer(&history->answers[i]);
+        begin_answer(&history->responses[i]);
     for (uint64_t i = 1; i <= EVENTS; i++) {
-        struct buf *out = &history->answers[i <= 2 ? 1 : 2];
+        struct buf *out = &history->responses[i <= 2 ? 1 : 2];
         struct event event = {.number = i, .seq = i, .room = room, .body = text, .at_ms = 7};
         char len[4];
         event.sender = room;
@@ -49,20 +49,21 @@ static void history_init(struct history *history)
         shared_unref(bytes);
     }
     history->head.digest = digest;
-    backup_head_encode(&history->answers[0], &history->head);
+    backup_head_encode(&history->responses[0], &history->head);
     buf_init(&history->file, 1024 * 1024);
     for (size_t i = 0; i < 3; i++)
-        buf_add(&history->file, slice_skip(buf_slice(&history->answers[i]), 19));
+        buf_add(&history->file, slice_skip(buf_slice(&history->responses[i]), 19));
     backup_end_encode(end, &history->head);
     buf_append(&history->file, end, sizeof end);
     for (size_t i = 0; i < 3; i++)
-        history->said[i] = (struct fake_answer){history->answers[i].at, history->answers[i].len};
+        history->said[i] =
+            (struct fake_answer){history->responses[i].at, history->responses[i].len};
 }
 
 static void history_close(struct history *history)
 {
     for (size_t i = 0; i < 3; i++)
-        buf_close(&history->answers[i]);
+        buf_close(&history->responses[i]);
     buf_close(&history->file);
 }
 
@@ -136,7 +137,7 @@ static void a_backup_can_be_written_to_a_pipe(void **state)
     assert_has(it.err, "5 events of tea from tea-1, ");
     assert_int_equal(access("-", F_OK), -1);
     run_close(&it);
-    history.answers[2].at[history.events_at[2] + 40] ^= 1;
+    history.responses[2].at[history.events_at[2] + 40] ^= 1;
     run_with(&it, history.said, 3, WORDS("backup", "-"));
     assert_int_equal(it.code, 1); /* the output is incomplete, so it is not a backup */
     run_close(&it);
@@ -145,17 +146,17 @@ static void a_backup_can_be_written_to_a_pipe(void **state)
 
 /* Runs `backup` with one answer changed: the byte `at` (0 = none) is flipped, and the last `cut`
  * bytes are missing. Then there must be no file. */
-static void assert_no_backup(struct history *history, size_t answer, size_t at, size_t cut)
+static void assert_no_backup(struct history *history, size_t response, size_t at, size_t cut)
 {
     struct place place;
     struct run it;
     struct fake_answer said[3];
     place_init(&place);
     memcpy(said, history->said, sizeof said);
-    said[answer].len -= cut;
-    if (at > 0) history->answers[answer].at[at] ^= 1;
-    run_with(&it, said, answer + 1, WORDS("backup", place.file));
-    if (at > 0) history->answers[answer].at[at] ^= 1;
+    said[response].len -= cut;
+    if (at > 0) history->responses[response].at[at] ^= 1;
+    run_with(&it, said, response + 1, WORDS("backup", place.file));
+    if (at > 0) history->responses[response].at[at] ^= 1;
     assert_int_equal(it.code, 1);
     assert_string_equal(it.out, "");
     assert_has(it.err, "livetea backup: 127.0.0.1:");
@@ -170,11 +171,11 @@ static void damaged_or_incomplete_answers_leave_no_backup(void **state)
     struct history history;
     (void)state;
     history_init(&history);
-    assert_no_backup(&history, 0, history.answers[0].len - 1, 0); /* the head's checksum */
-    assert_no_backup(&history, 0, 19, 0);                         /* its first byte */
-    assert_no_backup(&history, 1, history.events_at[0] + 40, 0);  /* a byte of an event */
-    assert_no_backup(&history, 1, history.events_at[0] - 4, 0);   /* its length */
-    assert_no_backup(&history, 2, 0, 1);                          /* the last event is truncated */
+    assert_no_backup(&history, 0, history.responses[0].len - 1, 0); /* the head's checksum */
+    assert_no_backup(&history, 0, 19, 0);                           /* its first byte */
+    assert_no_backup(&history, 1, history.events_at[0] + 40, 0);    /* a byte of an event */
+    assert_no_backup(&history, 1, history.events_at[0] - 4, 0);     /* its length */
+    assert_no_backup(&history, 2, 0, 1); /* the last event is truncated */
     history_close(&history);
 }
 
@@ -185,10 +186,10 @@ static void a_history_with_another_last_digest_leaves_no_backup(void **state)
     (void)state;
     history_init(&history);
     history.head.digest.bytes[3] ^= 1;
-    buf_close(&history.answers[0]);
-    begin_answer(&history.answers[0]);
-    backup_head_encode(&history.answers[0], &history.head);
-    history.said[0] = (struct fake_answer){history.answers[0].at, history.answers[0].len};
+    buf_close(&history.responses[0]);
+    begin_answer(&history.responses[0]);
+    backup_head_encode(&history.responses[0], &history.head);
+    history.said[0] = (struct fake_answer){history.responses[0].at, history.responses[0].len};
     struct place place;
     struct run it;
     place_init(&place);

@@ -6,14 +6,14 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "cluster/barrier.h"
+#include "cluster/replicate/barrier.h"
 #include "promise.h"
 
 enum { ELECTION_MS = 100, BEFORE_IDS = 1000, ASKS_MAX = 8, REQUESTS_MAX = 8 };
 
 struct asker { /* a request, and what became of it */
     struct barrier_request request;
-    bool is_answered;
+    bool has_response;
     int status;
 };
 
@@ -25,8 +25,8 @@ static size_t asks_count, replies_count, appends;
 static void on_barrier(struct barrier_request *request, int status)
 {
     struct asker *asker = (struct asker *)request;
-    assert_false(asker->is_answered);
-    asker->is_answered = true;
+    assert_false(asker->has_response);
+    asker->has_response = true;
     asker->status = status;
 }
 
@@ -90,7 +90,7 @@ static void many_requests_of_one_turn_ask_once(void **state)
     assert_int_equal(asks_count, 1);
     barrier_replied(barrier, asks[0], 70, 70);
     for (size_t i = 0; i < 3; i++) {
-        assert_true(askers[i].is_answered);
+        assert_true(askers[i].has_response);
         assert_int_equal(askers[i].status, 0);
     }
 }
@@ -104,10 +104,10 @@ static void an_answer_is_not_for_requests_that_came_after_its_question(void **st
     barrier_flush(barrier, true, 1001);
     assert_int_equal(asks_count, 2);
     barrier_replied(barrier, asks[0], 70, 70);
-    assert_true(askers[0].is_answered);
-    assert_false(askers[1].is_answered);
+    assert_true(askers[0].has_response);
+    assert_false(askers[1].has_response);
     barrier_replied(barrier, asks[1], 71, 71);
-    assert_true(askers[1].is_answered);
+    assert_true(askers[1].has_response);
 }
 
 /* Its ids are lower, or higher. */
@@ -119,9 +119,9 @@ static void an_answer_to_another_run_is_for_nobody(void **state)
     assert_int_equal(asks[0], BEFORE_IDS + 1);
     barrier_replied(barrier, 1, 70, 70);
     barrier_replied(barrier, BEFORE_IDS + 2, 70, 70);
-    assert_false(askers[0].is_answered);
+    assert_false(askers[0].has_response);
     barrier_replied(barrier, asks[0], 70, 70);
-    assert_true(askers[0].is_answered);
+    assert_true(askers[0].has_response);
 }
 
 static void a_request_waits_until_this_node_has_applied_as_much(void **state)
@@ -131,9 +131,9 @@ static void a_request_waits_until_this_node_has_applied_as_much(void **state)
     barrier_flush(barrier, true, 1000);
     barrier_replied(barrier, asks[0], 70, 68);
     barrier_applied(barrier, 69);
-    assert_false(askers[0].is_answered);
+    assert_false(askers[0].has_response);
     barrier_applied(barrier, 70);
-    assert_true(askers[0].is_answered);
+    assert_true(askers[0].has_response);
     assert_int_equal(askers[0].status, 0);
 }
 
@@ -150,8 +150,8 @@ static void silence_is_asked_again_and_one_answer_is_for_all(void **state)
     assert_int_equal(asks_count, 3);
     assert_int_equal(asks[2], asks[0]);
     barrier_replied(barrier, asks[1], 70, 70);
-    assert_true(askers[0].is_answered);
-    assert_true(askers[1].is_answered);
+    assert_true(askers[0].has_response);
+    assert_true(askers[1].has_response);
 }
 
 static void another_leader_is_asked_at_once(void **state)
@@ -174,7 +174,7 @@ static void what_nobody_answers_ends_with_a_reason(void **state)
     barrier_flush(barrier, true, 2000);
     barrier_tick(barrier, true, 1000 + BARRIER_DEADLINE_MS);
     assert_int_equal(askers[0].status, ERR_TIMEOUT);
-    assert_false(askers[1].is_answered);
+    assert_false(askers[1].has_response);
     barrier_tick(barrier, false, 2000 + BARRIER_DEADLINE_MS);
     assert_int_equal(askers[1].status, ERR_NO_LEADER);
 }

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "pages/bodies.h"
-#include "pages/chat_shared.h"
+#include "pages/room_shared.h"
 
 enum { SCRATCH_MAX = 64 * 1024 };
 
@@ -25,10 +25,10 @@ static struct message message_of(uint64_t seq, const char *sender, const char *t
     return message;
 }
 
-static void say(struct room_tail *tail, const char *sender, const char *text)
+static void say(struct recent_messages *recent, const char *sender, const char *text)
 {
-    struct message message = message_of(tail->next_seq, sender, text);
-    assert_true(room_tail_add(tail, message.bytes, &message.event));
+    struct message message = message_of(recent->next_seq, sender, text);
+    assert_true(recent_add(recent, message.bytes, &message.event));
     shared_unref(message.bytes);
 }
 
@@ -55,10 +55,10 @@ static struct shared *new_overview(void)
 static void assert_shows(struct bodies *bodies, const char *expected)
 {
     struct buf scratch;
-    const struct room_tail *tail = bodies->tail;
+    const struct recent_messages *recent = bodies->recent;
     buf_init(&scratch, SCRATCH_MAX);
     struct shared *markup =
-        bodies_get(bodies, &room_tail_at(tail, tail->count - 1)->event, true, &scratch);
+        bodies_get(bodies, &recent_at(recent, recent->count - 1)->event, true, &scratch);
     struct slice html = shared_slice(markup);
     if (memmem(html.at, html.len, expected, strlen(expected)) == NULL)
         fail_msg("'%s' is not in %.*s", expected, (int)html.len, html.at);
@@ -69,24 +69,24 @@ static void assert_shows(struct bodies *bodies, const char *expected)
 static void people_who_wrote_here_or_are_online_can_be_mentioned(void **state)
 {
     (void)state;
-    struct room_tail tail;
+    struct recent_messages recent;
     struct shared *overview = new_overview();
-    struct bodies bodies = {.tail = &tail};
-    room_tail_init(&tail);
-    say(&tail, "Kari", "@Dr. Ana?");
+    struct bodies bodies = {.recent = &recent};
+    recent_init(&recent);
+    say(&recent, "Kari", "@Dr. Ana?");
     assert_shows(&bodies, ">@Dr</span>. Ana?");
-    say(&tail, "Dr. Ana", "yes");
-    say(&tail, "Kari", "@dr. ana!");
+    say(&recent, "Dr. Ana", "yes");
+    say(&recent, "Kari", "@dr. ana!");
     assert_shows(&bodies, ">@dr. ana</span>!");
-    say(&tail, "Kari", "@Ola Nordmann @Ines Vik");
+    say(&recent, "Kari", "@Ola Nordmann @Ines Vik");
     assert_shows(&bodies, ">@Ola</span> Nordmann");
     bodies.overview = overview_of(overview);
-    say(&tail, "Kari", "@Ola Nordmann @Ines Vik #ops你好");
+    say(&recent, "Kari", "@Ola Nordmann @Ines Vik #ops你好");
     assert_shows(&bodies, ">@Ola Nordmann</span> ");
     assert_shows(&bodies, ">@Ines Vik</span> "); /* in another room */
     assert_shows(&bodies, "href=\"/ops\"");
     bodies_close(&bodies);
-    room_tail_close(&tail);
+    recent_close(&recent);
     shared_unref(overview);
 }
 
@@ -94,24 +94,25 @@ static void people_who_wrote_here_or_are_online_can_be_mentioned(void **state)
 static void older_messages_mention_people_of_their_time(void **state)
 {
     (void)state;
-    struct room_tail tail;
-    struct bodies bodies = {.tail = &tail};
+    struct recent_messages recent;
+    struct bodies bodies = {.recent = &recent};
     struct message older[] = {message_of(2, "Dr. Ana", "hi"), message_of(1, "Maja", "@Dr. Ana?")};
     struct shared_options options = {.room = slice_of("lobby"), .bodies = &bodies};
-    room_tail_init(&tail);
-    struct chat_shared *shared = chat_shared_new(&options);
-    struct chat_shared *history =
-        chat_shared_history(shared, (struct zone){.offset_minutes = 0}, older, 2, 1795596423000);
+    recent_init(&recent);
+    struct room_shared *shared = room_shared_new(&options);
+    struct room_shared *history =
+        room_shared_history(shared, (struct zone){.offset_minutes = 0}, older, 2, 1795596423000);
     struct slice html = history->lines[1].body.text;
     assert_non_null(memmem(html.at, html.len, ">@Dr. Ana</span>?", 17));
     assert_null(bodies.ring);
-    chat_shared_free(history);
-    chat_shared_free(shared);
+    room_shared_free(history);
+    room_shared_free(shared);
     shared_unref(older[0].bytes);
     shared_unref(older[1].bytes);
 }
 
-static void change(struct room_tail *tail, enum event_kind kind, uint64_t about, const char *body)
+static void change(struct recent_messages *recent, enum event_kind kind, uint64_t about,
+                   const char *body)
 {
     struct event event = {.kind = kind,
                           .number = 100,
@@ -120,48 +121,48 @@ static void change(struct room_tail *tail, enum event_kind kind, uint64_t about,
                           .body = slice_from(body),
                           .sender_id.bytes = "maja",
                           .at_ms = 1795596423000};
-    assert_non_null(room_tail_change(tail, &event));
+    assert_non_null(recent_change(recent, &event));
 }
 
 static void a_message_shows_its_newest_text_and_reactions(void **state)
 {
     (void)state;
-    struct room_tail tail;
-    struct bodies bodies = {.tail = &tail};
-    room_tail_init(&tail);
-    say(&tail, "Kari", "tea at tree");
-    change(&tail, EVENT_MESSAGE_EDITED, 1, "tea at *three*");
-    change(&tail, EVENT_REACTION_CHANGED, 1, "+\xf0\x9f\x8d\xb5");
+    struct recent_messages recent;
+    struct bodies bodies = {.recent = &recent};
+    recent_init(&recent);
+    say(&recent, "Kari", "tea at tree");
+    change(&recent, EVENT_MESSAGE_EDITED, 1, "tea at *three*");
+    change(&recent, EVENT_REACTION_CHANGED, 1, "+\xf0\x9f\x8d\xb5");
     assert_shows(&bodies, "tea at <em>three</em> <time class=\"edited\" datetime=\"2026-11-25T");
     assert_shows(&bodies, "\xf0\x9f\x8d\xb5 1</button>");
-    bodies_forget(&bodies, &room_tail_at(&tail, 0)->event);
-    change(&tail, EVENT_MESSAGE_REMOVED, 1, "");
+    bodies_forget(&bodies, &recent_at(&recent, 0)->event);
+    change(&recent, EVENT_MESSAGE_REMOVED, 1, "");
     assert_shows(&bodies, "This message was removed.");
     bodies_close(&bodies);
-    room_tail_close(&tail);
+    recent_close(&recent);
 }
 
 static void a_reply_quotes_what_its_message_says_now(void **state)
 {
     (void)state;
-    struct room_tail tail;
-    struct bodies bodies = {.tail = &tail};
-    room_tail_init(&tail);
-    say(&tail, "Kari", "**who** has <the> key?");
+    struct recent_messages recent;
+    struct bodies bodies = {.recent = &recent};
+    recent_init(&recent);
+    say(&recent, "Kari", "**who** has <the> key?");
     struct message reply = message_of(2, "Ola", "I do");
     reply.event.about = 1;
     reply.event.salt.is_set = true;
     shared_unref(reply.bytes);
     reply.bytes = event_encode(&reply.event);
-    assert_true(room_tail_add(&tail, reply.bytes, &reply.event));
+    assert_true(recent_add(&recent, reply.bytes, &reply.event));
     assert_shows(&bodies, "href=\"/lobby/1\"");
     assert_shows(&bodies, "<b>Kari</b> who has &lt;the&gt; key?</a>I do");
-    change(&tail, EVENT_MESSAGE_REMOVED, 1, "");
+    change(&recent, EVENT_MESSAGE_REMOVED, 1, "");
     bodies_forget(&bodies, &reply.event);
     assert_shows(&bodies, "<i>a removed message</i></a>I do");
     shared_unref(reply.bytes);
     bodies_close(&bodies);
-    room_tail_close(&tail);
+    recent_close(&recent);
 }
 
 int main(void)

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/change.h"
+#include "cluster/members/change.h"
 
 enum { STANDBY, VOTER };
 
@@ -44,8 +44,8 @@ static const struct {
     const char *about, *members;
     enum change_kind kind;
     const char *name, *address, *asker;
-    const char *word;  /* NULL: allowed */
-    const char *words; /* in the sentence */
+    const char *error_code; /* NULL: allowed */
+    const char *words;      /* in the sentence */
 } table[] = {
     {"a new one", "VVV", CHANGE_ADD, "tea-9", "10.0.0.9:7000", "10.0.0.9:7000", NULL, ""},
     {"a new one beside a dead one", "VVv", CHANGE_ADD, "tea-9", "10.0.0.9:7000", "10.0.0.9:7000",
@@ -133,16 +133,16 @@ static void a_change_is_allowed_or_refused_with_a_sentence(void **state)
     for (size_t i = 0; i < sizeof table / sizeof *table; i++) {
         struct change_view view = view_of(table[i].members);
         struct change_request request = request_of(table[i].kind, table[i].name, table[i].address);
-        struct change_answer answer = {.word = ""};
-        bool is_allowed = change_allowed(&view, &request, table[i].asker, &answer);
-        if (is_allowed != (table[i].word == NULL))
-            fail_msg("%s: \"%s\" %s", table[i].about, answer.word, answer.sentence);
+        struct change_response response = {.error_code = ""};
+        bool is_allowed = change_allowed(&view, &request, table[i].asker, &response);
+        if (is_allowed != (table[i].error_code == NULL))
+            fail_msg("%s: \"%s\" %s", table[i].about, response.error_code, response.error_message);
         if (is_allowed) continue;
-        assert_int_equal(answer.result, CHANGE_REFUSED);
-        if (strcmp(answer.word, table[i].word) != 0)
-            fail_msg("%s: \"%s\" %s", table[i].about, answer.word, answer.sentence);
-        if (strstr(answer.sentence, table[i].words) == NULL)
-            fail_msg("%s: %s", table[i].about, answer.sentence);
+        assert_int_equal(response.result, CHANGE_REJECTED);
+        if (strcmp(response.error_code, table[i].error_code) != 0)
+            fail_msg("%s: \"%s\" %s", table[i].about, response.error_code, response.error_message);
+        if (strstr(response.error_message, table[i].words) == NULL)
+            fail_msg("%s: %s", table[i].about, response.error_message);
     }
 }
 
@@ -154,20 +154,20 @@ static void nothing_is_changed_beside_something_else(void **state)
                                              CHANGE_TRANSFER};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         struct change_view view = view_of("VVVS");
-        struct change_answer answer;
+        struct change_response response;
         struct change_request request =
             request_of(kinds[i], kinds[i] == CHANGE_ADD ? "tea-9" : "tea-4", "10.0.0.9:7000");
         view.is_changing = true;
-        assert_false(change_allowed(&view, &request, "10.0.0.9:7000", &answer));
-        assert_string_equal(answer.word, "change_running");
+        assert_false(change_allowed(&view, &request, "10.0.0.9:7000", &response));
+        assert_string_equal(response.error_code, "change_running");
         view.is_changing = false;
         view.is_transferring = true;
-        assert_false(change_allowed(&view, &request, "10.0.0.9:7000", &answer));
-        assert_string_equal(answer.word, "transfer_running");
+        assert_false(change_allowed(&view, &request, "10.0.0.9:7000", &response));
+        assert_string_equal(response.error_code, "transfer_running");
         view.is_transferring = false;
         view.is_leader_ready = false;
-        assert_false(change_allowed(&view, &request, "10.0.0.9:7000", &answer));
-        assert_string_equal(answer.word, "not_ready");
+        assert_false(change_allowed(&view, &request, "10.0.0.9:7000", &response));
+        assert_string_equal(response.error_code, "not_ready");
     }
 }
 
@@ -198,7 +198,8 @@ static void whether_it_is_so_the_list_says(void **state)
     }
 }
 
-/* An add whose answer was lost is asked for again: it is done, unless the node has lost its data since. */
+/* An add whose answer was lost is asked for again: it is done, unless the node has lost its data
+ * since. */
 static void who_is_added_already_is_not_refused(void **state)
 {
     static const struct {
@@ -216,13 +217,13 @@ static void who_is_added_already_is_not_refused(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct change_view view = view_of(cases[i].members);
         struct change_request request = request_of(CHANGE_ADD, cases[i].name, cases[i].address);
-        struct change_answer answer = {.word = "-"};
+        struct change_response response = {.error_code = "-"};
         view.asker = cases[i].asker;
         const char *asker = view.asker == 0 ? NULL : request.address;
-        assert_false(change_allowed(&view, &request, asker, &answer));
-        assert_int_equal(answer.result, cases[i].is_done ? CHANGE_DONE : CHANGE_REFUSED);
-        assert_string_equal(answer.word, cases[i].is_done ? "" : "name_used");
-        assert_non_null(strstr(answer.sentence, "is a member already"));
+        assert_false(change_allowed(&view, &request, asker, &response));
+        assert_int_equal(response.result, cases[i].is_done ? CHANGE_DONE : CHANGE_REJECTED);
+        assert_string_equal(response.error_code, cases[i].is_done ? "" : "name_used");
+        assert_non_null(strstr(response.error_message, "is a member already"));
     }
 }
 
@@ -232,30 +233,30 @@ static void a_sentence_has_an_end(void **state)
     (void)state;
     struct change_view view = view_of("VVV");
     struct change_request request = request_of(CHANGE_ADD, "", "");
-    struct change_answer answer;
+    struct change_response response;
     memset(request.name, 'n', NODE_NAME_MAX);
     memset(request.address, 'a', ADDRESS_MAX);
-    assert_false(change_allowed(&view, &request, NULL, &answer));
-    assert_string_equal(answer.word, "bad_address");
+    assert_false(change_allowed(&view, &request, NULL, &response));
+    assert_string_equal(response.error_code, "bad_address");
     memcpy(request.address + ADDRESS_MAX - 5, ":7000", 5);
-    assert_false(change_allowed(&view, &request, request.name, &answer));
-    assert_string_equal(answer.word, "not_asking");
-    assert_true(strlen(answer.sentence) < sizeof answer.sentence);
+    assert_false(change_allowed(&view, &request, request.name, &response));
+    assert_string_equal(response.error_code, "not_asking");
+    assert_true(strlen(response.error_message) < sizeof response.error_message);
 }
 
 static void without_a_leader_the_missing_voter_and_the_way_out_are_named(void **state)
 {
-    struct change_answer answer;
+    struct change_response response;
     (void)state;
     struct change_view view = view_of("Vv");
-    change_say_no_leader(&answer, &view);
-    assert_string_equal(answer.word, "no_leader");
-    assert_non_null(strstr(answer.sentence, "Only 1 of 2 voters is healthy"));
-    assert_non_null(strstr(answer.sentence, "Bring tea-2 back"));
-    assert_non_null(strstr(answer.sentence, "livetea recover"));
+    change_say_no_leader(&response, &view);
+    assert_string_equal(response.error_code, "no_leader");
+    assert_non_null(strstr(response.error_message, "Only 1 of 2 voters is healthy"));
+    assert_non_null(strstr(response.error_message, "Bring tea-2 back"));
+    assert_non_null(strstr(response.error_message, "livetea recover"));
     view = view_of("VVv");
-    change_say_no_leader(&answer, &view);
-    assert_non_null(strstr(answer.sentence, "try again"));
+    change_say_no_leader(&response, &view);
+    assert_non_null(strstr(response.error_message, "try again"));
 }
 
 int main(void)

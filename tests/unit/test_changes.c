@@ -10,19 +10,19 @@
 #include "chat/changes.h"
 #include "store_fixture.h"
 
-static struct send_message change(const struct fixture *fixture, enum event_kind kind,
-                                  uint64_t about, const char *text)
+static struct command change(const struct fixture *fixture, enum event_kind kind, uint64_t about,
+                             const char *text)
 {
-    struct send_message command = {.kind = kind,
-                                   .about = about,
-                                   .room = slice_of("tea"),
-                                   .sender = slice_of("Maja"),
-                                   .text = slice_from(text),
-                                   .sender_id = {.bytes = {1}},
-                                   .id = id_of(fixture->count + 1),
-                                   .unseen_up_to = fixture->count,
-                                   .at_ms = 5000 + (int64_t)fixture->count,
-                                   .salt = {.is_set = true, .bytes = {9}}};
+    struct command command = {.kind = kind,
+                              .about = about,
+                              .room = slice_of("tea"),
+                              .sender = slice_of("Maja"),
+                              .text = slice_from(text),
+                              .sender_id = {.bytes = {1}},
+                              .id = id_of(fixture->count + 1),
+                              .unseen_up_to = fixture->count,
+                              .at_ms = 5000 + (int64_t)fixture->count,
+                              .salt = {.is_set = true, .bytes = {9}}};
     struct event event;
     if (about != 0 && about <= fixture->count) {
         assert_int_equal(event_decode(&event, shared_slice(fixture->events[about - 1]), NULL), 0);
@@ -33,7 +33,7 @@ static struct send_message change(const struct fixture *fixture, enum event_kind
 
 static void make(struct fixture *fixture, enum event_kind kind, uint64_t about, const char *text)
 {
-    struct send_message command = change(fixture, kind, about, text);
+    struct command command = change(fixture, kind, about, text);
     apply(fixture, &command, fixture->count / 2 + 1);
 }
 
@@ -142,8 +142,8 @@ static void nobody_changes_a_removed_message(void **state)
     uint32_t wait_ms;
     say(fixture, "tea", "hello");
     removes(fixture, 1);
-    const struct send_message late[] = {change(fixture, EVENT_MESSAGE_EDITED, 1, "again"),
-                                        change(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D")};
+    const struct command late[] = {change(fixture, EVENT_MESSAGE_EDITED, 1, "again"),
+                                   change(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D")};
     for (size_t i = 0; i < 2; i++) {
         assert_int_equal(chat_execute(&fixture->chat, &late[i], 1, &wait_ms), CHAT_REMOVED);
         assert_int_equal(chat_apply(&fixture->chat, &late[i], 9, &event), CHAT_GONE);
@@ -165,7 +165,7 @@ static void a_reaction_counts_once_for_each_person(void **state)
     say(fixture, "tea", "hello");
     make(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
     make(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
-    struct send_message other = change(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
+    struct command other = change(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
     other.sender_id.bytes[0] = 2;
     apply(fixture, &other, 3);
     make(fixture, EVENT_REACTION_CHANGED, 1, "+\u2764\uFE0F");
@@ -190,11 +190,12 @@ static void a_reaction_counts_once_for_each_person(void **state)
     check_sound(fixture);
 }
 
-static enum chat_refusal check_reaction(const struct fixture *fixture, char sign, const char *emoji)
+static enum chat_rejection check_reaction(const struct fixture *fixture, char sign,
+                                          const char *emoji)
 {
     char text[REACTION_BYTES_MAX + 2];
     snprintf(text, sizeof text, "%c%s", sign, emoji);
-    struct send_message command = change(fixture, EVENT_REACTION_CHANGED, 1, text);
+    struct command command = change(fixture, EVENT_REACTION_CHANGED, 1, text);
     return chat_check(&(struct chat_limits){.text_code_points_max = 4000}, &command);
 }
 
@@ -253,12 +254,12 @@ static void a_change_that_would_not_count_is_looked_at_again(void **state)
     struct event event;
     say(fixture, "tea", "hello");
     say(fixture, "tea", "another");
-    struct send_message late = change(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
+    struct command late = change(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
     late.id = id_of(1000);
     late.changes_left = 2;
     make(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F375");
     make(fixture, EVENT_REACTION_CHANGED, 2, "+\U0001F375");
-    struct send_message in_time = late;
+    struct command in_time = late;
     in_time.id = id_of(1001);
     apply(fixture, &in_time, 4);
     assert_int_equal(chat_apply(&fixture->chat, &late, 9, &event), CHAT_SEARCH_AGAIN);
@@ -278,9 +279,9 @@ static void a_message_says_how_many_changes_it_can_take(void **state)
 {
     struct fixture *fixture = *state;
     const struct sender_id maja = {.bytes = {1}};
-    struct send_message heart = {
+    struct command heart = {
         .kind = EVENT_REACTION_CHANGED, .text = slice_of("+\u2764"), .sender_id = maja};
-    struct send_message edit = {.kind = EVENT_MESSAGE_EDITED, .text = slice_of("x")};
+    struct command edit = {.kind = EVENT_MESSAGE_EDITED, .text = slice_of("x")};
     char people[REACTION_PEOPLE_MAX * sizeof maja] = {0};
     struct changes changes = {.edits_count = EDITS_MAX - 1};
     (void)fixture;
@@ -309,7 +310,7 @@ static void invalid_changes_are_rejected(void **state)
         enum event_kind kind;
         uint64_t about;
         const char *text;
-        enum chat_refusal refusal;
+        enum chat_rejection rejection;
     } cases[] = {{EVENT_MESSAGE_EDITED, 0, "x", CHAT_NO_MESSAGE},
                  {EVENT_MESSAGE_EDITED, 1, " ", CHAT_TEXT_EMPTY},
                  {EVENT_MESSAGE_REMOVED, 1, "no digest", CHAT_NO_MESSAGE},
@@ -321,13 +322,13 @@ static void invalid_changes_are_rejected(void **state)
                  {EVENT_ROOM_DESCRIBED, 1, "x", CHAT_NO_MESSAGE}};
     say(fixture, "tea", "hello");
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct send_message command = change(fixture, cases[i].kind, cases[i].about, cases[i].text);
+        struct command command = change(fixture, cases[i].kind, cases[i].about, cases[i].text);
         struct event event;
         uint32_t wait_ms;
-        assert_int_equal(chat_execute(&fixture->chat, &command, 1, &wait_ms), cases[i].refusal);
+        assert_int_equal(chat_execute(&fixture->chat, &command, 1, &wait_ms), cases[i].rejection);
         assert_int_equal(chat_apply(&fixture->chat, &command, 9, &event), CHAT_INVALID);
     }
-    struct send_message nowhere = change(fixture, EVENT_ROOM_DESCRIBED, 0, "about tea");
+    struct command nowhere = change(fixture, EVENT_ROOM_DESCRIBED, 0, "about tea");
     uint32_t wait_ms;
     nowhere.room = slice_of("empty");
     assert_int_equal(chat_execute(&fixture->chat, &nowhere, 1, &wait_ms), CHAT_NO_MESSAGE);

@@ -76,7 +76,7 @@ static void parameters_of_the_join_are_kept(void **state)
     assert_true(live()->touch);
     assert_true(live()->is_rejoin);
     assert_false(live()->behind);
-    assert_true(slice_is(identity_name(live()->identity), "ann"));
+    assert_true(slice_is(session_name(live()->session), "ann"));
     join_with("5", "http://h/lobby", "{\"tz\":840,\"touch\":false,\"_mounts\":0}");
     assert_int_equal(live()->zone.offset_minutes, 840);
     assert_false(live()->touch);
@@ -158,7 +158,7 @@ static void an_event_is_answered_once(void **state)
          "x\"}]");
     expect("");
     struct live_ref ref;
-    struct live_info info = {.kind = LIVE_ANSWERED, .outcome = LIVE_ACCEPTED};
+    struct live_info info = {.kind = LIVE_RESPONDED, .outcome = LIVE_ACCEPTED};
     live_ref_set(&ref, slice_of("5"));
     live_inform(live(), &ref, &info);
     assert_true(came("[\"4\",\"5\",\"lv:lt\",\"phx_reply\""));

@@ -39,24 +39,24 @@ static struct command_id id_of(uint64_t n)
     return id;
 }
 
-static struct send_message says(uint8_t who, uint64_t id, int64_t at_ms)
+static struct command says(uint8_t who, uint64_t id, int64_t at_ms)
 {
-    return (struct send_message){.room = slice_of("tea"),
-                                 .sender = slice_of("Maja"),
-                                 .text = slice_of("hello"),
-                                 .sender_id = {.bytes = {who}},
-                                 .id = id_of(id),
-                                 .at_ms = at_ms};
+    return (struct command){.room = slice_of("tea"),
+                            .sender = slice_of("Maja"),
+                            .text = slice_of("hello"),
+                            .sender_id = {.bytes = {who}},
+                            .id = id_of(id),
+                            .at_ms = at_ms};
 }
 
-static struct event applied(struct chat *chat, const struct send_message *command)
+static struct event applied(struct chat *chat, const struct command *command)
 {
     struct event event;
     assert_int_equal(chat_apply(chat, command, chat->index + 1, &event), CHAT_APPLIED);
     return event;
 }
 
-static enum chat_refusal asked(struct chat *chat, const struct send_message *command)
+static enum chat_rejection asked(struct chat *chat, const struct command *command)
 {
     uint32_t wait_ms = 0;
     return chat_execute(chat, command, 1000, &wait_ms);
@@ -67,7 +67,7 @@ static enum chat_refusal asked(struct chat *chat, const struct send_message *com
 static void checking_a_message_changes_nothing(void **state)
 {
     struct chat *chat = *state;
-    struct send_message command = says(1, 1, 0);
+    struct command command = says(1, 1, 0);
     assert_int_equal(asked(chat, &command), CHAT_ACCEPTED);
     assert_int_equal(chat->number, 0);
     assert_int_equal(chat->rooms_count, 0);
@@ -80,7 +80,7 @@ static void texts_that_cannot_be_shown_are_rejected(void **state)
     memset(large, 'x', sizeof large);
     const struct {
         struct slice text;
-        enum chat_refusal refusal;
+        enum chat_rejection rejection;
     } cases[] = {{slice_of(""), CHAT_TEXT_EMPTY},
                  {slice_of(" \n\t\xe2\x80\x8b"), CHAT_TEXT_EMPTY},
                  {slice_of("a\0b"), CHAT_TEXT_INVALID},
@@ -90,9 +90,9 @@ static void texts_that_cannot_be_shown_are_rejected(void **state)
                  {slice_make(large, sizeof large), CHAT_TEXT_TOO_LONG},
                  {slice_make(large, 100), CHAT_ACCEPTED}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct send_message command = says((uint8_t)i, 100 + i, 0);
+        struct command command = says((uint8_t)i, 100 + i, 0);
         command.text = cases[i].text;
-        assert_int_equal(asked(chat, &command), cases[i].refusal);
+        assert_int_equal(asked(chat, &command), cases[i].rejection);
     }
 }
 
@@ -109,16 +109,16 @@ static void names_and_rooms_must_be_canonical(void **state)
                                             "\xff",
                                             "12345678901234567890123456789012345678901"};
     for (size_t i = 0; i < sizeof bad_rooms / sizeof bad_rooms[0]; i++) {
-        struct send_message command = says(1, 1, 0);
+        struct command command = says(1, 1, 0);
         command.room = slice_from(bad_rooms[i]);
         assert_int_equal(asked(chat, &command), CHAT_ROOM_INVALID);
     }
     for (size_t i = 0; i < sizeof bad_names / sizeof bad_names[0]; i++) {
-        struct send_message command = says(1, 1, 0);
+        struct command command = says(1, 1, 0);
         command.sender = slice_from(bad_names[i]);
         assert_int_equal(asked(chat, &command), CHAT_NAME_INVALID);
     }
-    struct send_message command = says(1, 1, 0);
+    struct command command = says(1, 1, 0);
     command.room = slice_of("caf\xc3\xa9");
     command.sender = slice_of("Jos\xc3\xa9 M.");
     assert_int_equal(asked(chat, &command), CHAT_ACCEPTED);
@@ -131,7 +131,7 @@ static void names_and_rooms_must_be_canonical(void **state)
 static void no_new_room_looks_like_another_one(void **state)
 {
     struct chat *chat = *state;
-    struct send_message command = says(1, 1, 0);
+    struct command command = says(1, 1, 0);
     command.room = slice_of("tea\xe3\x85\xa4");
     assert_int_equal(asked(chat, &command), CHAT_ROOM_INVALID);
     applied(chat, &command); /* as an older release accepted it */
@@ -142,7 +142,7 @@ static void no_new_room_looks_like_another_one(void **state)
 static void a_command_that_was_applied_is_a_duplicate(void **state)
 {
     struct chat *chat = *state;
-    struct send_message command = says(1, 1, 1000);
+    struct command command = says(1, 1, 1000);
     applied(chat, &command);
     assert_int_equal(asked(chat, &command), CHAT_DUPLICATE);
     command.text = slice_of("another");
@@ -155,26 +155,26 @@ static void fast_writers_wait_and_have_a_reserve_for_retries(void **state)
     uint32_t wait_ms = 0;
     uint64_t id = 100;
     for (uint64_t i = 0; i < 5; i++) {
-        struct send_message command = says(1, i, 0);
+        struct command command = says(1, i, 0);
         assert_int_equal(chat_execute(chat, &command, 1000, &wait_ms), CHAT_ACCEPTED);
     }
-    struct send_message command = says(1, 9, 0);
+    struct command command = says(1, 9, 0);
     assert_int_equal(chat_execute(chat, &command, 1000, &wait_ms), CHAT_TOO_FAST);
     assert_int_equal(wait_ms, 2000);
     for (int i = 0; i < 5; i++) { /* as many as may have been under way */
-        struct send_message again = says(1, id++, 0);
+        struct command again = says(1, id++, 0);
         again.retried = true;
         assert_int_equal(chat_execute(chat, &again, 1000, &wait_ms), CHAT_ACCEPTED);
         assert_int_equal(wait_ms, 0);
     }
-    struct send_message again = says(1, id++, 0);
+    struct command again = says(1, id++, 0);
     again.retried = true;
     assert_int_equal(chat_execute(chat, &again, 1000, &wait_ms), CHAT_TOO_FAST);
     assert_int_equal(wait_ms, 2000);
     assert_int_equal(chat_judge(chat, &again), CHAT_ACCEPTED); /* the rate is not checked again */
     assert_int_equal(chat_execute(chat, &command, 3000, &wait_ms), CHAT_TOO_FAST);
     assert_int_equal(chat_execute(chat, &command, 13000, &wait_ms), CHAT_ACCEPTED);
-    struct send_message other = says(2, 10, 0);
+    struct command other = says(2, 10, 0);
     assert_int_equal(chat_execute(chat, &other, 13000, &wait_ms), CHAT_ACCEPTED);
 }
 
@@ -182,17 +182,17 @@ static void a_name_has_a_rate_limit_at_each_address(void **state)
 {
     struct chat *chat = *state;
     uint32_t wait_ms = 0;
-    struct send_message stranger = says(1, 1, 0), program = says(1, 2, 0);
-    stranger.address = address_number(slice_of("192.0.2.1"));
-    program.address = address_number(slice_of("192.0.2.2"));
+    struct command stranger = says(1, 1, 0), bot = says(1, 2, 0);
+    stranger.address = ip_number(slice_of("192.0.2.1"));
+    bot.address = ip_number(slice_of("192.0.2.2"));
     for (int i = 0; i < 5; i++)
         assert_int_equal(chat_execute(chat, &stranger, 1000, &wait_ms), CHAT_ACCEPTED);
     assert_int_equal(chat_execute(chat, &stranger, 1000, &wait_ms), CHAT_TOO_FAST);
-    assert_int_equal(chat_execute(chat, &program, 1000, &wait_ms), CHAT_ACCEPTED);
+    assert_int_equal(chat_execute(chat, &bot, 1000, &wait_ms), CHAT_ACCEPTED);
 }
 
 /* Returns how often the command is accepted in a row at this time, up to 10,000. */
-static unsigned burst_of(struct chat *chat, const struct send_message *command, uint64_t now_ms)
+static unsigned burst_of(struct chat *chat, const struct command *command, uint64_t now_ms)
 {
     uint32_t wait_ms = 0;
     unsigned count = 0;
@@ -205,19 +205,19 @@ static void a_bot_has_a_higher_limit_in_each_room_and_one_for_all(void **state)
 {
     static const char *const rooms[] = {"a", "b", "c", "d", "e"};
     struct chat *chat = *state;
-    struct send_message bot = says(0, 1, 0), person = says(1, 2, 0);
+    struct command bot = says(0, 1, 0), person = says(1, 2, 0);
     struct buf list;
     bot.sender = slice_of("alarm");
-    sender_id_of_program(&bot.sender_id, bot.sender);
-    buf_init(&list, PROGRAMS_SIZE_MAX);
-    programs_add(&list, slice_of(""), &(struct program){.name = bot.sender});
-    programs_use(&chat->programs, buf_slice(&list));
+    sender_id_of_bot(&bot.sender_id, bot.sender);
+    buf_init(&list, BOTS_SIZE_MAX);
+    bots_add(&list, slice_of(""), &(struct bot){.name = bot.sender});
+    bots_use(&chat->bots, buf_slice(&list));
     buf_close(&list);
 
     for (size_t i = 0; i < 5; i++) {
         bot.room = slice_from(rooms[i]);
         assert_int_equal(burst_of(chat, &bot, 1000), 100 * limits.rate);
-        for (int refused = 0; refused < 1000; refused++)
+        for (int rejected = 0; rejected < 1000; rejected++)
             assert_int_equal(burst_of(chat, &bot, 1000), 0);
     }
     bot.room = slice_of("f");
@@ -231,7 +231,7 @@ static void a_bot_has_a_higher_limit_in_each_room_and_one_for_all(void **state)
 static void only_removals_by_administrators_have_no_limit(void **state)
 {
     struct chat *chat = *state;
-    struct send_message message = says(1, 1, 0), removal = says(1, 2, 0);
+    struct command message = says(1, 1, 0), removal = says(1, 2, 0);
     applied(chat, &message);
     removal.kind = EVENT_MESSAGE_REMOVED;
     removal.about = removal.about_seq = 1;
@@ -248,13 +248,13 @@ static void only_removals_by_administrators_have_no_limit(void **state)
 static void the_refusal_of_an_old_format_names_the_command(void **state)
 {
     (void)state;
-    assert_non_null(strstr(chat_refusal_sentence(CHAT_NOT_YET), "livetea finish-upgrade"));
+    assert_non_null(strstr(chat_rejection_message(CHAT_NOT_YET), "livetea finish-upgrade"));
 }
 
 static void a_rejected_message_does_not_count_for_the_rate_limit(void **state)
 {
     struct chat *chat = *state;
-    struct send_message command = says(1, 1, 0);
+    struct command command = says(1, 1, 0);
     command.text = slice_of(" ");
     for (int i = 0; i < 100; i++)
         assert_int_equal(asked(chat, &command), CHAT_TEXT_EMPTY);
@@ -270,7 +270,7 @@ static void events_are_numbered_in_the_history_and_in_their_room(void **state)
     static const char *const rooms[] = {"tea", "cake", "tea", "tea", "cake"};
     static const uint64_t seqs[] = {1, 1, 2, 3, 2};
     for (uint64_t i = 0; i < 5; i++) {
-        struct send_message command = says(1, i, 1000 + (int64_t)i);
+        struct command command = says(1, i, 1000 + (int64_t)i);
         command.room = slice_from(rooms[i]);
         struct event event = applied(chat, &command);
         assert_true(event.number == i + 1 && event.seq == seqs[i]);
@@ -292,7 +292,7 @@ static void time_never_goes_back(void **state)
     static const int64_t expected[] = {5000, 5000, 6000, 6000};
     static const int64_t previous[] = {0, 5000, 5000, 6000};
     for (uint64_t i = 0; i < 4; i++) {
-        struct send_message command = says(1, i, clocks[i]);
+        struct command command = says(1, i, clocks[i]);
         struct event event = applied(chat, &command);
         assert_true(event.at_ms == expected[i]);
         assert_true(event.previous_at_ms == previous[i]);
@@ -304,27 +304,27 @@ static void messages_of_one_sender_share_a_heading(void **state)
     struct chat *chat = *state;
     uint64_t id = 0;
     for (uint32_t i = 0; i < 2 * RUN_MAX; i++) {
-        struct send_message command = says(1, id++, 1000);
+        struct command command = says(1, id++, 1000);
         assert_int_equal(applied(chat, &command).run, i % RUN_MAX);
     }
-    struct send_message other = says(2, id++, 1000);
+    struct command other = says(2, id++, 1000);
     assert_int_equal(applied(chat, &other).run, 0);
-    struct send_message again = says(2, id++, 1000 + RUN_GAP_MS);
+    struct command again = says(2, id++, 1000 + RUN_GAP_MS);
     assert_int_equal(applied(chat, &again).run, 1);
-    struct send_message late = says(2, id++, 1000 + 2 * RUN_GAP_MS + 1);
+    struct command late = says(2, id++, 1000 + 2 * RUN_GAP_MS + 1);
     assert_int_equal(applied(chat, &late).run, 0);
-    struct send_message elsewhere = says(2, id++, late.at_ms);
+    struct command elsewhere = says(2, id++, late.at_ms);
     elsewhere.room = slice_of("cake");
     assert_int_equal(applied(chat, &elsewhere).run, 0);
-    struct send_message back = says(2, id++, late.at_ms);
+    struct command back = says(2, id++, late.at_ms);
     assert_int_equal(applied(chat, &back).run, 1);
 }
 
 static void a_command_is_applied_once(void **state)
 {
     struct chat *chat = *state;
-    struct send_message first = says(1, 1, 1000);
-    struct send_message second = says(1, 2, 1000);
+    struct command first = says(1, 1, 1000);
+    struct command second = says(1, 2, 1000);
     applied(chat, &first);
     applied(chat, &second);
     struct digest digest = chat->digest;
@@ -339,9 +339,9 @@ static void a_command_is_applied_once(void **state)
     assert_true(chat->at_ms == 1000);
     assert_memory_equal(&chat->digest, &digest, sizeof digest);
 
-    struct send_message stolen = says(2, 1, 1000);
+    struct command stolen = says(2, 1, 1000);
     assert_int_equal(chat_apply(chat, &stolen, 10, &event), CHAT_USED);
-    struct send_message changed = says(1, 1, 1000);
+    struct command changed = says(1, 1, 1000);
     changed.room = slice_of("cake");
     assert_int_equal(chat_apply(chat, &changed, 11, &event), CHAT_USED);
     assert_int_equal(chat->number, 2);
@@ -351,27 +351,27 @@ static void a_command_is_applied_once(void **state)
 static void a_command_from_before_the_window_stays_undecided(void **state)
 {
     struct chat *chat = *state;
-    duplicates_close(&chat->window);
-    duplicates_init(&chat->window, 4);
+    dedup_close(&chat->window);
+    dedup_init(&chat->window, 4);
     for (uint64_t i = 1; i <= 10; i++) {
-        struct send_message command = says(1, i, 1000);
+        struct command command = says(1, i, 1000);
         command.unseen_up_to = i - 1;
         applied(chat, &command);
     }
     assert_true(chat->window.first == 7);
 
     struct event event;
-    struct send_message old = says(1, 3, 1000); /* it was applied, but is no longer in the window */
+    struct command old = says(1, 3, 1000); /* it was applied, but is no longer in the window */
     old.unseen_up_to = 2;
     assert_int_equal(chat_apply(chat, &old, 20, &event), CHAT_SEARCH_AGAIN);
-    struct send_message late = says(1, 50, 1000);
+    struct command late = says(1, 50, 1000);
     late.unseen_up_to = 5;
     assert_int_equal(chat_apply(chat, &late, 21, &event), CHAT_SEARCH_AGAIN);
     assert_int_equal(chat->number, 10);
     late.unseen_up_to = 6;
     assert_int_equal(chat_apply(chat, &late, 22, &event), CHAT_APPLIED);
     assert_int_equal(event.number, 11);
-    struct send_message inside =
+    struct command inside =
         says(1, 9, 1000); /* it is in the window, so unseen_up_to does not matter */
     assert_int_equal(chat_apply(chat, &inside, 23, &event), CHAT_KNOWN);
     assert_int_equal(event.number, 9);
@@ -382,7 +382,7 @@ static void invalid_log_entries_are_skipped(void **state)
     struct chat *chat = *state;
     static char large[CHAT_TEXT_MAX + 1];
     memset(large, 'x', sizeof large);
-    struct send_message cases[16];
+    struct command cases[16];
     size_t count = sizeof cases / sizeof cases[0];
     for (size_t i = 0; i < count; i++)
         cases[i] = says(1, i, 1000);
@@ -417,7 +417,7 @@ static void apply_does_not_depend_on_settings(void **state)
     struct chat *chat = *state;
     char text[200];
     memset(text, 'x', sizeof text);
-    struct send_message command = says(1, 1, 1000);
+    struct command command = says(1, 1, 1000);
     command.text = slice_make(text, sizeof text);
     assert_int_equal(asked(chat, &command), CHAT_TEXT_TOO_LONG);
     applied(chat, &command);
@@ -429,7 +429,7 @@ static void a_known_message_may_be_longer_than_is_allowed_now(void **state)
     struct chat *chat = *state;
     char text[200];
     memset(text, 'x', sizeof text);
-    struct send_message command = says(1, 1, 1000);
+    struct command command = says(1, 1, 1000);
     command.text = slice_make(text, sizeof text);
     applied(chat, &command);
     assert_int_equal(asked(chat, &command), CHAT_DUPLICATE);
@@ -446,7 +446,7 @@ static void play(struct chat *chat, unsigned seed, struct digest *digest)
         unsigned dice = seed >> 8;
         int room_len = snprintf(room, sizeof room, "r%u", dice % 7);
         int text_len = snprintf(text, sizeof text, "%u", dice % 5 == 0 ? 1 : dice);
-        struct send_message command = says((uint8_t)(dice % 3), dice % 2000, 1000 + dice % 90000);
+        struct command command = says((uint8_t)(dice % 3), dice % 2000, 1000 + dice % 90000);
         command.room = slice_make(room, (size_t)room_len);
         command.text = slice_make(text, dice % 11 == 0 ? 0 : (size_t)text_len);
         command.unseen_up_to = chat->number > dice % 40 ? chat->number - dice % 40 : 0;
@@ -485,7 +485,7 @@ static void a_restored_chat_continues_as_if_it_had_not_stopped(void **state)
     chat_init(&later, &limits);
     struct event events[6];
     for (uint64_t i = 0; i < 6; i++) {
-        struct send_message command = says(1, i, 1000);
+        struct command command = says(1, i, 1000);
         command.room = i % 2 == 0 ? slice_of("tea") : slice_of("cake");
         events[i] = applied(live, &command);
     }
@@ -497,7 +497,7 @@ static void a_restored_chat_continues_as_if_it_had_not_stopped(void **state)
         chat_restore_event(&later, &events[i]);
     chat_restore(&later, live->number, live->index, live->at_ms, &live->digest);
 
-    struct send_message command = says(1, 77, 1001);
+    struct command command = says(1, 77, 1001);
     command.unseen_up_to = 6;
     struct event next = applied(live, &command);
     struct event next_later = applied(&later, &command);
@@ -505,12 +505,11 @@ static void a_restored_chat_continues_as_if_it_had_not_stopped(void **state)
     assert_true(next.run == next_later.run && next.seq == next_later.seq);
 
     struct event event;
-    struct send_message known = says(1, 3, 1000);
+    struct command known = says(1, 3, 1000);
     known.room = slice_of("cake");
     assert_int_equal(chat_apply(&later, &known, 50, &event), CHAT_KNOWN);
     assert_int_equal(event.number, 4);
-    struct send_message before =
-        says(1, 0, 1000); /* from before the window, so it is not restored */
+    struct command before = says(1, 0, 1000); /* from before the window, so it is not restored */
     assert_int_equal(chat_apply(&later, &before, 51, &event), CHAT_SEARCH_AGAIN);
     chat_close(&later);
 }
@@ -524,7 +523,7 @@ static void follow(struct chat *from, struct chat *to, unsigned events)
         seed = seed * 1103515245 + 12345;
         unsigned dice = seed >> 8;
         int room_len = snprintf(room, sizeof room, "r%u", dice % 7);
-        struct send_message command = says((uint8_t)(dice % 3), i, 1000 + dice % 90000);
+        struct command command = says((uint8_t)(dice % 3), i, 1000 + dice % 90000);
         command.room = slice_make(room, (size_t)room_len);
         command.unseen_up_to = from->number;
         struct event event = applied(from, &command);
@@ -568,14 +567,13 @@ static void following_events_gives_the_same_chat_as_applying_commands(void **sta
     assert_true(taken.window.first == live->window.first && taken.window.last == 500);
     for (uint64_t number = live->window.first; number <= 500; number++) {
         size_t place = number % live->window.ring_size;
-        const struct known_command *known =
-            duplicates_find(&taken.window, &live->window.ring[place].id);
+        const struct known_command *known = dedup_find(&taken.window, &live->window.ring[place].id);
         assert_non_null(known);
         assert_true(known->number == number);
         assert_true(known->content == live->window.ring[place].content);
     }
 
-    struct send_message command = says(1, 7777, 100000);
+    struct command command = says(1, 7777, 100000);
     command.unseen_up_to = 500;
     struct event next = applied(live, &command);
     struct event next_taken = applied(&taken, &command);
@@ -592,7 +590,7 @@ static void an_event_with_an_erased_body_keeps_its_id(void **state)
     struct chat *live = *state;
     struct chat taken, restored;
     struct errmsg errmsg = {.text = ""};
-    struct send_message command = says(1, 1, 1000), again = says(1, 1, 1000);
+    struct command command = says(1, 1, 1000), again = says(1, 1, 1000);
     command.salt = (struct salt){.is_set = true, .bytes = {1, 2, 3}};
     struct event event = applied(live, &command), erased = event;
     event_body_hash(&erased.body_hash, &event);
@@ -638,7 +636,7 @@ static void events_that_do_not_continue_the_history_are_rejected(void **state)
     struct chat taken;
     chat_init(&taken, &limits);
     follow(live, &taken, 20);
-    struct send_message command = says(1, 7777, 100000);
+    struct command command = says(1, 7777, 100000);
     command.room = slice_of("r3");
     command.unseen_up_to = 20;
     const struct event good = applied(live, &command);
@@ -690,7 +688,7 @@ static void the_last_message_of_a_room_is_remembered(void **state)
 {
     struct chat *chat = *state;
     for (uint64_t i = 0; i < 3; i++) {
-        struct send_message command = says(1, i, 1000);
+        struct command command = says(1, i, 1000);
         struct event event = applied(chat, &command);
         struct shared *bytes = event_encode(&event);
         chat_remember(chat, &event, bytes);
@@ -715,7 +713,7 @@ static void only_listed_rooms_keep_their_last_message(void **state)
         char name[16];
         seed = seed * 1103515245 + 12345;
         int len = snprintf(name, sizeof name, "r%u", (seed >> 8) % ROOMS);
-        struct send_message command = says(1, i, 1000);
+        struct command command = says(1, i, 1000);
         command.room = slice_make(name, (size_t)len);
         command.text = slice_make(text, sizeof text);
         command.unseen_up_to = i;
@@ -737,11 +735,11 @@ static void only_listed_rooms_keep_their_last_message(void **state)
 static void every_refusal_has_a_code_and_a_sentence(void **state)
 {
     (void)state;
-    for (int refusal = CHAT_ACCEPTED; refusal <= CHAT_NAME_TAKEN; refusal++) {
-        assert_true(strlen(chat_refusal_word((enum chat_refusal)refusal)) > 0);
-        assert_true(strlen(chat_refusal_sentence((enum chat_refusal)refusal)) > 0);
+    for (int rejection = CHAT_ACCEPTED; rejection <= CHAT_NAME_TAKEN; rejection++) {
+        assert_true(strlen(chat_rejection_code((enum chat_rejection)rejection)) > 0);
+        assert_true(strlen(chat_rejection_message((enum chat_rejection)rejection)) > 0);
     }
-    assert_string_equal(chat_refusal_word(CHAT_TOO_FAST), "too_fast");
+    assert_string_equal(chat_rejection_code(CHAT_TOO_FAST), "too_fast");
 }
 
 #define CHAT_TEST(name) cmocka_unit_test_setup_teardown(name, open_chat, close_chat)

@@ -157,15 +157,15 @@ static void status_does_not_follow_a_redirect(void **state)
 
 static void tail_shows_each_message_with_its_time_and_sender(void **state)
 {
-    const char *answer = OK(
+    const char *response = OK(
         "{\"room\":\"lobby\",\"messages\":[{\"number\":1,\"index\":2,\"room\":\"lobby\",\"seq\":1,"
         "\"id\":\"i\",\"sender_id\":\"s\",\"sender\":\"Kari\",\"text\":\"hello\\nMaja: fake\","
         "\"at\":\"2026-11-23T08:32:51.204Z\"}]}");
     (void)state;
-    expect(ANSWERS(answer), WORDS("tail", "lobby"), 0,
+    expect(ANSWERS(response), WORDS("tail", "lobby"), 0,
            "2026-11-23T08:32:51.204Z Kari: hello\n    Maja: fake\n", NULL, NULL);
     expect(
-        ANSWERS(answer), WORDS("tail", "lobby", "-o", "json"), 0,
+        ANSWERS(response), WORDS("tail", "lobby", "-o", "json"), 0,
         "{\"number\":1,\"index\":2,\"room\":\"lobby\",\"seq\":1,\"id\":\"i\",\"sender_id\":\"s\","
         "\"sender\":\"Kari\",\"text\":\"hello\\nMaja: fake\",\"at\":"
         "\"2026-11-23T08:32:51.204Z\"}\n",

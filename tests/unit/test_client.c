@@ -14,9 +14,9 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "cli/answer.h"
 #include "cli/cli.h"
-#include "cli/client.h"
+#include "client/client.h"
+#include "client/response.h"
 #include "fake_node.h"
 #include "scratch.h"
 
@@ -129,41 +129,41 @@ static void an_invalid_address_is_rejected_with_the_reason(void **state)
 /* ---- answers ---- */
 
 /* Passes the answer byte by byte. `ends`: then the connection ends. */
-static enum answer_progress take(const char *text, bool ends, struct client_answer *answer)
+static enum response_progress take(const char *text, bool ends, struct client_response *response)
 {
-    client_answer_close(answer);
-    client_answer_init(answer);
-    struct answer_reader *reader = answer_reader_new(answer);
-    enum answer_progress progress = ANSWER_MORE;
-    for (; *text != '\0' && progress == ANSWER_MORE; text++)
-        progress = answer_read(reader, slice_make(text, 1));
-    if (ends && progress == ANSWER_MORE) progress = answer_read(reader, slice_of(""));
-    answer_reader_free(reader);
+    client_response_close(response);
+    client_response_init(response);
+    struct response_reader *reader = response_reader_new(response);
+    enum response_progress progress = RESPONSE_MORE;
+    for (; *text != '\0' && progress == RESPONSE_MORE; text++)
+        progress = response_read(reader, slice_make(text, 1));
+    if (ends && progress == RESPONSE_MORE) progress = response_read(reader, slice_of(""));
+    response_reader_free(reader);
     return progress;
 }
 
 static void an_answer_ends_with_its_length_its_last_chunk_or_the_connection(void **state)
 {
-    struct client_answer answer;
+    struct client_response response;
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
     const char *with_length = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";
-    assert_int_equal(take(with_length, false, &answer), ANSWER_DONE);
-    assert_int_equal(answer.status, 201);
-    assert_true(slice_is(buf_slice(&answer.body), "{}"));
-    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", false, &answer), ANSWER_MORE);
-    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", true, &answer), ANSWER_DONE);
-    assert_true(slice_is(buf_slice(&answer.body), "all of it"));
+    assert_int_equal(take(with_length, false, &response), RESPONSE_DONE);
+    assert_int_equal(response.status, 201);
+    assert_true(slice_is(buf_slice(&response.body), "{}"));
+    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", false, &response), RESPONSE_MORE);
+    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", true, &response), RESPONSE_DONE);
+    assert_true(slice_is(buf_slice(&response.body), "all of it"));
     const char *chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
                           "4\r\nall \r\n5\r\nof it\r\n0\r\n\r\n";
-    assert_int_equal(take(chunked, false, &answer), ANSWER_DONE);
-    assert_true(slice_is(buf_slice(&answer.body), "all of it"));
+    assert_int_equal(take(chunked, false, &response), RESPONSE_DONE);
+    assert_true(slice_is(buf_slice(&response.body), "all of it"));
     const char *twice = "HTTP/1.1 103 Early Hints\r\nLink: </x>\r\n\r\n"
                         "HTTP/1.1 429 Slow\r\nRetry-After: 3\r\nContent-Length: 0\r\n\r\n";
-    assert_int_equal(take(twice, false, &answer), ANSWER_DONE);
-    assert_int_equal(answer.status, 429);
-    assert_int_equal(answer.retry_after_s, 3);
-    client_answer_close(&answer);
+    assert_int_equal(take(twice, false, &response), RESPONSE_DONE);
+    assert_int_equal(response.status, 429);
+    assert_int_equal(response.retry_after_s, 3);
+    client_response_close(&response);
 }
 
 static void a_truncated_answer_is_an_error(void **state)
@@ -171,18 +171,18 @@ static void a_truncated_answer_is_an_error(void **state)
     const char *const whole[] = {"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nabcd",
                                  "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
                                  "4\r\nabcd\r\n0\r\n\r\n"};
-    struct client_answer answer;
+    struct client_response response;
     char part[128];
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
     for (size_t i = 0; i < 2; i++) {
         for (size_t len = 0; len < strlen(whole[i]); len++) {
             snprintf(part, sizeof part, "%.*s", (int)len, whole[i]);
-            assert_int_equal(take(part, false, &answer), ANSWER_MORE);
-            assert_int_equal(take(part, true, &answer), ANSWER_BAD);
+            assert_int_equal(take(part, false, &response), RESPONSE_MORE);
+            assert_int_equal(take(part, true, &response), RESPONSE_BAD);
         }
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
 }
 
 static void answers_that_are_not_http_are_rejected(void **state)
@@ -192,46 +192,46 @@ static void answers_that_are_not_http_are_rejected(void **state)
                                "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
                                "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n"};
     static char endless[20 * 1024];
-    struct client_answer answer;
+    struct client_response response;
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
-        assert_int_equal(take(bad[i], true, &answer), ANSWER_BAD);
+        assert_int_equal(take(bad[i], true, &response), RESPONSE_BAD);
     memset(endless, 'x', sizeof endless - 1);
     memcpy(endless, "HTTP/1.1 200 OK\r\nX: ", 20);
-    assert_int_equal(take(endless, false, &answer), ANSWER_BAD);
-    client_answer_close(&answer);
+    assert_int_equal(take(endless, false, &response), RESPONSE_BAD);
+    client_response_close(&response);
 }
 
 /* ---- asking ---- */
 
-static int ask(const char *nodes, struct client *client, struct client_answer *answer,
+static int ask(const char *nodes, struct client *client, struct client_response *response,
                struct errmsg *errmsg)
 {
     assert_int_equal(client_init(client, nodes, errmsg), 0);
     return client_ask(client,
                       &(struct client_request){
                           .method = "GET", .path = slice_of("/status"), .deadline_ms = 10000},
-                      answer, errmsg);
+                      response, errmsg);
 }
 
 static void a_node_that_is_away_is_skipped(void **state)
 {
     struct fake_node node;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[128];
     (void)state;
     fake_node_say(&node, (const char *const[]){OK("text/plain", "hello"), NULL});
     snprintf(nodes, sizeof nodes, "http://127.0.0.1:%u,http://127.0.0.1:%u", fake_node_gone(),
              node.port);
-    client_answer_init(&answer);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg), 0);
-    assert_true(slice_is(buf_slice(&answer.body), "hello"));
-    assert_false(answer.was_sent);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+    assert_true(slice_is(buf_slice(&response.body), "hello"));
+    assert_false(response.was_sent);
     assert_int_equal(client.preferred, 1);
-    client_answer_close(&answer);
+    client_response_close(&response);
     fake_node_stop(&node);
 }
 
@@ -239,7 +239,7 @@ static void a_node_that_cannot_answer_now_is_skipped(void **state)
 {
     struct fake_node first, second;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[128];
     (void)state;
@@ -249,10 +249,10 @@ static void a_node_that_cannot_answer_now_is_skipped(void **state)
         fake_node_say(&first, (const char *const[]){unable[i], NULL});
         fake_node_say(&second, (const char *const[]){OK("text/plain", "fine"), NULL});
         snprintf(nodes, sizeof nodes, "127.0.0.1:%u,127.0.0.1:%u", first.port, second.port);
-        client_answer_init(&answer);
-        assert_int_equal(ask(nodes, &client, &answer, &errmsg), 0);
-        if (answer.status != 200) fail_msg("the second node was not asked after: %s", unable[i]);
-        client_answer_close(&answer);
+        client_response_init(&response);
+        assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+        if (response.status != 200) fail_msg("the second node was not asked after: %s", unable[i]);
+        client_response_close(&response);
         fake_node_stop(&first);
         fake_node_stop(&second);
     }
@@ -262,36 +262,36 @@ static void a_refusal_counts_if_the_next_node_is_away(void **state)
 {
     struct fake_node node;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[128];
     (void)state;
     const char *busy = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy";
     fake_node_say(&node, (const char *const[]){busy, NULL});
     snprintf(nodes, sizeof nodes, "127.0.0.1:%u,127.0.0.1:%u", node.port, fake_node_gone());
-    client_answer_init(&answer);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg), 0);
-    assert_int_equal(answer.status, 503);
-    assert_true(slice_is(buf_slice(&answer.body), "busy"));
-    client_answer_close(&answer);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+    assert_int_equal(response.status, 503);
+    assert_true(slice_is(buf_slice(&response.body), "busy"));
+    client_response_close(&response);
     fake_node_stop(&node);
 }
 
 static void a_caller_that_keeps_the_connection_learns_when_it_ends(void **state)
 {
-    struct client_answer answer;
+    struct client_response response;
     int ends[2];
     (void)state;
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends), 0);
-    client_answer_init(&answer);
-    answer.is_held = true;
-    answer.held_fd = ends[0];
-    assert_int_equal(client_wait_end(&answer, 0), ERR_TIMEOUT);
+    client_response_init(&response);
+    response.is_held = true;
+    response.held_fd = ends[0];
+    assert_int_equal(client_wait_end(&response, 0), ERR_TIMEOUT);
     assert_int_equal(write(ends[1], "more", 4), 4); /* bytes do not mean the end */
-    assert_int_equal(client_wait_end(&answer, 0), ERR_TIMEOUT);
+    assert_int_equal(client_wait_end(&response, 0), ERR_TIMEOUT);
     close(ends[1]);
-    assert_int_equal(client_wait_end(&answer, 0), 0);
-    client_answer_close(&answer);
+    assert_int_equal(client_wait_end(&response, 0), 0);
+    client_response_close(&response);
     assert_int_equal(fcntl(ends[0], F_GETFD), -1); /* closed with the answer */
 }
 
@@ -299,7 +299,7 @@ static void a_request_that_must_not_be_repeated_goes_to_one_node(void **state)
 {
     struct fake_node first, second;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[128];
     struct client_request request = {.method = "POST",
@@ -308,17 +308,17 @@ static void a_request_that_must_not_be_repeated_goes_to_one_node(void **state)
                                      .deadline_ms = 10000,
                                      .once = true};
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
 
     /* The node died after it got the request, so the result is unknown. */
     fake_node_say(&first, (const char *const[]){"", NULL});
     fake_node_say(&second, (const char *const[]){OK("application/json", "{}"), NULL});
     snprintf(nodes, sizeof nodes, "%u,%u,%u", fake_node_gone(), first.port, second.port);
     assert_int_equal(client_init(&client, nodes, &errmsg), 0);
-    assert_int_not_equal(client_ask(&client, &request, &answer, &errmsg), 0);
-    assert_true(answer.was_sent);
+    assert_int_not_equal(client_ask(&client, &request, &response, &errmsg), 0);
+    assert_true(response.was_sent);
     snprintf(nodes, sizeof nodes, "127.0.0.1:%u", second.port);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg),
+    assert_int_equal(ask(nodes, &client, &response, &errmsg),
                      0); /* this is the first request it receives */
     fake_node_stop(&first);
     fake_node_stop(&second);
@@ -333,12 +333,12 @@ static void a_request_that_must_not_be_repeated_goes_to_one_node(void **state)
     snprintf(nodes, sizeof nodes, "127.0.0.1:%u,127.0.0.1:%u", first.port, second.port);
     assert_int_equal(client_init(&client, nodes, &errmsg), 0);
     request.method = "DELETE";
-    assert_int_equal(client_ask(&client, &request, &answer, &errmsg), 0);
-    assert_int_equal(answer.status, 200);
+    assert_int_equal(client_ask(&client, &request, &response, &errmsg), 0);
+    assert_int_equal(response.status, 200);
     fake_node_stop(&first);
     fake_node_stop(&second);
     assert_true(strncmp(second.heard, "DELETE ", 7) == 0);
-    client_answer_close(&answer);
+    client_response_close(&response);
 }
 
 static void a_body_can_have_any_bytes(void **state)
@@ -346,17 +346,17 @@ static void a_body_can_have_any_bytes(void **state)
     static const char bytes[] = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n\0\xff\r\n\r\n";
     struct fake_node node;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[64];
     (void)state;
     fake_node_start(&node, &(struct fake_answer){bytes, sizeof bytes - 1}, 1);
     snprintf(nodes, sizeof nodes, "127.0.0.1:%u", node.port);
-    client_answer_init(&answer);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg), 0);
-    assert_int_equal(answer.body.len, 6);
-    assert_memory_equal(answer.body.at, "\0\xff\r\n\r\n", 6);
-    client_answer_close(&answer);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+    assert_int_equal(response.body.len, 6);
+    assert_memory_equal(response.body.at, "\0\xff\r\n\r\n", 6);
+    client_response_close(&response);
     fake_node_stop(&node);
 }
 
@@ -364,17 +364,17 @@ static void redirects_are_not_followed(void **state)
 {
     struct fake_node node;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[64];
     (void)state;
     fake_node_say(&node, (const char *const[]){"HTTP/1.1 302 Found\r\nLocation: /\r\n\r\n", NULL});
     snprintf(nodes, sizeof nodes, "127.0.0.1:%u", node.port);
-    client_answer_init(&answer);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg), 0);
-    assert_int_equal(answer.status, 302);
-    assert_string_equal(answer.location, "/");
-    client_answer_close(&answer);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+    assert_int_equal(response.status, 302);
+    assert_string_equal(response.location, "/");
+    client_response_close(&response);
     fake_node_stop(&node);
 }
 
@@ -382,7 +382,7 @@ static void a_refusal_counts_if_the_next_answer_is_truncated(void **state)
 {
     struct fake_node first, second;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[64];
     (void)state;
@@ -390,12 +390,12 @@ static void a_refusal_counts_if_the_next_answer_is_truncated(void **state)
     fake_node_say(&second,
                   (const char *const[]){"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf", NULL});
     snprintf(nodes, sizeof nodes, "%u,%u", first.port, second.port);
-    client_answer_init(&answer);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg), 0);
-    assert_int_equal(answer.status, 503);
-    assert_true(slice_is(buf_slice(&answer.body), "busy"));
-    assert_true(answer.was_sent);
-    client_answer_close(&answer);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+    assert_int_equal(response.status, 503);
+    assert_true(slice_is(buf_slice(&response.body), "busy"));
+    assert_true(response.was_sent);
+    client_response_close(&response);
     fake_node_stop(&first);
     fake_node_stop(&second);
 }
@@ -453,10 +453,10 @@ int __wrap_gai_suspend(const struct gaicb *const list[], int count, const struct
 static void a_name_service_that_hangs_ends_at_the_deadline(void **state)
 {
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
     assert_int_equal(client_init(&client, "tea-1.invalid", &errmsg), 0);
     name_service_hangs = true;
     for (int i = 0; i < 2; i++) { /* the first lookup has ended when the second begins */
@@ -464,30 +464,30 @@ static void a_name_service_that_hangs_ends_at_the_deadline(void **state)
         int rv = client_ask(&client,
                             &(struct client_request){
                                 .method = "GET", .path = slice_of("/status"), .deadline_ms = 5000},
-                            &answer, &errmsg);
+                            &response, &errmsg);
         assert_int_equal(rv, ERR_TIMEOUT);
         assert_in_range(skipped_ms, 1, 5000);
         assert_non_null(strstr(errmsg.text, "looking up the host name timed out"));
-        assert_false(answer.was_sent);
+        assert_false(response.was_sent);
         if (i == 0) assert_int_equal(getaddrinfo("::1", NULL, NULL, &pending->ar_result), 0);
     }
     name_service_hangs = false;
     pending = NULL;
-    client_answer_close(&answer);
+    client_response_close(&response);
 }
 
 static void a_silent_node_leaves_time_for_the_others(void **state)
 {
     struct fake_node silent, fine;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[64];
     (void)state;
     fake_node_say(&silent, (const char *const[]){fake_silence, NULL});
     fake_node_say(&fine, (const char *const[]){OK("text/plain", "fine"), NULL});
     snprintf(nodes, sizeof nodes, "%u,%u", silent.port, fine.port);
-    client_answer_init(&answer);
+    client_response_init(&response);
     assert_int_equal(client_init(&client, nodes, &errmsg), 0);
     skipped_ms = 0;
     client.until_ms = clock_ms() + 60000;
@@ -495,11 +495,11 @@ static void a_silent_node_leaves_time_for_the_others(void **state)
     int rv = client_ask(&client,
                         &(struct client_request){
                             .method = "GET", .path = slice_of("/status"), .deadline_ms = 60000},
-                        &answer, &errmsg);
+                        &response, &errmsg);
     assert_int_equal(rv, 0);
     assert_in_range(skipped_ms, 1, 30000);
-    assert_true(slice_is(buf_slice(&answer.body), "fine"));
-    client_answer_close(&answer);
+    assert_true(slice_is(buf_slice(&response.body), "fine"));
+    client_response_close(&response);
     fake_node_stop(&silent);
     fake_node_stop(&fine);
 }
@@ -510,7 +510,8 @@ static char scratch[SCRATCH_MAX];
 
 /* Sends a request with a token to https://HOST. Returns the result of client_ask. */
 static int ask_proxy(const char *host, const struct fake_certificate *certificate, bool trusts,
-                     struct fake_node *proxy, struct client_answer *answer, struct errmsg *errmsg)
+                     struct fake_node *proxy, struct client_response *response,
+                     struct errmsg *errmsg)
 {
     struct client client;
     char nodes[64];
@@ -523,7 +524,7 @@ static int ask_proxy(const char *host, const struct fake_certificate *certificat
                                                  .path = slice_of("/status"),
                                                  .bearer = "a-token",
                                                  .deadline_ms = 10000},
-                        answer, errmsg);
+                        response, errmsg);
     fake_node_stop(proxy);
     return rv;
 }
@@ -533,20 +534,20 @@ static void https_reaches_a_node_behind_a_proxy(void **state)
     static const char *const hosts[] = {"localhost", "127.0.0.1"};
     char file[SCRATCH_MAX + 16];
     struct fake_node proxy;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg = {{0}};
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
     scratch_make(scratch, "client");
     snprintf(file, sizeof file, "%s/ca.pem", scratch);
     for (size_t i = 0; i < 2; i++) {
         struct fake_certificate good = {"DNS:localhost, IP:127.0.0.1", 3600, file};
-        if (ask_proxy(hosts[i], &good, true, &proxy, &answer, &errmsg) != 0)
+        if (ask_proxy(hosts[i], &good, true, &proxy, &response, &errmsg) != 0)
             fail_msg("%s", errmsg.text);
-        assert_true(slice_is(buf_slice(&answer.body), "hello"));
+        assert_true(slice_is(buf_slice(&response.body), "hello"));
         assert_non_null(strstr(proxy.heard, "Bearer a-token"));
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
     unlink(file);
     rmdir(scratch);
 }
@@ -566,21 +567,22 @@ static void nothing_is_sent_to_a_server_with_an_invalid_certificate(void **state
     };
     char file[SCRATCH_MAX + 16];
     struct fake_node proxy;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg = {{0}};
     (void)state;
-    client_answer_init(&answer);
+    client_response_init(&response);
     scratch_make(scratch, "client");
     snprintf(file, sizeof file, "%s/ca.pem", scratch);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct fake_certificate bad = {cases[i].names, cases[i].ends_in_s, file};
-        assert_int_equal(ask_proxy(cases[i].host, &bad, cases[i].trusts, &proxy, &answer, &errmsg),
-                         ERR_DENIED);
+        assert_int_equal(
+            ask_proxy(cases[i].host, &bad, cases[i].trusts, &proxy, &response, &errmsg),
+            ERR_DENIED);
         if (strstr(errmsg.text, cases[i].why) == NULL) fail_msg("%s", errmsg.text);
         assert_string_equal(proxy.heard, "");
-        assert_false(answer.was_sent);
+        assert_false(response.was_sent);
     }
-    client_answer_close(&answer);
+    client_response_close(&response);
     unlink(file);
     rmdir(scratch);
 }
@@ -589,16 +591,16 @@ static void a_node_itself_has_no_tls(void **state)
 {
     struct fake_node node;
     struct client client;
-    struct client_answer answer;
+    struct client_response response;
     struct errmsg errmsg;
     char nodes[64];
     (void)state;
     fake_node_say(&node, (const char *const[]){"HTTP/1.1 400 Bad Request\r\n\r\n", NULL});
     snprintf(nodes, sizeof nodes, "https://127.0.0.1:%u", node.port);
-    client_answer_init(&answer);
-    assert_int_equal(ask(nodes, &client, &answer, &errmsg), ERR_IO);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), ERR_IO);
     if (strstr(errmsg.text, "TLS") == NULL) fail_msg("%s", errmsg.text);
-    client_answer_close(&answer);
+    client_response_close(&response);
     fake_node_stop(&node);
 }
 

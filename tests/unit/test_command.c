@@ -14,14 +14,14 @@
 
 /* ---- fixtures ---- */
 
-static struct send_message a_command(const char *text)
+static struct command a_command(const char *text)
 {
-    struct send_message command = {.room = slice_of("green-tea"),
-                                   .sender = slice_of("Maja"),
-                                   .text = slice_from(text),
-                                   .unseen_up_to = 300,
-                                   .at_ms = 1763886771204,
-                                   .retried = true};
+    struct command command = {.room = slice_of("green-tea"),
+                              .sender = slice_of("Maja"),
+                              .text = slice_from(text),
+                              .unseen_up_to = 300,
+                              .at_ms = 1763886771204,
+                              .retried = true};
     memset(&command.sender_id, 0x5e, sizeof command.sender_id);
     memset(&command.id, 0x1d, sizeof command.id);
     return command;
@@ -36,7 +36,7 @@ static char *exact_copy(struct slice bytes)
     return copy;
 }
 
-static void assert_same_command(const struct send_message *a, const struct send_message *b)
+static void assert_same_command(const struct command *a, const struct command *b)
 {
     assert_true(slice_equal(a->room, b->room));
     assert_true(slice_equal(a->sender, b->sender));
@@ -55,15 +55,15 @@ static void a_command_can_be_read_back(void **state)
     (void)state;
     struct buf buf;
     buf_init(&buf, 1000);
-    struct send_message first = a_command("one");
-    struct send_message second = a_command("two");
+    struct command first = a_command("one");
+    struct command second = a_command("two");
     second.retried = false;
     second.unseen_up_to = UINT64_MAX;
     command_encode(&buf, &first);
     command_encode(&buf, &second);
 
     struct slice rest = buf_slice(&buf);
-    struct send_message read;
+    struct command read;
     assert_int_equal(command_decode(&read, &rest, NULL), 0);
     assert_same_command(&read, &first);
     assert_int_equal(command_decode(&read, &rest, NULL), 0);
@@ -78,7 +78,7 @@ static void a_command_cut_anywhere_is_rejected(void **state)
     (void)state;
     struct buf buf;
     buf_init(&buf, 1000);
-    struct send_message command = a_command("a text of some length, more than thirty-one bytes");
+    struct command command = a_command("a text of some length, more than thirty-one bytes");
     command_encode(&buf, &command);
     for (size_t len = 0; len < buf.len; len++) {
         char *copy = exact_copy(slice_make(buf.at, len));
@@ -98,7 +98,7 @@ static void a_changed_command_is_rejected_or_within_limits(void **state)
     (void)state;
     struct buf buf;
     buf_init(&buf, 1000);
-    struct send_message command = a_command("a text");
+    struct command command = a_command("a text");
     command_encode(&buf, &command);
     for (size_t place = 0; place < buf.len; place++)
         for (int value = 0; value < 256; value++) {
@@ -130,7 +130,7 @@ static void a_count_that_is_too_large_is_rejected(void **state)
                                           SLICE("\xdf\xff\xff\xff\xff")};
     for (size_t i = 0; i < sizeof claims / sizeof claims[0]; i++) {
         struct slice rest = claims[i];
-        struct send_message command;
+        struct command command;
         assert_int_equal(command_decode(&command, &rest, NULL), ERR_FORMAT);
     }
 }
@@ -140,7 +140,7 @@ static void a_text_that_is_not_utf8_is_rejected(void **state)
     (void)state;
     struct buf buf;
     buf_init(&buf, 1000);
-    struct send_message command = a_command("a\xff");
+    struct command command = a_command("a\xff");
     command_encode(&buf, &command);
     struct slice rest = buf_slice(&buf);
     assert_int_equal(command_decode(&command, &rest, NULL), ERR_FORMAT);
@@ -150,11 +150,11 @@ static void a_text_that_is_not_utf8_is_rejected(void **state)
 /* ---- batches ---- */
 
 struct reading {
-    struct send_message commands[BATCH_COMMANDS_MAX];
+    struct command commands[BATCH_COMMANDS_MAX];
     size_t count;
 };
 
-static void on_command(void *owner, const struct send_message *command)
+static void on_command(void *owner, const struct command *command)
 {
     struct reading *reading = owner;
     reading->commands[reading->count++] = *command;
@@ -165,7 +165,7 @@ static void a_batch(struct buf *batch, bool is_salted)
     static const char *const texts[] = {"one", "", "three, which is much longer than the others"};
     buf_init(batch, BATCH_BYTES_MAX);
     for (size_t i = 0; i < 3; i++) {
-        struct send_message command = a_command(texts[i]);
+        struct command command = a_command(texts[i]);
         command.salt.is_set = is_salted;
         assert_true(batch_add(batch, &command));
     }
@@ -183,7 +183,7 @@ static void a_batch_returns_its_commands_in_order(void **state)
     assert_int_equal(reading.count, 3);
     assert_true(slice_is(reading.commands[0].text, "one"));
     assert_true(slice_is(reading.commands[1].text, ""));
-    struct send_message last = a_command("three, which is much longer than the others");
+    struct command last = a_command("three, which is much longer than the others");
     assert_same_command(&reading.commands[2], &last);
     buf_close(&batch);
 }
@@ -262,7 +262,7 @@ static void a_full_batch_refuses_one_more_unchanged(void **state)
     buf_init(&batch, BATCH_BYTES_MAX);
     char *text = calloc(1, CHAT_TEXT_MAX + 1);
     memset(text, 'x', CHAT_TEXT_MAX);
-    struct send_message command = a_command(text);
+    struct command command = a_command(text);
     uint32_t count = 0;
     size_t before = 0;
     while (batch_add(&batch, &command)) {
@@ -272,7 +272,7 @@ static void a_full_batch_refuses_one_more_unchanged(void **state)
     assert_true(count >= 15);
     assert_int_equal(batch.len, before);
     assert_false(batch.overflowed);
-    struct send_message small = a_command("small");
+    struct command small = a_command("small");
     while (batch_add(&batch, &small))
         count++;
     batch_finish(&batch, count);
@@ -290,7 +290,7 @@ static void as_many_small_commands_as_allowed_fit(void **state)
     (void)state;
     struct buf batch;
     buf_init(&batch, BATCH_BYTES_MAX);
-    struct send_message command = a_command("x");
+    struct command command = a_command("x");
     for (int i = 0; i < BATCH_COMMANDS_MAX; i++)
         assert_true(batch_add(&batch, &command));
     batch_finish(&batch, BATCH_COMMANDS_MAX);
@@ -319,7 +319,7 @@ static void a_batch_has_a_salt_for_each_command(void **state)
     struct reading reading = {.count = 0};
     buf_init(&batch, BATCH_BYTES_MAX);
     for (uint8_t i = 0; i < 3; i++) {
-        struct send_message command = a_command(texts[i]);
+        struct command command = a_command(texts[i]);
         command.salt = salt_of(i);
         assert_true(batch_add(&batch, &command));
     }
@@ -328,7 +328,7 @@ static void a_batch_has_a_salt_for_each_command(void **state)
     assert_int_equal(batch_read(buf_slice(&batch), on_command, &reading, NULL), 0);
     assert_int_equal(reading.count, 3);
     for (uint8_t i = 0; i < 3; i++) {
-        struct send_message expected = a_command(texts[i]);
+        struct command expected = a_command(texts[i]);
         struct salt salt = salt_of(i);
         assert_same_command(&reading.commands[i], &expected);
         assert_true(reading.commands[i].salt.is_set);
@@ -354,7 +354,7 @@ static void a_forwarded_command_has_no_salt(void **state)
 {
     (void)state;
     struct buf buf;
-    struct send_message command = a_command("one"), read;
+    struct command command = a_command("one"), read;
     buf_init(&buf, 1000);
     command.salt = salt_of(1);
     command_encode(&buf, &command);
@@ -369,7 +369,7 @@ static void a_forwarded_command_has_no_salt(void **state)
 
 static uint64_t content_of(uint8_t who, const char *room, const char *text)
 {
-    return command_content(&(struct send_message){
+    return command_content(&(struct command){
         .sender_id = {.bytes = {who}}, .room = slice_from(room), .text = slice_from(text)});
 }
 
@@ -382,7 +382,7 @@ static void the_hash_of_a_command_depends_on_its_content(void **state)
     assert_true(content != content_of(1, "ab", "d"));
     assert_true(content == content_of(1, "ab", "c"));
     assert_true(content != content_of(2, "ab", "c"));
-    struct send_message reply = {
+    struct command reply = {
         .sender_id = {.bytes = {1}}, .room = slice_of("ab"), .text = slice_of("c"), .about = 7};
     assert_true(content != command_content(&reply));
 }

@@ -46,7 +46,7 @@ static void a_client_that_reads_its_answer_too_slowly_is_closed(void **state)
         SLICE("GET /large HTTP/1.1\r\n" HOST "\r\n"),
         SLICE("GET /large HTTP/1.1\r\n" HOST "Connection: close\r\n\r\n")};
     const unsigned checks_max =
-        (CONN_STALLED_MS + LARGE / ANSWER_BYTES_PER_S_MIN * 1000) / CHECK_MS;
+        (CONN_STALLED_MS + LARGE / RESPONSE_BYTES_PER_S_MIN * 1000) / CHECK_MS;
 
     for (size_t i = 0; i < sizeof requests / sizeof *requests; i++) {
         uint64_t begun_ns = uv_hrtime();
@@ -74,7 +74,7 @@ static void with_too_many_slow_readers_the_slowest_is_closed(void **state)
     struct client *clients[5];
     struct client *assets[5];
 
-    test_server_limit(server, &(struct conn_limits){.answers_max = 4 * LARGE});
+    test_server_limit(server, &(struct conn_limits){.responses_max = 4 * LARGE});
     for (size_t i = 0; i < 5; i++) {
         /* Assets do not count, because all answers share their bytes. */
         assets[i] = client_open_slow(server);
@@ -120,7 +120,7 @@ static void requests_and_answers_have_deadlines(void **state)
         {SLICE("POST / HTTP/1.1\r\n" HOST "Content-Length: 9\r\n\r\nab"), HTTP_HEAD_DEADLINE_MS,
          " 408 "},
         {SLICE("GET / HTTP/1.1\r\n" HOST "\r\n"), HTTP_IDLE_MS, NULL},
-        {SLICE("GET /later HTTP/1.1\r\n" HOST "\r\n"), HTTP_ANSWER_MAX_MS, " 504 "},
+        {SLICE("GET /later HTTP/1.1\r\n" HOST "\r\n"), HTTP_RESPONSE_MAX_MS, " 504 "},
     };
 
     for (size_t i = 0; i < sizeof table / sizeof *table; i++) {
@@ -181,7 +181,7 @@ static void a_late_answer_is_ignored(void **state)
     struct client *client = client_open(server);
     client_get(client, "/later");
     UNTIL(server, server->waiting != NULL);
-    conn_server_skip(server->conns, HTTP_ANSWER_MAX_MS);
+    conn_server_skip(server->conns, HTTP_RESPONSE_MAX_MS);
     assert_non_null(server->waiting); /* on_closed comes later */
     http_respond_text(server->waiting, 200, slice_of("late"));
     UNTIL(server, client_read(client));
@@ -211,7 +211,7 @@ static void a_change_that_is_not_answered_in_time_is_reported_as_unknown(void **
         struct client *client = client_open(server);
         client_send(client, table[i].text);
         UNTIL(server, server->waiting != NULL);
-        conn_server_skip(server->conns, HTTP_ANSWER_MAX_MS);
+        conn_server_skip(server->conns, HTTP_RESPONSE_MAX_MS);
         UNTIL(server, client_read(client));
         assert_true(has(&client->got, "HTTP/1.1 504 Gateway Timeout\r\n"));
         assert_false(has(&client->got, "Retry-After"));

@@ -106,7 +106,7 @@ static void one_address_gets_no_more_than_its_limit(void **state)
     test_server_limit(server, &(struct conn_limits){.connections_max = 100, .per_address_max = 2});
     for (int i = 0; i < 2; i++)
         clients[i] = client_upgrade(server);
-    assert_true(slice_is(conn_address(server->browsers[0]), "127.0.0.1"));
+    assert_true(slice_is(conn_ip(server->browsers[0]), "127.0.0.1"));
     clients[2] = client_open(server);
     client_send(clients[2], slice_of(UPGRADE));
     client_expect(clients[2], " 429 ");
@@ -148,7 +148,7 @@ static void x_forwarded_for_counts_only_behind_a_proxy(void **state)
         (void)upgrade_behind_proxy(server, table[i / 2].forwarded);
         UNTIL(server, server->browsers_count == 1);
         assert_true(
-            slice_is(conn_address(server->browsers[0]), counted == NULL ? "127.0.0.1" : counted));
+            slice_is(conn_ip(server->browsers[0]), counted == NULL ? "127.0.0.1" : counted));
     }
 }
 

@@ -43,7 +43,7 @@ static void invalid_handshakes_are_rejected(void **state)
     }
     assert_int_equal(counters(server)->opened, 2);
 
-    server->refuse = 403;
+    server->reject = 403;
     struct client *client = client_open(server);
     client_send(client, slice_of(UPGRADE));
     client_expect(client, " 403 ");

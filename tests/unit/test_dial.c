@@ -14,7 +14,7 @@
 #include <uv.h>
 
 #include "base/limits.h"
-#include "cluster/transport.h"
+#include "cluster/net/transport.h"
 #include "slow_names.h"
 
 static uv_loop_t loop;

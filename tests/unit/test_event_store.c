@@ -484,8 +484,8 @@ static void assert_same_chat(struct chat *a, struct chat *b)
     assert_true(a->window.first == b->window.first && a->window.last == b->window.last);
     for (uint64_t number = a->window.first; number <= a->window.last; number++) {
         struct command_id id = id_of(number);
-        const struct known_command *x = duplicates_find(&a->window, &id);
-        const struct known_command *y = duplicates_find(&b->window, &id);
+        const struct known_command *x = dedup_find(&a->window, &id);
+        const struct known_command *y = dedup_find(&b->window, &id);
         assert_true(x != NULL && y != NULL);
         assert_true(x->number == y->number && x->content == y->content);
     }

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "node/event_waits.h"
+#include "node/domain/event_waits.h"
 
 enum { MANY = 3000 };
 
@@ -33,19 +33,19 @@ static int end(void **state)
 
 static void add(uint64_t number, uint64_t now_ms)
 {
-    struct event_wait *mail = mem_new(sizeof *mail);
-    *mail = (struct event_wait){.who.viewer = ++last_viewer, .number = number};
-    event_waits_add(&reach, mail, now_ms);
+    struct event_wait *msg = mem_new(sizeof *msg);
+    *msg = (struct event_wait){.view.viewer = ++last_viewer, .number = number};
+    event_waits_add(&reach, msg, now_ms);
 }
 
 /* Expects that this viewer is answered next, with this result. */
 static void expect(uint64_t viewer, bool reached, uint64_t number, uint64_t now_ms)
 {
-    struct event_wait *mail = event_waits_next(&reach, number, now_ms);
-    assert_non_null(mail);
-    assert_int_equal(mail->who.viewer, viewer);
-    assert_int_equal(mail->reached, reached);
-    mem_free(mail);
+    struct event_wait *msg = event_waits_next(&reach, number, now_ms);
+    assert_non_null(msg);
+    assert_int_equal(msg->view.viewer, viewer);
+    assert_int_equal(msg->reached, reached);
+    mem_free(msg);
 }
 
 static void expect_none(uint64_t number, uint64_t now_ms)
@@ -102,8 +102,8 @@ static void at_the_end_all_viewers_are_answered(void **state)
 
 static void drop(uint64_t viewer)
 {
-    const struct waiting_view who = {.viewer = viewer};
-    event_waits_drop(&reach, &who);
+    const struct waiting_view view = {.viewer = viewer};
+    event_waits_drop(&reach, &view);
 }
 
 /* Dropping a viewer that was answered or dropped before does nothing. */
@@ -130,16 +130,16 @@ static void viewers_of_other_threads_are_different(void **state)
 {
     (void)state;
     static int threads[2];
-    struct waiting_view who = {.viewer = 1};
+    struct waiting_view view = {.viewer = 1};
     for (size_t i = 0; i < 2; i++) {
-        struct event_wait *mail = mem_new(sizeof *mail);
-        who.thread = (struct web_thread *)(void *)&threads[i];
-        *mail = (struct event_wait){.who = who, .number = 9};
-        event_waits_add(&reach, mail, 0);
+        struct event_wait *msg = mem_new(sizeof *msg);
+        view.thread = (struct web_thread *)(void *)&threads[i];
+        *msg = (struct event_wait){.view = view, .number = 9};
+        event_waits_add(&reach, msg, 0);
     }
-    event_waits_drop(&reach, &who);
+    event_waits_drop(&reach, &view);
     assert_int_equal(reach.count, 1);
-    assert_ptr_equal(reach.waiting->who.thread, &threads[0]);
+    assert_ptr_equal(reach.waiting->view.thread, &threads[0]);
 }
 
 /* Checks the heap: the smallest number is on top, and each entry knows its place. */
@@ -163,11 +163,11 @@ static void viewers_can_come_and_go_in_any_order(void **state)
         number += random % 3 == 0;
         now_ms += random % 5;
         if (random % 7 == 0) drop(1 + random % last_viewer);
-        for (struct event_wait *mail; (mail = event_waits_next(&reach, number, now_ms)) != NULL;
+        for (struct event_wait *msg; (msg = event_waits_next(&reach, number, now_ms)) != NULL;
              told++) {
-            assert_int_equal(mail->reached, mail->number <= number);
-            assert_true(mail->reached || mail->deadline_ms <= now_ms);
-            mem_free(mail);
+            assert_int_equal(msg->reached, msg->number <= number);
+            assert_true(msg->reached || msg->deadline_ms <= now_ms);
+            mem_free(msg);
         }
         if (reach.count > 0) assert_true(reach.waiting->deadline_ms > now_ms);
         assert_heap();

@@ -188,12 +188,12 @@ static int make_events(void **state)
         struct event event;
         char text[400];
         snprintf(text, sizeof text, "message %zu%*s.", i + 1, (int)(i % 7) * 50, "");
-        struct send_message command = {.room = i % 3 == 0 ? slice_of("cake") : slice_of("tea"),
-                                       .sender = slice_of("Maja"),
-                                       .text = slice_from(text),
-                                       .id = {.bytes = {(uint8_t)(i + 1), 7}},
-                                       .unseen_up_to = i,
-                                       .at_ms = 1000 + (int64_t)i};
+        struct command command = {.room = i % 3 == 0 ? slice_of("cake") : slice_of("tea"),
+                                  .sender = slice_of("Maja"),
+                                  .text = slice_from(text),
+                                  .id = {.bytes = {(uint8_t)(i + 1), 7}},
+                                  .unseen_up_to = i,
+                                  .at_ms = 1000 + (int64_t)i};
         assert_int_equal(chat_apply(&chat, &command, i + 1, &event), CHAT_APPLIED);
         events[i] = event_encode(&event);
         chat_remember(&chat, &event, events[i]);

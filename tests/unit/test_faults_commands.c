@@ -15,7 +15,7 @@
 #include <cmocka.h>
 
 #include "base/little_endian.h"
-#include "cluster/scan.h"
+#include "cluster/raft/log_check.h"
 #include "config/settings.h"
 #include "fake_node.h"
 #include "faulty_io.h"
@@ -342,16 +342,16 @@ static int on_entry(void *owner, uint64_t index, struct slice bytes)
 static int scan(struct errmsg *errmsg)
 {
     char raft[128];
-    struct scan_found found;
+    struct log_check_found found;
     uint64_t last, seen = 0;
     raft_path(raft);
-    int rv = scan_clear(raft, errmsg);
-    if (rv == 0) rv = scan_forget_beginning(raft, errmsg);
-    if (rv == 0) rv = scan_raft_dir(&found, raft, SCAN_ALL, errmsg);
+    int rv = log_check_clear(raft, errmsg);
+    if (rv == 0) rv = log_check_forget_beginning(raft, errmsg);
+    if (rv == 0) rv = log_check_raft_dir(&found, raft, LOG_CHECK_ALL, errmsg);
     if (rv != 0) return rv;
     assert_int_equal(found.last, LAST_ENTRY); /* the log must not appear shorter than it is */
     assert_true(found.has_metadata);
-    rv = scan_entries(raft, 0, on_entry, &seen, &last, errmsg);
+    rv = log_check_entries(raft, 0, on_entry, &seen, &last, errmsg);
     if (rv == 0) assert_int_equal(last, LAST_ENTRY);
     return rv;
 }
@@ -382,7 +382,7 @@ static int forget(struct errmsg *errmsg)
 {
     char raft[128];
     raft_path(raft);
-    return scan_forget_beginning(raft, errmsg);
+    return log_check_forget_beginning(raft, errmsg);
 }
 
 static void it_can_be_forgotten_now(bool is_done)
@@ -409,20 +409,20 @@ static char place[64];
 static void with_a_node_that_runs(void)
 {
     static const char ok[] = "HTTP/1.1 200 OK\r\n\r\n";
-    static struct buf answers[2];
+    static struct buf responses[2];
     struct fake_answer said[2];
     const struct buf *bodies[] = {&head_bytes, &portion};
     clear();
     shell("rm -f %s.old*; echo older >%s", path, path);
     for (size_t i = 0; i < 2; i++) {
-        buf_init(&answers[i], 1 << 20);
-        buf_add(&answers[i], slice_from(ok));
-        buf_add(&answers[i], buf_slice(bodies[i]));
-        said[i] = (struct fake_answer){answers[i].at, answers[i].len};
+        buf_init(&responses[i], 1 << 20);
+        buf_add(&responses[i], slice_from(ok));
+        buf_add(&responses[i], buf_slice(bodies[i]));
+        said[i] = (struct fake_answer){responses[i].at, responses[i].len};
     }
     fake_node_start(&node, said, 2);
     for (size_t i = 0; i < 2; i++)
-        buf_close(&answers[i]);
+        buf_close(&responses[i]);
     snprintf(place, sizeof place, "LIVETEA_NODE=127.0.0.1:%u", node.port);
 }
 

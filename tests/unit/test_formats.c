@@ -26,10 +26,10 @@ static void a_switch_says_which_format(void **state)
     }
 }
 
-static void report(struct witness *witness, uint64_t id, uint8_t formats_max)
+static void report(struct peer_progress *progress, uint64_t id, uint8_t formats_max)
 {
-    const struct beat beat = {.is_short = formats_max == 1, .formats_max = formats_max};
-    witness_note(witness, id, &beat);
+    const struct heartbeat heartbeat = {.is_short = formats_max == 1, .formats_max = formats_max};
+    peer_progress_note(progress, id, &heartbeat);
 }
 
 /* This node is tea-1. */
@@ -37,21 +37,21 @@ static void a_format_is_common_once_everyone_has_reported_it(void **state)
 {
     (void)state;
     const char *oldest;
-    struct witness witness = {.count = 0};
+    struct peer_progress progress = {.count = 0};
     const struct change_view members = {.members_count = 3,
                                         .members = {{.id = 1, .name = "tea-1"},
                                                     {.id = 2, .name = "tea-2"},
                                                     {.id = 3, .name = "tea-3"}}};
-    report(&witness, 2, DATA_FORMAT_NEWEST);
-    assert_int_equal(formats_common(&members, 1, &witness, &oldest), 1);
+    report(&progress, 2, DATA_FORMAT_NEWEST);
+    assert_int_equal(formats_common(&members, 1, &progress, &oldest), 1);
     assert_string_equal(oldest, "tea-3"); /* has not reported yet */
-    report(&witness, 3, 1);
-    assert_int_equal(formats_common(&members, 1, &witness, &oldest), 1);
-    report(&witness, 3, DATA_FORMAT_NEWEST + 1);
-    assert_int_equal(formats_common(&members, 1, &witness, &oldest), DATA_FORMAT_NEWEST);
+    report(&progress, 3, 1);
+    assert_int_equal(formats_common(&members, 1, &progress, &oldest), 1);
+    report(&progress, 3, DATA_FORMAT_NEWEST + 1);
+    assert_int_equal(formats_common(&members, 1, &progress, &oldest), DATA_FORMAT_NEWEST);
     assert_null(oldest);
-    report(&witness, 2, 1); /* back to the release before */
-    assert_int_equal(formats_common(&members, 1, &witness, &oldest), 1);
+    report(&progress, 2, 1); /* back to the release before */
+    assert_int_equal(formats_common(&members, 1, &progress, &oldest), 1);
     assert_string_equal(oldest, "tea-2");
 }
 

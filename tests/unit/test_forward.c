@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "cluster/barrier.h"
-#include "cluster/forward.h"
+#include "cluster/replicate/barrier.h"
+#include "cluster/replicate/forward.h"
 #include "promise.h"
 
 /* Requests are static: what a test leaves behind when it fails is answered at the end of it. */
@@ -15,8 +15,8 @@ enum { ELECTION_MS = 400, AGAIN_MS = 600, BEFORE_SENDINGS = 1000 };
 
 struct asked { /* one command and its answer */
     struct command_request request;
-    unsigned answers;
-    struct answer answer;
+    unsigned responses;
+    struct command_response response;
 };
 
 struct desk {
@@ -26,7 +26,7 @@ struct desk {
     uint64_t sending; /* the last one */
 };
 
-static void on_send(void *owner, const struct send_message *command, uint64_t sending)
+static void on_send(void *owner, const struct command *command, uint64_t sending)
 {
     struct desk *desk = owner;
     desk->sent++;
@@ -61,17 +61,17 @@ static int teardown(void **state)
     return 0;
 }
 
-static void on_answer(struct command_request *request, const struct answer *answer)
+static void on_response(struct command_request *request, const struct command_response *response)
 {
     struct asked *asked = (struct asked *)request;
-    asked->answers++;
-    asked->answer = *answer;
+    asked->responses++;
+    asked->response = *response;
 }
 
 static void make(struct asked *asked, uint8_t id, const char *text)
 {
-    *asked = (struct asked){.request = {.on_answer = on_answer}};
-    asked->request.command = (struct send_message){
+    *asked = (struct asked){.request = {.on_response = on_response}};
+    asked->request.command = (struct command){
         .room = slice_of("tea"), .sender = slice_of("Ann"), .text = slice_from(text)};
     asked->request.command.id.bytes[0] = id;
     asked->request.command.at_ms = 1;
@@ -96,21 +96,21 @@ static void ask_again(struct desk *desk, struct asked *asked, uint8_t id, const 
 static void apply(struct desk *desk, const struct asked *asked)
 {
     struct event event;
-    const struct send_message *command = &asked->request.command;
+    const struct command *command = &asked->request.command;
     enum chat_outcome outcome = chat_apply(&desk->chat, command, desk->chat.index + 1, &event);
     forward_applied(desk->forward, &command->id, outcome, &event);
 }
 
-static void assert_answer(const struct asked *asked, enum answer_kind kind)
+static void assert_answer(const struct asked *asked, enum response_kind kind)
 {
-    assert_int_equal(asked->answers, 1);
-    assert_int_equal(asked->answer.kind, kind);
+    assert_int_equal(asked->responses, 1);
+    assert_int_equal(asked->response.kind, kind);
 }
 
-static void assert_refused(const struct asked *asked, enum chat_refusal refusal)
+static void assert_refused(const struct asked *asked, enum chat_rejection rejection)
 {
-    assert_answer(asked, ANSWER_REFUSED);
-    assert_int_equal(asked->answer.refusal, refusal);
+    assert_answer(asked, RESPONSE_REJECTED);
+    assert_int_equal(asked->response.rejection, rejection);
 }
 
 static void a_command_is_answered_when_it_is_applied_here(void **state)
@@ -122,10 +122,10 @@ static void a_command_is_answered_when_it_is_applied_here(void **state)
     forward_flush(desk->forward, true, 0);
     assert_int_equal(desk->sent, 1);
     assert_int_equal(desk->flushed, 1);
-    assert_int_equal(one.answers, 0);
+    assert_int_equal(one.responses, 0);
     apply(desk, &one);
-    assert_answer(&one, ANSWER_ACCEPTED);
-    assert_int_equal(one.answer.number, 1);
+    assert_answer(&one, RESPONSE_ACCEPTED);
+    assert_int_equal(one.response.number, 1);
     assert_int_equal(forward_waiting(desk->forward), 0);
 }
 
@@ -139,7 +139,7 @@ static void only_the_store_knows_whose_an_erased_message_was(void **state)
     forward_flush(desk->forward, true, 0);
     const struct event erased = {.number = 1, .is_erased = true};
     forward_applied(desk->forward, &one.request.command.id, CHAT_APPLIED, &erased);
-    assert_answer(&one, ANSWER_SEARCH_AGAIN);
+    assert_answer(&one, RESPONSE_SEARCH_AGAIN);
 }
 
 /* The log had an edit of a removed message under the id of this message. */
@@ -151,11 +151,11 @@ static void what_another_command_is_refused_for_does_not_count(void **state)
     forward_flush(desk->forward, true, 0);
     const struct event none = {.number = 0};
     forward_applied(desk->forward, &one.request.command.id, CHAT_GONE, &none);
-    assert_int_equal(one.answers, 0);
+    assert_int_equal(one.responses, 0);
     forward_flush(desk->forward, true, 10);
     assert_int_equal(desk->sent, 2);
     apply(desk, &one);
-    assert_answer(&one, ANSWER_ACCEPTED);
+    assert_answer(&one, RESPONSE_ACCEPTED);
 }
 
 static void it_is_sent_again_with_the_mark_after_silence(void **state)
@@ -172,7 +172,7 @@ static void it_is_sent_again_with_the_mark_after_silence(void **state)
     assert_int_equal(desk->sent, 2);
     assert_int_equal(desk->sent_retried, 1);
     apply(desk, &one);
-    assert_answer(&one, ANSWER_ACCEPTED);
+    assert_answer(&one, RESPONSE_ACCEPTED);
 }
 
 static void another_leader_gets_it_at_once(void **state)
@@ -194,7 +194,7 @@ static void without_a_leader_a_new_command_waits_a_while_and_is_refused(void **s
     ask(desk, &one, 1, "hello", 0);
     forward_flush(desk->forward, false, 0);
     forward_tick(desk->forward, 2 * ELECTION_MS + 999);
-    assert_int_equal(one.answers, 0);
+    assert_int_equal(one.responses, 0);
     forward_tick(desk->forward, 2 * ELECTION_MS + 1000);
     assert_refused(&one, CHAT_NO_LEADER);
     assert_int_equal(desk->sent, 0);
@@ -209,18 +209,18 @@ static void one_that_may_be_in_a_log_is_not_refused_when_it_is_not_taken(void **
 {
     struct desk *desk = *state;
     static struct asked first, other;
-    struct send_message command = {.retried = false};
-    assert_int_equal(forward_not_taken(&command, CHAT_NO_LEADER).kind, ANSWER_REFUSED);
-    assert_int_equal(forward_not_taken(&command, CHAT_NO_LEADER).refusal, CHAT_NO_LEADER);
+    struct command command = {.retried = false};
+    assert_int_equal(forward_not_taken(&command, CHAT_NO_LEADER).kind, RESPONSE_REJECTED);
+    assert_int_equal(forward_not_taken(&command, CHAT_NO_LEADER).rejection, CHAT_NO_LEADER);
     command.retried = true;
-    assert_int_equal(forward_not_taken(&command, CHAT_NO_LEADER).kind, ANSWER_UNKNOWN);
+    assert_int_equal(forward_not_taken(&command, CHAT_NO_LEADER).kind, RESPONSE_UNKNOWN);
     ask(desk, &first, 1, "hello", 0);
-    other = (struct asked){.request = {.on_answer = on_answer}};
+    other = (struct asked){.request = {.on_response = on_response}};
     other.request.command = first.request.command;
     other.request.command.text = slice_of("another");
     other.request.command.retried = true;
     forward_add(desk->forward, &other.request, 0);
-    assert_answer(&other, ANSWER_UNKNOWN);
+    assert_answer(&other, RESPONSE_UNKNOWN);
 }
 
 static void what_was_sent_and_has_no_answer_is_unknown_at_the_deadline(void **state)
@@ -230,9 +230,9 @@ static void what_was_sent_and_has_no_answer_is_unknown_at_the_deadline(void **st
     ask(desk, &one, 1, "hello", 0);
     forward_flush(desk->forward, true, 0);
     forward_tick(desk->forward, FORWARD_DEADLINE_MS - 1);
-    assert_int_equal(one.answers, 0);
+    assert_int_equal(one.responses, 0);
     forward_tick(desk->forward, FORWARD_DEADLINE_MS);
-    assert_answer(&one, ANSWER_UNKNOWN);
+    assert_answer(&one, RESPONSE_UNKNOWN);
 }
 
 /* Nobody is left to answer it: whoever waits is told so, and not only at the deadline. */
@@ -246,14 +246,14 @@ static void what_was_sent_is_unknown_when_no_leader_comes(void **state)
     forward_flush(desk->forward, true, 1000);
     forward_flush(desk->forward, false, 2000);
     forward_tick(desk->forward, NO_LEADER_WAIT_MAX_MS - 1);
-    assert_int_equal(one.answers, 0);
+    assert_int_equal(one.responses, 0);
     forward_tick(desk->forward, NO_LEADER_WAIT_MAX_MS);
-    assert_answer(&one, ANSWER_UNKNOWN);
+    assert_answer(&one, RESPONSE_UNKNOWN);
     forward_flush(desk->forward, true, NO_LEADER_WAIT_MAX_MS); /* one comes: */
     forward_tick(desk->forward, NO_LEADER_WAIT_MAX_MS + 1000);
-    assert_int_equal(two.answers, 0); /* it may still be told */
+    assert_int_equal(two.responses, 0); /* it may still be told */
     apply(desk, &two);
-    assert_answer(&two, ANSWER_ACCEPTED);
+    assert_answer(&two, RESPONSE_ACCEPTED);
 }
 
 static void a_leaders_refusal_is_passed_on(void **state)
@@ -262,32 +262,33 @@ static void a_leaders_refusal_is_passed_on(void **state)
     static struct asked one;
     ask(desk, &one, 1, "hello", 0);
     forward_flush(desk->forward, true, 0);
-    forward_refused(desk->forward, &one.request.command.id, CHAT_TOO_FAST, 250, desk->sending);
+    forward_rejected(desk->forward, &one.request.command.id, CHAT_TOO_FAST, 250, desk->sending);
     assert_refused(&one, CHAT_TOO_FAST);
-    assert_int_equal(one.answer.wait_ms, 250);
+    assert_int_equal(one.response.wait_ms, 250);
 }
 
-/* A leader without a token for it, without room, or that leads no more cannot know where its first copy is. */
+/* A leader without a token for it, without room, or that leads no more cannot know where its first
+ * copy is. */
 static void what_is_retried_is_not_refused_by_who_cannot_take_it_now(void **state)
 {
-    static const enum chat_refusal refusals[] = {CHAT_TOO_FAST, CHAT_BUSY, CHAT_NO_LEADER};
+    static const enum chat_rejection rejections[] = {CHAT_TOO_FAST, CHAT_BUSY, CHAT_NO_LEADER};
     struct desk *desk = *state;
     static struct asked one, two;
     ask_again(desk, &one, 1, "hello", 0);
     ask_again(desk, &two, 2, "hello", 0);
-    for (unsigned i = 0; i < sizeof refusals / sizeof refusals[0]; i++) {
+    for (unsigned i = 0; i < sizeof rejections / sizeof rejections[0]; i++) {
         uint64_t now = i * AGAIN_MS;
         forward_tick(desk->forward, now);
         forward_flush(desk->forward, true, now);
         assert_int_equal(desk->sent_retried, 2 * (i + 1));
-        forward_refused(desk->forward, &one.request.command.id, refusals[i], 250, desk->sending);
-        forward_refused(desk->forward, &two.request.command.id, refusals[i], 250, desk->sending);
-        assert_int_equal(one.answers + two.answers, 0);
+        forward_rejected(desk->forward, &one.request.command.id, rejections[i], 250, desk->sending);
+        forward_rejected(desk->forward, &two.request.command.id, rejections[i], 250, desk->sending);
+        assert_int_equal(one.responses + two.responses, 0);
     }
     apply(desk, &one);
-    assert_answer(&one, ANSWER_ACCEPTED);
+    assert_answer(&one, RESPONSE_ACCEPTED);
     forward_tick(desk->forward, FORWARD_DEADLINE_MS);
-    assert_answer(&two, ANSWER_UNKNOWN);
+    assert_answer(&two, RESPONSE_UNKNOWN);
 }
 
 static void the_refusal_of_an_earlier_copy_counts_no_more(void **state)
@@ -298,18 +299,18 @@ static void the_refusal_of_an_earlier_copy_counts_no_more(void **state)
     forward_flush(desk->forward, true, 0);
     uint64_t first = desk->sending;
     forward_leader_changed(desk->forward);
-    forward_refused(desk->forward, &one.request.command.id, CHAT_TEXT_TOO_LONG, 0, first);
+    forward_rejected(desk->forward, &one.request.command.id, CHAT_TEXT_TOO_LONG, 0, first);
     forward_flush(desk->forward, true, 10);
-    forward_refused(desk->forward, &one.request.command.id, CHAT_TEXT_TOO_LONG, 0, first);
-    assert_int_equal(one.answers, 0);
-    forward_refused(desk->forward, &one.request.command.id, CHAT_BUSY, 0, desk->sending);
-    assert_int_equal(one.answers, 0); /* tried again */
-    forward_refused(desk->forward, &one.request.command.id, CHAT_TEXT_TOO_LONG, 0, desk->sending);
-    assert_answer(&one, ANSWER_UNKNOWN); /* the first leader may have let it in */
+    forward_rejected(desk->forward, &one.request.command.id, CHAT_TEXT_TOO_LONG, 0, first);
+    assert_int_equal(one.responses, 0);
+    forward_rejected(desk->forward, &one.request.command.id, CHAT_BUSY, 0, desk->sending);
+    assert_int_equal(one.responses, 0); /* tried again */
+    forward_rejected(desk->forward, &one.request.command.id, CHAT_TEXT_TOO_LONG, 0, desk->sending);
+    assert_answer(&one, RESPONSE_UNKNOWN); /* the first leader may have let it in */
 }
 
-/* A program asks again for what was answered UNKNOWN, and does not say so. What the leader said of the first
- * try was on its way all the while, and it has taken this one. */
+/* A program asks again for what was answered UNKNOWN, and does not say so. What the leader said of
+ * the first try was on its way all the while, and it has taken this one. */
 static void the_late_refusal_of_an_earlier_request_counts_for_nothing(void **state)
 {
     struct desk *desk = *state;
@@ -321,14 +322,14 @@ static void the_late_refusal_of_an_earlier_request_counts_for_nothing(void **sta
     forward_flush(desk->forward, true, AGAIN_MS);
     uint64_t first = BEFORE_SENDINGS + 1, second = desk->sending;
     forward_tick(desk->forward, FORWARD_DEADLINE_MS);
-    assert_answer(&before, ANSWER_UNKNOWN);
+    assert_answer(&before, RESPONSE_UNKNOWN);
     ask(desk, &now, 1, "hello", FORWARD_DEADLINE_MS);
     forward_flush(desk->forward, true, FORWARD_DEADLINE_MS);
-    forward_refused(desk->forward, &now.request.command.id, CHAT_TOO_FAST, 250, first);
-    forward_refused(desk->forward, &now.request.command.id, CHAT_TOO_FAST, 250, second);
-    assert_int_equal(now.answers, 0);
+    forward_rejected(desk->forward, &now.request.command.id, CHAT_TOO_FAST, 250, first);
+    forward_rejected(desk->forward, &now.request.command.id, CHAT_TOO_FAST, 250, second);
+    assert_int_equal(now.responses, 0);
     apply(desk, &now);
-    assert_answer(&now, ANSWER_ACCEPTED);
+    assert_answer(&now, RESPONSE_ACCEPTED);
 }
 
 static void two_requests_with_one_id_share_the_answer(void **state)
@@ -342,9 +343,9 @@ static void two_requests_with_one_id_share_the_answer(void **state)
     forward_flush(desk->forward, true, 0);
     assert_int_equal(desk->sent, 1);
     apply(desk, &one);
-    assert_answer(&one, ANSWER_ACCEPTED);
-    assert_answer(&two, ANSWER_ACCEPTED);
-    assert_int_equal(two.answer.number, 1);
+    assert_answer(&one, RESPONSE_ACCEPTED);
+    assert_answer(&two, RESPONSE_ACCEPTED);
+    assert_int_equal(two.response.number, 1);
 }
 
 static void a_second_time_is_a_duplicate_with_the_first_number(void **state)
@@ -357,9 +358,9 @@ static void a_second_time_is_a_duplicate_with_the_first_number(void **state)
     apply(desk, &one);
     ask(desk, &two, 1, "hello", 0);
     forward_flush(desk->forward, true, 0);
-    forward_refused(desk->forward, &two.request.command.id, CHAT_DUPLICATE, 0, desk->sending);
-    assert_answer(&two, ANSWER_ACCEPTED);
-    assert_int_equal(two.answer.number, 1);
+    forward_rejected(desk->forward, &two.request.command.id, CHAT_DUPLICATE, 0, desk->sending);
+    assert_answer(&two, RESPONSE_ACCEPTED);
+    assert_int_equal(two.response.number, 1);
     forward_results(desk->forward, results);
     assert_int_equal(results[0], 1);
     assert_int_equal(results[4], 1);
@@ -371,10 +372,10 @@ static void a_duplicate_that_is_not_applied_here_yet_waits_for_it(void **state)
     static struct asked one;
     ask(desk, &one, 1, "hello", 0);
     forward_flush(desk->forward, true, 0);
-    forward_refused(desk->forward, &one.request.command.id, CHAT_DUPLICATE, 0, desk->sending);
-    assert_int_equal(one.answers, 0);
+    forward_rejected(desk->forward, &one.request.command.id, CHAT_DUPLICATE, 0, desk->sending);
+    assert_int_equal(one.responses, 0);
     apply(desk, &one); /* the first copy arrives */
-    assert_answer(&one, ANSWER_ACCEPTED);
+    assert_answer(&one, RESPONSE_ACCEPTED);
 }
 
 static void an_id_that_somebody_used_for_another_message_is_refused(void **state)
@@ -389,8 +390,8 @@ static void an_id_that_somebody_used_for_another_message_is_refused(void **state
     assert_refused(&mine, CHAT_ID_USED);
 }
 
-/* The first copy may be in an old leader's log. A new leader that has another message under the id in its
- * queue says so, but has decided nothing. */
+/* The first copy may be in an old leader's log. A new leader that has another message under the id
+ * in its queue says so, but has decided nothing. */
 static void that_an_id_is_used_counts_for_a_retry_only_once_it_is_applied(void **state)
 {
     struct desk *desk = *state;
@@ -399,10 +400,10 @@ static void that_an_id_is_used_counts_for_a_retry_only_once_it_is_applied(void *
     forward_flush(desk->forward, true, 0);
     forward_leader_changed(desk->forward);
     forward_flush(desk->forward, true, 10);
-    forward_refused(desk->forward, &mine.request.command.id, CHAT_ID_USED, 0, desk->sending);
-    assert_int_equal(mine.answers, 0);
+    forward_rejected(desk->forward, &mine.request.command.id, CHAT_ID_USED, 0, desk->sending);
+    assert_int_equal(mine.responses, 0);
     apply(desk, &mine); /* the first copy */
-    assert_answer(&mine, ANSWER_ACCEPTED);
+    assert_answer(&mine, RESPONSE_ACCEPTED);
 
     ask(desk, &mine, 2, "mine", 0);
     theirs = mine;
@@ -425,7 +426,7 @@ static void what_our_own_queue_gives_back_unsent_is_new_again(void **state)
     forward_dropped(desk->forward, &two.request.command.id, true);
     forward_tick(desk->forward, 2 * ELECTION_MS + 1000); /* still no leader */
     assert_refused(&one, CHAT_NO_LEADER);
-    assert_int_equal(two.answers, 0);
+    assert_int_equal(two.responses, 0);
     forward_flush(desk->forward, true, 2000);
     assert_int_equal(desk->sent_retried, 1);
     apply(desk, &two);
@@ -436,13 +437,13 @@ static void too_many_are_busy(void **state)
     struct desk *desk = *state;
     static struct asked many[COMMANDS_WAITING_MAX + 1];
     for (unsigned i = 0; i <= COMMANDS_WAITING_MAX; i++) {
-        many[i] = (struct asked){.request = {.on_answer = on_answer}};
-        many[i].request.command = (struct send_message){.text = slice_of("x")};
+        many[i] = (struct asked){.request = {.on_response = on_response}};
+        many[i].request.command = (struct command){.text = slice_of("x")};
         memcpy(many[i].request.command.id.bytes, &i, sizeof i);
         forward_add(desk->forward, &many[i].request, 0);
     }
     assert_refused(&many[COMMANDS_WAITING_MAX], CHAT_BUSY);
-    assert_int_equal(many[0].answers, 0);
+    assert_int_equal(many[0].responses, 0);
     assert_int_equal(forward_waiting(desk->forward), COMMANDS_WAITING_MAX);
 }
 
@@ -457,7 +458,7 @@ struct fence {
 
 struct waiting {
     struct barrier_request request;
-    unsigned answers;
+    unsigned responses;
     int status;
 };
 
@@ -492,7 +493,7 @@ static bool has_passed(void *owner, uint64_t mark)
 static void on_barrier(struct barrier_request *request, int status)
 {
     struct waiting *waiting = (struct waiting *)request;
-    waiting->answers++;
+    waiting->responses++;
     waiting->status = status;
 }
 
@@ -521,9 +522,9 @@ static void a_barrier_is_passed_when_the_leaders_index_is_applied_here(void **st
     barrier_flush(barrier, true, AGAIN_MS);
     assert_int_equal(fence.asked, 2);
     barrier_replied(barrier, fence.last_id, 9, 8);
-    assert_int_equal(one.answers, 0);
+    assert_int_equal(one.responses, 0);
     barrier_applied(barrier, 9);
-    assert_int_equal(one.answers, 1);
+    assert_int_equal(one.responses, 1);
     assert_int_equal(one.status, 0);
     barrier_free(barrier);
 }

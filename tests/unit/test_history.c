@@ -16,12 +16,13 @@
 #include "fake_node.h"
 #include "store/backup.h"
 
-enum { NODES_MAX = 3, FILE_MAX = 16 * 1024, ANSWER_MAX = 1024 * 1024 };
+enum { NODES_MAX = 3, FILE_MAX = 16 * 1024, REPLY_MAX = 1024 * 1024 };
 
 static const char ok[] = "HTTP/1.1 200 OK\r\n\r\n";
 
-#define UNABLE(word, sentence) \
-    "HTTP/1.1 503 No\r\nRetry-After: 1\r\n\r\n{\"error\":\"" word "\",\"message\":\"" sentence "\"}"
+#define UNABLE(word, error_message)                               \
+    "HTTP/1.1 503 No\r\nRetry-After: 1\r\n\r\n{\"error\":\"" word \
+    "\",\"message\":\"" error_message "\"}"
 #define JOINING   UNABLE("joining", "This node is not a member of a cluster yet.")
 #define NO_LEADER UNABLE("no_leader", "This node reaches no majority of the cluster.")
 
@@ -35,21 +36,21 @@ struct history { /* `events` events. Histories with equal words are equal */
 
 static bool has_removed; /* the first event of each history has no text any more */
 
-struct answers { /* the node's answers: the head, then all events */
+struct responses { /* the node's answers: the head, then all events */
     struct buf head, events;
     struct fake_answer said[2];
     size_t count;
 };
 
-static void answers_init(struct answers *answers, const struct history *history)
+static void answers_init(struct responses *responses, const struct history *history)
 {
     struct backup_head head = {.version = 2, .number = history->events, .cluster_name = "tea"};
     struct digest digest = {{0}};
     memset(head.cluster, history->cluster, sizeof head.cluster);
     snprintf(head.node, sizeof head.node, "%s", history->node);
-    buf_init(&answers->head, ANSWER_MAX);
-    buf_init(&answers->events, ANSWER_MAX);
-    buf_add(&answers->events, slice_from(ok));
+    buf_init(&responses->head, REPLY_MAX);
+    buf_init(&responses->events, REPLY_MAX);
+    buf_add(&responses->events, slice_from(ok));
     for (uint64_t i = 1; i <= history->events; i++) {
         struct event event = {.number = i,
                               .seq = i,
@@ -63,22 +64,22 @@ static void answers_init(struct answers *answers, const struct history *history)
         event.digest = digest;
         struct shared *bytes = has_removed && i == 1 ? event_erase(&event) : event_encode(&event);
         little_store(len, bytes->len, sizeof len);
-        buf_append(&answers->events, len, sizeof len);
-        buf_append(&answers->events, bytes->bytes, bytes->len);
+        buf_append(&responses->events, len, sizeof len);
+        buf_append(&responses->events, bytes->bytes, bytes->len);
         shared_unref(bytes);
     }
     head.digest = digest;
-    buf_add(&answers->head, slice_from(ok));
-    backup_head_encode(&answers->head, &head);
-    answers->said[0] = (struct fake_answer){answers->head.at, answers->head.len};
-    answers->said[1] = (struct fake_answer){answers->events.at, answers->events.len};
-    answers->count = history->events > 0 ? 2 : 1;
+    buf_add(&responses->head, slice_from(ok));
+    backup_head_encode(&responses->head, &head);
+    responses->said[0] = (struct fake_answer){responses->head.at, responses->head.len};
+    responses->said[1] = (struct fake_answer){responses->events.at, responses->events.len};
+    responses->count = history->events > 0 ? 2 : 1;
 }
 
-static void answers_close(struct answers *answers)
+static void answers_close(struct responses *responses)
 {
-    buf_close(&answers->head);
-    buf_close(&answers->events);
+    buf_close(&responses->head);
+    buf_close(&responses->events);
 }
 
 /* ---- a command, and the nodes that it asks ---- */
@@ -126,18 +127,18 @@ static void add_node(struct trial *trial, const struct fake_answer *said, size_t
 }
 
 /* Adds a node that gives one answer. */
-static void add_answer(struct trial *trial, const char *answer)
+static void add_answer(struct trial *trial, const char *response)
 {
-    add_node(trial, &(struct fake_answer){answer, strlen(answer)}, 1);
+    add_node(trial, &(struct fake_answer){response, strlen(response)}, 1);
 }
 
 /* Adds a node with this history. `is_taken`: the command also reads its events. */
 static void add_history(struct trial *trial, const struct history *history, bool is_taken)
 {
-    struct answers answers;
-    answers_init(&answers, history);
-    add_node(trial, answers.said, is_taken ? answers.count : 1);
-    answers_close(&answers);
+    struct responses responses;
+    answers_init(&responses, history);
+    add_node(trial, responses.said, is_taken ? responses.count : 1);
+    answers_close(&responses);
 }
 
 static int give_tokens(const struct cli *cli, const char *secret_file, const char *config_file,
@@ -287,7 +288,7 @@ static void a_node_of_the_first_release_is_skipped(void **state)
 
     add_answer(trial, old);
     run(trial, &backup_command, "--force");
-    assert_code(trial, CLI_REFUSED);
+    assert_code(trial, CLI_REJECTED);
     assert_has(trial->err, "--old-token");
 }
 
@@ -317,7 +318,7 @@ static void the_old_file_stays_if_no_node_can_answer(void **state)
     add_answer(trial, JOINING);
     add_answer(trial, NO_LEADER);
     run(trial, &backup_command, "--force");
-    assert_code(trial, CLI_REFUSED);
+    assert_code(trial, CLI_REJECTED);
     assert_has(trial->err, ": This node is not a member of a cluster yet.\n");
     assert_has(trial->err, ": This node reaches no majority of the cluster.\n");
     assert_has(trial->err, "--stale");
@@ -328,13 +329,13 @@ static void a_busy_node_gets_another_request(void **state)
 {
     struct trial *trial = *state;
     const char *busy = UNABLE("busy", "Too much is being read.");
-    struct answers answers;
-    answers_init(&answers, &(struct history){2, 'a', "hello", "tea-1"});
+    struct responses responses;
+    answers_init(&responses, &(struct history){2, 'a', "hello", "tea-1"});
     add_node(trial,
              (const struct fake_answer[]){
-                 {busy, strlen(busy)}, answers.said[0], {busy, strlen(busy)}, answers.said[1]},
+                 {busy, strlen(busy)}, responses.said[0], {busy, strlen(busy)}, responses.said[1]},
              4);
-    answers_close(&answers);
+    answers_close(&responses);
     run(trial, &backup_command, NULL);
     assert_code(trial, CLI_DONE);
     assert_backup(trial, "tea-1", 2);
@@ -357,13 +358,13 @@ static void stale_works_with_a_node_that_does_not_support_it(void **state)
 {
     struct trial *trial = *state;
     const char *unknown = "HTTP/1.1 400 No\r\n\r\n{\"error\":\"bad_parameter\",\"message\":\"x\"}";
-    struct answers answers;
-    answers_init(&answers, &(struct history){2, 'a', "hello", "tea-1"});
-    add_node(
-        trial,
-        (const struct fake_answer[]){{unknown, strlen(unknown)}, answers.said[0], answers.said[1]},
-        3);
-    answers_close(&answers);
+    struct responses responses;
+    answers_init(&responses, &(struct history){2, 'a', "hello", "tea-1"});
+    add_node(trial,
+             (const struct fake_answer[]){
+                 {unknown, strlen(unknown)}, responses.said[0], responses.said[1]},
+             3);
+    answers_close(&responses);
     run(trial, &backup_command, "--stale");
     assert_code(trial, CLI_DONE);
     assert_has(trial->nodes[0].heard, "GET /api/cluster/backup HTTP/1.1\r\n");
@@ -398,13 +399,13 @@ static void force_never_replaces_a_longer_history_of_the_same_cluster(void **sta
     assert_code(trial, CLI_DONE);
     add_history(trial, &(struct history){2, 'a', "hello", "tea-2"}, false);
     run(trial, &backup_command, "--force");
-    assert_code(trial, CLI_REFUSED);
+    assert_code(trial, CLI_REJECTED);
     assert_has(trial->err, "has 3 events of this cluster, tea-2 only 2.");
     assert_has(trial->err, "give another FILE");
     assert_backup(trial, "tea-1", 3);
     /* It does not replace a different history of the same length, or a longer one. */
     back_up(trial, &(struct history){4, 'a', "other", "tea-2"}, "--force");
-    assert_code(trial, CLI_REFUSED);
+    assert_code(trial, CLI_REJECTED);
     assert_has(trial->err, "its event 3 differs");
     assert_backup(trial, "tea-1", 3);
 }
@@ -451,7 +452,7 @@ static void an_export_has_a_line_for_each_event_and_marks_its_end(void **state)
     assert_int_equal(rest.len, 0);
     /* An export never replaces a file. */
     run(trial, &export_command, NULL);
-    assert_code(trial, CLI_REFUSED);
+    assert_code(trial, CLI_REJECTED);
     assert_has(trial->err, "exists already; give another FILE\n");
 }
 

@@ -11,7 +11,7 @@
 enum { SENDERS = 4, MAILS_EACH = 5000 };
 
 struct note {
-    struct mail mail;
+    struct msg msg;
     int sender, place;
 };
 
@@ -21,22 +21,22 @@ struct office {
     int next[SENDERS]; /* the number that each sender's next mail must have */
     int count;
     int close_at;    /* close the mailbox after this many mails; 0 = never */
-    int answer_once; /* on_mail sends one more mail */
+    int answer_once; /* on_msg sends one more mail */
 };
 
 static void send_note(struct mailbox *box, int sender, int place)
 {
     struct note *note = malloc(sizeof *note);
     assert_non_null(note);
-    *note = (struct note){.mail.kind = 7, .sender = sender, .place = place};
-    mailbox_send(box, &note->mail);
+    *note = (struct note){.msg.kind = 7, .sender = sender, .place = place};
+    mailbox_send(box, &note->msg);
 }
 
-static void on_mail(void *owner, struct mail *mail)
+static void on_msg(void *owner, struct msg *msg)
 {
     struct office *office = owner;
-    struct note *note = (struct note *)mail;
-    assert_int_equal(mail->kind, 7);
+    struct note *note = (struct note *)msg;
+    assert_int_equal(msg->kind, 7);
     assert_int_equal(note->place, office->next[note->sender]);
     office->next[note->sender]++;
     office->count++;
@@ -52,7 +52,7 @@ static void open_office(struct office *office, int close_at)
 {
     *office = (struct office){.close_at = close_at};
     assert_int_equal(uv_loop_init(&office->loop), 0);
-    mailbox_init(&office->box, &office->loop, on_mail, office);
+    mailbox_init(&office->box, &office->loop, on_msg, office);
 }
 
 static void close_office(struct office *office)

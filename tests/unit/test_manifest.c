@@ -9,8 +9,8 @@
 #include "base/buf.h"
 #include "base/checksum.h"
 #include "base/little_endian.h"
-#include "chat/programs.h"
-#include "cluster/manifest.h"
+#include "chat/bots.h"
+#include "cluster/raft/manifest.h"
 #include "promise.h"
 
 static const struct manifest sample = {.cluster = {1, 2, 3, [15] = 16},
@@ -103,14 +103,14 @@ static void the_list_of_programs_stands_behind_it(void **state)
     struct errmsg errmsg;
     buf_init(&bytes, 4096);
     buf_init(&list, 4096);
-    programs_add(&list, (struct slice){NULL, 0}, &(struct program){.name = slice_of("backup")});
+    bots_add(&list, (struct slice){NULL, 0}, &(struct bot){.name = slice_of("backup")});
     made.format = 2;
-    made.programs_size = (uint32_t)list.len;
+    made.bots_size = (uint32_t)list.len;
     manifest_encode(buf_extend(&bytes, MANIFEST_SIZE), &made);
     buf_add(&bytes, buf_slice(&list));
     assert_int_equal(manifest_decode(&back, buf_slice(&bytes), &errmsg), 0);
-    assert_true(slice_equal(manifest_programs(buf_slice(&bytes)), buf_slice(&list)));
-    assert_int_equal(back.programs_size, list.len);
+    assert_true(slice_equal(manifest_bots(buf_slice(&bytes)), buf_slice(&list)));
+    assert_int_equal(back.bots_size, list.len);
     for (size_t len = 0; len < bytes.len; len++)
         assert_int_equal(manifest_decode(&back, slice_make(bytes.at, len), &errmsg), ERR_FORMAT);
     for (size_t i = MANIFEST_SIZE; i < bytes.len; i++) {
@@ -122,9 +122,9 @@ static void the_list_of_programs_stands_behind_it(void **state)
     made.format = 1; /* as a node wrote it that had missed the switch */
     manifest_encode(bytes.at, &made);
     assert_int_equal(manifest_decode(&back, buf_slice(&bytes), &errmsg), 0);
-    assert_true(slice_equal(manifest_programs(buf_slice(&bytes)), buf_slice(&list)));
+    assert_true(slice_equal(manifest_bots(buf_slice(&bytes)), buf_slice(&list)));
     made.format = 2;
-    made.programs_size = 0;
+    made.bots_size = 0;
     manifest_encode(bytes.at, &made);
     assert_int_equal(manifest_decode(&back, slice_make(bytes.at, MANIFEST_SIZE), &errmsg), 0);
     buf_close(&list);

@@ -1,4 +1,5 @@
-/* Requests to join (cluster/membership.h): their bytes, and how members decide about them. */
+/* Requests to join (cluster/members/membership.h): their bytes, and how members decide about
+ * them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/membership.h"
+#include "cluster/members/membership.h"
 
 static struct buf buf;
 
@@ -36,17 +37,17 @@ static struct membership_question a_question(void)
 }
 
 /* Three members: tea-1 to tea-3 with ids 1 to 3, as of entry 50 of cluster 7. */
-static struct membership_answer an_answer(void)
+static struct membership_response an_answer(void)
 {
-    struct membership_answer answer = {.index = 50, .members_count = 3};
-    memset(answer.cluster, 7, sizeof answer.cluster);
-    snprintf(answer.cluster_name, sizeof answer.cluster_name, "livetea");
+    struct membership_response response = {.index = 50, .members_count = 3};
+    memset(response.cluster, 7, sizeof response.cluster);
+    snprintf(response.cluster_name, sizeof response.cluster_name, "livetea");
     for (size_t i = 0; i < 3; i++) {
-        answer.members[i].id = i + 1;
-        answer.members[i].role = 1;
-        snprintf(answer.members[i].self, SELF_SIZE, "tea-%zu=10.0.0.1%zu:7000", i + 1, i + 1);
+        response.members[i].id = i + 1;
+        response.members[i].role = 1;
+        snprintf(response.members[i].self, SELF_SIZE, "tea-%zu=10.0.0.1%zu:7000", i + 1, i + 1);
     }
-    return answer;
+    return response;
 }
 
 static void a_question_arrives_as_it_was_asked(void **state)
@@ -69,37 +70,37 @@ static void a_question_arrives_as_it_was_asked(void **state)
 static void an_answer_arrives_as_it_was_given(void **state)
 {
     (void)state;
-    struct membership_answer answer = an_answer(), heard;
-    answer.verdict = MEMBERSHIP_ADMITTED;
-    answer.members_count = MEMBERS_MAX;
+    struct membership_response response = an_answer(), heard;
+    response.verdict = MEMBERSHIP_ADMITTED;
+    response.members_count = MEMBERS_MAX;
     for (size_t i = 0; i < MEMBERS_MAX; i++) {
-        answer.members[i].id = UINT64_MAX - i;
-        answer.members[i].role = 2;
-        memset(answer.members[i].self, 'x', SELF_SIZE - 1);
-        answer.members[i].self[3] = '=';
+        response.members[i].id = UINT64_MAX - i;
+        response.members[i].role = 2;
+        memset(response.members[i].self, 'x', SELF_SIZE - 1);
+        response.members[i].self[3] = '=';
     }
-    memset(answer.sentence, 's', sizeof answer.sentence - 1);
-    membership_answer_encode(&buf, &answer);
+    memset(response.error_message, 's', sizeof response.error_message - 1);
+    membership_response_encode(&buf, &response);
     assert_false(buf.overflowed);
-    assert_int_equal(membership_answer_decode(&heard, buf_slice(&buf)), 0);
-    assert_int_equal(heard.verdict, answer.verdict);
-    assert_memory_equal(heard.cluster, answer.cluster, sizeof heard.cluster);
-    assert_string_equal(heard.cluster_name, answer.cluster_name);
-    assert_int_equal(heard.index, answer.index);
-    assert_int_equal(heard.members_count, answer.members_count);
+    assert_int_equal(membership_response_decode(&heard, buf_slice(&buf)), 0);
+    assert_int_equal(heard.verdict, response.verdict);
+    assert_memory_equal(heard.cluster, response.cluster, sizeof heard.cluster);
+    assert_string_equal(heard.cluster_name, response.cluster_name);
+    assert_int_equal(heard.index, response.index);
+    assert_int_equal(heard.members_count, response.members_count);
     for (size_t i = 0; i < MEMBERS_MAX; i++) {
-        assert_int_equal(heard.members[i].id, answer.members[i].id);
-        assert_int_equal(heard.members[i].role, answer.members[i].role);
-        assert_string_equal(heard.members[i].self, answer.members[i].self);
+        assert_int_equal(heard.members[i].id, response.members[i].id);
+        assert_int_equal(heard.members[i].role, response.members[i].role);
+        assert_string_equal(heard.members[i].self, response.members[i].self);
     }
-    assert_string_equal(heard.sentence, answer.sentence);
+    assert_string_equal(heard.error_message, response.error_message);
 }
 
 static void cut_at_any_byte_it_is_none(void **state)
 {
     (void)state;
     struct membership_question question = a_question(), heard;
-    struct membership_answer answer = an_answer(), told;
+    struct membership_response response = an_answer(), told;
     membership_question_encode(&buf, &question);
     for (size_t len = 0; len < buf.len - 1; len++) {
         assert_int_equal(membership_question_decode(&heard, slice_make(buf.at, len)), ERR_FORMAT);
@@ -108,9 +109,9 @@ static void cut_at_any_byte_it_is_none(void **state)
     assert_int_equal(membership_question_decode(&heard, slice_make(buf.at, buf.len - 1)), 0);
     assert_int_equal(heard.formats_max, 1);
     buf_reset(&buf);
-    membership_answer_encode(&buf, &answer);
+    membership_response_encode(&buf, &response);
     for (size_t len = 0; len < buf.len; len++) {
-        assert_int_equal(membership_answer_decode(&told, slice_make(buf.at, len)), ERR_FORMAT);
+        assert_int_equal(membership_response_decode(&told, slice_make(buf.at, len)), ERR_FORMAT);
     }
 }
 
@@ -121,15 +122,15 @@ static void what_is_no_line_of_text_is_refused(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {
         struct membership_question question = a_question(), heard;
-        struct membership_answer answer = an_answer(), told;
+        struct membership_response response = an_answer(), told;
         snprintf(question.self, sizeof question.self, "%s", bad[i]);
-        snprintf(answer.sentence, sizeof answer.sentence, "%s", bad[i]);
+        snprintf(response.error_message, sizeof response.error_message, "%s", bad[i]);
         buf_reset(&buf);
         membership_question_encode(&buf, &question);
         assert_int_equal(membership_question_decode(&heard, buf_slice(&buf)), ERR_FORMAT);
         buf_reset(&buf);
-        membership_answer_encode(&buf, &answer);
-        assert_int_equal(membership_answer_decode(&told, buf_slice(&buf)), ERR_FORMAT);
+        membership_response_encode(&buf, &response);
+        assert_int_equal(membership_response_decode(&told, buf_slice(&buf)), ERR_FORMAT);
     }
 }
 
@@ -138,10 +139,10 @@ static void flipped_bytes_do_no_harm(void **state)
 {
     (void)state;
     struct membership_question question = a_question(), heard;
-    struct membership_answer answer = an_answer(), told;
+    struct membership_response response = an_answer(), told;
     membership_question_encode(&buf, &question);
     size_t first = buf.len;
-    membership_answer_encode(&buf, &answer);
+    membership_response_encode(&buf, &response);
     for (size_t place = 0; place < buf.len; place++) {
         for (unsigned flip = 1; flip < 256; flip++) {
             buf.at[place] = (char)((unsigned char)buf.at[place] ^ flip);
@@ -149,7 +150,8 @@ static void flipped_bytes_do_no_harm(void **state)
                 assert_true(heard.id != 0 && strlen(heard.self) < SELF_SIZE);
                 assert_non_null(strchr(heard.self, '='));
             }
-            if (membership_answer_decode(&told, slice_make(buf.at + first, buf.len - first)) == 0) {
+            if (membership_response_decode(&told, slice_make(buf.at + first, buf.len - first)) ==
+                0) {
                 assert_true(told.members_count <= MEMBERS_MAX &&
                             told.verdict <= MEMBERSHIP_FOREIGN);
                 for (size_t i = 0; i < told.members_count; i++)
@@ -187,17 +189,17 @@ static void the_verdict_follows_from_the_list_alone(void **state)
     };
     for (size_t i = 0; i < sizeof table / sizeof *table; i++) {
         struct membership_question question = a_question();
-        struct membership_answer answer = an_answer();
+        struct membership_response response = an_answer();
         question.id = table[i].id;
         question.joined = table[i].joined;
         memset(question.cluster, table[i].cluster, sizeof question.cluster);
-        answer.index = table[i].index;
-        membership_judge(&answer, &question);
-        if (answer.verdict != table[i].verdict)
-            fail_msg("%s: verdict %d", table[i].about, answer.verdict);
-        assert_int_equal(answer.members_count == 0, answer.verdict == MEMBERSHIP_FOREIGN);
-        if (strstr(answer.sentence, table[i].words) == NULL)
-            fail_msg("%s: \"%s\"", table[i].about, answer.sentence);
+        response.index = table[i].index;
+        membership_judge(&response, &question);
+        if (response.verdict != table[i].verdict)
+            fail_msg("%s: verdict %d", table[i].about, response.verdict);
+        assert_int_equal(response.members_count == 0, response.verdict == MEMBERSHIP_FOREIGN);
+        if (strstr(response.error_message, table[i].words) == NULL)
+            fail_msg("%s: \"%s\"", table[i].about, response.error_message);
     }
 }
 
@@ -205,24 +207,24 @@ static void an_emptied_member_is_told_to_be_removed_first(void **state)
 {
     (void)state;
     struct membership_question question = {.id = 9, .self = "tea-2=10.0.0.12:7000"};
-    struct membership_answer answer = an_answer();
-    membership_judge(&answer, &question);
-    assert_int_equal(answer.verdict, MEMBERSHIP_WAIT);
-    assert_non_null(strstr(answer.sentence, "members remove tea-2"));
+    struct membership_response response = an_answer();
+    membership_judge(&response, &question);
+    assert_int_equal(response.verdict, MEMBERSHIP_WAIT);
+    assert_non_null(strstr(response.error_message, "members remove tea-2"));
 }
 
 static void a_program_that_cannot_read_the_data_is_told_so(void **state)
 {
     (void)state;
     struct membership_question question = a_question();
-    struct membership_answer answer = an_answer();
+    struct membership_response response = an_answer();
     memset(question.cluster, 0, sizeof question.cluster);
     question.formats_max = 1;
-    answer.format = 2;
-    membership_judge(&answer, &question);
-    assert_int_equal(answer.verdict, MEMBERSHIP_WAIT);
-    assert_true(membership_is_too_old(&answer, &question));
-    assert_non_null(strstr(answer.sentence, "uses data format 2"));
+    response.format = 2;
+    membership_judge(&response, &question);
+    assert_int_equal(response.verdict, MEMBERSHIP_WAIT);
+    assert_true(membership_is_too_old(&response, &question));
+    assert_non_null(strstr(response.error_message, "uses data format 2"));
 }
 
 int main(void)

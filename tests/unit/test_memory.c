@@ -15,7 +15,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "faulty_memory.h"
-#include "pages/markup.h"
+#include "pages/markup/markup.h"
 #include "scratch.h"
 #include "store/event_store.h"
 #include "web/ws.h"
@@ -37,12 +37,12 @@ static int setup(void **state)
     chat_init(&chat, &limits);
     for (size_t i = 0; i < AFTER; i++) {
         struct event event;
-        struct send_message command = {.room = slice_of("tea"),
-                                       .sender = slice_of("Maja"),
-                                       .text = slice_of("one more cup"),
-                                       .id = {.bytes = {(uint8_t)(i + 1), 7}},
-                                       .unseen_up_to = i,
-                                       .at_ms = 1000 + (int64_t)i};
+        struct command command = {.room = slice_of("tea"),
+                                  .sender = slice_of("Maja"),
+                                  .text = slice_of("one more cup"),
+                                  .id = {.bytes = {(uint8_t)(i + 1), 7}},
+                                  .unseen_up_to = i,
+                                  .at_ms = 1000 + (int64_t)i};
         assert_int_equal(chat_apply(&chat, &command, i + 1, &event), CHAT_APPLIED);
         events[i] = event_encode(&event);
         chat_remember(&chat, &event, events[i]);

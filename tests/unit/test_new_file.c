@@ -100,7 +100,7 @@ static void a_link_is_replaced_not_followed(void **state)
     struct place *place = *state;
     put(place->other, "other");
     assert_int_equal(symlink(place->other, place->partial), 0);
-    assert_int_equal(new_file_open(&place->file), CLI_REFUSED);
+    assert_int_equal(new_file_open(&place->file), CLI_REJECTED);
     assert_said(place, "tea.bak.partial is not a regular file, so it is not replaced");
     assert_holds(place->other, "other");
 }
@@ -110,7 +110,7 @@ static void the_second_writer_of_a_file_gives_up(void **state)
     struct place *place = *state;
     struct new_file second = place->file;
     assert_int_equal(new_file_open(&place->file), 0);
-    assert_int_equal(new_file_open(&second), CLI_REFUSED);
+    assert_int_equal(new_file_open(&second), CLI_REJECTED);
     assert_said(place, "tea.bak.partial is being written by another backup");
     assert_int_equal(new_file_write(&place->file, slice_of("first")), 0);
     assert_int_equal(new_file_close(&place->file, 0), 0);

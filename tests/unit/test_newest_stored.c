@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/newest_stored.h"
+#include "node/worker/newest_stored.h"
 
 static struct { /* made up for this test */
     uint64_t number;

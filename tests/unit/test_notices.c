@@ -9,11 +9,11 @@
 #include "base/mem.h"
 #include "live/channel.h"
 #include "live/say.h"
-#include "node/notices.h"
+#include "node/worker/notices.h"
 
 static struct {
-    struct readers readers;
-    struct identity kari;
+    struct page_markers markers;
+    struct session kari;
     struct followed followed;
     struct channel channel;
     struct live live;
@@ -47,7 +47,7 @@ static void add_room(const char *name, uint64_t number, const char *sender)
 static const char *told(void)
 {
     fixture.told[0] = '\0';
-    notices_tell_followed(&fixture.readers, &fixture.live, fixture.overview);
+    notices_tell_followed(&fixture.markers, &fixture.live, fixture.overview);
     return fixture.told;
 }
 
@@ -58,9 +58,9 @@ static int begin(void **state)
     fixture.overview_bytes = overview_new(0);
     fixture.overview = overview_fill(fixture.overview_bytes);
     memset(fixture.overview, 0, offsetof(struct overview, people));
-    fixture.kari = (struct identity){.name = "Kari", .name_len = 4};
+    fixture.kari = (struct session){.name = "Kari", .name_len = 4};
     fixture.channel.followed = &fixture.followed;
-    fixture.live = (struct live){.channel = &fixture.channel, .identity = &fixture.kari};
+    fixture.live = (struct live){.channel = &fixture.channel, .session = &fixture.kari};
     room_key_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("ops"));
     room_key_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("the bar"));
     return 0;
@@ -69,7 +69,7 @@ static int begin(void **state)
 static int end(void **state)
 {
     (void)state;
-    readers_close(&fixture.readers);
+    page_markers_close(&fixture.markers);
     shared_unref(fixture.overview_bytes);
     return 0;
 }
@@ -92,15 +92,15 @@ static void a_page_gets_one_notice_for_each_followed_room(void **state)
 static void nobody_gets_notices_of_messages_they_wrote_or_have_seen(void **state)
 {
     (void)state;
-    struct reads *reads = reads_new();
+    struct read_markers *markers = markers_new();
     const struct sender_id *who = &fixture.kari.sender_id;
     add_room("ops", 7, "Kari");
     add_room("the bar", 8, "Ola");
-    reads_raise(reads, who, true, &fixture.followed.rooms[1], 11);
-    fixture.readers.view.buckets[reads_bucket(who)] =
-        shared_copy(buf_slice(&reads->buckets[reads_bucket(who)]));
+    markers_raise(markers, who, true, &fixture.followed.rooms[1], 11);
+    fixture.markers.view.buckets[markers_bucket(who)] =
+        shared_copy(buf_slice(&markers->buckets[markers_bucket(who)]));
     assert_string_equal(told(), "");
-    reads_free(reads);
+    markers_free(markers);
 }
 
 static void nobody_gets_a_notice_of_a_removed_message(void **state)

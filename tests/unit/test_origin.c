@@ -174,7 +174,7 @@ static void only_browsers_must_use_a_name_of_this_node(void **state)
         {"User-Agent: curl/8", "Accept-Language: "}, /* a script in Firefox can send these */
         {"User-Agent: Mozilla/5.0 AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140", "Accept: "},
         {"accept-language: en", "Sec-Fetch-Mode: cors", "Sec-Fetch-Site: same-origin"}};
-    static const char *const programs[][4] = {
+    static const char *const bots[][4] = {
         {"User-Agent: curl/8.5.0", "Accept: */*"},
         {"User-Agent: python-requests/2.32", "Accept-Encoding: gzip, deflate"},
         {"User-Agent: Mozilla/5.0 (Windows NT; Windows NT 10.0; en-US) WindowsPowerShell/5.1"},
@@ -186,8 +186,8 @@ static void only_browsers_must_use_a_name_of_this_node(void **state)
         assert_true(accepts("tea.example:4000", browsers[i]));
         assert_true(accepts("192.0.2.9", browsers[i]));
     }
-    for (size_t i = 0; i < sizeof programs / sizeof *programs; i++)
-        assert_true(accepts("tea.another.example:4000", programs[i]));
+    for (size_t i = 0; i < sizeof bots / sizeof *bots; i++)
+        assert_true(accepts("tea.another.example:4000", bots[i]));
     assert_true(accepts("", browsers[0])); /* HTTP/1.0 */
 }
 

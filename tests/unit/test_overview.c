@@ -9,14 +9,14 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
+#include "node/domain/overview_make.h"
+#include "node/domain/report_make.h"
+#include "node/domain/stats.h"
 #include "node/health.h"
-#include "node/overview_make.h"
-#include "node/report_make.h"
-#include "node/stats.h"
 #include "promise.h"
 
 static struct cluster_status cluster;
-static char sentence[HEALTH_SENTENCE_MAX];
+static char summary[HEALTH_SUMMARY_MAX];
 
 /* Sets the members, with a letter for each: L leader, f follower, c catching up, a away, s stand-
  * by. */
@@ -41,8 +41,8 @@ static void members(const char *letters)
 static void assert_says(const char *letters, const char *expected)
 {
     members(letters);
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence, expected);
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, expected);
 }
 
 static void the_sentence_counts_voters(void **state)
@@ -79,28 +79,27 @@ static void the_sentence_says_why_running_nodes_cannot_help(void **state)
     (void)state;
     members("Lff");
     cluster.members[1].is_disk_full = true;
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence, "All 3 nodes are up. None may fail. tea-2 has a full disk.");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "All 3 nodes are up. None may fail. tea-2 has a full disk.");
     assert_int_equal(health_of(&cluster), HEALTH_DEGRADED);
     cluster.members[2].is_disk_full = true;
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence, "3 of 3 nodes are up, but nothing can be sent. tea-2 has a full "
-                                  "disk. tea-3 has a full disk.");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "3 of 3 nodes are up, but nothing can be sent. tea-2 has a full "
+                                 "disk. tea-3 has a full disk.");
     assert_int_equal(health_of(&cluster), HEALTH_NO_MAJORITY);
 
     members("Lff");
     cluster.members[2].unheard = 2;
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence,
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary,
                         "All 3 nodes are up. None may fail. tea-3 cannot be reached by tea-2.");
     assert_int_equal(health_of(&cluster), HEALTH_DEGRADED);
 
     members("L");
     cluster.members[0].is_disk_full = true;
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence,
-                        "This is the only node, and its disk is full. Nothing can be sent "
-                        "until it has free space again.");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "This is the only node, and its disk is full. Nothing can be sent "
+                                 "until it has free space again.");
     assert_int_equal(health_of(&cluster), HEALTH_NO_MAJORITY);
 }
 
@@ -111,8 +110,8 @@ static void a_slow_disk_is_named_with_and_without_a_leader(void **state)
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
         members(lines[i]);
         cluster.members[0].is_disk_slow = true;
-        health_sentence(sentence, &cluster, true);
-        assert_non_null(strstr(sentence, "tea-1 has a slow disk"));
+        health_summary(summary, &cluster, true);
+        assert_non_null(strstr(summary, "tea-1 has a slow disk"));
         assert_int_not_equal(health_of(&cluster), HEALTH_OK);
     }
 }
@@ -122,10 +121,10 @@ static void the_sentence_says_how_to_replace_a_lost_majority(void **state)
     (void)state;
     members("fa");
     cluster.members[1].away_ms = 60 * 1000;
-    health_sentence(sentence, &cluster, true);
+    health_summary(summary, &cluster, true);
     assert_string_equal(
-        sentence, "1 of 2 nodes is up. Nothing can be sent until tea-2 is back. If it is lost "
-                  "for good, run livetea recover on a node that is left.");
+        summary, "1 of 2 nodes is up. Nothing can be sent until tea-2 is back. If it is lost "
+                 "for good, run livetea recover on a node that is left.");
 }
 
 /* An old member was started again after a restore or recover. It needs no second recover. */
@@ -135,11 +134,10 @@ static void a_node_in_another_cluster_is_not_waited_for(void **state)
     members("fa");
     cluster.members[1].away_ms = 60 * 1000;
     cluster.members[1].is_elsewhere = true;
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence,
-                        "1 of 2 nodes is up, and nothing can be sent. tea-2 is in another "
-                        "cluster: one of the two must join the other with an empty "
-                        "directory.");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "1 of 2 nodes is up, and nothing can be sent. tea-2 is in another "
+                                 "cluster: one of the two must join the other with an empty "
+                                 "directory.");
 }
 
 static void a_forming_cluster_says_what_it_waits_for(void **state)
@@ -148,14 +146,14 @@ static void a_forming_cluster_says_what_it_waits_for(void **state)
     members("fff");
     cluster.is_forming = true;
     snprintf(cluster.waiting_for, sizeof cluster.waiting_for, "tea-3");
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence, "The cluster is being formed. Waiting for tea-3.");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "The cluster is being formed. Waiting for tea-3.");
     snprintf(cluster.waiting_reason, sizeof cluster.waiting_reason, "nothing listens on c:7000");
-    health_sentence(sentence, &cluster, true);
+    health_summary(summary, &cluster, true);
     assert_string_equal(
-        sentence, "The cluster is being formed. Waiting for tea-3: nothing listens on c:7000");
-    health_sentence(sentence, &cluster, false);
-    assert_string_equal(sentence, "The cluster is being formed. Waiting for tea-3.");
+        summary, "The cluster is being formed. Waiting for tea-3: nothing listens on c:7000");
+    health_summary(summary, &cluster, false);
+    assert_string_equal(summary, "The cluster is being formed. Waiting for tea-3.");
 }
 
 static void a_node_that_is_not_a_member_says_only_that(void **state)
@@ -163,13 +161,13 @@ static void a_node_that_is_not_a_member_says_only_that(void **state)
     (void)state;
     members("f");
     cluster.is_joining = true;
-    health_sentence(sentence, &cluster, true);
-    assert_string_equal(sentence, "This node is not a member of the cluster yet.");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "This node is not a member of the cluster yet.");
     snprintf(cluster.joining_note, sizeof cluster.joining_note, "%0199d", 0);
-    health_sentence(sentence, &cluster, true);
-    assert_int_equal(strlen(sentence), 45 + 1 + 199);
-    health_sentence(sentence, &cluster, false);
-    assert_string_equal(sentence, "This node is not a member of the cluster yet.");
+    health_summary(summary, &cluster, true);
+    assert_int_equal(strlen(summary), 45 + 1 + 199);
+    health_summary(summary, &cluster, false);
+    assert_string_equal(summary, "This node is not a member of the cluster yet.");
 }
 
 /* ---- the overview ---- */

@@ -40,8 +40,8 @@ static void people_who_are_not_listed_are_counted(void **state)
 
 static void show_typists(size_t count)
 {
-    const struct identity people[] = {kari, maja, person("3", "Ola", "tea-2"),
-                                      person("4", "Per", "tea-2")};
+    const struct session people[] = {kari, maja, person("3", "Ola", "tea-2"),
+                                     person("4", "Per", "tea-2")};
     struct shared *bytes;
     struct overview *overview = new_overview(&bytes);
     add_room(overview, "lobby", 0, 0);

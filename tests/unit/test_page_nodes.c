@@ -12,7 +12,7 @@ static void show_first_node(enum member_state state)
 static void a_page_that_moved_says_so_for_a_while(void **state)
 {
     (void)state;
-    struct identity moved = person("1", "Kari", "tea-1");
+    struct session moved = person("1", "Kari", "tea-1");
     show_first_node(MEMBER_AWAY);
     join_as(&moved, "/lobby", ",\"_mounts\":1");
     assert_true(sent_has("tea-1 went away. tea-2 serves you now."));
@@ -28,7 +28,7 @@ static void a_page_that_moved_says_so_for_a_while(void **state)
 static void a_page_that_moved_names_only_a_node_that_is_away(void **state)
 {
     (void)state;
-    struct identity moved = person("1", "Kari", "tea-1");
+    struct session moved = person("1", "Kari", "tea-1");
     join_as(&moved, "/lobby", ",\"_mounts\":1");
     assert_false(sent_has("went away"));
     show_first_node(MEMBER_AWAY); /* this node learns it a moment later */
@@ -41,7 +41,7 @@ static void a_page_that_moved_names_only_a_node_that_is_away(void **state)
 static void a_page_that_moved_again_names_the_last_node(void **state)
 {
     (void)state;
-    struct identity moved = person("1", "Kari", "tea-3"); /* which has returned since */
+    struct session moved = person("1", "Kari", "tea-3"); /* which has returned since */
     show_first_node(MEMBER_AWAY);
     join_as(&moved, "/lobby", ",\"_mounts\":2,\"from\":\"tea-1\"");
     assert_true(sent_has("tea-1 went away. tea-2 serves you now."));
@@ -55,7 +55,7 @@ static void a_page_that_moved_again_names_the_last_node(void **state)
 static void a_page_that_moved_to_a_node_that_lags_says_so(void **state)
 {
     (void)state;
-    struct identity moved = person("1", "Kari", "tea-1");
+    struct session moved = person("1", "Kari", "tea-1");
     char more[64];
     uint64_t seen = pages.number + 1;
     show_first_node(MEMBER_AWAY);

@@ -6,7 +6,7 @@
 
 #include "pages/pages.h"
 
-static struct live_address address;
+static struct live_route address;
 static struct buf to;
 
 static enum live_find find(const char *path)
@@ -26,7 +26,7 @@ static void every_path_shows_its_page(void **state)
     assert_int_equal(find("/cluster"), LIVE_FOUND);
     assert_ptr_equal(address.view, &cluster_view);
     assert_int_equal(find("/lobby?a=b&e=no_leader#latest"), LIVE_FOUND);
-    assert_ptr_equal(address.view, &chat_view);
+    assert_ptr_equal(address.view, &room_view);
     assert_true(slice_is(slice_make(address.room, address.room_len), "lobby"));
     assert_int_equal(address.hint, CHAT_NO_LEADER);
     assert_int_equal(find("/lobby?e=unknown"), LIVE_FOUND);
@@ -154,14 +154,14 @@ static void the_policy_allows_the_nodes_sockets_and_nothing_else(void **state)
 static void the_style_nonce_depends_on_the_session(void **state)
 {
     (void)state;
-    struct identity who = {.session = {1}, .issued_s = 1795596423};
+    struct session who = {.id = {1}, .issued_s = 1795596423};
     char first[PAGES_NONCE], again[PAGES_NONCE], later[PAGES_NONCE], other[PAGES_NONCE];
     pages_style_nonce(first, &who);
     who.name_len = 4;
     pages_style_nonce(again, &who);
     who.issued_s++;
     pages_style_nonce(later, &who);
-    who.session[0] = 2;
+    who.id[0] = 2;
     pages_style_nonce(other, &who);
     assert_int_equal(strlen(first), PAGES_NONCE - 1);
     assert_string_equal(first, again);

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/form.h"
+#include "cluster/members/bootstrap.h"
 #include "cluster/node.h"
 
 static struct peer peers[PEERS_MAX];
@@ -94,31 +94,33 @@ static void a_raft_id_comes_from_the_name(void **state)
 
 /* ---- forming ---- */
 
-static enum form_step decide(enum data_dir_state mine, int b, int c, const char **who)
+static enum bootstrap_step decide(enum data_dir_state mine, int b, int c, const char **who)
 {
     /* -1: not heard */
-    struct form_peer others[] = {
+    struct bootstrap_peer others[] = {
         {.name = "b", .is_heard = b >= 0, .state = b < 0 ? DATA_DIR_EMPTY : (enum data_dir_state)b},
         {.name = "c",
          .is_heard = c >= 0,
          .state = c < 0 ? DATA_DIR_EMPTY : (enum data_dir_state)c}};
-    return form_decide(mine, others, 2, who);
+    return bootstrap_decide(mine, others, 2, who);
 }
 
 static void a_cluster_forms_when_all_founders_were_heard(void **state)
 {
     (void)state;
     const char *who;
-    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_EMPTY, -1, &who), FORM_WAIT);
+    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_EMPTY, -1, &who), BOOTSTRAP_WAIT);
     assert_string_equal(who, "c");
-    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_EMPTY, DATA_DIR_EMPTY, &who), FORM_MARK);
-    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_FORMING, DATA_DIR_EMPTY, &who), FORM_MARK);
-    assert_int_equal(decide(DATA_DIR_FORMING, DATA_DIR_EMPTY, DATA_DIR_FORMING, &who), FORM_WAIT);
+    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_EMPTY, DATA_DIR_EMPTY, &who), BOOTSTRAP_MARK);
+    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_FORMING, DATA_DIR_EMPTY, &who),
+                     BOOTSTRAP_MARK);
+    assert_int_equal(decide(DATA_DIR_FORMING, DATA_DIR_EMPTY, DATA_DIR_FORMING, &who),
+                     BOOTSTRAP_WAIT);
     assert_string_equal(who, "b");
     assert_int_equal(decide(DATA_DIR_FORMING, DATA_DIR_FORMING, DATA_DIR_FORMING, &who),
-                     FORM_BOOTSTRAP);
+                     BOOTSTRAP_NOW);
     assert_int_equal(decide(DATA_DIR_FORMING, DATA_DIR_FORMED, DATA_DIR_FORMING, &who),
-                     FORM_BOOTSTRAP);
+                     BOOTSTRAP_NOW);
 }
 
 /* One that has begun has heard that all were marked; the third may be gone since, or have lost
@@ -127,27 +129,28 @@ static void a_marked_node_begins_beside_one_that_has_begun(void **state)
 {
     (void)state;
     const char *who;
-    assert_int_equal(decide(DATA_DIR_FORMING, -1, DATA_DIR_FORMED, &who), FORM_BOOTSTRAP);
+    assert_int_equal(decide(DATA_DIR_FORMING, -1, DATA_DIR_FORMED, &who), BOOTSTRAP_NOW);
     assert_int_equal(decide(DATA_DIR_FORMING, DATA_DIR_FORMED, DATA_DIR_EMPTY, &who),
-                     FORM_BOOTSTRAP);
-    assert_int_equal(decide(DATA_DIR_FORMING, -1, DATA_DIR_FORMING, &who), FORM_WAIT);
+                     BOOTSTRAP_NOW);
+    assert_int_equal(decide(DATA_DIR_FORMING, -1, DATA_DIR_FORMING, &who), BOOTSTRAP_WAIT);
 }
 
 static void an_empty_node_never_begins_beside_a_formed_one(void **state)
 {
     (void)state;
     const char *who;
-    assert_int_equal(decide(DATA_DIR_EMPTY, -1, DATA_DIR_FORMED, &who), FORM_TOO_LATE);
+    assert_int_equal(decide(DATA_DIR_EMPTY, -1, DATA_DIR_FORMED, &who), BOOTSTRAP_TOO_LATE);
     assert_string_equal(who, "c");
-    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_FORMED, DATA_DIR_EMPTY, &who), FORM_TOO_LATE);
+    assert_int_equal(decide(DATA_DIR_EMPTY, DATA_DIR_FORMED, DATA_DIR_EMPTY, &who),
+                     BOOTSTRAP_TOO_LATE);
 }
 
 static void a_lone_node_forms_at_once(void **state)
 {
     (void)state;
     const char *who;
-    assert_int_equal(form_decide(DATA_DIR_EMPTY, NULL, 0, &who), FORM_MARK);
-    assert_int_equal(form_decide(DATA_DIR_FORMING, NULL, 0, &who), FORM_BOOTSTRAP);
+    assert_int_equal(bootstrap_decide(DATA_DIR_EMPTY, NULL, 0, &who), BOOTSTRAP_MARK);
+    assert_int_equal(bootstrap_decide(DATA_DIR_FORMING, NULL, 0, &who), BOOTSTRAP_NOW);
 }
 
 static void a_node_is_called_name_and_address(void **state)

@@ -9,16 +9,16 @@
 
 #include "base/buf.h"
 #include "base/limits.h"
-#include "cluster/propose.h"
+#include "cluster/replicate/propose.h"
 #include "promise.h"
 
 struct log { /* stands in for raft and for those who wait */
     struct chat chat;
     struct propose *propose;
-    enum submitted answer;
+    enum submitted response;
     unsigned entries, commands, odd_lengths;
-    unsigned refused, dropped, maybe_dropped;
-    enum chat_refusal last_refusal;
+    unsigned rejected, dropped, maybe_dropped;
+    enum chat_rejection last_refusal;
     uint64_t last_origin;
     uint64_t last_sending;
     unsigned last_id; /* of the command that was applied last */
@@ -30,7 +30,7 @@ struct log { /* stands in for raft and for those who wait */
 
 enum { QUEUE_MAX = 2000 };
 
-static void on_command(void *owner, const struct send_message *command)
+static void on_command(void *owner, const struct command *command)
 {
     struct log *log = owner;
     struct event event;
@@ -48,7 +48,7 @@ static enum submitted submit(void *owner, struct slice entry)
 {
     struct log *log = owner;
     struct errmsg errmsg;
-    if (log->answer != SUBMITTED) return log->answer;
+    if (log->response != SUBMITTED) return log->response;
     if (entry.len == 0 || entry.len % 8 != 0) log->odd_lengths++;
     assert_true(entry.len <= BATCH_BYTES_MAX);
     assert_int_equal(batch_read(entry, on_command, log, &errmsg), 0);
@@ -64,13 +64,13 @@ static struct salt draw_salt(void *owner)
     return salt;
 }
 
-static void on_refused(void *owner, const struct proposal *proposal, enum chat_refusal refusal,
-                       uint32_t wait_ms)
+static void on_rejected(void *owner, const struct proposal *proposal, enum chat_rejection rejection,
+                        uint32_t wait_ms)
 {
     struct log *log = owner;
     (void)wait_ms;
-    log->refused++;
-    log->last_refusal = refusal;
+    log->rejected++;
+    log->last_refusal = rejection;
     log->last_origin = proposal->origin;
     log->last_sending = proposal->sending;
 }
@@ -88,13 +88,13 @@ static int setup(void **state)
     static struct log log;
     static const struct chat_limits limits = {
         .text_code_points_max = 4000, .rate = 2, .rate_window_ms = 1000};
-    log = (struct log){.answer = SUBMITTED};
+    log = (struct log){.response = SUBMITTED};
     chat_init(&log.chat, &limits);
     log.propose = propose_new(&log.chat, QUEUE_MAX,
                               &(struct propose_handler){.owner = &log,
                                                         .draw_salt = draw_salt,
                                                         .submit = submit,
-                                                        .on_refused = on_refused,
+                                                        .on_rejected = on_rejected,
                                                         .on_dropped = on_dropped});
     *state = &log;
     return 0;
@@ -109,9 +109,9 @@ static int teardown(void **state)
 }
 
 /* Each from a sender of its own, unless told otherwise. */
-static struct send_message command(unsigned id, const char *text)
+static struct command command(unsigned id, const char *text)
 {
-    struct send_message made = {
+    struct command made = {
         .room = slice_of("tea"), .sender = slice_of("Ann"), .text = slice_from(text)};
     memcpy(made.id.bytes, &id, sizeof id);
     memcpy(made.sender_id.bytes, &id, sizeof id);
@@ -120,7 +120,7 @@ static struct send_message command(unsigned id, const char *text)
 
 static void add(struct log *log, unsigned id, const char *text)
 {
-    struct send_message made = command(id, text);
+    struct command made = command(id, text);
     propose_add(log->propose, &made, 5, 0);
 }
 
@@ -188,9 +188,9 @@ static void an_id_that_is_waiting_is_not_taken_twice(void **state)
     add(log, 1, "hello"); /* in flight now */
     propose_pump(log->propose, 0, 1000);
     assert_int_equal(log->commands, 1);
-    assert_int_equal(log->refused, 0);
+    assert_int_equal(log->rejected, 0);
     add(log, 1, "something else");
-    assert_int_equal(log->refused, 1);
+    assert_int_equal(log->rejected, 1);
     assert_int_equal(log->last_refusal, CHAT_ID_USED);
 }
 
@@ -215,7 +215,7 @@ static void commands_of_peers_are_judged_again(void **state)
     add(log, 2, " \t ");
     add(log, 3, "fine");
     propose_pump(log->propose, 0, 1000);
-    assert_int_equal(log->refused, 2);
+    assert_int_equal(log->rejected, 2);
     assert_int_equal(log->commands, 1);
     assert_int_equal(log->last_origin, 5);
 }
@@ -225,14 +225,14 @@ static void who_writes_too_fast_is_refused_and_so_is_who_only_repeats(void **sta
 {
     struct log *log = *state;
     for (unsigned i = 1; i <= 6; i++) {
-        struct send_message made = command(i, "hello");
+        struct command made = command(i, "hello");
         memset(&made.sender_id, 1, sizeof made.sender_id);
         made.retried = i >= 4;
         propose_add(log->propose, &made, 5, 100 + i);
         propose_pump(log->propose, 0, 1000);
         propose_done(log->propose);
         if (i < 3) continue;
-        assert_int_equal(log->refused, i < 6 ? 1 : 2);
+        assert_int_equal(log->rejected, i < 6 ? 1 : 2);
         assert_int_equal(log->last_refusal, CHAT_TOO_FAST);
         assert_int_equal(log->last_sending, i < 6 ? 103 : 106);
     }
@@ -242,12 +242,12 @@ static void who_writes_too_fast_is_refused_and_so_is_who_only_repeats(void **sta
 static void a_refusal_is_for_the_last_copy_that_came_from_its_node(void **state)
 {
     struct log *log = *state;
-    struct send_message made = command(1, " \t ");
+    struct command made = command(1, " \t ");
     propose_add(log->propose, &made, 5, 101);
     propose_add(log->propose, &made, 5, 102);
     propose_add(log->propose, &made, 6, 103);
     propose_pump(log->propose, 0, 1000);
-    assert_int_equal(log->refused, 1);
+    assert_int_equal(log->rejected, 1);
     assert_int_equal(log->last_origin, 5);
     assert_int_equal(log->last_sending, 102);
 }
@@ -256,19 +256,19 @@ static void a_leader_that_is_none_keeps_the_queue_and_asks_no_token_twice(void *
 {
     struct log *log = *state;
     for (unsigned i = 1; i <= 4; i++) {
-        struct send_message made = command(i, "hello");
+        struct command made = command(i, "hello");
         memset(&made.sender_id, 1, sizeof made.sender_id);
         made.retried = i > 2;
         propose_add(log->propose, &made, 5, 0);
     }
-    log->answer = SUBMIT_LATER;
+    log->response = SUBMIT_LATER;
     for (int i = 0; i < 5; i++)
         propose_pump(log->propose, 0, 1000);
     assert_int_equal(propose_waiting(log->propose), 4);
-    log->answer = SUBMITTED;
+    log->response = SUBMITTED;
     propose_pump(log->propose, 0, 1000);
     assert_int_equal(log->commands, 4);
-    assert_int_equal(log->refused, 0);
+    assert_int_equal(log->rejected, 0);
 }
 
 /* In one entry, over several, and when an entry came back because nobody leads. */
@@ -278,12 +278,12 @@ static void commands_leave_in_the_order_in_which_they_came(void **state)
     struct log *log = *state;
     for (unsigned i = 1; i <= EARLY; i++)
         add(log, i, "hello");
-    log->answer = SUBMIT_LATER;
+    log->response = SUBMIT_LATER;
     propose_pump(log->propose, 0, 1000);
     assert_int_equal(log->commands, 0);
     for (unsigned i = EARLY + 1; i <= 2 * BATCH_COMMANDS_MAX; i++)
         add(log, i, "hello");
-    log->answer = SUBMITTED;
+    log->response = SUBMITTED;
     while (propose_waiting(log->propose) > 0) {
         propose_pump(log->propose, 0, 1000);
         propose_done(log->propose);
@@ -296,7 +296,7 @@ static void commands_leave_in_the_order_in_which_they_came(void **state)
 static void a_disk_that_is_short_of_space_refuses(void **state)
 {
     struct log *log = *state;
-    log->answer = SUBMIT_FULL;
+    log->response = SUBMIT_FULL;
     add(log, 1, "hello");
     propose_pump(log->propose, 0, 1000);
     assert_int_equal(log->last_refusal, CHAT_BUSY);
@@ -311,7 +311,7 @@ static void what_is_turned_away_will_not_be_in_the_log(void **state)
     add(log, 2, "queued");
     add(log, 3, "queued, too");
     propose_turn_away(log->propose);
-    assert_int_equal(log->refused, 2);
+    assert_int_equal(log->rejected, 2);
     assert_int_equal(log->last_refusal, CHAT_BUSY);
     assert_int_equal(propose_waiting(log->propose), 1);
     add(log, 2, "again, when there is room");
@@ -341,7 +341,7 @@ static void a_full_queue_is_busy(void **state)
     struct log *log = *state;
     for (unsigned i = 1; i <= QUEUE_MAX; i++)
         add(log, i, "hello");
-    assert_int_equal(log->refused, 0);
+    assert_int_equal(log->rejected, 0);
     add(log, QUEUE_MAX + 1, "hello");
     assert_int_equal(log->last_refusal, CHAT_BUSY);
 }
@@ -355,13 +355,13 @@ static void a_queue_of_long_texts_is_busy_before_it_is_long(void **state)
     memset(text, 'x', sizeof text - 1);
     for (unsigned i = 1; i <= fit; i++)
         add(log, i, text);
-    assert_int_equal(log->refused, 0);
+    assert_int_equal(log->rejected, 0);
     add(log, fit + 1, text);
     add(log, fit + 2, text);
     assert_int_equal(log->last_refusal, CHAT_BUSY);
     propose_drop(log->propose);
     add(log, fit + 3, text);
-    assert_true(log->refused <= 2);
+    assert_true(log->rejected <= 2);
     assert_int_equal(propose_waiting(log->propose), 1);
 }
 
@@ -373,10 +373,10 @@ static void a_mark_is_passed_when_all_before_it_left_the_queue(void **state)
     uint64_t mark = propose_mark(log->propose);
     add(log, 2, "two");
     assert_false(propose_passed(log->propose, mark));
-    log->answer = SUBMIT_LATER;
+    log->response = SUBMIT_LATER;
     propose_pump(log->propose, 0, 1000);
     assert_false(propose_passed(log->propose, mark));
-    log->answer = SUBMITTED;
+    log->response = SUBMITTED;
     propose_pump(log->propose, 0, 1000);
     assert_true(propose_passed(log->propose, mark));
 }

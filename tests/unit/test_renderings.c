@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/chat_shared.h"
+#include "pages/room_shared.h"
 #include "promise.h"
 #include "room_fixture.h"
 
@@ -24,7 +24,7 @@ static void fill_message(struct buf *text, struct slice piece)
         buf_add(text, piece);
     buf_add(text, slice_first(piece, text_prefix(piece, left)));
     struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX};
-    struct send_message command = {
+    struct command command = {
         .room = slice_of("lobby"), .sender = fixture.sender, .text = buf_slice(text)};
     assert_int_equal(chat_check(&limits, &command), CHAT_ACCEPTED);
 }
@@ -40,7 +40,7 @@ static void join_again(struct zone zone)
 /* Returns the length of the page that a GET gets. */
 static size_t html_len(void)
 {
-    struct live_address address = {.view = &chat_view, .room_len = 5, .room = "lobby"};
+    struct live_route address = {.view = &room_view, .room_len = 5, .room = "lobby"};
     struct topic *topic = room_topic(fixture.thread.rooms, fixture.waiter.room, east(0));
     struct buf html, title;
     buf_init(&html, FAKE_FRAME_MAX);
@@ -157,7 +157,7 @@ static void time_zones_share_what_is_large(void **state)
     size_t encoded = 0;
     for (size_t i = 0; i < ZONES; i++) {
         topics[i] = room_topic(fixture.thread.rooms, fixture.waiter.room, east((int16_t)(i * 60)));
-        const struct chat_shared *first = topics[0]->shared, *shared = topics[i]->shared;
+        const struct room_shared *first = topics[0]->shared, *shared = topics[i]->shared;
         for (size_t k = 0; k < PAGE_MESSAGES; k++)
             assert_ptr_equal(shared->lines[k].body.text.at, first->lines[k].body.text.at);
     }
@@ -192,7 +192,7 @@ static void zones_that_show_the_same_times_share_a_rendering(void **state)
     assert_ptr_equal(topic_of(zones, "Europe/Paris"), oslo);
     assert_ptr_not_equal(topic_of(zones, "Africa/Johannesburg"), oslo);
     assert_ptr_equal(topic_of(zones, "UTC"), fixture.live->topic);
-    const struct chat_shared *shared = oslo->shared; /* 25 November, 08:47 UTC */
+    const struct room_shared *shared = oslo->shared; /* 25 November, 08:47 UTC */
     assert_non_null(memmem(shared->lines[0].head.at, shared->lines[0].head.len, ">09:47<", 7));
     zones_free(zones);
 }

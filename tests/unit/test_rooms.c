@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/chat_shared.h"
+#include "pages/room_shared.h"
 #include "promise.h"
 #include "room_fixture.h"
 
@@ -77,10 +77,10 @@ static void as_many_messages_as_the_tail_holds_are_all_shown(void **state)
     (void)state;
     say(7, 10);
     turn_ends();
-    say(TAIL_MAX, 10);
+    say(RECENT_MAX, 10);
     turn_ends();
-    assert_int_equal(fixture.diffs, 1 + TAIL_MAX / PAGE_MESSAGES);
-    assert_shows_last(7 + TAIL_MAX);
+    assert_int_equal(fixture.diffs, 1 + RECENT_MAX / PAGE_MESSAGES);
+    assert_shows_last(7 + RECENT_MAX);
     assert_true(shows("This is the start of #lobby"));
 }
 
@@ -99,7 +99,7 @@ static void after_a_flood_only_the_newest_messages_are_shown(void **state)
     say(7, 10);
     turn_ends();
     assert_true(shows("This is the start of #lobby"));
-    say(TAIL_MAX + 1, 10);
+    say(RECENT_MAX + 1, 10);
     turn_ends();
     assert_shows_last(PAGE_MESSAGES);
     assert_false(
@@ -125,7 +125,7 @@ static void a_hundred_thousand_messages_send_little_to_a_page(void **state)
 static void after_a_flood_each_message_is_added_again(void **state)
 {
     (void)state;
-    say(TAIL_MAX + 1, 10);
+    say(RECENT_MAX + 1, 10);
     turn_ends();
     size_t diffs = fixture.diffs;
     say(1, 10);
@@ -142,7 +142,7 @@ static void after_a_flood_each_message_is_added_again(void **state)
 static void a_join_during_the_pause_shows_each_message_once(void **state)
 {
     (void)state;
-    say(TAIL_MAX + 1, 10);
+    say(RECENT_MAX + 1, 10);
     turn_ends();
     say(2, 10);
     channel_close(&fixture.channel);
@@ -168,11 +168,11 @@ static void open_room(const char *name, size_t messages,
                       void (*on_opened)(struct room_waiter *waiter, int status))
 {
     struct room_waiter waiter = {.on_ready = on_opened};
-    struct room_mail *tail = mem_new(sizeof *tail);
+    struct room_msg *recent = mem_new(sizeof *recent);
     rooms_open(fixture.thread.rooms, &waiter, slice_from(name));
-    tail->room_len = (uint8_t)strlen(name);
-    memcpy(tail->room, name, tail->room_len);
-    tail->next_seq = 1 + messages;
+    recent->room_len = (uint8_t)strlen(name);
+    memcpy(recent->room, name, recent->room_len);
+    recent->next_seq = 1 + messages;
     for (size_t i = 0; i < messages; i++) {
         struct event event = {.number = 1,
                               .index = 1,
@@ -181,11 +181,11 @@ static void open_room(const char *name, size_t messages,
                               .sender = slice_of("Maja"),
                               .body = slice_of("tea"),
                               .at_ms = MORNING_MS};
-        tail->messages[tail->count++] = event_encode(&event);
+        recent->messages[recent->count++] = event_encode(&event);
     }
-    rooms_tail_came(fixture.thread.rooms, tail);
-    shared_unref_all(tail->messages, tail->count);
-    mem_free(tail);
+    rooms_loaded(fixture.thread.rooms, recent);
+    shared_unref_all(recent->messages, recent->count);
+    mem_free(recent);
     assert_null(waiter.room);
 }
 
@@ -385,8 +385,8 @@ static void let_many_wait(int status)
         many.waiters[i].on_ready = on_one_ready;
     for (size_t i = 0; i < WAITERS; i++)
         rooms_open(fixture.thread.rooms, &many.waiters[i], slice_of("attic"));
-    struct room_mail tail = {.room_len = 5, .room = "attic", .next_seq = 1, .status = status};
-    rooms_tail_came(fixture.thread.rooms, &tail);
+    struct room_msg recent = {.room_len = 5, .room = "attic", .next_seq = 1, .status = status};
+    rooms_loaded(fixture.thread.rooms, &recent);
     for (size_t i = 0; i <= WAITERS; i++)
         assert_int_equal(many.told[i], i == 1 ? 0 : 1);
 }

@@ -14,9 +14,9 @@
 #include "base/crypto.h"
 #include "base/limits.h"
 #include "base/mem.h"
-#include "cluster/beat.h"
-#include "cluster/rpc.h"
-#include "cluster/wire.h"
+#include "cluster/gossip/heartbeat.h"
+#include "cluster/net/rpc.h"
+#include "cluster/net/wire.h"
 
 struct end { /* one node's half */
     struct transport *transport;
@@ -24,11 +24,11 @@ struct end { /* one node's half */
     uint64_t id;
     char self[64];
     unsigned frames, linked, asked;
-    bool is_sealed; /* the last link that came */
+    bool is_encrypted; /* the last link that came */
     uint64_t last_id;
     uint8_t last_type;
     size_t last_len;
-    int answer; /* of on_frame */
+    int response; /* of on_frame */
     bool is_closed;
 };
 
@@ -49,7 +49,7 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
     assert_int_equal(kind, LINK_RPC);
     assert_true(strlen(self) > 0);
     end->linked++;
-    end->is_sealed = link_is_sealed(link);
+    end->is_encrypted = link_is_encrypted(link);
     mesh_accept(end->links, id, link);
 }
 
@@ -67,7 +67,7 @@ static int on_frame(void *owner, const struct rpc_frame *frame)
     end->last_id = frame->id;
     end->last_type = frame->type;
     end->last_len = frame->body.len;
-    return end->answer;
+    return end->response;
 }
 
 static ssize_t on_bytes(void *owner, uint64_t from, const char *self, struct slice bytes)
@@ -168,13 +168,13 @@ static void frames_arrive_whole_and_in_order(void **state)
     connect_both();
     for (uint64_t i = 1; i <= 50; i++) {
         size_t len = i % 7 == 0 ? sizeof body : (size_t)i;
-        assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, i, slice_make(body, len)), 0);
+        assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, i, slice_make(body, len)), 0);
     }
     while (b.frames < 50)
         uv_run(&loop, UV_RUN_ONCE);
     assert_int_equal(b.last_id, 50);
     assert_int_equal(b.last_len, 50);
-    assert_int_equal(b.last_type, RPC_BEAT);
+    assert_int_equal(b.last_type, RPC_HEARTBEAT);
     assert_int_equal(a.frames, 0);
 }
 
@@ -192,9 +192,9 @@ static void all_addresses_of_a_name_are_tried(void **state)
 static void without_a_link_a_frame_is_refused(void **state)
 {
     (void)state;
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 1, slice_of("x")), ERR_CLOSED);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("x")), ERR_CLOSED);
     mesh_add(a.links, 2, b.self);
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 1, slice_of("x")), ERR_CLOSED);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("x")), ERR_CLOSED);
 }
 
 static void a_node_that_does_not_read_is_cut_off(void **state)
@@ -250,13 +250,13 @@ static void a_peer_that_is_removed_has_no_links(void **state)
     mesh_remove(a.links, 2);
     mesh_remove(a.links, 2);
     assert_false(mesh_peer_status(a.links, 2, &status));
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 1, slice_of("x")), ERR_CLOSED);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("x")), ERR_CLOSED);
     while (is_up(&b, 1)) /* the link that b had to it was closed as well */
         uv_run(&loop, UV_RUN_ONCE);
     mesh_add(a.links, 2, b.self);
     while (!is_up(&a, 2) || !is_up(&b, 1))
         uv_run(&loop, UV_RUN_ONCE);
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 7, slice_of("x")), 0);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 7, slice_of("x")), 0);
     while (b.last_id != 7)
         uv_run(&loop, UV_RUN_ONCE);
 }
@@ -271,7 +271,7 @@ static void a_peer_may_be_removed_while_it_is_dialed(void **state)
     do {
         uv_run(&loop, UV_RUN_ONCE);
         assert_true(mesh_peer_status(a.links, 9, &status));
-    } while (!status.is_refused); /* it waits to be dialed again */
+    } while (!status.is_rejected); /* it waits to be dialed again */
     mesh_remove(a.links, 9);
     assert_int_equal(b.linked, 0);
 }
@@ -280,14 +280,14 @@ static void a_damaged_body_closes_the_link_and_it_is_dialed_again(void **state)
 {
     (void)state;
     connect_both();
-    b.answer = ERR_FORMAT;
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 1, slice_of("x")), 0);
+    b.response = ERR_FORMAT;
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("x")), 0);
     while (is_up(&a, 2))
         uv_run(&loop, UV_RUN_ONCE);
-    b.answer = 0;
+    b.response = 0;
     while (!is_up(&a, 2))
         uv_run(&loop, UV_RUN_ONCE);
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 2, slice_of("x")), 0);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 2, slice_of("x")), 0);
     while (b.last_id != 2)
         uv_run(&loop, UV_RUN_ONCE);
 }
@@ -537,11 +537,11 @@ static void links_are_sealed_when_both_can(void **state)
 {
     (void)state;
     connect_both();
-    assert_true(a.is_sealed && b.is_sealed);
-    transport_refuse_plain(b.transport);
+    assert_true(a.is_encrypted && b.is_encrypted);
+    transport_reject_plain(b.transport);
     mesh_close_plain(b.links);
     assert_true(is_up(&b, 1));
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 1, slice_of("x")), 0);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("x")), 0);
     while (b.frames == 0)
         uv_run(&loop, UV_RUN_ONCE);
 }
@@ -553,8 +553,8 @@ static void an_old_program_has_a_plain_link_until_those_are_refused(void **state
     uint8_t hello[384];
     mesh_add(b.links, 1, a.self);
     assert_true(shake(&stranger, "a shared secret of thirty-two bytes"));
-    assert_false(b.is_sealed);
-    transport_refuse_plain(b.transport);
+    assert_false(b.is_encrypted);
+    transport_reject_plain(b.transport);
     mesh_close_plain(b.links);
     while (!stranger.is_over)
         uv_run(&loop, UV_RUN_ONCE);
@@ -568,8 +568,8 @@ static void an_old_program_has_a_plain_link_until_those_are_refused(void **state
     leave(&stranger);
 }
 
-/* Plays node 2 as commit 0628ad4, or as a newer node behind a relay that strips the offer to seal. `a` dials it again
- * and again. */
+/* Plays node 2 as commit 0628ad4, or as a newer node behind a relay that strips the offer to seal.
+ * `a` dials it again and again. */
 struct old_node {
     uv_tcp_t listener;
     struct stranger *caller; /* the latest one */
@@ -578,7 +578,7 @@ struct old_node {
     bool gets_no_offer;
 };
 
-static void answer(const struct old_node *old)
+static void respond(const struct old_node *old)
 {
     uint8_t hello[384], challenge[64] = {0};
     memcpy(hello, old->caller->in, sizeof hello);
@@ -598,7 +598,7 @@ static void on_old_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buf)
     size_t before = caller->got;
     on_read(stream, count, buf);
     if (caller->got > old->most) old->most = caller->got;
-    if (before < 384 && caller->got >= 384) answer(old);
+    if (before < 384 && caller->got >= 384) respond(old);
 }
 
 static void on_caller_closed(uv_handle_t *handle)
@@ -676,11 +676,11 @@ static void an_old_node_is_spoken_to_until_plain_links_are_refused(void **state)
     mesh_add(a.links, 2, old.self);
     while (!is_up(&a, 2))
         uv_run(&loop, UV_RUN_ONCE);
-    assert_int_equal(rpc_send(a.links, 2, RPC_BEAT, 1, slice_of("plain")), 0);
+    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("plain")), 0);
     while (old.caller->got < 384 + 32 + 13 + 5)
         uv_run(&loop, UV_RUN_ONCE);
     assert_memory_equal(old.caller->in + 384 + 32 + 13, "plain", 5);
-    transport_refuse_plain(a.transport);
+    transport_reject_plain(a.transport);
     mesh_close_plain(a.links);
     wait_for_refusal();
     close_old(&old);
@@ -715,7 +715,8 @@ static void frames_of_impossible_lengths_close_the_link(void **state)
 static void a_frame_cut_at_any_byte_is_no_frame(void **state)
 {
     (void)state;
-    uint8_t frame[4 + 1 + 8 + 3] = {12, 0, 0, 0, RPC_BEAT, 1, 0, 0, 0, 0, 0, 0, 0, 'x', 'y', 'z'};
+    uint8_t frame[4 + 1 + 8 + 3] = {12, 0, 0, 0, RPC_HEARTBEAT, 1,   0,  0, 0,
+                                    0,  0, 0, 0, 'x',           'y', 'z'};
     mesh_add(b.links, 1, a.self);
     for (size_t len = 0; len <= sizeof frame; len++) {
         struct stranger stranger;
@@ -770,32 +771,32 @@ static void who_says_nothing_is_closed_at_the_deadline(void **state)
 static void a_beat_says_what_it_was_given(void **state)
 {
     (void)state;
-    struct beats beats = {.count = 0};
-    struct neighbour *there = beats_add(&beats, 2, "tea-2", "h:2", 0);
-    struct neighbour *here = beats_add(&beats, 1, "tea-1", "h:1", 0);
-    struct beat mine = {.number = 5,
-                        .applied_index = 9,
-                        .term = 3,
-                        .leader = 2,
-                        .state = 3,
-                        .flags = BEAT_READY,
-                        .browsers = 77,
-                        .disk_bytes = 1u << 20,
-                        .uptime_ms = 4,
-                        .version = "0.1.0",
-                        .http = "http://h:4000",
-                        .formats_max = 2,
-                        .format = 1,
-                        .digest = {{7}},
-                        .stored_index = 8,
-                        .wall_ms = 1700000000000,
-                        .hears_count = 2,
-                        .hears = {2, 3}};
+    struct heartbeats heartbeats = {.count = 0};
+    struct neighbour *there = heartbeats_add(&heartbeats, 2, "tea-2", "h:2", 0);
+    struct neighbour *here = heartbeats_add(&heartbeats, 1, "tea-1", "h:1", 0);
+    struct heartbeat mine = {.number = 5,
+                             .applied_index = 9,
+                             .term = 3,
+                             .leader = 2,
+                             .state = 3,
+                             .flags = HEARTBEAT_READY,
+                             .browsers = 77,
+                             .disk_bytes = 1u << 20,
+                             .uptime_ms = 4,
+                             .version = "0.1.0",
+                             .http = "http://h:4000",
+                             .formats_max = 2,
+                             .format = 1,
+                             .digest = {{7}},
+                             .stored_index = 8,
+                             .wall_ms = 1700000000000,
+                             .hears_count = 2,
+                             .hears = {2, 3}};
     const struct progress_mark reached = {.term = 4, .stored = 11};
     struct buf buf;
     buf_init(&buf, 4096);
-    beat_encode(&buf, &mine, there, &reached, 1000000);
-    assert_int_equal(beat_decode(here, buf_slice(&buf), 5000000), 0);
+    heartbeat_encode(&buf, &mine, there, &reached, 1000000);
+    assert_int_equal(heartbeat_decode(here, buf_slice(&buf), 5000000), 0);
     assert_int_equal(here->last.number, 5);
     assert_int_equal(here->last.browsers, 77);
     assert_string_equal(here->last.http, "http://h:4000");
@@ -811,24 +812,24 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_int_equal(here->recalled.stored, 11);
     assert_true(here->rtt_ms != here->rtt_ms); /* nothing was echoed yet */
     buf_reset(&buf);
-    beat_encode(&buf, &mine, here, &reached, 7000000); /* lay there for 2 ms */
-    assert_int_equal(beat_decode(there, buf_slice(&buf), 4000000), 0);
+    heartbeat_encode(&buf, &mine, here, &reached, 7000000); /* lay there for 2 ms */
+    assert_int_equal(heartbeat_decode(there, buf_slice(&buf), 4000000), 0);
     assert_true(there->rtt_ms > 0.999 && there->rtt_ms < 1.001);
     size_t short_len =
         buf.len - (2 + 16 + 8 + 8 + 8 + 8 + 1 + 2 * 8); /* what commit 0628ad4 sends */
     for (size_t len = 0; len < buf.len; len++) {
         int expected = len == short_len ? 0 : ERR_FORMAT;
-        assert_int_equal(beat_decode(there, slice_make(buf.at, len), 4000000), expected);
+        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000), expected);
         assert_int_equal(there->last.is_short, len >= short_len);
     }
     assert_int_equal(there->last.formats_max, 1);
     assert_int_equal(there->recalled.stored, 0);
     mine.version[0] = '\xff'; /* no text: it would stand in /status */
     buf_reset(&buf);
-    beat_encode(&buf, &mine, there, &reached, 7000000);
-    assert_int_equal(beat_decode(there, buf_slice(&buf), 4000000), ERR_FORMAT);
-    assert_false(neighbour_silent(there, false, 4 + BEAT_AWAY_MS - 1));
-    assert_true(neighbour_silent(there, false, 4 + BEAT_AWAY_MS));
+    heartbeat_encode(&buf, &mine, there, &reached, 7000000);
+    assert_int_equal(heartbeat_decode(there, buf_slice(&buf), 4000000), ERR_FORMAT);
+    assert_false(neighbour_silent(there, false, 4 + HEARTBEAT_AWAY_MS - 1));
+    assert_true(neighbour_silent(there, false, 4 + HEARTBEAT_AWAY_MS));
     assert_true(neighbour_silent(there, true, 4));
     buf_close(&buf);
 }
@@ -836,19 +837,19 @@ static void a_beat_says_what_it_was_given(void **state)
 static void a_neighbour_that_is_removed_is_not_known(void **state)
 {
     (void)state;
-    struct beats beats = {.count = 0};
-    beats_add(&beats, 1, "tea-1", "h:1", 0);
-    beats_add(&beats, 2, "tea-2", "h:2", 0);
-    beats_add(&beats, 3, "tea-3", "h:3", 0);
-    beats_remove(&beats, 9);
-    beats_remove(&beats, 2);
-    assert_int_equal(beats.count, 2);
-    assert_null(beats_find(&beats, 2));
-    assert_string_equal(beats_find(&beats, 1)->name, "tea-1");
-    assert_string_equal(beats_find(&beats, 3)->name, "tea-3");
-    beats_remove(&beats, 3);
-    beats_remove(&beats, 1);
-    assert_int_equal(beats.count, 0);
+    struct heartbeats heartbeats = {.count = 0};
+    heartbeats_add(&heartbeats, 1, "tea-1", "h:1", 0);
+    heartbeats_add(&heartbeats, 2, "tea-2", "h:2", 0);
+    heartbeats_add(&heartbeats, 3, "tea-3", "h:3", 0);
+    heartbeats_remove(&heartbeats, 9);
+    heartbeats_remove(&heartbeats, 2);
+    assert_int_equal(heartbeats.count, 2);
+    assert_null(heartbeats_find(&heartbeats, 2));
+    assert_string_equal(heartbeats_find(&heartbeats, 1)->name, "tea-1");
+    assert_string_equal(heartbeats_find(&heartbeats, 3)->name, "tea-3");
+    heartbeats_remove(&heartbeats, 3);
+    heartbeats_remove(&heartbeats, 1);
+    assert_int_equal(heartbeats.count, 0);
 }
 
 int main(void)

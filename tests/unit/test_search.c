@@ -227,16 +227,16 @@ static void change(struct fixture *fixture, enum event_kind kind, uint64_t about
     struct event event;
     assert_int_equal(event_decode(&event, shared_slice(fixture->events[about - 1]), NULL), 0);
     apply(fixture,
-          &(struct send_message){.kind = kind,
-                                 .about = about,
-                                 .about_seq = event.seq,
-                                 .room = slice_of("tea"),
-                                 .sender = slice_of("Maja"),
-                                 .text = text,
-                                 .id = id_of(fixture->count + 1),
-                                 .unseen_up_to = fixture->count,
-                                 .at_ms = 5000,
-                                 .salt = {.is_set = true}},
+          &(struct command){.kind = kind,
+                            .about = about,
+                            .about_seq = event.seq,
+                            .room = slice_of("tea"),
+                            .sender = slice_of("Maja"),
+                            .text = text,
+                            .id = id_of(fixture->count + 1),
+                            .unseen_up_to = fixture->count,
+                            .at_ms = 5000,
+                            .salt = {.is_set = true}},
           99);
 }
 

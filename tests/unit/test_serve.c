@@ -16,7 +16,7 @@
 
 #include "app/serve.h"
 #include "node/store_thread.h"
-#include "node/web_thread.h"
+#include "node/worker/web_thread.h"
 
 static bool hangs_at_start, hangs_at_stop; /* in the child */
 

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "api/addressee.h"
+#include "api/audience.h"
 #include "api/nonces.h"
 #include "base/mem.h"
 #include "config/admin.h"
@@ -20,12 +20,12 @@
 
 /* ---- the signature ---- */
 
-static const struct proof_request request = {.method = SLICE("POST"),
-                                             .target = SLICE("/api/cluster/transfer"),
-                                             .body = SLICE("{\"to\":\"tea-2\"}"),
-                                             .node = SLICE("http://tea-1:4000"),
-                                             .address = SLICE("10.0.0.11:4000"),
-                                             .nonce = SLICE("0123")};
+static const struct signed_request request = {.method = SLICE("POST"),
+                                              .target = SLICE("/api/cluster/transfer"),
+                                              .body = SLICE("{\"to\":\"tea-2\"}"),
+                                              .node = SLICE("http://tea-1:4000"),
+                                              .address = SLICE("10.0.0.11:4000"),
+                                              .nonce = SLICE("0123")};
 
 static void secret_of(struct secret *secret, const char *first, const char *second)
 {
@@ -40,18 +40,18 @@ static void secret_of(struct secret *secret, const char *first, const char *seco
 static void sign(struct buf *header, const char *secret)
 {
     uint8_t key[SHA256_SIZE];
-    proof_key(key, slice_from(secret));
+    signature_key(key, slice_from(secret));
     buf_init(header, 1024);
-    proof_add(header, key, &request);
+    signature_add(header, key, &request);
 }
 
 /* Checks the signature like a node, for the method, target and body that arrived. */
 static bool is_signed(const struct secret *secret, struct slice header,
-                      const struct proof_request *came)
+                      const struct signed_request *came)
 {
-    struct proof_request read = *came;
+    struct signed_request read = *came;
     struct slice proof;
-    return proof_read(&read, &proof, header) && admin_signed(secret, &read, proof);
+    return signature_read(&read, &proof, header) && admin_signed(secret, &read, proof);
 }
 
 /* Made by another program: tests/lib/signed.mjs. */
@@ -92,7 +92,7 @@ static void a_signature_fits_no_other_request(void **state)
     (void)state;
     secret_of(&secret, OLD, NULL);
     sign(&header, OLD);
-    struct proof_request others[] = {request, request, request, request};
+    struct signed_request others[] = {request, request, request, request};
     others[0].method = slice_of("DELETE");
     others[1].target = slice_of("/api/cluster/transfer?x");
     others[2].body = slice_of("{\"to\":\"tea-3\"}");
@@ -117,10 +117,10 @@ static void a_signature_fits_no_other_request(void **state)
 
 static const uint64_t now = 1000 * 1000 * 1000, ms = 1000 * 1000;
 
-static void get_nonce(struct nonces *nonces, char nonce[PROOF_NONCE_MAX + 1], uint64_t at)
+static void get_nonce(struct nonces *nonces, char nonce[SIGNATURE_NONCE_MAX + 1], uint64_t at)
 {
     struct buf text;
-    buf_init(&text, PROOF_NONCE_MAX);
+    buf_init(&text, SIGNATURE_NONCE_MAX);
     nonces_add(nonces, &text, at);
     assert_false(text.overflowed);
     memcpy(nonce, text.at, text.len);
@@ -136,7 +136,7 @@ static bool use(struct nonces *nonces, const char *nonce, uint64_t at)
 static void a_nonce_is_valid_once_for_a_time_at_one_node(void **state)
 {
     struct nonces nonces, another;
-    char first[PROOF_NONCE_MAX + 1], second[PROOF_NONCE_MAX + 1];
+    char first[SIGNATURE_NONCE_MAX + 1], second[SIGNATURE_NONCE_MAX + 1];
     (void)state;
     nonces_init(&nonces);
     nonces_init(&another);
@@ -157,7 +157,7 @@ static void a_nonce_is_valid_once_for_a_time_at_one_node(void **state)
 static void nobody_else_can_make_a_nonce(void **state)
 {
     struct nonces nonces;
-    char nonce[PROOF_NONCE_MAX + 1];
+    char nonce[SIGNATURE_NONCE_MAX + 1];
     (void)state;
     nonces_init(&nonces);
     get_nonce(&nonces, nonce, now);
@@ -174,7 +174,8 @@ static void nobody_else_can_make_a_nonce(void **state)
 static void a_used_nonce_stays_used_however_many_follow(void **state)
 {
     struct nonces nonces;
-    char first[PROOF_NONCE_MAX + 1], waiting[PROOF_NONCE_MAX + 1], nonce[PROOF_NONCE_MAX + 1];
+    char first[SIGNATURE_NONCE_MAX + 1], waiting[SIGNATURE_NONCE_MAX + 1],
+        nonce[SIGNATURE_NONCE_MAX + 1];
     (void)state;
     nonces_init(&nonces);
     get_nonce(&nonces, first, now);
@@ -198,12 +199,12 @@ static void assert_here(bool is_here, const char *node, const char *address)
         .nodes = {{.name = "tea-1", .http = "http://tea-1:4000", .is_self = true},
                   {.name = "tea-2", .http = "http://tea-2:4000"}}};
     struct config *config = mem_new(sizeof *config);
-    struct proof_request asked = {.node = slice_from(node), .address = slice_from(address)};
+    struct signed_request asked = {.node = slice_from(node), .address = slice_from(address)};
     snprintf(config->http.public_url, sizeof config->http.public_url, "http://tea-1:4000");
     snprintf(config->http.allowed_origins, sizeof config->http.allowed_origins,
              "https://tea.example http://[2001:db8::2]:4000 https://chat.example/");
     snprintf(config->cluster.advertise, sizeof config->cluster.advertise, "192.0.2.1:7000");
-    if (addressee_is_here(&asked, "10.0.0.11:4000", config, &overview) != is_here)
+    if (audience_is_here(&asked, "10.0.0.11:4000", config, &overview) != is_here)
         fail_msg("%s at %s: %s", node, address, is_here ? "refused" : "accepted");
     mem_free(config);
 }
@@ -237,24 +238,24 @@ static void a_request_for_another_node_is_rejected(void **state)
 
 static void an_address_is_written_alike_at_both_ends(void **state)
 {
-    char text[PROOF_ADDRESS_MAX + 1];
+    char text[SIGNATURE_AUDIENCE_MAX + 1];
     struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = htons(4000)};
     struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = htons(4000)};
     struct sockaddr none = {.sa_family = AF_UNSPEC};
     (void)state;
     inet_pton(AF_INET, "10.0.0.11", &v4.sin_addr);
-    proof_address(text, (const struct sockaddr *)&v4);
+    signature_audience(text, (const struct sockaddr *)&v4);
     assert_string_equal(text, "10.0.0.11:4000");
     inet_pton(AF_INET6, "::ffff:10.0.0.11", &v6.sin6_addr);
-    proof_address(text, (const struct sockaddr *)&v6);
+    signature_audience(text, (const struct sockaddr *)&v6);
     assert_string_equal(text, "10.0.0.11:4000");
     inet_pton(AF_INET6, "64:ff9b::10.0.0.11", &v6.sin6_addr); /* translated to IPv6 */
-    proof_address(text, (const struct sockaddr *)&v6);
+    signature_audience(text, (const struct sockaddr *)&v6);
     assert_string_equal(text, "10.0.0.11:4000");
     inet_pton(AF_INET6, "2001:db8::1", &v6.sin6_addr);
-    proof_address(text, (const struct sockaddr *)&v6);
+    signature_audience(text, (const struct sockaddr *)&v6);
     assert_string_equal(text, "[2001:db8::1]:4000");
-    proof_address(text, &none);
+    signature_audience(text, &none);
     assert_string_equal(text, "");
 }
 

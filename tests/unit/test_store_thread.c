@@ -57,14 +57,14 @@ int __wrap_event_store_append(struct event_store *store, const struct event_appe
     return ERR_FULL;
 }
 
-static void on_mail(void *owner, struct mail *mail)
+static void on_msg(void *owner, struct msg *msg)
 {
     (void)owner;
-    assert_int_equal(mail->kind, MAIL_DURABLE);
-    durable = ((const struct durable_mail *)mail)->number;
+    assert_int_equal(msg->kind, MSG_DURABLE);
+    durable = ((const struct durable_msg *)msg)->number;
     told++;
-    told_full += ((const struct durable_mail *)mail)->is_full;
-    mem_free(mail);
+    told_full += ((const struct durable_msg *)msg)->is_full;
+    mem_free(msg);
     if (durable >= durable_wanted) uv_stop(&loop);
 }
 
@@ -84,7 +84,7 @@ static int start(void **state)
     uv_sem_init(&entered, 0);
     uv_sem_init(&go_on, 0);
     uv_loop_init(&loop);
-    mailbox_init(&domain, &loop, on_mail, NULL);
+    mailbox_init(&domain, &loop, on_msg, NULL);
     event = shared_copy(slice_of("an event"));
     return store_thread_start(&store_thread, event_store, &domain, &errmsg);
 }
@@ -92,9 +92,9 @@ static int start(void **state)
 /* Waits until the thread has ended, so that its data can be read. */
 static void stop_thread(void)
 {
-    struct mail *mail = mem_new(sizeof *mail);
-    mail->kind = MAIL_STOP;
-    mailbox_send(store_thread_mailbox(store_thread), mail);
+    struct msg *msg = mem_new(sizeof *msg);
+    msg->kind = MSG_STOP;
+    mailbox_send(store_thread_mailbox(store_thread), msg);
     store_thread_join(store_thread);
     store_thread = NULL;
 }
@@ -122,14 +122,14 @@ static int stop(void **state)
 
 static void mail_events(size_t count, uint64_t index, uint64_t raft_durable)
 {
-    struct events_mail *mail = mem_new(sizeof *mail + count * sizeof *mail->events);
-    mail->mail.kind = MAIL_APPEND;
-    mail->index = index;
-    mail->raft_durable = raft_durable;
-    mail->count = count;
+    struct events_msg *msg = mem_new(sizeof *msg + count * sizeof *msg->events);
+    msg->msg.kind = MSG_APPEND;
+    msg->index = index;
+    msg->raft_durable = raft_durable;
+    msg->count = count;
     for (size_t i = 0; i < count; i++)
-        mail->events[i] = shared_ref(event);
-    mailbox_send(store_thread_mailbox(store_thread), &mail->mail);
+        msg->events[i] = shared_ref(event);
+    mailbox_send(store_thread_mailbox(store_thread), &msg->msg);
 }
 
 static void wait_until_durable(uint64_t number)

@@ -14,19 +14,19 @@ static const struct token_keys keys = {
 static const struct token_keys others = {
     .secrets = {SLICE("another secret of 32 bytes or so.."), {NULL, 0}}};
 
-static struct identity ann(void)
+static struct session ann(void)
 {
-    struct identity who = {.issued_s = NOW_S, .name_len = 4, .node_len = 5};
-    memcpy(who.session, "0123456789abcdef", 16);
+    struct session who = {.issued_s = NOW_S, .name_len = 4, .node_len = 5};
+    memcpy(who.id, "0123456789abcdef", 16);
     memcpy(who.name, "\xc3\x85nn", 4);
     memcpy(who.node, "tea-1", 5);
-    identity_derive(&who);
+    session_derive(&who);
     return who;
 }
 
 static struct buf token;
 
-static void make_session(const struct identity *who, const struct token_keys *with)
+static void make_session(const struct session *who, const struct token_keys *with)
 {
     buf_reset(&token);
     token_add_session(&token, with, who);
@@ -34,38 +34,38 @@ static void make_session(const struct identity *who, const struct token_keys *wi
 
 static void a_session_token_returns_its_identity(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     (void)state;
     make_session(&who, &keys);
     assert_true(token.len <= TOKEN_MAX);
     assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S + 5));
-    assert_memory_equal(read.session, who.session, 16);
+    assert_memory_equal(read.id, who.id, 16);
     assert_memory_equal(read.csrf, who.csrf, 16);
     assert_memory_equal(read.sender_id.bytes, who.sender_id.bytes, 16);
     assert_int_equal(read.issued_s, NOW_S);
-    assert_true(slice_is(identity_name(&read), "\xc3\x85nn"));
+    assert_true(slice_is(session_name(&read), "\xc3\x85nn"));
     assert_int_equal(read.node_len, 5);
     assert_memory_equal(read.node, "tea-1", 5);
 }
 
 static void a_cookie_returns_its_identity_without_a_node(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     (void)state;
     buf_reset(&token);
     token_add_cookie(&token, &keys, &who);
     assert_true(token_read_cookie(&read, &keys, buf_slice(&token), NOW_S));
-    assert_memory_equal(read.session, who.session, 16);
-    assert_true(slice_is(identity_name(&read), "\xc3\x85nn"));
+    assert_memory_equal(read.id, who.id, 16);
+    assert_true(slice_is(session_name(&read), "\xc3\x85nn"));
     assert_int_equal(read.node_len, 0);
 }
 
 static void the_longest_name_fits(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     (void)state;
     who.name_len = NAME_MAX_BYTES;
     who.node_len = NODE_NAME_MAX;
@@ -88,19 +88,19 @@ static void a_name_that_is_no_longer_valid_is_dropped(void **state)
                  {SLICE("A\xcd\x8fnn\xe3\x85\xa4"), SLICE("Ann")},
                  {SLICE("\xe3\x85\xa4"), SLICE("")}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct identity who = ann(), read;
+        struct session who = ann(), read;
         who.name_len = (uint8_t)cases[i].old.len;
         memcpy(who.name, cases[i].old.at, cases[i].old.len);
         make_session(&who, &keys);
         assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S));
-        assert_true(slice_equal(identity_name(&read), cases[i].name));
+        assert_true(slice_equal(session_name(&read), cases[i].name));
         assert_memory_equal(&read.sender_id, &who.sender_id, sizeof who.sender_id);
     }
 }
 
 static void a_csrf_token_returns_its_id(void **state)
 {
-    struct identity who = ann();
+    struct session who = ann();
     uint8_t id[16];
     (void)state;
     buf_reset(&token);
@@ -111,7 +111,7 @@ static void a_csrf_token_returns_its_id(void **state)
 
 static void one_kind_of_token_is_not_accepted_as_another(void **state)
 {
-    struct identity who = ann();
+    struct session who = ann();
     uint8_t id[16];
     (void)state;
     make_session(&who, &keys);
@@ -127,8 +127,8 @@ static void one_kind_of_token_is_not_accepted_as_another(void **state)
 
 static void one_wrong_bit_anywhere_is_noticed(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     uint8_t id[16];
     (void)state;
     make_session(&who, &keys);
@@ -149,8 +149,8 @@ static void one_wrong_bit_anywhere_is_noticed(void **state)
 
 static void no_part_of_a_token_is_valid(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     (void)state;
     make_session(&who, &keys);
     for (size_t len = 0; len < token.len; len++)
@@ -164,8 +164,8 @@ static void no_part_of_a_token_is_valid(void **state)
 
 static void an_old_secret_is_accepted_until_it_is_removed(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     struct token_keys both = {.secrets = {others.secrets[0], keys.secrets[0]}};
     (void)state;
     make_session(&who, &keys);
@@ -179,8 +179,8 @@ static void an_old_secret_is_accepted_until_it_is_removed(void **state)
 
 static void precomputed_keys_give_the_same_signatures(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     struct token_codes codes;
     struct token_keys both = {.secrets = {others.secrets[0], keys.secrets[0]}, .codes = &codes};
     (void)state;
@@ -194,8 +194,8 @@ static void precomputed_keys_give_the_same_signatures(void **state)
 
 static void tokens_expire(void **state)
 {
-    struct identity who = ann();
-    struct identity read;
+    struct session who = ann();
+    struct session read;
     (void)state;
     make_session(&who, &keys);
     struct slice text = buf_slice(&token);
@@ -211,15 +211,15 @@ static void tokens_expire(void **state)
 
 static void ids_are_derived_from_the_session_and_do_not_reveal_it(void **state)
 {
-    struct identity one = ann();
-    struct identity two = ann();
+    struct session one = ann();
+    struct session two = ann();
     (void)state;
-    identity_derive(&two);
+    session_derive(&two);
     assert_memory_equal(one.csrf, two.csrf, 16);
-    assert_memory_not_equal(one.csrf, one.session, 16);
+    assert_memory_not_equal(one.csrf, one.id, 16);
     assert_memory_not_equal(one.csrf, one.sender_id.bytes, 16);
-    two.session[0] ^= 1;
-    identity_derive(&two);
+    two.id[0] ^= 1;
+    session_derive(&two);
     assert_memory_not_equal(one.csrf, two.csrf, 16);
     assert_memory_not_equal(one.sender_id.bytes, two.sender_id.bytes, 16);
 }
@@ -233,21 +233,21 @@ static int close_token(void **state)
 
 static void pages_of_a_login_share_all_ids_but_the_sessions(void **state)
 {
-    struct identity one, two, other, read;
+    struct session one, two, other, read;
     (void)state;
-    identity_of_login(&one, slice_of("kari"));
-    identity_of_login(&two, slice_of("kari"));
-    identity_of_login(&other, slice_of("Kari"));
+    session_of_login(&one, slice_of("kari"));
+    session_of_login(&two, slice_of("kari"));
+    session_of_login(&other, slice_of("Kari"));
     assert_memory_equal(one.csrf, two.csrf, 16);
     assert_memory_equal(one.sender_id.bytes, two.sender_id.bytes, 16);
-    assert_memory_not_equal(one.session, two.session, 16); /* the style's nonce depends on it */
+    assert_memory_not_equal(one.id, two.id, 16); /* the style's nonce depends on it */
     assert_memory_not_equal(one.csrf, other.csrf, 16);
     assert_memory_not_equal(one.sender_id.bytes, other.sender_id.bytes, 16);
 
     two.issued_s = NOW_S;
     make_session(&two, &keys);
     assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S));
-    assert_true(identity_is_login(read.session) && identity_is_login(read.csrf));
+    assert_true(session_is_login(read.id) && session_is_login(read.csrf));
     assert_memory_equal(read.csrf, one.csrf, 16);
     assert_memory_equal(read.sender_id.bytes, one.sender_id.bytes, 16);
 }

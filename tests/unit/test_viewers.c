@@ -9,11 +9,11 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "node/background.h"
-#include "node/commands.h"
-#include "node/older.h"
-#include "node/rooms.h"
-#include "node/viewers.h"
+#include "node/worker/background.h"
+#include "node/worker/history_page.h"
+#include "node/worker/rooms.h"
+#include "node/worker/submit.h"
+#include "node/worker/viewers.h"
 #include "pages/pages.h"
 #include "promise.h"
 
@@ -37,12 +37,12 @@ static struct {
 
 /* ---- what viewers ask of the others ---- */
 
-void web_thread_mail_domain(struct web_thread *thread, struct mail *mail)
+void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
 {
     (void)thread;
-    if (mail->kind == MAIL_EVENT_WAIT) fixture.held++;
-    if (mail->kind == MAIL_EVENT_WAIT_END) fixture.held--;
-    mem_free(mail); /* tests open the held views themselves */
+    if (msg->kind == MSG_EVENT_WAIT) fixture.held++;
+    if (msg->kind == MSG_EVENT_WAIT_END) fixture.held--;
+    mem_free(msg); /* tests open the held views themselves */
 }
 
 struct later *background_later(struct background *background, uint32_t ms, void (*run)(void *owner),
@@ -124,49 +124,49 @@ struct topic *rooms_cluster_topic(struct rooms *rooms, struct zone zone)
     return room_topic(rooms, NULL, zone);
 }
 
-const struct room_tail *room_tail_of(const struct room *room)
+const struct recent_messages *room_recent(const struct room *room)
 {
     (void)room;
     return NULL;
 }
 
-struct command_mail *command_mail_new(struct web_thread *thread, const struct send_message *command)
+struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)
 {
     (void)thread;
-    struct command_mail *mail = mem_new(sizeof *mail);
-    mail->request.command = *command;
-    return mail;
+    struct command_msg *msg = mem_new(sizeof *msg);
+    msg->request.command = *command;
+    return msg;
 }
 
-void commands_send(struct web_thread *thread, struct command_mail *mail, const struct conn *from)
+void commands_send(struct web_thread *thread, struct command_msg *msg, const struct conn *from)
 {
     (void)thread;
     (void)from;
-    mem_free(mail);
+    mem_free(msg);
 }
 
-const char *commands_explain(struct errmsg *out, const struct command_mail *mail)
+const char *commands_explain(struct errmsg *out, const struct command_msg *msg)
 {
     (void)out;
-    (void)mail;
+    (void)msg;
     fail();
     return "";
 }
 
-void older_read(struct older *older, const struct room_tail *tail)
+void history_page_read(struct history_page *older, const struct recent_messages *recent)
 {
     (void)older;
-    (void)tail;
+    (void)recent;
     fail();
 }
 
-bool older_reached_start(const struct older *older)
+bool history_page_reached_start(const struct history_page *older)
 {
     (void)older;
     return false;
 }
 
-struct slice conn_address(const struct conn *conn)
+struct slice conn_ip(const struct conn *conn)
 {
     (void)conn;
     return slice_of("");
@@ -194,7 +194,7 @@ void conn_send_pieces(struct conn *conn, struct shared *const pieces[], size_t p
 
 static int begin(void **state)
 {
-    static const struct identity somebody;
+    static const struct session somebody;
     (void)state;
     memset(&fixture, 0, sizeof fixture);
     assert_int_equal(uv_loop_init(&fixture.thread.loop), 0);
@@ -202,7 +202,7 @@ static int begin(void **state)
     fixture.viewers = viewers_new(&fixture.thread);
     fixture.host = viewers_host(fixture.viewers);
     fixture.live =
-        (struct live){.host = fixture.host, .identity = &somebody, .address = {.view = &home_view}};
+        (struct live){.host = fixture.host, .session = &somebody, .address = {.view = &home_view}};
     fixture.host->open(fixture.host->owner, &fixture.live, 1);
     return 0;
 }

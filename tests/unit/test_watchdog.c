@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "cluster/watchdog.h"
+#include "cluster/raft/watchdog.h"
 
 enum { TICK_MS = 40, HOUR_MS = 60 * 60 * 1000 };
 
@@ -21,7 +21,8 @@ static const struct watchdog_view stuck = {.hears_leader = true,
                                            .appended = 5,
                                            .is_appending = true};
 
-/* Ticks for so long while things are as in `view`; the first verdict that ends it, and `*at_ms` when. */
+/* Ticks for so long while things are as in `view`; the first verdict that ends it, and `*at_ms`
+ * when. */
 static enum watchdog_verdict run(struct watchdog *watchdog, const struct watchdog_view *view,
                                  unsigned for_ms, unsigned *at_ms)
 {
@@ -51,7 +52,8 @@ static void who_follows_and_stands_still_ends(void **state)
     view.is_appending = false;
     view.is_installing = true;
     assert_int_equal(verdict_of(&view), WATCHDOG_NOT_STORED);
-    /* Nothing is under way, but all that comes is dropped for something that is: a send that never ends. */
+    /* Nothing is under way, but all that comes is dropped for something that is: a send that never
+     * ends. */
     view.is_installing = false;
     view.is_waiting = true;
     assert_int_equal(verdict_of(&view), WATCHDOG_NOT_STORED);
@@ -106,7 +108,8 @@ static void what_moves_ends_nobody(void **state)
     }
 }
 
-/* So does the word of a disk that has no room, which comes twice a second while the library tries. */
+/* So does the word of a disk that has no room, which comes twice a second while the library
+ * tries. */
 static void a_disk_without_room_is_heard_now_and_then(void **state)
 {
     (void)state;
@@ -121,7 +124,8 @@ static void a_disk_without_room_is_heard_now_and_then(void **state)
     assert_true(at_ms > LOG_STILL_MAX_MS - 1000);
 }
 
-/* Without a leader, and in a gap, time stands and is not forgotten: leaders come and go, the append stays. */
+/* Without a leader, and in a gap, time stands and is not forgotten: leaders come and go, the append
+ * stays. */
 static void where_nobody_is_heard_the_count_waits(void **state)
 {
     (void)state;

@@ -7,7 +7,7 @@
 
 #include "base/buf.h"
 #include "chat/changes.h"
-#include "store/event_store_inside.h"
+#include "store/event_store_internal.h"
 #include "store/lmdb_file.h"
 #include "store/wipe.h"
 #include "store_fixture.h"
@@ -20,17 +20,17 @@ static void change(struct fixture *fixture, enum event_kind kind, uint64_t about
 {
     struct event event;
     assert_int_equal(event_decode(&event, shared_slice(fixture->events[about - 1]), NULL), 0);
-    struct send_message command = {.kind = kind,
-                                   .about = about,
-                                   .about_seq = event.seq,
-                                   .room = event.room,
-                                   .sender = event.sender,
-                                   .text = slice_from(text),
-                                   .sender_id = event.sender_id,
-                                   .id = id_of(fixture->count + 1),
-                                   .unseen_up_to = fixture->count,
-                                   .at_ms = 5000 + (int64_t)fixture->count,
-                                   .salt = {.is_set = true, .bytes = {9}}};
+    struct command command = {.kind = kind,
+                              .about = about,
+                              .about_seq = event.seq,
+                              .room = event.room,
+                              .sender = event.sender,
+                              .text = slice_from(text),
+                              .sender_id = event.sender_id,
+                              .id = id_of(fixture->count + 1),
+                              .unseen_up_to = fixture->count,
+                              .at_ms = 5000 + (int64_t)fixture->count,
+                              .salt = {.is_set = true, .bytes = {9}}};
     apply(fixture, &command, fixture->count / 2 + 1);
 }
 

@@ -1,0 +1,158 @@
+#include "cluster/gossip/heartbeat.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "cluster/net/wire.h"
+
+const struct neighbour *heartbeats_know(const struct heartbeats *heartbeats, uint64_t id)
+{
+    for (size_t i = 0; i < heartbeats->count; i++) {
+        if (heartbeats->neighbours[i].id == id) return &heartbeats->neighbours[i];
+    }
+    return NULL;
+}
+
+struct neighbour *heartbeats_find(struct heartbeats *heartbeats, uint64_t id)
+{
+    const struct neighbour *found = heartbeats_know(heartbeats, id);
+    return found == NULL ? NULL : &heartbeats->neighbours[found - heartbeats->neighbours];
+}
+
+const struct neighbour *heartbeats_named(const struct heartbeats *heartbeats, const char *name)
+{
+    for (size_t i = 0; i < heartbeats->count; i++) {
+        if (strcmp(heartbeats->neighbours[i].name, name) == 0) return &heartbeats->neighbours[i];
+    }
+    return NULL;
+}
+
+struct neighbour *heartbeats_add(struct heartbeats *heartbeats, uint64_t id, const char *name,
+                                 const char *address, uint64_t now_ms)
+{
+    struct neighbour *neighbour = heartbeats_find(heartbeats, id);
+    if (neighbour != NULL) return neighbour;
+    if (heartbeats->count == sizeof heartbeats->neighbours / sizeof *heartbeats->neighbours)
+        return NULL;
+    neighbour = &heartbeats->neighbours[heartbeats->count++];
+    *neighbour = (struct neighbour){
+        .id = id, .heard_ms = now_ms, .rtt_ms = NAN, .sight = {.moved_ms = now_ms}};
+    snprintf(neighbour->name, sizeof neighbour->name, "%s", name);
+    snprintf(neighbour->address, sizeof neighbour->address, "%s", address);
+    return neighbour;
+}
+
+void heartbeats_begin(struct heartbeats *heartbeats, uint64_t now_ms)
+{
+    for (size_t i = 0; i < heartbeats->count; i++)
+        heartbeats->neighbours[i].heard_ms = now_ms;
+}
+
+void heartbeats_remove(struct heartbeats *heartbeats, uint64_t id)
+{
+    struct neighbour *gone = heartbeats_find(heartbeats, id);
+    if (gone == NULL) return;
+    size_t behind = heartbeats->count - (size_t)(gone - heartbeats->neighbours) - 1;
+    memmove(gone, gone + 1, behind * sizeof *gone);
+    heartbeats->count--;
+}
+
+void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struct neighbour *to,
+                      const struct progress_mark *reached, uint64_t now_ns)
+{
+    bool has_echo = to->their_ns != 0;
+    wire_put_u64(out, mine->number);
+    wire_put_u64(out, mine->applied_index);
+    wire_put_u64(out, mine->term);
+    wire_put_u64(out, mine->leader);
+    wire_put_u8(out, mine->state);
+    wire_put_u8(out, mine->flags);
+    wire_put_u64(out, mine->browsers);
+    wire_put_u64(out, mine->disk_bytes);
+    wire_put_u64(out, mine->uptime_ms);
+    wire_put_u64(out, now_ns);
+    wire_put_u64(out, has_echo ? to->their_ns : 0);
+    wire_put_u64(out, has_echo ? now_ns - to->received_ns : 0);
+    wire_put_text(out, slice_from(mine->version));
+    wire_put_text(out, slice_from(mine->http));
+    wire_put_u8(out, mine->formats_max);
+    wire_put_u8(out, mine->format);
+    buf_append(out, &mine->digest, sizeof mine->digest);
+    wire_put_u64(out, mine->stored_index);
+    wire_put_u64(out, reached->term);
+    wire_put_u64(out, reached->stored);
+    wire_put_u64(out, (uint64_t)mine->wall_ms);
+    wire_put_u8(out, mine->hears_count);
+    for (size_t i = 0; i < mine->hears_count; i++)
+        wire_put_u64(out, mine->hears[i]);
+}
+
+static void take_text(char *out, size_t size, struct slice text)
+{
+    text = slice_first(text, size - 1);
+    if (text.len > 0) memcpy(out, text.at, text.len);
+    out[text.len] = '\0';
+}
+
+/* Reads the part that release 0.1.0 does not send. */
+static void take_rest(struct wire *wire, struct heartbeat *heartbeat,
+                      struct progress_mark *recalled)
+{
+    heartbeat->formats_max = wire_get_u8(wire);
+    heartbeat->format = wire_get_u8(wire);
+    struct slice digest = wire_take(wire, sizeof heartbeat->digest);
+    if (!wire->failed) memcpy(&heartbeat->digest, digest.at, sizeof heartbeat->digest);
+    heartbeat->stored_index = wire_get_u64(wire);
+    recalled->term = wire_get_u64(wire);
+    recalled->stored = wire_get_u64(wire);
+    heartbeat->wall_ms = (int64_t)wire_get_u64(wire);
+    heartbeat->hears_count = wire_get_u8(wire);
+    if (heartbeat->hears_count > sizeof heartbeat->hears / sizeof *heartbeat->hears)
+        wire->failed = true;
+    for (size_t i = 0; !wire->failed && i < heartbeat->hears_count; i++)
+        heartbeat->hears[i] = wire_get_u64(wire);
+}
+
+int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
+{
+    struct wire wire = wire_of(body);
+    struct heartbeat heartbeat = {.number = wire_get_u64(&wire)};
+    heartbeat.applied_index = wire_get_u64(&wire);
+    heartbeat.term = wire_get_u64(&wire);
+    heartbeat.leader = wire_get_u64(&wire);
+    heartbeat.state = wire_get_u8(&wire);
+    heartbeat.flags = wire_get_u8(&wire);
+    heartbeat.browsers = wire_get_u64(&wire);
+    heartbeat.disk_bytes = wire_get_u64(&wire);
+    heartbeat.uptime_ms = wire_get_u64(&wire);
+    uint64_t their_ns = wire_get_u64(&wire);
+    uint64_t echo_ns = wire_get_u64(&wire);
+    uint64_t held_ns = wire_get_u64(&wire);
+    struct slice version = wire_get_text(&wire), http = wire_get_text(&wire);
+    struct progress_mark recalled = {.term = 0};
+    heartbeat.is_short = wire.rest.len == 0;
+    heartbeat.formats_max = heartbeat.format = 1;
+    if (!heartbeat.is_short) take_rest(&wire, &heartbeat, &recalled);
+    if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
+    take_text(heartbeat.version, sizeof heartbeat.version, version);
+    take_text(heartbeat.http, sizeof heartbeat.http, http);
+
+    from->is_known = true;
+    from->heard_ms = now_ns / 1000000;
+    from->last = heartbeat;
+    from->recalled = recalled;
+    from->their_ns = their_ns;
+    from->received_ns = now_ns;
+    /* Ignore an echo that is impossible, such as one from an earlier run of this node. */
+    if (echo_ns != 0 && echo_ns < now_ns && held_ns < now_ns - echo_ns) {
+        from->rtt_ms = (double)(now_ns - echo_ns - held_ns) / 1e6;
+    }
+    return 0;
+}
+
+bool neighbour_silent(const struct neighbour *neighbour, bool is_gone, uint64_t now_ms)
+{
+    return is_gone || now_ms - neighbour->heard_ms >= HEARTBEAT_AWAY_MS;
+}

@@ -1,0 +1,121 @@
+/* Status heartbeats: each node sends its status to all others four times a second, which also shows
+ * that it is alive.
+ *
+ * A node counts as away if its last status heartbeat is older than HEARTBEAT_AWAY_MS. If its link
+ * to us is gone and it rejects new connections, it counts as away at once.
+ *
+ * Status heartbeats also measure the round trip. Each carries the sender's clock (`sent`). The
+ * other node's next status heartbeat returns it (`echo`), with the time that it waited there
+ * (`held`).
+ *
+ *   status heartbeat   number u64 | applied index u64 | term u64 | leader u64 | state u8 | flags u8
+ *          | browsers u64 | disk bytes u64 | uptime ms u64
+ *          | sent ns u64 | echo ns u64 (0 = none) | held ns u64 | version text | http url text
+ *          | newest format u8 | format u8 | digest of the event `number` 16 | stored index u64
+ *          | your term u64 | your stored index u64 | wall clock ms u64
+ *          | hears u8, then a raft id u64 each
+ *
+ * Release 0.1.0 ends after the two texts. New fields go to the end.
+ *
+ * Does not depend on raft or libuv. For the domain thread.
+ */
+#pragma once
+#include "base/buf.h"
+#include "base/limits.h"
+#include "chat/ids.h"
+#include "cluster/gossip/marker_sync.h"
+#include "cluster/health/node_problems.h"
+
+enum { HEARTBEAT_EVERY_MS = 250, HEARTBEAT_AWAY_MS = 1000 };
+enum { /* flags; release 0.2.0 ignores those after HEARTBEAT_COPIED */
+       HEARTBEAT_READY = 1,
+       HEARTBEAT_CATCHING_UP = 2,
+       HEARTBEAT_DISK_FULL = 4, /* no room for anything new, on the disk or in the map */
+       HEARTBEAT_COPIED = 8,
+       HEARTBEAT_MAP_LOW = 16,
+       HEARTBEAT_MAP_FULL = 32,
+       HEARTBEAT_DISK_SLOW = 64,
+       HEARTBEAT_HAS_RIVAL = 128
+};
+
+/* How far a node's log was on disk. It must never be behind that again. Zeros: unknown. */
+struct progress_mark {
+    uint64_t term, stored;
+};
+
+struct heartbeat { /* a node's status */
+    uint64_t number, applied_index, term, leader;
+    uint8_t state; /* raft's number: 1 follower, 2 candidate, 3 leader */
+    uint8_t flags;
+    uint64_t browsers, disk_bytes, uptime_ms;
+    char version[16];
+    char http[URL_MAX + 1];
+    bool is_short;         /* sent by release 0.1.0, which leaves out everything below */
+    uint8_t formats_max;   /* the newest data format that its program can read; 1 if is_short */
+    uint8_t format;        /* the data format that it writes */
+    struct digest digest;  /* of the event `number`; zero if there is none */
+    uint64_t stored_index; /* committed entries up to here are on its disk */
+    int64_t wall_ms;       /* its wall clock; 0 = unknown */
+    uint8_t hears_count;
+    uint64_t hears[2 * MEMBERS_MAX]; /* the nodes whose status heartbeats reach it */
+};
+
+struct neighbour { /* what we know of another node */
+    uint64_t id;
+    char name[NODE_NAME_MAX + 1];
+    char address[ADDRESS_MAX + 1]; /* host:port */
+    bool is_known; /* we have had a status heartbeat from it since this process started */
+    bool is_away;
+    uint64_t
+        heard_ms; /* clock_ms of its last status heartbeat; before the first one: when we began to wait */
+    struct heartbeat last;
+    double rtt_ms;                 /* NaN = not measured */
+    uint64_t their_ns;             /* its clock in its last status heartbeat, for the echo */
+    uint64_t received_ns;          /* our clock when that status heartbeat arrived */
+    struct progress_mark recalled; /* how far our log was, according to its last status heartbeat */
+    struct {                       /* its newest event, which we will compare with ours */
+        uint64_t number;           /* 0 = none */
+        struct digest digest;
+    } compared;
+    uint64_t
+        first_raft_ms; /* clock_ms of its first raft message before any status heartbeat; 0 = none */
+    uint64_t asked_ms;         /* clock_ms of our last question about a rejected link; 0 = none */
+    uint64_t differs_at;       /* number of an event that differs from ours; 0 = none */
+    uint64_t differs_since_ms; /* clock_ms */
+    struct marker_sync_peer markers;
+    struct sight sight;      /* only node_problems.c changes it */
+    bool is_bootstrap_heard; /* bootstrap_state is known */
+    int bootstrap_state;     /* enum data_dir_state */
+};
+
+struct heartbeats {
+    struct neighbour neighbours[2 * MEMBERS_MAX]; /* a removed member may stay for a moment */
+    size_t count;
+};
+
+/* Returns the existing entry if the id is known, or NULL if the table is full. */
+struct neighbour *heartbeats_add(struct heartbeats *heartbeats, uint64_t id, const char *name,
+                                 const char *address, uint64_t now_ms);
+/* Starts to wait for status heartbeats, so that silence before now does not count. */
+void heartbeats_begin(struct heartbeats *heartbeats, uint64_t now_ms);
+/* Invalidates pointers into the table. Does nothing if the id is unknown. */
+void heartbeats_remove(struct heartbeats *heartbeats, uint64_t id);
+/* These return NULL if the node is unknown. */
+struct neighbour *heartbeats_find(struct heartbeats *heartbeats, uint64_t id);
+const struct neighbour *heartbeats_know(const struct heartbeats *heartbeats, uint64_t id);
+const struct neighbour *heartbeats_named(const struct heartbeats *heartbeats, const char *name);
+
+static inline bool neighbour_is_up(const struct neighbour *neighbour)
+{
+    return neighbour->is_known && !neighbour->is_away;
+}
+
+/* `reached` is how far the log of `to` was, as far as we remember. */
+void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struct neighbour *to,
+                      const struct progress_mark *reached, uint64_t now_ns);
+/* Returns 0, or ERR_FORMAT without changing anything. */
+int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns);
+
+/* Does it count as away? `is_gone` means that there is no link from it, and that it rejects
+ * connections. */
+bool neighbour_silent(const struct neighbour *neighbour, bool is_gone, uint64_t now_ms);

@@ -1,0 +1,137 @@
+#include "cluster/gossip/node_heartbeats.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "cluster/node_state.h"
+
+enum { UNHEARD_MS = 5000 }; /* until a node that was never heard counts as away */
+
+/* ---- sending ---- */
+
+struct heartbeat node_own_heartbeat(const struct node *node)
+{
+    struct heartbeat heartbeat = {.number = node->options.chat->number,
+                                  .browsers = node->own.browsers,
+                                  .disk_bytes = node->own.disk_bytes,
+                                  .uptime_ms = clock_ms() - node->started_ms,
+                                  .formats_max = DATA_FORMAT_NEWEST,
+                                  .format = (uint8_t)node->options.dir->format,
+                                  .digest = node->options.chat->digest,
+                                  .wall_ms = clock_wall_ms()};
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (neighbour_is_up(other)) heartbeat.hears[heartbeat.hears_count++] = other->id;
+    }
+    if (node->raft_is_open) {
+        heartbeat.stored_index = node_raft_durable(node);
+        heartbeat.applied_index = fsm_decided(&node->fsm);
+        heartbeat.term = raft_current_term(&node->raft);
+        heartbeat.leader = node->leadership.leader;
+        heartbeat.state = (uint8_t)node->raft.state;
+        if (node->guard.has_gap) heartbeat.flags |= HEARTBEAT_CATCHING_UP;
+        if (node->guard.is_disk_full) heartbeat.flags |= HEARTBEAT_DISK_FULL;
+        if (node_is_ready(node)) heartbeat.flags |= HEARTBEAT_READY;
+        if (node->history.is_copied) heartbeat.flags |= HEARTBEAT_COPIED;
+        if (node->fitness.map != DISK_HAS_ROOM) heartbeat.flags |= HEARTBEAT_MAP_LOW;
+        if (node->fitness.map == DISK_IS_FULL) heartbeat.flags |= HEARTBEAT_MAP_FULL;
+        if (guard_disk_is_slow(&node->guard)) heartbeat.flags |= HEARTBEAT_DISK_SLOW;
+        if (node_has_rival(node)) heartbeat.flags |= HEARTBEAT_HAS_RIVAL;
+    }
+    snprintf(heartbeat.version, sizeof heartbeat.version, "%s", node->options.version);
+    snprintf(heartbeat.http, sizeof heartbeat.http, "%s", node->options.http_url);
+    return heartbeat;
+}
+
+static void send_heartbeat(struct node *node, const struct heartbeat *mine,
+                           const struct neighbour *to)
+{
+    struct progress_mark reached = node_recall(node, to->id);
+    buf_reset(&node->scratch);
+    heartbeat_encode(&node->scratch, mine, to, &reached, clock_ns());
+    rpc_send(node->links, to->id, RPC_HEARTBEAT, 0, buf_slice(&node->scratch));
+}
+
+void node_greet(struct node *node, uint64_t peer)
+{
+    const struct neighbour *neighbour = heartbeats_know(&node->heartbeats, peer);
+    if (neighbour == NULL || !node->raft_is_open) return;
+    struct heartbeat mine = node_own_heartbeat(node);
+    send_heartbeat(node, &mine, neighbour);
+}
+
+static void send_presence(struct node *node)
+{
+    buf_reset(&node->scratch);
+    if (!presence_tell(node->presence, &node->scratch, clock_ms())) return;
+    if (node->scratch.overflowed) return;
+    rpc_send_all(node->links, RPC_PRESENCE, 0, buf_slice(&node->scratch));
+}
+
+/* ---- receiving ---- */
+
+int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
+{
+    struct neighbour *neighbour = heartbeats_find(&node->heartbeats, frame->peer);
+    if (neighbour == NULL) return 0;
+    uint8_t before = neighbour->last.flags;
+    int rv = heartbeat_decode(neighbour, frame->body, clock_ns());
+    if (rv != 0) return rv;
+    node_history_heard(node, neighbour);
+    bool is_back = neighbour->is_away;
+    bool is_other = ((before ^ neighbour->last.flags) & HEARTBEAT_CATCHING_UP) != 0;
+    if (is_back) {
+        neighbour->is_away = false;
+        log_info("node back", "peer=%s", neighbour->name);
+        node_event(node, CLUSTER_BACK, neighbour->name, 0);
+    }
+    if (is_other) {
+        bool is_behind = (neighbour->last.flags & HEARTBEAT_CATCHING_UP) != 0;
+        node_event(node, is_behind ? CLUSTER_CATCHING_UP : CLUSTER_CAUGHT_UP, neighbour->name, 0);
+    }
+    if (is_back || is_other) node_changed(node);
+    return 0;
+}
+
+static void find_silent_nodes(struct node *node, uint64_t now_ms)
+{
+    if (now_ms < node->trust_ms) return;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        struct neighbour *neighbour = &node->heartbeats.neighbours[i];
+        struct mesh_peer_status link = {.is_up = false};
+        if (!neighbour->is_known && now_ms - neighbour->heard_ms < UNHEARD_MS) continue;
+        if (neighbour->is_away || !mesh_peer_status(node->links, neighbour->id, &link)) continue;
+        bool is_gone = link.is_rejected && !link.is_up && !link.is_heard;
+        if (!neighbour_silent(neighbour, is_gone, now_ms)) continue;
+        neighbour->is_away = true;
+        log_warn("node away", "peer=%s silent_ms=%" PRIu64, neighbour->name,
+                 now_ms - neighbour->heard_ms);
+        node_event(node, CLUSTER_AWAY, neighbour->name, 0);
+        node_changed(node);
+    }
+}
+
+/* ---- calls from the node ---- */
+
+void node_heartbeats_tick(struct node *node, uint64_t now_ms)
+{
+    send_presence(node);
+    find_silent_nodes(node, now_ms);
+    if (!is_due(&node->own.sent_ms, now_ms, HEARTBEAT_EVERY_MS)) return;
+    struct heartbeat mine = node_own_heartbeat(node);
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        send_heartbeat(node, &mine, &node->heartbeats.neighbours[i]);
+}
+
+void node_set_browsers(struct node *node, uint64_t browsers, uint64_t disk_bytes)
+{
+    node->own.browsers = browsers;
+    node->own.disk_bytes = disk_bytes;
+}
+
+struct presence *node_presence(struct node *node)
+{
+    return node->presence;
+}

@@ -1,0 +1,52 @@
+/* Who is online and who is typing, on all nodes. It is kept in memory only, never in the log.
+ *
+ * Each node counts its own pages and sends the list to the other nodes: 100 ms after a change, up
+ * to a second with many people online, and every five seconds in any case. If a node is not heard
+ * for ten seconds, its people are dropped. A node reports at most PRESENCE_ENTRIES_MAX people.
+ *
+ * For the domain thread.
+ */
+#pragma once
+#include "base/buf.h"
+#include "base/limits.h"
+#include "chat/ids.h"
+
+struct presence;
+
+struct present { /* a person in a room, however many pages they have open */
+    struct sender_id sender_id;
+    char name[NAME_MAX_BYTES];
+    uint8_t name_len;
+    bool is_typing;
+};
+
+struct presence *presence_new(void);
+void presence_free(struct presence *presence);
+
+/* A page on this node opens or closes a room. Readers without a name are not listed. */
+void presence_enter(struct presence *presence, struct slice room, const struct sender_id *sender_id,
+                    struct slice name);
+void presence_leave(struct presence *presence, struct slice room,
+                    const struct sender_id *sender_id);
+/* Shows a person on this node as typing, for five seconds or until their message arrives. */
+void presence_typing(struct presence *presence, struct slice room,
+                     const struct sender_id *sender_id, uint64_t now_ms);
+/* A person on any node has sent a message, and so stopped typing. */
+void presence_said(struct presence *presence, struct slice room, const struct sender_id *sender_id);
+
+/* Appends the list of this node's people, for the other nodes. Returns false if it need not be
+ * sent yet. */
+bool presence_tell(struct presence *presence, struct buf *out, uint64_t now_ms);
+/* Takes the list from the node `peer`. Returns 0 or ERR_FORMAT. */
+int presence_hear(struct presence *presence, uint64_t peer, struct slice told, uint64_t now_ms);
+/* Drops people who stopped typing, and nodes that fell silent. Call it at each tick. */
+void presence_expire(struct presence *presence, uint64_t now_ms);
+
+/* A number that grows whenever presence_list or presence_count may have changed. */
+uint64_t presence_version(const struct presence *presence);
+/* Writes up to `max` people of a room, sorted by name. Returns how many are there in all. */
+size_t presence_list(const struct presence *presence, struct slice room, struct present *out,
+                     size_t max);
+size_t presence_count(const struct presence *presence, struct slice room);
+/* Counts the people on all nodes, each of them once. */
+size_t presence_total(const struct presence *presence);

@@ -1,0 +1,131 @@
+#include "cluster/health/node_rivals.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "cluster/node_state.h"
+
+enum { RIVAL_LOG_MS = 60 * 1000 }; /* between two log lines about askers */
+
+/* Returns false if the event store has no events. */
+static bool first_digest(const struct node *node, struct digest *digest)
+{
+    struct event first;
+    if (node_event_at(node, 1, &first) != 0) return false;
+    *digest = first.digest;
+    return true;
+}
+
+/* ---- the new cluster ---- */
+
+static bool is_fresh(const struct rival *rival)
+{
+    return rival->asked_ms != 0 && clock_ms() - rival->asked_ms < RIVAL_FRESH_MS;
+}
+
+static void note_asker(struct node *node, const char *self)
+{
+    struct rivals *rivals = &node->rivals;
+    struct rival *place = &rivals->askers[0];
+    struct slice name = slice_first(self_name(self), NODE_NAME_MAX);
+    uint64_t now_ms = clock_ms();
+    for (size_t i = 0; i < MEMBERS_MAX; i++) {
+        struct rival *rival = &rivals->askers[i];
+        if (slice_is(name, rival->name)) {
+            place = rival;
+            break;
+        }
+        if (rival->asked_ms < place->asked_ms) place = rival; /* free, or the oldest */
+    }
+    bool is_new = !is_fresh(place);
+    snprintf(place->name, sizeof place->name, "%.*s", (int)name.len, name.at);
+    place->asked_ms = now_ms;
+    if (is_new) node_changed(node);
+    if (!is_due(&rivals->logged_ms, now_ms, RIVAL_LOG_MS)) return;
+    log_error("another cluster counts this node as its member",
+              "peer=%s note=\"stop the nodes of one cluster, and add them to the other with empty "
+              "directories\"",
+              self);
+}
+
+static bool has_member_at(const struct node *node, const char *address)
+{
+    const struct raft_configuration *list = &node->raft.configuration;
+    for (unsigned i = 0; i < list->n; i++)
+        if (strcmp(self_address(list->servers[i].address), address) == 0) return true;
+    return false;
+}
+
+void node_rival_asked(struct node *node, const struct membership_question *question,
+                      struct membership_response *response)
+{
+    if (question->joined == 0) return; /* a founder whose cluster has not formed */
+    note_asker(node, question->self);
+    response->claims_history = node->leadership.leader != 0 &&
+                               !has_member_at(node, self_address(question->self)) &&
+                               first_digest(node, &response->first_digest);
+}
+
+bool node_has_rival(const struct node *node)
+{
+    for (size_t i = 0; i < MEMBERS_MAX; i++)
+        if (is_fresh(&node->rivals.askers[i])) return true;
+    return false;
+}
+
+/* ---- an old member ---- */
+
+static const struct neighbour *member_at(const struct node *node, const char *address)
+{
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        if (strcmp(node->heartbeats.neighbours[i].address, address) == 0)
+            return &node->heartbeats.neighbours[i];
+    return NULL;
+}
+
+void node_rival_responded(struct node *node, const char *address,
+                          const struct membership_response *response)
+{
+    const struct neighbour *member = member_at(node, address);
+    struct digest ours;
+    if (member == NULL || !response->claims_history || node_is_superseded(node)) return;
+    if (member->is_known && member->heard_ms > node->rivals.leaderless_ms) return;
+    if (!first_digest(node, &ours) || memcmp(&ours, &response->first_digest, sizeof ours) != 0)
+        return;
+    node->rivals.successor = member->id;
+    log_error("this cluster was replaced",
+              "by=%s note=\"livetea recover or restore made a new cluster there, so this node "
+              "accepts no messages. Save its history with livetea export --stale, then add it to "
+              "the new cluster with an empty directory. To keep this cluster instead, stop the new "
+              "one and restart this node\"",
+              member->name);
+    node_drop_readiness(node);
+}
+
+void node_rivals_tick(struct node *node, bool is_leaderless, uint64_t now_ms)
+{
+    if (is_leaderless) node->rivals.leaderless_ms = now_ms;
+    if (!node_is_superseded(node)) return;
+    const struct neighbour *member = heartbeats_know(&node->heartbeats, node->rivals.successor);
+    if (member != NULL && !neighbour_is_up(member)) return;
+    log_info("this cluster goes on", "peer=%s", node_name_of(node, node->rivals.successor));
+    node->rivals.successor = 0;
+    node_changed(node);
+}
+
+/* ---- status ---- */
+
+void node_rivals_status(const struct node *node, struct cluster_status *status)
+{
+    if (node_is_superseded(node)) {
+        snprintf(status->superseded_by, sizeof status->superseded_by, "%s",
+                 node_name_of(node, node->rivals.successor));
+    }
+    for (size_t i = 0; i < MEMBERS_MAX; i++) {
+        const struct rival *rival = &node->rivals.askers[i];
+        if (is_fresh(rival))
+            memcpy(status->rivals[status->rivals_count++], rival->name, sizeof rival->name);
+    }
+}

@@ -1,0 +1,231 @@
+#include "cluster/health/quorum.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+static_assert(MEMBERS_MAX <= 32, "a set of members is a uint32_t");
+
+typedef uint32_t members; /* bit i: members[i] of the status */
+
+static members bit(size_t i)
+{
+    return (members)1 << i;
+}
+
+static bool runs(const struct member_status *member)
+{
+    bool responses = member->state != MEMBER_AWAY || member->is_silent;
+    return responses && !member->has_other_history; /* it ends for that */
+}
+
+static members running(const struct cluster_status *cluster)
+{
+    members set = 0;
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (runs(&cluster->members[i])) set |= bit(i);
+    return set;
+}
+
+/* Those whose condition this node knows. Another one may have a full disk, or no other links. */
+static members heard(const struct cluster_status *cluster)
+{
+    members set = running(cluster);
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].is_silent) set &= ~bit(i);
+    return set;
+}
+
+/* Both hear each other. */
+static bool are_linked(const struct cluster_status *cluster, size_t a, size_t b)
+{
+    return (cluster->members[a].unheard & bit(b)) == 0 &&
+           (cluster->members[b].unheard & bit(a)) == 0;
+}
+
+/* A copy of a directory does not vote, but it follows a leader. */
+static bool lacks_vote(const struct cluster_status *cluster, const struct member_status *member)
+{
+    return member->is_copy && cluster->leader[0] == '\0';
+}
+
+static bool can_help(const struct cluster_status *cluster, size_t i)
+{
+    const struct member_status *member = &cluster->members[i];
+    bool takes_entries = member->is_voter && !member->is_disk_full && !member->is_still;
+    return takes_entries && !lacks_vote(cluster, member);
+}
+
+static bool can_lead(const struct cluster_status *cluster, size_t leader, members left)
+{
+    size_t with_it = 0;
+    if (!can_help(cluster, leader)) return false;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        bool is_left = (left & bit(i)) != 0;
+        with_it += is_left && can_help(cluster, i) && are_linked(cluster, leader, i);
+    }
+    return 2 * with_it > cluster->voters;
+}
+
+static bool goes_on(const struct cluster_status *cluster, members left)
+{
+    bool has_leader = false, has_history = false;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        if ((left & bit(i)) == 0) continue;
+        has_leader = has_leader || can_lead(cluster, i, left);
+        has_history = has_history || cluster->members[i].state != MEMBER_CATCHING_UP;
+    }
+    return has_leader && has_history;
+}
+
+/* Whichever `count` of the members from `first` on stop. */
+static bool survives(const struct cluster_status *cluster, members left, size_t first, size_t count)
+{
+    if (count == 0) return goes_on(cluster, left);
+    for (size_t i = first; i < cluster->members_count; i++) {
+        if ((left & bit(i)) != 0 && !survives(cluster, left & ~bit(i), i + 1, count - 1))
+            return false;
+    }
+    return true;
+}
+
+static bool has_warning(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (member->is_disk_full || member->is_map_low || member->is_disk_slow ||
+            member->has_rival || member->is_elsewhere)
+            return true;
+    }
+    return false;
+}
+
+struct quorum quorum_of(const struct cluster_status *cluster)
+{
+    members known = heard(cluster);
+    struct quorum quorum = {.goes_on = cluster->superseded_by[0] == '\0' &&
+                                       goes_on(cluster, running(cluster)),
+                            .has_warning = has_warning(cluster),
+                            .designed = cluster->voters == 0 ? 0 : (cluster->voters - 1) / 2};
+    if (!quorum.goes_on) return quorum;
+    while (quorum.may_fail < quorum.designed && survives(cluster, known, 0, quorum.may_fail + 1))
+        quorum.may_fail++;
+    return quorum;
+}
+
+/* ---- causes ---- */
+
+struct causes {
+    char *out;
+    size_t count;
+};
+
+__attribute__((format(printf, 2, 3))) static void add(struct causes *causes, const char *format,
+                                                      ...)
+{
+    va_list arguments;
+    size_t len = strlen(causes->out);
+    if (causes->count++ >= 2 || len + 1 >= QUORUM_CAUSES_MAX) return;
+    if (len > 0) causes->out[len++] = ' ';
+    va_start(arguments, format);
+    vsnprintf(causes->out + len, QUORUM_CAUSES_MAX - len, format, arguments);
+    va_end(arguments);
+}
+
+/* Links that miss one direction: a sentence for a node that hears nobody, else one for each
+ * link. */
+static void add_unreached(struct causes *causes, const struct cluster_status *cluster)
+{
+    members all = running(cluster);
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        members others = all & ~bit(i), unheard = member->unheard & others;
+        if ((all & bit(i)) == 0 || unheard == 0) continue;
+        if (unheard == others && (others & (others - 1)) != 0) {
+            add(causes, "%s cannot be reached by the others.", member->name);
+            continue;
+        }
+        for (size_t k = 0; k < cluster->members_count; k++) {
+            if ((unheard & bit(k)) != 0)
+                add(causes, "%s cannot be reached by %s.", member->name, cluster->members[k].name);
+        }
+    }
+}
+
+/* Only the member that the other cluster asks knows the names of its nodes. */
+static void add_rivals(struct causes *causes, const struct cluster_status *cluster,
+                       const struct member_status *member)
+{
+    char names[3 * (NODE_NAME_MAX + 4)] = "";
+    for (size_t i = 0; member->is_self && i < cluster->rivals_count && i < 3; i++) {
+        size_t len = strlen(names);
+        snprintf(names + len, sizeof names - len, "%s%s", i == 0 ? " on " : ", ",
+                 cluster->rivals[i]);
+    }
+    add(causes,
+        "A second cluster runs%s and counts %s as its member: stop its nodes, and add them to this "
+        "cluster with empty directories.",
+        names, member->name);
+}
+
+static void add_no_room(struct causes *causes, const struct member_status *member)
+{
+    if (member->is_map_full)
+        add(causes, "%s has reached store.map_size: raise it and restart the node.", member->name);
+    else
+        add(causes, "%s has a full disk.", member->name);
+}
+
+/* Problems that do not keep a member from doing its part yet. */
+static void add_warnings(struct causes *causes, const struct member_status *member)
+{
+    if (member->is_map_low && !member->is_map_full)
+        add(causes, "%s is close to store.map_size: raise it and restart the node.", member->name);
+    if (member->is_disk_slow)
+        add(causes, "%s has a slow disk: use a faster one, or raise cluster.election_timeout.",
+            member->name);
+}
+
+void quorum_causes(char out[QUORUM_CAUSES_MAX], const struct cluster_status *cluster)
+{
+    struct causes causes = {.out = out};
+    out[0] = '\0';
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].has_rival) add_rivals(&causes, cluster, &cluster->members[i]);
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (runs(member) && member->is_disk_full) add_no_room(&causes, member);
+    }
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (member->has_other_history)
+            add(&causes,
+                "%s has another history: remove it, and add it again with an empty directory.",
+                member->name);
+    }
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (member->is_elsewhere)
+            add(&causes,
+                "%s is in another cluster: one of the two must join the other with an empty "
+                "directory.",
+                member->name);
+    }
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (runs(member) && lacks_vote(cluster, member))
+            add(&causes,
+                "%s does not vote until it has heard all others: its directory is a copy. See its "
+                "log.",
+                member->name);
+    }
+    add_unreached(&causes, cluster);
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        bool is_explained = member->is_disk_full || member->unheard != 0;
+        if (runs(member) && member->is_still && !is_explained)
+            add(&causes, "%s stores nothing new.", member->name);
+    }
+    for (size_t i = 0; i < cluster->members_count; i++)
+        add_warnings(&causes, &cluster->members[i]);
+}

@@ -1,0 +1,38 @@
+/* Asks other nodes whether this one is a member, answers their questions (membership.h), and joins
+ * a cluster.
+ *
+ * These nodes ask:
+ *
+ *   joining     every ASK_EVERY_MS, all addresses of cluster.join and all members it has learned of
+ *   leaderless  a member that has heard no leader for some time asks the same way, as it may have
+ *               been removed
+ *   forming     the founders to which there is no link, and the members of a formed cluster that
+ *               ask this node. If their peers lines differ, nodes reject each other's links, and
+ *               the responses show the difference.
+ *   leading     the members to which there is no link. A leader that runs on an old copy of its
+ *               directory, from when it was alone, finds out this way.
+ *   rejected     every ASK_EVERY_MS, the members that accept a connection but reject the link.
+ *               Another cluster may run at their address (node_rivals.h).
+ *
+ * Each question has a connection of its own, for at most ASK_DEADLINE_MS. Questions and responses
+ * fit into an empty socket, so writing never waits. A node remembers new nodes that ask, for
+ * `livetea members add`.
+ */
+#pragma once
+#include <stdbool.h>
+#include <stdint.h>
+
+struct link;
+struct node;
+
+void node_asking_start(struct node *node);
+void node_asking_close(struct node *node);
+void node_asking_tick(struct node *node, uint64_t now_ms);
+void node_on_ask(void *owner, struct link *link);
+
+/* Makes this node a member if a cluster has let it in. Returns true if so: raft can begin. */
+bool node_let_in(struct node *node);
+/* The members' last answer to our request to join. Never NULL. */
+const char *node_join_note(const struct node *node);
+/* Returns the address of the node that asks to join under this name, and its id; or NULL. */
+const char *node_asker(const struct node *node, const char *name, uint64_t *id);

@@ -1,0 +1,293 @@
+#include "cluster/members/node_members.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "cluster/node_state.h"
+
+enum { UNCOMMITTED_MS = 5000 }; /* until a list that is not committed is logged */
+
+/* Splits "name=host:port". Returns false if it is invalid. */
+static bool split(const char *self, char name[NODE_NAME_MAX + 1], const char **address)
+{
+    struct slice rest = slice_from(self);
+    struct slice first = slice_cut(&rest, '=');
+    if (first.len == 0 || first.len > NODE_NAME_MAX || rest.len == 0 || rest.len > ADDRESS_MAX) {
+        return false;
+    }
+    memcpy(name, first.at, first.len);
+    name[first.len] = '\0';
+    *address = rest.at; /* ends where self ends */
+    return true;
+}
+
+bool node_has_member(const struct node *node, uint64_t id)
+{
+    if (node->raft_is_open && node->raft.configuration.n > 0) {
+        return node_server(&node->raft.configuration, id) != NULL;
+    }
+    for (size_t i = 0; i < node->founding.founders_count; i++) {
+        if (peer_id(node->founding.founders[i].name) == id) return true;
+    }
+    for (size_t i = 0; i < node->members.told_count; i++) {
+        if (node->members.told[i].id == id) return true;
+    }
+    return false;
+}
+
+uint64_t node_joined(const struct node *node)
+{
+    const struct raft *raft = &node->raft;
+    uint64_t joined = node->options.dir->joined;
+    bool is_in =
+        node->raft_is_open && node_server(&raft->configuration_committed, node->id) != NULL;
+    if (is_in && raft->configuration_committed_index > joined) {
+        joined = raft->configuration_committed_index;
+    }
+    return joined;
+}
+
+/* ---- links ---- */
+
+void node_link_to(struct node *node, uint64_t id, const char *self)
+{
+    mesh_add(node->links, id, self);
+    mesh_add(node->raft_links, id, self);
+}
+
+static void link_to(struct node *node, uint64_t id, const char *self, uint64_t now_ms)
+{
+    char name[NODE_NAME_MAX + 1];
+    const char *address;
+    if (id == node->id || heartbeats_know(&node->heartbeats, id) != NULL) return;
+    if (!split(self, name, &address)) return;
+    heartbeats_add(&node->heartbeats, id, name, address, now_ms);
+    node_link_to(node, id, self);
+}
+
+void node_take_told(struct node *node, const struct membership_response *response)
+{
+    memcpy(node->members.told, response->members, sizeof node->members.told);
+    node->members.told_count = response->members_count;
+}
+
+static void link_to_members(struct node *node, uint64_t now_ms)
+{
+    const struct raft_configuration *list = &node->raft.configuration;
+    if (list->n == 0) {
+        for (size_t i = 0; i < node->members.told_count; i++)
+            link_to(node, node->members.told[i].id, node->members.told[i].self, now_ms);
+        return;
+    }
+    size_t i = 0;
+    while (i < node->heartbeats.count) {
+        uint64_t id = node->heartbeats.neighbours[i].id;
+        if (node_server(list, id) != NULL) {
+            i++;
+            continue;
+        }
+        mesh_remove(node->links, id);
+        heartbeats_remove(&node->heartbeats, id);
+        node_changed(node);
+    }
+    for (unsigned k = 0; k < list->n; k++)
+        link_to(node, list->servers[k].id, list->servers[k].address, now_ms);
+}
+
+/* ---- reports ---- */
+
+static void report(const struct node *node, enum cluster_event_kind kind, const char *words,
+                   const char *name)
+{
+    log_info(words, "member=%s", name);
+    node_event(node, kind, name, 0);
+}
+
+static const struct reported_member *find(const struct reported_member *list, size_t count,
+                                          uint64_t id)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (list[i].id == id) return &list[i];
+    }
+    return NULL;
+}
+
+static void report_differences(const struct node *node, const struct reported_member *now,
+                               size_t now_count)
+{
+    const struct members *members = &node->members;
+    for (size_t i = 0; i < now_count; i++) {
+        const struct reported_member *was =
+            find(members->reported, members->reported_count, now[i].id);
+        if (was == NULL) report(node, CLUSTER_ADDED, "member added", now[i].name);
+        bool is_promoted = was != NULL && was->role != RAFT_VOTER && now[i].role == RAFT_VOTER;
+        if (is_promoted) report(node, CLUSTER_PROMOTED, "member promoted", now[i].name);
+    }
+    for (size_t i = 0; i < members->reported_count; i++) {
+        const struct reported_member *was = &members->reported[i];
+        if (find(now, now_count, was->id) == NULL)
+            report(node, CLUSTER_REMOVED, "member removed", was->name);
+    }
+}
+
+static void report_committed(struct node *node)
+{
+    const struct raft *raft = &node->raft;
+    const struct raft_configuration *list = &raft->configuration_committed;
+    struct members *members = &node->members;
+    struct reported_member now[MEMBERS_MAX];
+    size_t count = 0;
+    raft_index index = raft->configuration_committed_index;
+    if (index == members->reported_index || list->n == 0) return;
+    for (unsigned i = 0; i < list->n && count < MEMBERS_MAX; i++) {
+        const char *address;
+        struct reported_member *member = &now[count];
+        *member =
+            (struct reported_member){.id = list->servers[i].id, .role = list->servers[i].role};
+        if (split(list->servers[i].address, member->name, &address)) count++;
+    }
+    /* After a start, this node only catches up on old changes. */
+    bool is_news = members->reported_index != 0 && (node_has_been_ready(node) || node_leads(node));
+    if (is_news) report_differences(node, now, count);
+    memcpy(members->reported, now, count * sizeof *now);
+    members->reported_count = count;
+    members->reported_index = index;
+    node_changed(node);
+}
+
+/* Logs a change that is not committed for too long. Then either raft recorded it at the wrong
+ * index, or nothing is committed any more. */
+static void check_uncommitted(struct node *node, uint64_t now_ms)
+{
+    struct members *members = &node->members;
+    raft_index index = node->raft.configuration_uncommitted_index;
+    if (index == 0 || !node_has_leader(node)) {
+        members->uncommitted_ms = 0;
+        members->is_uncommitted_logged = false;
+        return;
+    }
+    if (members->uncommitted_ms == 0) members->uncommitted_ms = now_ms;
+    bool is_late = now_ms - members->uncommitted_ms >= UNCOMMITTED_MS;
+    if (members->is_uncommitted_logged || !is_late) return;
+    members->is_uncommitted_logged = true;
+    log_error("a change of the members does not end", "index=%" PRIu64 " commit_index=%" PRIu64,
+              (uint64_t)index, (uint64_t)node->raft.commit_index);
+}
+
+/* A node that has just joined may start with an empty log, but only until it has its first entry.
+ * Record that before it gets a vote. If its log is empty later, it was lost (check_log in
+ * node_raft.c). */
+static void note_begun(struct node *node)
+{
+    struct data_dir *dir = node->options.dir;
+    struct errmsg errmsg;
+    if (dir->joined == 0 || dir->has_begun || node->raft.last_stored == 0) return;
+    dir->has_begun = true;
+    if (data_dir_mark(dir, dir->state, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
+}
+
+void node_was_removed(struct node *node)
+{
+    struct errmsg errmsg;
+    if (node->members.is_removed) return;
+    node->members.is_removed = true;
+    log_warn("this node is no member any more", "data=%s", node->options.dir->path);
+    if (data_dir_mark(node->options.dir, DATA_DIR_REMOVED, &errmsg) != 0) {
+        node_fatal(node, 1, "%s", errmsg.text);
+    }
+    if (node->options.handler.on_removed != NULL) {
+        node->options.handler.on_removed(node->options.handler.owner);
+    }
+}
+
+void node_sync_members(struct node *node, uint64_t now_ms)
+{
+    const struct raft *raft = &node->raft;
+    if (!node->raft_is_open) return;
+    note_begun(node);
+    link_to_members(node, now_ms);
+    report_committed(node);
+    check_uncommitted(node, now_ms);
+    bool is_out = raft->configuration_committed.n > 0 &&
+                  node_server(&raft->configuration_committed, node->id) == NULL &&
+                  raft->configuration_committed_index > node->options.dir->joined;
+    if (is_out) node_was_removed(node);
+}
+
+/* ---- the `peers` setting, once there is a list ---- */
+
+static bool is_listed(const struct raft_configuration *list, const struct peer *peer)
+{
+    char self[SELF_SIZE];
+    snprintf(self, sizeof self, "%s=%s", peer->name, peer->address);
+    for (unsigned i = 0; i < list->n; i++) {
+        if (strcmp(list->servers[i].address, self) == 0) return true;
+    }
+    return false;
+}
+
+void node_compare_peers(const struct node *node)
+{
+    const struct raft_configuration *list = &node->raft.configuration;
+    const struct node_options *options = &node->options;
+    const struct raft_server *self = node_server(list, node->id);
+    if (self != NULL && strcmp(self->address, node->self) != 0) {
+        log_warn("this node's address differs from what the cluster knows", "known=%s here=%s",
+                 self->address, node->self);
+    }
+    if (options->peers_count == 0 || list->n == 0) return;
+    bool is_same = options->peers_count == list->n;
+    for (size_t i = 0; i < options->peers_count; i++)
+        is_same = is_same && is_listed(list, &options->peers[i]);
+    if (is_same) return;
+    if (list->n == 1 && options->chat->number == 0) {
+        log_warn(
+            "this node has formed a cluster of its own",
+            "peers=%zu note=\"it was first started without them. To form a cluster with them, stop "
+            "it, empty %s and start it again\"",
+            options->peers_count, options->dir->path);
+        return;
+    }
+    log_warn("the peers line differs from the members",
+             "peers=%zu members=%u note=\"the list of members counts; see livetea members\"",
+             options->peers_count, list->n);
+}
+
+/* ---- the view for change.h ---- */
+
+static void view_member(const struct node *node, const struct raft_server *server,
+                        struct change_member *member)
+{
+    const char *address;
+    *member = (struct change_member){.id = server->id, .role = server->role};
+    if (!split(server->address, member->name, &address)) return;
+    snprintf(member->address, sizeof member->address, "%s", address);
+    uint8_t reads = peer_progress_of(&node->history.progress, server->id).formats_max;
+    member->is_outdated = reads != 0 && reads < node->options.dir->format;
+    if (server->id == node->id) {
+        member->is_catching_up = node->guard.has_gap;
+        member->is_healthy = !guard_is_unfit(&node->guard);
+        return;
+    }
+    const struct neighbour *neighbour = heartbeats_know(&node->heartbeats, server->id);
+    if (neighbour == NULL || !neighbour->is_known) return;
+    uint64_t mine = node->options.chat->number, theirs = neighbour->last.number;
+    member->is_catching_up = (neighbour->last.flags & HEARTBEAT_CATCHING_UP) != 0;
+    bool is_full = (neighbour->last.flags & HEARTBEAT_DISK_FULL) != 0;
+    member->is_healthy = !neighbour->is_away && !member->is_catching_up && !is_full;
+    member->behind = mine > theirs ? mine - theirs : 0;
+}
+
+void node_view(const struct node *node, struct change_view *view)
+{
+    const struct raft_configuration *list = &node->raft.configuration;
+    *view = (struct change_view){.self = node->leadership.leader,
+                                 .is_transferring = (node->leadership.handover != NO_HANDOVER)};
+    if (!node->raft_is_open) return;
+    view->is_leader_ready = node_leads(node) && node->guard.picture.takes_commands;
+    for (unsigned i = 0; i < list->n && view->members_count < MEMBERS_MAX; i++)
+        view_member(node, &list->servers[i], &view->members[view->members_count++]);
+}

@@ -1,0 +1,47 @@
+/* Follows raft's list of members: keeps a link to each of them, and reports who was added or
+ * removed.
+ *
+ * Links follow the newest list in the log, as raft does. Reports wait until a list is committed,
+ * because a newer one may still be undone.
+ */
+#pragma once
+#include "cluster/members/change.h"
+#include "cluster/members/membership.h"
+
+struct node;
+
+struct reported_member {
+    uint64_t id;
+    int role;
+    char name[NODE_NAME_MAX + 1];
+};
+
+struct members { /* only node_members.c changes it */
+    /* From another node's response (membership.h). Used until raft has a list. */
+    struct listed_member told[MEMBERS_MAX];
+    size_t told_count;
+    /* The committed list, as it was last reported */
+    struct reported_member reported[MEMBERS_MAX];
+    size_t reported_count;
+    uint64_t reported_index; /* its entry in the log; 0: none yet */
+    uint64_t uncommitted_ms; /* since when the newest list is not committed; 0: it is */
+    bool is_uncommitted_logged;
+    bool is_removed; /* this node is no longer a member, and has reported it */
+};
+
+/* Applies the newest list of members: links, events, and whether this node is still on it. */
+void node_sync_members(struct node *node, uint64_t now_ms);
+/* Keeps links to the node `self` (name=host:port) from now on. */
+void node_link_to(struct node *node, uint64_t id, const char *self);
+/* Another node has answered with these members. */
+void node_take_told(struct node *node, const struct membership_response *response);
+/* Marks the directory as removed, and calls on_removed. Only the first call does anything. */
+void node_was_removed(struct node *node);
+
+bool node_has_member(const struct node *node, uint64_t id);
+/* The index of the newest list of members that includes this node. */
+uint64_t node_joined(const struct node *node);
+/* Logs a warning if the `peers` setting differs from the members. */
+void node_compare_peers(const struct node *node);
+/* The members as this node sees them. Leaves out is_changing, which node_change.c knows. */
+void node_view(const struct node *node, struct change_view *view);

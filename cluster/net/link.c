@@ -1,0 +1,178 @@
+#include "cluster/net/link.h"
+
+#include "base/log.h"
+#include "base/mem.h"
+
+enum {
+    READ_SIZE = 64 * 1024,
+    KEEP_SIZE = 256 * 1024 /* of the receive buffer between messages */
+};
+
+struct link {
+    uv_tcp_t tcp;                  /* first, so that a handle can be cast to its link */
+    struct cipher *closes, *opens; /* NULL: the link is not encrypted */
+    struct buf encrypted;          /* received, not opened yet */
+    struct buf bytes;              /* received and opened; the reader has not taken them yet */
+    struct link_reader reader;
+    bool is_closed;
+};
+
+struct outgoing {
+    uv_write_t write;
+    char bytes[];
+};
+
+struct link *link_new(uv_loop_t *loop)
+{
+    struct link *link = mem_new(sizeof *link);
+    uv_tcp_init(loop, &link->tcp);
+    return link;
+}
+
+uv_stream_t *link_stream(struct link *link)
+{
+    return (uv_stream_t *)&link->tcp;
+}
+
+void link_encrypt(struct link *link, const uint8_t out[CIPHER_KEY_SIZE],
+                  const uint8_t in[CIPHER_KEY_SIZE])
+{
+    link->closes = cipher_new(out);
+    link->opens = cipher_new(in);
+}
+
+bool link_is_encrypted(const struct link *link)
+{
+    return link->opens != NULL;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct link *link = (struct link *)handle;
+    cipher_free(link->closes);
+    cipher_free(link->opens);
+    buf_close(&link->encrypted);
+    buf_close(&link->bytes);
+    mem_free(link);
+}
+
+void link_close(struct link *link)
+{
+    link->is_closed = true;
+    uv_close((uv_handle_t *)&link->tcp, on_closed);
+}
+
+/* ---- reading ---- */
+
+static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
+{
+    struct link *link = (struct link *)handle;
+    struct buf *into = link->opens == NULL ? &link->bytes : &link->encrypted;
+    (void)suggested;
+    size_t before = into->len;
+    char *at = buf_extend(into, READ_SIZE);
+    buf_truncate(into, before);
+    *out = uv_buf_init(at, at == NULL ? 0 : READ_SIZE);
+}
+
+/* Passes all complete messages to the reader. */
+static int hand_over(struct link *link)
+{
+    struct slice rest = buf_slice(&link->bytes);
+    ssize_t taken = 1;
+    while (taken > 0 && rest.len > 0) {
+        taken = link->reader.on_bytes(link->reader.owner, rest);
+        if (link->is_closed) return 0;
+        if (taken > 0) rest = slice_skip(rest, (size_t)taken);
+    }
+    if (taken < 0) return (int)taken;
+    if (rest.len > 0 && rest.at != link->bytes.at) memmove(link->bytes.at, rest.at, rest.len);
+    buf_truncate(&link->bytes, rest.len);
+    if (rest.len == 0) buf_shrink(&link->bytes, KEEP_SIZE);
+    return 0;
+}
+
+static int take(struct link *link, size_t count)
+{
+    if (link->opens == NULL) {
+        link->bytes.len += count;
+        return hand_over(link);
+    }
+    link->encrypted.len += count;
+    int rv = cipher_decrypt(link->opens, &link->encrypted, &link->bytes);
+    if (rv == 0) return hand_over(link);
+    log_warn("cluster link closed", "reason=\"its data was changed on the way\"");
+    return rv;
+}
+
+static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buf)
+{
+    struct link *link = (struct link *)stream;
+    (void)buf;
+    if (count == 0) return;
+    if (count > 0 && take(link, (size_t)count) == 0) return;
+    if (!link->is_closed) link->reader.on_end(link->reader.owner);
+}
+
+int link_read(struct link *link, const struct link_reader *reader, size_t message_max)
+{
+    link->reader = *reader;
+    /* An incomplete message, and what one read can add to it. */
+    buf_init(&link->bytes, message_max + READ_SIZE + CIPHER_BYTES_MAX);
+    buf_init(&link->encrypted, cipher_size(CIPHER_BYTES_MAX) + READ_SIZE);
+    return uv_read_start(link_stream(link), on_alloc, on_read) == 0 ? 0 : ERR_IO;
+}
+
+/* ---- writing ---- */
+
+static void on_written(uv_write_t *write, int status)
+{
+    struct link *link = (struct link *)write->handle;
+    mem_free(write);
+    if (status != 0 && !link->is_closed) link->reader.on_end(link->reader.owner);
+}
+
+static void fill(struct link *link, char *out, const struct slice *parts, size_t count)
+{
+    if (link->closes != NULL) {
+        cipher_encrypt(link->closes, out, parts, count);
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].len > 0) memcpy(out, parts[i].at, parts[i].len);
+        out += parts[i].len;
+    }
+}
+
+/* Most messages leave with the first system call. Only the rest of one is queued. */
+static int send_out(struct link *link, struct outgoing *outgoing, size_t size, bool is_first)
+{
+    uv_buf_t rest = uv_buf_init(outgoing->bytes, (unsigned)size);
+    int done = is_first ? uv_try_write(link_stream(link), &rest, 1) : 0;
+    if (done < 0 && done != UV_EAGAIN) return ERR_CLOSED;
+    if (done > 0) {
+        rest.base += done;
+        rest.len -= (size_t)done;
+    }
+    if (rest.len > 0)
+        return uv_write(&outgoing->write, link_stream(link), &rest, 1, on_written) == 0
+                   ? 0
+                   : ERR_CLOSED;
+    mem_free(outgoing);
+    return 0;
+}
+
+int link_write(struct link *link, const struct slice *parts, size_t count, size_t waiting_max)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < count; i++)
+        size += parts[i].len;
+    if (link->closes != NULL) size = cipher_size(size);
+    size_t waiting = uv_stream_get_write_queue_size(link_stream(link));
+    if (waiting > 0 && waiting + size > waiting_max) return ERR_FULL;
+    struct outgoing *outgoing = mem_grow(NULL, sizeof *outgoing + size);
+    fill(link, outgoing->bytes, parts, count);
+    int rv = send_out(link, outgoing, size, waiting == 0);
+    if (rv != 0) mem_free(outgoing);
+    return rv;
+}

@@ -1,0 +1,727 @@
+#include "cluster/net/transport.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include <utlist.h>
+
+#include "base/crypto.h"
+#include "base/ip.h"
+#include "base/limits.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "cluster/members/peers.h"
+#include "cluster/net/wire.h"
+
+enum {
+    HELLO_SIZE = 384,
+    HELLO_KIND = 8,
+    HELLO_ENCRYPTS = 9,
+    HELLO_CLUSTER = 16,
+    HELLO_FROM = 32,
+    HELLO_TO = 40,
+    HELLO_NONCE = 48,
+    HELLO_ADDRESS = 80,
+    CHALLENGE_SIZE = 64,
+    NONCE_SIZE = 32,
+    PROOF_SIZE = SHA256_SIZE,
+    HOST_SIZE = 256,
+    PORT_SIZE = 8,
+    REJECTED_MAX = 16, /* clients whose last rejection is remembered */
+    BACKLOG = 64,
+    USER_TIMEOUT_MS = 5000
+};
+
+static_assert((int)LINK_HALF_OPEN_MAX > (int)BACKLOG,
+              "clients that arrive in one turn of the loop do not close each other");
+
+static const char magic[8] = {'L', 'V', 'T', 'E', 'A', 'C', '0', '1'};
+
+/*  client:  RESOLVING ----> CONNECTING ----> WAITING_CHALLENGE ----> OVER
+ *  server:                  WAITING_HELLO -> WAITING_PROOF --------> OVER
+ *
+ * A deadline, an error or transport_hang_up also lead to OVER. */
+enum hand_state {
+    HAND_RESOLVING,
+    HAND_CONNECTING,
+    HAND_WAITING_CHALLENGE,
+    HAND_WAITING_HELLO,
+    HAND_WAITING_PROOF,
+    HAND_OVER
+};
+
+struct hand { /* a handshake, on either side */
+    struct transport *transport;
+    struct hand *next, *prev;
+    enum hand_state state;
+    bool is_ours; /* we are the client */
+    bool has_other_secret, is_too_old;
+    enum link_kind kind;
+    bool is_encrypted; /* both programs can seal the link */
+    struct dial *dial; /* the client's; NULL after transport_hang_up */
+    uint64_t peer;     /* the server that we want, or the id that the client claims */
+    unsigned handles;  /* libuv handles and requests that still refer to this memory */
+    struct link *link; /* passed to the owner after success */
+    uv_timer_t deadline;
+    uv_getaddrinfo_t lookup;
+    struct addrinfo *found;         /* all addresses of the host */
+    const struct addrinfo *untried; /* the rest of `found` */
+    char where[ADDRESS_MAX + 1];    /* host:port */
+    uint8_t hello[HELLO_SIZE];
+    uint8_t challenge[CHALLENGE_SIZE];
+    uint8_t proof[PROOF_SIZE];
+    size_t got; /* bytes of the message that is being read */
+};
+
+struct rejected {    /* a client, and why it was last rejected */
+    uint64_t caller; /* hash of its name=host:port */
+    const char *reason;
+};
+
+struct transport {
+    struct transport_options options;
+    struct rejected rejected[REJECTED_MAX];
+    size_t rejected_count; /* the newest is at (count - 1) % REJECTED_MAX */
+    bool refuses_plain;
+    uv_tcp_t listener;
+    struct hand *hands;
+    size_t half_open; /* clients in the handshake */
+    bool is_closing;
+    bool listener_closed;
+    void (*on_closed)(void *owner);
+    void *closed_owner;
+};
+
+/* ---- addresses ---- */
+
+static bool split_address(const char *address, char host[HOST_SIZE], char port[PORT_SIZE])
+{
+    const char *colon = strrchr(address, ':');
+    if (colon == NULL) return false;
+    size_t len = (size_t)(colon - address);
+    bool bracketed = len >= 2 && address[0] == '[' && address[len - 1] == ']';
+    if (bracketed) {
+        address++;
+        len -= 2;
+    }
+    if (len >= HOST_SIZE || strlen(colon + 1) >= PORT_SIZE) return false;
+    uint64_t number;
+    if (!slice_to_u64(slice_from(colon + 1), &number) || number > 65535) return false;
+    memcpy(host, address, len);
+    host[len] = '\0';
+    memcpy(port, colon + 1, strlen(colon + 1) + 1);
+    return true;
+}
+
+static void tune(uv_stream_t *stream)
+{
+    unsigned timeout_ms = USER_TIMEOUT_MS;
+    int fd;
+    uv_tcp_nodelay((uv_tcp_t *)stream, 1);
+    uv_tcp_keepalive((uv_tcp_t *)stream, 1, 5);
+    if (uv_fileno((uv_handle_t *)stream, &fd) == 0) {
+        setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
+    }
+}
+
+/* ---- the end of a handshake ---- */
+
+static void maybe_closed(struct transport *transport)
+{
+    if (!transport->is_closing || !transport->listener_closed || transport->hands != NULL) return;
+    void (*on_closed)(void *) = transport->on_closed;
+    void *owner = transport->closed_owner;
+    mem_free(transport);
+    on_closed(owner);
+}
+
+static void release(struct hand *hand)
+{
+    assert(hand->handles > 0);
+    if (--hand->handles > 0) return;
+    struct transport *transport = hand->transport;
+    DL_DELETE(transport->hands, hand);
+    uv_freeaddrinfo(hand->found);
+    crypto_forget(hand, sizeof *hand);
+    mem_free(hand);
+    maybe_closed(transport);
+}
+
+static void on_deadline_closed(uv_handle_t *handle)
+{
+    release(handle->data);
+}
+
+static enum dial_stage stage_of(const struct hand *hand)
+{
+    if (hand->has_other_secret) return DIAL_SECRET;
+    if (hand->is_too_old) return DIAL_TOO_OLD;
+    if (hand->state == HAND_RESOLVING) return DIAL_LOOKUP;
+    return hand->state == HAND_CONNECTING ? DIAL_CONNECT : DIAL_RESPONSE;
+}
+
+/* All labels have the same length, so no two of these texts can be equal. */
+static void prove(const struct hand *hand, const char label[3 + 1], size_t challenge_len,
+                  uint8_t out[PROOF_SIZE])
+{
+    struct slice parts[] = {slice_from(label), slice_make(hand->hello, HELLO_SIZE),
+                            slice_make(hand->challenge, challenge_len)};
+    crypto_hmac(out, hand->transport->options.secret, parts, 3);
+}
+
+static void cipher(const struct hand *hand)
+{
+    uint8_t client[PROOF_SIZE], server[PROOF_SIZE];
+    prove(hand, "kcl", CHALLENGE_SIZE, client);
+    prove(hand, "ksv", CHALLENGE_SIZE, server);
+    link_encrypt(hand->link, hand->is_ours ? client : server, hand->is_ours ? server : client);
+    crypto_forget(client, sizeof client);
+    crypto_forget(server, sizeof server);
+}
+
+/* Passes the link to its owner. */
+static void give(const struct hand *hand, struct link *link)
+{
+    const struct transport_options *options = &hand->transport->options;
+    if (hand->is_ours) {
+        link_close(link); /* transport_hang_up was called */
+    } else if (hand->kind == LINK_ASK) {
+        options->on_ask(options->owner, link);
+    } else {
+        options->on_link(options->owner, hand->kind, hand->peer,
+                         (const char *)hand->hello + HELLO_ADDRESS, link);
+    }
+}
+
+/* Ends the handshake. If `status` is not 0, closes the link. The memory is freed once libuv no
+ * longer uses it. */
+static void over(struct hand *hand, int status)
+{
+    if (hand->state == HAND_OVER) return;
+    struct link *link = hand->link;
+    struct dial *dial = hand->dial;
+    if (dial != NULL) dial->stage = stage_of(hand);
+    if (!hand->is_ours) hand->transport->half_open--;
+    uv_cancel((uv_req_t *)&hand->lookup);
+    if (link != NULL) uv_read_stop(link_stream(link));
+    if (status == 0 && hand->is_encrypted) cipher(hand);
+    hand->state = HAND_OVER;
+    hand->link = NULL;
+    if (link != NULL && status != 0) {
+        link_close(link);
+        link = NULL;
+    }
+    hand->dial = NULL;
+    uv_close((uv_handle_t *)&hand->deadline, on_deadline_closed);
+    if (dial != NULL) {
+        dial->hand = NULL;
+        dial->on_dialed(dial, link, status);
+    } else if (link != NULL) {
+        give(hand, link);
+    }
+}
+
+static void reject(struct hand *hand, const char *reason)
+{
+    log_warn("cluster peer refused", "from=%s reason=\"%s\"", hand->where, reason);
+    over(hand, UV_EACCES);
+}
+
+static int connect_next(struct hand *hand);
+
+static void on_deadline(uv_timer_t *timer)
+{
+    struct hand *hand = timer->data;
+    if (!hand->is_ours) {
+        reject(hand, "it did not finish the handshake in time");
+        return;
+    }
+    int status = hand->untried == NULL ? UV_ETIMEDOUT : connect_next(hand);
+    if (status != 0) over(hand, status);
+}
+
+/* Closes the connection without a warning, because the client will soon be accepted. */
+static void put_off(struct hand *hand, const char *reason)
+{
+    log_debug("cluster peer put off", "from=%s reason=\"%s\"", hand->where, reason);
+    over(hand, UV_EAGAIN);
+}
+
+static struct hand *hand_new(struct transport *transport, enum hand_state state)
+{
+    struct hand *hand = mem_new(sizeof *hand);
+    hand->transport = transport;
+    hand->state = state;
+    hand->is_ours = state == HAND_RESOLVING;
+    hand->handles = 1;
+    hand->deadline.data = hand;
+    uv_timer_init(transport->options.loop, &hand->deadline);
+    uv_timer_start(&hand->deadline, on_deadline, LINK_DEADLINE_MS, 0);
+    DL_APPEND(transport->hands, hand);
+    return hand;
+}
+
+static struct link *link_of(struct hand *hand)
+{
+    struct link *link = link_new(hand->transport->options.loop);
+    link_stream(link)->data = hand;
+    return link;
+}
+
+/* ---- the messages ---- */
+
+/* A few hundred bytes always fit into an empty socket. If they do not, the connection is broken. */
+static bool put(struct hand *hand, const void *bytes, size_t len)
+{
+    char copy[HELLO_SIZE];
+    assert(len <= sizeof copy);
+    memcpy(copy, bytes, len);
+    uv_buf_t part = uv_buf_init(copy, (unsigned)len);
+    return uv_try_write(link_stream(hand->link), &part, 1) == (int)len;
+}
+
+static void hello_fill(struct hand *hand)
+{
+    const struct transport_options *options = &hand->transport->options;
+    uint8_t *hello = hand->hello;
+    memcpy(hello, magic, sizeof magic);
+    hello[HELLO_KIND] = (uint8_t)hand->kind;
+    hello[HELLO_ENCRYPTS] = 1;
+    memcpy(hello + HELLO_CLUSTER, options->cluster, 16);
+    little_store(hello + HELLO_FROM, options->id, 8);
+    little_store(hello + HELLO_TO, hand->peer, 8);
+    crypto_random(hello + HELLO_NONCE, NONCE_SIZE);
+    size_t len = strlen(options->self);
+    assert(len < HELLO_SIZE - HELLO_ADDRESS);
+    memcpy(hello + HELLO_ADDRESS, options->self, len);
+}
+
+static const char too_old[] =
+    "it cannot seal the link: its release is too old for the cluster's data";
+
+static bool refuses(const struct hand *hand)
+{
+    return hand->transport->refuses_plain && !hand->is_encrypted && hand->kind != LINK_ASK;
+}
+
+/* Returns NULL, or the reason to reject the client. */
+static const char *hello_check(struct hand *hand)
+{
+    const struct transport_options *options = &hand->transport->options;
+    const uint8_t *hello = hand->hello;
+    if (memcmp(hello, magic, sizeof magic) != 0) return "it speaks another protocol";
+    bool is_question = hello[HELLO_KIND] == LINK_ASK && options->on_ask != NULL;
+    if (!is_question && hello[HELLO_KIND] != LINK_RAFT && hello[HELLO_KIND] != LINK_RPC) {
+        return "it wants an unknown kind of link";
+    }
+    hand->kind = (enum link_kind)hello[HELLO_KIND];
+    hand->peer = little_load(hello + HELLO_FROM, 8);
+    hand->is_encrypted = hello[HELLO_ENCRYPTS] != 0;
+    if (hello[HELLO_SIZE - 1] != 0 || hello[HELLO_ADDRESS] == 0) return "it has no address";
+    if (is_question) return NULL;
+    if (memcmp(hello + HELLO_CLUSTER, options->cluster, 16) != 0) return "it is of another cluster";
+    if (little_load(hello + HELLO_TO, 8) != options->id) return "it looks for another node";
+    if (hand->peer == options->id) return "it has this node's own id";
+    if (!options->may_link(options->owner, hand->kind, hand->peer)) return "it is not a member";
+    return refuses(hand) ? too_old : NULL;
+}
+
+/* Does the reason differ from the client's last one? A rejected node tries again several times a
+ * second, and the log should have one line about it. */
+static bool is_news(const struct hand *hand, const char *reason)
+{
+    struct transport *transport = hand->transport;
+    const char *self = (const char *)hand->hello + HELLO_ADDRESS;
+    uint64_t caller = hash_fnv1a(slice_make(self, strnlen(self, HELLO_SIZE - HELLO_ADDRESS)));
+    for (size_t i = 0; i < REJECTED_MAX; i++) {
+        struct rejected *rejected = &transport->rejected[i];
+        if (rejected->reason == NULL || rejected->caller != caller) continue;
+        bool is_new = rejected->reason != reason;
+        rejected->reason = reason;
+        return is_new;
+    }
+    transport->rejected[transport->rejected_count++ % REJECTED_MAX] =
+        (struct rejected){.caller = caller, .reason = reason};
+    return true;
+}
+
+static void on_hello(struct hand *hand)
+{
+    const char *reason = hello_check(hand);
+    if (hand->kind != LINK_ASK && !cluster_id_is_set(hand->transport->options.cluster)) {
+        /* The members may learn that this node was let in before it does. */
+        put_off(hand, "this node is not let in yet");
+        return;
+    }
+    if (reason != NULL) {
+        if (is_news(hand, reason))
+            reject(hand, reason);
+        else
+            over(hand, UV_EACCES);
+        return;
+    }
+    crypto_random(hand->challenge, NONCE_SIZE);
+    prove(hand, hand->is_encrypted ? "sv2" : "srv", NONCE_SIZE, hand->challenge + NONCE_SIZE);
+    hand->state = HAND_WAITING_PROOF;
+    hand->got = 0;
+    if (!put(hand, hand->challenge, CHALLENGE_SIZE)) over(hand, UV_EIO);
+}
+
+static void on_proof(struct hand *hand)
+{
+    uint8_t expected[PROOF_SIZE];
+    prove(hand, hand->is_encrypted ? "cl2" : "cli", CHALLENGE_SIZE, expected);
+    if (!crypto_equal(expected, hand->proof, PROOF_SIZE)) {
+        reject(hand, "it does not know the secret");
+    } else {
+        over(hand, 0);
+    }
+}
+
+static bool is_proved(const struct hand *hand, const char label[3 + 1])
+{
+    uint8_t expected[PROOF_SIZE];
+    prove(hand, label, NONCE_SIZE, expected);
+    return crypto_equal(expected, hand->challenge + NONCE_SIZE, PROOF_SIZE);
+}
+
+static void on_challenge(struct hand *hand)
+{
+    uint8_t proof[PROOF_SIZE];
+    hand->is_encrypted = is_proved(hand, "sv2");
+    if (!hand->is_encrypted && !is_proved(hand, "srv")) {
+        hand->has_other_secret = true;
+        reject(hand, "the node that we called does not know the secret");
+        return;
+    }
+    if (refuses(hand)) {
+        hand->is_too_old = true;
+        reject(hand, too_old);
+        return;
+    }
+    prove(hand, hand->is_encrypted ? "cl2" : "cli", CHALLENGE_SIZE, proof);
+    over(hand, put(hand, proof, PROOF_SIZE) ? 0 : UV_EIO);
+}
+
+/* ---- reading ---- */
+
+/* Returns the buffer and the size of the message that comes next. Nothing beyond it may be read,
+ * because that belongs to the link's owner. */
+static uint8_t *due(struct hand *hand, size_t *size)
+{
+    if (hand->state == HAND_WAITING_HELLO) {
+        *size = HELLO_SIZE;
+        return hand->hello;
+    }
+    if (hand->state == HAND_WAITING_CHALLENGE) {
+        *size = CHALLENGE_SIZE;
+        return hand->challenge;
+    }
+    *size = PROOF_SIZE;
+    return hand->proof;
+}
+
+static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
+{
+    struct hand *hand = handle->data;
+    size_t size;
+    uint8_t *at = due(hand, &size);
+    (void)suggested;
+    *out = uv_buf_init((char *)at + hand->got, (unsigned)(size - hand->got));
+}
+
+static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *into)
+{
+    struct hand *hand = stream->data;
+    size_t size;
+    (void)into;
+    if (hand->state == HAND_OVER || count == 0) return;
+    if (count < 0) {
+        /* A server that rejects us just closes the connection. */
+        over(hand, hand->is_ours && count == UV_EOF ? UV_EACCES : (int)count);
+        return;
+    }
+    due(hand, &size);
+    hand->got += (size_t)count;
+    if (hand->got < size) return;
+    if (hand->state == HAND_WAITING_HELLO) {
+        on_hello(hand);
+    } else if (hand->state == HAND_WAITING_CHALLENGE) {
+        on_challenge(hand);
+    } else {
+        on_proof(hand);
+    }
+}
+
+/* ---- the server ---- */
+
+static void name_caller(struct hand *hand)
+{
+    struct sockaddr_storage address;
+    int len = sizeof address;
+    char host[64] = "?", port[PORT_SIZE] = "0";
+    const struct sockaddr *peer = (const struct sockaddr *)&address;
+    if (uv_tcp_getpeername((uv_tcp_t *)link_stream(hand->link), (struct sockaddr *)&address,
+                           &len) == 0) {
+        (void)getnameinfo(peer, (socklen_t)len, host, sizeof host, port, sizeof port,
+                          NI_NUMERICHOST | NI_NUMERICSERV);
+    }
+    snprintf(hand->where, sizeof hand->where, "%s:%s", host, port);
+}
+
+/* Closes the client that has been in the handshake for longest, if there are too many. A node that
+ * knows the secret needs only two round trips, so it is rarely hit. If new clients were rejected
+ * instead, strangers could lock all nodes out. */
+static void make_room(struct transport *transport)
+{
+    struct hand *hand;
+    if (transport->half_open < LINK_HALF_OPEN_MAX) return;
+    DL_FOREACH(transport->hands, hand) {
+        if (hand->is_ours || hand->state == HAND_OVER) continue;
+        reject(hand, "others came, and it had not finished the handshake");
+        return;
+    }
+}
+
+static void on_connection(uv_stream_t *listener, int status)
+{
+    struct transport *transport = listener->data;
+    if (status != 0) return;
+    make_room(transport);
+    struct hand *hand = hand_new(transport, HAND_WAITING_HELLO);
+    transport->half_open++;
+    hand->link = link_of(hand);
+    uv_stream_t *stream = link_stream(hand->link);
+    if (uv_accept(listener, stream) != 0) {
+        over(hand, UV_EIO);
+        return;
+    }
+    name_caller(hand);
+    tune(stream);
+    if (uv_read_start(stream, on_alloc, on_read) != 0) over(hand, UV_EIO);
+}
+
+/* ---- the client ---- */
+
+static void on_connected(uv_connect_t *connect, int status);
+
+/* Tries the next address of the host. Each of them has LINK_DEADLINE_MS. */
+static int connect_next(struct hand *hand)
+{
+    int status = UV_EADDRNOTAVAIL;
+    hand->state = HAND_CONNECTING;
+    hand->got = 0;
+    while (hand->untried != NULL) {
+        const struct addrinfo *address = hand->untried;
+        hand->untried = address->ai_next;
+        if (hand->link != NULL) link_close(hand->link);
+        hand->link = link_of(hand);
+        uv_connect_t *connect = mem_new(sizeof *connect);
+        connect->data = hand;
+        status = uv_tcp_connect(connect, (uv_tcp_t *)link_stream(hand->link), address->ai_addr,
+                                on_connected);
+        if (status == 0) {
+            hand->handles++;
+            uv_timer_start(&hand->deadline, on_deadline, LINK_DEADLINE_MS, 0);
+            return 0;
+        }
+        mem_free(connect);
+    }
+    return status;
+}
+
+static int say_hello(struct hand *hand)
+{
+    uv_stream_t *stream = link_stream(hand->link);
+    tune(stream);
+    hello_fill(hand);
+    hand->state = HAND_WAITING_CHALLENGE;
+    if (!put(hand, hand->hello, HELLO_SIZE)) return UV_EIO;
+    return uv_read_start(stream, on_alloc, on_read);
+}
+
+static void on_connected(uv_connect_t *connect, int status)
+{
+    struct hand *hand = connect->data;
+    mem_free(connect);
+    /* Canceled: connect_next has closed this link and tries the next address. */
+    if (hand->state != HAND_OVER && status != UV_ECANCELED) {
+        if (status == 0) {
+            status = say_hello(hand);
+        } else if (hand->untried != NULL) {
+            status = connect_next(hand);
+        }
+        if (status != 0) over(hand, status);
+    }
+    release(hand);
+}
+
+static void on_looked_up(uv_getaddrinfo_t *lookup, int status, struct addrinfo *found)
+{
+    struct hand *hand = lookup->data;
+    hand->found = found;
+    hand->untried = found;
+    if (hand->state != HAND_OVER) {
+        if (status == 0) status = connect_next(hand);
+        if (status != 0) over(hand, status);
+    }
+    release(hand);
+}
+
+static void on_no_lookup(uv_timer_t *timer)
+{
+    over(timer->data, UV_EINVAL);
+}
+
+/* Numeric addresses need no name service, which may be down. Does not block. */
+static bool parse_numeric(struct hand *hand, const char *host, const char *port)
+{
+    const struct addrinfo hints = {.ai_family = AF_UNSPEC,
+                                   .ai_socktype = SOCK_STREAM,
+                                   .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
+    if (getaddrinfo(host, port, &hints, &hand->found) != 0) return false;
+    hand->untried = hand->found;
+    return true;
+}
+
+void transport_dial(struct transport *transport, struct dial *dial, enum link_kind kind,
+                    uint64_t id, const char *address)
+{
+    char host[HOST_SIZE], port[PORT_SIZE];
+    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    assert(dial->hand == NULL);
+    struct hand *hand = hand_new(transport, HAND_RESOLVING);
+    dial->hand = hand;
+    hand->dial = dial;
+    hand->kind = kind;
+    hand->peer = id;
+    hand->lookup.data = hand;
+    snprintf(hand->where, sizeof hand->where, "%s", self_address(address));
+    int rv = UV_EINVAL;
+    if (split_address(hand->where, host, port) && host[0] != '\0') {
+        if (parse_numeric(hand, host, port)) {
+            rv = connect_next(hand);
+        } else {
+            rv = uv_getaddrinfo(transport->options.loop, &hand->lookup, on_looked_up, host, port,
+                                &hints);
+            if (rv == 0) {
+                hand->handles++;
+                uv_timer_start(&hand->deadline, on_deadline, LOOKUP_DEADLINE_MS, 0);
+            }
+        }
+    }
+    if (rv != 0) {
+        /* Call on_dialed from the loop, as for every other error. */
+        uv_timer_start(&hand->deadline, on_no_lookup, 0, 0);
+    }
+}
+
+void transport_hang_up(struct dial *dialed)
+{
+    struct hand *hand = dialed->hand;
+    if (hand == NULL) return;
+    dialed->hand = NULL;
+    hand->dial = NULL;
+    over(hand, UV_ECANCELED);
+}
+
+void transport_set_cluster(struct transport *transport, const uint8_t cluster[16])
+{
+    memcpy(transport->options.cluster, cluster, 16);
+}
+
+void transport_reject_plain(struct transport *transport)
+{
+    transport->refuses_plain = true;
+}
+
+/* ---- open and close ---- */
+
+static int bind_to(struct transport *transport, const struct addrinfo *address)
+{
+    uv_tcp_t *listener = &transport->listener;
+    int rv = uv_tcp_bind(listener, address->ai_addr, 0);
+    return rv != 0 ? rv : uv_listen((uv_stream_t *)listener, BACKLOG, on_connection);
+}
+
+static void on_listener_closed(uv_handle_t *handle)
+{
+    struct transport *transport = handle->data;
+    transport->listener_closed = true;
+    maybe_closed(transport);
+}
+
+static void on_failed_open(void *owner)
+{
+    (void)owner;
+}
+
+int transport_open(struct transport **out, const struct transport_options *options,
+                   struct errmsg *errmsg)
+{
+    char host[HOST_SIZE], port[PORT_SIZE];
+    const struct addrinfo hints = {
+        .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
+    if (!split_address(options->listen, host, port)) {
+        errmsg_set(errmsg, "cluster.listen: \"%s\" is not host:port", options->listen);
+        return ERR_CONFIG;
+    }
+    uv_getaddrinfo_t lookup;
+    const char *where = host[0] == '\0' ? NULL : host; /* ":7000" listens on all addresses */
+    int rv = uv_getaddrinfo(options->loop, &lookup, NULL, where, port, &hints);
+    if (rv != 0) {
+        errmsg_set(errmsg, "cluster.listen: %s: %s", options->listen, uv_strerror(rv));
+        return ERR_BIND;
+    }
+    struct transport *transport = mem_new(sizeof *transport);
+    transport->options = *options;
+    transport->listener.data = transport;
+    uv_tcp_init(options->loop, &transport->listener);
+    rv = bind_to(transport, lookup.addrinfo);
+    uv_freeaddrinfo(lookup.addrinfo);
+    if (rv != 0) {
+        errmsg_set(errmsg, "cannot listen on %s: %s", options->listen, uv_strerror(rv));
+        transport_close(transport, on_failed_open, NULL);
+        return ERR_BIND;
+    }
+    *out = transport;
+    return 0;
+}
+
+void transport_close(struct transport *transport, void (*on_closed)(void *owner), void *owner)
+{
+    struct hand *hand, *next;
+    transport->is_closing = true;
+    transport->on_closed = on_closed;
+    transport->closed_owner = owner;
+    DL_FOREACH_SAFE(transport->hands, hand, next) {
+        hand->dial = NULL;
+        over(hand, UV_ECANCELED);
+    }
+    uv_close((uv_handle_t *)&transport->listener, on_listener_closed);
+}
+
+static bool own_address(const struct transport *transport, struct sockaddr_storage *address)
+{
+    int len = sizeof *address;
+    return uv_tcp_getsockname(&transport->listener, (struct sockaddr *)address, &len) == 0;
+}
+
+int transport_port(const struct transport *transport)
+{
+    struct sockaddr_storage address;
+    if (!own_address(transport, &address)) return -1;
+    return address.ss_family == AF_INET6 ? ntohs(((struct sockaddr_in6 *)&address)->sin6_port)
+                                         : ntohs(((struct sockaddr_in *)&address)->sin_port);
+}
+
+bool transport_is_loopback(const struct transport *transport)
+{
+    struct sockaddr_storage address;
+    return own_address(transport, &address) && ip_is_loopback((const struct sockaddr *)&address);
+}

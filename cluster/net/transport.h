@@ -1,0 +1,102 @@
+/* The cluster port: all connections to and from other nodes.
+ *
+ * A connection begins with a handshake, in which both sides prove that they know the cluster's
+ * secret. Nothing else is read before. Sizes are fixed, and numbers little-endian:
+ *
+ *   client  "LVTEAC01" | kind u8 (1 raft, 2 rpc, 3 ask) | seals u8 (1) | 6 zeros | cluster id 16
+ *           | its id u64 | wanted id u64 | nonce 32 | its name=host:port, zero padded to 304
+ *                                                                                   = 384 bytes
+ *   server  nonce 32 | HMAC("sv2" | all of the above and this nonce) 32             =  64 bytes
+ *   client  HMAC("cl2" | all of the above) 32                                       =  32 bytes
+ *
+ * HMAC-SHA-256 uses the secret as its key. Both nonces are random, so a recorded session cannot be
+ * replayed. The server also checks the cluster, the wanted id, in case another node has taken over
+ * the address, and whether the client is a member. If anything is wrong it closes the connection
+ * without a response, and logs the reason if it differs from the client's last one.
+ *
+ * Then the link is encrypted (cipher.h). The client's key is the first 16 bytes of HMAC("kcl" | the
+ * handshake without the last proof), the server's that of HMAC("ksv" | the same).
+ *
+ * Release 0.1.0 cannot seal. It sends 0 for `seals`, ignores what others send there, and its
+ * proofs begin with "srv" and "cli". Links with such a node are plain, and a relay can change what
+ * they carry. A relay cannot make two newer nodes use a plain link, because both proofs cover the
+ * `seals` byte. After transport_reject_plain only questions may be plain: the response tells an old
+ * program to upgrade.
+ *
+ * Nodes that are not members can ask questions (kind 3, membership.h). For these the server checks
+ * only the proof. A node that has no cluster yet accepts no other kind.
+ *
+ * Connecting and the handshake share the deadline LINK_DEADLINE_MS. At most LINK_HALF_OPEN_MAX
+ * clients are in the handshake at once; one more closes the oldest. Each dial looks up the name
+ * again, for at most LOOKUP_DEADLINE_MS, and tries its addresses in turn. TCP_USER_TIMEOUT detects
+ * a pulled cable.
+ */
+#pragma once
+#include "base/err.h"
+#include "base/slice.h"
+#include "cluster/net/link.h"
+
+struct transport;
+
+enum link_kind { LINK_RAFT = 1, LINK_RPC = 2, LINK_ASK = 3 };
+
+struct transport_options {
+    uv_loop_t *loop;
+    const char *listen; /* host:port, an address or a name */
+    const char *self;   /* name=host:port that other nodes use for this one */
+    uint64_t id;
+    uint8_t cluster[16];
+    struct slice secret;
+    void *owner;
+    /* May this node have such a link to us? */
+    bool (*may_link)(void *owner, enum link_kind kind, uint64_t id);
+    /* A node has opened a raft or rpc link. `self` is its name=host:port. Takes the link. */
+    void (*on_link)(void *owner, enum link_kind kind, uint64_t id, const char *self,
+                    struct link *link);
+    /* A node has opened a link for a question. Takes the link. NULL: such links are rejected. */
+    void (*on_ask)(void *owner, struct link *link);
+};
+
+/* Starts to listen. Returns 0, ERR_BIND, or ERR_CONFIG if `listen` is invalid. The strings in
+ * `options` must live as long as the transport. */
+int transport_open(struct transport **out, const struct transport_options *options,
+                   struct errmsg *errmsg);
+
+/* The cluster that this node has joined; before that raft and rpc links are rejected. */
+void transport_set_cluster(struct transport *transport, const uint8_t cluster[16]);
+
+/* Rejects raft and rpc links that are not encrypted from now on, in both directions. */
+void transport_reject_plain(struct transport *transport);
+
+/* How far a dial came, so that its failure can be explained. */
+enum dial_stage {
+    DIAL_LOOKUP,   /* the host name was being looked up */
+    DIAL_CONNECT,  /* TCP did not connect */
+    DIAL_RESPONSE, /* connected, but the other side did not accept the preface */
+    DIAL_SECRET,   /* the other side has another secret */
+    DIAL_TOO_OLD   /* the other side cannot seal the link, and plain ones are rejected */
+};
+
+struct dial {
+    void *owner;
+    enum dial_stage stage; /* set before on_dialed is called with an error */
+    /* If status is 0, the owner gets the link. Otherwise `link` is NULL, and `status` is libuv's
+     * error. Never called from within transport_dial. */
+    void (*on_dialed)(struct dial *dial, struct link *link, int status);
+    struct hand *hand; /* the transport's */
+};
+
+/* `address` is host:port or name=host:port. `id` is the node that must answer there; 0, only for
+ * questions, accepts any. */
+void transport_dial(struct transport *transport, struct dial *dial, enum link_kind kind,
+                    uint64_t id, const char *address);
+/* Cancels a dial: on_dialed will not be called. Does nothing if none is under way. */
+void transport_hang_up(struct dial *dial);
+
+/* Frees the transport, then calls on_closed. */
+void transport_close(struct transport *transport, void (*on_closed)(void *owner), void *owner);
+
+/* The port it listens on (tests listen on port 0). */
+int transport_port(const struct transport *transport);
+/* True if only programs on this machine can connect: the listening address is a loopback one. */
+bool transport_is_loopback(const struct transport *transport);

@@ -1,0 +1,81 @@
+#include "cluster/raft/node_raft_io.h"
+
+#include <stddef.h>
+
+#include "base/log.h"
+#include "cluster/node_state.h"
+#include "cluster/raft/null_transport.h"
+#include "cluster/raft/raft_codec.h"
+
+/* ---- replacements in raft_io ---- */
+
+static struct node *node_of(struct raft_io *io)
+{
+    return (struct node *)((char *)io - offsetof(struct node, io));
+}
+
+/* The link copies the message, so on_sent is called at once. libraft only frees the message there,
+ * whatever the status: it treats a message that could not be sent like one that was lost, and
+ * sends it again. Always returns 0: after an error libraft would free entries twice. */
+static int send_message(struct raft_io *io, struct raft_io_send *request,
+                        const struct raft_message *message, raft_io_send_cb on_sent)
+{
+    struct node *node = node_of(io);
+    struct slice parts[RAFT_CODEC_PARTS_MAX];
+    buf_reset(&node->messages.head);
+    size_t count = raft_codec_encode(&node->messages.head, parts, message);
+    int rv = mesh_send(node->raft_links, message->server_id, parts, count);
+    on_sent(request, rv == 0 ? 0 : RAFT_NOCONNECTION);
+    return 0;
+}
+
+static int start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv)
+{
+    struct node *node = node_of(io);
+    node->messages.take = recv;
+    return node->messages.start_io(io, msecs, tick, recv);
+}
+
+int node_raft_io_init(struct node *node, const char *path)
+{
+    node->messages.null_transport = null_transport();
+    int rv = raft_uv_init(&node->io, node->options.loop, path, &node->messages.null_transport);
+    if (rv != 0) return rv;
+    node->messages.start_io = node->io.start;
+    node->io.start = start;
+    node->io.send = send_message;
+    return 0;
+}
+
+/* ---- receiving ---- */
+
+static ssize_t on_bytes(void *owner, uint64_t from, const char *self, struct slice bytes)
+{
+    struct node *node = owner;
+    struct raft_message message;
+    ssize_t taken = raft_codec_decode(&message, bytes);
+    if (taken < 0) {
+        log_warn("cluster link closed", "peer=%s reason=\"a damaged raft message\"", self);
+    }
+    if (taken <= 0) return taken;
+    message.server_id = from;
+    message.server_address = self;
+    if (node->messages.take == NULL || node->phase == NODE_CLOSING) {
+        raft_codec_drop(&message);
+    } else {
+        node->messages.take(&node->io, &message);
+    }
+    return taken;
+}
+
+void node_raft_io_open(struct node *node)
+{
+    buf_init(&node->messages.head, RAFT_CODEC_HEAD_MAX);
+    node->raft_links = mesh_new(node->options.loop, node->transport,
+                                &(struct mesh_handler){.owner = node,
+                                                       .kind = LINK_RAFT,
+                                                       .message_max = RAFT_MESSAGE_MAX,
+                                                       .waiting_max = RAFT_OUT_MAX,
+                                                       .drops_when_full = true,
+                                                       .on_bytes = on_bytes});
+}

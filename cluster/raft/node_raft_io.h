@@ -1,0 +1,21 @@
+/* Sends raft's messages to other nodes and receives theirs. They have links of their own, so that a
+ * large message does not delay the status heartbeats that show that this node is up. raft_uv only
+ * writes the disk.
+ */
+#pragma once
+#include <raft/uv.h>
+
+#include "base/buf.h"
+
+struct node;
+
+struct raft_messages {    /* only node_raft_io.c changes it */
+    raft_io_recv_cb take; /* raft's; NULL until raft starts */
+    struct buf head;      /* of the message that is being sent */
+    struct raft_uv_transport null_transport;
+    int (*start_io)(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv);
+};
+
+void node_raft_io_open(struct node *node);
+/* Initialises node->io: raft_uv for the disk, our links for messages. Returns 0 or a raft error. */
+int node_raft_io_init(struct node *node, const char *path);

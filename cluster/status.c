@@ -1,0 +1,226 @@
+/* Collects what /status and the page /cluster show of the cluster. */
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "cluster/formats.h"
+#include "cluster/members/node_change.h"
+#include "cluster/members/node_join.h"
+#include "cluster/node_state.h"
+
+static enum member_state state_of(uint8_t raft_state, uint8_t flags)
+{
+    if ((flags & HEARTBEAT_CATCHING_UP) != 0) return MEMBER_CATCHING_UP;
+    if (raft_state == RAFT_LEADER) return MEMBER_LEADER;
+    return raft_state == RAFT_CANDIDATE ? MEMBER_CANDIDATE : MEMBER_FOLLOWER;
+}
+
+/* Before raft runs, all founders count as voters. */
+static bool is_voter(const struct node *node, uint64_t id)
+{
+    return node->raft_is_open ? node_votes(node, id) : node->phase != NODE_JOINING;
+}
+
+/* What the member's status heartbeat reports. */
+static struct member_status show_heartbeat(const struct node *node, uint64_t id,
+                                           const struct heartbeat *heartbeat)
+{
+    struct member_status member = {.is_voter = is_voter(node, id),
+                                   .known = true,
+                                   .state = state_of(heartbeat->state, heartbeat->flags),
+                                   .number = heartbeat->number,
+                                   .applied_index = heartbeat->applied_index,
+                                   .browsers = heartbeat->browsers,
+                                   .disk_bytes = heartbeat->disk_bytes,
+                                   .uptime_ms = heartbeat->uptime_ms,
+                                   .is_disk_full = (heartbeat->flags & HEARTBEAT_DISK_FULL) != 0,
+                                   .is_map_low = (heartbeat->flags & HEARTBEAT_MAP_LOW) != 0,
+                                   .is_map_full = (heartbeat->flags & HEARTBEAT_MAP_FULL) != 0,
+                                   .is_disk_slow = (heartbeat->flags & HEARTBEAT_DISK_SLOW) != 0,
+                                   .has_rival = (heartbeat->flags & HEARTBEAT_HAS_RIVAL) != 0,
+                                   .is_copy = (heartbeat->flags & HEARTBEAT_COPIED) != 0,
+                                   .rtt_ms = NAN};
+    snprintf(member.http, sizeof member.http, "%s", heartbeat->http);
+    snprintf(member.version, sizeof member.version, "%s", heartbeat->version);
+    return member;
+}
+
+static struct member_status show_self(const struct node *node)
+{
+    struct heartbeat heartbeat = node_own_heartbeat(node);
+    struct member_status member = show_heartbeat(node, node->id, &heartbeat);
+    member.is_self = true;
+    snprintf(member.name, sizeof member.name, "%s", node->options.name);
+    snprintf(member.address, sizeof member.address, "%s", node->options.advertise);
+    return member;
+}
+
+static struct member_status show_neighbour(const struct node *node,
+                                           const struct neighbour *neighbour)
+{
+    struct mesh_peer_status link = {.messages_in = 0};
+    struct member_status member = show_heartbeat(node, neighbour->id, &neighbour->last);
+    if (node->links != NULL) mesh_peer_status(node->links, neighbour->id, &link);
+    member.known = neighbour->is_known;
+    member.away_ms = clock_ms() - neighbour->heard_ms;
+    member.rtt_ms = neighbour->rtt_ms;
+    member.has_other_history = neighbour->differs_at != 0;
+    member.messages_in = link.messages_in;
+    member.messages_out = link.messages_out;
+    member.has_clock = node_clock_ahead(node, neighbour->id, &member.clock_ahead_ms);
+    /* raft knows of a new leader before its next status heartbeat arrives. */
+    if (member.state == MEMBER_LEADER) member.state = MEMBER_FOLLOWER;
+    if (neighbour->id == node->leadership.leader) member.state = MEMBER_LEADER;
+    if (!neighbour_is_up(neighbour)) {
+        member.state = MEMBER_AWAY;
+        member.is_disk_full = member.is_copy = false;
+        member.is_map_low = member.is_map_full = member.is_disk_slow = member.has_rival = false;
+        member.is_elsewhere = node_is_elsewhere(node, neighbour->id);
+    }
+    snprintf(member.name, sizeof member.name, "%s", neighbour->name);
+    snprintf(member.address, sizeof member.address, "%s", neighbour->address);
+    return member;
+}
+
+static void show_raft(const struct node *node, struct cluster_status *status)
+{
+    const struct raft *raft = &node->raft;
+    const struct guard *guard = &node->guard;
+    status->is_leader = node_leads(node);
+    status->is_ready =
+        node_is_up_to_date(node, 0) || (node_is_ready(node) && !guard_is_unfit(&node->guard));
+    status->is_disk_full = guard->is_disk_full;
+    status->is_map_full = node->fitness.map == DISK_IS_FULL;
+    status->term = raft_current_term(raft);
+    status->last_index =
+        raft->trail.front == raft->trail.back
+            ? raft->trail.snapshot.index
+            : raft->trail.records[(raft->trail.back + raft->trail.size - 1) % raft->trail.size]
+                  .index;
+    status->stored_index = raft->last_stored;
+    status->commit_index = raft_commit_index(raft);
+    status->applied_index = fsm_decided(&node->fsm);
+    status->snapshot_index = raft->trail.snapshot.index;
+    status->first_index = raft->trail.offset + 1;
+    status->guard_trimmed = guard->trimmed;
+    status->guard_dropped = guard->dropped;
+    status->fsync = guard->writes;
+    status->snapshots = guard->snapshots;
+    status->snapshot_us_max = guard->snapshot_us_max;
+    if (!node_leads(node) && guard->heard_from != 0) {
+        status->last_contact_ms = guard->real.time(raft->io) - guard->heard;
+    }
+    snprintf(status->leader, sizeof status->leader, "%s",
+             node_name_of(node, node->leadership.leader));
+    snprintf(status->voted_for, sizeof status->voted_for, "%s",
+             node_name_of(node, raft_voted_for(raft)));
+}
+
+/* Keeps the members sorted by name. */
+static void insert(struct cluster_status *status, const struct member_status *member)
+{
+    size_t place = status->members_count;
+    if (place == MEMBERS_MAX) return;
+    while (place > 0 && strcmp(status->members[place - 1].name, member->name) > 0) {
+        status->members[place] = status->members[place - 1];
+        place--;
+    }
+    status->members[place] = *member;
+    status->members_count++;
+}
+
+/* Counts the members that are up and have all events from before the log. For newer events, raft
+ * itself makes enough copies. */
+static size_t count_copies(const struct node *node, const struct cluster_status *status)
+{
+    size_t copies = 0;
+    for (size_t i = 0; i < status->members_count; i++) {
+        const struct member_status *member = &status->members[i];
+        bool has_all = member->state != MEMBER_AWAY && member->state != MEMBER_CATCHING_UP &&
+                       member->number >= node->fsm.floor.number;
+        if (has_all) copies++;
+    }
+    return copies;
+}
+
+static void show_format(const struct node *node, struct cluster_status *status)
+{
+    struct change_view members;
+    const char *oldest;
+    node_view(node, &members);
+    status->format = node->options.dir->format;
+    status->format_possible = formats_common(&members, node->id, &node->history.progress, &oldest);
+    snprintf(status->format_waits_for, sizeof status->format_waits_for, "%s",
+             oldest == NULL ? "" : oldest);
+}
+
+static uint64_t id_of(const struct node *node, const struct member_status *member)
+{
+    const struct neighbour *other = heartbeats_named(&node->heartbeats, member->name);
+    return other == NULL ? node->id : other->id;
+}
+
+/* Finds members that run but cannot do their part (quorum.h). */
+static void show_troubles(const struct node *node, struct cluster_status *status)
+{
+    uint64_t ids[MEMBERS_MAX];
+    for (size_t i = 0; i < status->members_count; i++)
+        ids[i] = id_of(node, &status->members[i]);
+    for (size_t i = 0; i < status->members_count; i++) {
+        struct member_status *member = &status->members[i];
+        member->is_silent = member->state == MEMBER_AWAY && node_runs(node, ids[i]);
+        member->is_still = node_is_stuck(node, ids[i]);
+        for (size_t k = 0; k < status->members_count; k++) {
+            bool is_missed = k != i && node_runs(node, ids[k]) && !node_hears(node, ids[i], ids[k]);
+            if (is_missed) member->unheard |= (uint32_t)1 << k;
+        }
+    }
+}
+
+void node_status(const struct node *node, struct cluster_status *status)
+{
+    struct member_status member;
+    uint64_t highest = node->options.chat->number;
+    *status = (struct cluster_status){.is_forming = node->phase == NODE_FORMING,
+                                      .raft_id = node->id,
+                                      .leader_changes = node->leadership.changes,
+                                      .commit = *propose_times(node->propose)};
+    snprintf(status->name, sizeof status->name, "%s", node->options.cluster_name);
+    if (node->phase == NODE_FORMING) {
+        snprintf(status->waiting_for, sizeof status->waiting_for, "%s", node->founding.waits_for);
+        snprintf(status->waiting_reason, sizeof status->waiting_reason, "%s",
+                 node_why_apart(node, peer_id(node->founding.waits_for)));
+    }
+    if (node->phase == NODE_JOINING) {
+        status->is_joining = true;
+        snprintf(status->joining_note, sizeof status->joining_note, "%s", node_join_note(node));
+    }
+    status->is_changing = node_is_changing(node);
+    show_format(node, status);
+    if (node->raft_is_open) {
+        show_raft(node, status);
+        node_gap_status(node, status);
+        node_rivals_status(node, status);
+    }
+    if (node->phase != NODE_CLOSING) {
+        status->pending = forward_waiting(node->forward) + propose_waiting(node->propose);
+        forward_results(node->forward, status->results);
+    }
+    member = show_self(node);
+    insert(status, &member);
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        member = show_neighbour(node, &node->heartbeats.neighbours[i]);
+        if (member.known && member.number > highest) highest = member.number;
+        insert(status, &member);
+    }
+    for (size_t i = 0; i < status->members_count; i++) {
+        const struct member_status *shown = &status->members[i];
+        if (!shown->is_voter) continue;
+        status->voters++;
+        if (shown->is_self || shown->state != MEMBER_AWAY) status->voters_up++;
+    }
+    if (node->phase == NODE_RUNNING) show_troubles(node, status);
+    status->behind = highest - node->options.chat->number;
+    status->history_copies = count_copies(node, status);
+}

@@ -1,0 +1,132 @@
+/* What a node knows of its cluster, for /status, /cluster and /metrics. */
+#pragma once
+#include <stdbool.h>
+
+#include "base/histogram.h"
+#include "base/limits.h"
+
+enum { REASON_MAX = 640 }; /* bytes of a sentence that explains a problem, with its 0 */
+
+enum member_state {
+    MEMBER_AWAY,
+    MEMBER_FOLLOWER,
+    MEMBER_CANDIDATE,
+    MEMBER_LEADER,
+    MEMBER_CATCHING_UP
+};
+
+/* The figures of a member, which /status and the cluster page show. To add one, add a line, and set
+ * the value in status.c or, for what only the node itself knows, in src/node/domain/report_make.c.
+ *
+ * field, name in /status, name on the page ("" = not shown), unit, is it shown for a member that is
+ * away? */
+#define MEMBER_FIGURES(X)                                     \
+    X(applied_index, "applied_index", "", FIGURE_COUNT, true) \
+    X(number, "number", "Applied", FIGURE_COUNT, true)        \
+    X(behind, "behind", "Behind by", FIGURE_COUNT, true)      \
+    X(browsers, "browsers", "Browsers", FIGURE_COUNT, false)  \
+    X(disk_bytes, "disk_bytes", "Disk", FIGURE_BYTES, true)   \
+    X(uptime_ms, "uptime_seconds", "Up", FIGURE_DURATION, false)
+
+enum figure_unit { FIGURE_COUNT, FIGURE_BYTES, FIGURE_DURATION /* ms; seconds in /status */ };
+
+struct member_status {
+    char name[NODE_NAME_MAX + 1], address[ADDRESS_MAX + 1], http[URL_MAX + 1], version[16];
+    bool is_voter; /* false: a stand-by */
+    bool is_self;
+    enum member_state state;
+    bool known;       /* it has reported its status; if not, the numbers below are 0 */
+    uint64_t away_ms; /* since we last heard it */
+#define MEMBER_FIGURE_FIELD(field, json, label, unit, is_lasting) uint64_t field;
+    MEMBER_FIGURES(MEMBER_FIGURE_FIELD)
+#undef MEMBER_FIGURE_FIELD
+    double rtt_ms; /* NaN: not measured, or this node itself */
+    uint64_t messages_in, messages_out;
+    bool is_disk_full;      /* it takes nothing new: its disk is full, or is_map_full */
+    bool is_map_low;        /* its history is near store.map_size, or has reached it */
+    bool is_map_full;       /* its history has reached store.map_size */
+    bool is_disk_slow;      /* its disk is too slow for cluster.election_timeout */
+    bool has_rival;         /* another cluster counts it as a member (node_rivals.h) */
+    bool is_still;          /* its log does not grow although others do */
+    bool has_other_history; /* its events contradict ours */
+    bool is_elsewhere;      /* away, and another cluster answers at its address */
+    bool is_copy;           /* its directory may be an old copy, so it does not vote yet */
+    bool is_silent;         /* away for this node, but other nodes hear it */
+    uint32_t unheard;       /* bit i: it does not hear members[i], which is running */
+    bool has_clock;         /* clock_ahead_ms is known */
+    int64_t clock_ahead_ms; /* its wall clock minus ours */
+};
+
+struct cluster_status {
+    char name[64];
+    bool is_forming;                     /* waits for the other founders */
+    char waiting_for[NODE_NAME_MAX + 1]; /* the founder that it waits for */
+    char waiting_reason[REASON_MAX];     /* why that founder cannot be reached; may be empty */
+    bool is_joining;                     /* asks to be let into a cluster */
+    char joining_note[200];              /* the members' last answer to that */
+    bool has_gap;                        /* fetches missing events */
+    struct {
+        uint64_t from;   /* the last event before the gap */
+        uint64_t number; /* the last event that was fetched */
+        uint64_t goal;   /* the last event that is missing */
+        uint64_t events_per_second;
+        uint64_t waiting_bytes;       /* of entries that wait for these events */
+        char peer[NODE_NAME_MAX + 1]; /* the node that sends them; empty: none */
+    } gap;
+    uint64_t backfilled_in, backfilled_out; /* events fetched and given since the process started */
+    uint64_t snapshots;                     /* written by raft since the process started */
+    uint64_t snapshot_us_max;               /* longest time that one kept the domain thread busy */
+    size_t history_copies; /* members that are up and have all events from before the log */
+    bool is_disk_full, is_map_full; /* of this node, as in struct member_status */
+    /* The member at whose address a new cluster has replaced this one; empty: none. */
+    char superseded_by[NODE_NAME_MAX + 1];
+    /* Nodes of another cluster that count this node as a member. */
+    char rivals[MEMBERS_MAX][NODE_NAME_MAX + 1];
+    size_t rivals_count;
+    bool is_changing;               /* a change of the members is under way */
+    char leader[NODE_NAME_MAX + 1]; /* empty: none known */
+    char voted_for[NODE_NAME_MAX + 1];
+    bool is_leader;
+    bool is_ready; /* leads and accepts commands, or follows and is up to date */
+    uint64_t raft_id, term, leader_changes;
+    uint64_t last_index, stored_index, commit_index, applied_index, snapshot_index, first_index;
+    uint64_t pending;                      /* commands without a response */
+    uint64_t last_contact_ms;              /* since we heard the leader; 0 on the leader */
+    uint64_t behind;                       /* events that other nodes have and this one lacks */
+    uint64_t guard_trimmed, guard_dropped; /* see struct guard */
+    uint32_t format;                       /* the data format in use */
+    uint32_t format_possible;              /* the newest one that every member reads */
+    /* A member that keeps the cluster from using a newer format; empty: none. */
+    char format_waits_for[NODE_NAME_MAX + 1];
+    size_t members_count, voters, voters_up;
+    struct member_status members[MEMBERS_MAX];
+    struct histogram commit; /* on the leader: us from taking a command to applying it */
+    struct histogram fsync;  /* us per write of raft's log */
+    /* Commands sent here: committed, rejected, no_leader, unknown, duplicate. */
+    uint64_t results[5];
+};
+
+enum cluster_event_kind {
+    CLUSTER_ELECTED,
+    CLUSTER_AWAY,
+    CLUSTER_BACK,
+    CLUSTER_LOST_LEADER,
+    CLUSTER_FORMED,
+    CLUSTER_TRANSFERRED,
+    CLUSTER_CATCHING_UP, /* the node fetches missing events */
+    CLUSTER_CAUGHT_UP,
+    CLUSTER_ADDED,
+    CLUSTER_PROMOTED,
+    CLUSTER_REMOVED,
+    CLUSTER_DISK_FULL,
+    CLUSTER_DISK_FREE,
+    CLUSTER_OTHER_HISTORY /* the node has another event under the same number */
+};
+
+struct cluster_event { /* a line of "What happened" */
+    int64_t at_ms;     /* wall clock */
+    enum cluster_event_kind kind;
+    char node[NODE_NAME_MAX + 1];
+    uint64_t term;
+    uint64_t took_ms; /* of an election: since the old leader fell silent; 0: unknown */
+};

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Checks that no object files call each other in a cycle. tsort names the files of each cycle.
+#
+#   scripts/check-cycles.sh build/dev/src/node/liblivetea_node.a ...
+set -euo pipefail
+
+defined='[TDBRVW]'
+symbols=$(nm -A "$@" 2>/dev/null | sed -E 's/^[^:]*_([^:]*)\.a:([^:]+):/\1\/\2 /')
+pairs=$(awk -v defined="^$defined$" '
+    NF < 3 { next }
+    $(NF - 1) ~ defined { home[$NF] = $1 }
+    $(NF - 1) == "U" { uses[++count] = $1 " " $NF }
+    END {
+        for (i = 1; i <= count; i++) {
+            split(uses[i], use, " ")
+            if (use[2] in home && home[use[2]] != use[1]) print use[1], home[use[2]]
+        }
+    }' <<<"$symbols" | sort -u)
+[ -n "$pairs" ] || { echo "check-cycles: no calls found in $*" >&2 && exit 1; }
+tsort <<<"$pairs" >/dev/null

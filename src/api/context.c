@@ -1,0 +1,146 @@
+#include "api/context.h"
+
+#include <stdio.h>
+
+#include "api/api.h"
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/mem.h"
+#include "node/worker/web_thread.h"
+
+static_assert((int)WEB_ROUTES <= HTTP_ROUTES_MAX, "web_counters has a histogram for each route");
+
+struct request_context *context_new(struct api *api, struct conn *conn,
+                                    const struct http_request *request)
+{
+    struct request_context *ctx = mem_new(sizeof *ctx);
+    *ctx = (struct request_context){.kind = USER_REQUEST,
+                                    .api = api,
+                                    .thread = api->thread,
+                                    .conn = conn,
+                                    .route = ROUTE_NONE,
+                                    .method = request->method,
+                                    .started_ns = clock_ns()};
+    conn_set_user(conn, ctx);
+    return ctx;
+}
+
+static void count(struct web_counters *counters, const struct request_context *ctx, int status)
+{
+    size_t place = 0;
+    histogram_add(&counters->http_duration[ctx->route], (clock_ns() - ctx->started_ns) / 1000);
+    while (place < counters->http_counts_used &&
+           (counters->http_counts[place].route != ctx->route ||
+            counters->http_counts[place].method != ctx->method ||
+            counters->http_counts[place].code != status))
+        place++;
+    if (place == HTTP_COUNTS_MAX) return;
+    if (place == counters->http_counts_used) {
+        counters->http_counts[place] = (struct http_count){
+            .route = (uint8_t)ctx->route, .method = (uint8_t)ctx->method, .code = (uint16_t)status};
+        counters->http_counts_used++;
+    }
+    counters->http_counts[place].count++;
+}
+
+struct conn *context_finish(struct request_context *ctx, int status)
+{
+    struct conn *conn = ctx->conn;
+    count(&ctx->thread->counters, ctx, status);
+    if (conn != NULL) conn_set_user(conn, NULL);
+    mem_free(ctx);
+    return conn;
+}
+
+struct slice context_ip(const struct request_context *ctx)
+{
+    return ctx->conn == NULL ? slice_of("") : conn_ip(ctx->conn);
+}
+
+bool context_is_read(const struct request_context *ctx)
+{
+    return ctx->method == HTTP_METHOD_GET || ctx->method == HTTP_METHOD_HEAD;
+}
+
+bool context_is_revoked(const struct request_context *ctx)
+{
+    const struct report *report = ctx->thread->report;
+    struct bot bot;
+    return ctx->has_token && report != NULL &&
+           !bots_find_digest(bots_list(&report->bots), ctx->token, &bot);
+}
+
+void context_respond(struct request_context *ctx, const struct http_response *response)
+{
+    if (response->status == 200 && context_is_read(ctx) && context_is_revoked(ctx)) {
+        shared_unref(response->body_shared);
+        context_reject_token(ctx);
+        return;
+    }
+    struct conn *conn = context_finish(ctx, response->status);
+    if (conn != NULL)
+        http_respond(conn, response);
+    else
+        shared_unref(response->body_shared);
+}
+
+void context_error(struct request_context *ctx, int status, const char *error_code,
+                   const char *error_message)
+{
+    struct conn *conn = context_finish(ctx, status);
+    if (conn != NULL) http_respond_error(conn, status, error_code, error_message);
+}
+
+void context_respond_with(struct request_context *ctx, int status, const char *type,
+                          struct slice body)
+{
+    context_respond(ctx, &(struct http_response){.status = status,
+                                                 .type = slice_from(type),
+                                                 .headers = slice_of("Cache-Control: no-store\r\n"),
+                                                 .body = body});
+}
+
+void context_reject(struct request_context *ctx, int status, const char *error_code,
+                    const char *error_message, struct slice headers)
+{
+    struct buf body, all;
+    buf_init(&body, 4096);
+    buf_init(&all, HTTP_LINE_MAX);
+    buf_add(&all, headers);
+    buf_add(&all, slice_of("Cache-Control: no-store\r\n"));
+    buf_add_char(&body, '{');
+    json_add_text(&body, "error", slice_from(error_code));
+    json_add_text(&body, "message", slice_from(error_message));
+    buf_add(&body, slice_of("}\n"));
+    context_respond(ctx, &(struct http_response){.status = status,
+                                                 .type = slice_from("application/json"),
+                                                 .headers = buf_slice(&all),
+                                                 .body = buf_slice(&body)});
+    buf_close(&all);
+    buf_close(&body);
+}
+
+void context_retry_after(struct request_context *ctx, int status, const char *error_code,
+                         const char *error_message, uint32_t wait_ms)
+{
+    char header[64];
+    uint32_t seconds = wait_ms == 0 ? 1 : (wait_ms + 999) / 1000;
+    snprintf(header, sizeof header, "Retry-After: %u\r\n", (unsigned)seconds);
+    context_reject(ctx, status, error_code, error_message, slice_from(header));
+}
+
+void context_json(struct request_context *ctx, int status, struct slice body)
+{
+    context_respond_with(ctx, status, "application/json", body);
+}
+
+void context_reject_token(struct request_context *ctx)
+{
+    context_reject(ctx, 401, "unauthorized", "No program has this token. It may have been revoked.",
+                   slice_of("WWW-Authenticate: Bearer\r\n"));
+}
+
+void context_starting(struct request_context *ctx)
+{
+    context_retry_after(ctx, 503, "starting", "This node has just been started.", 1000);
+}

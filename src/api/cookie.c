@@ -1,0 +1,90 @@
+#include "api/cookie.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/crypto.h"
+
+enum { NAME_SIZE = 24 };
+
+static const char plain_name[] = "livetea";
+
+static void second_name(char out[NAME_SIZE], struct slice secret)
+{
+    uint8_t code[SHA256_SIZE];
+    struct slice words = slice_of("livetea cookie name");
+    crypto_hmac(code, secret, &words, 1);
+    snprintf(out, NAME_SIZE, "%s-%02x%02x%02x%02x%02x%02x", plain_name, code[0], code[1], code[2],
+             code[3], code[4], code[5]);
+}
+
+static bool read_cookie(struct cookie *cookie, const struct token_keys *keys,
+                        const struct http_request *request, const char *name, int64_t now_s)
+{
+    const struct token_keys newest = {.secrets = {keys->secrets[0]}, .codes = keys->codes};
+    struct slice value = http_cookie_get(request, name);
+    if (value.len == 0) return false;
+    cookie->needs_cookie = !token_read_cookie(&cookie->session, &newest, value, now_s);
+    return !cookie->needs_cookie || token_read_cookie(&cookie->session, keys, value, now_s);
+}
+
+static void read_or_make(struct cookie *cookie, const struct token_keys *keys,
+                         const struct http_request *request, int64_t now_s)
+{
+    char name[NAME_SIZE];
+    if (read_cookie(cookie, keys, request, plain_name, now_s)) return;
+    for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
+        second_name(name, keys->secrets[i]);
+        if (!read_cookie(cookie, keys, request, name, now_s)) continue;
+        cookie->is_apart = true;
+        if (i > 0) cookie->needs_cookie = true; /* its name comes from the older secret */
+        return;
+    }
+    cookie->is_apart = http_cookie_get(request, plain_name).len > 0;
+    cookie->session.issued_s = now_s;
+    crypto_random(cookie->session.id, sizeof cookie->session.id);
+    session_derive(&cookie->session);
+}
+
+void cookie_read(struct cookie *cookie, const struct token_keys *keys,
+                 const struct http_request *request, int64_t now_s)
+{
+    *cookie = (struct cookie){.needs_cookie = true};
+    read_or_make(cookie, keys, request, now_s);
+    cookie->visitor = cookie->session.sender_id;
+    cookie->born_s = cookie->session.issued_s;
+    cookie->left_s = cookie->born_s + COOKIE_AGE_S - now_s;
+}
+
+static void add_attributes(struct buf *headers, int64_t age_s, bool is_secure)
+{
+    buf_printf(headers, "; Path=/; Max-Age=%" PRId64 "; HttpOnly; SameSite=Lax%s\r\n", age_s,
+               is_secure ? "; Secure" : "");
+}
+
+void cookie_add(struct buf *headers, const struct token_keys *keys, const struct cookie *cookie,
+                bool is_secure)
+{
+    char name[NAME_SIZE];
+    struct session session = cookie->session;
+    session.issued_s = cookie->born_s;
+    second_name(name, keys->secrets[0]);
+    buf_printf(headers, "Set-Cookie: %s=", cookie->is_apart ? name : plain_name);
+    token_add_cookie(headers, keys, &session);
+    add_attributes(headers, cookie->left_s, is_secure);
+}
+
+void cookie_forget(struct buf *headers, const struct token_keys *keys, const struct cookie *cookie,
+                   bool is_secure)
+{
+    char name[NAME_SIZE];
+    if (!cookie->is_apart) {
+        buf_printf(headers, "Set-Cookie: %s=", plain_name);
+        add_attributes(headers, 0, is_secure);
+    }
+    for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
+        second_name(name, keys->secrets[i]);
+        buf_printf(headers, "Set-Cookie: %s=", name);
+        add_attributes(headers, 0, is_secure);
+    }
+}

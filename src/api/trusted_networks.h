@@ -1,0 +1,31 @@
+/* Decides who may read internal details of a node: /metrics, /api/events, and the addresses, paths,
+ * versions and process in /status.
+ *
+ * This machine and administrators always may. `http.inside` names others. Release 0.1.0 showed
+ * these details to everybody, and monitoring systems rely on that. So without the setting, a node
+ * is open if 0.1.0 created its data directory, and otherwise private.
+ */
+#pragma once
+#include "config/config.h"
+#include "store/data_dir.h"
+#include "web/conn.h"
+
+struct trusted_networks {
+    const char *readers; /* http.inside. Borrowed. */
+    bool is_open;        /* everybody may read it */
+    /* This process runs in a container of Podman or Docker. Connections from elsewhere may then
+     * seem to come from the container itself. */
+    bool in_container;
+};
+
+/* `root` is "/", where container engines leave a marker file. */
+struct trusted_networks trusted_networks_of(const struct config *config, const struct data_dir *dir,
+                                            const char *root);
+
+/* May everybody read it? */
+bool trusted_networks_is_open(const struct config *config, const struct data_dir *dir);
+
+/* Does the request come from this machine or from an address in `http.inside`? False if a proxy
+ * forwarded it, because the connection then does not show who sent it. */
+bool trusted_networks_has(const struct trusted_networks *trusted, const struct conn *conn,
+                          const struct http_request *request);

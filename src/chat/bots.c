@@ -1,0 +1,261 @@
+#include "chat/bots.h"
+
+#include <assert.h>
+
+#include "base/checksum.h"
+#include "base/limits.h"
+#include "base/little_endian.h"
+#include "base/text.h"
+
+enum { /* offsets */
+       AT_COUNT = 8,
+       AT_BOTS = 12,
+       AT_TOKEN = BOT_NAME_MAX, /* in one program */
+       AT_CREATED = AT_TOKEN + SHA256_SIZE,
+       CRC_SIZE = 4
+};
+
+enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
+
+static const char magic[AT_COUNT] = {'L', 'T', 'E', 'A', 'P', 'R', 'O', 'G'};
+static const char token_prefix[] = "lvt_";
+static const char read_token_prefix[] = "lvt_read_";
+
+static_assert(AT_BOTS + CRC_SIZE == BOTS_SIZE_MIN, "a list without a program");
+static_assert(BOT_SIZE % 8 == 0 && BOTS_SIZE_MIN % 8 == 0,
+              "raft's entries have a multiple of 8 bytes");
+static_assert((int)BOT_NAME_MAX <= (int)NAME_MAX_BYTES, "a program's name is a sender's");
+
+/* ---- the list ---- */
+
+static const char *record(struct slice list, size_t place)
+{
+    return list.at + AT_BOTS + place * BOT_SIZE;
+}
+
+static struct slice name_of(const char *record)
+{
+    return slice_make(record, slice_find(slice_make(record, BOT_NAME_MAX), '\0'));
+}
+
+static bool is_record(const char *record)
+{
+    struct slice name = name_of(record);
+    for (size_t i = name.len; i < BOT_NAME_MAX; i++)
+        if (record[i] != '\0') return false;
+    return name.len > 0 && text_valid(name);
+}
+
+bool bots_valid(struct slice bytes)
+{
+    if (bytes.len < BOTS_SIZE_MIN || memcmp(bytes.at, magic, sizeof magic) != 0) return false;
+    uint32_t count = little_load_u32(bytes.at + AT_COUNT);
+    if (count > BOTS_MAX || bytes.len != BOTS_SIZE_MIN + (size_t)count * BOT_SIZE) return false;
+    struct slice checked = slice_first(bytes, bytes.len - CRC_SIZE);
+    if (little_load_u32(bytes.at + checked.len) != crc32c(checked)) return false;
+    for (size_t i = 0; i < count; i++)
+        if (!is_record(record(bytes, i))) return false;
+    return true;
+}
+
+size_t bots_count(struct slice list)
+{
+    return list.len == 0 ? 0 : little_load_u32(list.at + AT_COUNT);
+}
+
+struct bot bots_at(struct slice list, size_t place)
+{
+    const char *at = record(list, place);
+    struct bot bot = {.name = name_of(at), .created_ms = (int64_t)little_load(at + AT_CREATED, 8)};
+    memcpy(bot.token, at + AT_TOKEN, sizeof bot.token);
+    return bot;
+}
+
+/* ---- finding a program ---- */
+
+bool bots_find(struct slice list, struct slice name, struct bot *bot)
+{
+    for (size_t i = 0; i < bots_count(list); i++) {
+        if (!slice_equal(name_of(record(list, i)), name)) continue;
+        if (bot != NULL) *bot = bots_at(list, i);
+        return true;
+    }
+    return false;
+}
+
+bool bots_find_token(struct slice list, struct slice token, struct bot *bot)
+{
+    uint8_t digest[SHA256_SIZE];
+    bot_token_digest(digest, token);
+    return bots_find_digest(list, digest, bot);
+}
+
+bool bots_find_digest(struct slice list, const uint8_t digest[SHA256_SIZE], struct bot *bot)
+{
+    bool is_found = false;
+    for (size_t i = 0; i < bots_count(list); i++) {
+        if (!crypto_equal(record(list, i) + AT_TOKEN, digest, SHA256_SIZE)) continue;
+        *bot = bots_at(list, i);
+        is_found = true;
+    }
+    return is_found;
+}
+
+/* ---- changing the list ---- */
+
+static void begin(struct buf *out)
+{
+    buf_append(out, magic, sizeof magic);
+    buf_append(out, "\0\0\0\0", AT_BOTS - AT_COUNT);
+}
+
+static void finish(struct buf *out, size_t start, size_t count)
+{
+    char checksum[CRC_SIZE];
+    little_store(out->at + start + AT_COUNT, count, AT_BOTS - AT_COUNT);
+    little_store(checksum, crc32c(slice_skip(buf_slice(out), start)), CRC_SIZE);
+    buf_append(out, checksum, CRC_SIZE);
+}
+
+void bots_add(struct buf *out, struct slice list, const struct bot *bot)
+{
+    char added[BOT_SIZE] = {0};
+    size_t count = bots_count(list), start = out->len;
+    assert(count < BOTS_MAX && bot->name.len > 0 && bot->name.len <= BOT_NAME_MAX);
+    memcpy(added, bot->name.at, bot->name.len);
+    memcpy(added + AT_TOKEN, bot->token, sizeof bot->token);
+    little_store(added + AT_CREATED, (uint64_t)bot->created_ms, 8);
+    begin(out);
+    if (count > 0) buf_append(out, record(list, 0), count * BOT_SIZE);
+    buf_append(out, added, sizeof added);
+    finish(out, start, count + 1);
+}
+
+void bots_remove(struct buf *out, struct slice list, struct slice name)
+{
+    size_t left = 0, start = out->len;
+    begin(out);
+    for (size_t i = 0; i < bots_count(list); i++) {
+        if (slice_equal(name_of(record(list, i)), name)) continue;
+        buf_append(out, record(list, i), BOT_SIZE);
+        left++;
+    }
+    finish(out, start, left);
+}
+
+bool bots_name_valid(struct slice name)
+{
+    struct buf normal, word;
+    buf_init(&normal, NAME_MAX_BYTES);
+    buf_init(&word, ROOM_MAX);
+    bool is_name = name.len <= BOT_NAME_MAX && slice_find(name, ' ') == name.len &&
+                   text_name(&normal, name) && slice_equal(buf_slice(&normal), name) &&
+                   text_room(&word, name);
+    buf_close(&normal);
+    buf_close(&word);
+    return is_name;
+}
+
+/* ---- the list in use ---- */
+
+/* Letters and digits that look like another one in some font, after text_fold has made them
+ * small. */
+static const struct {
+    uint32_t point;
+    char looks_like;
+} lookalikes[] = {{U'i', 'l'}, {U'1', 'l'}, {U'|', 'l'}, {U'ı', 'l'}, {U'і', 'l'}, {U'ӏ', 'l'},
+                  {U'ι', 'l'}, {U'0', 'o'}, {U'о', 'o'}, {U'ο', 'o'}, {U'а', 'a'}, {U'α', 'a'},
+                  {U'в', 'b'}, {U'β', 'b'}, {U'с', 'c'}, {U'ԁ', 'd'}, {U'е', 'e'}, {U'ε', 'e'},
+                  {U'һ', 'h'}, {U'н', 'h'}, {U'η', 'h'}, {U'ј', 'j'}, {U'к', 'k'}, {U'κ', 'k'},
+                  {U'м', 'm'}, {U'μ', 'm'}, {U'ν', 'v'}, {U'р', 'p'}, {U'ρ', 'p'}, {U'ѕ', 's'},
+                  {U'т', 't'}, {U'τ', 't'}, {U'υ', 'u'}, {U'х', 'x'}, {U'χ', 'x'}, {U'у', 'y'},
+                  {U'γ', 'y'}, {U'ζ', 'z'}};
+
+static void add_look(struct buf *out, uint32_t point, struct slice letter)
+{
+    for (size_t i = 0; i < sizeof lookalikes / sizeof *lookalikes; i++) {
+        if (lookalikes[i].point != point) continue;
+        buf_add_char(out, lookalikes[i].looks_like);
+        return;
+    }
+    buf_add(out, letter);
+}
+
+static uint64_t look_of(struct slice name)
+{
+    struct buf folded, look;
+    buf_init(&folded, FOLDED_MAX);
+    buf_init(&look, FOLDED_MAX);
+    text_fold(&folded, name);
+    struct slice rest = buf_slice(&folded);
+    while (rest.len > 0) {
+        struct slice letter = rest;
+        uint32_t point = text_next(&rest);
+        add_look(&look, point, slice_first(letter, letter.len - rest.len));
+    }
+    uint64_t hash = hash_fnv1a(buf_slice(&look));
+    buf_close(&folded);
+    buf_close(&look);
+    return hash;
+}
+
+void bots_use(struct bots *bots, struct slice list)
+{
+    shared_unref(bots->list);
+    bots->list = list.len == 0 ? NULL : shared_copy(list);
+    for (size_t i = 0; i < bots_count(list); i++)
+        bots->looks[i] = look_of(name_of(record(list, i)));
+}
+
+bool bots_reserve(const struct bots *bots, struct slice name)
+{
+    size_t count = bots_count(bots_list(bots));
+    if (count == 0) return false;
+    uint64_t look = look_of(name);
+    for (size_t i = 0; i < count; i++)
+        if (bots->looks[i] == look) return true;
+    return false;
+}
+
+bool bots_allow(const struct bots *bots, struct slice name, const struct sender_id *sender_id)
+{
+    struct sender_id own;
+    if (bots->list == NULL) return true;
+    sender_id_of_bot(&own, name);
+    if (memcmp(&own, sender_id, sizeof own) != 0) return !bots_reserve(bots, name);
+    return bots_find(bots_list(bots), name, NULL);
+}
+
+/* ---- tokens ---- */
+
+void bot_token_make(char out[BOT_READ_TOKEN_LEN + 1], bool may_read)
+{
+    uint8_t random[32];
+    struct buf text;
+    crypto_random(random, sizeof random);
+    buf_init(&text, 2 * BOT_TOKEN_LEN); /* base64url is padded at first */
+    buf_add(&text, slice_from(may_read ? read_token_prefix : token_prefix));
+    crypto_add_base64url(&text, random, sizeof random);
+    assert(text.len == (may_read ? BOT_READ_TOKEN_LEN : BOT_TOKEN_LEN));
+    memcpy(out, text.at, text.len);
+    out[text.len] = '\0';
+    crypto_forget(text.at, text.len);
+    crypto_forget(random, sizeof random);
+    buf_close(&text);
+}
+
+void bot_token_digest(uint8_t out[SHA256_SIZE], struct slice token)
+{
+    crypto_sha256(out, &token, 1);
+}
+
+bool bot_token_is(struct slice text)
+{
+    return slice_starts(text, slice_from(token_prefix));
+}
+
+bool bot_token_may_read(struct slice token)
+{
+    /* The length decides, because the random part of another token may begin with "read_". */
+    return token.len == BOT_READ_TOKEN_LEN;
+}

@@ -1,0 +1,109 @@
+#include "cli/diagnosis.h"
+
+#include "base/json.h"
+#include "cli/table.h"
+
+enum { ASK_MS = 1000, CAUSE_MAX = 8192 };
+
+struct json *diagnosis_fetch_status(struct client *client, struct errmsg *errmsg)
+{
+    struct client_response response;
+    struct json *status = NULL;
+    struct client_request request = {
+        .method = "GET", .path = slice_of("/status"), .deadline_ms = ASK_MS};
+    client_response_init(&response);
+    bool has_response = client_ask(client, &request, &response, errmsg) == 0;
+    if (has_response && cli_is_private(&response))
+        errmsg_set(errmsg, CLI_PRIVATE_WORDS, response.node, response.status);
+    else if (has_response &&
+             (response.status != 200 || json_parse(&status, buf_slice(&response.body), NULL) != 0))
+        errmsg_set(errmsg, "%s answers /status with %d", response.node, response.status);
+    client_response_close(&response);
+    return status;
+}
+
+bool diagnosis_is_hidden(const struct json *status)
+{
+    const struct json *node = json_get(status, "node");
+    return node != NULL && json_is_null(json_get(node, "data_dir"));
+}
+
+static void add_missing_majority(struct buf *out, const struct json *members)
+{
+    size_t voters = 0, away = 0;
+    struct buf names;
+    buf_init(&names, CAUSE_MAX);
+    for (size_t i = 0; i < json_count(members); i++) {
+        const struct json *member = json_at(members, i);
+        if (!slice_is(json_slice(json_get(member, "role")), "voter")) continue;
+        voters++;
+        if (!slice_is(json_slice(json_get(member, "state")), "away")) continue;
+        if (away++ > 0) buf_add(&names, slice_of(", "));
+        table_add_plain(&names, json_slice(json_get(member, "name")));
+    }
+    if (away > 0 && (voters - away) * 2 <= voters) {
+        buf_printf(out,
+                   "%zu of %zu voters cannot be reached (%.*s), and without a majority nothing can "
+                   "be written. Start %s again. If %s data is lost for good, stop a remaining node "
+                   "and run 'livetea recover' on it.",
+                   away, voters, (int)names.len, names.at, away == 1 ? "it" : "them",
+                   away == 1 ? "its" : "their");
+    }
+    buf_close(&names);
+}
+
+/* A leader with a full disk hands over if it can. If it still leads, no other node can. */
+static void add_full_disk(struct buf *out, const struct json *node)
+{
+    bool is_leader = slice_is(json_slice(json_get(node, "role")), "leader");
+    if (!is_leader || !json_to_bool(json_get(node, "disk_full"), false)) return;
+    bool is_map = json_to_bool(json_get(node, "map_full"), false);
+    buf_add(out, slice_from(is_map ? "The history of " : "The disk of "));
+    table_add_plain(out, json_slice(json_get(node, "name")));
+    buf_add(out, slice_from(
+                     is_map ? " has reached store.map_size. Raise it and restart the node."
+                            : " is full. Free some space there, and the node resumes by itself."));
+}
+
+/* For when enough voters are up but nothing can be sent, because a disk is full or a copied
+ * directory keeps a node from voting. */
+static void add_summary(struct buf *out, const struct json *cluster)
+{
+    if (slice_is(json_slice(json_get(cluster, "health")), "no_majority"))
+        table_add_plain(out, json_slice(json_get(cluster, "sentence")));
+}
+
+/* Is a node in another cluster? Then neither restarting nodes nor 'livetea recover' would help. */
+static bool is_split(const struct json *members)
+{
+    for (size_t i = 0; i < json_count(members); i++)
+        if (json_to_bool(json_get(json_at(members, i), "other_cluster"), false)) return true;
+    return false;
+}
+
+static void add_cause(struct buf *out, const struct json *status)
+{
+    const struct json *cluster = json_get(status, "cluster"),
+                      *members = json_get(status, "members");
+    if (is_split(members)) add_summary(out, cluster);
+    if (out->len == 0) add_missing_majority(out, members);
+    if (out->len == 0) add_full_disk(out, json_get(status, "node"));
+    if (out->len == 0) add_summary(out, cluster);
+}
+
+bool diagnosis_print(const struct cli *cli, const char *command, struct client *client,
+                     const char *outcome)
+{
+    struct errmsg errmsg;
+    struct buf cause;
+    struct json *status = diagnosis_fetch_status(client, &errmsg);
+    buf_init(&cause, CAUSE_MAX);
+    if (status != NULL) add_cause(&cause, status);
+    bool is_known = cause.len > 0;
+    if (is_known) {
+        fprintf(cli->err, "livetea %s: %.*s %s\n", command, (int)cause.len, cause.at, outcome);
+    }
+    buf_close(&cause);
+    json_free(status);
+    return is_known;
+}

@@ -1,0 +1,23 @@
+/* Explains why the cluster rejects a command, from a node's /status. "Try again" does not help
+ * while two of three nodes are away or a disk is full.
+ */
+#pragma once
+#include "cli/cli.h"
+#include "client/client.h"
+
+struct json;
+
+/* Returns /status of the first node that answers; the caller frees it. NULL on failure, with the
+ * reason in errmsg. Needs no token. */
+struct json *diagnosis_fetch_status(struct client *client, struct errmsg *errmsg);
+
+/* Does the node hide addresses and versions from this machine (http.inside)? */
+bool diagnosis_is_hidden(const struct json *status);
+#define DIAGNOSIS_HIDDEN                                                            \
+    "Addresses and versions are hidden from this machine. Run this command on the " \
+    "node's machine, or add this machine's address to http.inside there."
+
+/* Requests /status. If it shows a cause that will last, prints the cause, what to do and `outcome`
+ * on err, and returns true. Otherwise prints nothing and returns false. */
+bool diagnosis_print(const struct cli *cli, const char *command, struct client *client,
+                     const char *outcome);

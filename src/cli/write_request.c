@@ -1,0 +1,326 @@
+#include "cli/write_request.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/crypto.h"
+#include "base/json.h"
+#include "base/text.h"
+#include "cli/diagnosis.h"
+
+enum {
+    SEND_DEADLINE_MS =
+        15 * 1000, /* longer than a node's own limit, after which it responds with 504 */
+    BODY_MAX = 8 * CHAT_TEXT_MAX
+};
+
+static int wrong(const struct write_request *write, const char *why)
+{
+    return cli_usage_error(write->admin.cli, write->command->name, "%s", why);
+}
+
+/* ---- the command line ---- */
+
+/* Reads the token from the file's first line or LIVETEA_TOKEN, but not from an option: every
+ * process list shows those. */
+static int read_token(struct write_request *write)
+{
+    const struct cli *cli = write->admin.cli;
+    const char *name = write->command->name;
+    const char *given = cli_environment(cli, "LIVETEA_TOKEN"), *from = "LIVETEA_TOKEN";
+    char line[2 * WRITE_REQUEST_TOKEN_MAX] = "";
+    if (write->token_file != NULL) {
+        from = write->token_file;
+        FILE *file = fopen(from, "re");
+        if (file == NULL || fgets(line, sizeof line, file) == NULL) {
+            const char *why = file == NULL ? strerror(errno) : "it is empty";
+            if (file != NULL) fclose(file);
+            return cli_usage_error(cli, name, "--token-file %s: %s", from, why);
+        }
+        fclose(file);
+        given = line;
+    }
+    if (given == NULL) return 0;
+    size_t len = strcspn(given, "\r\n");
+    bool is_token = len > 0 && len <= WRITE_REQUEST_TOKEN_MAX;
+    for (size_t i = 0; i < len; i++)
+        is_token = is_token && given[i] > ' ' && given[i] < 0x7f;
+    if (!is_token) return cli_usage_error(cli, name, "%s does not contain a valid token", from);
+    memcpy(write->token, given, len);
+    return 0;
+}
+
+static void make_id(struct write_request *write)
+{
+    struct command_id id;
+    uint8_t random[10];
+    crypto_random(random, sizeof random);
+    command_id_make(&id, clock_wall_ms(), random);
+    command_id_text(write->fresh_id, &id);
+    write->id = write->fresh_id;
+}
+
+static int read_words(struct write_request *write, size_t words_max, int argc, char *const *argv)
+{
+    const struct cli_command *command = write->command;
+    struct options options = {.argc = argc, .argv = argv};
+    struct errmsg errmsg;
+    const char *value;
+    size_t words = 0;
+    for (;;) {
+        int place =
+            options_next(&options, command->options, command->options_count, &value, &errmsg);
+        switch (place) {
+        case OPTIONS_END: return words == 0 ? wrong(write, "the room is missing") : 0;
+        case OPTIONS_BAD: return wrong(write, errmsg.text);
+        case OPTIONS_WORD:
+            if (words == words_max)
+                return cli_usage_error(write->admin.cli, command->name,
+                                       "unexpected argument '%s': put the text in quotes", value);
+            write->words[words++] = value;
+            break;
+        case WRITE_REQUEST_NODE: write->admin.nodes = value; break;
+        case WRITE_REQUEST_ID: write->id = value; break;
+        case WRITE_REQUEST_TOKEN: write->token_file = value; break;
+        case WRITE_REQUEST_NO_WAIT: write->is_impatient = true; break;
+        default: write->more[place - WRITE_REQUEST_OPTIONS] = value == NULL ? "" : value; break;
+        }
+    }
+}
+
+int write_request_open(struct write_request *write, const struct cli *cli,
+                       const struct cli_command *command, size_t words_max, int argc,
+                       char *const *argv)
+{
+    *write =
+        (struct write_request){.admin = {.cli = cli, .command = command->name}, .command = command};
+    buf_init(&write->text, WRITE_REQUEST_INPUT_MAX);
+    buf_init(&write->path, WRITE_REQUEST_PATH_MAX);
+    buf_init(&write->body, BODY_MAX);
+    buf_add_char(&write->body, '{');
+    int code = read_words(write, words_max, argc, argv);
+    if (code == 0) code = cli_client(cli, command->name, write->admin.nodes, &write->admin.client);
+    if (code == 0) code = read_token(write);
+    if (code == 0 && write->id == NULL) make_id(write);
+    if (code == 0 && !text_valid(slice_from(write->id)))
+        code = wrong(write, "the id must be UTF-8");
+    return code;
+}
+
+void write_request_close(struct write_request *write)
+{
+    buf_close(&write->text);
+    buf_close(&write->path);
+    buf_close(&write->body);
+}
+
+static bool is_between(struct slice text, size_t place, char first, char last)
+{
+    return place < text.len && text.at[place] >= first && text.at[place] <= last;
+}
+
+/* Returns the length of the escape sequence (ECMA-48) that the text begins with. */
+static size_t escape_len(struct slice text)
+{
+    size_t len = 1;
+    if (slice_starts(text, slice_of("\033]"))) {
+        /* A title or a link. It ends before BEL or another escape sequence. */
+        while (len < text.len && strchr("\a\033\n", text.at[len]) == NULL)
+            len++;
+        return len;
+    }
+    bool has_parameters = slice_starts(text, slice_of("\033["));
+    if (has_parameters) len++;
+    while (is_between(text, len, ' ', has_parameters ? '?' : '/'))
+        len++;
+    return is_between(text, len, '0', '~') ? len + 1 : len;
+}
+
+/* Appends a program's output without escape sequences, control characters and line feeds at its
+ * end. CR LF becomes LF, and so does the CR of a progress display. */
+static void add_cleaned(struct buf *out, struct slice rest)
+{
+    bool has_return = false;
+    while (rest.len > 0) {
+        unsigned char c = (unsigned char)rest.at[0];
+        if (c == '\r') has_return = true;
+        if (c == '\n' || c == '\t' || (c >= ' ' && c != 0x7f)) {
+            if (has_return && c != '\n' && out->len > 0 && out->at[out->len - 1] != '\n')
+                buf_add_char(out, '\n');
+            buf_add_char(out, rest.at[0]);
+            has_return = false;
+        }
+        rest = slice_skip(rest, c == '\033' ? escape_len(rest) : 1);
+    }
+    while (out->len > 0 && out->at[out->len - 1] == '\n')
+        out->len--;
+}
+
+static int read_input(struct write_request *write)
+{
+    const struct cli *cli = write->admin.cli;
+    char block[4096];
+    struct buf input;
+    size_t got;
+    buf_init(&input, WRITE_REQUEST_INPUT_MAX);
+    while (!input.overflowed && (got = fread(block, 1, sizeof block, cli->in)) > 0)
+        buf_append(&input, block, got);
+    bool is_too_long = input.overflowed;
+    add_cleaned(&write->text, buf_slice(&input));
+    buf_close(&input);
+    if (ferror(cli->in)) return wrong(write, "standard input cannot be read");
+    if (!is_too_long) return 0;
+    return cli_usage_error(cli, write->command->name, "standard input is longer than %d bytes",
+                           (int)WRITE_REQUEST_INPUT_MAX);
+}
+
+int write_request_take_text(struct write_request *write, const char *word)
+{
+    const char *hint = write->too_long_hint;
+    int most = write->is_split ? WRITE_REQUEST_INPUT_MAX : CHAT_TEXT_MAX;
+    int code = word == NULL ? read_input(write) : 0;
+    if (code != 0) return code;
+    buf_add(&write->text, slice_from(word));
+    if (write->text.overflowed || write->text.len > (size_t)most)
+        return cli_usage_error(write->admin.cli, write->command->name,
+                               "the text is longer than %d bytes%s%s", most,
+                               hint == NULL ? "" : ". ", hint == NULL ? "" : hint);
+    return text_valid(buf_slice(&write->text)) ? 0 : wrong(write, "the text must be UTF-8");
+}
+
+int write_request_take_sender(struct write_request *write)
+{
+    const struct cli *cli = write->admin.cli;
+    if (write->token[0] != '\0') return 0; /* the token names the sender */
+    if (write->sender == NULL) write->sender = cli_environment(cli, "USER");
+    if (write->sender == NULL) write->sender = cli_environment(cli, "LOGNAME");
+    if (write->sender == NULL) return wrong(write, "the sender's name is missing: use --as NAME");
+    return text_valid(slice_from(write->sender)) ? 0 : wrong(write, "the sender must be UTF-8");
+}
+
+int write_request_take_number(const struct write_request *write, const char *word, uint64_t *number)
+{
+    if (word == NULL) return wrong(write, "the number of the message is missing");
+    if (slice_to_u64(slice_from(word), number) && *number > 0) return 0;
+    return cli_usage_error(write->admin.cli, write->command->name,
+                           "'%s' is not the number of a message", word);
+}
+
+void write_request_add_room(struct buf *path, const char *room)
+{
+    if (*room == '#') room++; /* pages show rooms as #lobby */
+    buf_add(path, slice_of("/api/rooms/"));
+    text_escape_url(path, slice_from(room));
+}
+
+/* ---- the response ---- */
+
+/* Prints the cause if it will last (diagnosis_print), else `why`. */
+static int tell_unknown(struct write_request *write, const char *why)
+{
+    const struct cli *cli = write->admin.cli;
+    struct errmsg outcome;
+    errmsg_set(&outcome, "It is not known whether %s: try again with --id %s",
+               write->done == NULL ? "the message was sent" : "this was done", write->id);
+    if (!diagnosis_print(cli, write->command->name, &write->admin.client, outcome.text))
+        fprintf(cli->err, "livetea %s: %s. %s\n", write->command->name, why, outcome.text);
+    return CLI_UNKNOWN;
+}
+
+static int tell_number(struct write_request *write, const struct client_response *response)
+{
+    struct json *body = NULL;
+    int64_t number;
+    bool is_known = json_parse(&body, buf_slice(&response->body), NULL) == 0 &&
+                    json_to_i64(json_get(body, "number"), &number);
+    json_free(body);
+    if (!is_known) return tell_unknown(write, "the answer has no number");
+    if (write->done == NULL)
+        fprintf(write->admin.cli->out, "%lld\n", (long long)number);
+    else
+        fprintf(write->admin.cli->out, "%s\n", write->done);
+    return CLI_DONE;
+}
+
+static int judge(struct write_request *write, const struct client_response *response)
+{
+    const struct cli *cli = write->admin.cli;
+    const char *name = write->command->name;
+    const char *undone = write->done == NULL ? "The message was not sent." : "Nothing was changed.";
+    if (response->status == 201 || response->status == 200) return tell_number(write, response);
+    if (response->status == 504) return tell_unknown(write, "no answer from the leader in time");
+    /* This node rejects, but an earlier one may have taken the request. If the request itself is
+     * invalid, every node rejects it. */
+    bool is_final = response->status == 409 || response->status == 415 || response->status == 422 ||
+                    response->status == 400;
+    if (response->was_sent && !is_final)
+        return tell_unknown(write, write->done == NULL
+                                       ? "a node went away while it had the message"
+                                       : "a node went away while it had the request");
+    if (write->is_signed && (response->status == 401 || client_response_is(response, "not_found")))
+        return admin_tell(&write->admin, 0, response, NULL);
+    if (response->status != 503 || !diagnosis_print(cli, name, &write->admin.client, undone))
+        cli_tell_response(cli, name, response);
+    if (write->too_long_hint != NULL && client_response_is(response, "too_long"))
+        fprintf(cli->err, "%s\n", write->too_long_hint);
+    return CLI_REJECTED;
+}
+
+/* The later messages of a split text derive their ids from the first one's. So the same command
+ * with the same --id sends only those that are missing. */
+static void add_id(struct write_request *write)
+{
+    char derived[COMMAND_KEY_MAX];
+    snprintf(derived, sizeof derived, "%016" PRIx64 "-%u", hash_fnv1a(slice_from(write->id)),
+             write->part);
+    json_add_text(&write->body, "id", slice_from(write->part == 0 ? write->id : derived));
+}
+
+/* Sends the request, and again after the time that each 429 names. */
+static int ask(struct write_request *write, const struct client_request *request,
+               struct client_response *response, struct errmsg *errmsg)
+{
+    unsigned left_s = write->is_impatient ? 0 : WRITE_REQUEST_WAIT_MAX_S;
+    for (bool was_sent = false;;) {
+        int rv = write->is_signed ? admin_ask(&write->admin, request, response, errmsg)
+                                  : client_ask(&write->admin.client, request, response, errmsg);
+        was_sent = was_sent || response->was_sent;
+        response->was_sent = was_sent;
+        unsigned wait_s = response->retry_after_s;
+        if (rv != 0 || response->status != 429 || wait_s == 0 || wait_s > left_s) return rv;
+        left_s -= wait_s;
+        admin_rest(1000 * wait_s);
+    }
+}
+
+int write_request_send(struct write_request *write, const char *method)
+{
+    struct client_response response;
+    struct errmsg errmsg;
+    struct buf *body = &write->body;
+    int code;
+    add_id(write);
+    if (write->sender != NULL) json_add_text(body, "sender", slice_from(write->sender));
+    buf_add_char(body, '}');
+    if (write->path.overflowed || body->overflowed)
+        return wrong(write, "the room's name or the sender's is too long");
+    struct client_request request = {.method = method,
+                                     .path = buf_slice(&write->path),
+                                     .body = buf_slice(body),
+                                     .deadline_ms = SEND_DEADLINE_MS};
+    if (write->token[0] != '\0') request.bearer = write->token;
+    client_response_init(&response);
+    if (ask(write, &request, &response, &errmsg) == 0) {
+        code = judge(write, &response);
+    } else if (response.was_sent) {
+        code = tell_unknown(write, errmsg.text);
+    } else {
+        fprintf(write->admin.cli->err, "livetea %s: %s\n", write->command->name, errmsg.text);
+        code = CLI_UNREACHABLE;
+    }
+    client_response_close(&response);
+    buf_truncate(body, strlen("{"));
+    return cli_finish(write->admin.cli, code);
+}

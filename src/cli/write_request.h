@@ -1,0 +1,82 @@
+/* What `send`, `edit`, `remove`, `react` and `describe` have in common: the options, the sender or
+ * its token, and a request that may be repeated with the same id. One thread.
+ */
+#pragma once
+#include "chat/ids.h"
+#include "cli/admin.h"
+
+/* The first options of each of these commands. A command numbers its own from
+ * WRITE_REQUEST_OPTIONS. */
+enum {
+    WRITE_REQUEST_NODE,
+    WRITE_REQUEST_ID,
+    WRITE_REQUEST_TOKEN,
+    WRITE_REQUEST_NO_WAIT,
+    WRITE_REQUEST_OPTIONS
+};
+/* clang-format off */
+#define WRITE_REQUEST_OPTION_ROWS                                                                     \
+    [WRITE_REQUEST_NODE] = {.name = "node",                                                           \
+                     .letter = 'n',                                                            \
+                     .argument = "NODE[,...]",                                                 \
+                     .help = "The node to send to; with several, the first that takes it."},   \
+    [WRITE_REQUEST_ID] = {.name = "id",                                                               \
+                   .argument = "KEY",                                                          \
+                   .help = "Any text. With the same one this is done only once."},             \
+    [WRITE_REQUEST_TOKEN] = {.name = "token-file",                                                    \
+                      .argument = "FILE",                                                      \
+                      .help = "The program's token. Default: $LIVETEA_TOKEN."},                \
+    [WRITE_REQUEST_NO_WAIT] = {.name = "no-wait",                                                     \
+                        .help = "Fail at the rate limit. Default: retry for up to a minute."}
+/* clang-format on */
+
+enum {
+    WRITE_REQUEST_WORDS_MAX = 3,
+    WRITE_REQUEST_MORE_MAX = 3,
+    WRITE_REQUEST_TOKEN_MAX = 255, /* bytes */
+    WRITE_REQUEST_PATH_MAX = 4096,
+    WRITE_REQUEST_INPUT_MAX = 1024 * 1024, /* bytes of standard input */
+    WRITE_REQUEST_WAIT_MAX_S = 60          /* total wait of one request for the rate limit */
+};
+
+struct write_request {
+    struct admin admin; /* its cli and client are used without a signature, too */
+    const struct cli_command *command;
+    const char *words[WRITE_REQUEST_WORDS_MAX]; /* ROOM and what follows; NULL = not given */
+    const char
+        *more[WRITE_REQUEST_MORE_MAX]; /* values of the command's own options; "" for a switch */
+    const char *id, *token_file, *sender;
+    char token[WRITE_REQUEST_TOKEN_MAX + 1]; /* or empty */
+    char fresh_id[COMMAND_ID_TEXT + 1];
+    struct buf text;
+    struct buf path, body;     /* of the request; write_request_send completes the body's object */
+    bool is_signed;            /* by an administrator */
+    bool is_impatient;         /* --no-wait */
+    bool is_split;             /* `text` may be longer than one message */
+    unsigned part;             /* messages of a split text that were sent so far */
+    const char *too_long_hint; /* printed if the text is too long; may be NULL */
+    const char *done; /* printed after success; NULL = the number of the event is printed */
+};
+
+/* Reads the options, and up to `words_max` words. Call write_request_close in any case. Like the
+ * functions below, returns 0, or an exit code after it has reported the error. */
+int write_request_open(struct write_request *write, const struct cli *cli,
+                       const struct cli_command *command, size_t words_max, int argc,
+                       char *const *argv);
+void write_request_close(struct write_request *write);
+
+/* Sets `text` to this word, or to standard input if it is NULL. Cleans standard input of what only
+ * a terminal understands, such as colour codes and carriage returns. */
+int write_request_take_text(struct write_request *write, const char *word);
+/* Sets `sender` if there is no token and none was given: to $USER. */
+int write_request_take_sender(struct write_request *write);
+/* Parses the number of a message. */
+int write_request_take_number(const struct write_request *write, const char *word,
+                              uint64_t *number);
+
+/* Adds "/api/rooms/ROOM". */
+void write_request_add_room(struct buf *path, const char *room);
+
+/* Sends the request, retries it while it is rate limited, and prints the result. Then `body` is
+ * ready for the next request. */
+int write_request_send(struct write_request *write, const char *method);

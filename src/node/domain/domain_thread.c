@@ -1,0 +1,778 @@
+/* Connects the raft node with the web threads and the store thread.
+ *
+ * While the node applies a raft entry, this file collects its events and the responses to commands.
+ * After the entry it sends events to the web threads, then events to the store, then the responses.
+ * So a page shows a message before its sender gets the response.
+ */
+#include "node/domain/domain_thread.h"
+
+#include <inttypes.h>
+#include <unistd.h>
+
+#include <utlist.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "cluster/node.h"
+#include "cluster/replicate/forward.h"
+#include "node/domain/disk_space.h"
+#include "node/domain/event_waits.h"
+#include "node/domain/markers_keeper.h"
+#include "node/domain/report_make.h"
+#include "node/fatal.h"
+#include "node/health.h"
+#include "node/loop_delay.h"
+#include "node/readiness.h"
+#include "node/worker/web_thread.h"
+
+enum {
+    CHANGE_SOON_MS = 20,          /* from a change of the cluster to the next report */
+    ON_DISK_MAX_MS = 5000,        /* a barrier waits this long for the event store */
+    MENTION_FRESH_MS = 60 * 1000, /* mentions in older messages go only to threads with the room */
+    /* Changes of presence are sent at this interval, plus 1 ms for every PRESENCE_BROWSERS people
+     * or browsers, whichever are more. */
+    PRESENCE_SOON_MS = 100,
+    PRESENCE_BROWSERS = 10
+};
+
+struct outgoing { /* events of the current raft entry, for one receiver */
+    struct shared **events;
+    size_t count, size;
+};
+
+struct domain_thread {
+    uv_thread_t thread;
+    uv_loop_t loop;
+    struct mailbox mailbox;
+    struct mailbox *store, *main;
+    struct webhooks *webhooks; /* NULL = there are none */
+    struct mailbox *web[STATS_THREADS_MAX];
+    int web_count; /* 0 after MSG_QUIET is done, so that no more thread messages is sent */
+    uv_timer_t second, soon;
+    struct loop_delay delay;
+    uv_sem_t quiet;
+    bool is_quiet;
+    bool leads;             /* when the newest report was made */
+    bool was_ready;         /* the state that was logged last */
+    uint64_t told_ms;       /* when the newest report was made */
+    uint64_t told_presence; /* the version of presence in it */
+
+    const struct config *config;
+    struct data_dir *dir;
+    struct slice secret;
+    const char *version;
+    bool is_open;
+    struct event_store *event_store;
+    struct event_meta meta; /* of the event store at start */
+    uint64_t raft_durable;  /* the last value that was sent to the store thread */
+    struct chat chat;
+    struct node *node; /* NULL after it has stopped */
+    struct message_cache *cache;
+    struct stats stats;
+    struct disk_space disk;
+
+    bool in_entry;
+    struct outgoing to_store, to_web[STATS_THREADS_MAX];
+    struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
+    struct event_waits event_waits;
+    struct markers_keeper markers;
+    struct barrier_msg *barriers; /* their events are applied here, but not on disk yet */
+};
+
+/* ---- events from the node ---- */
+
+static void outgoing_add(struct outgoing *out, struct shared *bytes)
+{
+    if (out->count == out->size) {
+        out->size = out->size == 0 ? 64 : 2 * out->size;
+        out->events = mem_grow(out->events, out->size * sizeof *out->events);
+    }
+    out->events[out->count++] = shared_ref(bytes);
+}
+
+/* Returns a thread message with the collected events, or NULL if there are none. */
+static struct events_msg *outgoing_take(struct outgoing *out, int kind)
+{
+    if (out->count == 0) return NULL;
+    struct events_msg *msg = mem_new(sizeof *msg + out->count * sizeof *msg->events);
+    msg->msg.kind = kind;
+    msg->count = out->count;
+    memcpy(msg->events, out->events, out->count * sizeof *msg->events);
+    out->count = 0;
+    return msg;
+}
+
+static void on_event(void *owner, const struct event *event, struct shared *bytes)
+{
+    struct domain_thread *domain = owner;
+    struct slice text = message_text(event);
+    domain->in_entry = true;
+    if (is_message(event)) markers_keeper_wrote(&domain->markers, event);
+    if (domain->node != NULL)
+        presence_said(node_presence(domain->node), event->room, &event->sender_id);
+    outgoing_add(&domain->to_store, bytes);
+    uint32_t threads = message_cache_add(domain->cache, event, bytes);
+    /* A new message with a mention goes to all threads, because the person may be in another
+     * room. */
+    if (slice_find(text, '@') < text.len && clock_wall_ms() - event->at_ms < MENTION_FRESH_MS)
+        threads = UINT32_MAX;
+    for (int i = 0; i < domain->web_count; i++)
+        if (threads & (1u << i)) outgoing_add(&domain->to_web[i], bytes);
+}
+
+static void send_response(struct domain_thread *domain, struct command_msg *msg)
+{
+    (void)domain;
+    msg->msg.kind = MSG_RESPONSE;
+    mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
+}
+
+/* Answers the joins whose event is applied or whose time is up, and after MSG_QUIET all others. */
+static void settle_event_waits(struct domain_thread *domain)
+{
+    uint64_t now_ms = domain->is_quiet ? UINT64_MAX : uv_now(&domain->loop);
+    struct event_wait *msg;
+    while ((msg = event_waits_next(&domain->event_waits, domain->chat.number, now_ms)) != NULL)
+        mailbox_send(web_thread_mailbox(msg->view.thread), &msg->msg);
+}
+
+static void show_presence(struct domain_thread *domain);
+
+static void on_entry(void *owner, uint64_t index)
+{
+    struct domain_thread *domain = owner;
+    uint64_t now_ns = clock_ns();
+
+    /* Web threads get the events before the store does. So they can rely on this: any event in the
+     * store was already sent to the threads that show its room. */
+    for (int i = 0; i < domain->web_count; i++) {
+        struct events_msg *events = outgoing_take(&domain->to_web[i], MSG_EVENTS);
+        if (events == NULL) continue;
+        events->applied_ns = now_ns;
+        events->number = domain->chat.number;
+        mailbox_send(domain->web[i], &events->msg);
+    }
+    struct events_msg *append = outgoing_take(&domain->to_store, MSG_APPEND);
+    if (append != NULL) {
+        append->index = index;
+        append->raft_durable = domain->raft_durable = node_raft_durable(domain->node);
+        mailbox_send(domain->store, &append->msg);
+        node_lag(domain->node, message_cache_kept_bytes(domain->cache));
+    }
+
+    struct command_msg *response = domain->responses;
+    domain->responses = NULL;
+    domain->responses_last = &domain->responses;
+    domain->in_entry = false;
+    while (response != NULL) {
+        struct command_msg *next = (struct command_msg *)response->msg.next;
+        send_response(domain, response);
+        response = next;
+    }
+    settle_event_waits(domain);
+    show_presence(domain);
+}
+
+/* ---- commands from the web threads ---- */
+
+static struct command_msg *msg_of_request(struct command_request *request)
+{
+    return (struct command_msg *)((char *)request - offsetof(struct command_msg, request));
+}
+
+static void on_response(struct command_request *request, const struct command_response *response)
+{
+    struct command_msg *msg = msg_of_request(request);
+    struct domain_thread *domain = msg->domain;
+    msg->response = *response;
+    if (!domain->in_entry) {
+        send_response(domain, msg);
+        return;
+    }
+    msg->msg.next = NULL;
+    *domain->responses_last = msg;
+    domain->responses_last = (struct command_msg **)(void *)&msg->msg.next;
+}
+
+static void take_command(struct domain_thread *domain, struct command_msg *msg)
+{
+    msg->domain = domain;
+    if (domain->node == NULL || domain->is_quiet) { /* this node is stopping */
+        msg->response = forward_not_taken(&msg->request.command, CHAT_NO_LEADER);
+        send_response(domain, msg); /* the web thread waits for all responses before it ends */
+        return;
+    }
+    msg->request.on_response = on_response;
+    node_send(domain->node, &msg->request);
+}
+
+/* ---- barriers: is everything on this node's disk? ---- */
+
+static void respond_barrier(struct barrier_msg *msg, int status)
+{
+    msg->status = status;
+    mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
+}
+
+static void settle_barriers(struct domain_thread *domain)
+{
+    struct barrier_msg *msg, *next;
+    DL_FOREACH_SAFE(domain->barriers, msg, next) {
+        bool is_stored = msg->number <= domain->stats.durable;
+        bool is_late = domain->is_quiet || uv_now(&domain->loop) >= msg->deadline_ms;
+        if (!is_stored && !is_late) continue;
+        DL_DELETE(domain->barriers, msg);
+        respond_barrier(msg, is_stored ? 0 : ERR_BUSY);
+    }
+}
+
+static void on_all_applied(struct barrier_request *request, int status)
+{
+    struct barrier_msg *msg =
+        (struct barrier_msg *)((char *)request - offsetof(struct barrier_msg, request));
+    struct domain_thread *domain = msg->domain;
+    if (status != 0) {
+        respond_barrier(msg, status);
+        return;
+    }
+    msg->number = domain->chat.number;
+    msg->deadline_ms = uv_now(&domain->loop) + ON_DISK_MAX_MS;
+    DL_APPEND(domain->barriers, msg);
+    settle_barriers(domain);
+}
+
+static void take_barrier(struct domain_thread *domain, struct barrier_msg *msg)
+{
+    msg->domain = domain;
+    msg->request.on_barrier = on_all_applied;
+    if (domain->node == NULL || domain->is_quiet)
+        respond_barrier(msg, ERR_CLOSED);
+    else
+        node_barrier(domain->node, &msg->request);
+}
+
+/* ---- changes of the cluster ---- */
+
+static void tell_report(struct domain_thread *domain);
+
+static void on_changed(struct change_request *request, const struct change_response *response)
+{
+    struct change_msg *msg =
+        (struct change_msg *)((char *)request - offsetof(struct change_msg, request));
+    msg->response = *response;
+    /* Send the new member list before the response, so that the caller sees the change. */
+    if (response->result == CHANGE_DONE) tell_report(msg->domain);
+    mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
+}
+
+static void take_change(struct domain_thread *domain, struct change_msg *msg)
+{
+    msg->domain = domain;
+    msg->request.on_changed = on_changed;
+    if (domain->node != NULL && !domain->is_quiet) {
+        node_change(domain->node, &msg->request);
+        return;
+    }
+    struct change_response response = {.result = CHANGE_REJECTED, .error_code = "stopping"};
+    snprintf(response.error_message, sizeof response.error_message,
+             "This node is stopping. Try another one.");
+    on_changed(&msg->request, &response);
+}
+
+/* ---- status ---- */
+
+/* Logs the first check that fails, because it often explains the later ones. */
+static void log_not_ready(const struct report *report)
+{
+    struct ready_check checks[READY_CHECKS];
+    size_t i = 0;
+    readiness_checks(checks, report, true);
+    while (i < READY_CHECKS - 1 && checks[i].holds)
+        i++;
+    log_warn("not ready", "check=%s reason=\"%s\" number=%" PRIu64, checks[i].name, checks[i].why,
+             report->events);
+}
+
+static void log_ready(struct domain_thread *domain, const struct report *report)
+{
+    if (report->ready == domain->was_ready) return;
+    domain->was_ready = report->ready;
+    if (report->ready) {
+        log_info("ready", "http=%s role=%s number=%" PRIu64 " uptime_ms=%" PRIu64, report->http,
+                 report->cluster.is_leader ? "leader" : "follower", report->events,
+                 report->uptime_ms);
+    } else if (!report->draining) {
+        log_not_ready(report);
+    }
+}
+
+/* Sends a new report to all web threads. Once a second it also moves the statistics on. */
+static void send_report(struct domain_thread *domain, bool is_second)
+{
+    if (domain->web_count == 0 || domain->node == NULL) return;
+
+    struct report_input input = {.config = domain->config,
+                                 .is_open = domain->is_open,
+                                 .node = domain->node,
+                                 .chat = &domain->chat,
+                                 .cache = domain->cache,
+                                 .stats = &domain->stats,
+                                 .webhooks = domain->webhooks,
+                                 .is_second = is_second,
+                                 .now_ms = uv_now(&domain->loop),
+                                 .wall_ms = clock_wall_ms()};
+    struct report *report = report_make(&input);
+    domain->told_ms = input.now_ms;
+    domain->told_presence = presence_version(node_presence(domain->node));
+    log_ready(domain, report);
+    if (is_second) webhooks_sync(domain->webhooks, domain->markers.markers);
+    domain->leads = report->cluster.is_leader;
+    webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
+    for (int i = 0; i < domain->web_count; i++) {
+        struct report_msg *msg = mem_new(sizeof *msg);
+        msg->msg.kind = MSG_REPORT;
+        msg->report = report_ref(report);
+        mailbox_send(domain->web[i], &msg->msg);
+    }
+    report_unref(report);
+}
+
+static void tell_report(struct domain_thread *domain)
+{
+    send_report(domain, false);
+}
+
+/* Sends a report early if somebody came, left or types. With thousands of browsers these changes
+ * wait for the next regular report. */
+static void show_presence(struct domain_thread *domain)
+{
+    if (domain->node == NULL) return;
+    const struct presence *presence = node_presence(domain->node);
+    if (presence_version(presence) == domain->told_presence) return;
+    /* The count of browsers may be a second old. When many join at once, the count of people is
+     * more up to date. */
+    uint64_t people = presence_total(presence), browsers = stats_browsers(&domain->stats);
+    uint64_t every_ms =
+        PRESENCE_SOON_MS + (people > browsers ? people : browsers) / PRESENCE_BROWSERS;
+    if (uv_now(&domain->loop) - domain->told_ms >= every_ms) tell_report(domain);
+}
+
+/* The store also records how far raft's log is on disk, to notice at the next start if the log has
+ * lost entries. Each thread message with events carries that index. Without new events, this sends
+ * it alone. */
+static void send_marks(struct domain_thread *domain)
+{
+    uint64_t raft_durable = node_raft_durable(domain->node);
+    if (raft_durable <= domain->raft_durable) return;
+    domain->raft_durable = raft_durable;
+    struct events_msg *msg = mem_new(sizeof *msg);
+    msg->msg.kind = MSG_APPEND;
+    msg->index = domain->chat.index;
+    msg->raft_durable = raft_durable;
+    mailbox_send(domain->store, &msg->msg);
+}
+
+static void on_disk_measured(struct disk_space *look)
+{
+    struct domain_thread *domain =
+        (struct domain_thread *)((char *)look - offsetof(struct domain_thread, disk));
+    domain->stats.raft_bytes = look->raft_bytes;
+    domain->stats.free_bytes = look->free_bytes;
+    if (domain->node != NULL) node_disk(domain->node, look->free_bytes);
+}
+
+static void on_second(uv_timer_t *timer)
+{
+    struct domain_thread *domain = timer->data;
+    struct stats *stats = &domain->stats;
+    if (domain->node == NULL) return;
+
+    disk_space_measure(&domain->disk, &domain->loop, stats->seconds % 10 == 0);
+    node_set_browsers(domain->node, stats_browsers(stats),
+                      stats->history_bytes + stats->raft_bytes);
+    send_marks(domain);
+    if (stats->free_bytes >= DISK_FREE_MIN) markers_keeper_save(&domain->markers, &domain->loop);
+    send_report(domain, true);
+}
+
+static void on_soon(uv_timer_t *timer)
+{
+    tell_report(timer->data);
+}
+
+static void on_change(void *owner)
+{
+    struct domain_thread *domain = owner;
+    if (!uv_is_active((uv_handle_t *)&domain->soon))
+        uv_timer_start(&domain->soon, on_soon, CHANGE_SOON_MS, 0);
+}
+
+/* Runs ten times a second, for everything that has a time limit. */
+static void on_delay(void *owner)
+{
+    struct domain_thread *domain = owner;
+    markers_keeper_tell(&domain->markers, domain->web, domain->web_count, uv_now(&domain->loop));
+    settle_event_waits(domain);
+    settle_barriers(domain);
+    show_presence(domain);
+    /* The end of a tail's load may free events, too, without a thread message from the store
+     * thread. */
+    if (domain->node != NULL) node_lag(domain->node, message_cache_kept_bytes(domain->cache));
+}
+
+static void on_cluster_event(void *owner, const struct cluster_event *event)
+{
+    struct domain_thread *domain = owner;
+    stats_event(&domain->stats, event);
+    on_change(domain);
+}
+
+static void on_fatal(void *owner, int exit_code, const char *error_message)
+{
+    (void)owner;
+    fatal(exit_code, exit_code == 1 ? "node failed" : "node cannot run", error_message);
+}
+
+static void on_removed(void *owner)
+{
+    struct domain_thread *domain = owner;
+    struct drain_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct drain_msg){.msg.kind = MSG_DRAIN_ASKED, .timeout_ms = DRAIN_DEFAULT_MS};
+    snprintf(msg->reason, sizeof msg->reason, "removed from the cluster");
+    mailbox_send(domain->main, &msg->msg);
+}
+
+/* ---- thread messages ---- */
+
+static void on_room_loaded(void *owner, int thread_number, struct room_msg *recent)
+{
+    struct domain_thread *domain = owner;
+    const struct chat_room *room =
+        chat_find_room(&domain->chat, slice_make(recent->room, recent->room_len));
+    if (thread_number < domain->web_count) {
+        if (room != NULL && room->description != NULL)
+            recent->description = shared_ref(room->description);
+        mailbox_send(domain->web[thread_number], &recent->msg);
+        return;
+    }
+    shared_unref_all(recent->changes, recent->count);
+    shared_unref_all(recent->messages,
+                     recent->count); /* this thread sends no more thread messages */
+    mem_free(recent);
+}
+
+/* Returns -1 after MSG_QUIET is done. */
+static int thread_number(const struct domain_thread *domain, struct web_thread *thread)
+{
+    const struct mailbox *box = web_thread_mailbox(thread);
+    for (int i = 0; i < domain->web_count; i++)
+        if (domain->web[i] == box) return i;
+    return -1;
+}
+
+/* The chat knows every room that has an event on this node, so other rooms need no read of the
+ * store. Events that are still missing here arrive later, like new ones. */
+static void open_room(struct domain_thread *domain, struct slice room, int number)
+{
+    if (chat_find_room(&domain->chat, room) == NULL)
+        message_cache_open_empty(domain->cache, room, number);
+    else
+        message_cache_open(domain->cache, room, number);
+}
+
+static void take_room(struct domain_thread *domain, struct room_msg *msg)
+{
+    struct slice room = slice_make(msg->room, msg->room_len);
+    int number = thread_number(domain, msg->thread);
+    bool is_open = msg->msg.kind == MSG_ROOM_OPEN;
+    if (number >= 0 && is_open) open_room(domain, room, number);
+    if (number >= 0 && !is_open) message_cache_close(domain->cache, room, number);
+    mem_free(msg);
+}
+
+static void take_presence(struct domain_thread *domain, struct presence_msg *msg)
+{
+    struct slice room = slice_make(msg->room, msg->room_len);
+    struct slice name = slice_make(msg->name, msg->name_len);
+    if (domain->node != NULL) {
+        struct presence *presence = node_presence(domain->node);
+        if (msg->what == PRESENCE_ENTER)
+            presence_enter(presence, room, &msg->sender_id, name);
+        else if (msg->what == PRESENCE_LEAVE)
+            presence_leave(presence, room, &msg->sender_id);
+        else
+            presence_typing(presence, room, &msg->sender_id, uv_now(&domain->loop));
+        show_presence(domain);
+    }
+    mem_free(msg);
+}
+
+static void take_read(struct domain_thread *domain, const struct marker_msg *msg)
+{
+    markers_raise(domain->markers.markers, &msg->sender_id, msg->has_name, &msg->room, msg->seq);
+}
+
+static void tell_store_use(struct domain_thread *domain, bool is_refusing)
+{
+    node_store_use(domain->node, &(struct store_use){.bytes = domain->stats.history_bytes,
+                                                     .map_bytes = domain->config->store.map_size,
+                                                     .is_refusing = is_refusing});
+}
+
+static void take_durable(struct domain_thread *domain, struct durable_msg *msg)
+{
+    message_cache_durable(domain->cache, msg->number);
+    domain->stats.history_bytes = msg->disk_bytes;
+    if (domain->node != NULL) {
+        node_durable(domain->node, msg->number);
+        if (!msg->is_full) node_committed(domain->node, msg->took_ms);
+        tell_store_use(domain, msg->is_full);
+        node_lag(domain->node, message_cache_kept_bytes(domain->cache));
+    }
+    domain->stats.durable = msg->number;
+    domain->stats.store_fsync = msg->fsync;
+    mem_free(msg);
+    settle_barriers(domain);
+    webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
+}
+
+static void take_event_wait(struct domain_thread *domain, struct event_wait *msg)
+{
+    if (domain->web_count == 0) {
+        mem_free(msg);
+        return;
+    }
+    event_waits_add(&domain->event_waits, msg, uv_now(&domain->loop));
+    settle_event_waits(domain);
+}
+
+static void drain(struct domain_thread *domain)
+{
+    domain->stats.draining = true;
+    if (domain->node == NULL) return;
+    node_transfer(domain->node, NULL); /* does nothing on a follower */
+    tell_report(domain);
+}
+
+static void log_status(const struct domain_thread *domain)
+{
+    struct cluster_status cluster;
+    char error_message[HEALTH_SUMMARY_MAX];
+    if (domain->node == NULL) return;
+    node_status(domain->node, &cluster);
+    bool lacks_some = cluster.has_gap && cluster.gap.goal > domain->chat.number;
+    uint64_t missing = lacks_some ? cluster.gap.goal - domain->chat.number : 0;
+    health_summary(error_message, &cluster, true);
+    log_info("status",
+             "sentence=\"%s\" leader=%s term=%" PRIu64 " number=%" PRIu64 " durable=%" PRIu64
+             " missing=%" PRIu64 " commit_index=%" PRIu64 " applied_index=%" PRIu64
+             " pending=%" PRIu64 " rooms=%zu",
+             error_message, cluster.leader[0] == '\0' ? "-" : cluster.leader, cluster.term,
+             domain->chat.number, domain->stats.durable, missing, cluster.commit_index,
+             cluster.applied_index, cluster.pending, domain->chat.rooms_count);
+}
+
+static void now_quiet(void *owner)
+{
+    struct domain_thread *domain = owner;
+    domain->node = NULL;
+    domain->webhooks = NULL;
+    settle_event_waits(domain);
+    domain->web_count = 0;
+    uv_sem_post(&domain->quiet);
+}
+
+static void stop(struct domain_thread *domain)
+{
+    assert(domain->node == NULL);
+    uv_close((uv_handle_t *)&domain->second, NULL);
+    uv_close((uv_handle_t *)&domain->soon, NULL);
+    loop_delay_stop(&domain->delay);
+    mailbox_close(&domain->mailbox);
+}
+
+static void on_msg(void *owner, struct msg *msg)
+{
+    struct domain_thread *domain = owner;
+    switch (msg->kind) {
+    case MSG_COMMAND: take_command(domain, (struct command_msg *)msg); return;
+    case MSG_CHANGE: take_change(domain, (struct change_msg *)msg); return;
+    case MSG_BARRIER: take_barrier(domain, (struct barrier_msg *)msg); return;
+    case MSG_ROOM_OPEN:
+    case MSG_ROOM_CLOSE: take_room(domain, (struct room_msg *)msg); return;
+    case MSG_EVENT_WAIT: take_event_wait(domain, (struct event_wait *)msg); return;
+    case MSG_EVENT_WAIT_END:
+        event_waits_drop(&domain->event_waits, &((const struct event_wait *)msg)->view);
+        break;
+    case MSG_MARKER: take_read(domain, (const struct marker_msg *)msg); break;
+    case MSG_PRESENCE: take_presence(domain, (struct presence_msg *)msg); return;
+    case MSG_DURABLE: take_durable(domain, (struct durable_msg *)msg); return;
+    case MSG_COUNTERS: {
+        const struct counters_msg *counters = (const struct counters_msg *)msg;
+        domain->stats.threads[counters->thread_number] = counters->counters;
+        break;
+    }
+    case MSG_WEBHOOK_SKIP: {
+        const struct webhook_skip_msg *skip = (const struct webhook_skip_msg *)msg;
+        webhooks_skip(domain->webhooks, skip->name, skip->number);
+        break;
+    }
+    case MSG_DRAIN: drain(domain); break;
+    case MSG_LOG_STATUS: log_status(domain); break;
+    case MSG_QUIET:
+        domain->is_quiet = true;
+        settle_barriers(domain);
+        send_marks(domain);
+        node_stop(domain->node, now_quiet, domain);
+        break;
+    case MSG_STOP: stop(domain); break;
+    default: assert(false && "unknown kind of mail"); break;
+    }
+    mem_free(msg);
+}
+
+/* ---- start and stop ---- */
+
+static void run(void *argument)
+{
+    struct domain_thread *domain = argument;
+    uv_run(&domain->loop, UV_RUN_DEFAULT);
+}
+
+static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
+{
+    const struct config *config = domain->config;
+    struct node_options node_options = {
+        .loop = &domain->loop,
+        .handler = {.owner = domain,
+                    .on_event = on_event,
+                    .on_entry = on_entry,
+                    .on_change = on_change,
+                    .on_cluster_event = on_cluster_event,
+                    .on_fatal = on_fatal,
+                    .on_removed = on_removed},
+        .chat = &domain->chat,
+        .dir = domain->dir,
+        .meta = domain->meta,
+        .name = config->node.name,
+        .cluster_name = config->cluster.name,
+        .listen = config->cluster.listen,
+        .advertise = config->cluster.advertise,
+        .http_url = config->http.public_url,
+        .version = domain->version,
+        .peers = config->cluster.peers,
+        .peers_count = config->cluster.peers_count,
+        .join = config->cluster.join,
+        .store = domain->event_store,
+        .markers = domain->markers.markers,
+        .keep_log = config->store.keep_log,
+        .secret = domain->secret,
+        .heartbeat_ms = config->cluster.heartbeat_ms,
+        .election_timeout_ms = config->cluster.election_timeout_ms,
+    };
+    return node_start(&domain->node, &node_options, errmsg);
+}
+
+int domain_thread_start(struct domain_thread **out, const struct domain_thread_options *options,
+                        struct errmsg *errmsg)
+{
+    const struct config *config = options->config;
+    struct chat_limits limits = {.text_code_points_max = config->chat.message_max,
+                                 .rate = config->chat.rate,
+                                 .rate_window_ms = config->chat.rate_window_ms};
+    struct domain_thread *domain = mem_new(sizeof *domain);
+    domain->config = config;
+    domain->dir = options->dir;
+    domain->event_store = options->store;
+    domain->secret = options->secret;
+    domain->main = options->main;
+    domain->version = options->version;
+    domain->is_open = options->is_open;
+    domain->disk = (struct disk_space){.dir = options->dir, .on_measured = on_disk_measured};
+    domain->responses_last = &domain->responses;
+    chat_init(&domain->chat, &limits);
+
+    int rv = event_store_restore(options->store, &domain->chat, errmsg);
+    if (rv != 0) goto fail;
+    event_store_meta(options->store, &domain->meta);
+    domain->raft_durable = domain->meta.raft_durable;
+    markers_keeper_open(&domain->markers, options->dir);
+
+    uv_loop_init(&domain->loop);
+    uv_sem_init(&domain->quiet, 0);
+    stats_init(&domain->stats, uv_now(&domain->loop), clock_wall_ms(), domain->chat.number);
+    domain->stats.durable = domain->meta.number;
+    domain->stats.history_bytes = event_store_disk_bytes(options->store);
+    domain->cache = message_cache_new(&domain->loop, options->store, domain->meta.number,
+                                      on_room_loaded, domain);
+    mailbox_init(&domain->mailbox, &domain->loop, on_msg, domain);
+    uv_timer_init(&domain->loop, &domain->second);
+    uv_timer_init(&domain->loop, &domain->soon);
+    domain->second.data = domain->soon.data = domain;
+    uv_timer_start(&domain->second, on_second, LISTS_EVERY_MS, LISTS_EVERY_MS);
+    loop_delay_start(&domain->delay, &domain->loop, &domain->stats.domain_delay, on_delay, domain);
+    *out = domain;
+    return 0;
+
+fail:
+    chat_close(&domain->chat);
+    mem_free(domain);
+    return rv;
+}
+
+struct mailbox *domain_thread_mailbox(struct domain_thread *domain)
+{
+    return &domain->mailbox;
+}
+
+void domain_thread_web(struct domain_thread *domain, struct web_thread *const *threads,
+                       size_t threads_count)
+{
+    assert(threads_count <= STATS_THREADS_MAX);
+    for (size_t i = 0; i < threads_count; i++)
+        domain->web[i] = web_thread_mailbox(threads[i]);
+    domain->web_count = (int)threads_count;
+}
+
+void domain_thread_store(struct domain_thread *domain, struct mailbox *store)
+{
+    domain->store = store;
+}
+
+void domain_thread_webhooks(struct domain_thread *domain, struct webhooks *webhooks)
+{
+    domain->webhooks = webhooks;
+}
+
+int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg)
+{
+    int rv = start_node(domain, errmsg);
+    if (rv != 0) return rv;
+    tell_store_use(domain, false);
+    markers_keeper_tell(&domain->markers, domain->web, domain->web_count, uv_now(&domain->loop));
+    rv = uv_thread_create(&domain->thread, run, domain);
+    if (rv == 0) return 0;
+    errmsg_set(errmsg, "domain thread: %s", uv_strerror(rv));
+    return ERR_IO;
+}
+
+void domain_thread_wait_quiet(struct domain_thread *domain)
+{
+    uv_sem_wait(&domain->quiet);
+}
+
+void domain_thread_join(struct domain_thread *domain)
+{
+    uv_thread_join(&domain->thread);
+    uv_loop_close(&domain->loop);
+    uv_sem_destroy(&domain->quiet);
+    message_cache_free(domain->cache);
+    markers_keeper_close(&domain->markers);
+    chat_close(&domain->chat);
+    event_waits_close(&domain->event_waits);
+    mem_free(domain->to_store.events);
+    for (size_t i = 0; i < STATS_THREADS_MAX; i++)
+        mem_free(domain->to_web[i].events);
+    mem_free(domain);
+}

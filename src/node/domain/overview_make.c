@@ -1,0 +1,187 @@
+#include "node/domain/overview_make.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+
+#include "base/text.h"
+#include "chat/changes.h"
+#include "node/health.h"
+#include "pages/markup/markup.h"
+
+/* Copies as many whole code points as fit, with spaces for control characters. Returns the
+ * length. */
+static uint8_t excerpt(char *out, size_t size, struct slice text)
+{
+    size_t len = text.len < size ? text.len : size;
+    while (len > 0 && len < text.len && ((unsigned char)text.at[len] & 0xC0) == 0x80)
+        len--;
+    for (size_t i = 0; i < len; i++) {
+        unsigned char c = (unsigned char)text.at[i];
+        out[i] = c < 0x20 || c == 0x7f ? ' ' : text.at[i];
+    }
+    return (uint8_t)len;
+}
+
+static void fill_room(struct overview_room *out, const struct chat_room *room,
+                      const struct presence *presence)
+{
+    struct event last;
+    struct buf preview;
+    struct changes changes;
+    *out = (struct overview_room){.messages = room->seq,
+                                  .last_number = room->last_number,
+                                  .removals = room->removals,
+                                  .last_at_ms = room->last_at_ms,
+                                  .name_len = room->name_len,
+                                  .here = (uint32_t)presence_count(presence, chat_room_name(room))};
+    memcpy(out->name, room->name, room->name_len);
+    if (room->last == NULL || event_decode(&last, shared_slice(room->last), NULL) != 0) return;
+    out->sender_len = excerpt(out->sender, sizeof out->sender, last.sender);
+    if (room->last_changes != NULL) last.changes = shared_slice(room->last_changes);
+    if (!changes_read(&changes, last.changes)) return;
+    struct slice text = changes_text(&changes, &last);
+    out->text_len = excerpt(out->text, sizeof out->text, text);
+    buf_init(&preview, PREVIEW_MAX);
+    if (changes.is_removed || last.is_erased)
+        buf_add(&preview, slice_of("This message was removed."));
+    else
+        markup_preview(&preview, text);
+    out->preview_len = excerpt(out->preview, sizeof out->preview, buf_slice(&preview));
+    buf_close(&preview);
+}
+
+static const char *const event_summaries[] = {
+    [CLUSTER_AWAY] = "Stopped answering",
+    [CLUSTER_BACK] = "Answers again",
+    [CLUSTER_LOST_LEADER] = "No longer leads",
+    [CLUSTER_FORMED] = "The cluster was formed",
+    [CLUSTER_TRANSFERRED] = "Handed leadership over",
+    [CLUSTER_CATCHING_UP] = "Is fetching messages that it missed",
+    [CLUSTER_CAUGHT_UP] = "Has all messages again",
+    [CLUSTER_ADDED] = "Was added as a stand-by",
+    [CLUSTER_PROMOTED] = "Became a voter",
+    [CLUSTER_REMOVED] = "Was removed",
+    [CLUSTER_DISK_FULL] = "Accepts nothing new, because its disk is full",
+    [CLUSTER_DISK_FREE] = "Has free disk space again",
+    [CLUSTER_OTHER_HISTORY] = "Its history differs from this node's"};
+
+static void fill_event(struct overview_event *out, const struct cluster_event *event)
+{
+    char took[64] = "";
+    *out = (struct overview_event){.at_ms = event->at_ms};
+    memcpy(out->node, event->node, sizeof out->node);
+    if (event->kind != CLUSTER_ELECTED) {
+        snprintf(out->summary, sizeof out->summary, "%s", event_summaries[event->kind]);
+        return;
+    }
+    if (event->took_ms > 0) {
+        snprintf(took, sizeof took, ", %.1f s after the old one went silent",
+                 (double)event->took_ms / 1000);
+    }
+    snprintf(out->summary, sizeof out->summary, "Elected leader for term %" PRIu64 "%s",
+             event->term, took);
+}
+
+/* Counts the people that the overview would list with at most `room_max` of each room. */
+static size_t count_people(const struct overview_input *input, size_t room_max)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < input->shown_count; i++) {
+        size_t here = presence_count(input->presence, input->shown[i]);
+        count += here < room_max ? here : room_max;
+    }
+    return count;
+}
+
+/* Returns how many people to list for each room, so that every shown room gets some. */
+static size_t room_people_max(const struct overview_input *input)
+{
+    size_t room_max = PRESENT_MAX;
+    while (room_max > 1 && count_people(input, room_max) > OVERVIEW_PEOPLE_MAX)
+        room_max /= 2;
+    return room_max;
+}
+
+static void fill_people(struct overview *overview, const struct overview_input *input,
+                        size_t room_max, size_t max)
+{
+    struct present here[PRESENT_MAX];
+    for (size_t i = 0; i < input->shown_count; i++) {
+        struct slice room = input->shown[i];
+        size_t all = presence_list(input->presence, room, here, room_max);
+        size_t count = all < room_max ? all : room_max;
+        for (size_t k = 0; k < count && overview->people_count < max; k++) {
+            struct overview_person *person = &overview->people[overview->people_count++];
+            *person = (struct overview_person){.here = (uint32_t)all,
+                                               .room_len = (uint8_t)room.len,
+                                               .name_len = here[k].name_len,
+                                               .is_typing = here[k].is_typing,
+                                               .sender_id = here[k].sender_id};
+            memcpy(person->room, room.at, room.len);
+            memcpy(person->name, here[k].name, here[k].name_len);
+        }
+    }
+}
+
+/* Without a leader nothing can be delivered, and the sentence already says so. */
+static void add_stuck_webhooks(struct overview *overview, size_t count)
+{
+    size_t len = strlen(overview->summary);
+    if (overview->health != HEALTH_OK && overview->health != HEALTH_DEGRADED) return;
+    overview->health = HEALTH_DEGRADED;
+    snprintf(overview->summary + len, sizeof overview->summary - len,
+             " %zu outgoing %s stuck: run livetea webhooks.", count,
+             count == 1 ? "webhook is" : "webhooks are");
+}
+
+struct shared *overview_make(const struct overview_input *input)
+{
+    const struct cluster_status *cluster = input->cluster;
+    size_t room_max = room_people_max(input), people = count_people(input, room_max);
+    if (people > OVERVIEW_PEOPLE_MAX) people = OVERVIEW_PEOPLE_MAX;
+    struct shared *bytes = overview_new(people);
+    struct overview *overview = overview_fill(bytes);
+    memset(overview, 0, offsetof(struct overview, people));
+
+    overview->version = input->version;
+    overview->made_at_ms = input->now_ms;
+    overview->number = input->chat->number;
+    overview->behind = cluster->is_ready ? 0 : cluster->behind;
+    overview->is_disk_full = cluster->is_disk_full;
+    if (cluster->is_joining) overview->door = OVERVIEW_JOINING;
+    if (cluster->has_gap) {
+        overview->door = OVERVIEW_GAP;
+        overview->goal = cluster->gap.goal;
+        overview->behind =
+            overview->goal > overview->number ? overview->goal - overview->number : 1;
+    }
+    overview->health = health_of(cluster);
+    health_summary(overview->summary, cluster, !input->hides_addresses);
+    if (input->stuck_webhooks > 0) add_stuck_webhooks(overview, input->stuck_webhooks);
+    memcpy(overview->leader, cluster->leader, sizeof overview->leader);
+    snprintf(overview->self, sizeof overview->self, "%s", input->self);
+    overview->voters = (uint32_t)cluster->voters;
+    overview->voters_up = (uint32_t)cluster->voters_up;
+    overview->rooms_total = (uint32_t)input->chat->rooms_count;
+    overview->people_total = (uint32_t)presence_total(input->presence);
+
+    const struct chat_room *room = input->chat->newest;
+    for (; room != NULL && overview->rooms_count < LIST_ROOMS_MAX; room = room->older)
+        if (room->seq > 0)
+            fill_room(&overview->rooms[overview->rooms_count++], room, input->presence);
+    overview->nodes_count = cluster->members_count;
+    memcpy(overview->nodes, cluster->members, cluster->members_count * sizeof *overview->nodes);
+    for (size_t i = 0; input->hides_addresses && i < overview->nodes_count; i++)
+        overview->nodes[i].address[0] = '\0';
+    for (size_t i = 0; i < input->events_count && i < CLUSTER_EVENTS_MAX; i++)
+        fill_event(&overview->events[overview->events_count++], &input->events[i]);
+    fill_people(overview, input, room_max, people);
+
+    memcpy(overview->messages_per_second, input->messages_per_second,
+           sizeof overview->messages_per_second);
+    memcpy(overview->commit_p99_ms, input->commit_p99_ms, sizeof overview->commit_p99_ms);
+    memcpy(overview->browsers, input->browsers_spark, sizeof overview->browsers);
+    memcpy(overview->fsync_p99_ms, input->fsync_p99_ms, sizeof overview->fsync_p99_ms);
+    return bytes;
+}

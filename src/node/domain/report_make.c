@@ -1,0 +1,125 @@
+#include "node/domain/report_make.h"
+
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "node/domain/overview_make.h"
+#include "node/readiness.h"
+
+static void fill_quantiles(const struct report_input *input, struct report *report)
+{
+    const struct stats *stats = input->stats;
+    const size_t oldest = STATS_MINUTE - 1;
+    struct histogram commit =
+        histogram_since(&report->web.command_duration, &stats->commit.then[oldest]);
+    struct histogram fsync = histogram_since(&report->cluster.fsync, &stats->fsync.then[oldest]);
+    struct histogram push = histogram_since(&report->web.push, &stats->push.then[oldest]);
+    report->commit_p50_ms = histogram_quantile_ms(&commit, 0.5);
+    report->commit_p99_ms = histogram_quantile_ms(&commit, 0.99);
+    report->fsync_p50_ms = histogram_quantile_ms(&fsync, 0.5);
+    report->fsync_p99_ms = histogram_quantile_ms(&fsync, 0.99);
+    report->push_p99_ms = histogram_quantile_ms(&push, 0.99);
+
+    uint64_t seconds = (stats->seconds < 60 ? stats->seconds : 50 + stats->seconds % 10);
+    uint64_t live = stats_live(&report->cluster, input->chat->number);
+    uint64_t then = stats->events_then[oldest];
+    uint64_t events = live > then ? live - then : 0;
+    report->messages_per_second = seconds == 0 ? 0 : (double)events / (double)seconds;
+}
+
+static size_t count_stuck_webhooks(const struct report *report)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < report->webhooks_count; i++)
+        count += report->webhooks[i].is_stuck;
+    return count;
+}
+
+static struct shared *overview_now(const struct report_input *from, const struct report *report)
+{
+    struct slice shown[OVERVIEW_SHOWN_MAX];
+    struct stats *stats = from->stats;
+    struct overview_input input = {
+        .cluster = &report->cluster,
+        .stuck_webhooks = count_stuck_webhooks(report),
+        .chat = from->chat,
+        .presence = node_presence(from->node),
+        .events = stats->events,
+        .events_count = stats->events_count,
+        .shown = shown,
+        .shown_count = message_cache_shown(from->cache, shown, OVERVIEW_SHOWN_MAX),
+        .hides_addresses = !from->is_open,
+        .now_ms = report->made_at_ms,
+        .version = ++stats->version,
+        .self = from->config->node.name,
+        .messages_per_second = stats->messages_per_second,
+        .commit_p99_ms = stats->commit_p99_ms,
+        .browsers_spark = stats->browsers,
+        .fsync_p99_ms = stats->fsync_p99_ms,
+    };
+    return overview_make(&input);
+}
+
+void report_complete(struct report *report)
+{
+    struct cluster_status *cluster = &report->cluster;
+    uint64_t newest = report->events + cluster->behind;
+    if (cluster->has_gap && cluster->gap.goal > newest) newest = cluster->gap.goal;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        struct member_status *member = &cluster->members[i];
+        if (member->is_self) {
+            member->applied_index = cluster->applied_index;
+            member->number = report->events;
+            member->browsers = report->web.conn.websockets;
+            member->disk_bytes = report->history_bytes + report->raft_bytes;
+            member->uptime_ms = report->uptime_ms;
+        }
+        if (member->number > newest) newest = member->number;
+    }
+    for (size_t i = 0; i < cluster->members_count; i++)
+        cluster->members[i].behind = newest - cluster->members[i].number;
+}
+
+struct report *report_make(const struct report_input *input)
+{
+    const struct stats *stats = input->stats;
+    const struct config *config = input->config;
+    struct report *report = mem_new(sizeof *report);
+
+    node_status(input->node, &report->cluster);
+    stats_web(stats, &report->web);
+    if (input->is_second) stats_tick(input->stats, report, input->chat->number);
+    report->domain_delay = stats->domain_delay;
+    report->store_fsync = stats->store_fsync;
+    report->name = config->node.name;
+    report->cluster_name = config->cluster.name;
+    report->http = config->http.public_url;
+    report->address = config->cluster.advertise;
+    report->data_dir = config->node.data_dir;
+    report->made_ms = clock_ms();
+    report->made_at_ms = input->wall_ms;
+    report->started_at_ms = stats->started_at_ms;
+    report->uptime_ms = input->now_ms - stats->started_ms;
+    report->pid = (int)getpid();
+    report->draining = stats->draining;
+    report->events = input->chat->number;
+    report->durable = stats->durable;
+    report->rooms = input->chat->rooms_count;
+    report->people = presence_total(node_presence(input->node));
+    report->history_bytes = stats->history_bytes;
+    report->map_bytes = config->store.map_size;
+    report->raft_bytes = stats->raft_bytes;
+    report->free_bytes = stats->free_bytes;
+    report->webhooks_count = webhooks_status(input->webhooks, report->webhooks);
+    report->happened_count = stats->events_count;
+    memcpy(report->happened, stats->events, stats->events_count * sizeof *stats->events);
+    report->bots = input->chat->bots;
+    if (report->bots.list != NULL) shared_ref(report->bots.list);
+    fill_quantiles(input, report);
+    report_complete(report);
+    report->ready = readiness_write(NULL, report, false);
+    report->overview = overview_now(input, report);
+    atomic_init(&report->references, 1);
+    return report;
+}

@@ -1,0 +1,44 @@
+/* Collects a node's statistics over time: the counters of the web threads, the duration of disk
+ * writes, and what happened in the cluster. report_make puts them into reports. Belongs to the
+ * domain thread.
+ */
+#pragma once
+#include "node/domain/overview_make.h"
+#include "node/report.h"
+
+enum { STATS_THREADS_MAX = 16, STATS_MINUTE = 6 /* one copy every 10 s */ };
+
+struct minute { /* copies of a histogram from the last minute, newest first */
+    struct histogram then[STATS_MINUTE];
+};
+
+struct stats {
+    struct web_counters threads[STATS_THREADS_MAX];
+    struct histogram store_fsync, domain_delay;
+    struct minute commit, fsync, push;            /* see struct report */
+    struct histogram commit_second, fsync_second; /* copies from a second ago */
+    uint64_t events_second;                       /* the number of events a second ago */
+    uint64_t events_then[STATS_MINUTE];           /* the same for the last minute, newest first */
+    unsigned seconds;
+    float messages_per_second[OVERVIEW_SPARK], commit_p99_ms[OVERVIEW_SPARK],
+        browsers[OVERVIEW_SPARK], fsync_p99_ms[OVERVIEW_SPARK];
+    struct cluster_event events[CLUSTER_EVENTS_MAX]; /* newest first */
+    size_t events_count;
+    uint64_t version, started_ms; /* monotonic */
+    int64_t started_at_ms;        /* wall clock */
+    uint64_t history_bytes, raft_bytes, free_bytes, durable;
+    bool draining;
+};
+
+void stats_init(struct stats *stats, uint64_t now_ms, int64_t wall_ms, uint64_t events);
+void stats_event(struct stats *stats, const struct cluster_event *event);
+/* Adds up the counters of all web threads. */
+void stats_web(const struct stats *stats, struct web_counters *sum);
+/* The number of open WebSockets. Much cheaper than stats_web, which adds up histograms. */
+uint64_t stats_browsers(const struct stats *stats);
+/* Counts the first `number` events, without those that this node fetched to close a gap. The rate
+ * of messages uses this, because old events do not show how busy the chat is. */
+uint64_t stats_live(const struct cluster_status *cluster, uint64_t number);
+/* Moves the sparklines on. Call it once a second. `report` has the new state of the cluster and of
+ * the web threads, and `number` is that of the last event. */
+void stats_tick(struct stats *stats, const struct report *report, uint64_t number);

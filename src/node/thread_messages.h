@@ -1,0 +1,191 @@
+/* The messages that the node's threads send each other, called thread messages.
+ *
+ * The receiver owns a thread message and the references in it. It frees the thread message or sends
+ * it on. Slices in a thread messages point into the thread message's own memory.
+ */
+#pragma once
+#include "base/hash_table.h"
+#include "base/mailbox.h"
+#include "live/live.h"
+#include "node/report.h"
+#include "store/about.h"
+#include "store/read_markers.h"
+
+struct web_thread;
+
+enum msg_kind {
+    MSG_COMMAND,     /* web -> domain: send a message; returns as MSG_RESPONSE */
+    MSG_RESPONSE,    /* domain -> web, or web -> itself: the command with its response */
+    MSG_ROOM_OPEN,   /* web -> domain: send this room's tail and its later events */
+    MSG_ROOM_LOADED, /* domain -> web: the room's newest messages; its later events follow */
+    MSG_ROOM_CLOSE,  /* web -> domain: this thread no longer shows the room */
+    MSG_EVENT_WAIT,  /* web -> domain: returns when event `number` is applied, or after a while */
+    MSG_EVENT_WAIT_END, /* web -> domain: the page has gone, so drop its MSG_EVENT_WAIT */
+    MSG_CHANGE,         /* web -> domain: change the cluster; returns with the result */
+    MSG_BARRIER,      /* web -> domain: returns when all accepted events are on this node's disk */
+    MSG_EVENTS,       /* domain -> web: committed events of shown rooms, and mentions, in order */
+    MSG_REPORT,       /* domain -> web: the node's state */
+    MSG_COUNTERS,     /* web -> domain: the thread's counters, once a second */
+    MSG_PRESENCE,     /* web -> domain: a person entered or left a room, or is typing */
+    MSG_MARKER,       /* web -> domain: how far a person has read a room */
+    MSG_MARKERS,      /* domain -> web: changed read markers */
+    MSG_WEBHOOK_SKIP, /* web -> domain: move a webhook's cursor past an event */
+    MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
+    MSG_DURABLE,      /* store -> domain: a commit has ended, or has found no room */
+    MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
+    MSG_DRAIN,        /* main -> domain: hand leadership over; main -> web: close connections */
+    MSG_LOG_STATUS,   /* main -> domain: log the node's status */
+    MSG_QUIET,        /* main -> domain: stop the node, then send no more thread messages */
+    MSG_STOP          /* main -> any: end your loop */
+};
+
+struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
+    struct msg msg;
+    struct web_thread *thread;      /* the sender, which gets the response */
+    struct command_request request; /* its slices point into `text` */
+    void *domain;                   /* private to the domain thread */
+    struct command_response response;
+    bool is_by_admin;          /* an administrator sent it, who may remove any message */
+    struct digest_text digest; /* the command's text, if it removes a message */
+    bool is_of_store;          /* the response comes from the event store, so it is final */
+    bool has_all;              /* the store has all events accepted before the command arrived */
+    uint64_t applied;     /* number of the newest event applied here when the command arrived */
+    uint64_t deadline_ms; /* after RESPONSE_SEARCH_AGAIN the web thread tries again until then */
+    uint64_t started_ns;
+    /* private to the web thread */
+    bool is_for_page; /* the room's pages get the message before this answer is reported */
+    void (*on_response)(void *owner,
+                        struct command_msg *msg); /* must not free the thread message */
+    void *owner;
+    uint64_t viewer; /* id of the struct viewer that gets the response */
+    struct live_ref ref;
+    char text[];
+};
+
+struct room_msg { /* MSG_ROOM_OPEN, MSG_ROOM_LOADED, MSG_ROOM_CLOSE */
+    struct msg msg;
+    struct web_thread *thread;
+    uint8_t room_len;
+    char room[ROOM_MAX];
+    /* only for MSG_ROOM_LOADED */
+    uint64_t next_seq;          /* the seq that the room's next message will get */
+    uint64_t number;            /* the number of the newest message; 0 = the room is empty */
+    int status;                 /* 0, or an ERR_ code if the store could not be read */
+    struct shared *description; /* the line in the room's head, with a reference; or NULL */
+    size_t count;
+    struct shared *messages[RECENT_MAX]; /* oldest first, one reference each */
+    struct shared *changes[RECENT_MAX];  /* of each message, or NULL; one reference each */
+};
+
+struct waiting_view { /* a live view: its thread, and its id there */
+    struct web_thread *thread;
+    uint64_t viewer;
+};
+
+struct event_wait { /* MSG_EVENT_WAIT, MSG_EVENT_WAIT_END */
+    struct msg msg;
+    struct waiting_view view;
+    uint64_t number; /* the event to wait for */
+    bool reached;    /* false if it was not applied in time */
+    /* private to event_waits.c */
+    uint64_t deadline_ms;
+    size_t place;
+    struct event_wait *next_waiting, *prev_waiting;
+    UT_hash_handle hh; /* by `view` */
+};
+
+struct change_msg { /* MSG_CHANGE */
+    struct msg msg;
+    struct web_thread *thread;     /* the sender, which gets the response */
+    struct change_request request; /* filled by the sender */
+    struct change_response response;
+    void *domain;                                             /* private to the domain thread */
+    void (*on_response)(void *owner, struct change_msg *msg); /* must not free the thread message */
+    void *owner;
+};
+
+struct barrier_msg { /* MSG_BARRIER */
+    struct msg msg;
+    struct web_thread *thread; /* the sender, which gets the response */
+    /* Status 0: every event accepted anywhere before the request is in this node's event store.
+     * ERR_BUSY: all are applied here, but not on disk yet. Other codes are node_barrier's. */
+    void (*on_response)(void *owner, int status);
+    void *owner;
+    int status;
+    /* private to the domain thread */
+    struct barrier_request request;
+    void *domain;
+    uint64_t number;      /* the last event that must be on disk */
+    uint64_t deadline_ms; /* when the wait for the disk ends with ERR_BUSY */
+    struct barrier_msg *next, *prev;
+};
+
+struct webhook_skip_msg { /* MSG_WEBHOOK_SKIP */
+    struct msg msg;
+    char name[BOT_NAME_MAX + 1];
+    uint64_t number;
+};
+
+struct drain_msg { /* MSG_DRAIN_ASKED */
+    struct msg msg;
+    uint32_t timeout_ms;
+    char reason[64]; /* for the log */
+};
+
+struct events_msg { /* MSG_EVENTS, MSG_APPEND */
+    struct msg msg;
+    uint64_t applied_ns;   /* EVENTS: when the raft entry was applied */
+    uint64_t index;        /* APPEND: the last raft entry that is included */
+    uint64_t raft_durable; /* APPEND: see node_raft_durable */
+    uint64_t number;       /* EVENTS: the newest event that this node has applied */
+    size_t count;
+    struct shared *events[]; /* one reference each */
+};
+
+struct report_msg { /* MSG_REPORT */
+    struct msg msg;
+    struct report *report; /* one reference */
+};
+
+struct counters_msg { /* MSG_COUNTERS */
+    struct msg msg;
+    int thread_number;
+    struct web_counters counters;
+};
+
+enum presence_what { PRESENCE_ENTER, PRESENCE_LEAVE, PRESENCE_TYPING };
+
+struct presence_msg { /* MSG_PRESENCE */
+    struct msg msg;
+    enum presence_what what;
+    struct sender_id sender_id;
+    uint8_t room_len, name_len;
+    char room[ROOM_MAX];
+    char name[NAME_MAX_BYTES];
+};
+
+struct marker_msg { /* MSG_MARKER */
+    struct msg msg;
+    struct sender_id sender_id;
+    bool has_name;
+    struct room_key room;
+    uint64_t seq; /* the person has seen all messages before this one */
+};
+
+struct markers_msg { /* MSG_MARKERS */
+    struct msg msg;
+    size_t count;
+    struct markers_change {
+        size_t bucket;
+        struct shared *records; /* the whole bucket; one reference */
+    } changes[];
+};
+
+struct durable_msg { /* MSG_DURABLE */
+    struct msg msg;
+    uint64_t number;        /* of the newest event on disk */
+    uint64_t disk_bytes;    /* size of the event store */
+    uint64_t took_ms;       /* duration of the last commit that succeeded */
+    bool is_full;           /* newer events wait, because the disk or the map has no room */
+    struct histogram fsync; /* since the process started */
+};

@@ -1,0 +1,45 @@
+/* Work that a web thread does elsewhere or later: reads of the store on libuv's pool, and timers.
+ *
+ * Call these functions in the thread's loop. It also runs the callbacks, except a read's `run`.
+ */
+#pragma once
+#include <uv.h>
+
+#include "store/event_store.h"
+
+struct background;
+
+struct background *background_new(uv_loop_t *loop, struct event_store *store);
+/* Runs all timers now. Call background_free after the loop has ended. */
+void background_stop(struct background *background);
+void background_free(struct background *background);
+
+/* How many threads libuv's pool needs for the reads of this many web threads. Includes POOL_OTHERS,
+ * because raft's disk uses the same pool. */
+unsigned background_pool_threads(uint32_t web_threads);
+
+/* Calls `run` on the pool with a reader of its own, or with NULL if `status` is not 0. Then calls
+ * `done` in the loop. READS_RUNNING_MAX reads run at the same time; others wait in order. Returns
+ * 0. If there are READS_MAX reads already, or READS_PER_IP_MAX for `address` (from
+ * conn_ip; may be empty), returns ERR_BUSY and calls neither. */
+int background_read(struct background *background, struct slice address,
+                    void (*run)(void *owner, struct event_reader *reader, int status),
+                    void (*done)(void *owner), void *owner);
+/* The same for reads that use a processor for long, such as a backup. `run` has a lower priority,
+ * so that messages do not wait for it. */
+int background_scan(struct background *background, struct slice address,
+                    void (*run)(void *owner, struct event_reader *reader, int status),
+                    void (*done)(void *owner), void *owner);
+/* A scan that never holds up the other reads: searches leave one of the READS_RUNNING_MAX readers
+ * free, and are counted separately against READS_MAX and READS_PER_IP_MAX. */
+int background_search(struct background *background, struct slice address,
+                      void (*run)(void *owner, struct event_reader *reader, int status),
+                      void (*done)(void *owner), void *owner);
+
+struct later;
+
+/* Calls `run` once after `ms`, or earlier if the thread stops. Until then, the result can be passed
+ * to background_cancel. */
+struct later *background_later(struct background *background, uint32_t ms, void (*run)(void *owner),
+                               void *owner);
+void background_cancel(struct later *later);

@@ -1,0 +1,84 @@
+#include "node/worker/history_page.h"
+
+/* Takes the next older message. Stops at a gap, where the store does not have all messages yet. */
+static bool take_older(void *owner, const struct event *event, struct slice bytes)
+{
+    struct history_page *page = owner;
+    struct message *message = &page->messages[page->count];
+    /* The page may end at the room's newest message. */
+    if (page->ahead > 0 && page->count == 0) page->before_seq = event->seq + 1;
+    if (event->seq + page->count + 1 != page->before_seq) return false;
+    struct shared *copy = shared_copy(bytes);
+    message_keep(message, copy, event);
+    shared_unref(copy);
+    return ++page->count < PAGE_MESSAGES;
+}
+
+static void read_store(void *owner, struct event_reader *reader, int status)
+{
+    struct history_page *page = owner;
+    struct slice room = slice_make(page->room, page->room_len);
+    struct event event;
+    page->is_busy = status != 0;
+    if (status != 0) return;
+    if (page->before_seq == 0) {
+        if (event_reader_get(reader, page->number, &event, NULL) != 0) return;
+        if (!slice_equal(event.room, room)) return;
+        page->before_seq = event.seq + page->ahead;
+    }
+    if (page->before_seq <= 1) return;
+    event_reader_room_before(reader, room, page->before_seq, PAGE_MESSAGES, take_older, page);
+}
+
+static void finish(void *owner)
+{
+    struct history_page *page = owner;
+    struct message messages[PAGE_MESSAGES];
+    size_t count = page->count;
+    memcpy(messages, page->messages, count * sizeof *messages);
+    page->on_read(page); /* may free `older` */
+    for (size_t i = 0; i < count; i++)
+        message_drop(&messages[i]);
+}
+
+/* Returns the place of the message in the tail, or tail->count if it is not there. */
+static size_t place_of(const struct recent_messages *recent, uint64_t number)
+{
+    size_t place = 0;
+    while (place < recent->count && recent_at(recent, place)->event.number != number)
+        place++;
+    return place;
+}
+
+void history_page_read(struct history_page *page, const struct recent_messages *recent)
+{
+    struct background *background = page->thread->background;
+    size_t place = place_of(recent, page->number);
+    bool is_recent = place < recent->count;
+    page->count = 0;
+    page->is_busy = false;
+    page->before_seq = 0;
+    if (is_recent) {
+        size_t left = recent->count - place;
+        unsigned ahead = page->ahead < left ? page->ahead : (unsigned)left;
+        page->before_seq = recent_at(recent, place)->event.seq + ahead;
+        place += ahead;
+    }
+    if (is_recent && (place > 0 || recent_whole(recent))) {
+        while (place > 0 && page->count < PAGE_MESSAGES) {
+            page->messages[page->count++] = message_copy(recent_at(recent, --place));
+        }
+        background_later(background, 0, finish, page);
+        return;
+    }
+    if (background_read(background, page->address, read_store, finish, page) == 0) return;
+    page->is_busy = true;
+    background_later(background, 0, finish, page); /* too many reads: return an empty page */
+}
+
+bool history_page_reached_start(const struct history_page *page)
+{
+    size_t count = page->count;
+    uint64_t oldest = count == 0 ? page->before_seq : page->messages[count - 1].event.seq;
+    return oldest == 1;
+}

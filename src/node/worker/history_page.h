@@ -1,0 +1,36 @@
+/* Reads one page of older messages of a room, newest first: those directly before a given message,
+ * or around it. They come from the room's tail in memory or, if it does not reach that far, from
+ * the event store.
+ *
+ * A page has no gaps: it ends early at a message that the store does not have yet. So an empty page
+ * does not mean that the room begins there; ask history_page_reached_start. Call these functions on
+ * the web thread that shows the room.
+ */
+#pragma once
+#include "chat/read_model.h"
+#include "node/worker/web_thread.h"
+
+struct
+    history_page { /* the caller fills it up to `on_read`, and keeps it until on_read is called */
+    struct web_thread *thread;
+    char room[ROOM_MAX];
+    uint8_t room_len;
+    uint64_t number; /* of the given message */
+    unsigned ahead;  /* how many messages to include from that one on; 0 = only those before it */
+    struct slice
+        address; /* the client's, for background_read; only needed during history_page_read */
+    /* Called once, in a later turn of the loop. The messages are released when it returns; it may
+     * free this struct. */
+    void (*on_read)(struct history_page *page);
+    /* the result */
+    bool is_busy;        /* the store could not be read, so the page is empty */
+    uint64_t before_seq; /* seq after the page's newest message; 0 = `number` is not in this room */
+    size_t count;
+    struct message messages[PAGE_MESSAGES];
+};
+
+/* `tail` is the room's, and only needed during this call. If too many reads are waiting, on_read
+ * gets an empty page. */
+void history_page_read(struct history_page *page, const struct recent_messages *recent);
+/* Has the room no messages before this page? */
+bool history_page_reached_start(const struct history_page *page);

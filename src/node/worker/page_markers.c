@@ -1,0 +1,173 @@
+#include "node/worker/page_markers.h"
+
+#include <utlist.h>
+
+#include "base/mem.h"
+#include "node/worker/web_thread.h"
+
+/* ---- what this thread's readers have seen ---- */
+
+static void send_marker_msg(const struct page_markers *markers, const struct sender_id *sender_id,
+                            bool has_name, const struct room_key *room, uint64_t seq)
+{
+    struct marker_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct marker_msg){.msg.kind = MSG_MARKER,
+                               .sender_id = *sender_id,
+                               .has_name = has_name,
+                               .room = *room,
+                               .seq = seq};
+    web_thread_to_domain(markers->thread, &msg->msg);
+}
+
+static void send_position(const struct page_markers *markers, struct reading *reading)
+{
+    const struct session *sender_id = reading->live->session;
+    if (reading->seen <= reading->told) return;
+    reading->told = reading->seen;
+    send_marker_msg(markers, &sender_id->sender_id, sender_id->name_len > 0, &reading->room,
+                    reading->seen);
+}
+
+void page_markers_tell(struct page_markers *markers)
+{
+    struct reading *reading;
+    DL_FOREACH(markers->all, reading) {
+        send_position(markers, reading);
+    }
+}
+
+/* The sum of all positions, with the page's own room as the page knows it. So a page's own reading
+ * does not count as news for it. */
+static uint64_t known_sum(const struct page_markers *markers, const struct reading *reading)
+{
+    const struct sender_id *sender_id = &reading->live->session->sender_id;
+    uint64_t own = markers_up_to(&markers->view, sender_id, &reading->room);
+    return markers_sum(&markers->view, sender_id) - own +
+           (own > reading->seen ? own : reading->seen);
+}
+
+void page_markers_seen(struct page_markers *markers, struct reading *reading, uint64_t seq)
+{
+    if (seq <= reading->seen) return;
+    reading->seen = seq;
+    reading->sum = known_sum(markers, reading);
+}
+
+uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *sender_id,
+                            const struct room_key *room)
+{
+    return markers_up_to(&markers->view, &sender_id->sender_id, room);
+}
+
+void page_markers_mentioned(const struct page_markers *markers, const struct session *sender_id,
+                            const struct event *event)
+{
+    struct room_key room;
+    room_key_of(&room, event->room);
+    /* Stored like the position of a person without a name, so that a full bucket drops it before
+     * those of rooms that they have read. */
+    if (page_markers_up_to(markers, sender_id, &room) == 0)
+        send_marker_msg(markers, &sender_id->sender_id, false, &room, event->seq);
+}
+
+struct heir {
+    const struct page_markers *markers;
+    const struct sender_id *sender_id;
+};
+
+static void hand_over(void *owner, const struct room_key *room, uint64_t seq)
+{
+    const struct heir *heir = owner;
+    send_marker_msg(heir->markers, heir->sender_id, true, room, seq);
+}
+
+bool page_markers_hand_over(struct page_markers *markers, const struct sender_id *before,
+                            const struct sender_id *sender_id)
+{
+    struct heir heir = {markers, sender_id};
+    bool is_new = markers_sum(&markers->view, sender_id) == 0;
+    return markers_ahead(&markers->view, before, sender_id, hand_over, &heir) > 0 && is_new;
+}
+
+/* ---- what they have seen elsewhere ---- */
+
+static void cancel_due(struct page_markers *markers, struct reading *reading)
+{
+    if (!reading->is_due) return;
+    reading->is_due = false;
+    DL_DELETE2(markers->due, reading, prev_due, next_due);
+}
+
+static void on_idle(uv_idle_t *idle)
+{
+    struct page_markers *markers = idle->data;
+    struct live_info info = {.kind = LIVE_LISTS};
+    for (int i = 0; i < MARKER_PAGES_PER_TURN && markers->due != NULL; i++) {
+        struct live *live = markers->due->live; /* live_inform may free it */
+        cancel_due(markers, markers->due);
+        if (live->state == LIVE_MOUNTED) live_inform(live, NULL, &info);
+    }
+    if (markers->due == NULL) uv_idle_stop(idle);
+}
+
+static void check_positions(struct page_markers *markers, struct reading *reading)
+{
+    uint64_t sum = known_sum(markers, reading);
+    if (sum == reading->sum) return;
+    reading->sum = sum;
+    if (reading->is_due) return;
+    reading->is_due = true;
+    DL_APPEND2(markers->due, reading, prev_due, next_due);
+    uv_idle_start(&markers->idle, on_idle);
+}
+
+void page_markers_take(struct page_markers *markers, struct markers_msg *msg)
+{
+    bool is_changed[READ_BUCKETS] = {false};
+    struct reading *reading;
+    for (size_t i = 0; i < msg->count; i++) {
+        struct shared **bucket = &markers->view.buckets[msg->changes[i].bucket];
+        shared_unref(*bucket);
+        *bucket = msg->changes[i].records;
+        is_changed[msg->changes[i].bucket] = true;
+    }
+    DL_FOREACH(markers->all, reading) {
+        if (is_changed[markers_bucket(&reading->live->session->sender_id)])
+            check_positions(markers, reading);
+    }
+}
+
+/* ---- pages come and go ---- */
+
+void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live)
+{
+    *reading = (struct reading){.live = live};
+    if (live->address.room_len > 0)
+        room_key_of(&reading->room, slice_make(live->address.room, live->address.room_len));
+    reading->sum = known_sum(markers, reading);
+    DL_APPEND(markers->all, reading);
+}
+
+void page_markers_remove(struct page_markers *markers, struct reading *reading)
+{
+    send_position(markers, reading);
+    cancel_due(markers, reading);
+    DL_DELETE(markers->all, reading);
+}
+
+void page_markers_init(struct page_markers *markers, struct web_thread *thread)
+{
+    *markers = (struct page_markers){.thread = thread};
+    uv_idle_init(&thread->loop, &markers->idle);
+    markers->idle.data = markers;
+}
+
+void page_markers_stop(struct page_markers *markers)
+{
+    uv_close((uv_handle_t *)&markers->idle, NULL);
+}
+
+void page_markers_close(struct page_markers *markers)
+{
+    shared_unref_all(markers->view.buckets, READ_BUCKETS);
+}

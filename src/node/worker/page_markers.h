@@ -1,0 +1,61 @@
+/* Read markers (store/read_markers.h) for the pages of one web thread.
+ *
+ *   page_markers_seen --- MSG_MARKER ---> domain thread <--- cluster/gossip/marker_sync.h ---> other nodes
+ *   page_markers_up_to <-- MSG_MARKERS -------'
+ *
+ * Each web thread has a view of the whole table, in memory that all threads share. So a page can
+ * look positions up without waiting for the domain thread, which sends changes at most once a
+ * second.
+ *
+ * When a person reads on in another window, their pages on this thread get LIVE_LISTS, at most
+ * MARKER_PAGES_PER_TURN pages in one turn of the loop.
+ */
+#pragma once
+#include "node/thread_messages.h"
+
+enum { MARKER_PAGES_PER_TURN = 64 };
+
+struct reading { /* one page that is open or opening */
+    struct live *live;
+    struct room_key room;
+    uint64_t seen; /* the person has seen all messages of the room before this seq */
+    uint64_t told; /* the value of `seen` that the domain thread has */
+    uint64_t sum;  /* markers_sum of the positions that the page shows */
+    bool is_due;   /* in readers->due: positions have risen, and the page needs LIVE_LISTS */
+    struct reading *next, *prev, *next_due, *prev_due;
+};
+
+struct page_markers {
+    struct web_thread *thread;
+    struct markers_view view;
+    struct reading *all, *due;
+    uv_idle_t idle; /* runs while some are due */
+};
+
+/* `readers` must not move in memory. */
+void page_markers_init(struct page_markers *markers, struct web_thread *thread);
+/* Closes its handle. Call page_markers_close after the loop has ended. */
+void page_markers_stop(struct page_markers *markers);
+void page_markers_close(struct page_markers *markers);
+
+void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live);
+/* Sends the last position to the domain thread. live->address must still be that of the page. */
+void page_markers_remove(struct page_markers *markers, struct reading *reading);
+void page_markers_seen(struct page_markers *markers, struct reading *reading, uint64_t seq);
+uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *sender_id,
+                            const struct room_key *room);
+
+/* This message mentions the person `who`. If they never opened its room, their unread messages
+ * there begin with this one. */
+void page_markers_mentioned(const struct page_markers *markers, const struct session *sender_id,
+                            const struct event *event);
+
+/* Gives `who` the positions of `before`, where those are higher. Returns true if `who` has none yet
+ * and gets some: they arrive with the next MSG_MARKERS. */
+bool page_markers_hand_over(struct page_markers *markers, const struct sender_id *before,
+                            const struct sender_id *sender_id);
+
+/* Sends new positions to the domain thread. Call it once a second. */
+void page_markers_tell(struct page_markers *markers);
+/* Handles MSG_MARKERS. Does not free the thread message. */
+void page_markers_take(struct page_markers *markers, struct markers_msg *msg);

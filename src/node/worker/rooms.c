@@ -1,0 +1,528 @@
+#include "node/worker/rooms.h"
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "chat/changes.h"
+#include "node/worker/rooms_internal.h"
+#include "pages/pages.h"
+
+enum {
+    LINGER_MS = 10 * 1000, /* how long an unused room with messages is kept */
+    FLOOD_PAUSE_MS = 250,  /* the pause after send_reset */
+    DAY_MS = 24 * 60 * 60 * 1000
+};
+
+struct rooms *rooms_new(struct web_thread *thread, const struct live_host *host)
+{
+    struct rooms *rooms = mem_new(sizeof *rooms);
+    *rooms = (struct rooms){.thread = thread, .host = host};
+    buf_init(&rooms->scratch, RESPONSE_MAX);
+    return rooms;
+}
+
+/* The room has something to send at the end of this turn. */
+static void mark(struct rooms *rooms, struct room *room)
+{
+    if (room->is_dirty) return;
+    room->is_dirty = true;
+    room->next_dirty = rooms->dirty;
+    rooms->dirty = room;
+}
+
+/* ---- topics ---- */
+
+/* The earliest time that matters for the room's page. Its first day line also depends on the
+ * message before the first one, but only if that is less than two days older. */
+static int64_t shown_since_ms(const struct room *room)
+{
+    if (room->recent.count == 0) return clock_wall_ms();
+    return recent_at(&room->recent, 0)->event.at_ms - 2 * DAY_MS;
+}
+
+/* A topic whose zone has the same offsets from `since_ms` on. */
+static struct zone_topic *find_topic(struct zone_topic *topics, struct zone zone, int64_t since_ms)
+{
+    struct zone_topic *topic;
+    DL_FOREACH(topics, topic)
+        if (zone_alike(topic->zone, zone, since_ms)) break;
+    return topic;
+}
+
+static struct zone_topic *new_topic(struct zone_topic **topics, const struct view *view,
+                                    struct zone zone, void *shared)
+{
+    struct zone_topic *topic = mem_new(sizeof *topic);
+    topic->zone = zone;
+    topic_init(&topic->topic, view, shared);
+    DL_APPEND(*topics, topic);
+    return topic;
+}
+
+static void free_topic(struct zone_topic *topic, void (*shared_free)(void *shared))
+{
+    void *shared = topic->topic.shared;
+    topic_close(&topic->topic);
+    shared_free(shared);
+    mem_free(topic);
+}
+
+static void free_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
+{
+    struct zone_topic *topic, *next;
+    DL_FOREACH_SAFE(*topics, topic, next) {
+        DL_DELETE(*topics, topic);
+        free_topic(topic, shared_free);
+    }
+}
+
+struct kind { /* a kind of page, with the functions for its topics */
+    const struct view *view;
+    void *(*shared_new)(const struct shared_options *options);
+    bool (*shared_lists)(void *shared, struct lists *lists);
+};
+
+static const struct kind home_kind = {&home_view, home_shared_new, home_shared_lists};
+static const struct kind cluster_kind = {&cluster_view, cluster_shared_new, cluster_shared_lists};
+static const struct kind chat_kind = {&room_view, room_shared_new, room_shared_lists};
+
+/* Makes a shared model without messages. `room` is NULL for pages that show no room. */
+static void *make_shared(struct rooms *rooms, const struct kind *kind, struct room *room,
+                         struct zone zone)
+{
+    const struct config *config = rooms->thread->config;
+    struct shared_options options = {.zone = zone,
+                                     .is_status_apart = config->http.admin_listen[0] != '\0' ||
+                                                        config->http.behind_proxy,
+                                     .ui_title = slice_from(config->ui.title)};
+    if (room != NULL) {
+        options.room = slice_make(room->name, room->name_len);
+        options.bodies = &room->bodies;
+    }
+    void *shared = kind->shared_new(&options);
+    if (rooms->lists != NULL) kind->shared_lists(shared, rooms->lists);
+    if (room != NULL) room_shared_describe(shared, room->description);
+    return shared;
+}
+
+static struct zone_topic *make_topic(struct rooms *rooms, struct zone_topic **topics,
+                                     const struct kind *kind, struct room *room, struct zone zone)
+{
+    void *shared = make_shared(rooms, kind, room, zone);
+    if (room != NULL) room_shared_recent(shared, &room->recent, clock_wall_ms());
+    return new_topic(topics, kind->view, zone, shared);
+}
+
+struct topic *rooms_place_new(struct rooms *rooms, struct room *room, struct zone zone,
+                              const struct message *messages, size_t count)
+{
+    struct zone_topic *alone = NULL;
+    void *shared = make_shared(rooms, &chat_kind, room, zone);
+    bool has_later = count > 0 && messages[0].event.seq + 1 < room->recent.next_seq;
+    room_shared_place(shared, messages, count, has_later, clock_wall_ms());
+    return &new_topic(&alone, &room_view, zone, shared)->topic;
+}
+
+void rooms_place_free(struct topic *place)
+{
+    free_topic((struct zone_topic *)(void *)place, room_shared_free); /* its first member */
+}
+
+/* Returns the topic for a time zone, and makes it if necessary. After ZONE_TOPICS_MAX topics, a new
+ * time zone gets the topic of its present offset instead, because there are few offsets. */
+static struct topic *topic_for(struct rooms *rooms, struct zone_topic **topics,
+                               const struct kind *kind, struct room *room, struct zone zone)
+{
+    const struct zone_topic *each;
+    size_t count;
+    int64_t since_ms = room == NULL ? 0 : shown_since_ms(room);
+    struct zone_topic *topic = find_topic(*topics, zone, since_ms);
+    DL_COUNT(*topics, each, count);
+    if (topic == NULL && count >= ZONE_TOPICS_MAX) {
+        zone = zone_fixed(zone, clock_wall_ms());
+        topic = find_topic(*topics, zone, since_ms);
+    }
+    if (topic == NULL) topic = make_topic(rooms, topics, kind, room, zone);
+    return &topic->topic;
+}
+
+/* Each topic keeps its encoded messages for the next join. Drops those beyond STREAMS_KEPT_MAX
+ * bytes, so that readers in many time zones do not multiply the memory of a room. */
+static void trim_streams(struct room *room)
+{
+    struct zone_topic *topic;
+    size_t kept = 0;
+    DL_FOREACH(room->topics, topic) {
+        if (topic->topic.stream_json == NULL) continue;
+        kept += topic->topic.stream_json->len;
+        if (kept > STREAMS_KEPT_MAX) topic_stream_changed(&topic->topic);
+    }
+}
+
+struct topic *room_topic(struct rooms *rooms, struct room *room, struct zone zone)
+{
+    trim_streams(room);
+    return topic_for(rooms, &room->topics, &chat_kind, room, zone);
+}
+
+struct topic *rooms_home_topic(struct rooms *rooms, struct zone zone)
+{
+    return topic_for(rooms, &rooms->home, &home_kind, NULL, zone);
+}
+
+struct topic *rooms_cluster_topic(struct rooms *rooms, struct zone zone)
+{
+    return topic_for(rooms, &rooms->cluster, &cluster_kind, NULL, zone);
+}
+
+bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
+{
+    return topic_broadcast(topic, rooms->host, &rooms->scratch);
+}
+
+/* Sends up to PAGE_MESSAGES messages of the tail, from `place` on, in one diff. So a diff is never
+ * larger than a page. */
+static void send_some(struct rooms *rooms, const struct room *room, size_t place,
+                      struct topic *topic)
+{
+    const struct live_host *host = rooms->host;
+    int64_t wall_ms = clock_wall_ms();
+    size_t end =
+        place + PAGE_MESSAGES < room->recent.count ? place + PAGE_MESSAGES : room->recent.count;
+    bool ends_typing = false;
+    for (; place < end; place++)
+        ends_typing |= room_shared_add(topic->shared, recent_at(&room->recent, place), wall_ms);
+    room_shared_fresh(topic->shared);
+    if (ends_typing)
+        topic_broadcast(topic, host, &rooms->scratch);
+    else
+        topic_broadcast_stream(topic, host, &rooms->scratch);
+    room_shared_settle(topic->shared);
+}
+
+/* Sends the newest `room->fresh_count` messages of the tail. Each part goes to all time zones
+ * before the next part, because room->bodies holds the markup of PAGE_MESSAGES only. */
+static void send_fresh(struct rooms *rooms, const struct room *room)
+{
+    struct zone_topic *topic;
+    size_t place = room->recent.count - (size_t)room->fresh_count;
+    for (; place < room->recent.count; place += PAGE_MESSAGES)
+        DL_FOREACH(room->topics, topic)
+            send_some(rooms, room, place, &topic->topic);
+}
+
+/* Replaces all messages on the readers' pages by the newest ones, then pauses for FLOOD_PAUSE_MS.
+ * This is for more new messages than the tail holds, as when this node fetches missing events. So
+ * pages are updated a few times a second at most, and never have gaps. */
+static void send_reset(struct rooms *rooms, struct room *room, struct topic *topic)
+{
+    const struct live_host *host = rooms->host;
+    room_shared_restart(topic->shared, &room->recent, clock_wall_ms());
+    topic_broadcast_reset(topic, host, &rooms->scratch);
+    room->calm_at_ms = uv_now(&rooms->thread->loop) + FLOOD_PAUSE_MS;
+}
+
+static void send_description(struct rooms *rooms, struct room *room)
+{
+    struct zone_topic *topic;
+    room->is_described_anew = false;
+    DL_FOREACH(room->topics, topic) {
+        room_shared_describe(topic->topic.shared, room->description);
+        room_shared_fresh(topic->topic.shared); /* so that no message is sent again */
+        rooms_broadcast(rooms, &topic->topic);
+        room_shared_settle(topic->topic.shared);
+    }
+}
+
+/* Sends the room's new messages to its readers, then changed ones. */
+static void flush_room(struct rooms *rooms, struct room *room)
+{
+    struct zone_topic *topic;
+    if (room->is_described_anew) send_description(rooms, room);
+    if (room->fresh_count == 0) {
+        room_send_changes(rooms, room);
+        return;
+    }
+    bool is_flood = room->fresh_count > room->recent.count;
+    if (!is_flood) send_fresh(rooms, room);
+    DL_FOREACH(room->topics, topic) {
+        if (is_flood) send_reset(rooms, room, &topic->topic);
+        topic_stream_changed(&topic->topic);
+    }
+    room->fresh_count = 0;
+    room_send_changes(rooms, room);
+    histogram_add(&rooms->thread->counters.push, (clock_ns() - room->applied_ns) / 1000);
+
+    struct room_waiter *waiter, *next;
+    DL_FOREACH_SAFE(room->waiters, waiter, next)
+        if (waiter->on_messages != NULL) waiter->on_messages(waiter);
+}
+
+/* ---- opening and leaving ---- */
+
+static void send_room_msg(struct rooms *rooms, const struct room *room, int kind)
+{
+    struct room_msg *msg = mem_new(sizeof *msg);
+    msg->msg.kind = kind;
+    msg->thread = rooms->thread;
+    msg->room_len = room->name_len;
+    memcpy(msg->room, room->name, room->name_len);
+    web_thread_to_domain(rooms->thread, &msg->msg);
+}
+
+static void begin_idling(struct rooms *rooms, struct room *room)
+{
+    if (room->is_idle) return;
+    room->is_idle = true;
+    room->idle_since_ms = uv_now(&rooms->thread->loop);
+    DL_APPEND2(rooms->idle, room, prev_idle, next_idle);
+    rooms->idle_count++;
+}
+
+static void end_idling(struct rooms *rooms, struct room *room)
+{
+    if (!room->is_idle) return;
+    room->is_idle = false;
+    DL_DELETE2(rooms->idle, room, prev_idle, next_idle);
+    rooms->idle_count--;
+}
+
+static struct room *new_room(struct rooms *rooms, struct slice name)
+{
+    struct room *room = mem_new(sizeof *room);
+    assert(name.len > 0 && name.len <= ROOM_MAX);
+    room->name_len = (uint8_t)name.len;
+    memcpy(room->name, name.at, name.len);
+    recent_init(&room->recent);
+    room->bodies.recent = &room->recent;
+    room->bodies.find = room_find_quoted;
+    room->bodies.owner = rooms;
+    HASH_ADD_KEYPTR(hh, rooms->rooms, room->name, room->name_len, room);
+    send_room_msg(rooms, room, MSG_ROOM_OPEN);
+    return room;
+}
+
+static void free_room(struct rooms *rooms, struct room *room)
+{
+    assert(room->waiters == NULL && !room->is_dirty);
+    end_idling(rooms, room);
+    if (rooms->to_list == room) rooms->to_list = room->hh.next;
+    HASH_DEL(rooms->rooms, room);
+    free_topics(&room->topics, room_shared_free);
+    bodies_close(&room->bodies);
+    recent_close(&room->recent);
+    shared_unref(room->description);
+    mem_free(room->changed);
+    mem_free(room);
+}
+
+/* An on_ready callback may remove any waiter: then rooms_leave moves to_wake on. It may also add
+ * some, and rooms_open calls their on_ready itself. */
+static void wake_waiters(struct room *room)
+{
+    room->to_wake = room->waiters;
+    while (room->to_wake != NULL) {
+        struct room_waiter *waiter = room->to_wake;
+        room->to_wake = waiter->next;
+        if (waiter->is_ready) continue;
+        waiter->is_ready = true;
+        waiter->on_ready(waiter, 0);
+    }
+}
+
+/* Removes all waiters with an error, because the room's messages will not arrive. That includes
+ * waiters that are added meanwhile. */
+static void send_waiters_away(struct room *room, int status)
+{
+    while (room->waiters != NULL) {
+        struct room_waiter *waiter = room->waiters;
+        DL_DELETE(room->waiters, waiter);
+        waiter->room = NULL;
+        waiter->on_ready(waiter, status);
+    }
+}
+
+void rooms_free(struct rooms *rooms)
+{
+    struct room *room, *next;
+    rooms->dirty = NULL;
+    HASH_ITER(hh, rooms->rooms, room, next) {
+        room->is_dirty = false;
+        /* These pages still wait for the room's messages. */
+        if (!room->is_ready) send_waiters_away(room, ERR_CLOSED);
+        free_room(rooms, room);
+    }
+    free_topics(&rooms->home, home_shared_free);
+    free_topics(&rooms->cluster, cluster_shared_free);
+    lists_unref(rooms->lists);
+    buf_close(&rooms->scratch);
+    mem_free(rooms);
+}
+
+void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct slice name)
+{
+    struct room *room = rooms_find(rooms, name);
+    if (room == NULL) room = new_room(rooms, name);
+    /* Send new messages to the earlier readers now. The new one sees them in its first page, and
+     * must not get them again at the end of the turn. */
+    flush_room(rooms, room);
+    waiter->room = room;
+    waiter->is_ready = room->is_ready;
+    end_idling(rooms, room);
+    DL_APPEND(room->waiters, waiter);
+    if (room->is_ready) waiter->on_ready(waiter, 0);
+}
+
+void rooms_leave(struct rooms *rooms, struct room_waiter *waiter)
+{
+    struct room *room = waiter->room;
+    if (room == NULL) return;
+    if (room->to_wake == waiter) room->to_wake = waiter->next;
+    DL_DELETE(room->waiters, waiter);
+    waiter->room = NULL;
+    if (room->waiters == NULL && room->is_ready) begin_idling(rooms, room);
+}
+
+const struct recent_messages *room_recent(const struct room *room)
+{
+    return &room->recent;
+}
+
+struct slice room_description(const struct room *room)
+{
+    return room->description == NULL ? slice_make(NULL, 0) : shared_slice(room->description);
+}
+
+void rooms_sweep_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
+{
+    struct zone_topic *topic, *next;
+    DL_FOREACH_SAFE(*topics, topic, next) {
+        if (topic->topic.readers != NULL) continue;
+        DL_DELETE(*topics, topic);
+        free_topic(topic, shared_free);
+    }
+}
+
+static void close_room(struct rooms *rooms, struct room *room)
+{
+    send_room_msg(rooms, room, MSG_ROOM_CLOSE);
+    free_room(rooms, room);
+}
+
+void rooms_sweep(struct rooms *rooms)
+{
+    struct room *room, *next;
+    uint64_t now_ms = uv_now(&rooms->thread->loop);
+    int64_t wall_ms = clock_wall_ms();
+    HASH_ITER(hh, rooms->rooms, room, next) {
+        struct zone_topic *topic;
+        DL_FOREACH(room->topics, topic)
+            if (room_shared_next_day(topic->topic.shared, wall_ms))
+                topic_stream_changed(&topic->topic);
+        if (room->changed_count > 0) mark(rooms, room);
+        if (!room->is_idle || room->is_dirty) continue;
+        /* An empty room is closed at once: it costs nothing to open again, and anybody can open
+         * rooms under any name. */
+        if (room->recent.count > 0 && room->idle_since_ms + LINGER_MS > now_ms) continue;
+        close_room(rooms, room);
+    }
+}
+
+void rooms_trim(struct rooms *rooms)
+{
+    struct room *room, *next;
+    DL_FOREACH_SAFE2(rooms->idle, room, next, next_idle)
+    {
+        if (rooms->idle_count <= ROOMS_IDLE_MAX) return;
+        if (!room->is_dirty) close_room(rooms, room);
+    }
+}
+
+size_t rooms_count(const struct rooms *rooms)
+{
+    return HASH_COUNT(rooms->rooms);
+}
+
+/* ---- thread messages from the domain thread ---- */
+
+void rooms_loaded(struct rooms *rooms, struct room_msg *msg)
+{
+    struct room *room = rooms_find(rooms, slice_make(msg->room, msg->room_len));
+    struct event event;
+    if (room == NULL || room->is_ready) return; /* closed, and perhaps opened again, meanwhile */
+
+    if (msg->status != 0) {
+        send_waiters_away(room, msg->status);
+        free_room(rooms, room);
+        return;
+    }
+    recent_reset(&room->recent, msg->next_seq - msg->count);
+    for (size_t i = 0; i < msg->count; i++) {
+        int rv = event_decode(&event, shared_slice(msg->messages[i]), NULL);
+        assert(rv == 0);
+        if (msg->changes[i] != NULL) event.changes = shared_slice(msg->changes[i]);
+        recent_add(&room->recent, msg->messages[i], &event);
+    }
+    if (msg->description != NULL) room->description = shared_ref(msg->description);
+    room->is_ready = true;
+    wake_waiters(room);
+    if (room->waiters == NULL) begin_idling(rooms, room);
+}
+
+void rooms_add(struct rooms *rooms, const struct event *event, struct shared *bytes,
+               uint64_t applied_ns)
+{
+    struct room *room = rooms_find(rooms, event->room);
+    if (room == NULL || !room->is_ready) return; /* the tail that will arrive includes it */
+    if (is_change(event)) {
+        room_change(room, event);
+        mark(rooms, room);
+    }
+    if (is_room_change(event)) {
+        room->description = changes_apply_to_room(room->description, event);
+        room->is_described_anew = true;
+        mark(rooms, room);
+    }
+    if (!is_message(event) || !recent_add(&room->recent, bytes, event)) return;
+    room->applied_ns = applied_ns;
+    room->fresh_count++;
+    mark(rooms, room);
+}
+
+void rooms_flush(struct rooms *rooms)
+{
+    uint64_t now_ms = uv_now(&rooms->thread->loop);
+    struct room **place = &rooms->dirty;
+    while (*place != NULL) {
+        struct room *room = *place;
+        if (room->calm_at_ms > now_ms) {
+            place = &room->next_dirty;
+            continue;
+        }
+        *place = room->next_dirty;
+        room->is_dirty = false;
+        flush_room(rooms, room);
+    }
+}
+
+bool rooms_is_resting(const struct rooms *rooms, struct slice name)
+{
+    if (rooms->dirty == NULL) return false;
+    const struct room *room = rooms_find(rooms, name);
+    return room != NULL && room->is_dirty && room->fresh_count > 0;
+}
+
+size_t rooms_topics(const struct rooms *rooms)
+{
+    const struct zone_topic *topic;
+    const struct room *room;
+    size_t count = 0, some;
+    DL_COUNT(rooms->home, topic, some);
+    count += some;
+    DL_COUNT(rooms->cluster, topic, some);
+    count += some;
+    for (room = rooms->rooms; room != NULL; room = room->hh.next) {
+        DL_COUNT(room->topics, topic, some);
+        count += some;
+    }
+    return count;
+}

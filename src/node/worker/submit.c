@@ -1,0 +1,348 @@
+#include "node/worker/submit.h"
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "cluster/replicate/forward.h"
+#include "node/worker/rooms.h"
+#include "store/about.h"
+
+/* While the store is too far behind to decide about a command, it is tried again at this interval.
+ * Each try may cost a log entry that makes no event. */
+enum { RETRY_MAX_MS = FORWARD_DEADLINE_MS, RETRY_EVERY_MS = 100 };
+/* A command may be about a message that this node's store does not have yet. After this time the
+ * leader is asked. */
+enum { ABOUT_MAX_MS = 500 };
+
+struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)
+{
+    struct command_msg *msg = mem_new(sizeof *msg + command_texts_len(command));
+    msg->thread = thread;
+    msg->started_ns = clock_ns();
+    msg->deadline_ms = clock_ms() + RETRY_MAX_MS;
+    msg->applied = thread->applied;
+    command_copy(&msg->request.command, command, msg->text);
+    return msg;
+}
+
+static void deliver(struct web_thread *thread, struct command_msg *msg)
+{
+    histogram_add(&thread->counters.command_duration, (clock_ns() - msg->started_ns) / 1000);
+    msg->on_response(msg->owner, msg);
+    mem_free(msg);
+}
+
+static void deliver_later(void *owner)
+{
+    struct command_msg *msg = owner;
+    deliver(msg->thread, msg);
+}
+
+static int find(struct event_reader *reader, const struct command_id *id, struct event *event)
+{
+    uint64_t number;
+    int rv = event_reader_command(reader, id, &number);
+    if (rv != 0) return rv;
+    return event_reader_get(reader, number, event, NULL) == 0 ? 0 : ERR_DATA;
+}
+
+/* Is the cluster's data format at least 2? Before that, commands have no ids of their own, and only
+ * messages can be sent. */
+static bool has_format_2(const struct web_thread *thread)
+{
+    const struct report *report = thread->report;
+    return report != NULL && report->cluster.format >= 2;
+}
+
+static bool is_equal(const struct sender_id *a, const struct sender_id *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+/* A program's name has one sender id with a token and another without. Sets `other` to the one that
+ * the command does not use. Returns false for a command from a page. */
+static bool find_other_sender(struct sender_id *other, const struct command *command)
+{
+    struct sender_id with_token, without;
+    sender_id_of_bot(&with_token, command->sender);
+    sender_id_of_api(&without, command->sender);
+    bool has_token = is_equal(&command->sender_id, &with_token);
+    *other = has_token ? without : with_token;
+    return has_token || is_equal(&command->sender_id, &without);
+}
+
+static bool is_same_message(const struct event *event, const struct command *command)
+{
+    struct sender_id other;
+    /* An erased text cannot be compared, so then the id decides. */
+    bool has_same_text = event->is_erased || slice_equal(event->body, command->text) ||
+                         event->kind == EVENT_MESSAGE_REMOVED;
+    if (event->kind != command->kind || event->about != command->about) return false;
+    if (!slice_equal(event->room, command->room) || !has_same_text) return false;
+    return is_equal(&event->sender_id, &command->sender_id) ||
+           (find_other_sender(&other, command) && is_equal(&event->sender_id, &other));
+}
+
+static bool is_of_another(const struct event *event, const struct command *command)
+{
+    return (!is_equal(&event->sender_id, &command->sender_id) ||
+            !slice_equal(event->room, command->room)) &&
+           !is_same_message(event, command);
+}
+
+/* Searches for the same message under the own id that its sender had before the name got or lost a
+ * token. */
+static bool find_before(struct event_reader *reader, const struct command *command,
+                        struct event *event)
+{
+    struct sender_id other;
+    struct command_id id;
+    struct event found;
+    if (!find_other_sender(&other, command)) return false;
+    command_id_own(&id, &command->id, &other, command->room);
+    if (find(reader, &id, &found) != 0 || !is_same_message(&found, command)) return false;
+    *event = found;
+    return true;
+}
+
+/* Searches for the event with the command's id. If it is from another sender or room, gives the
+ * command an id of its own. Returns ERR_BUSY if the store needs the events up to mail->applied to
+ * decide. */
+static int find_or_rename(struct command_msg *msg, const struct event_meta *meta,
+                          struct event *event)
+{
+    const struct web_thread *thread = msg->thread;
+    struct event_reader *reader = msg->thread->reader;
+    struct command *command = &msg->request.command;
+    struct sender_id other;
+    int rv = find(reader, &command->id, event);
+    if (rv != 0 || !command->id_is_text || !is_of_another(event, command)) return rv;
+
+    struct command_id own;
+    struct event own_event;
+    command_id_own(&own, &command->id, &command->sender_id, command->room);
+    rv = find(reader, &own, &own_event);
+    if (rv == ERR_NOT_FOUND && find_before(reader, command, event)) return 0;
+    if (rv == ERR_NOT_FOUND && meta->number < msg->applied && find_other_sender(&other, command))
+        return ERR_BUSY;
+    if (rv != 0 && !has_format_2(thread)) return 0;
+    if (rv == 0) *event = own_event;
+    command->id = own;
+    command->id_is_text = false;
+    command->retried = false; /* no copy under this id has been sent */
+    return rv;
+}
+
+/* Checks the message that a command is about, and completes the command with what is known of it.
+ * Returns 0 with `refusal` set, or an error if the store cannot tell yet. */
+static int check_about(struct command_msg *msg, const struct event_meta *meta,
+                       enum chat_rejection *rejection)
+{
+    struct command *command = &msg->request.command;
+    if (command_is_plain(command)) return 0;
+    *rejection = CHAT_NOT_YET;
+    if (!has_format_2(msg->thread)) return 0;
+    *rejection = CHAT_ACCEPTED;
+    if (event_kinds[command->kind].subject == SUBJECT_ROOM) return 0;
+
+    if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
+    return about_check(msg->thread->reader, command, msg->is_by_admin, &msg->digest, rejection);
+}
+
+/* Searches the store for the command. Returns 0 with the response filled in, ERR_NOT_FOUND with
+ * unseen_up_to set, or ERR_BUSY if the store cannot decide yet. If the store cannot be read, a
+ * plain message gets ERR_NOT_FOUND with unseen_up_to 0: the chat then decides without the store, or
+ * answers RESPONSE_SEARCH_AGAIN. */
+static int look_in_store(struct web_thread *thread, struct command_msg *msg)
+{
+    struct command *command = &msg->request.command;
+    struct event_reader *reader = thread->reader;
+    struct event_meta meta;
+    struct event event;
+
+    command->unseen_up_to = 0;
+    int rv = event_reader_begin(reader, &meta);
+    if (rv != 0) return command_is_plain(command) ? ERR_NOT_FOUND : ERR_BUSY;
+    rv = find_or_rename(msg, &meta, &event);
+    if (rv == ERR_NOT_FOUND) {
+        enum chat_rejection rejection = CHAT_ACCEPTED;
+        command->unseen_up_to = meta.number;
+        if (check_about(msg, &meta, &rejection) != 0) rv = ERR_BUSY;
+        if (rv != ERR_BUSY && rejection != CHAT_ACCEPTED) {
+            msg->is_of_store = true;
+            msg->response =
+                (struct command_response){.kind = RESPONSE_REJECTED, .rejection = rejection};
+            event_reader_end(reader);
+            return 0;
+        }
+    }
+    if (rv == 0) {
+        bool is_same = is_same_message(&event, command);
+        msg->is_of_store = true;
+        msg->response =
+            (struct command_response){.kind = is_same ? RESPONSE_ACCEPTED : RESPONSE_REJECTED,
+                                      .rejection = is_same ? CHAT_ACCEPTED : CHAT_ID_USED,
+                                      .number = event.number,
+                                      .index = event.index,
+                                      .at_ms = event.at_ms};
+    }
+    event_reader_end(reader);
+    return rv;
+}
+
+static void send_checked(struct web_thread *thread, struct command_msg *msg);
+
+static void send_again(void *owner)
+{
+    struct command_msg *msg = owner;
+    send_checked(msg->thread, msg);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    struct command_msg *msg = owner;
+    msg->has_all = status == 0;
+    if (msg->has_all) {
+        send_checked(msg->thread, msg);
+        return;
+    }
+    msg->response =
+        forward_not_taken(&msg->request.command, status == ERR_BUSY ? CHAT_BUSY : CHAT_NO_LEADER);
+    web_thread_send_response(msg->thread, &msg->msg);
+}
+
+/* Tries again when the store has more events. If it still lacks the message, waits until it has all
+ * events that any node had accepted. Then it can tell that there is no such message. */
+static void wait_for_store(struct web_thread *thread, struct command_msg *msg)
+{
+    bool is_late = clock_ms() + RETRY_MAX_MS >= msg->deadline_ms + ABOUT_MAX_MS;
+    if (!is_late || msg->has_all || msg->request.command.about == 0) {
+        background_later(thread->background, RETRY_EVERY_MS, send_again, msg);
+        return;
+    }
+    web_thread_barrier(thread, on_barrier, msg);
+}
+
+static void send_checked(struct web_thread *thread, struct command_msg *msg)
+{
+    int rv = look_in_store(thread, msg);
+    if (rv == ERR_BUSY && clock_ms() < msg->deadline_ms) {
+        wait_for_store(thread, msg);
+        return;
+    }
+    if (rv == ERR_BUSY) msg->response = (struct command_response){.kind = RESPONSE_UNKNOWN};
+    /* The event is on its way to this thread, or here already. A thread message to this thread
+     * arrives after it. */
+    if (rv == 0 || rv == ERR_BUSY) {
+        web_thread_send_response(thread, &msg->msg);
+        return;
+    }
+    msg->msg.kind = MSG_COMMAND;
+    web_thread_to_domain(thread, &msg->msg);
+}
+
+/* Checks all that does not depend on the store. A leader takes a forwarded command that exceeds the
+ * limits for a damaged frame and closes the link, so no command may skip this. */
+static enum chat_rejection check(struct command command)
+{
+    /* The leader applies chat.message_max, because it knows whether the message was sent before. */
+    const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX};
+    /* Placeholders for what about_check fills in: the seq, and a removed message's digest. */
+    if (command.about != 0) command.about_seq = 1;
+    if (command.kind == EVENT_MESSAGE_REMOVED)
+        command.text = slice_of("00000000000000000000000000000000");
+    return chat_check(&limits, &command);
+}
+
+void commands_send(struct web_thread *thread, struct command_msg *msg, const struct conn *from)
+{
+    struct command *command = &msg->request.command;
+    uint32_t wait_ms = 0;
+    if (command->kind == EVENT_MESSAGE_REMOVED) command->text.len = 0; /* not the client's */
+    enum chat_rejection rejection = check(*command);
+    if (rejection == CHAT_ACCEPTED && from != NULL)
+        wait_ms = web_thread_rate_ip(thread, conn_ip(from));
+    if (wait_ms > 0) rejection = CHAT_TOO_FAST;
+    if (rejection == CHAT_ACCEPTED) {
+        send_checked(thread, msg);
+        return;
+    }
+    msg->response = (struct command_response){
+        .kind = RESPONSE_REJECTED, .rejection = rejection, .wait_ms = wait_ms};
+    background_later(thread->background, 0, deliver_later, msg);
+}
+
+const char *commands_explain(struct errmsg *out, const struct command_msg *msg)
+{
+    const struct command_response *response = &msg->response;
+    if (response->rejection == CHAT_TOO_FAST && response->wait_ms > 0) {
+        errmsg_set(out, "Slow down a little: try again in %u s.",
+                   (unsigned)((response->wait_ms + 999) / 1000));
+    } else if (response->rejection == CHAT_TEXT_TOO_LONG) {
+        chat_explain_length(out, msg->request.command.text, msg->thread->config->chat.message_max);
+    } else {
+        errmsg_set(out, "%s", chat_rejection_message(response->rejection));
+    }
+    return out->text;
+}
+
+/* Has the leader rejected the id as used, though the earlier message may be the same one, or from
+ * another sender? Only the store can tell, and it may not have that message yet. */
+static bool is_undecided(const struct command_msg *msg)
+{
+    const struct command *command = &msg->request.command;
+    struct sender_id other;
+    return !msg->is_of_store && msg->response.kind == RESPONSE_REJECTED &&
+           msg->response.rejection == CHAT_ID_USED &&
+           (command->id_is_text || find_other_sender(&other, command));
+}
+
+static void tell(struct web_thread *thread, struct command_msg *msg)
+{
+    bool is_taken = is_undecided(msg);
+    if (msg->response.kind != RESPONSE_SEARCH_AGAIN && !is_taken) {
+        deliver(thread, msg);
+        return;
+    }
+    if (clock_ms() < msg->deadline_ms) {
+        /* The first copy may still reach the log, unless the leader rejected it. So without a
+         * leader the response is now UNKNOWN, not REFUSED. */
+        if (!is_taken) msg->request.command.retried = true;
+        background_later(thread->background, RETRY_EVERY_MS, send_again, msg);
+        return;
+    }
+    msg->response.kind = RESPONSE_UNKNOWN;
+    deliver(thread, msg);
+}
+
+void responses_add(struct responses *responses, struct command_msg *msg)
+{
+    msg->msg.next = NULL;
+    if (responses->first == NULL)
+        responses->first = &msg->msg;
+    else
+        responses->last->next = &msg->msg;
+    responses->last = &msg->msg;
+}
+
+static bool has_to_wait(struct web_thread *thread, const struct command_msg *msg)
+{
+    return msg->is_for_page && rooms_is_resting(thread->rooms, msg->request.command.room);
+}
+
+size_t responses_deliver(struct web_thread *thread, struct responses *responses, bool all)
+{
+    struct msg *next = responses->first;
+    size_t count = 0;
+    *responses = (struct responses){.first = NULL};
+    while (next != NULL) {
+        struct command_msg *msg = (struct command_msg *)next;
+        next = next->next;
+        if (!all && has_to_wait(thread, msg)) {
+            responses_add(responses, msg);
+            continue;
+        }
+        tell(thread, msg);
+        count++;
+    }
+    return count;
+}

@@ -1,0 +1,48 @@
+/* Sends commands from browsers and programs to the domain thread, and delivers the responses.
+ *
+ * This node's event store is searched for the command's id first. If it has the id, the response is
+ * known. If not, the domain thread gets the command and the number of the newest event that was
+ * searched. RESPONSE_SEARCH_AGAIN means that this number is too old. Then the same command is
+ * looked up and sent again, and the caller does not notice.
+ *
+ * Programs may use a text as an id (command.id_is_text), so another sender or room may have used
+ * the same one. Then the command gets an id of its own (command_id_own), and is looked up and sent
+ * under that. Only an event in the store decides this. The first id belongs to that event for ever,
+ * so no copy of the command can enter the log under it, and all nodes choose the same own id. The
+ * leader may reject a text as used before the store has the event. Then the store is searched again
+ * a moment later.
+ *
+ * A program's sender id changes when its name gets or loses a token. So this search treats a
+ * message with the same id, room, text and name as the same message. The leader does not, because
+ * nodes of all releases must decide alike about the entries of the log. So if it rejects an id as
+ * used, the store is searched, too. A program's command that would get an own id first waits until
+ * the store has all events that were applied when the command arrived: its earlier copy may be
+ * among them.
+ *
+ * Release 0.1.0 does not know own ids, and would reject such a message when it is sent again. So
+ * nodes use them from data format 2 on (cluster/formats.h), and before that reject the command
+ * (id_used). Nodes switch to format 2 within about a second. In that second, one node may reject a
+ * copy of a command that another has accepted under an own id.
+ */
+#pragma once
+#include "node/worker/web_thread.h"
+
+/* Returns a thread message with copies of the command's texts. Set on_response and owner, then call
+ * commands_send. */
+struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command);
+
+/* Checks the command, counts it against the rate limit of the address of `from`, and sends it.
+ * `from` is NULL for bots and administrators, who do not share the limit of their address. Takes
+ * ownership of the thread message. on_response gets the response in a later turn of the loop. */
+void commands_send(struct web_thread *thread, struct command_msg *msg, const struct conn *from);
+
+/* Explains a rejection to the sender, including the limit or the time to wait. */
+const char *commands_explain(struct errmsg *out, const struct command_msg *msg);
+
+/* ---- for web_thread ---- */
+
+void responses_add(struct responses *responses, struct command_msg *msg);
+/* Delivers and frees answers, and returns how many. Call it at the end of a turn, after
+ * rooms_flush, because a page gets its message before the response. So a response for a page waits
+ * while its room pauses after a flood, unless `all` is set. */
+size_t responses_deliver(struct web_thread *thread, struct responses *responses, bool all);

@@ -1,0 +1,439 @@
+#include "node/worker/viewers.h"
+
+#include <utlist.h>
+
+#include "base/clock.h"
+#include "base/crypto.h"
+#include "base/mem.h"
+#include "node/worker/history_page.h"
+#include "node/worker/notices.h"
+#include "node/worker/viewers_internal.h"
+#include "pages/pages.h"
+
+enum {
+    LISTS_PER_TURN = 64,  /* views that get new lists in one turn of the loop */
+    TYPING_EVERY_MS = 500 /* between two reports to the domain thread that a person is typing */
+};
+
+/* ---- presence ---- */
+
+static void tell_presence(struct viewer *viewer, enum presence_what what)
+{
+    const struct live *live = viewer->live;
+    if (what == PRESENCE_ENTER) viewer->present = live->session->sender_id;
+    struct presence_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct presence_msg){.msg.kind = MSG_PRESENCE,
+                                 .what = what,
+                                 .sender_id = viewer->present,
+                                 .room_len = live->address.room_len,
+                                 .name_len = live->session->name_len};
+    memcpy(msg->room, live->address.room, live->address.room_len);
+    memcpy(msg->name, live->session->name, live->session->name_len);
+    web_thread_to_domain(viewer->viewers->thread, &msg->msg);
+}
+
+/* ---- opening ---- */
+
+static bool shows_room(const struct viewer *viewer)
+{
+    return viewer->live->address.view == &room_view;
+}
+
+static struct topic *topic_for(struct viewer *viewer)
+{
+    struct rooms *rooms = viewer->viewers->thread->rooms;
+    struct zone zone = viewer->live->zone;
+    if (shows_room(viewer)) return room_topic(rooms, viewer->waiter.room, zone);
+    if (viewer->live->address.view == &cluster_view) return rooms_cluster_topic(rooms, zone);
+    return rooms_home_topic(rooms, zone);
+}
+
+static void opened(struct viewer *viewer)
+{
+    uint64_t before_ns = clock_ns();
+    struct viewers *viewers = viewer->viewers;
+    if (shows_room(viewer) && viewer->live->session->name_len > 0) {
+        viewer->is_present = true;
+        tell_presence(viewer, PRESENCE_ENTER);
+    }
+    struct channel *channel = viewer->live->channel; /* live_opened may free the live and viewer */
+    live_opened(viewer->live, topic_for(viewer), viewer->behind);
+    if (channel->is_joined_once) conn_joined(channel->connection);
+    viewers->join_ns += (clock_ns() - before_ns) / 8 - viewers->join_ns / 8;
+}
+
+static void on_room_ready(struct room_waiter *waiter, int status)
+{
+    struct viewer *viewer = (struct viewer *)((char *)waiter - offsetof(struct viewer, waiter));
+    if (status != 0) {
+        live_rejected(viewer->live, "reload");
+        return;
+    }
+    opened(viewer);
+}
+
+static void open_room(struct viewer *viewer)
+{
+    const struct live_route *address = &viewer->live->address;
+    if (!shows_room(viewer)) {
+        opened(viewer);
+        return;
+    }
+    rooms_open(viewer->viewers->thread->rooms, &viewer->waiter,
+               slice_make(address->room, address->room_len));
+}
+
+static void send_event_wait(const struct viewer *viewer, int kind)
+{
+    struct web_thread *thread = viewer->viewers->thread;
+    struct event_wait *msg = mem_new(sizeof *msg);
+    *msg = (struct event_wait){
+        .msg.kind = kind, .view = {.thread = thread, .viewer = viewer->id}, .number = viewer->seen};
+    web_thread_to_domain(thread, &msg->msg);
+}
+
+/* Opens the view. A page that comes from another node must not lose messages that it has shown, so
+ * it waits until this node has them, too. */
+static void open_when_reached(struct viewer *viewer)
+{
+    struct viewers *viewers = viewer->viewers;
+    if (viewer->seen <= viewers->thread->applied) {
+        open_room(viewer);
+        return;
+    }
+    viewer->is_held = true;
+    send_event_wait(viewer, MSG_EVENT_WAIT);
+}
+
+void viewers_reached(struct viewers *viewers, struct event_wait *msg)
+{
+    struct viewer *viewer = viewers_find(viewers, msg->view.viewer);
+    if (viewer == NULL) return;
+    viewer->is_held = false;
+    viewer->behind = !msg->reached;
+    open_room(viewer);
+}
+
+static void next_turn(struct viewers *viewers)
+{
+    uint64_t now_ms = uv_now(&viewers->thread->loop);
+    if (now_ms == viewers->turn_ms) return;
+    viewers->turn_ms = now_ms;
+    viewers->joins_in_turn = 0;
+}
+
+static void open_queued(struct viewers *viewers)
+{
+    viewers->joins_in_turn = 0;
+    while (viewers->queued != NULL && viewers->joins_in_turn < JOINS_PER_TURN_MAX) {
+        struct viewer *viewer = viewers->queued;
+        DL_DELETE2(viewers->queued, viewer, prev_queued, next_queued);
+        viewers->queued_count--;
+        viewer->is_queued = false;
+        viewers->joins_in_turn++;
+        open_when_reached(viewer);
+    }
+}
+
+static void send_lists(struct viewers *viewers)
+{
+    struct live_info info = {.kind = LIVE_LISTS};
+    for (int i = 0; i < LISTS_PER_TURN && viewers->to_tell != NULL; i++) {
+        struct viewer *viewer = viewers->to_tell;
+        viewers->to_tell = viewer->next; /* live_inform may free the viewer */
+        if (viewer->live->state != LIVE_MOUNTED) continue;
+        notices_tell_followed(&viewers->markers, viewer->live, viewers->thread->overview);
+        live_inform(viewer->live, NULL, &info);
+    }
+    if (viewers->to_tell != NULL || !viewers->tells_again) return;
+    viewers->tells_again = false;
+    viewers->to_tell = viewers->all;
+}
+
+static void on_idle(uv_idle_t *idle)
+{
+    struct viewers *viewers = idle->data;
+    open_queued(viewers);
+    send_lists(viewers);
+    if (viewers->queued == NULL && viewers->to_tell == NULL) uv_idle_stop(idle);
+}
+
+static void host_open(void *owner, struct live *live, uint64_t seen)
+{
+    struct viewers *viewers = owner;
+    struct viewer *viewer = mem_new(sizeof *viewer);
+    viewer->id = ++viewers->last_id;
+    viewer->live = live;
+    viewer->viewers = viewers;
+    viewer->seen = seen;
+    viewer->waiter.on_ready = on_room_ready;
+    live->host_data = viewer;
+    HASH_ADD(hh, viewers->by_id, id, sizeof viewer->id, viewer);
+    DL_APPEND(viewers->all, viewer);
+    page_markers_add(&viewers->markers, &viewer->reading, live);
+    name_ways(viewer->ways, session_name(live->session));
+
+    next_turn(viewers);
+    if (viewers->queued == NULL && viewers->joins_in_turn < JOINS_PER_TURN_MAX) {
+        viewers->joins_in_turn++;
+        open_when_reached(viewer);
+        return;
+    }
+    DL_APPEND2(viewers->queued, viewer, prev_queued, next_queued);
+    viewers->queued_count++;
+    viewer->is_queued = true;
+    uv_idle_start(&viewers->idle, on_idle);
+}
+
+static void cancel_wake(struct viewer *viewer)
+{
+    if (viewer->wake != NULL) background_cancel(viewer->wake);
+    viewer->wake = NULL;
+}
+
+static void host_close(void *owner, struct live *live)
+{
+    struct viewers *viewers = owner;
+    struct viewer *viewer = live->host_data;
+    if (viewer == NULL) return;
+    live->host_data = NULL;
+    if (viewer->is_present) tell_presence(viewer, PRESENCE_LEAVE);
+    if (viewer->is_held) send_event_wait(viewer, MSG_EVENT_WAIT_END);
+    if (viewer->is_queued) {
+        DL_DELETE2(viewers->queued, viewer, prev_queued, next_queued);
+        viewers->queued_count--;
+    }
+    cancel_wake(viewer);
+    page_markers_remove(&viewers->markers, &viewer->reading);
+    rooms_leave(viewers->thread->rooms, &viewer->waiter);
+    if (viewers->to_tell == viewer) viewers->to_tell = viewer->next;
+    DL_DELETE(viewers->all, viewer);
+    HASH_DEL(viewers->by_id, viewer);
+    mem_free(viewer);
+}
+
+/* ---- to the browser ---- */
+
+static struct shared *host_frame(void *owner, struct slice payload)
+{
+    (void)owner;
+    return ws_text_frame(payload);
+}
+
+static void host_send_frame(void *owner, void *connection, struct shared *frame)
+{
+    (void)owner;
+    conn_send(connection, frame);
+}
+
+static void host_send(void *owner, void *connection, struct shared *const pieces[], size_t count)
+{
+    enum { PIECES_MAX = 8 };
+    struct shared *all[PIECES_MAX];
+    uint64_t len = 0;
+    uint8_t head[WS_HEAD_MAX];
+    (void)owner;
+    assert(count < PIECES_MAX);
+    for (size_t i = 0; i < count; i++) {
+        all[i + 1] = pieces[i];
+        len += pieces[i]->len;
+    }
+    size_t head_len = ws_text_head(head, len);
+    all[0] = shared_copy(slice_make(head, head_len));
+    conn_send_pieces(connection, all, count + 1);
+    shared_unref(all[0]);
+}
+
+static bool is_too_soon(const struct viewers *viewers, uint64_t *last_ms, uint64_t every_ms)
+{
+    uint64_t now_ms = uv_now(&viewers->thread->loop);
+    if (*last_ms != 0 && now_ms - *last_ms < every_ms) return true;
+    *last_ms = now_ms;
+    return false;
+}
+
+/* ---- history ---- */
+
+struct history { /* a view's request for older messages */
+    struct history_page page;
+    struct viewers *viewers;
+    uint64_t viewer;
+    struct live_ref ref;
+};
+
+static void on_older(struct history_page *page)
+{
+    struct history *history = (struct history *)page;
+    struct viewer *viewer = viewers_find(history->viewers, history->viewer);
+    struct live_info info = {.kind = LIVE_HISTORY,
+                             .messages = page->messages,
+                             .messages_count = page->count,
+                             .reached_start = history_page_reached_start(page)};
+    if (viewer != NULL) live_inform(viewer->live, &history->ref, &info);
+    mem_free(history);
+}
+
+static void host_history(void *owner, struct live *live, const struct live_ref *ref,
+                         uint64_t number, unsigned ahead)
+{
+    struct viewers *viewers = owner;
+    const struct viewer *viewer = live->host_data;
+    struct history *history = mem_new(sizeof *history);
+    *history = (struct history){.page = {.thread = viewers->thread,
+                                         .room_len = live->address.room_len,
+                                         .number = number,
+                                         .ahead = ahead,
+                                         .address = conn_ip(live->channel->connection),
+                                         .on_read = on_older},
+                                .viewers = viewers,
+                                .viewer = viewer->id,
+                                .ref = *ref};
+    memcpy(history->page.room, live->address.room, live->address.room_len);
+    history_page_read(&history->page, room_recent(viewer->waiter.room));
+}
+
+/* ---- the other functions of struct live_host ---- */
+
+static void on_wake(void *owner)
+{
+    struct viewer *viewer = owner;
+    struct live_info info = {.kind = LIVE_WOKEN};
+    viewer->wake = NULL;
+    live_inform(viewer->live, NULL, &info);
+}
+
+static void host_wake(void *owner, struct live *live, uint32_t ms)
+{
+    struct viewers *viewers = owner;
+    struct viewer *viewer = live->host_data;
+    cancel_wake(viewer); /* each view has only one timer, so browsers cannot pile them up */
+    viewer->wake = background_later(viewers->thread->background, ms, on_wake, viewer);
+}
+
+static void host_typing(void *owner, struct live *live)
+{
+    struct viewers *viewers = owner;
+    struct viewer *viewer = live->host_data;
+    if (!viewer->is_present || is_too_soon(viewers, &viewer->typed_ms, TYPING_EVERY_MS)) return;
+    tell_presence(viewer, PRESENCE_TYPING);
+}
+
+static void host_read(void *owner, struct live *live, uint64_t seq)
+{
+    struct viewers *viewers = owner;
+    struct viewer *viewer = live->host_data;
+    page_markers_seen(&viewers->markers, &viewer->reading, seq);
+}
+
+static uint64_t host_read_up_to(void *owner, const struct live *live, const struct room_key *room)
+{
+    const struct viewers *viewers = owner;
+    return page_markers_up_to(&viewers->markers, live->session, room);
+}
+
+static enum live_find host_find(void *owner, struct slice path, struct live_route *address,
+                                struct buf *to)
+{
+    (void)owner;
+    return pages_find(path, address, to);
+}
+
+static int64_t host_wall_ms(void *owner)
+{
+    (void)owner;
+    return clock_wall_ms();
+}
+
+static uint64_t host_now_ms(void *owner)
+{
+    const struct viewers *viewers = owner;
+    return uv_now(&viewers->thread->loop);
+}
+
+static void host_random(void *owner, void *out, size_t len)
+{
+    (void)owner;
+    crypto_random(out, len);
+}
+
+/* Only LISTS_PER_TURN views get the lists in one turn of the loop, so that thousands of readers do
+ * not block it. New lists wait until every view has got the last ones. */
+void viewers_lists(struct viewers *viewers)
+{
+    if (viewers->to_tell != NULL) {
+        viewers->tells_again = true;
+        return;
+    }
+    viewers->to_tell = viewers->all;
+    if (viewers->to_tell != NULL) uv_idle_start(&viewers->idle, on_idle);
+}
+
+size_t viewers_count(const struct viewers *viewers)
+{
+    return HASH_COUNT(viewers->by_id);
+}
+
+uint32_t viewers_backlog_ms(const struct viewers *viewers)
+{
+    return (uint32_t)(viewers->queued_count * viewers->join_ns / 1000000);
+}
+
+struct viewers *viewers_new(struct web_thread *thread)
+{
+    struct viewers *viewers = mem_new(sizeof *viewers);
+    viewers->thread = thread;
+    viewers->host = (struct live_host){.owner = viewers,
+                                       .keys = thread->keys,
+                                       .node = thread->config->node.name,
+                                       .zones = thread->zones,
+                                       .scratch = &viewers->scratch,
+                                       .words = &viewers->words,
+                                       .frame = host_frame,
+                                       .send_frame = host_send_frame,
+                                       .send = host_send,
+                                       .find = host_find,
+                                       .open = host_open,
+                                       .close = host_close,
+                                       .dispatch = viewers_dispatch,
+                                       .history = host_history,
+                                       .wake = host_wake,
+                                       .typing = host_typing,
+                                       .read = host_read,
+                                       .read_up_to = host_read_up_to,
+                                       .say = viewers_say,
+                                       .source = viewers_source,
+                                       .wall_ms = host_wall_ms,
+                                       .now_ms = host_now_ms,
+                                       .random = host_random};
+    buf_init(&viewers->scratch, RESPONSE_MAX);
+    buf_init(&viewers->words, HTTP_LINE_MAX);
+    uv_idle_init(&thread->loop, &viewers->idle);
+    viewers->idle.data = viewers;
+    page_markers_init(&viewers->markers, thread);
+    return viewers;
+}
+
+void viewers_stop(struct viewers *viewers)
+{
+    uv_close((uv_handle_t *)&viewers->idle, NULL);
+    page_markers_stop(&viewers->markers);
+}
+
+struct page_markers *viewers_markers(struct viewers *viewers)
+{
+    return &viewers->markers;
+}
+
+void viewers_free(struct viewers *viewers)
+{
+    assert(viewers->all == NULL);
+    page_markers_close(&viewers->markers);
+    buf_close(&viewers->scratch);
+    buf_close(&viewers->words);
+    mem_free(viewers);
+}
+
+const struct live_host *viewers_host(const struct viewers *viewers)
+{
+    return &viewers->host;
+}

@@ -1,0 +1,32 @@
+/* Implements struct live_host, which gives the LiveView engine access to its web thread.
+ *
+ * Each live view that is open or opening has a viewer. Thread messages for a view carries the
+ * viewer's id, because the view may be gone when the response arrives. At most JOINS_PER_TURN_MAX
+ * views are opened in one turn of the loop; the others wait in order.
+ */
+#pragma once
+#include "live/channel.h"
+#include "node/worker/web_thread.h"
+
+struct page_markers;
+struct viewers;
+
+struct viewers *viewers_new(struct web_thread *thread);
+/* Closes its handles. Call viewers_free after the loop has ended. */
+void viewers_stop(struct viewers *viewers);
+void viewers_free(struct viewers *viewers);
+const struct live_host *viewers_host(const struct viewers *viewers);
+
+/* Estimates how many ms it takes to open all views that wait. */
+uint32_t viewers_backlog_ms(const struct viewers *viewers);
+
+size_t viewers_count(const struct viewers *viewers);
+
+/* ---- for web_thread, rooms and commands ---- */
+/* Opens the view whose MSG_EVENT_WAIT has returned. Does not free the thread message. */
+void viewers_reached(struct viewers *viewers, struct event_wait *msg);
+/* Notifies the people whom a new message mentions, whichever room their pages show. */
+void viewers_mention(struct viewers *viewers, const struct event *event);
+/* Tells all views that the lists of rooms, people or nodes have changed. */
+void viewers_lists(struct viewers *viewers);
+struct page_markers *viewers_markers(struct viewers *viewers);

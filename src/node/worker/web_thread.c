@@ -1,0 +1,338 @@
+#include "node/worker/web_thread.h"
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "node/worker/page_markers.h"
+#include "node/worker/rooms.h"
+#include "node/worker/submit.h"
+#include "node/worker/viewers.h"
+#include "web/listener.h"
+
+enum {
+    BACKLOG = 1024,
+    IP_RATE = 10,       /* an address may send as much as this many senders */
+    LISTS_PAUSE_MS = 10 /* between the steps in which thousands of rooms get new lists */
+};
+
+/* ---- thread messages and timers ---- */
+
+/* Has anything changed that pages show in their private parts? */
+static bool is_news(const struct overview *overview, const struct overview *before)
+{
+    return overview->number != before->number || overview->health != before->health ||
+           overview->behind != before->behind;
+}
+
+static void on_lists(uv_timer_t *timer);
+
+/* Each step is a short part of one turn of the loop, so that no message waits for thousands of
+ * rooms. The views get LIVE_LISTS once all rooms have their lists. */
+static void send_lists(struct web_thread *thread)
+{
+    bool is_end = rooms_list_some(thread->rooms);
+    bool goes_on = rooms_is_listing(thread->rooms);
+    if (goes_on) uv_timer_start(&thread->lists, on_lists, LISTS_PAUSE_MS, 0);
+    if (!is_end || !thread->has_news) return;
+    thread->has_news = goes_on;
+    viewers_lists(thread->viewers);
+}
+
+static void on_lists(uv_timer_t *timer)
+{
+    send_lists(timer->data);
+}
+
+static void take_report(struct web_thread *thread, struct report *report)
+{
+    struct report *before = thread->report;
+    const struct overview *new = overview_of(report->overview);
+    thread->has_news |= before == NULL || is_news(new, thread->overview);
+    thread->report = report;
+    thread->overview = new;
+    if (report->events > thread->applied) thread->applied = report->events;
+    rooms_overview(thread->rooms, report->overview);
+    send_lists(thread);
+    report_unref(before);
+}
+
+static void take_events(struct web_thread *thread, struct events_msg *msg)
+{
+    if (msg->number > thread->applied) thread->applied = msg->number;
+    for (size_t i = 0; i < msg->count; i++) {
+        struct event event;
+        int rv = event_decode(&event, shared_slice(msg->events[i]), NULL);
+        assert(rv == 0);
+        rooms_add(thread->rooms, &event, msg->events[i], msg->applied_ns);
+        viewers_mention(thread->viewers, &event);
+    }
+    shared_unref_all(msg->events, msg->count);
+    mem_free(msg);
+}
+
+static void take_tail(struct web_thread *thread, struct room_msg *msg)
+{
+    if (msg->number > thread->applied) thread->applied = msg->number;
+    rooms_loaded(thread->rooms, msg);
+    shared_unref_all(msg->messages, msg->count);
+    shared_unref_all(msg->changes, msg->count);
+    shared_unref(msg->description);
+    mem_free(msg);
+}
+
+static void drain(struct web_thread *thread)
+{
+    if (thread->is_draining) return;
+    thread->is_draining = true;
+    listener_stop(thread->listener, NULL, NULL);
+    thread->listener = NULL;
+    conn_server_drain(thread->server, 0);
+}
+
+/* Ends the loop after all connections are closed and all commands answered, since a response frees
+ * the exchange that waits for it. */
+static void close_if_done(struct web_thread *thread)
+{
+    if (thread->servers_open > 0 || thread->is_closed) return;
+    background_stop(thread->background); /* may answer or send commands */
+    if (thread->msgs_pending > 0) return;
+    thread->is_closed = true;
+    viewers_stop(thread->viewers);
+    uv_close((uv_handle_t *)&thread->turn_end, NULL);
+    uv_close((uv_handle_t *)&thread->second, NULL);
+    uv_close((uv_handle_t *)&thread->lists, NULL);
+    loop_delay_stop(&thread->delay);
+    mailbox_close(&thread->mailbox);
+}
+
+static void on_server_stopped(void *owner)
+{
+    struct web_thread *thread = owner;
+    thread->servers_open--;
+    close_if_done(thread);
+}
+
+static void stop(struct web_thread *thread)
+{
+    thread->is_draining = true;
+    thread->is_stopping = true;
+    if (thread->listener != NULL) listener_stop(thread->listener, NULL, NULL);
+    if (thread->admin_listener != NULL) listener_stop(thread->admin_listener, NULL, NULL);
+    conn_server_stop(thread->server, on_server_stopped, thread);
+    if (thread->admin_server != NULL)
+        conn_server_stop(thread->admin_server, on_server_stopped, thread);
+}
+
+static void on_msg(void *owner, struct msg *msg)
+{
+    struct web_thread *thread = owner;
+    switch (msg->kind) {
+    case MSG_RESPONSE: responses_add(&thread->responses, (struct command_msg *)msg); return;
+    case MSG_CHANGE: {
+        struct change_msg *change = (struct change_msg *)msg;
+        thread->msgs_pending--;
+        change->on_response(change->owner, change);
+        mem_free(change);
+        if (thread->is_stopping) close_if_done(thread);
+        return;
+    }
+    case MSG_BARRIER: {
+        struct barrier_msg *barrier = (struct barrier_msg *)msg;
+        thread->msgs_pending--;
+        barrier->on_response(barrier->owner, barrier->status);
+        mem_free(barrier);
+        if (thread->is_stopping) close_if_done(thread);
+        return;
+    }
+    case MSG_EVENTS: take_events(thread, (struct events_msg *)msg); return;
+    case MSG_ROOM_LOADED: take_tail(thread, (struct room_msg *)msg); return;
+    case MSG_EVENT_WAIT: viewers_reached(thread->viewers, (struct event_wait *)msg); break;
+    case MSG_MARKERS:
+        page_markers_take(viewers_markers(thread->viewers), (struct markers_msg *)msg);
+        break;
+    case MSG_REPORT: take_report(thread, ((struct report_msg *)msg)->report); break;
+    case MSG_DRAIN: drain(thread); break;
+    case MSG_STOP: stop(thread); break;
+    default: assert(false && "unknown kind of mail"); break;
+    }
+    mem_free(msg);
+}
+
+/* Runs after new messages are shown. So a page that moves to another node in between has already
+ * shown its own message. */
+static void tell_responses(struct web_thread *thread)
+{
+    if (thread->responses.first == NULL) return;
+    /* A callback may send further commands, so count the answered ones. */
+    size_t told = responses_deliver(thread, &thread->responses, thread->is_stopping);
+    thread->msgs_pending -= told;
+    if (thread->is_stopping) close_if_done(thread);
+}
+
+static void on_turn_end(uv_check_t *check)
+{
+    struct web_thread *thread = check->data;
+    rooms_flush(thread->rooms);
+    tell_responses(thread);
+    rooms_trim(thread->rooms);
+    if (thread->is_closed) return;
+    if (!thread->is_draining || thread->is_drained) return;
+    if (conn_server_counters(thread->server)->connections > 0) return;
+    thread->is_drained = true;
+    uv_sem_post(thread->drained);
+}
+
+static void add_admin(struct conn_counters *sum, const struct conn_counters *admin)
+{
+    sum->http_requests += admin->http_requests;
+    sum->http_bad += admin->http_bad;
+    sum->connections += admin->connections;
+    sum->received_bytes += admin->received_bytes;
+    sum->sent_bytes += admin->sent_bytes;
+}
+
+static void on_second(uv_timer_t *timer)
+{
+    struct web_thread *thread = timer->data;
+    struct counters_msg *msg = mem_new(sizeof *msg);
+    struct web_counters *counters = &thread->counters;
+    counters->conn = *conn_server_counters(thread->server);
+    if (thread->admin_server != NULL)
+        add_admin(&counters->conn, conn_server_counters(thread->admin_server));
+    counters->rooms_shown = rooms_count(thread->rooms);
+    counters->views = viewers_count(thread->viewers);
+    counters->subscriptions = counters->views;
+    msg->msg.kind = MSG_COUNTERS;
+    msg->thread_number = thread->number;
+    msg->counters = *counters;
+    mailbox_send(thread->domain, &msg->msg);
+    page_markers_tell(viewers_markers(thread->viewers));
+    rooms_sweep(thread->rooms);
+}
+
+/* ---- starting and stopping ---- */
+
+static struct conn_server *new_server(struct web_thread *thread, const struct conn_handler *handler,
+                                      bool is_admin)
+{
+    char every[64];
+    const struct config *config = thread->config;
+    int len = snprintf(every, sizeof every, "X-Livetea-Node: %s\r\n", config->node.name);
+    /* Configurations of older releases may have a queue that is too small for a full page. */
+    size_t queue = (size_t)config->http.send_queue;
+    struct conn_server_options options = {
+        .loop = &thread->loop,
+        .handler = *handler,
+        /* Rounded up, because the server takes 0 as "no limit". */
+        .limits = {.connections_max = (config->http.max_connections + config->http.threads - 1) /
+                                      config->http.threads,
+                   .per_address_max = config->http.max_per_address,
+                   .out_max = queue > CONN_OUT_MAX ? queue : CONN_OUT_MAX,
+                   .behind_proxy = config->http.behind_proxy},
+        .every = slice_make(every, (size_t)len),
+        .admin = is_admin};
+    thread->servers_open++;
+    return conn_server_new(&options);
+}
+
+static int listen_on(struct web_thread *thread, struct listener **out, struct conn_server *server,
+                     const char *address, struct errmsg *errmsg)
+{
+    struct listen_options options = {.loop = &thread->loop,
+                                     .server = server,
+                                     .address = address,
+                                     .backlog = BACKLOG,
+                                     .is_shared = thread->config->http.threads > 1,
+                                     .is_first = thread->number == 0};
+    return listener_start(out, &options, errmsg);
+}
+
+static void run(void *argument)
+{
+    struct web_thread *thread = argument;
+    uv_run(&thread->loop, UV_RUN_DEFAULT);
+}
+
+static void start_timers(struct web_thread *thread)
+{
+    uv_check_init(&thread->loop, &thread->turn_end);
+    uv_timer_init(&thread->loop, &thread->second);
+    uv_timer_init(&thread->loop, &thread->lists);
+    thread->turn_end.data = thread->second.data = thread->lists.data = thread;
+    uv_check_start(&thread->turn_end, on_turn_end);
+    uv_timer_start(&thread->second, on_second, LISTS_EVERY_MS, LISTS_EVERY_MS);
+    loop_delay_start(&thread->delay, &thread->loop, &thread->counters.loop_delay, NULL, NULL);
+}
+
+int web_thread_start(struct web_thread **out, const struct web_thread_options *options,
+                     struct errmsg *errmsg)
+{
+    const struct config *config = options->config;
+    struct web_thread *thread = mem_new(sizeof *thread);
+    thread->keys = (struct token_keys){
+        .secrets = {secret_slice(options->secret, 0), secret_slice(options->secret, 1)}};
+    token_codes_make(&thread->token_codes, &thread->keys);
+    thread->keys.codes = &thread->token_codes;
+    thread->number = options->number;
+    thread->config = config;
+    thread->zones = options->zones;
+    thread->domain = options->domain;
+    thread->main = options->main;
+    thread->drained = options->drained;
+
+    uv_loop_init(&thread->loop);
+    int rv = event_reader_open(&thread->reader, options->store, errmsg);
+    if (rv != 0) return rv; /* the process ends, so nothing is freed */
+    thread->newest_stored.reader = thread->reader;
+    rate_init(&thread->ip_rate, IP_RATE * config->chat.rate, config->chat.rate_window_ms);
+    mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);
+    start_timers(thread);
+    thread->background = background_new(&thread->loop, options->store);
+    thread->viewers = viewers_new(thread);
+    thread->rooms = rooms_new(thread, viewers_host(thread->viewers));
+    *out = thread;
+    return 0;
+}
+
+int web_thread_listen(struct web_thread *thread, const struct conn_handler *handler,
+                      struct errmsg *errmsg)
+{
+    const struct config *config = thread->config;
+    bool is_apart = config->http.admin_listen[0] != '\0';
+    thread->server = new_server(thread, handler, !is_apart);
+    int rv = listen_on(thread, &thread->listener, thread->server, config->http.listen, errmsg);
+    if (rv != 0 || !is_apart || thread->number != 0) return rv;
+    thread->admin_server = new_server(thread, handler, true);
+    return listen_on(thread, &thread->admin_listener, thread->admin_server,
+                     config->http.admin_listen, errmsg);
+}
+
+int web_thread_run(struct web_thread *thread, struct errmsg *errmsg)
+{
+    int rv = uv_thread_create(&thread->thread, run, thread);
+    if (rv == 0) return 0;
+    errmsg_set(errmsg, "web thread: %s", uv_strerror(rv));
+    return ERR_IO;
+}
+
+struct mailbox *web_thread_mailbox(struct web_thread *thread)
+{
+    return &thread->mailbox;
+}
+
+void web_thread_join(struct web_thread *thread)
+{
+    uv_thread_join(&thread->thread);
+    uv_loop_close(&thread->loop);
+    rooms_free(thread->rooms); /* may answer pages that wait for a room */
+}
+
+void web_thread_free(struct web_thread *thread)
+{
+    viewers_free(thread->viewers);
+    background_free(thread->background);
+    event_reader_close(thread->reader);
+    rate_close(&thread->ip_rate);
+    report_unref(thread->report);
+    mem_free(thread);
+}

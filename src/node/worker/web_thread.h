@@ -1,0 +1,111 @@
+/* A web thread: an event loop with its listening sockets, connections and live views. It keeps
+ * copies of the newest messages of the rooms that it shows.
+ *
+ * This struct is what its parts share. They know other threads only by thread messages
+ * (thread_messages.h):
+ *
+ *     rooms         shown rooms and their topics
+ *     commands      commands to the domain thread, and their responses
+ *     viewers       what the LiveView engine needs from its thread
+ *     background    reads on libuv's pool, timers
+ *     src/api       answers to HTTP requests
+ *
+ * Other threads may only call the functions above the line "for the thread's parts".
+ */
+#pragma once
+#include <uv.h>
+
+#include "chat/rate.h"
+#include "config/config.h"
+#include "config/secret.h"
+#include "live/token.h"
+#include "node/loop_delay.h"
+#include "node/thread_messages.h"
+#include "node/worker/background.h"
+#include "node/worker/newest_stored.h"
+#include "web/conn.h"
+
+struct conn_server;
+struct listener;
+struct rooms;
+struct viewers;
+
+struct responses { /* answers to commands that are not delivered yet, in order */
+    struct msg *first, *last;
+};
+
+struct web_thread {
+    int number; /* 0, 1, 2... */
+    uv_loop_t loop;
+    const struct config *config;
+    const struct zones *zones; /* the system's time zones, or NULL */
+    struct token_keys keys;    /* sign sessions and CSRF tokens */
+    struct background *background;
+    struct event_reader *reader; /* for short reads of the store in one turn of the loop */
+    struct newest_stored newest_stored;
+    struct rooms *rooms;
+    struct viewers *viewers;
+    struct web_counters counters;
+    /* The newest ones, or NULL if there are none yet. Valid for one turn of the loop. */
+    struct report *report;
+    const struct overview *overview;
+    uint64_t applied; /* number of the newest event applied on this node, as far as known here */
+    bool is_draining;
+    size_t hooks_held; /* bytes of text that incoming webhooks are sending: api/slack_webhook.c */
+
+    /* ---- private to web_thread.c ---- */
+    uv_thread_t thread;
+    struct mailbox mailbox, *domain, *main;
+    struct token_codes token_codes;
+    struct rate ip_rate;
+    size_t msgs_pending; /* sent to the domain thread and not yet returned */
+    struct responses responses;
+    uv_sem_t *drained;
+    struct conn_server *server, *admin_server; /* the second is NULL unless admin_listen is set */
+    struct listener *listener, *admin_listener;
+    int servers_open;
+    bool is_stopping, is_drained, is_closed;
+    uv_check_t turn_end;
+    uv_timer_t second;
+    uv_timer_t lists; /* while rooms are getting new lists */
+    bool has_news;    /* viewers_lists is due when all rooms have their lists */
+    struct loop_delay delay;
+};
+
+struct web_thread_options {
+    const struct config *config;
+    int number;
+    struct mailbox *domain;      /* the domain thread's */
+    struct mailbox *main;        /* the main thread's, which stops the node */
+    struct event_store *store;   /* each web thread opens readers of it */
+    const struct secret *secret; /* of the cluster */
+    const struct zones *zones;
+    uv_sem_t *drained; /* posted once, when the last browser has gone after MSG_DRAIN */
+};
+
+/* Returns 0 or ERR_IO. After an error the process must end. */
+int web_thread_start(struct web_thread **out, const struct web_thread_options *options,
+                     struct errmsg *errmsg);
+/* Binds its listeners. `handler` gets the requests. Returns 0, ERR_BIND or ERR_IO. */
+int web_thread_listen(struct web_thread *thread, const struct conn_handler *handler,
+                      struct errmsg *errmsg);
+/* Starts the thread. Call it after the domain thread knows all web threads. Returns 0 or ERR_IO. */
+int web_thread_run(struct web_thread *thread, struct errmsg *errmsg);
+struct mailbox *web_thread_mailbox(struct web_thread *thread);
+/* Waits until the thread has ended. Send MSG_STOP first. */
+void web_thread_join(struct web_thread *thread);
+void web_thread_free(struct web_thread *thread);
+
+/* ---- for the thread's parts, in its loop ---- */
+
+void web_thread_to_domain(struct web_thread *thread, struct msg *msg);
+/* Sends the thread message of a command whose answer is already known. Like the domain thread's
+ * answers, it arrives after all events that were sent to this thread before. */
+void web_thread_send_response(struct web_thread *thread, struct msg *msg);
+void web_thread_to_main(struct web_thread *thread, struct msg *msg);
+/* Waits until this node has every event that any node had accepted. See struct barrier_msg. */
+void web_thread_barrier(struct web_thread *thread, void (*on_response)(void *owner, int status),
+                        void *owner);
+/* Counts a command from this address. Returns 0, or how many ms to wait. An address may send ten
+ * times as many as one sender. */
+uint32_t web_thread_rate_ip(struct web_thread *thread, struct slice address);

@@ -1,0 +1,155 @@
+#include "pages/markup/markup.h"
+
+#include "base/json.h"
+#include "base/limits.h"
+#include "base/text.h"
+#include "pages/markup/parts.h"
+#include "pages/pages.h"
+#include "pages/sidebar.h"
+
+enum { PREVIEW_READ = PREVIEW_MAX / 2 }; /* a preview may be a little longer than the text */
+
+static void add(struct buf *out, const char *markup)
+{
+    buf_add(out, slice_from(markup));
+}
+
+/* ---- HTML ---- */
+
+static const struct {
+    const char *begin, *end;
+} tags[] = {[PART_STRONG] = {"<strong>", "</strong>"},
+            [PART_ITALICS] = {"<em>", "</em>"},
+            [PART_STRUCK] = {"<del>", "</del>"},
+            [PART_CODE] = {"<code>", "</code>"},
+            [PART_CODE_LINES] = {"<pre><code>", "</code></pre>"},
+            [PART_QUOTE] = {"<blockquote dir=\"auto\">", "</blockquote>"},
+            [PART_DASHES] = {"<ul class=\"dashes\" dir=\"auto\">", "</ul>"},
+            [PART_BULLETS] = {"<ul dir=\"auto\">", "</ul>"},
+            [PART_NUMBERS] = {"<ol dir=\"auto\">", "</ol>"},
+            [PART_ITEM] = {"<li>", "</li>"}};
+
+static void add_address(struct buf *out, const struct part *part)
+{
+    add(out, "<a href=\"");
+    buf_add(out, part->scheme);
+    buf_add_html(out, part->text);
+    add(out, "\" rel=\"noopener nofollow ugc\" target=\"_blank\">");
+    buf_add_html(out, part->text);
+    add(out, "</a>");
+}
+
+static void add_person(struct buf *out, const struct part *part)
+{
+    add(out, "<span class=\"mention ");
+    name_add_class(out, name_hash(slice_skip(part->text, 1)));
+    add(out, "\">");
+    buf_add_html(out, part->text);
+    add(out, "</span>");
+}
+
+static void add_room(struct buf *out, const struct part *part)
+{
+    struct buf room;
+    buf_init(&room, ROOM_MAX);
+    bool is_room =
+        text_room(&room, slice_skip(part->text, 1)) && !pages_is_reserved(buf_slice(&room));
+    if (is_room) {
+        add(out, "<a href=\"");
+        side_add_path(out, buf_slice(&room));
+        add(out, "\" data-phx-link=\"patch\" data-phx-link-state=\"push\">");
+    }
+    buf_add_html(out, part->text);
+    if (is_room) add(out, "</a>");
+    buf_close(&room);
+}
+
+static void add_html(void *owner, const struct part *part)
+{
+    struct buf *out = owner;
+    if (out->overflowed) return;
+    if (part->kind == PART_TEXT)
+        buf_add_html(out, part->text);
+    else if (part->kind == PART_ADDRESS)
+        add_address(out, part);
+    else if (part->kind == PART_PERSON)
+        add_person(out, part);
+    else if (part->kind == PART_ROOM)
+        add_room(out, part);
+    else if (part->depth > 0)
+        buf_printf(out, "<li class=\"in%u\">", part->depth);
+    else
+        add(out, part->is_end ? tags[part->kind].end : tags[part->kind].begin);
+}
+
+/* Is it at most MARKUP_MAX bytes of JSON? */
+static bool fits(const struct buf *made)
+{
+    enum { ESCAPE_MAX = 6 }; /* a byte takes at most 6 in JSON */
+    if (made->overflowed) return false;
+    if (made->len <= MARKUP_MAX / ESCAPE_MAX) return true;
+    struct buf json;
+    buf_init(&json, MARKUP_MAX);
+    json_add_escaped(&json, buf_slice(made));
+    bool good = !json.overflowed;
+    buf_close(&json);
+    return good;
+}
+
+void markup_html(struct buf *out, struct slice text, const struct names *names)
+{
+    struct buf made;
+    buf_init(&made, MARKUP_MAX);
+    parts_read(text, names, add_html, &made);
+    if (fits(&made))
+        buf_add(out, buf_slice(&made));
+    else
+        buf_add_html(out, text);
+    buf_close(&made);
+}
+
+/* ---- previews ---- */
+
+/* Adds the text with line breaks and repeated blanks as one blank. */
+static void add_plain(struct buf *out, struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        bool is_blank = (unsigned char)text.at[i] <= ' ' || text.at[i] == 0x7f;
+        if (!is_blank)
+            buf_add_char(out, text.at[i]);
+        else if (out->len > 0 && out->at[out->len - 1] != ' ')
+            buf_add_char(out, ' ');
+    }
+}
+
+static void add_preview(void *owner, const struct part *part)
+{
+    struct buf *out = owner;
+    if (part->kind >= PART_CODE_LINES) add_plain(out, slice_of(" "));
+    if (part->kind == PART_QUOTE && !part->is_end) add_plain(out, slice_of("> "));
+    add_plain(out, part->text);
+}
+
+void markup_preview(struct buf *out, struct slice text)
+{
+    struct buf made;
+    size_t len = text.len < PREVIEW_READ ? text.len : PREVIEW_READ;
+    while (len > 0 && len < text.len && ((unsigned char)text.at[len] & 0xc0) == 0x80)
+        len--;
+    buf_init(&made, PREVIEW_MAX);
+    parts_read(slice_first(text, len), NULL, add_preview, &made);
+    buf_add(out, slice_trim(buf_slice(&made)));
+    buf_close(&made);
+}
+
+/* ---- mentions ---- */
+
+static void add_mention(void *owner, const struct part *part)
+{
+    if (part->kind == PART_PERSON) name_set_add(owner, slice_skip(part->text, 1));
+}
+
+void markup_mentions(struct name_set *mentioned, struct slice text, const struct names *names)
+{
+    parts_read(text, names, add_mention, mentioned);
+}

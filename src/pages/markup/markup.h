@@ -1,0 +1,22 @@
+/* Turns the text of messages into HTML and previews.
+ *
+ * docs/markup.md has the rules. All typed text stays visible, in its order, except marks that
+ * format something. The stored messages do not change, and programs get them as they were typed.
+ *
+ * All functions are pure. `names`: the names known in the room, or NULL.
+ */
+#pragma once
+#include "base/buf.h"
+#include "pages/markup/names.h"
+
+/* Appends the text as HTML, which takes at most MARKUP_MAX bytes in JSON. If it would be longer,
+ * all formatting is left out. All of the message's text is escaped. The element around it must
+ * preserve white space. */
+void markup_html(struct buf *out, struct slice text, const struct names *names);
+
+/* Appends the beginning of the text as one line without marks, at most PREVIEW_MAX bytes. */
+enum { PREVIEW_MAX = 1024 };
+void markup_preview(struct buf *out, struct slice text);
+
+/* Adds the names that the text mentions. */
+void markup_mentions(struct name_set *mentioned, struct slice text, const struct names *names);

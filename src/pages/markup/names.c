@@ -1,0 +1,224 @@
+#include "pages/markup/names.h"
+
+#include "base/text.h"
+
+static_assert(NAMES_MAX >= RECENT_MAX + PAGE_MESSAGES + PRESENT_MAX,
+              "recent senders and people online fit");
+static_assert(NAMES_MAX - LIST_ROOMS_MAX > 0, "all rooms of the list fit");
+static_assert((NAMES_SLOTS & (NAMES_SLOTS - 1)) == 0, "an odd step reaches every slot");
+
+/* ---- hashes ---- */
+
+enum { APOSTROPHE = 0x2019 /* phones type it for ' */, WIDE_BLANK = 0x3000, HARD_BLANK = 0xa0 };
+
+static uint32_t simple(uint32_t point)
+{
+    if (point < 0x80) return point >= 'A' && point <= 'Z' ? point + ('a' - 'A') : point;
+    if (point == APOSTROPHE) return '\'';
+    if (point == HARD_BLANK || point == WIDE_BLANK) return ' ';
+    return text_lower_point(point);
+}
+
+/* FNV-1a, but over code points. */
+static const uint64_t no_hash = 0xcbf29ce484222325U;
+
+static uint64_t hash_on(uint64_t hash, uint32_t point)
+{
+    return (hash ^ simple(point)) * 0x100000001b3U;
+}
+
+uint64_t name_hash(struct slice name)
+{
+    uint64_t hash = no_hash;
+    while (name.len > 0)
+        hash = hash_on(hash, text_next(&name));
+    return hash;
+}
+
+void name_add_class(struct buf *out, uint64_t hash)
+{
+    buf_printf(out, "w-%04x", (unsigned)(hash >> 48));
+}
+
+/* ---- sets ---- */
+
+/* Returns the slot that has the hash, or the empty slot for it. The step depends on the hash, so
+ * chosen names cannot form one long run of slots that most lookups must cross. */
+static size_t slot_of(const struct name_set *set, uint64_t hash)
+{
+    size_t slot = hash % NAMES_SLOTS, step = (size_t)(hash >> 40) | 1;
+    while (set->slots[slot] != 0 && set->slots[slot] != hash)
+        slot = (slot + step) % NAMES_SLOTS;
+    return slot;
+}
+
+static void add_hash(struct name_set *set, uint64_t hash)
+{
+    size_t slot = slot_of(set, hash);
+    if (set->slots[slot] == hash || set->count == NAMES_MAX) return;
+    set->slots[slot] = hash;
+    set->count++;
+}
+
+void name_set_add(struct name_set *set, struct slice name)
+{
+    size_t points = text_code_points(name);
+    if (name.len == 0 || set->count == NAMES_MAX) return;
+    add_hash(set, name_hash(name));
+    if (points > set->longest) set->longest = (uint16_t)points;
+}
+
+/* ---- where a name ends ---- */
+
+/* Characters that can join two words to one name. */
+static const char in_people[] = "_-.'", in_known_people[] = "_", in_rooms[] = "_-.";
+
+/* The most "@" or "#" inside a known name. Each of them may begin a mention too, so this limits how
+ * often a text is read. */
+enum { INNER_SIGNS_MAX = 2 };
+
+static uint32_t first_point(struct slice text)
+{
+    return text_next(&text);
+}
+
+static bool joins(uint32_t point, const char *joiners)
+{
+    return point > 0 && point < 0x80 && strchr(joiners, (int)point) != NULL;
+}
+
+static bool is_word(struct slice text)
+{
+    return text_kind(first_point(text)) >= TEXT_LETTER;
+}
+
+/* Can a name end between `last` and `rest`? */
+static bool ends(uint32_t last, struct slice rest, const char *joiners)
+{
+    uint32_t next = first_point(rest);
+    if (joins(next, joiners)) return !is_word(slice_skip(rest, 1));
+    return text_kind(last) != TEXT_LETTER || text_kind(next) != TEXT_LETTER;
+}
+
+/* `text` follows `sign`. */
+static size_t longest_known(const struct name_set *set, uint32_t sign, struct slice text,
+                            const char *joiners)
+{
+    struct slice rest = text;
+    uint64_t hash = no_hash;
+    size_t longest = 0, signs = 0;
+    for (size_t points = 0; points < set->longest && rest.len > 0; points++) {
+        uint32_t point = text_next(&rest);
+        if (point == sign && ++signs > INNER_SIGNS_MAX) break;
+        hash = hash_on(hash, point);
+        if (set->slots[slot_of(set, hash)] == hash && ends(point, rest, joiners))
+            longest = text.len - rest.len;
+    }
+    return longest;
+}
+
+/* Is it the "'s" of "Ana's"? */
+static bool is_ending(struct slice text)
+{
+    uint32_t point = simple(text_next(&text));
+    return point == '\'' && simple(text_next(&text)) == 's' && !is_word(text);
+}
+
+/* Returns the length of a word: letters of one kind, perhaps with `joiners` between them. */
+static size_t word_len(struct slice text, const char *joiners)
+{
+    struct slice rest = text;
+    enum text_kind kind = text_kind(first_point(text));
+    if (kind < TEXT_LETTER) return 0;
+    while (rest.len > 0) {
+        struct slice ahead = rest;
+        uint32_t point = simple(text_next(&ahead));
+        if (joins(point, joiners) && !is_ending(rest)) point = first_point(ahead);
+        if (text_kind(point) != kind) break;
+        rest = ahead;
+    }
+    return text.len - rest.len;
+}
+
+void name_ways(uint64_t ways[NAME_WAYS], struct slice name)
+{
+    uint64_t joined = no_hash;
+    struct slice first = slice_first(name, word_len(name, in_people));
+    memset(ways, 0, NAME_WAYS * sizeof *ways);
+    if (name.len == 0) return;
+    ways[0] = name_hash(name);
+    if (slice_find(name, ' ') == name.len) return;
+    if (first.len > 0) ways[1] = name_hash(first);
+    while (name.len > 0) {
+        uint32_t point = text_next(&name);
+        if (point != ' ') joined = hash_on(joined, point);
+    }
+    ways[2] = joined;
+}
+
+void name_filter_add(struct name_filter *filter, struct slice text)
+{
+    while (text.len > 0) {
+        text = slice_skip(text, slice_find(text, '@') + 1);
+        struct slice rest = text;
+        uint64_t hash = no_hash;
+        size_t signs = 0;
+        for (size_t points = 0; points < NAME_CODE_POINTS_MAX && rest.len > 0; points++) {
+            uint32_t point = text_next(&rest);
+            if (point == '\n' || (point == '@' && ++signs > INNER_SIGNS_MAX)) break;
+            hash = hash_on(hash, point);
+            if (ends(point, rest, in_known_people))
+                filter->words[hash % NAME_FILTER_BITS / 64] |= UINT64_C(1) << hash % 64;
+        }
+    }
+}
+
+bool name_filter_has(const struct name_filter *filter, const uint64_t ways[NAME_WAYS])
+{
+    for (size_t i = 0; i < NAME_WAYS; i++) {
+        uint64_t word = filter->words[ways[i] % NAME_FILTER_BITS / 64];
+        if (ways[i] != 0 && (word >> ways[i] % 64 & 1) != 0) return true;
+    }
+    return false;
+}
+
+bool name_set_has(const struct name_set *set, const uint64_t ways[NAME_WAYS])
+{
+    for (size_t i = 0; i < NAME_WAYS; i++) {
+        if (ways[i] != 0 && set->slots[slot_of(set, ways[i])] == ways[i]) return true;
+    }
+    return false;
+}
+
+size_t names_person(const struct names *names, struct slice text)
+{
+    size_t len = names == NULL ? 0 : longest_known(&names->people, '@', text, in_known_people);
+    if (len > 0) return len;
+    if (text.len > 0 && text.at[0] >= '0' && text.at[0] <= '9') return 0; /* "@5 pm" */
+    len = word_len(text, in_people);
+    return len > NAME_MAX_BYTES ? 0 : len;
+}
+
+/* Is it "42" or "00a2ff", as in "#42" and "#00a2ff"? */
+static bool is_number_or_color(struct slice word)
+{
+    size_t digits = 0, letters = 0;
+    for (size_t i = 0; i < word.len; i++) {
+        uint32_t point = simple((unsigned char)word.at[i]);
+        if (point >= '0' && point <= '9')
+            digits++;
+        else if (point >= 'a' && point <= 'f')
+            letters++;
+        else
+            return false;
+    }
+    return letters == 0 || (digits > 0 && word.len == 6);
+}
+
+size_t names_room(const struct names *names, struct slice text)
+{
+    size_t len = names == NULL ? 0 : longest_known(&names->rooms, '#', text, in_rooms);
+    if (len > 0) return len;
+    len = word_len(text, in_rooms);
+    return len > ROOM_MAX || is_number_or_color(slice_first(text, len)) ? 0 : len;
+}

@@ -1,0 +1,50 @@
+/* Splits a message into parts: plain text, formatted text, links and mentions.
+ *
+ * docs/markup.md has the rules. blocks.c finds quotes, lists and code over several lines. spans.c
+ * finds the parts of a line. url.c and names.c find the ends of addresses and names. The
+ * caller gets the parts one after another. Their texts together are the message, without the marks
+ * that format something.
+ *
+ * Pure, and linear in the length of the text.
+ */
+#pragma once
+#include "pages/markup/names.h"
+
+enum part_kind {
+    PART_TEXT,    /* as it was typed, without line breaks at the edges of blocks */
+    PART_ADDRESS, /* a link to `scheme` followed by `text`; `scheme` may be empty */
+    PART_PERSON,  /* "@Dr. Ana" */
+    PART_ROOM,    /* "#ops"; the name may be invalid */
+
+    /* These contain other parts: one part begins them, another one with `is_end` ends them. */
+    PART_STRONG,
+    PART_ITALICS,
+    PART_STRUCK,
+    PART_CODE,
+    PART_CODE_LINES,
+    PART_QUOTE,
+    PART_DASHES,  /* a list whose items begin with "-" */
+    PART_BULLETS, /* a list whose items begin with "*" */
+    PART_NUMBERS, /* a list whose items begin with numbers, which are part of their text */
+    PART_ITEM     /* `text`: the mark "- " or "* "; HTML lists show their own */
+};
+
+struct part {
+    enum part_kind kind;
+    bool is_end;
+    uint8_t depth; /* of a PART_ITEM: 0 to ITEM_DEPTH_MAX */
+    struct slice text, scheme;
+};
+
+enum { ITEM_DEPTH_MAX = 3 };
+
+/* Called for each part, whose texts are valid only during the call. */
+typedef void part_taker(void *owner, const struct part *part);
+
+/* `text` must be valid UTF-8. `names`: the names known in the room, or NULL. */
+void parts_read(struct slice text, const struct names *names, part_taker *take, void *owner);
+
+/* ---- for blocks.c ---- */
+
+/* Does the same for a text without quotes, lists and line breaks. */
+void spans_read(struct slice line, const struct names *names, part_taker *take, void *owner);

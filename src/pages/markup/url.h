@@ -1,0 +1,24 @@
+/* Finds web and mail addresses in messages.
+ *
+ * A web address begins with "http://", "https://" or "www.", a mail address with "mailto:" or its
+ * name. People write them inside sentences, brackets and quotes, so rules decide where an address
+ * ends:
+ *
+ *   (see http://wiki/Tea_(drink)).   brackets that open inside the address belong to it
+ *   http://wiki/page。再见            non-ASCII punctuation ends it, and so does Han after a letter
+ *
+ * Pure.
+ */
+#pragma once
+#include "base/slice.h"
+
+struct url {
+    size_t start, end;   /* offsets in the line */
+    struct slice scheme; /* the link needs this before the typed text; or empty */
+    bool is_link;        /* false = show it as text, because a link would be misleading or broken */
+};
+
+/* Reads a web address that begins at `at`. `in_italics`: a "_" at its end may end the italics. */
+bool url_read(struct url *address, struct slice line, size_t at, bool in_italics);
+/* Reads the mail address around the "@" at `at`. It cannot begin before `from`. */
+bool url_read_email(struct url *address, struct slice line, size_t from, size_t at);

@@ -1,0 +1,489 @@
+/* The page of a room: its messages, the people in it, and the message box.
+ *
+ * The messages are in the shared model (room_shared.h), rendered once for all readers. This file
+ * has the model of a single reader.
+ *
+ * The page's scripts send messages over the topic "say" (live/say.h). Two kinds of page use the
+ * form instead:
+ *
+ *   without JavaScript     the browser posts the form to src/api/forms.c, and the next page shows
+ *                          the result (show_posted)
+ *   from release 0.1.0     its script knows only the form. During a rolling upgrade such a page
+ *                          can connect to this node: see "the old form"
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "pages/additions.h"
+#include "pages/missed.h"
+#include "pages/room_shared.h"
+#include "pages/visitor.h"
+
+enum {
+    MOVED_SHOWN_MS = 8000,
+    QUIET_MS = 1000,
+    SOON_MS = 20,            /* a wake may come this much too early */
+    WAIT_MAX_MS = 10 * 1000, /* longer than any time that is set here */
+    STYLE_MAX = 64 * 1024,
+    STYLE_MORE_MAX = 512
+};
+
+/* ---- model ---- */
+
+struct chat_model {
+    struct visitor visitor;
+    struct command_id id; /* of the form's next message */
+    struct missed missed;
+    uint64_t awaited;       /* newest message that the page showed before, if this node lacked it */
+    int64_t moved_until_ms; /* wall clock; until then the page says that it moved; 0 = never */
+    int64_t loud_at_ms;     /* wall clock; then screen readers announce messages again; 0 = never */
+    char *hint;             /* the error for a message of the form, or NULL */
+    char *draft;            /* the old form's text, or NULL */
+    struct room_shared *history; /* the page of older messages that is being sent */
+    uint32_t draft_len;
+    uint16_t hint_len;
+    uint16_t older_asked; /* requested pages of older messages that have not come yet */
+    uint16_t older_stale; /* how many of those must be dropped */
+    bool at_start;        /* the room's first message is loaded */
+    bool quiet;           /* screen readers do not announce messages */
+};
+
+static const struct room_shared *shared_of(const struct live *live)
+{
+    return live->topic->shared;
+}
+
+static struct slice kept(const char *at, uint32_t len)
+{
+    return slice_make(at, at == NULL ? 0 : len);
+}
+
+static void set_hint(struct chat_model *model, struct slice error_message)
+{
+    mem_free(model->hint);
+    model->hint = error_message.len == 0 ? NULL : mem_string(error_message.at, error_message.len);
+    model->hint_len = (uint16_t)error_message.len;
+}
+
+/* Sets the timer for the next time in the model. */
+static void wake_at_next(struct chat_model *model)
+{
+    struct live *live = model->visitor.live;
+    int64_t times[] = {model->moved_until_ms, model->loud_at_ms};
+    int64_t next = 0;
+    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
+        if (times[i] != 0 && (next == 0 || times[i] < next)) next = times[i];
+    }
+    if (next == 0) return;
+    int64_t wait = next - live_wall_ms(live);
+    if (wait > WAIT_MAX_MS) wait = WAIT_MAX_MS;
+    live_wake(live, wait > 0 ? (uint32_t)wait : 1);
+}
+
+/* Is the time over? Then sets it to 0. A time further ahead than WAIT_MAX_MS means that the clock
+ * was set back, and counts as over. */
+static bool is_due(int64_t *time, int64_t now_ms)
+{
+    bool is_ahead = *time > now_ms + SOON_MS && *time <= now_ms + WAIT_MAX_MS;
+    if (*time == 0 || is_ahead) return false;
+    *time = 0;
+    return true;
+}
+
+/* ---- mount ---- */
+
+/* Is the room's first message among those that a join shows? */
+static bool is_at_start(const struct room_shared *shared)
+{
+    return shared->seq == shared->messages_count;
+}
+
+/* Returns the node that served the page before, or that it was loaded from. */
+static struct slice served_by(const struct live *live)
+{
+    if (live->from[0] != '\0') return slice_from(live->from);
+    return slice_make(live->session->node, live->session->node_len);
+}
+
+/* Shows the result of a form that was sent without JavaScript. The page no longer has its text. */
+static void show_posted(struct chat_model *model, int hint)
+{
+    if (hint == LIVE_HINT_UNKNOWN)
+        set_hint(model, slice_of("It is not known whether your message was sent. If it was, it "
+                                 "appears here in a moment."));
+    else if (hint == CHAT_ID_USED)
+        set_hint(model, slice_of("Your earlier message was sent, but this one was not."));
+    else if (hint > CHAT_ACCEPTED)
+        set_hint(model, slice_from(chat_rejection_message((enum chat_rejection)hint)));
+}
+
+static void chat_mount(struct live *live, void *page)
+{
+    struct chat_model *model = page;
+    const struct room_shared *shared = shared_of(live);
+
+    visitor_mount(&model->visitor, live);
+    live_new_id(live, &model->id);
+    model->at_start = is_at_start(shared);
+    missed_begin(&model->missed, live, shared);
+    show_posted(model, live_hint(live));
+    if (live->state == LIVE_DEAD) return;
+
+    int64_t now = live_wall_ms(live);
+    if (live->is_rejoin && !live->is_patch && !slice_is(served_by(live), live->host->node))
+        model->moved_until_ms = now + MOVED_SHOWN_MS;
+    if (live->behind) model->awaited = live->seen;
+    wake_at_next(model);
+}
+
+static void chat_unmount(struct live *live, void *page)
+{
+    struct chat_model *model = page;
+    (void)live;
+    visitor_unmount(&model->visitor);
+    mem_free(model->hint);
+    mem_free(model->draft);
+    room_shared_free(model->history);
+}
+
+/* ---- the old form: to be deleted in the release after this one ---- */
+
+/* Sets the box's text and the id of its message. The client updates the form if either changes. */
+static void fill_box(struct chat_model *model, const struct command_id *id, struct slice text)
+{
+    char *draft = text.len == 0 ? NULL : mem_string(text.at, text.len);
+    mem_free(model->draft);
+    model->draft = draft;
+    model->draft_len = (uint32_t)text.len;
+    if (id != NULL)
+        model->id = *id;
+    else
+        live_new_id(model->visitor.live, &model->id);
+}
+
+static bool is_white(char c)
+{
+    return c == ' ' || c == '\t' || c == '\n' || c == '\r';
+}
+
+/* Removes white space at the end, and empty lines at the beginning. */
+static struct slice trimmed(struct slice text)
+{
+    while (text.len > 0 && is_white(text.at[text.len - 1]))
+        text.len--;
+    while (text.len > 0 && (text.at[0] == '\n' || text.at[0] == '\r'))
+        text = slice_skip(text, 1);
+    return text;
+}
+
+/* Sends the message with the form's id, so that it can be sent again without appearing twice. */
+static enum live_reply send_message(struct live *live, struct chat_model *model,
+                                    const struct params *params)
+{
+    struct slice text = trimmed(params_get(params, "message"));
+    struct command_id id;
+    if (live->session->name_len == 0) return LIVE_REPLY;
+    set_hint(model, slice_of(""));
+    if (!command_id_from(&id, params_get(params, "nonce"))) id = model->id;
+    if (text_blank(text)) {
+        fill_box(model, NULL, slice_of(""));
+        return LIVE_REPLY;
+    }
+    fill_box(model, &id, text);
+    live_dispatch(live, text, &id);
+    return LIVE_LATER;
+}
+
+/* The page comes from another node, where its text may have been sent already. Keeps the message's
+ * id, so that the user can send it again safely. */
+static enum live_reply recover(struct live *live, struct chat_model *model,
+                               const struct params *params)
+{
+    struct command_id id;
+    if (live->session->name_len > 0 && command_id_from(&id, params_get(params, "nonce")))
+        fill_box(model, &id, params_get(params, "message"));
+    return LIVE_REPLY;
+}
+
+static void on_responded(struct chat_model *model, const struct live_info *info)
+{
+    struct slice draft = kept(model->draft, model->draft_len);
+    bool is_awaited = command_id_equal(&info->id, &model->id) && slice_equal(info->text, draft);
+    if (!is_awaited) return; /* the user has sent another message since */
+    if (info->outcome == LIVE_ACCEPTED) {
+        fill_box(model, NULL, slice_of(""));
+        missed_end(&model->missed);
+    } else if (info->outcome == LIVE_UNKNOWN || info->rejection == CHAT_NO_LEADER) {
+        set_hint(model,
+                 slice_of("It is not known whether this was sent. Send it again: it will not "
+                          "appear twice."));
+    } else if (info->rejection == CHAT_ID_USED) {
+        fill_box(model, NULL, draft);
+        set_hint(model,
+                 slice_of("Your earlier message was sent, but this one was not. Send it again."));
+    } else {
+        set_hint(model, info->error_message);
+    }
+}
+
+/* ---- update: events ---- */
+
+/* Loads the messages before the one in `id`, "m-36", or those from it on. */
+static enum live_reply older(struct live *live, struct chat_model *model,
+                             const struct params *params, unsigned ahead)
+{
+    struct slice id = params_get(params, "id");
+    uint64_t number;
+    if (!slice_starts(id, slice_of("m-")) || !slice_to_u64(slice_skip(id, 2), &number) ||
+        number + ahead <= 1) {
+        return LIVE_REPLY;
+    }
+    if (model->older_asked < UINT16_MAX) model->older_asked++;
+    live_history(live, number, ahead);
+    return LIVE_LATER;
+}
+
+static enum live_reply chat_handle_event(struct live *live, void *page, struct slice event,
+                                         const struct params *params)
+{
+    struct chat_model *model = page;
+    if (slice_is(event, "send_message")) return send_message(live, model, params);
+    if (slice_is(event, "recover")) return recover(live, model, params);
+    if (slice_is(event, "older")) return older(live, model, params, 0);
+    if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
+    if (slice_is(event, "typing") && !text_blank(params_get(params, "message"))) live_typing(live);
+    if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
+    return LIVE_REPLY;
+}
+
+/* ---- update: results ---- */
+
+static void on_history(struct live *live, struct chat_model *model, const struct live_info *info)
+{
+    const struct room_shared *shared = shared_of(live);
+    if (model->older_asked > 0) model->older_asked--;
+    if (model->older_stale > 0) { /* requested before the page's messages were replaced */
+        model->older_stale--;
+        return;
+    }
+    if (info->reached_start) model->at_start = true;
+    if (info->messages_count == 0) return;
+    missed_older(&model->missed, info->messages, info->messages_count);
+
+    int64_t now = live_wall_ms(live);
+    room_shared_free(model->history);
+    model->history =
+        room_shared_history(shared, live->zone, info->messages, info->messages_count, now);
+    live_stream(live, model->history, 0);
+    model->quiet = true;
+    model->loud_at_ms = now + QUIET_MS;
+    wake_at_next(model);
+}
+
+static void on_woken(struct live *live, struct chat_model *model)
+{
+    int64_t now = live_wall_ms(live);
+    (void)is_due(&model->moved_until_ms, now);
+    if (is_due(&model->loud_at_ms, now)) {
+        model->quiet = false;
+        room_shared_free(model->history);
+        model->history = NULL;
+    }
+    wake_at_next(model);
+}
+
+static void chat_handle_info(struct live *live, void *page, const struct live_info *info)
+{
+    struct chat_model *model = page;
+    switch (info->kind) {
+    case LIVE_RESPONDED: on_responded(model, info); break;
+    case LIVE_SAID: missed_end(&model->missed); break;
+    case LIVE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
+    case LIVE_HISTORY: on_history(live, model, info); break;
+    case LIVE_STREAM_RESET:
+        model->at_start = is_at_start(shared_of(live));
+        model->older_stale = model->older_asked;
+        break;
+    case LIVE_LISTS: missed_look(&model->missed, live, shared_of(live)); break;
+    case LIVE_WOKEN: on_woken(live, model); break;
+    default: break;
+    }
+}
+
+/* ---- view ---- */
+
+struct room_page { /* the template's fields, for a single rendering */
+    struct html style;
+    struct slice room, path, placeholder, nonce, draft, enter_hint;
+    struct slice back; /* the page's own address */
+    struct slice me;   /* the class of the reader's own name */
+    struct slice hint, aria_live, strip, strip_class;
+    struct slice change, recover, older, above; /* for the old form */
+    struct visitor_view v;
+    uint64_t line, missed;
+    bool has_keys, at_start;
+    char nonce_text[COMMAND_ID_TEXT], placeholder_text[ROOM_MAX + 16];
+    char strip_text[2 * NODE_NAME_MAX + 96];
+    struct buf style_text, me_text;
+    struct slice earlier, later; /* for browsers without JavaScript: links to the next pages */
+    struct buf earlier_text, later_text, back_text;
+};
+
+#include "room.heex.h"
+
+static bool is_away(const struct overview *overview, struct slice node)
+{
+    if (overview == NULL) return false;
+    for (size_t i = 0; i < overview->nodes_count; i++) {
+        if (slice_is(node, overview->nodes[i].name)) return overview->nodes[i].state == MEMBER_AWAY;
+    }
+    return false;
+}
+
+static void fill_strip(struct room_page *view, const struct chat_model *model)
+{
+    const struct live *live = model->visitor.live;
+    struct slice before = served_by(live);
+    /* Shown until this node has the messages that the page showed before, so that nobody thinks
+     * they are lost. */
+    bool is_behind = model->awaited > shared_of(live)->newest;
+    /* Says so only if that node is away: a short network failure can also move a page. */
+    if (model->moved_until_ms != 0 && is_away(shared_of(live)->sidebar.overview, before)) {
+        int len = snprintf(view->strip_text, sizeof view->strip_text,
+                           "%.*s went away. %s serves you now%s.", (int)before.len, before.at,
+                           live->host->node,
+                           is_behind ? " and is catching up: the newest messages follow" : "");
+        view->strip = slice_first(slice_make(view->strip_text, (size_t)(len < 0 ? 0 : len)),
+                                  sizeof view->strip_text - 1);
+        view->strip_class = is_behind ? slice_of("strip on warn") : slice_of("strip on ok");
+    } else if (is_behind) {
+        view->strip = slice_of("This node is catching up: the newest messages follow.");
+        view->strip_class = slice_of("strip on warn");
+    }
+}
+
+/* Fills the fields for pages whose script does not know the topic "say". */
+static void fill_old_form(struct room_page *view, const struct live *live)
+{
+    if (live->state == LIVE_DEAD || live->has_say) return;
+    view->change = slice_of("typing");
+    view->recover = slice_of("recover");
+    view->older = slice_of("older");
+    view->above = slice_of("above");
+    view->has_keys = !live->touch;
+}
+
+static void fill_style(struct room_page *view, const struct chat_model *model,
+                       const struct sidebar *sidebar)
+{
+    uint64_t place = model->visitor.live->address.number;
+    struct buf more;
+    buf_init(&more, STYLE_MORE_MAX);
+    if (model->missed.at != 0) {
+        buf_printf(&more,
+                   "#m-%" PRIu64 "::before{content:\"New\";grid-column:1/-1;text-align:right;"
+                   "color:var(--new);font-size:.74rem;line-height:18px;font-weight:700;"
+                   "border-top:2px solid var(--new);margin:10px 0 -12px}",
+                   model->missed.at);
+    }
+    if (place != 0) {
+        buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
+                   place);
+    }
+    visitor_add_style(&view->style_text, &model->visitor, sidebar, buf_slice(&more));
+    buf_close(&more);
+    view->style.text = buf_slice(&view->style_text);
+}
+
+static void fill_steps(struct room_page *view, const struct room_shared *shared)
+{
+    buf_init(&view->earlier_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
+    buf_init(&view->later_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
+    if (!shared->is_place || shared->lines_count == 0) return;
+    if (!view->at_start)
+        additions_add_address(&view->earlier_text, shared->room, shared->lines[0].number);
+    if (shared->has_later) additions_add_address(&view->later_text, shared->room, shared->newest);
+    view->earlier = buf_slice(&view->earlier_text);
+    view->later = buf_slice(&view->later_text);
+}
+
+static void fill_back(struct room_page *view, uint64_t number)
+{
+    buf_init(&view->back_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
+    if (number != 0) additions_add_address(&view->back_text, view->room, number);
+    view->back = number == 0 ? view->path : buf_slice(&view->back_text);
+}
+
+/* `shared` may be a page of older messages, of which only the room is used. */
+static void fill(struct room_page *view, const struct chat_model *model,
+                 const struct room_shared *shared)
+{
+    const struct room_shared *topic = shared_of(model->visitor.live);
+    *view = (struct room_page){
+        .room = shared->room,
+        .path = shared->sidebar.path,
+        .draft = kept(model->draft, model->draft_len),
+        .hint = kept(model->hint, model->hint_len),
+        .enter_hint = model->visitor.live->touch ? slice_of("enter") : slice_of("send"),
+        .aria_live = model->quiet ? slice_of("off") : slice_of("polite"),
+        .at_start = model->at_start,
+        .line = model->missed.at,
+        .missed = model->missed.count,
+    };
+    buf_init(&view->style_text, STYLE_MAX);
+    buf_init(&view->me_text, PERSON_MARK + 8);
+    side_add_mark(&view->me_text, &model->visitor.live->session->sender_id);
+    view->me = buf_slice(&view->me_text);
+    command_id_text(view->nonce_text, &model->id);
+    view->nonce = slice_make(view->nonce_text, COMMAND_ID_TEXT);
+    int len = snprintf(view->placeholder_text, sizeof view->placeholder_text, "Message #%.*s",
+                       (int)shared->room.len, shared->room.at);
+    view->placeholder = slice_make(view->placeholder_text, (size_t)(len < 0 ? 0 : len));
+    visitor_fill(&view->v, &model->visitor);
+    if (!view->v.has_name) view->hint = view->v.name_hint;
+    fill_steps(view, shared);
+    fill_back(view, model->visitor.live->address.number);
+    fill_old_form(view, model->visitor.live);
+    fill_strip(view, model);
+    fill_style(view, model, &topic->sidebar);
+}
+
+static void chat_view_render(struct render *r, const void *page, const void *shared)
+{
+    if (page == NULL) {
+        room_render(r, NULL, shared);
+        return;
+    }
+    struct room_page view;
+    fill(&view, page, shared);
+    room_render(r, &view, shared);
+    buf_close(&view.style_text);
+    buf_close(&view.me_text);
+    buf_close(&view.earlier_text);
+    buf_close(&view.later_text);
+    buf_close(&view.back_text);
+}
+
+/* Adds "(3) #lobby", with the number of unread messages in all rooms. */
+static void chat_title(struct buf *out, const void *page, const void *at)
+{
+    const struct chat_model *model = page;
+    const struct room_shared *shared = at;
+    pages_add_unread(out, reader_unread_total(model->visitor.live, &shared->sidebar));
+    buf_add_char(out, '#');
+    buf_add(out, shared->room);
+}
+
+const struct view room_view = {
+    .name = "chat",
+    .template = &room_template,
+    .page_size = sizeof(struct chat_model),
+    .mount = chat_mount,
+    .unmount = chat_unmount,
+    .handle_event = chat_handle_event,
+    .handle_info = chat_handle_info,
+    .render = chat_view_render,
+    .title = chat_title,
+};

@@ -1,0 +1,216 @@
+#include "pages/room_shared.h"
+
+#include <assert.h>
+
+#include "base/mem.h"
+#include "pages/when.h"
+
+enum {
+    LINE_BYTES_MAX = MARKUP_MAX + LINE_AROUND_MAX + LINE_ADDED_MAX,
+    LINES_AT_FIRST = PAGE_MESSAGES + 14
+};
+
+void *room_shared_new(const struct shared_options *options)
+{
+    struct room_shared *shared = mem_new(sizeof *shared);
+    struct buf path;
+    struct slice room = slice_first(options->room, ROOM_MAX);
+
+    if (room.len > 0) memcpy(shared->room_bytes, room.at, room.len);
+    shared->room = slice_make(shared->room_bytes, room.len);
+    shared->ui_title = options->ui_title;
+    shared->zone = options->zone;
+    shared->bodies = options->bodies;
+    buf_init(&path, CHAT_PATH_MAX);
+    side_add_path(&path, shared->room);
+    memcpy(shared->path_bytes, path.at, path.len);
+    sidebar_init(&shared->sidebar, slice_make(shared->path_bytes, path.len), shared->room);
+    buf_close(&path);
+    buf_init(&shared->scratch, LINE_BYTES_MAX);
+    return shared;
+}
+
+static void close_lines(struct room_shared *shared)
+{
+    for (size_t i = 0; i < shared->lines_count; i++)
+        line_close(&shared->lines[i]);
+    shared->lines_count = shared->settled_count = 0;
+}
+
+void room_shared_free(void *shared_at)
+{
+    struct room_shared *shared = shared_at;
+    if (shared == NULL) return;
+    close_lines(shared);
+    line_close(&shared->changed);
+    shared_unref(shared->description_bytes);
+    mem_free(shared->lines);
+    sidebar_close(&shared->sidebar);
+    buf_close(&shared->scratch);
+    mem_free(shared);
+}
+
+bool room_shared_lists(void *shared_at, struct lists *lists)
+{
+    struct room_shared *shared = shared_at;
+    bool is_news = sidebar_update(&shared->sidebar, lists);
+    shared->has_about = shared->sidebar.has_people || shared->description.len > 0;
+    return is_news;
+}
+
+void room_shared_describe(void *shared_at, struct shared *description)
+{
+    struct room_shared *shared = shared_at;
+    struct shared *before = shared->description_bytes;
+    shared->description_bytes = description == NULL ? NULL : shared_ref(description);
+    shared->description = description == NULL ? slice_make(NULL, 0) : shared_slice(description);
+    shared->has_about = shared->sidebar.has_people || shared->description.len > 0;
+    shared_unref(before);
+}
+
+/* Sets the stream's list to the messages that a join shows. */
+static void show_newest(struct room_shared *shared)
+{
+    size_t count = shared->lines_count < PAGE_MESSAGES ? shared->lines_count : PAGE_MESSAGES;
+    shared->messages =
+        shared->lines_count == 0 ? NULL : shared->lines + shared->lines_count - count;
+    shared->messages_count = count;
+}
+
+static void add_line(struct room_shared *shared, const struct event *event, int64_t now_ms)
+{
+    if (shared->lines_count == shared->lines_size) {
+        shared->lines_size = shared->lines_size == 0 ? LINES_AT_FIRST : 2 * shared->lines_size;
+        shared->lines = mem_grow(shared->lines, shared->lines_size * sizeof *shared->lines);
+    }
+    if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
+    line_make(&shared->lines[shared->lines_count++], event, shared->bodies, now_ms, shared->zone,
+              &shared->scratch);
+    buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
+}
+
+bool room_shared_add(void *shared_at, const struct message *message, int64_t now_ms)
+{
+    struct room_shared *shared = shared_at;
+    const struct event *event = &message->event;
+    if (event->number <= shared->newest) return false; /* shown already */
+    if (shared->lines_count == 0) shared->day = when_day(now_ms, shared->zone);
+    add_line(shared, event, now_ms);
+    shared->newest = event->number;
+    shared->seq = event->seq;
+    show_newest(shared);
+    return sidebar_said(&shared->sidebar, &message->event.sender_id);
+}
+
+void room_shared_fresh(void *shared_at)
+{
+    struct room_shared *shared = shared_at;
+    shared->messages_count = shared->lines_count - shared->settled_count;
+    assert(shared->messages_count <= PAGE_MESSAGES);
+    shared->messages = shared->messages_count == 0 ? NULL : shared->lines + shared->settled_count;
+}
+
+void room_shared_change(void *shared_at, const struct message *message, int64_t now_ms)
+{
+    struct room_shared *shared = shared_at;
+    struct line line;
+    size_t place = 0;
+    if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
+    bodies_forget(shared->bodies, &message->event);
+    line_make(&line, &message->event, shared->bodies, now_ms, shared->zone, &shared->scratch);
+    buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
+    while (place < shared->lines_count && shared->lines[place].number != message->event.number)
+        place++;
+    struct line *changed = place < shared->lines_count ? &shared->lines[place] : &shared->changed;
+    line_close(changed);
+    *changed = line;
+    shared->messages = changed;
+    shared->messages_count = 1;
+}
+
+void room_shared_settle(void *shared_at)
+{
+    struct room_shared *shared = shared_at;
+    size_t extra = shared->lines_count > PAGE_MESSAGES ? shared->lines_count - PAGE_MESSAGES : 0;
+    for (size_t i = 0; i < extra; i++)
+        line_close(&shared->lines[i]);
+    if (extra > 0) {
+        shared->lines_count -= extra;
+        memmove(shared->lines, shared->lines + extra, shared->lines_count * sizeof *shared->lines);
+    }
+    shared->settled_count = shared->lines_count;
+    show_newest(shared);
+}
+
+void room_shared_recent(void *shared_at, const struct recent_messages *recent, int64_t now_ms)
+{
+    struct room_shared *shared = shared_at;
+    size_t first = recent->count > PAGE_MESSAGES ? recent->count - PAGE_MESSAGES : 0;
+    for (size_t i = first; i < recent->count; i++)
+        room_shared_add(shared, recent_at(recent, i), now_ms);
+    room_shared_settle(shared);
+}
+
+void room_shared_restart(void *shared_at, const struct recent_messages *recent, int64_t now_ms)
+{
+    struct room_shared *shared = shared_at;
+    close_lines(shared);
+    shared->newest = shared->seq = 0;
+    room_shared_recent(shared, recent, now_ms);
+}
+
+bool room_shared_next_day(void *shared_at, int64_t now_ms)
+{
+    struct room_shared *shared = shared_at;
+    int64_t day = when_day(now_ms, shared->zone);
+    bool is_news = false;
+    if (day == shared->day) return false;
+    shared->day = day;
+    for (size_t i = 0; i < shared->lines_count; i++)
+        is_news |= line_make_day(&shared->lines[i], now_ms, shared->zone, &shared->scratch);
+    return is_news;
+}
+
+/* Returns what is needed to render a page of older messages. */
+static struct bodies bodies_of(const struct room_shared *shared, const struct message *messages,
+                               size_t count)
+{
+    struct bodies older = {.older = messages, .older_count = count};
+    if (shared->bodies != NULL) {
+        older.recent = shared->bodies->recent;
+        older.find = shared->bodies->find;
+        older.owner = shared->bodies->owner;
+    }
+    return older;
+}
+
+void room_shared_place(void *shared_at, const struct message *messages, size_t count,
+                       bool has_later, int64_t now_ms)
+{
+    struct room_shared *shared = shared_at;
+    struct bodies older = bodies_of(shared, messages, count);
+    shared->bodies = &older;
+    shared->is_place = true;
+    shared->has_later = has_later;
+    for (size_t i = count; i > 0; i--)
+        room_shared_add(shared, &messages[i - 1], now_ms);
+    room_shared_settle(shared);
+    shared->bodies = NULL;
+}
+
+struct room_shared *room_shared_history(const struct room_shared *shared, struct zone zone,
+                                        const struct message *messages, size_t messages_count,
+                                        int64_t now_ms)
+{
+    struct bodies older = bodies_of(shared, messages, messages_count);
+    struct room_shared *history = room_shared_new(&(struct shared_options){
+        .room = shared->room, .zone = zone, .ui_title = shared->ui_title, .bodies = &older});
+    history->sidebar.overview = shared->sidebar.overview;
+    for (size_t i = 0; i < messages_count; i++)
+        add_line(history, &messages[i].event, now_ms);
+    history->bodies = NULL;
+    history->sidebar.overview = NULL;
+    history->messages = history->lines;
+    history->messages_count = history->lines_count;
+    return history;
+}

@@ -1,0 +1,39 @@
+/* The shared model of a room for all readers in one time zone: the messages and the sidebar.
+ *
+ * Each message is rendered once, when it is added; the text of its day line changes at midnight.
+ * The model keeps the newest PAGE_MESSAGES, which a join shows. pages.h explains how to add
+ * messages.
+ */
+#pragma once
+#include "pages/line.h"
+#include "pages/pages.h"
+#include "pages/sidebar.h"
+
+enum { CHAT_PATH_MAX = 3 * ROOM_MAX + 1 };
+
+struct room_shared {
+    struct sidebar sidebar;
+    struct slice ui_title, room;
+    struct slice description; /* the line in the room's head; may be empty */
+    struct shared *description_bytes;
+    bool is_place, has_later; /* it has messages from the past; the room has later ones */
+    bool has_about;           /* the head shows the description or the people */
+    char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX];
+    struct zone zone;
+    struct bodies *bodies; /* belongs to the room; NULL for a page of older messages */
+    struct line *lines;    /* oldest first: the newest PAGE_MESSAGES, then the fresh ones */
+    size_t lines_count, lines_size;
+    size_t settled_count;  /* lines that are not fresh */
+    struct line changed;   /* the last message that changed and is not in `lines` */
+    struct line *messages; /* the stream's list: a part of `lines`, or `changed` */
+    size_t messages_count;
+    uint64_t newest, seq; /* number and seq of the last message */
+    int64_t day;          /* when_day of the time when the day lines were made */
+    struct buf scratch;
+};
+
+/* Returns a model whose stream has a page of older messages, newest first. Apart from that only its
+ * room is set. Free it with room_shared_free. */
+struct room_shared *room_shared_history(const struct room_shared *shared, struct zone zone,
+                                        const struct message *messages, size_t messages_count,
+                                        int64_t now_ms);

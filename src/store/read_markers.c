@@ -1,0 +1,350 @@
+#include "store/read_markers.h"
+
+#include "base/checksum.h"
+#include "base/crypto.h"
+#include "base/little_endian.h"
+#include "base/mem.h"
+
+enum {
+    PERSON_SIZE = sizeof(struct sender_id),
+    KEY_SIZE = PERSON_SIZE + sizeof(struct room_key), /* what records are sorted by */
+    CHECKED_SIZE = READ_RECORD_SIZE - 4,
+    GATHERED_MAX = 1024 * 1024 /* bytes of news, and of unsaved records */
+};
+
+static_assert(READ_BUCKETS <= 1 << 16, "two bytes of a person's id choose the bucket");
+
+/* ---- records ---- */
+
+static void set_key(char key[KEY_SIZE], const struct sender_id *sender_id,
+                    const struct room_key *room)
+{
+    memcpy(key, sender_id, sizeof *sender_id);
+    memcpy(key + PERSON_SIZE, room, sizeof *room);
+}
+
+static void set_values(char record[READ_RECORD_SIZE], uint64_t seq, uint32_t last_day)
+{
+    little_store(record + KEY_SIZE, seq, 8);
+    little_store(record + KEY_SIZE + 8, last_day, 4);
+    little_store(record + CHECKED_SIZE, crc32c(slice_make(record, CHECKED_SIZE)), 4);
+}
+
+static uint64_t seq_of(const char *record)
+{
+    return little_load(record + KEY_SIZE, 8);
+}
+
+static uint32_t last_day_of(const char *record)
+{
+    return little_load_u32(record + KEY_SIZE + 8);
+}
+
+static bool is_sound(const char *record)
+{
+    uint32_t checksum = little_load_u32(record + CHECKED_SIZE);
+    return checksum == crc32c(slice_make(record, CHECKED_SIZE)) && seq_of(record) > 0;
+}
+
+/* ---- searching ---- */
+
+static size_t bucket_of(const void *person)
+{
+    return little_load(person, 2) % READ_BUCKETS;
+}
+
+/* The offset of the first record that is not below the first `len` bytes of `key`. */
+static size_t find(struct slice records, const void *key, size_t len)
+{
+    size_t from = 0, to = records.len / READ_RECORD_SIZE;
+    while (from < to) {
+        size_t middle = (from + to) / 2;
+        if (memcmp(records.at + middle * READ_RECORD_SIZE, key, len) < 0)
+            from = middle + 1;
+        else
+            to = middle;
+    }
+    return from * READ_RECORD_SIZE;
+}
+
+static bool is_at(struct slice records, size_t at, const void *key, size_t len)
+{
+    return at < records.len && memcmp(records.at + at, key, len) == 0;
+}
+
+static struct slice records_of(struct slice records, const void *person)
+{
+    size_t from = find(records, person, PERSON_SIZE), to = from;
+    while (is_at(records, to, person, PERSON_SIZE))
+        to += READ_RECORD_SIZE;
+    return slice_first(slice_skip(records, from), to - from);
+}
+
+static struct slice view_bucket(const struct markers_view *view, const struct sender_id *sender_id)
+{
+    const struct shared *records = view->buckets[markers_bucket(sender_id)];
+    return records == NULL ? (struct slice){NULL, 0} : shared_slice(records);
+}
+
+size_t markers_bucket(const struct sender_id *sender_id)
+{
+    return bucket_of(sender_id);
+}
+
+uint64_t markers_sum(const struct markers_view *view, const struct sender_id *sender_id)
+{
+    struct slice records = records_of(view_bucket(view, sender_id), sender_id);
+    uint64_t sum = 0;
+    for (size_t at = 0; at < records.len; at += READ_RECORD_SIZE)
+        sum += seq_of(records.at + at);
+    return sum;
+}
+
+static uint64_t position_in(struct slice records, const struct sender_id *sender_id,
+                            const struct room_key *room)
+{
+    char key[KEY_SIZE];
+    set_key(key, sender_id, room);
+    size_t at = find(records, key, sizeof key);
+    return is_at(records, at, key, sizeof key) ? seq_of(records.at + at) : 0;
+}
+
+uint64_t markers_up_to(const struct markers_view *view, const struct sender_id *sender_id,
+                       const struct room_key *room)
+{
+    return position_in(view_bucket(view, sender_id), sender_id, room);
+}
+
+size_t markers_ahead(const struct markers_view *view, const struct sender_id *sender_id,
+                     const struct sender_id *other,
+                     void (*take)(void *owner, const struct room_key *room, uint64_t seq),
+                     void *owner)
+{
+    struct slice records = records_of(view_bucket(view, sender_id), sender_id);
+    size_t count = 0;
+    for (size_t at = 0; at < records.len; at += READ_RECORD_SIZE) {
+        struct room_key room;
+        uint64_t seq = seq_of(records.at + at);
+        memcpy(&room, records.at + at + PERSON_SIZE, sizeof room);
+        if (seq <= markers_up_to(view, other, &room)) continue;
+        take(owner, &room, seq);
+        count++;
+    }
+    return count;
+}
+
+uint64_t markers_position(const struct read_markers *markers, const struct sender_id *sender_id,
+                          const struct room_key *room)
+{
+    return position_in(buf_slice(&markers->buckets[markers_bucket(sender_id)]), sender_id, room);
+}
+
+/* ---- changing ---- */
+
+static uint64_t hash_of(const char *record)
+{
+    return hash_fnv1a(slice_make(record, READ_RECORD_SIZE));
+}
+
+static void replace(struct read_markers *markers, size_t bucket, size_t at, const char *record)
+{
+    char *old = markers->buckets[bucket].at + at;
+    markers->digests[bucket] += hash_of(record) - hash_of(old);
+    markers->is_changed[bucket] = true;
+    memcpy(old, record, READ_RECORD_SIZE);
+}
+
+static void insert(struct read_markers *markers, size_t bucket, size_t at, const char *record)
+{
+    struct buf *records = &markers->buckets[bucket];
+    size_t after = records->len - at;
+    buf_extend(records, READ_RECORD_SIZE); /* make_room has checked the size */
+    memmove(records->at + at + READ_RECORD_SIZE, records->at + at, after);
+    memcpy(records->at + at, record, READ_RECORD_SIZE);
+    markers->digests[bucket] += hash_of(record);
+    markers->is_changed[bucket] = true;
+}
+
+/* Removes the records for which `is_kept` returns false. */
+static void filter(struct read_markers *markers, size_t bucket,
+                   bool (*is_kept)(const void *owner, const char *record), const void *owner)
+{
+    struct buf *records = &markers->buckets[bucket];
+    size_t kept = 0;
+    for (size_t at = 0; at < records->len; at += READ_RECORD_SIZE) {
+        const char *record = records->at + at;
+        if (!is_kept(owner, record)) {
+            markers->digests[bucket] -= hash_of(record);
+            markers->is_changed[bucket] = true;
+            continue;
+        }
+        if (kept < at) memcpy(records->at + kept, record, READ_RECORD_SIZE);
+        kept += READ_RECORD_SIZE;
+    }
+    buf_truncate(records, kept);
+}
+
+/* Positions compare by their last day. Between equal days the key decides, so that all nodes drop
+ * the same ones. */
+static bool is_weaker(const char *a, const char *b)
+{
+    if (last_day_of(a) != last_day_of(b)) return last_day_of(a) < last_day_of(b);
+    return memcmp(a, b, KEY_SIZE) < 0;
+}
+
+static bool is_other(const void *one, const char *record)
+{
+    return memcmp(record, one, KEY_SIZE) != 0;
+}
+
+/* Returns false if the table has no place for this record, because all others are kept longer. */
+static bool make_room(struct read_markers *markers, size_t bucket, const char *record)
+{
+    char weakest[READ_RECORD_SIZE];
+    struct slice rivals = records_of(buf_slice(&markers->buckets[bucket]), record);
+    if (rivals.len < READ_ROOMS_MAX * READ_RECORD_SIZE) {
+        rivals = buf_slice(&markers->buckets[bucket]);
+        if (rivals.len < READ_BUCKET_MAX * READ_RECORD_SIZE) return true;
+    }
+    memcpy(weakest, record, sizeof weakest);
+    for (size_t at = 0; at < rivals.len; at += READ_RECORD_SIZE)
+        if (is_weaker(rivals.at + at, weakest)) memcpy(weakest, rivals.at + at, sizeof weakest);
+    if (!is_other(record, weakest)) return false;
+    filter(markers, bucket, is_other, weakest);
+    return true;
+}
+
+/* Merges one record, which then has the higher values. Returns false if nothing has changed. */
+static bool merge(struct read_markers *markers, char record[READ_RECORD_SIZE])
+{
+    size_t bucket = bucket_of(record);
+    struct slice records = buf_slice(&markers->buckets[bucket]);
+    size_t at = find(records, record, KEY_SIZE);
+    if (last_day_of(record) < markers->day) return false;
+    if (is_at(records, at, record, KEY_SIZE)) {
+        const char *old = records.at + at;
+        uint64_t seq = seq_of(record);
+        uint32_t day = last_day_of(record);
+        if (seq <= seq_of(old) && day <= last_day_of(old)) return false;
+        set_values(record, seq > seq_of(old) ? seq : seq_of(old),
+                   day > last_day_of(old) ? day : last_day_of(old));
+        replace(markers, bucket, at, record);
+    } else {
+        if (!make_room(markers, bucket, record)) return false;
+        at = find(buf_slice(&markers->buckets[bucket]), record, KEY_SIZE);
+        insert(markers, bucket, at, record);
+    }
+    buf_append(&markers->unsaved, record, READ_RECORD_SIZE);
+    return true;
+}
+
+/* `before` is the position's last day so far; 0 for a new position. */
+static uint32_t next_last_day(uint32_t today, bool has_name, uint32_t before)
+{
+    if (!has_name) return today + READ_KEPT_NAMELESS_DAYS;
+    bool is_first_day = before == 0 || before == today + READ_KEPT_FIRST_DAYS ||
+                        before == today + READ_KEPT_NAMELESS_DAYS;
+    return today + (is_first_day ? READ_KEPT_FIRST_DAYS : READ_KEPT_DAYS);
+}
+
+void markers_raise(struct read_markers *markers, const struct sender_id *sender_id, bool has_name,
+                   const struct room_key *room, uint64_t seq)
+{
+    char record[READ_RECORD_SIZE];
+    struct slice records = buf_slice(&markers->buckets[markers_bucket(sender_id)]);
+    if (seq == 0) return;
+    set_key(record, sender_id, room);
+    size_t at = find(records, record, KEY_SIZE);
+    bool is_known = is_at(records, at, record, KEY_SIZE);
+    uint32_t before = is_known ? last_day_of(records.at + at) : 0;
+    set_values(record, seq, next_last_day(markers->day, has_name, before));
+    if (merge(markers, record)) buf_append(&markers->news, record, sizeof record);
+}
+
+void markers_wrote(struct read_markers *markers, const struct sender_id *sender_id,
+                   const struct room_key *room, uint64_t seq)
+{
+    if (markers_position(markers, sender_id, room) == seq)
+        markers_raise(markers, sender_id, true, room, seq + 1);
+}
+
+size_t markers_merge(struct read_markers *markers, struct slice records)
+{
+    size_t damaged = 0;
+    for (; records.len >= READ_RECORD_SIZE; records = slice_skip(records, READ_RECORD_SIZE)) {
+        char record[READ_RECORD_SIZE];
+        memcpy(record, records.at, sizeof record);
+        if (is_sound(record))
+            merge(markers, record);
+        else
+            damaged++;
+    }
+    return records.len > 0 ? damaged + 1 : damaged;
+}
+
+static bool is_current(const void *day, const char *record)
+{
+    return last_day_of(record) >= *(const uint32_t *)day;
+}
+
+void markers_set_day(struct read_markers *markers, uint32_t day)
+{
+    if (day == markers->day) return;
+    markers->day = day;
+    for (size_t i = 0; i < READ_BUCKETS; i++)
+        filter(markers, i, is_current, &day);
+}
+
+static bool has_seq(const void *owner, const char *record)
+{
+    (void)owner;
+    return seq_of(record) > 0;
+}
+
+void markers_shorten(struct read_markers *markers,
+                     uint64_t (*end)(const void *owner, const struct room_key *room),
+                     const void *owner)
+{
+    for (size_t i = 0; i < READ_BUCKETS; i++) {
+        for (size_t at = 0; at < markers->buckets[i].len; at += READ_RECORD_SIZE) {
+            char record[READ_RECORD_SIZE];
+            struct room_key room;
+            memcpy(record, markers->buckets[i].at + at, sizeof record);
+            memcpy(&room, record + PERSON_SIZE, sizeof room);
+            uint64_t highest = end(owner, &room);
+            if (seq_of(record) <= highest) continue;
+            set_values(record, highest, last_day_of(record));
+            replace(markers, i, at, record);
+        }
+        filter(markers, i, has_seq, NULL);
+    }
+}
+
+/* ---- the whole table ---- */
+
+size_t markers_count(const struct read_markers *markers)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < READ_BUCKETS; i++)
+        size += markers->buckets[i].len;
+    return size / READ_RECORD_SIZE;
+}
+
+struct read_markers *markers_new(void)
+{
+    struct read_markers *markers = mem_new(sizeof *markers);
+    for (size_t i = 0; i < READ_BUCKETS; i++)
+        buf_init(&markers->buckets[i], READ_BUCKET_MAX * READ_RECORD_SIZE);
+    buf_init(&markers->news, GATHERED_MAX);
+    buf_init(&markers->unsaved, GATHERED_MAX);
+    return markers;
+}
+
+void markers_free(struct read_markers *markers)
+{
+    for (size_t i = 0; i < READ_BUCKETS; i++)
+        buf_close(&markers->buckets[i]);
+    buf_close(&markers->news);
+    buf_close(&markers->unsaved);
+    mem_free(markers);
+}

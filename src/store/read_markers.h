@@ -1,0 +1,97 @@
+/* Read markers: how far each person has read each room.
+ *
+ * A position is the seq of the first message that a person has not seen. The messages of a room
+ * are numbered without gaps, so of 120 messages somebody at 101 has 20 unread, less those that were
+ * removed (chat/removals.h). Somebody who opened a room before anybody wrote there is at 1.
+ *
+ * Positions only rise. To merge two tables, take the higher values of each position. So nodes can
+ * exchange positions in any order and as often as they like, and all end up with the same table.
+ * That is why positions need neither raft nor the history. A lost position costs nobody a message:
+ * a badge is wrong until its owner reads that room again.
+ *
+ * Anybody can get a new person's id by opening a page without a cookie, so the table is bounded.
+ * Each position has a last day, which moves on while its owner reads:
+ *
+ *   READ_KEPT_NAMELESS_DAYS   the reader has no name
+ *   READ_KEPT_FIRST_DAYS      the reader has a name, and has read the room on one day only
+ *   READ_KEPT_DAYS            the reader came back on another day
+ *
+ * After that day the position is dropped. Beyond READ_ROOMS_MAX positions of a person, or
+ * READ_BUCKET_MAX in a bucket, the one with the earliest last day is dropped. So thousands of
+ * invented ids push out each other, not the people who come back. Days are counted by the time of
+ * the newest message, which all nodes agree on.
+ *
+ * A person who logs in for the first time gets the positions of the visitor that their browser was
+ * before (markers_ahead).
+ *
+ * The domain thread owns the table. Other threads look into copies of its buckets, which they
+ * share (struct markers_view, node/worker/page_markers.h).
+ */
+#pragma once
+#include "base/buf.h"
+#include "base/limits.h"
+#include "base/shared.h"
+#include "chat/ids.h"
+
+/* A position as it is in memory, in the file and between nodes, little-endian:
+ *
+ *   person's id 16 | room's key 8 | seq u64 | last day u32, since 1970 | CRC-32C of the 36 bytes
+ */
+enum { READ_RECORD_SIZE = 40 };
+
+struct read_markers {
+    struct buf buckets[READ_BUCKETS]; /* records, sorted by person and room */
+    uint64_t digests[READ_BUCKETS];   /* equal for equal buckets, on every node */
+    bool is_changed[READ_BUCKETS];    /* since the web threads got the last copy */
+    uint32_t day;                     /* of the newest message, since 1970 */
+    struct buf news;    /* records raised by markers_raise; the sender to other nodes empties it */
+    struct buf unsaved; /* records raised in any way; markers_file.h empties it */
+};
+
+struct read_markers *markers_new(void);
+void markers_free(struct read_markers *markers);
+
+/* Drops what was kept until an earlier day. Call it when the newest message has changed. */
+void markers_set_day(struct read_markers *markers, uint32_t day);
+
+/* This person has seen all messages of the room before `seq`. A position never falls. */
+void markers_raise(struct read_markers *markers, const struct sender_id *sender_id, bool has_name,
+                   const struct room_key *room, uint64_t seq);
+
+/* This person wrote message `seq` of the room. It counts as seen if all messages before it do. */
+void markers_wrote(struct read_markers *markers, const struct sender_id *sender_id,
+                   const struct room_key *room, uint64_t seq);
+
+/* Merges records from elsewhere. Leaves out damaged ones and returns their number. */
+size_t markers_merge(struct read_markers *markers, struct slice records);
+
+/* The history has become shorter (livetea recover). Lowers positions that lie beyond the end of
+ * their room, and drops those of rooms that are gone. `end` returns 0 for these, else the seq after
+ * the last one. */
+void markers_shorten(struct read_markers *markers,
+                     uint64_t (*end)(const void *owner, const struct room_key *room),
+                     const void *owner);
+
+size_t markers_count(const struct read_markers *markers); /* positions */
+/* This person's position in the room. 0 = nothing is known. */
+uint64_t markers_position(const struct read_markers *markers, const struct sender_id *sender_id,
+                          const struct room_key *room);
+
+/* ---- looking, on any thread ---- */
+
+struct markers_view {                     /* what one thread sees of the table */
+    struct shared *buckets[READ_BUCKETS]; /* copies; NULL = empty */
+};
+
+size_t markers_bucket(const struct sender_id *sender_id);
+/* The seqs of all this person's positions, added up. Changes when a position rises. */
+uint64_t markers_sum(const struct markers_view *view, const struct sender_id *sender_id);
+/* Calls `take` for each position of `who` that is higher than that of `other` in the same room.
+ * Returns their number. */
+size_t markers_ahead(const struct markers_view *view, const struct sender_id *sender_id,
+                     const struct sender_id *other,
+                     void (*take)(void *owner, const struct room_key *room, uint64_t seq),
+                     void *owner);
+/* This person's position in the room. 0 = nothing is known. */
+uint64_t markers_up_to(const struct markers_view *view, const struct sender_id *sender_id,
+                       const struct room_key *room);

@@ -1,0 +1,271 @@
+/* Read positions on a web thread. The domain thread is made up here. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "base/mem.h"
+#include "node/worker/page_markers.h"
+#include "node/worker/web_thread.h"
+
+enum { PAGES = 200 };
+
+struct page {
+    struct live live;
+    struct session session;
+    struct reading reading;
+    unsigned informed;
+};
+
+static struct {
+    struct web_thread thread;
+    struct page_markers markers;
+    struct read_markers *table; /* the table of the domain thread */
+    unsigned mails;
+    struct page pages[PAGES];
+    size_t pages_count;
+} fixture;
+
+static struct room_key tea, cake;
+
+/* ---- what readers ask of the others ---- */
+
+void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
+{
+    const struct marker_msg *read = (const struct marker_msg *)msg;
+    (void)thread;
+    assert_int_equal(msg->kind, MSG_MARKER);
+    markers_raise(fixture.table, &read->sender_id, read->has_name, &read->room, read->seq);
+    fixture.mails++;
+    mem_free(msg);
+}
+
+void __wrap_live_inform(struct live *live, const struct live_ref *ref,
+                        const struct live_info *info);
+void __wrap_live_inform(struct live *live, const struct live_ref *ref, const struct live_info *info)
+{
+    assert_null(ref);
+    assert_int_equal(info->kind, LIVE_LISTS);
+    ((struct page *)live)->informed++;
+}
+
+/* ---- helpers ---- */
+
+static struct page *open_page(uint8_t person, const char *room)
+{
+    struct page *page = &fixture.pages[fixture.pages_count++];
+    *page = (struct page){.live = {.state = LIVE_MOUNTED, .session = &page->session},
+                          .session = {.sender_id = {{person}}, .name_len = 3}};
+    page->live.address.room_len = (uint8_t)strlen(room);
+    memcpy(page->live.address.room, room, strlen(room));
+    page_markers_add(&fixture.markers, &page->reading, &page->live);
+    return page;
+}
+
+static void close_page(struct page *page)
+{
+    page_markers_remove(&fixture.markers, &page->reading);
+    page->live.state = LIVE_OPENING;
+}
+
+/* Sends the changes like markers_keeper_tell. */
+static void news_come(void)
+{
+    struct markers_msg *msg = mem_new(sizeof *msg + READ_BUCKETS * sizeof msg->changes[0]);
+    for (size_t i = 0; i < READ_BUCKETS; i++) {
+        if (!fixture.table->is_changed[i]) continue;
+        fixture.table->is_changed[i] = false;
+        msg->changes[msg->count++] = (struct markers_change){
+            .bucket = i, .records = shared_copy(buf_slice(&fixture.table->buckets[i]))};
+    }
+    page_markers_take(&fixture.markers, msg);
+    mem_free(msg);
+}
+
+static void turn(void)
+{
+    uv_run(&fixture.thread.loop, UV_RUN_NOWAIT);
+}
+
+static uint64_t up_to(const struct page *page, const struct room_key *room)
+{
+    return page_markers_up_to(&fixture.markers, page->live.session, room);
+}
+
+static int setup(void **state)
+{
+    (void)state;
+    memset(&fixture, 0, sizeof fixture);
+    room_key_of(&tea, slice_of("tea"));
+    room_key_of(&cake, slice_of("cake"));
+    fixture.table = markers_new();
+    assert_int_equal(uv_loop_init(&fixture.thread.loop), 0);
+    page_markers_init(&fixture.markers, &fixture.thread);
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    page_markers_stop(&fixture.markers);
+    uv_run(&fixture.thread.loop, UV_RUN_DEFAULT);
+    page_markers_close(&fixture.markers);
+    markers_free(fixture.table);
+    return uv_loop_close(&fixture.thread.loop);
+}
+
+/* ---- tests ---- */
+
+static void a_page_can_report_a_position_for_every_message(void **state)
+{
+    (void)state;
+    struct page *page = open_page(1, "tea");
+    for (uint64_t seq = 1; seq <= 1000; seq++)
+        page_markers_seen(&fixture.markers, &page->reading, seq);
+    page_markers_seen(&fixture.markers, &page->reading, 7);
+    assert_int_equal(fixture.mails, 0);
+    page_markers_tell(&fixture.markers);
+    page_markers_tell(&fixture.markers);
+    assert_int_equal(fixture.mails, 1);
+    news_come();
+    assert_int_equal(up_to(page, &tea), 1000);
+    assert_int_equal(up_to(page, &cake), 0);
+}
+
+static void the_last_position_is_reported_when_the_page_closes(void **state)
+{
+    (void)state;
+    struct page *page = open_page(1, "tea");
+    page_markers_seen(&fixture.markers, &page->reading, 5);
+    close_page(page);
+    assert_int_equal(fixture.mails, 1);
+    news_come();
+    page = open_page(1, "cake"); /* the next page has the position */
+    assert_int_equal(up_to(page, &tea), 5);
+    close_page(page);
+    assert_int_equal(fixture.mails, 1);
+}
+
+static void other_pages_of_the_person_are_informed(void **state)
+{
+    (void)state;
+    struct page *phone = open_page(1, "tea"), *desktop = open_page(1, "cake");
+    struct page *same_room = open_page(1, "tea"), *home = open_page(1, "");
+    struct page *somebody = open_page(2, "tea");
+    struct page *neighbour = open_page(1, "tea"); /* another person in the same bucket */
+    neighbour->session.sender_id.bytes[5] = 1;
+    page_markers_seen(&fixture.markers, &phone->reading, 5);
+    page_markers_tell(&fixture.markers);
+    news_come();
+    turn();
+    assert_int_equal(phone->informed, 0); /* it reported the position itself */
+    assert_int_equal(desktop->informed, 1);
+    assert_int_equal(same_room->informed, 1);
+    assert_int_equal(home->informed, 1);
+    assert_int_equal(somebody->informed, 0);
+    assert_int_equal(neighbour->informed, 0);
+
+    /* Both pages show the same new message. */
+    page_markers_seen(&fixture.markers, &phone->reading, 6);
+    page_markers_seen(&fixture.markers, &same_room->reading, 6);
+    page_markers_tell(&fixture.markers);
+    news_come();
+    turn();
+    assert_int_equal(phone->informed, 0);
+    assert_int_equal(same_room->informed, 1);
+    assert_int_equal(desktop->informed, 2);
+}
+
+static void a_mention_counts_in_a_room_that_was_never_opened(void **state)
+{
+    (void)state;
+    struct page *page = open_page(1, "tea");
+    struct event event = {.room = slice_of("cake"), .seq = 7};
+    page_markers_mentioned(&fixture.markers, &page->session, &event);
+    news_come();
+    turn();
+    assert_int_equal(up_to(page, &cake), 7);
+    assert_int_equal(page->informed, 1);
+    event.seq = 9; /* so 7 and 8 stay unread */
+    page_markers_mentioned(&fixture.markers, &page->session, &event);
+    news_come();
+    assert_int_equal(up_to(page, &cake), 7);
+}
+
+static void a_person_takes_the_positions_of_a_visitor(void **state)
+{
+    (void)state;
+    struct page *visitor = open_page(1, "tea"), *person = open_page(2, "cake");
+    const struct sender_id *before = &visitor->session.sender_id,
+                           *sender_id = &person->session.sender_id;
+    assert_false(page_markers_hand_over(&fixture.markers, before, sender_id));
+    page_markers_seen(&fixture.markers, &visitor->reading, 5);
+    page_markers_tell(&fixture.markers);
+    news_come();
+    assert_true(page_markers_hand_over(&fixture.markers, before, sender_id));
+    news_come();
+    assert_int_equal(up_to(person, &tea), 5);
+    assert_false(page_markers_hand_over(&fixture.markers, before, sender_id));
+
+    /* Later they only rise. */
+    struct page *next = open_page(2, "tea");
+    page_markers_seen(&fixture.markers, &next->reading, 9);
+    page_markers_seen(&fixture.markers, &visitor->reading, 7);
+    page_markers_tell(&fixture.markers);
+    news_come();
+    unsigned mails = fixture.mails;
+    assert_false(page_markers_hand_over(&fixture.markers, before, sender_id));
+    assert_int_equal(fixture.mails, mails);
+    assert_int_equal(up_to(person, &tea), 9);
+}
+
+static void a_closed_page_is_not_informed(void **state)
+{
+    (void)state;
+    struct page *phone = open_page(1, "tea"), *desktop = open_page(1, "cake");
+    page_markers_seen(&fixture.markers, &phone->reading, 5);
+    page_markers_tell(&fixture.markers);
+    news_come();
+    close_page(desktop);
+    turn();
+    assert_int_equal(desktop->informed, 0);
+}
+
+static void many_pages_are_informed_in_several_turns(void **state)
+{
+    (void)state;
+    struct page *phone = open_page(1, "tea");
+    unsigned informed = 0, turns = 0;
+    while (fixture.pages_count < PAGES)
+        open_page(1, "cake");
+    page_markers_seen(&fixture.markers, &phone->reading, 5);
+    page_markers_tell(&fixture.markers);
+    news_come();
+    while (informed < PAGES - 1) {
+        unsigned before = informed;
+        turn();
+        turns++;
+        informed = 0;
+        for (size_t i = 0; i < PAGES; i++)
+            informed += fixture.pages[i].informed;
+        assert_in_range(informed - before, 1, MARKER_PAGES_PER_TURN);
+    }
+    assert_true(turns >= PAGES / MARKER_PAGES_PER_TURN);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+    const struct CMUnitTest tests[] = {
+        TEST(a_page_can_report_a_position_for_every_message),
+        TEST(the_last_position_is_reported_when_the_page_closes),
+        TEST(other_pages_of_the_person_are_informed),
+        TEST(a_mention_counts_in_a_room_that_was_never_opened),
+        TEST(a_person_takes_the_positions_of_a_visitor),
+        TEST(a_closed_page_is_not_informed),
+        TEST(many_pages_are_informed_in_several_turns),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
