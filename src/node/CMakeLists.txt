@@ -3,8 +3,6 @@ livetea_layer(node
         fatal.c health.c loop_delay.c readiness.c report.c store_thread.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
         domain/message_cache.c domain/overview_make.c domain/report_make.c domain/stats.c
-        worker/background.c worker/history_page.c worker/mentions.c worker/newest_stored.c
-        worker/notices.c worker/page_markers.c worker/room_changes.c worker/room_lists.c
-        worker/rooms.c worker/submit.c worker/viewer_commands.c worker/viewers.c worker/web_mail.c
-        worker/web_thread.c
+        worker/background.c worker/history_page.c worker/newest_stored.c worker/notices.c
+        worker/page_markers.c worker/rooms.c worker/submit.c worker/viewers.c worker/web_thread.c
     BELOW config webhooks pages live web cluster store chat base)

@@ -1,13 +1,10 @@
 /* Private parts of a connection and its server. The public part, with a diagram of the
  * states, is conn.h.
  *
- *   conn_base.c    state, lists, queue, the end
  *   conn_ws.c      frames that arrive, closing a WebSocket
  *   conn_http.c    requests, answers, the upgrade to WebSocket
- *   conn.c         sending, receiving
+ *   conn.c         state, lists, the queue, sending, receiving, the end
  *   conn_server.c  accepting, deadlines, draining
- *
- * Each file calls only those above it in this list.
  *
  * Each connection ends by conn_end. After that, nothing is read or sent. The loop closes the
  * handle, calls the owner and frees the memory in a later turn. So a pointer stays valid for the
@@ -122,7 +119,7 @@ struct conn_server {
     char bytes[CONN_READ_SIZE];
 };
 
-/* ---- conn_base.c ---- */
+/* ---- conn.c ---- */
 
 uint64_t conn_server_now(const struct conn_server *server); /* ms of the loop's clock */
 /* Checks the connection's deadlines after `ms`, or earlier. */
@@ -151,6 +148,11 @@ int conn_start_reading(struct conn *conn);
 void conn_read_on(struct conn *conn);
 /* Ends the connection after the queued bytes are sent. Discards further input. */
 void conn_linger(struct conn *conn, enum conn_end end);
+/* Writes as much of the queue as the kernel accepts. */
+void conn_flush(struct conn *conn);
+/* libuv calls these when a connection has something to read. */
+void conn_on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buf);
+void conn_on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buf);
 
 /* ---- conn_ws.c ---- */
 
@@ -176,15 +178,6 @@ void conn_reject(struct conn *conn, int status, enum conn_end end);
 /* Responds with 504 because the owner did not answer in time. Not 503, which would mean that
  * nothing was done: the owner may still do it. */
 void conn_give_up(struct conn *conn);
-
-/* ---- conn.c ---- */
-
-/* Writes as much of the queue as the kernel accepts. */
-void conn_flush(struct conn *conn);
-
-/* libuv calls these when a connection has something to read. */
-void conn_on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buf);
-void conn_on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buf);
 
 static inline uint32_t conn_now(const struct conn_server *server)
 {

@@ -1,10 +1,70 @@
 #include "node/worker/rooms.h"
 
+#include <utlist.h>
+
 #include "base/clock.h"
+#include "base/hash_table.h"
 #include "base/mem.h"
 #include "chat/changes.h"
-#include "node/worker/rooms_internal.h"
+#include "live/say.h"
+#include "pages/bodies.h"
+#include "pages/lists.h"
 #include "pages/pages.h"
+
+struct zone_topic { /* one for all time zones that show the same times */
+    struct topic topic;
+    struct zone zone;
+    struct zone_topic *next, *prev;
+};
+
+struct room {
+    char name[ROOM_MAX];
+    uint8_t name_len;
+    bool is_ready, is_dirty;
+    struct recent_messages recent;
+    struct shared *description; /* the line in the room's head, or NULL */
+    bool is_described_anew;     /* the description must be sent */
+    struct bodies bodies;       /* markup that all topics share */
+    struct zone_topic *topics;
+    struct room_waiter *waiters;
+    struct room_waiter *to_wake; /* the next one to call, during wake_waiters */
+    bool is_idle;                /* ready, but without waiters */
+    uint64_t idle_since_ms;
+    struct room *next_idle, *prev_idle;
+    uint64_t applied_ns;   /* when the newest unsent message was applied */
+    uint64_t fresh_count;  /* unsent messages; may be more than the tail holds */
+    uint64_t calm_at_ms;   /* when the pause after a reset ends */
+    struct changed {       /* changed messages, to be sent again */
+        uint64_t number;   /* of the message */
+        uint64_t since;    /* of the last event that changed it */
+        bool has_new_text; /* edited or removed, so quotes of it change, too */
+        bool is_removed;
+    } * changed;
+    size_t changed_count, changed_size;
+    struct room *next_dirty;
+    UT_hash_handle hh;
+};
+
+struct rooms {
+    struct web_thread *thread;
+    const struct live_host *host;
+    struct room *rooms;
+    struct room *dirty;
+    struct room *idle; /* the one that is idle longest first */
+    size_t idle_count;
+    struct zone_topic *home, *cluster;
+    struct lists *lists;  /* of the newest overview; NULL = none yet */
+    struct room *to_list; /* the next one that gets them; NULL = all have them */
+    bool lists_again;     /* newer ones came meanwhile, so begin again after the last room */
+    struct buf scratch;
+};
+
+static struct room *rooms_find(const struct rooms *rooms, struct slice name)
+{
+    struct room *room;
+    HASH_FIND(hh, rooms->rooms, name.at, name.len, room);
+    return room;
+}
 
 enum {
     LINGER_MS = 10 * 1000, /* how long an unused room with messages is kept */
@@ -174,10 +234,140 @@ struct topic *rooms_cluster_topic(struct rooms *rooms, struct zone zone)
     return topic_for(rooms, &rooms->cluster, &cluster_kind, NULL, zone);
 }
 
-bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
+static bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
 {
     return topic_broadcast(topic, rooms->host, &rooms->scratch);
 }
+
+/* ---- edits, removals and reactions ---- */
+
+/* Reads a message from the store. Returns false if it is not there. */
+static bool read_message(struct rooms *rooms, uint64_t number, struct message *message)
+{
+    struct event_reader *reader = rooms->thread->reader;
+    struct event event;
+    struct slice bytes;
+    if (event_reader_begin(reader, NULL) != 0) return false;
+    bool is_found = event_reader_message(reader, number, &event, &bytes) == 0;
+    if (is_found) {
+        struct shared *copy = shared_copy(bytes);
+        message_keep(message, copy, &event);
+        shared_unref(copy);
+    }
+    event_reader_end(reader);
+    return is_found;
+}
+
+static bool room_find_quoted(void *owner, uint64_t number, struct message *message)
+{
+    return read_message(owner, number, message);
+}
+
+static void send_changed(struct rooms *rooms, struct room *room, const struct message *message)
+{
+    struct zone_topic *topic;
+    DL_FOREACH(room->topics, topic) {
+        room_shared_change(topic->topic.shared, message, clock_wall_ms());
+        topic_broadcast_updates(&topic->topic, rooms->host, &rooms->scratch);
+        room_shared_settle(topic->topic.shared);
+        topic_stream_changed(&topic->topic);
+    }
+}
+
+static const struct message *find_recent(const struct recent_messages *recent, uint64_t number)
+{
+    for (size_t i = recent->count; i > 0; i--)
+        if (recent_at(recent, i - 1)->event.number == number) return recent_at(recent, i - 1);
+    return NULL;
+}
+
+/* Sends a changed message that is older than the tail, because some pages may show it. Returns
+ * false if the store does not have the change yet. */
+static bool send_older(struct rooms *rooms, struct room *room, const struct changed *changed)
+{
+    struct event_reader *reader = rooms->thread->reader;
+    struct event_meta meta;
+    struct message message;
+    if (room->topics == NULL) return true;
+    if (event_reader_begin(reader, &meta) != 0) return true;
+    event_reader_end(reader);
+    if (meta.number < changed->since) return false;
+    if (read_message(rooms, changed->number, &message)) {
+        send_changed(rooms, room, &message);
+        message_drop(&message);
+    }
+    return true;
+}
+
+/* Sends the tail's replies to a message again, because they quote it. */
+static void send_replies(struct rooms *rooms, struct room *room, uint64_t number)
+{
+    for (size_t i = 0; i < room->recent.count; i++) {
+        const struct message *message = recent_at(&room->recent, i);
+        if (message->event.about == number) send_changed(rooms, room, message);
+    }
+}
+
+static void tell_removed(const struct room *room, uint64_t number)
+{
+    const struct zone_topic *topic;
+    DL_FOREACH(room->topics, topic)
+        say_removed(&topic->topic, number);
+}
+
+static void room_send_changes(struct rooms *rooms, struct room *room)
+{
+    size_t left = 0;
+    for (size_t i = 0; i < room->changed_count; i++) {
+        const struct changed changed = room->changed[i];
+        const struct message *message = find_recent(&room->recent, changed.number);
+        if (message != NULL)
+            send_changed(rooms, room, message);
+        else if (!send_older(rooms, room, &changed))
+            room->changed[left++] = changed; /* rooms_sweep tries again */
+        if (changed.has_new_text) send_replies(rooms, room, changed.number);
+        if (changed.is_removed) tell_removed(room, changed.number);
+    }
+    room->changed_count = left;
+}
+
+static void room_change(struct room *room, const struct event *event)
+{
+    bool is_removed = event->kind == EVENT_MESSAGE_REMOVED;
+    bool has_new_text = is_removed || event->kind == EVENT_MESSAGE_EDITED;
+    recent_change(&room->recent, event);
+    for (size_t i = 0; i < room->changed_count; i++) {
+        if (room->changed[i].number != event->about) continue;
+        room->changed[i].since = event->number;
+        room->changed[i].has_new_text |= has_new_text;
+        room->changed[i].is_removed |= is_removed;
+        return;
+    }
+    if (room->changed_count == room->changed_size) {
+        room->changed_size = room->changed_size == 0 ? 16 : 2 * room->changed_size;
+        room->changed = mem_grow(room->changed, room->changed_size * sizeof *room->changed);
+    }
+    room->changed[room->changed_count++] = (struct changed){.number = event->about,
+                                                            .since = event->number,
+                                                            .has_new_text = has_new_text,
+                                                            .is_removed = is_removed};
+}
+
+bool rooms_read(struct rooms *rooms, struct slice name, uint64_t number, struct message *message)
+{
+    const struct room *room = rooms_find(rooms, name);
+    const struct message *recent = room == NULL ? NULL : find_recent(&room->recent, number);
+    if (recent != NULL) {
+        *message = message_copy(recent);
+        return true;
+    }
+    if (!read_message(rooms, number, message)) return false;
+    if (slice_equal(message->event.room, name)) return true;
+    message_drop(message);
+    return false;
+}
+
+/* ---- new messages ---- */
 
 /* Sends up to PAGE_MESSAGES messages of the tail, from `place` on, in one diff. So a diff is never
  * larger than a page. */
@@ -392,7 +582,7 @@ struct slice room_description(const struct room *room)
     return room->description == NULL ? slice_make(NULL, 0) : shared_slice(room->description);
 }
 
-void rooms_sweep_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
+static void rooms_sweep_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
 {
     struct zone_topic *topic, *next;
     DL_FOREACH_SAFE(*topics, topic, next) {
@@ -525,4 +715,91 @@ size_t rooms_topics(const struct rooms *rooms)
         count += some;
     }
     return count;
+}
+
+/* ---- new lists of rooms, people and nodes ---- */
+
+enum {
+    LISTS_TOPICS = 32, /* topics that get new lists in one step: some ms */
+    LISTS_ROOMS = 2000 /* rooms that one step looks at */
+};
+
+/* Sends the newest lists to the room's readers. Returns the number of topics with something new. */
+static size_t list_room(struct rooms *rooms, struct room *room)
+{
+    struct zone_topic *topic;
+    size_t news = 0;
+    rooms_sweep_topics(&room->topics, room_shared_free);
+    if (room->topics == NULL) bodies_close(&room->bodies);
+    DL_FOREACH(room->topics, topic) {
+        if (!room_shared_lists(topic->topic.shared, rooms->lists)) continue;
+        room_shared_fresh(topic->topic.shared); /* so that no message is sent again */
+        rooms_broadcast(rooms, &topic->topic);
+        room_shared_settle(topic->topic.shared);
+        news++;
+    }
+    return news;
+}
+
+/* Lists first the rooms whose people have changed, because people watch who is typing. `some` and
+ * `others` are the newest lists and the ones before, in any order. */
+static size_t list_moved(struct rooms *rooms, const struct lists *some, const struct lists *others)
+{
+    const struct overview *overview = some->overview;
+    size_t news = 0, at = 0;
+    while (at < overview->people_count && news < LISTS_TOPICS) {
+        const struct overview_person *first = &overview->people[at];
+        struct slice name = slice_make(first->room, first->room_len);
+        struct room *room = rooms_find(rooms, name);
+        if (room != NULL && !lists_people_alike(some, others, name)) news += list_room(rooms, room);
+        at += lists_people(some, name).count;
+    }
+    return news;
+}
+
+void rooms_overview(struct rooms *rooms, struct shared *overview)
+{
+    struct zone_topic *topic;
+    struct lists *before = rooms->lists;
+    rooms->lists = lists_new(overview);
+    rooms_sweep_topics(&rooms->home, home_shared_free);
+    rooms_sweep_topics(&rooms->cluster, cluster_shared_free);
+    DL_FOREACH(rooms->home, topic) {
+        home_shared_lists(topic->topic.shared, rooms->lists);
+        rooms_broadcast(rooms, &topic->topic);
+    }
+    DL_FOREACH(rooms->cluster, topic) {
+        cluster_shared_lists(topic->topic.shared, rooms->lists);
+        rooms_broadcast(rooms, &topic->topic);
+    }
+    rooms_flush(rooms); /* first, because a broadcast also sends the stream */
+    if (before != NULL) {
+        list_moved(rooms, rooms->lists, before);
+        list_moved(rooms, before, rooms->lists);
+    }
+    lists_unref(before);
+    if (rooms->to_list == NULL)
+        rooms->to_list = rooms->rooms;
+    else
+        rooms->lists_again = true;
+}
+
+bool rooms_list_some(struct rooms *rooms)
+{
+    size_t news = 0;
+    rooms_flush(rooms);
+    for (int i = 0; i < LISTS_ROOMS && news < LISTS_TOPICS && rooms->to_list != NULL; i++) {
+        struct room *room = rooms->to_list;
+        rooms->to_list = room->hh.next;
+        news += list_room(rooms, room);
+    }
+    if (rooms->to_list != NULL) return false;
+    if (rooms->lists_again) rooms->to_list = rooms->rooms;
+    rooms->lists_again = false;
+    return true;
+}
+
+bool rooms_is_listing(const struct rooms *rooms)
+{
+    return rooms->to_list != NULL;
 }

@@ -4,11 +4,61 @@
 
 #include "base/clock.h"
 #include "base/crypto.h"
+#include "base/hash_table.h"
 #include "base/mem.h"
+#include "chat/changes.h"
+#include "live/say.h"
 #include "node/worker/history_page.h"
 #include "node/worker/notices.h"
-#include "node/worker/viewers_internal.h"
+#include "node/worker/page_markers.h"
+#include "node/worker/rooms.h"
+#include "node/worker/submit.h"
+#include "pages/markup/markup.h"
 #include "pages/pages.h"
+
+struct viewer {
+    uint64_t id;
+    struct live *live;
+    struct viewers *viewers;
+    struct room_waiter waiter;
+    uint64_t seen;            /* the view opens after this event is applied; 0 = at once */
+    bool is_queued;           /* waits in viewers->queued */
+    bool is_held;             /* waits for the event `seen` */
+    bool is_present;          /* the domain thread counts this person as present */
+    bool behind;              /* opened before `seen` was applied */
+    struct later *wake;       /* the timer of host_wake, or NULL */
+    uint64_t typed_ms;        /* when the last PRESENCE_TYPING was sent; 0 = never */
+    struct sender_id present; /* the id that was sent with PRESENCE_ENTER */
+    struct reading reading;
+    uint64_t ways[NAME_WAYS];   /* the ways to write this person's name in a mention */
+    struct viewer *next, *prev; /* in viewers->all */
+    struct viewer *next_queued, *prev_queued;
+    UT_hash_handle hh; /* by id */
+};
+
+struct viewers {
+    struct web_thread *thread;
+    struct live_host host;
+    struct viewer *by_id, *all, *queued;
+    struct page_markers markers;
+    struct viewer *to_tell; /* the next view that needs the newest lists; NULL = none */
+    bool tells_again;       /* the lists have changed again: start over afterwards */
+    size_t queued_count;
+    uint64_t last_id;
+    unsigned joins_in_turn;
+    uint64_t join_ns;          /* time to open a view, smoothed */
+    uv_idle_t idle;            /* active while views are in `queued` or `to_tell` */
+    struct buf scratch, words; /* see struct live_host */
+    uint64_t turn_ms;          /* loop time of the turn that joins_in_turn counts */
+};
+
+/* NULL if the view has gone. */
+static struct viewer *viewers_find(struct viewers *viewers, uint64_t id)
+{
+    struct viewer *viewer;
+    HASH_FIND(hh, viewers->by_id, &id, sizeof id, viewer);
+    return viewer;
+}
 
 enum {
     LISTS_PER_TURN = 64,  /* views that get new lists in one turn of the loop */
@@ -252,6 +302,80 @@ static bool is_too_soon(const struct viewers *viewers, uint64_t *last_ms, uint64
     return false;
 }
 
+/* ---- commands from pages ---- */
+
+static void on_response(void *owner, struct command_msg *msg)
+{
+    struct viewers *viewers = owner;
+    static const enum live_outcome of_response[] = {[RESPONSE_ACCEPTED] = LIVE_ACCEPTED,
+                                                    [RESPONSE_REJECTED] = LIVE_REJECTED,
+                                                    [RESPONSE_UNKNOWN] = LIVE_UNKNOWN,
+                                                    [RESPONSE_SEARCH_AGAIN] = LIVE_UNKNOWN};
+    struct viewer *viewer = viewers_find(viewers, msg->viewer);
+    if (viewer == NULL) return; /* the page has gone */
+    struct errmsg error_message;
+    struct live_info info = {.kind = LIVE_RESPONDED,
+                             .id = msg->request.command.id,
+                             .text = msg->request.command.text,
+                             .outcome = of_response[msg->response.kind],
+                             .rejection = msg->response.rejection,
+                             .number = msg->response.number};
+    if (info.outcome == LIVE_REJECTED)
+        info.error_message = slice_from(commands_explain(&error_message, msg));
+    live_inform(viewer->live, msg->ref.len == 0 ? NULL : &msg->ref, &info);
+}
+
+static void host_dispatch(void *owner, struct live *live, const struct live_ref *ref,
+                          const struct command *command)
+{
+    struct viewers *viewers = owner;
+    const struct viewer *viewer = live->host_data;
+    struct command_msg *msg = command_msg_new(viewers->thread, command);
+    msg->on_response = on_response;
+    msg->owner = viewers;
+    msg->viewer = viewer->id;
+    msg->is_for_page = true;
+    msg->ref = *ref;
+    commands_send(viewers->thread, msg, live->channel->connection);
+}
+
+static void on_said(void *owner, struct command_msg *msg)
+{
+    const struct command_response *response = &msg->response;
+    struct errmsg error_message;
+    struct say_response said = {.wait_ms = SAY_AGAIN_MS};
+    bool is_rejected = response->kind == RESPONSE_REJECTED;
+    if (response->kind == RESPONSE_ACCEPTED) said.number = response->number;
+    if (is_rejected && response->rejection == CHAT_TOO_FAST) said.wait_ms = response->wait_ms;
+    bool may_pass = response->rejection == CHAT_TOO_FAST || response->rejection == CHAT_BUSY ||
+                    response->rejection == CHAT_NO_LEADER;
+    if (is_rejected && !may_pass) said.rejected = commands_explain(&error_message, msg);
+    say_responded(owner, &said);
+}
+
+static void host_say(void *owner, void *connection, struct saying *saying,
+                     const struct command *command)
+{
+    struct viewers *viewers = owner;
+    struct command_msg *msg = command_msg_new(viewers->thread, command);
+    msg->is_for_page = true;
+    msg->on_response = on_said;
+    msg->owner = saying;
+    commands_send(viewers->thread, msg, connection);
+}
+
+static bool host_source(void *owner, struct slice room, uint64_t number, struct buf *out)
+{
+    const struct viewers *viewers = owner;
+    struct message message;
+    struct changes changes;
+    if (!rooms_read(viewers->thread->rooms, room, number, &message)) return false;
+    bool has_text = changes_read(&changes, message.event.changes) && !changes.is_removed;
+    if (has_text) buf_add(out, changes_text(&changes, &message.event));
+    message_drop(&message);
+    return has_text;
+}
+
 /* ---- history ---- */
 
 struct history { /* a view's request for older messages */
@@ -394,14 +518,14 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .find = host_find,
                                        .open = host_open,
                                        .close = host_close,
-                                       .dispatch = viewers_dispatch,
+                                       .dispatch = host_dispatch,
                                        .history = host_history,
                                        .wake = host_wake,
                                        .typing = host_typing,
                                        .read = host_read,
                                        .read_up_to = host_read_up_to,
-                                       .say = viewers_say,
-                                       .source = viewers_source,
+                                       .say = host_say,
+                                       .source = host_source,
                                        .wall_ms = host_wall_ms,
                                        .now_ms = host_now_ms,
                                        .random = host_random};
@@ -436,4 +560,34 @@ void viewers_free(struct viewers *viewers)
 const struct live_host *viewers_host(const struct viewers *viewers)
 {
     return &viewers->host;
+}
+
+/* ---- mentions ---- */
+
+void viewers_mention(struct viewers *viewers, const struct event *event)
+{
+    struct name_filter possible = {{0}};
+    struct names names = {.people.count = 0};
+    struct name_set mentioned = {.count = 0};
+    struct viewer *viewer;
+    struct buf notice;
+    struct slice text = message_text(event);
+    if (slice_find(text, '@') == text.len) return;
+    name_filter_add(&possible, text);
+    DL_FOREACH(viewers->all, viewer)
+        if (name_filter_has(&possible, viewer->ways))
+            name_set_add(&names.people, session_name(viewer->live->session));
+    if (names.people.count == 0) return;
+    markup_mentions(&mentioned, text, &names);
+    buf_init(&notice, 6 * PREVIEW_MAX + HTTP_LINE_MAX);
+    DL_FOREACH(viewers->all, viewer) {
+        const struct session *session = viewer->live->session;
+        if (!name_set_has(&mentioned, viewer->ways) ||
+            memcmp(&session->sender_id, &event->sender_id, sizeof session->sender_id) == 0)
+            continue;
+        page_markers_mentioned(&viewers->markers, session, event);
+        if (notice.len == 0) notices_add_mention(&notice, event);
+        say_notice(viewer->live->channel, buf_slice(&notice));
+    }
+    buf_close(&notice);
 }
