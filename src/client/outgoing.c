@@ -8,12 +8,10 @@
 #include "base/buf.h"
 #include "base/mem.h"
 
-enum { BODY_MAX = 64 * 1024 }; /* bytes of a response to read before closing its connection */
-
 struct transfer {
     CURL *easy;
     struct curl_slist *headers;
-    size_t body_len; /* bytes of the response's body so far */
+    bool has_headers; /* all headers of the final response have arrived */
     char error[CURL_ERROR_SIZE];
     void (*on_response)(void *owner, const struct outgoing_response *response);
     void *owner;
@@ -61,12 +59,27 @@ static void *must(void *allocated)
     return allocated;
 }
 
-static size_t discard_body(const char *bytes, size_t size, size_t count, void *owner)
+/* Returns the final status, or 0 if none has arrived. */
+static int status_of(const struct transfer *transfer)
+{
+    long status = 0;
+    curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+    return status >= 200 ? (int)status : 0;
+}
+
+static size_t on_header(const char *line, size_t size, size_t count, void *owner)
 {
     struct transfer *transfer = owner;
+    bool is_empty = count > 0 && (line[0] == '\r' || line[0] == '\n');
+    if (is_empty && status_of(transfer) != 0) transfer->has_headers = true;
+    return size * count;
+}
+
+static size_t discard_body(const char *bytes, size_t size, size_t count, void *owner)
+{
     (void)bytes;
-    transfer->body_len += size * count;
-    return transfer->body_len > BODY_MAX ? 0 : size * count;
+    (void)owner;
+    return size * count;
 }
 
 static struct curl_slist *header_list(struct slice lines)
@@ -111,7 +124,8 @@ void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* never wait for a name lookup that hangs */
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard_body);
-    curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
+    curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
+    curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     set_from_environment(easy, CURLOPT_CAINFO, "SSL_CERT_FILE");
@@ -120,23 +134,23 @@ void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
     DL_APPEND(outgoing->transfers, transfer);
 }
 
-static void read_response(struct outgoing_response *response, const struct transfer *transfer,
-                          CURLcode result)
+/* Reports the result and frees the transfer. libcurl keeps the connection if the response is
+ * complete, and closes it otherwise. */
+static void finish(struct outgoing *outgoing, struct transfer *transfer, CURLcode result)
 {
-    long status = 0;
     curl_off_t retry_after_s = 0;
-    curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(transfer->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
-    /* A final status counts even if the body after it is too long or never ends. */
-    *response = (struct outgoing_response){.status = status >= 200 ? (int)status : 0,
-                                           .retry_after_s =
-                                               retry_after_s > 0 ? (uint64_t)retry_after_s : 0};
-    if (response->status != 0) return;
-    errmsg_set(&response->error, "%s%s",
-               transfer->error[0] != '\0' ? transfer->error : curl_easy_strerror(result),
-               result == CURLE_PEER_FAILED_VERIFICATION
-                   ? ". For a private certificate authority, set SSL_CERT_FILE for the node"
-                   : "");
+    struct outgoing_response response = {.status = status_of(transfer),
+                                         .retry_after_s =
+                                             retry_after_s > 0 ? (uint64_t)retry_after_s : 0};
+    if (response.status == 0)
+        errmsg_set(&response.error, "%s%s",
+                   transfer->error[0] != '\0' ? transfer->error : curl_easy_strerror(result),
+                   result == CURLE_PEER_FAILED_VERIFICATION
+                       ? ". For a private certificate authority, set SSL_CERT_FILE for the node"
+                       : "");
+    transfer->on_response(transfer->owner, &response);
+    transfer_free(outgoing, transfer);
 }
 
 void outgoing_run(struct outgoing *outgoing, int wait_ms)
@@ -146,14 +160,17 @@ void outgoing_run(struct outgoing *outgoing, int wait_ms)
     curl_multi_poll(outgoing->multi, NULL, 0, wait_ms, NULL);
     curl_multi_perform(outgoing->multi, &count);
     while ((message = curl_multi_info_read(outgoing->multi, &count)) != NULL) {
-        struct outgoing_response response;
         char *private;
         if (message->msg != CURLMSG_DONE) continue;
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &private);
-        struct transfer *transfer = (void *)private;
-        read_response(&response, transfer, message->data.result);
-        transfer->on_response(transfer->owner, &response);
-        transfer_free(outgoing, transfer);
+        finish(outgoing, (void *)private, message->data.result);
+    }
+    /* Never wait for a body. Only a failure waits for its headers, which may have Retry-After. */
+    for (struct transfer *transfer = outgoing->transfers, *next; transfer != NULL;
+         transfer = next) {
+        next = transfer->next;
+        if (transfer->has_headers || status_of(transfer) / 100 == 2)
+            finish(outgoing, transfer, CURLE_OK);
     }
 }
 

@@ -24,6 +24,7 @@ class Receiver {
     this.got = [];
     this.ids = [];
     this.tries = 0;
+    this.connections = 0;
     this.scheme = tls ? 'https' : 'http';
     this.server = (tls ? https : http).createServer(tls ?? {}, async (incoming, response) => {
       const parts = [];
@@ -38,9 +39,10 @@ class Receiver {
       else {
         this.got.push(JSON.parse(body));
         this.ids.push(id);
-        response.writeHead(204).end();
+        response.end('ok');
       }
     });
+    this.server.on('connection', () => { this.connections++; });
   }
   async start() {
     await new Promise(resolve => { this.server.listen(0, '127.0.0.1', resolve); });
@@ -70,13 +72,13 @@ const receivers = {};
 before(async () => {
   const secret = `whsec_${key.toString('base64')}`;
   await startPage(secret);
-  for (const name of ['good', 'failing', 'hanging', 'moved', 'small', 'gone', 'busy', 'plain']) receivers[name] = await new Receiver().start();
+  for (const name of ['good', 'failing', 'hanging', 'moved', 'small', 'gone', 'busy', 'plain', 'open']) receivers[name] = await new Receiver().start();
   execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', `${dir}/key`, '-out', `${dir}/ca.pem`,
     '-subj', '/CN=tea', '-addext', 'subjectAltName=IP:127.0.0.1', '-days', '1'], { stdio: 'ignore' });
   receivers.private = await new Receiver({ key: fs.readFileSync(`${dir}/key`), cert: fs.readFileSync(`${dir}/ca.pem`) }).start();
   const line = (name, rooms) => `${name} ${receivers[name].url} whsec_${key.toString('base64')} ${rooms}\n`;
   const file = path.join(dir, 'hooks');
-  fs.writeFileSync(file, `# receivers\n${line('good', 'ops Kitchen')}${line('failing', '*')}${line('hanging', '*')}${line('moved', '*')}${line('plain', 'id=number ops')}` +
+  fs.writeFileSync(file, `# receivers\n${line('good', 'ops Kitchen')}${line('failing', '*')}${line('hanging', '*')}${line('moved', '*')}${line('plain', 'id=number ops')}${line('open', '*')}` +
     `${['small', 'gone', 'busy', 'private'].map(name => line(name, 'ops')).join('')}page ${page.url} ${secret} ops\n`, { mode: 0o600 });
   cluster = await Cluster.start({ options: ['--node-hooks-file', file, '--chat-rate', '0'], env: { SSL_CERT_FILE: `${dir}/ca.pem` } });
 }, limit);
@@ -102,12 +104,21 @@ test('a new receiver gets the events of its rooms', limit, async () => {
   receivers.moved.answer = response => response.writeHead(307, { location: receivers.good.url }).end();
   receivers.gone.answer = response => response.writeHead(410).end();
   receivers.busy.answer = response => response.writeHead(429, { 'retry-after': '3600' }).end();
+  const unfinished = ['\r\n', 'Content-Length: 9\r\n\r\nok', ''];
+  receivers.open.answer = ({ socket }) => socket.write(`HTTP/1.1 200 OK\r\n${unfinished.shift() ?? '\r\n'}`);
   receivers.small.bodyMax = 0;
   await say('ops', 'one');
   await say('lobby', 'two');
   await say('kitchen', 'three "quoted" \\ <b>');
   await hasAll('good', 'one', 'three "quoted" \\ <b>');
   assert.deepEqual(receivers.good.texts(), ['one', 'three "quoted" \\ <b>']);
+});
+
+test('a status counts even if the response never ends, and complete ones keep their connection', limit, async () => {
+  const leader = await cluster.leader();
+  await until('open has everything', async () => receivers.open.tries >= 3 && (await hook(leader, 'open')).behind === 0);
+  assert.equal(receivers.open.tries, 3);
+  assert.ok(receivers.good.connections < receivers.good.tries);
 });
 
 test('the server of the documentation checks the signature and prints messages', limit, async () => {
