@@ -2,6 +2,7 @@
 
 #include "api/slack_text.h"
 #include "base/limits.h"
+#include "base/repair.h"
 
 enum { DEPTH_MAX = 8 };
 
@@ -179,6 +180,7 @@ void slack_add(struct buf *out, const struct json *payload)
     for (size_t i = 0; i < json_count(attachments); i++)
         add_attachment(&text, json_at(attachments, i));
     slack_text_close(&text);
+    repair_controls(out, before);
     while (out->len > before && strchr(" \n", out->at[out->len - 1]) != NULL)
         buf_truncate(out, out->len - 1);
     if (out->len > before) return;

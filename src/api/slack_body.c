@@ -1,5 +1,7 @@
 #include "api/slack_body.h"
 
+#include <strings.h>
+
 #include "base/text.h"
 
 enum { DELIMITER_MAX = 72 }; /* bytes: two hyphens and a boundary (RFC 2046) */
@@ -24,19 +26,37 @@ static bool is_payload_part(struct slice headers)
     while (headers.len > 0) {
         struct slice parameters = slice_cut(&headers, '\r');
         while (parameters.len > 0) {
-            struct slice one = slice_trim(slice_cut(&parameters, ';'));
-            if (slice_is(one, "name=\"payload\"") || slice_is(one, "name=payload")) return true;
+            struct slice value = slice_trim(slice_cut(&parameters, ';'));
+            struct slice name = slice_cut(&value, '=');
+            if (name.len == 4 && strncasecmp(name.at, "name", 4) == 0 &&
+                (slice_is(value, "\"payload\"") || slice_is(value, "payload")))
+                return true;
         }
     }
     return false;
+}
+
+/* Returns the body from its first delimiter: a line that begins with "--" and has a header after
+ * it. Empty if there is none. */
+static struct slice skip_preamble(struct slice body)
+{
+    while (body.len > 0) {
+        struct slice rest = body;
+        if (slice_starts(slice_cut(&rest, '\n'), slice_of("--"))) {
+            struct slice next = slice_first(rest, slice_find(rest, '\n'));
+            if (slice_find(next, ':') < next.len) break;
+        }
+        body = rest;
+    }
+    return body;
 }
 
 /* The body's first line is the delimiter, which also ends each part. */
 static int parse_multipart(struct json **payload, struct slice body, struct errmsg *errmsg)
 {
     char bytes[2 + DELIMITER_MAX] = {'\r', '\n'};
-    struct slice first = slice_first(body, slice_find(body, '\r'));
-    if (first.len > DELIMITER_MAX) return no_payload(errmsg);
+    struct slice first = slice_trim(slice_first(body, slice_find(body, '\r')));
+    if (first.len == 0 || first.len > DELIMITER_MAX) return no_payload(errmsg);
     memcpy(bytes + 2, first.at, first.len);
     struct slice delimiter = slice_make(bytes, 2 + first.len);
     for (struct slice rest = slice_skip(body, first.len); rest.len > 0;) {
@@ -92,7 +112,12 @@ int slack_body_parse(struct json **payload, struct slice body, struct errmsg *er
     if (slice_starts(start, slice_of("\xef\xbb\xbf"))) start = slice_skip(start, 3);
     while (start.len > 0 && memchr(" \t\r\n", start.at[0], 4) != NULL)
         start = slice_skip(start, 1);
-    if (slice_starts(start, slice_of("--"))) return parse_multipart(payload, start, errmsg);
+    if (slice_starts(start, slice_of("--")))
+        return parse_multipart(payload, skip_preamble(start), errmsg);
     bool is_form = slice_find(start, '=') < start.len && memchr("{[\"", start.at[0], 3) == NULL;
-    return is_form ? parse_form(payload, start, errmsg) : json_parse_lenient(payload, body, errmsg);
+    int err =
+        is_form ? parse_form(payload, start, errmsg) : json_parse_lenient(payload, body, errmsg);
+    if (err != ERR_FORMAT) return err;
+    struct slice parts = skip_preamble(start);
+    return parts.len > 0 ? parse_multipart(payload, parts, errmsg) : err;
 }

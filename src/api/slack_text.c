@@ -135,7 +135,7 @@ static bool has_address(struct slack_text *text, struct slice shown, struct slic
         if (found == NULL) return false;
         shown = slice_skip(shown, (size_t)(found - shown.at) + address.len);
         if (shown.len == 0 || address.at[address.len - 1] == '/' ||
-            strchr(" \n/?#", shown.at[0]) != NULL)
+            strchr(" \r\n/?#", shown.at[0]) != NULL)
             return true;
     }
     return false;
@@ -234,9 +234,9 @@ void slack_text_add(struct slack_text *text, struct slice rest)
             slack_text_add(text, slice_trim(slice_first(after, len)));
             buf_append(out, marks, sizeof marks);
         } else {
-            if (c == '\n') add_links(text);
+            if (c == '\n' || c == '\r') add_links(text);
             len = 1;
-            while (len < rest.len && strchr("`<*~\n", rest.at[len]) == NULL)
+            while (len < rest.len && strchr("`<*~\r\n", rest.at[len]) == NULL)
                 len++;
             add_words(out, slice_first(rest, len));
             before = rest.at[len - 1];

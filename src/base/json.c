@@ -18,7 +18,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
-#include "base/text.h"
+#include "base/repair.h"
 
 /* ---- writing ---- */
 
@@ -221,16 +221,35 @@ static int escaped_unit(struct slice text)
     return unit;
 }
 
-/* Appends a valid form of the escape that `text` begins with. Returns the bytes it has used. */
-static size_t repair_escape(struct buf *out, struct slice text)
+/* Returns the length of the valid escape that the text begins with, or 0. */
+static size_t escape_len(struct slice text)
 {
-    int unit = escaped_unit(text);
-    size_t len = 6;
-    if (unit < 0) {
-        bool is_valid = text.len > 1 && memchr("\"\\/bfnrt", text.at[1], 8) != NULL;
-        buf_add(out, is_valid ? slice_first(text, 2) : slice_of("\\\\"));
-        return is_valid ? 2 : 1;
+    if (text.len > 1 && memchr("\"\\/bfnrt", text.at[1], 8) != NULL) return 2;
+    return escaped_unit(text) < 0 ? 0 : 6;
+}
+
+/* Does the string whose content begins here have an invalid escape? Then its author did not escape
+ * backslashes, and the \b of C:\users\bob is no escape either. */
+static bool has_invalid_escape(struct slice text)
+{
+    while (text.len > 0 && text.at[0] != '"') {
+        size_t len = text.at[0] == '\\' ? escape_len(text) : 1;
+        if (len == 0) return true;
+        text = slice_skip(text, len);
     }
+    return false;
+}
+
+/* The repair_ functions append a valid form of what `text` begins with, and return the number of
+ * bytes that they have used. */
+static size_t repair_escape(struct buf *out, struct slice text, bool keeps_backslashes)
+{
+    if (keeps_backslashes && (text.len < 2 || (text.at[1] != '"' && text.at[1] != '\\'))) {
+        buf_add(out, slice_of("\\\\"));
+        return 1;
+    }
+    int unit = escaped_unit(text);
+    size_t len = unit < 0 ? 2 : 6;
     if ((unit & 0xfc00) == 0xd800 && (escaped_unit(slice_skip(text, 6)) & 0xfc00) == 0xdc00)
         len = 12;
     if (len == 6 && (unit & 0xf800) == 0xd800)
@@ -240,44 +259,82 @@ static size_t repair_escape(struct buf *out, struct slice text)
     return len;
 }
 
-/* The same for any other character of a string. */
-static size_t repair_character(struct buf *out, struct slice text)
+static size_t repair_string(struct buf *out, struct slice text)
 {
-    unsigned char byte = (unsigned char)text.at[0];
-    struct slice rest = text;
-    text_next(&rest);
-    size_t len = text.len - rest.len;
-    if (len > 1 || (byte >= 0x20 && byte < 0x80)) {
-        buf_add(out, slice_first(text, len));
-    } else if (byte != 0) {
-        buf_add(out, slice_of("\\u00"));
-        buf_add_hex(out, &byte, 1);
+    bool keeps_backslashes = has_invalid_escape(slice_skip(text, 1));
+    size_t len = 1;
+    buf_add_char(out, '"');
+    while (len < text.len) {
+        if (text.at[len] == '\\') {
+            len += repair_escape(out, slice_skip(text, len), keeps_backslashes);
+            continue;
+        }
+        unsigned char byte = (unsigned char)text.at[len++];
+        if (byte >= 0x20) {
+            buf_add_char(out, (char)byte);
+        } else if (byte != 0) {
+            buf_add(out, slice_of("\\u00"));
+            buf_add_hex(out, &byte, 1);
+        }
+        if (byte == '"') break;
     }
     return len;
 }
 
+/* A number that is too large for jansson becomes a string, which keeps its digits. */
+static size_t repair_number(struct buf *out, struct slice text)
+{
+    size_t len = 1;
+    while (len < text.len && memchr("0123456789+-.eE", text.at[len], 15) != NULL)
+        len++;
+    json_error_t error;
+    json_t *number = json_loadb(text.at, len, JSON_DECODE_ANY, &error);
+    if (number == NULL && json_error_code(&error) == json_error_numeric_overflow &&
+        (size_t)error.position == len)
+        json_add_string(out, slice_first(text, len));
+    else
+        buf_add(out, slice_first(text, len));
+    json_decref(number);
+    return len;
+}
+
+/* Drops a comma before a closing bracket. */
+static size_t repair_comma(struct buf *out, struct slice text)
+{
+    size_t next = 1;
+    while (next < text.len && memchr(" \t\r\n", text.at[next], 4) != NULL)
+        next++;
+    if (next == text.len || (text.at[next] != '}' && text.at[next] != ']')) buf_add_char(out, ',');
+    return 1;
+}
+
+static size_t repair_token(struct buf *out, struct slice text)
+{
+    char c = text.at[0];
+    if (c == '"') return repair_string(out, text);
+    if (c == ',') return repair_comma(out, text);
+    if (c == '-' || (c >= '0' && c <= '9')) return repair_number(out, text);
+    buf_add_char(out, c);
+    return 1;
+}
+
 int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errmsg)
 {
-    struct buf repaired;
-    bool inside_string = false;
+    struct buf utf8, repaired;
     if (slice_starts(text, slice_of("\xef\xbb\xbf"))) text = slice_skip(text, 3);
+    while (text.len > 0 && memchr("\0\r\n", text.at[text.len - 1], 3) != NULL)
+        text.len--;
     int err = parse(out, text, 0, errmsg);
     if (err != ERR_FORMAT) return err;
 
+    buf_init(&utf8, 3 * text.len);
     buf_init(&repaired, 6 * text.len);
-    while (text.len > 0) {
-        size_t len = 1;
-        if (text.at[0] == '"') inside_string = !inside_string;
-        if (!inside_string)
-            buf_add_char(&repaired, text.at[0]);
-        else if (text.at[0] == '\\')
-            len = repair_escape(&repaired, text);
-        else
-            len = repair_character(&repaired, text);
-        text = slice_skip(text, len);
-    }
+    repair_encoding(&utf8, text);
+    for (struct slice rest = buf_slice(&utf8); rest.len > 0;)
+        rest = slice_skip(rest, repair_token(&repaired, rest));
     err = parse(out, buf_slice(&repaired), 0, errmsg);
     buf_close(&repaired);
+    buf_close(&utf8);
     return err;
 }
 

@@ -39,10 +39,11 @@ enum json_type {
  * nesting deeper than JSON_DEPTH_MAX, invalid UTF-8, NUL in strings, duplicate keys, and text
  * after the value. */
 int json_parse(struct json **out, struct slice text, struct errmsg *errmsg);
-/* The same for JSON that a script has pieced together. Skips a byte order mark, and keeps the last
- * of duplicate keys. In strings it accepts control characters, drops NUL, reads bytes that are not
- * UTF-8 as Latin-1, replaces half a surrogate pair by U+FFFD, and keeps a backslash that begins no
- * escape. */
+/* The same for JSON that a script has pieced together. Skips a byte order mark, trailing commas and
+ * NUL at the end. Keeps the last of duplicate keys, and turns numbers that are too large into
+ * strings. In strings it accepts control characters, drops NUL, repairs the encoding
+ * (base/repair.h) and replaces half a surrogate pair by U+FFFD. In a string with an invalid escape,
+ * only \" and \\ are escapes. */
 int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errmsg);
 void json_free(struct json *json);
 

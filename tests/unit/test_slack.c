@@ -200,6 +200,24 @@ static void bodies_are_found_and_repaired(void **state)
              "--b\r\nContent-Disposition: form-data; name=\"payload\"\r\nContent-Type: a/b\r\n\r\n"
              "{\"text\":\"1+1 %41\"}\r\n--b--\r\n"),
          "1+1 %41"},
+        {SLICE("{\"id\":9223372036854775808,\"n\":[-1e999,1E+999,1e9],\"text\":\"x\"}"), "x"},
+        {SLICE("{\"text\":-123456789012345678901234567890}"), "-123456789012345678901234567890"},
+        {SLICE("{\"a\":[1,\n],\"text\":\",}\", }"), ",}"},
+        {SLICE("{\"text\":\"x\"}\n\0"), "x"},
+        {SLICE("payload={\"text\":\"x\"}\0"), "x"},
+        {SLICE("{\"a\":\"\\q\",\"text\":\"1\\n\\u00e5\"}"), "1\nå"},
+        {SLICE("{\"text\":\"C:\\users\\bob\\new\"}"), "C:\\users\\bob\\new"},
+        {SLICE("{\"text\":\"C:\\temp\\u1234\\\\x\\Kari\"}"), "C:\\temp\\u1234\\x\\Kari"},
+        {SLICE("{\"text\":\"\x80 \x93q\x94 \x81\x9f\xa3\"}"), "€ “q” Ÿ£"},
+        {SLICE(
+             "A form.\r\n-- a=b\r\n\r\n--b\r\nContent-Disposition: form-data; name=payload\r\n\r\n"
+             "{\"text\":\"x\"}\r\n--b--\r\n"),
+         "x"},
+        {SLICE("[note]\r\n--b \r\ncontent-disposition: form-data; NAME=\"payload\"\r\n\r\n"
+               "{\"text\":\"x\"}\r\n--b--\r\n"),
+         "x"},
+        {SLICE("{\"text\":\"x\",\"n\":1e999e}"), NULL},
+        {SLICE("{\"text\":\"x\"}\0{}"), NULL},
         {SLICE(""), NULL},
         {SLICE("--"), NULL},
         {SLICE("--b\r\n\r\n--b--"), NULL},
@@ -208,25 +226,42 @@ static void bodies_are_found_and_repaired(void **state)
         {SLICE("payload=%"), NULL},
         {SLICE("{\"text\":\"\\"), NULL},
         {SLICE("{\"text\":\"\\ud83d"), NULL}};
+    int failures = 0;
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct json *payload = NULL;
         assert_int_not_equal(json_parse(&payload, cases[i].body, NULL), 0);
         int err = slack_body_parse(&payload, cases[i].body, NULL);
-        if (err != (cases[i].text == NULL ? ERR_FORMAT : 0)) fail_msg("case %zu: %d", i, err);
-        if (!slice_is(json_slice(json_get(payload, "text")), cases[i].text))
-            fail_msg("case %zu", i);
+        if (err != (cases[i].text == NULL ? ERR_FORMAT : 0) ||
+            !slice_is(json_slice(json_get(payload, "text")), cases[i].text)) {
+            print_error("case %zu: %d\n", i, err);
+            failures++;
+        }
         json_free(payload);
     }
+    assert_int_equal(failures, 0);
+}
+
+static void a_lone_carriage_return_breaks_the_line(void **state)
+{
+    (void)state;
+    assert_string_equal(shown("{\"text\":\"\\r1%\\r2%\\r\\n`a\\r\\rb`\\r\"}"), "1%\n2%\n`a\nb`");
+    assert_string_equal(shown("{\"text\":\"<https://x.example|a>\\rb\"}"),
+                        "a https://x.example\nb");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(text_keeps_its_meaning), cmocka_unit_test(what_tools_have_sent),
-        cmocka_unit_test(alertmanager),           cmocka_unit_test(grafana),
-        cmocka_unit_test(grafana_with_blocks),    cmocka_unit_test(repositories),
-        cmocka_unit_test(nothing_is_dropped),     cmocka_unit_test(bodies_are_found_and_repaired),
+        cmocka_unit_test(text_keeps_its_meaning),
+        cmocka_unit_test(what_tools_have_sent),
+        cmocka_unit_test(alertmanager),
+        cmocka_unit_test(grafana),
+        cmocka_unit_test(grafana_with_blocks),
+        cmocka_unit_test(repositories),
+        cmocka_unit_test(nothing_is_dropped),
+        cmocka_unit_test(bodies_are_found_and_repaired),
+        cmocka_unit_test(a_lone_carriage_return_breaks_the_line),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,12 @@
+/* Repairs text from programs that cannot be asked to send it again, such as logs and alerts. Pure.
+ */
+#pragma once
+#include "base/buf.h"
+
+/* Appends the text as valid UTF-8. Reads each byte that is not UTF-8 as Windows-1252, and drops the
+ * five bytes that have no meaning there. The result has at most three times as many bytes. */
+void repair_encoding(struct buf *out, struct slice text);
+
+/* Removes control characters other than LF and tab from the UTF-8 text that begins at `start`. A
+ * lone CR between two lines becomes LF. */
+void repair_controls(struct buf *text, size_t start);
