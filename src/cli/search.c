@@ -3,6 +3,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
+#include "cli/bearer.h"
 #include "cli/cli.h"
 #include "cli/diagnosis.h"
 #include "cli/options.h"
@@ -16,7 +17,7 @@ enum {
     ASK_MS = 15000
 };
 
-enum { SEARCH_NODE, SEARCH_LINES, SEARCH_OUTPUT };
+enum { SEARCH_NODE, SEARCH_LINES, SEARCH_OUTPUT, SEARCH_TOKEN };
 static const struct option_spec search_options[] = {
     [SEARCH_NODE] = {.name = "node",
                      .letter = 'n',
@@ -28,10 +29,12 @@ static const struct option_spec search_options[] = {
     [SEARCH_OUTPUT] = {.name = "output",
                        .letter = 'o',
                        .argument = "text|json",
-                       .help = "Text, or JSON with one object per line. Default: text."}};
+                       .help = "Text, or JSON with one object per line. Default: text."},
+    [SEARCH_TOKEN] = BEARER_OPTION_ROW};
 
 struct wishes {
-    const char *nodes;
+    const char *nodes, *token_file;
+    struct bearer bearer;
     struct buf words;
     uint64_t lines;  /* still to be found */
     uint64_t before; /* where the search goes on; 0 = at the newest message */
@@ -68,6 +71,7 @@ static int read_wishes(const struct cli *cli, int argc, char *const *argv, struc
         case OPTIONS_BAD: return cli_usage_error(cli, "search", "%s", errmsg.text);
         case OPTIONS_WORD: add_word(&wishes->words, slice_from(value)); break;
         case SEARCH_NODE: wishes->nodes = value; break;
+        case SEARCH_TOKEN: wishes->token_file = value; break;
         case SEARCH_LINES:
             if (!slice_to_u64(slice_from(value), &wishes->lines) || wishes->lines == 0 ||
                 wishes->lines > LINES_MAX)
@@ -143,9 +147,7 @@ static int search_part(const struct cli *cli, struct client *client, struct wish
     if (wishes->before > 0) buf_printf(&path, "&before=%" PRIu64, wishes->before);
     buf_add(&path, slice_of("&q="));
     text_escape_url(&path, buf_slice(&wishes->words));
-    const struct client_request request = {
-        .method = "GET", .path = buf_slice(&path), .deadline_ms = ASK_MS};
-    if (client_ask(client, &request, &response, &errmsg) != 0) {
+    if (bearer_get(&wishes->bearer, client, buf_slice(&path), ASK_MS, &response, &errmsg) != 0) {
         fprintf(cli->err, "livetea search: %s\n", errmsg.text);
         code = CLI_UNREACHABLE;
     } else if (response.status != 200) {
@@ -167,6 +169,7 @@ static int run_search(const struct cli *cli, int argc, char *const *argv)
     buf_init(&wishes.words, PATH_MAX_BYTES / 4);
     int code = read_wishes(cli, argc, argv, &wishes);
     if (code == 0) code = cli_client(cli, "search", wishes.nodes, &client);
+    if (code == 0) code = bearer_load_for_reading(&wishes.bearer, cli, "search", wishes.token_file);
     if (code == 0) {
         do {
             code = search_part(cli, &client, &wishes);

@@ -95,7 +95,7 @@ const struct cli_command send_command = {
 
 static int need_token(const struct write_request *write)
 {
-    if (write->token[0] != '\0') return 0;
+    if (write->bearer.token[0] != '\0') return 0;
     return cli_usage_error(write->admin.cli, write->command->name,
                            "this needs the token of the program that sent it: use --token-file");
 }
@@ -162,7 +162,7 @@ static int run_remove(const struct cli *cli, int argc, char *const *argv)
     struct write_request write;
     int code = write_request_open(&write, cli, &remove_command, 2, argc, argv);
     if (code == 0) code = add_message(&write);
-    if (code == 0 && write.token[0] == '\0') code = sign(&write);
+    if (code == 0 && write.bearer.token[0] == '\0') code = sign(&write);
     write.done = "The message was removed.";
     if (code == 0) code = write_request_send(&write, "DELETE");
     write_request_close(&write);

@@ -5,6 +5,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
+#include "cli/bearer.h"
 #include "cli/cli.h"
 #include "cli/table.h"
 #include "cli/write_request.h"
@@ -12,7 +13,7 @@
 
 enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_S = 1, LINES_DEFAULT = 50 };
 
-enum { TAIL_NODE, TAIL_FOLLOW, TAIL_LINES, TAIL_ALL, TAIL_OUTPUT, TAIL_CHANGES };
+enum { TAIL_NODE, TAIL_FOLLOW, TAIL_LINES, TAIL_ALL, TAIL_OUTPUT, TAIL_CHANGES, TAIL_TOKEN };
 static const struct option_spec tail_options[] = {
     [TAIL_NODE] = {.name = "node",
                    .letter = 'n',
@@ -30,10 +31,12 @@ static const struct option_spec tail_options[] = {
                      .argument = "text|json",
                      .help = "Text, or JSON with one object per line. Default: text."},
     [TAIL_CHANGES] = {.name = "changes",
-                      .help = "Print numbers and marks, and with -f also edits and removals."}};
+                      .help = "Print numbers and marks, and with -f also edits and removals."},
+    [TAIL_TOKEN] = BEARER_OPTION_ROW};
 
 struct reading {
-    const char *nodes, *room;
+    const char *nodes, *room, *token_file;
+    struct bearer bearer;
     uint64_t lines;  /* how many of the newest messages are still to be read */
     uint64_t before; /* they have smaller numbers than this; 0 = no limit */
     uint64_t after;  /* number of the last message that was printed */
@@ -61,6 +64,7 @@ static int read_reading(const struct cli *cli, int argc, char *const *argv, stru
             reading->room = value;
             break;
         case TAIL_NODE: reading->nodes = value; break;
+        case TAIL_TOKEN: reading->token_file = value; break;
         case TAIL_FOLLOW: reading->follow = true; break;
         case TAIL_ALL: reading->all = true; break;
         case TAIL_CHANGES: reading->changes = true; break;
@@ -200,7 +204,7 @@ static void add_history(struct buf *path, const char *room)
     text_escape_url(path, slice_from(*room == '#' ? room + 1 : room));
 }
 
-static int ask_messages(struct client *client, const struct reading *reading, enum part part,
+static int ask_messages(struct client *client, struct reading *reading, enum part part,
                         struct client_response *response, struct errmsg *errmsg)
 {
     struct buf path;
@@ -221,12 +225,8 @@ static int ask_messages(struct client *client, const struct reading *reading, en
     }
     bool waits = part == PART_WAIT || part == PART_CHANGES;
     if (waits) buf_printf(&path, "&wait=%ds", (int)WAIT_S);
-    int rv =
-        client_ask(client,
-                   &(struct client_request){.method = "GET",
-                                            .path = buf_slice(&path),
-                                            .deadline_ms = ASK_MS + (waits ? WAIT_S * 1000 : 0)},
-                   response, errmsg);
+    int rv = bearer_get(&reading->bearer, client, buf_slice(&path),
+                        ASK_MS + (waits ? WAIT_S * 1000 : 0), response, errmsg);
     buf_close(&path);
     return rv;
 }
@@ -330,6 +330,7 @@ static int run_tail(const struct cli *cli, int argc, char *const *argv)
     struct client client;
     int code = read_reading(cli, argc, argv, &reading);
     if (code == 0) code = cli_client(cli, "tail", reading.nodes, &client);
+    if (code == 0) code = bearer_load_for_reading(&reading.bearer, cli, "tail", reading.token_file);
     if (code != 0) return code;
 
     int count;

@@ -1,12 +1,12 @@
 #include "cli/write_request.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/json.h"
+#include "base/repair.h"
 #include "base/text.h"
 #include "cli/diagnosis.h"
 
@@ -22,35 +22,6 @@ static int wrong(const struct write_request *write, const char *why)
 }
 
 /* ---- the command line ---- */
-
-/* Reads the token from the file's first line or LIVETEA_TOKEN, but not from an option: every
- * process list shows those. */
-static int read_token(struct write_request *write)
-{
-    const struct cli *cli = write->admin.cli;
-    const char *name = write->command->name;
-    const char *given = cli_environment(cli, "LIVETEA_TOKEN"), *from = "LIVETEA_TOKEN";
-    char line[2 * WRITE_REQUEST_TOKEN_MAX] = "";
-    if (write->token_file != NULL) {
-        from = write->token_file;
-        FILE *file = fopen(from, "re");
-        if (file == NULL || fgets(line, sizeof line, file) == NULL) {
-            const char *why = file == NULL ? strerror(errno) : "it is empty";
-            if (file != NULL) fclose(file);
-            return cli_usage_error(cli, name, "--token-file %s: %s", from, why);
-        }
-        fclose(file);
-        given = line;
-    }
-    if (given == NULL) return 0;
-    size_t len = strcspn(given, "\r\n");
-    bool is_token = len > 0 && len <= WRITE_REQUEST_TOKEN_MAX;
-    for (size_t i = 0; i < len; i++)
-        is_token = is_token && given[i] > ' ' && given[i] < 0x7f;
-    if (!is_token) return cli_usage_error(cli, name, "%s does not contain a valid token", from);
-    memcpy(write->token, given, len);
-    return 0;
-}
 
 static void make_id(struct write_request *write)
 {
@@ -102,7 +73,7 @@ int write_request_open(struct write_request *write, const struct cli *cli,
     buf_add_char(&write->body, '{');
     int code = read_words(write, words_max, argc, argv);
     if (code == 0) code = cli_client(cli, command->name, write->admin.nodes, &write->admin.client);
-    if (code == 0) code = read_token(write);
+    if (code == 0) code = bearer_load(&write->bearer, cli, command->name, write->token_file);
     if (code == 0 && write->id == NULL) make_id(write);
     if (code == 0 && !text_valid(slice_from(write->id)))
         code = wrong(write, "the id must be UTF-8");
@@ -138,22 +109,17 @@ static size_t escape_len(struct slice text)
     return is_between(text, len, '0', '~') ? len + 1 : len;
 }
 
-/* Appends a program's output without escape sequences, control characters and line feeds at its
- * end. CR LF becomes LF, and so does the CR of a progress display. */
+/* Appends a program's output as UTF-8, without escape sequences, control characters and line feeds
+ * at its end. */
 static void add_cleaned(struct buf *out, struct slice rest)
 {
-    bool has_return = false;
     while (rest.len > 0) {
-        unsigned char c = (unsigned char)rest.at[0];
-        if (c == '\r') has_return = true;
-        if (c == '\n' || c == '\t' || (c >= ' ' && c != 0x7f)) {
-            if (has_return && c != '\n' && out->len > 0 && out->at[out->len - 1] != '\n')
-                buf_add_char(out, '\n');
-            buf_add_char(out, rest.at[0]);
-            has_return = false;
-        }
-        rest = slice_skip(rest, c == '\033' ? escape_len(rest) : 1);
+        size_t len = slice_find(rest, '\033');
+        repair_encoding(out, slice_first(rest, len));
+        rest = slice_skip(rest, len);
+        if (rest.len > 0) rest = slice_skip(rest, escape_len(rest));
     }
+    repair_controls(out, 0);
     while (out->len > 0 && out->at[out->len - 1] == '\n')
         out->len--;
 }
@@ -193,7 +159,7 @@ int write_request_take_text(struct write_request *write, const char *word)
 int write_request_take_sender(struct write_request *write)
 {
     const struct cli *cli = write->admin.cli;
-    if (write->token[0] != '\0') return 0; /* the token names the sender */
+    if (write->bearer.token[0] != '\0') return 0; /* the token names the sender */
     if (write->sender == NULL) write->sender = cli_environment(cli, "USER");
     if (write->sender == NULL) write->sender = cli_environment(cli, "LOGNAME");
     if (write->sender == NULL) return wrong(write, "the sender's name is missing: use --as NAME");
@@ -310,7 +276,7 @@ int write_request_send(struct write_request *write, const char *method)
                                      .path = buf_slice(&write->path),
                                      .body = buf_slice(body),
                                      .deadline_ms = SEND_DEADLINE_MS};
-    if (write->token[0] != '\0') request.bearer = write->token;
+    if (write->bearer.token[0] != '\0') request.bearer = write->bearer.token;
     client_response_init(&response);
     if (ask(write, &request, &response, &errmsg) == 0) {
         code = judge(write, &response);

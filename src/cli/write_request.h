@@ -4,6 +4,7 @@
 #pragma once
 #include "chat/ids.h"
 #include "cli/admin.h"
+#include "cli/bearer.h"
 
 /* The first options of each of these commands. A command numbers its own from
  * WRITE_REQUEST_OPTIONS. */
@@ -23,9 +24,7 @@ enum {
     [WRITE_REQUEST_ID] = {.name = "id",                                                               \
                    .argument = "KEY",                                                          \
                    .help = "Any text. With the same one this is done only once."},             \
-    [WRITE_REQUEST_TOKEN] = {.name = "token-file",                                                    \
-                      .argument = "FILE",                                                      \
-                      .help = "The program's token. Default: $LIVETEA_TOKEN."},                \
+    [WRITE_REQUEST_TOKEN] = BEARER_OPTION_ROW,                                                        \
     [WRITE_REQUEST_NO_WAIT] = {.name = "no-wait",                                                     \
                         .help = "Fail at the rate limit. Default: retry for up to a minute."}
 /* clang-format on */
@@ -33,7 +32,6 @@ enum {
 enum {
     WRITE_REQUEST_WORDS_MAX = 3,
     WRITE_REQUEST_MORE_MAX = 3,
-    WRITE_REQUEST_TOKEN_MAX = 255, /* bytes */
     WRITE_REQUEST_PATH_MAX = 4096,
     WRITE_REQUEST_INPUT_MAX = 1024 * 1024, /* bytes of standard input */
     WRITE_REQUEST_WAIT_MAX_S = 60          /* total wait of one request for the rate limit */
@@ -46,7 +44,7 @@ struct write_request {
     const char
         *more[WRITE_REQUEST_MORE_MAX]; /* values of the command's own options; "" for a switch */
     const char *id, *token_file, *sender;
-    char token[WRITE_REQUEST_TOKEN_MAX + 1]; /* or empty */
+    struct bearer bearer;
     char fresh_id[COMMAND_ID_TEXT + 1];
     struct buf text;
     struct buf path, body;     /* of the request; write_request_send completes the body's object */
@@ -66,7 +64,7 @@ int write_request_open(struct write_request *write, const struct cli *cli,
 void write_request_close(struct write_request *write);
 
 /* Sets `text` to this word, or to standard input if it is NULL. Cleans standard input of what only
- * a terminal understands, such as colour codes and carriage returns. */
+ * a terminal understands, such as colour codes and carriage returns, and repairs its encoding. */
 int write_request_take_text(struct write_request *write, const char *word);
 /* Sets `sender` if there is no token and none was given: to $USER. */
 int write_request_take_sender(struct write_request *write);

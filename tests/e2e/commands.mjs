@@ -138,6 +138,22 @@ describe('the command line', () => {
     assert.equal(lines[0].text.trimEnd(), 'from a pipe\nwith two lines');
   });
 
+  test('send repairs the encoding of its standard input', async () => {
+    const sent = await cli(['send', 'bytes', '--as', 'Shell'], { input: Buffer.from('bl\xe5 bl\xc3\xa5 \x805\x81\xc2\x85 \xc3', 'latin1') });
+    assert.equal(sent.code, 0, sent.err);
+    assert.match((await cli(['tail', 'bytes'])).out, / Shell: blå blå €5 Ã\n$/);
+  });
+
+  test('tail and search work with a LIVETEA_TOKEN that is invalid or revoked', async () => {
+    for (const LIVETEA_TOKEN of ['not a token', `lvt_${'x'.repeat(43)}`]) {
+      for (const args of [['tail', 'cli'], ['search', 'shell']]) {
+        const { code, out, err } = await cluster.cli(args, { env: { LIVETEA_TOKEN } });
+        assert.deepEqual([code, err], [0, '']);
+        assert.match(out, /from the shell/);
+      }
+    }
+  });
+
   test('an address in use ends with 4, a data directory in use with 3', async () => {
     const other = path.join(cluster.dir, 'other');
     const taken = await cli(['serve', '--node-name', 'tea-9', '--node-data-dir', other, '--http-listen', `127.0.0.1:${node.httpPort}`, '--cluster-listen', '127.0.0.1:0']
