@@ -12,13 +12,40 @@ let at = nodes.indexOf(location.origin);
 const serving = () => nodes[at] ?? location.origin;
 let wasOpen = false;
 
+/** Replaces the text of "Connection lost". @param {string} text */
+function offerSignIn(text) {
+  const link = Object.assign(document.createElement("a"), { href: location.pathname + location.search, textContent: "Sign in again" });
+  link.style.flex = "none";
+  const strip = document.querySelector(".lost");
+  if (strip?.firstChild?.textContent !== text) strip?.replaceChildren(text, link);
+}
+
+/** Did a proxy refuse the request, or send it to a login page? Nodes refuse with JSON.
+ * @param {Response} answer */
+const wantsLogin = answer => answer.type === "opaqueredirect" ||
+  ([401, 403].includes(answer.status) && !answer.headers.get("content-type")?.includes("json"));
+
 // The client cannot tell a refused WebSocket from a lost connection. So request the reason, and
 // show it.
 async function explain() {
-  const answer = await fetch(`/live/websocket?origin=${encodeURIComponent(location.origin)}`);
-  if (answer.status !== 403) return;
-  const strip = document.querySelector(".lost");
-  if (strip) strip.textContent = (await answer.json()).message;
+  /** @param {RequestCredentials} credentials */
+  const probe = credentials => fetch(`/live/websocket?origin=${encodeURIComponent(location.origin)}`,
+    { credentials, redirect: "manual", signal: AbortSignal.timeout(PATIENCE_MS) });
+  // A request with credentials opens the password dialog if the proxy responds with a challenge.
+  // So find out first whether it does. If so, the page cannot safely test its login.
+  let answer = await probe("omit");
+  if (wasOpen && answer.status === 401 && answer.headers.has("www-authenticate")) {
+    if (!live.isConnected()) offerSignIn("Connection lost. Reconnecting, and what you typed is kept. Your login may have ended.");
+    return;
+  }
+  if (wantsLogin(answer)) answer = await probe("same-origin");
+  if (live.isConnected()) return;
+  if (wantsLogin(answer)) {
+    live.socket.disconnect();
+    offerSignIn("Your login has ended. What you typed is kept.");
+  } else if (answer.status === 403) {
+    document.querySelector(".lost")?.replaceChildren((await answer.json()).message);
+  }
 }
 
 // Interval of heartbeats. A connection counts as dead after two of them, 8 s. On a slow network
@@ -94,7 +121,8 @@ const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
   // The socket reads endPoint at each attempt. The random factor keeps all pages from coming back
   // at the same time.
   reconnectAfterMs: (/** @type {number} */ tries) => {
-    if (tries === 1 && !wasOpen) explain().catch(() => {});
+    // Only a proxy has a login. A failover needs a few tries.
+    if (wasOpen ? !nodes.length && tries > 4 : tries === 1) explain().catch(() => {});
     if (nodes.length) {
       at = (at + 1) % nodes.length;
       live.socket.endPoint = `${nodes[at].replace(/^http/, "ws")}/live/websocket`;

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
 import { after, before, describe, test } from 'node:test';
-import { Cluster } from '../lib/cluster.mjs';
+import { Browser } from '../lib/browser.mjs';
+import { Cluster, freePorts } from '../lib/cluster.mjs';
 import { assertError, postJson, raw, request, statusOf } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
 import { Socket, visit } from '../lib/phoenix.mjs';
@@ -138,6 +139,32 @@ for (const kind of ['nginx', 'haproxy', 'caddy']) {
       }
     });
 
+    test('tail and search read with a read token', limit, async () => {
+      const file = `${cluster.dir}/reader`;
+      fs.writeFileSync(file, reader ??= await add('bot', '--read'));
+      const cli = (args, LIVETEA_TOKEN) => cluster.cli([...args, '-n', front.url], { env: { LIVETEA_TOKEN } });
+      for (const args of [['tail', 'vault'], ['search', 'oolong']]) {
+        assert.match((await cli(args, reader)).out, /oolong/);
+        assert.match((await cli([...args, '--token-file', file], writer)).out, /oolong/);
+        assert.match((await cli(args, writer)).err, /may only write/);
+      }
+    });
+
+    test('S-65 the header Connection cannot remove the name of a login', limit, async () => {
+      const body = '{"sender":"ola","text":"forged"}';
+      const answer = await send(`POST /api/rooms/ops/messages HTTP/1.1\r\nhost: x\r\nauthorization: ${basic('secret')}\r\nconnection: X-Remote-User\r\n` +
+        `x-remote-user: ola\r\ncontent-type: application/json\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
+      assert.equal(statusOf(answer.text), 201);
+      await until('it is stored', async () => (await node.events()).at(-1).text === 'forged');
+      assert.equal((await node.events()).at(-1).sender, 'kari');
+    });
+
+    test('the node logs a webhook that is too large', limit, async () => {
+      const answer = await send(`POST /api/hooks/${kind}/${writer} HTTP/1.1\r\nhost: x\r\ncontent-length: ${2 ** 21}\r\n\r\n${' '.repeat(2 ** 21)}`);
+      assert.equal(statusOf(answer.text), 413);
+      await until('it is logged', () => node.log().includes(`bot="alarm" room="${kind}" status=413 cause=too_large`));
+    });
+
     test('S-66 nobody reads with a wrong or write-only token', limit, async () => {
       for (const text of intrusions()) {
         const answer = await send(text);
@@ -175,3 +202,62 @@ for (const kind of ['nginx', 'haproxy', 'caddy']) {
     });
   });
 }
+
+describe('a page whose login is revoked', () => {
+  let own, port, browser;
+  before(async () => {
+    [port] = await freePorts(1);
+    [own, browser] = await Promise.all([start(['--http-user-header', 'X-Remote-User', '--http-allowed-origins', `http://127.0.0.1:${port}`]), Browser.start()]);
+  }, limit);
+  after(() => Promise.all([own?.down(), browser?.stop()]), limit);
+
+  /* Opens a page with a draft, and revokes its login. `change` modifies the configuration. */
+  async function revoke(t, kind, change = text => text) {
+    let front;
+    const allow = async (...users) => {
+      await front?.stop();
+      front = await Proxy.start(kind, own.dir, own.nodes, port, { change: text => change(askForPasswords(kind, own.dir, users)(text)) });
+      await until('pages come', async () => (await request(`${front.url}/`, { headers: { authorization: `Basic ${btoa(`${users[0]}:secret`)}` } })).status === 200);
+    };
+    t.after(() => front.stop());
+    await allow('kari');
+    const tab = (await browser.tab()).expectsLoss(), dialogs = [];
+    t.after(() => tab.page.close());
+    tab.expected.push(/^Failed to load resource/);
+    // Stands in for the password dialog.
+    const devtools = await tab.context.newCDPSession(tab.page);
+    devtools.on('Fetch.requestPaused', ({ requestId }) => devtools.send('Fetch.continueRequest', { requestId }).catch(() => {}));
+    devtools.on('Fetch.authRequired', ({ requestId, request: { url } }) => {
+      dialogs.push(url);
+      devtools.send('Fetch.continueWithAuth', { requestId, authChallengeResponse: { response: 'ProvideCredentials', username: 'kari', password: 'secret' } }).catch(() => {});
+    });
+    await devtools.send('Fetch.enable', { handleAuthRequests: true });
+    await tab.open(`${front.url}/vault`);
+    await tab.type('a draft');
+    dialogs.length = 0;
+    await allow('ola');
+    return { tab, dialogs, allow };
+  }
+  const skip = kind => (process.env.LIVETEA_BROWSER === 'firefox' && 'this needs Chromium') || (!Proxy.isThere(kind) && `${kind} is not installed`);
+
+  for (const kind of ['nginx', 'haproxy', 'caddy']) {
+    test(`${kind}: says so, stops, and keeps the draft`, { ...limit, skip: skip(kind) }, async t => {
+      const { tab, dialogs, allow } = await revoke(t, kind);
+      await tab.page.locator('.strip.lost', { hasText: 'Your login has ended' }).waitFor();
+      await until('the page has stopped', () => tab.page.evaluate(() => !window.liveSocket.socket.conn));
+      assert.deepEqual(dialogs, []);
+      await allow('kari');
+      const { loads } = tab;
+      await tab.page.getByRole('link', { name: 'Sign in again' }).click();
+      await until('the page has reloaded', () => tab.loads > loads);
+      await tab.connected();
+      assert.equal(await tab.text, 'a draft');
+    });
+  }
+
+  test('a proxy that always asks for the password: offers to sign in, and goes on trying', { ...limit, skip: skip('haproxy') }, async t => {
+    const { tab, dialogs } = await revoke(t, 'haproxy', text => text.replace(/.*deny if live.*/g, ''));
+    await tab.page.locator('.strip.lost', { hasText: 'Your login may have ended' }).getByRole('link').waitFor();
+    assert.deepEqual(dialogs, []);
+  });
+});
