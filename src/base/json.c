@@ -229,7 +229,7 @@ static size_t escape_len(struct slice text)
 }
 
 /* Does the string whose content begins here have an invalid escape? Then its author did not escape
- * backslashes, and the \b of C:\users\bob is no escape either. */
+ * backslashes, and the \b of C:\users\bob is not an escape either. */
 static bool has_invalid_escape(struct slice text)
 {
     while (text.len > 0 && text.at[0] != '"') {

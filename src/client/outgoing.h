@@ -1,7 +1,8 @@
 /* HTTP requests that a node sends to other servers, several in parallel. Uses libcurl.
  *
  * A request ends with its status, without waiting for the body. If the whole response has arrived
- * by then, the connection is kept for the next request. Redirects are not followed, and http_proxy is ignored.
+ * by then, the connection is kept for the next request.
+ * Redirects are not followed, and http_proxy is ignored.
  * Certificates are checked against the system's authorities, SSL_CERT_FILE and SSL_CERT_DIR.
  *
  * For one thread, except outgoing_wake.
