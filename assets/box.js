@@ -25,7 +25,6 @@ class Box {
     /** @type {string | undefined} path of the open room; undefined before the first page */
     this.room = undefined;
     this.typedAt = 0;
-    this.own = document.createElement("ol"); // for pages of release 0.1.0, without #outgoing
     /** @type {Element | null} the element that show() has filled */
     this.list = null;
     this.ids = ""; // of the messages in it
@@ -245,8 +244,8 @@ class Box {
    * class with the last digits of its id, and is no longer shown here. */
   show() {
     const log = document.querySelector("#messages");
-    const list = document.querySelector("#outgoing") ?? this.own;
-    if (log && !list.isConnected) log.after(list);
+    const list = document.querySelector("#outgoing");
+    if (!list) return;
     const lines = this.outbox.messages.filter(({ id, room }) => room === this.room && !log?.querySelector(`.c-${id.slice(-8)}`));
     const ids = lines.map(({ id, refused }) => id + refused).join();
     if (list === this.list && ids === this.ids) return; // the user may be clicking a button in it
@@ -258,7 +257,7 @@ class Box {
   }
 
   /** Adds the sender's name and picture, without which the line would belong to the person above.
-   * A page of 0.1.0 does not know which picture is the reader's. @param {Element} line */
+   * @param {Element} line */
   static addHead(line) {
     const own = Lines.me && document.querySelector(`#messages .first.${Lines.me} .ava`);
     const picture = own ? own.cloneNode(true) : null;

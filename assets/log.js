@@ -99,7 +99,7 @@ class Log {
     const { lines, gaps } = this;
     const at = lines.indexOf(first);
     if (!lines[0].isConnected) {
-      if (!this.place || this.isLoadedByClient()) return;
+      if (!this.place) return;
       list.prepend(...(at > 0 ? lines.slice(0, at) : lines));
       if (at > 0) this.stale = first;
       else if (this.isPlace) this.setEdge(first);
@@ -165,7 +165,7 @@ class Log {
   /** Removes the oldest lines if there are too many. The first one that stays names its sender. */
   cut() {
     const lines = [...this.list?.children ?? []];
-    if (lines.length > Log.LINES_MAX && !this.isUp && !this.gaps.length && !this.edge && !this.isLoadedByClient()) {
+    if (lines.length > Log.LINES_MAX && !this.isUp && !this.gaps.length && !this.edge) {
       if (this.isAtStart()) this.start = lines[0].id;
       const end = lines.findIndex((line, i) => i >= lines.length - Log.LINES_KEPT && line.querySelector(".who"));
       for (const line of lines.slice(0, Math.max(end, 0))) line.remove();
@@ -185,13 +185,10 @@ class Log {
     return !!document.querySelector("#log .start") && (!this.start || this.start === this.list?.firstElementChild?.id);
   }
 
-  /** With nodes of release 0.1.0 the stock client requests older messages. */
-  isLoadedByClient() { return this.list?.hasAttribute("phx-viewport-top") ?? true; }
-
   /** Requests messages to fill a gap, or older ones if the first line is almost in sight. */
   more() {
     const first = this.list?.firstElementChild, gap = this.gaps.at(-1);
-    if (!first || this.isLoading || this.isLoadedByClient()) return;
+    if (!first || this.isLoading) return;
     if (!gap && (this.renew() || this.bridge())) return;
     const isFar = first.getBoundingClientRect().bottom < this.top - Log.AHEAD_PX;
     if (!gap && (isFar || this.isAtStart())) return;

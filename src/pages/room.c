@@ -3,13 +3,12 @@
  * The messages are in the shared model (room_shared.h), rendered once for all readers. This file
  * has the model of a single reader.
  *
- * The page's scripts send messages over the topic "say" (live/say.h). Two kinds of page use the
+ * The page's scripts send messages over the topic "say" (live/say.h). Two kinds of client use the
  * form instead:
  *
- *   without JavaScript     the browser posts the form to src/api/forms.c, and the next page shows
- *                          the result (show_posted)
- *   from release 0.1.0     its script knows only the form. During a rolling upgrade such a page
- *                          can connect to this node: see "the old form"
+ *   without JavaScript   the browser posts the form to src/api/forms.c, and the next page shows the
+ *                        result (show_posted)
+ *   other programs       they submit the form over the socket, as the event "send_message"
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -40,7 +39,7 @@ struct chat_model {
     int64_t moved_until_ms; /* wall clock; until then the page says that it moved; 0 = never */
     int64_t loud_at_ms;     /* wall clock; then screen readers announce messages again; 0 = never */
     char *hint;             /* the error for a message of the form, or NULL */
-    char *draft;            /* the old form's text, or NULL */
+    char *draft;            /* the text of "send_message" until it is accepted, or NULL */
     struct room_shared *history; /* the page of older messages that is being sent */
     uint32_t draft_len;
     uint16_t hint_len;
@@ -148,7 +147,7 @@ static void chat_unmount(struct live *live, void *page)
     room_shared_free(model->history);
 }
 
-/* ---- the old form: to be deleted in the release after this one ---- */
+/* ---- the event "send_message" ---- */
 
 /* Sets the box's text and the id of its message. The client updates the form if either changes. */
 static void fill_box(struct chat_model *model, const struct command_id *id, struct slice text)
@@ -196,17 +195,6 @@ static enum live_reply send_message(struct live *live, struct chat_model *model,
     return LIVE_LATER;
 }
 
-/* The page comes from another node, where its text may have been sent already. Keeps the message's
- * id, so that the user can send it again safely. */
-static enum live_reply recover(struct live *live, struct chat_model *model,
-                               const struct params *params)
-{
-    struct command_id id;
-    if (live->session->name_len > 0 && command_id_from(&id, params_get(params, "nonce")))
-        fill_box(model, &id, params_get(params, "message"));
-    return LIVE_REPLY;
-}
-
 static void on_responded(struct chat_model *model, const struct live_info *info)
 {
     struct slice draft = kept(model->draft, model->draft_len);
@@ -250,10 +238,8 @@ static enum live_reply chat_handle_event(struct live *live, void *page, struct s
 {
     struct chat_model *model = page;
     if (slice_is(event, "send_message")) return send_message(live, model, params);
-    if (slice_is(event, "recover")) return recover(live, model, params);
     if (slice_is(event, "older")) return older(live, model, params, 0);
     if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
-    if (slice_is(event, "typing") && !text_blank(params_get(params, "message"))) live_typing(live);
     if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
     return LIVE_REPLY;
 }
@@ -320,10 +306,9 @@ struct room_page { /* the template's fields, for a single rendering */
     struct slice back; /* the page's own address */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
-    struct slice change, recover, older, above; /* for the old form */
     struct visitor_view v;
     uint64_t line, missed;
-    bool has_keys, at_start;
+    bool at_start;
     char nonce_text[COMMAND_ID_TEXT], placeholder_text[ROOM_MAX + 16];
     char strip_text[2 * NODE_NAME_MAX + 96];
     struct buf style_text, me_text;
@@ -362,17 +347,6 @@ static void fill_strip(struct room_page *view, const struct chat_model *model)
         view->strip = slice_of("This node is catching up: the newest messages follow.");
         view->strip_class = slice_of("strip on warn");
     }
-}
-
-/* Fills the fields for pages whose script does not know the topic "say". */
-static void fill_old_form(struct room_page *view, const struct live *live)
-{
-    if (live->state == LIVE_DEAD || live->has_say) return;
-    view->change = slice_of("typing");
-    view->recover = slice_of("recover");
-    view->older = slice_of("older");
-    view->above = slice_of("above");
-    view->has_keys = !live->touch;
 }
 
 static void fill_style(struct room_page *view, const struct chat_model *model,
@@ -445,7 +419,6 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, shared);
     fill_back(view, model->visitor.live->address.number);
-    fill_old_form(view, model->visitor.live);
     fill_strip(view, model);
     fill_style(view, model, &topic->sidebar);
 }

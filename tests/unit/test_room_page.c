@@ -119,31 +119,6 @@ static void people_without_a_name_can_read_and_are_asked_for_one(void **state)
     assert_true(sent_has("value=\\\"Ola Nordmann\\\""));
 }
 
-static void a_page_with_an_outbox_has_a_plain_form(void **state)
-{
-    (void)state;
-    join_as(&kari, "/lobby", ",\"say\":true");
-    assert_true(sent_has("compose-form"));
-    assert_false(sent_has("phx-auto-recover=\\\"recover"));
-    assert_false(sent_has("phx-change=\\\"typing"));
-    assert_false(sent_has("k-enter"));
-}
-
-static void a_page_without_an_outbox_has_the_old_form(void **state)
-{
-    (void)state;
-    join();
-    assert_true(sent_has("phx-submit=\\\"send_message"));
-    assert_true(sent_has("recover"));
-    assert_true(sent_has("typing"));
-    assert_true(sent_has("k-enter"));
-    join_as(&kari, "/lobby", ",\"touch\":true");
-    assert_false(sent_has("k-enter"));
-    event("typing", "message=hi");
-    event("typing", "message=%20");
-    assert_int_equal(pages.fake.typings, 1);
-}
-
 static void an_accepted_message_empties_the_form_and_renews_its_id(void **state)
 {
     (void)state;
@@ -222,17 +197,6 @@ static void answers_to_two_texts_under_one_id_are_told_apart(void **state)
     assert_true(sent_has("Your earlier message was sent, but this one was not. Send it again."));
 }
 
-static void a_recovered_text_keeps_its_id(void **state)
-{
-    (void)state;
-    char value[128];
-    join();
-    snprintf(value, sizeof value, "nonce=%s&message=half%%20a%%20", first_id);
-    event("recover", value);
-    assert_true(sent_has("\"half a \""));
-    assert_true(sent_has(first_id));
-}
-
 static void older_messages_are_shown_above_the_others(void **state)
 {
     (void)state;
@@ -300,7 +264,6 @@ static void other_people_do_not_change_a_draft(void **state)
 {
     (void)state;
     join();
-    event("typing", "nonce=x&message=draft");
     struct shared *bytes;
     struct overview *overview = new_overview(&bytes);
     add_room(overview, "lobby", 1, 1001);
@@ -371,15 +334,12 @@ int main(void)
         PAGE_PROMISE("P6", without_javascript_the_page_says_what_became_of_a_message),
         PAGE_TEST(the_result_of_a_form_is_shown_once),
         PAGE_TEST(people_without_a_name_can_read_and_are_asked_for_one),
-        PAGE_TEST(a_page_with_an_outbox_has_a_plain_form),
-        PAGE_TEST(a_page_without_an_outbox_has_the_old_form),
         PAGE_TEST(an_accepted_message_empties_the_form_and_renews_its_id),
         PAGE_TEST(a_blank_message_is_not_sent),
         PAGE_PROMISE("P6", a_rejected_message_stays_in_the_form),
         PAGE_PROMISE("P6", a_message_with_an_unknown_result_is_not_called_unsent),
         PAGE_TEST(a_text_under_a_used_id_stays_and_gets_a_new_id),
         PAGE_TEST(answers_to_two_texts_under_one_id_are_told_apart),
-        PAGE_PROMISE("P3", a_recovered_text_keeps_its_id),
         PAGE_TEST(older_messages_are_shown_above_the_others),
         PAGE_TEST(older_messages_for_a_replaced_page_are_dropped),
         PAGE_TEST(an_invalid_position_for_older_messages_is_ignored),
