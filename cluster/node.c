@@ -10,8 +10,7 @@
 #include "base/crypto.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "cluster/formats.h"
-#include "cluster/gossip/node_markers.h"
+#include "cluster/gossip/marker_sync.h"
 #include "cluster/members/node_change.h"
 #include "cluster/members/node_join.h"
 #include "cluster/node_state.h"
@@ -108,18 +107,6 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
     mesh_accept(node->raft_links, id, link);
 }
 
-/* Once the data format is FORMAT_ENCRYPTED, every member can seal its links, so this node insists
- * on it. */
-static void check_links(struct node *node)
-{
-    mesh_keep(node->raft_links, may_link_raft);
-    if (node->refuses_plain || node->options.dir->format < FORMAT_ENCRYPTED) return;
-    node->refuses_plain = true;
-    transport_reject_plain(node->transport);
-    mesh_close_plain(node->links);
-    mesh_close_plain(node->raft_links);
-}
-
 /* ---- messages, except raft's (docs/formats.md) ---- */
 
 int node_on_frame(void *owner, const struct rpc_frame *frame)
@@ -202,7 +189,7 @@ static void tick_running(struct node *node, uint64_t now_ms)
     node_history_tick(node, now_ms);
     node_wipe_tick(node, now_ms);
     node_problems_tick(node, now_ms);
-    check_links(node);
+    mesh_keep(node->raft_links, may_link_raft);
     node_heartbeats_tick(node, now_ms);
 }
 
@@ -346,7 +333,6 @@ int node_start(struct node **out, const struct node_options *options, struct err
     node_changes_start(node);
     start_handles(node);
     *out = node; /* handlers may be called before we return */
-    check_links(node);
     begin(node);
     return 0;
 

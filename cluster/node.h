@@ -5,7 +5,7 @@
  *              - after a restart, it goes on as the same member;
  *              - alone, it starts a cluster of its own;
  *              - with `peers`, it waits for all of them, and they start a cluster together
- *                (bootstrap.h);
+ *                (node_bootstrap.h);
  *              - with `join`, it asks the members until `livetea members add` lets it in
  *                (membership.h).
  *   commands   node_send passes a command to the leader, and repeats it if the leader changes or

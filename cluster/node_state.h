@@ -105,7 +105,6 @@ struct node {
     struct transport *transport;
     struct mesh *links;      /* for everything but raft's messages; NULL once closed */
     struct mesh *raft_links; /* for raft's messages */
-    bool refuses_plain;      /* links must be encrypted */
     struct heartbeats heartbeats;
     struct presence *presence;
     uint64_t markers_sent_ms; /* for marker_sync_take_news */

@@ -96,25 +96,6 @@ static void take_text(char *out, size_t size, struct slice text)
     out[text.len] = '\0';
 }
 
-/* Reads the part that release 0.1.0 does not send. */
-static void take_rest(struct wire *wire, struct heartbeat *heartbeat,
-                      struct progress_mark *recalled)
-{
-    heartbeat->formats_max = wire_get_u8(wire);
-    heartbeat->format = wire_get_u8(wire);
-    struct slice digest = wire_take(wire, sizeof heartbeat->digest);
-    if (!wire->failed) memcpy(&heartbeat->digest, digest.at, sizeof heartbeat->digest);
-    heartbeat->stored_index = wire_get_u64(wire);
-    recalled->term = wire_get_u64(wire);
-    recalled->stored = wire_get_u64(wire);
-    heartbeat->wall_ms = (int64_t)wire_get_u64(wire);
-    heartbeat->hears_count = wire_get_u8(wire);
-    if (heartbeat->hears_count > sizeof heartbeat->hears / sizeof *heartbeat->hears)
-        wire->failed = true;
-    for (size_t i = 0; !wire->failed && i < heartbeat->hears_count; i++)
-        heartbeat->hears[i] = wire_get_u64(wire);
-}
-
 int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
 {
     struct wire wire = wire_of(body);
@@ -131,10 +112,19 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
     uint64_t echo_ns = wire_get_u64(&wire);
     uint64_t held_ns = wire_get_u64(&wire);
     struct slice version = wire_get_text(&wire), http = wire_get_text(&wire);
-    struct progress_mark recalled = {.term = 0};
-    heartbeat.is_short = wire.rest.len == 0;
-    heartbeat.formats_max = heartbeat.format = 1;
-    if (!heartbeat.is_short) take_rest(&wire, &heartbeat, &recalled);
+    heartbeat.formats_max = wire_get_u8(&wire);
+    heartbeat.format = wire_get_u8(&wire);
+    struct slice digest = wire_take(&wire, sizeof heartbeat.digest);
+    if (!wire.failed) memcpy(&heartbeat.digest, digest.at, sizeof heartbeat.digest);
+    heartbeat.stored_index = wire_get_u64(&wire);
+    struct progress_mark recalled = {.term = wire_get_u64(&wire)};
+    recalled.stored = wire_get_u64(&wire);
+    heartbeat.wall_ms = (int64_t)wire_get_u64(&wire);
+    heartbeat.hears_count = wire_get_u8(&wire);
+    if (heartbeat.hears_count > sizeof heartbeat.hears / sizeof *heartbeat.hears)
+        wire.failed = true;
+    for (size_t i = 0; !wire.failed && i < heartbeat.hears_count; i++)
+        heartbeat.hears[i] = wire_get_u64(&wire);
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
     take_text(heartbeat.version, sizeof heartbeat.version, version);
     take_text(heartbeat.http, sizeof heartbeat.http, http);

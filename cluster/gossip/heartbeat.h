@@ -15,7 +15,7 @@
  *          | your term u64 | your stored index u64 | wall clock ms u64
  *          | hears u8, then a raft id u64 each
  *
- * Release 0.1.0 ends after the two texts. New fields go to the end.
+ * New fields go to the end.
  *
  * Does not depend on raft or libuv. For the domain thread.
  */
@@ -50,8 +50,7 @@ struct heartbeat { /* a node's status */
     uint64_t browsers, disk_bytes, uptime_ms;
     char version[16];
     char http[URL_MAX + 1];
-    bool is_short;         /* sent by release 0.1.0, which leaves out everything below */
-    uint8_t formats_max;   /* the newest data format that its program can read; 1 if is_short */
+    uint8_t formats_max;   /* the newest data format that its program can read */
     uint8_t format;        /* the data format that it writes */
     struct digest digest;  /* of the event `number`; zero if there is none */
     uint64_t stored_index; /* committed entries up to here are on its disk */
@@ -66,8 +65,7 @@ struct neighbour { /* what we know of another node */
     char address[ADDRESS_MAX + 1]; /* host:port */
     bool is_known; /* we have had a status heartbeat from it since this process started */
     bool is_away;
-    uint64_t
-        heard_ms; /* clock_ms of its last status heartbeat; before the first one: when we began to wait */
+    uint64_t heard_ms; /* clock_ms of its last heartbeat, or of when we began to wait for one */
     struct heartbeat last;
     double rtt_ms;                 /* NaN = not measured */
     uint64_t their_ns;             /* its clock in its last status heartbeat, for the echo */
@@ -77,8 +75,7 @@ struct neighbour { /* what we know of another node */
         uint64_t number;           /* 0 = none */
         struct digest digest;
     } compared;
-    uint64_t
-        first_raft_ms; /* clock_ms of its first raft message before any status heartbeat; 0 = none */
+    uint64_t first_raft_ms;    /* clock_ms of its first raft message before a heartbeat; 0 = none */
     uint64_t asked_ms;         /* clock_ms of our last question about a rejected link; 0 = none */
     uint64_t differs_at;       /* number of an event that differs from ours; 0 = none */
     uint64_t differs_since_ms; /* clock_ms */

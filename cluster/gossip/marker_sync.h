@@ -5,9 +5,9 @@
  *               last two seconds.
  *   comparing   News get lost when a link breaks or a node is away. So each node also compares its
  *               table with every other node's: when their link comes up, and every
- *               MARKER_SYNC_COMPARE_MS. It sends the digests of its buckets. The other node responds with
- *               the buckets that differ, at most READ_FRAME_MAX bytes and the rest of a bucket at a
- *               time, and the question goes on from there.
+ *               MARKER_SYNC_COMPARE_MS. It sends the digests of its buckets. The other node
+ *               responds with the buckets that differ, at most READ_FRAME_MAX bytes and the rest of
+ *               a bucket at a time, and the question goes on from there.
  *
  * A new or replaced node gets the whole table in this way, and two nodes that cannot reach each
  * other get each other's news through a third.
@@ -16,13 +16,13 @@
  * never pile up in front of heartbeats and messages.
  *
  *   question   first bucket u32 | digest u64 of each bucket from there on
- *   answer     bucket to go on from u32: READ_BUCKETS = all are compared, MARKER_SYNC_NEWS = these are
- *              news | records (store/read_markers.h)
+ *   answer     bucket to go on from u32: READ_BUCKETS = all are compared, MARKER_SYNC_NEWS =
+ *              these are news | records (store/read_markers.h)
  *
  * A person's bucket is the first two bytes of the id, little-endian, modulo READ_BUCKETS. A digest
  * is the sum of the 64-bit FNV-1a hashes of the bucket's records.
  *
- * Does no I/O. For the domain thread.
+ * The marker_sync functions do no I/O. For the domain thread.
  */
 #pragma once
 #include "store/read_markers.h"
@@ -51,3 +51,14 @@ int marker_sync_receive(struct marker_sync_peer *peer, struct read_markers *mark
  * if none is due. The caller keeps `told_ms`, which begins with 0. */
 bool marker_sync_take_news(struct read_markers *markers, uint64_t *told_ms, uint64_t now_ms,
                            struct buf *out);
+
+/* ---- calls from the node ---- */
+
+struct node;
+struct rpc_frame;
+
+void node_markers_tick(struct node *node, uint64_t now_ms);
+/* Our link to `peer` is up. Messages may have been lost, so begin again. */
+void node_markers_linked(struct node *node, uint64_t peer);
+int node_on_markers_ask(struct node *node, const struct rpc_frame *frame);
+int node_on_markers(struct node *node, const struct rpc_frame *frame);

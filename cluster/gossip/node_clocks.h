@@ -1,9 +1,45 @@
-/* Wall clocks: the time of new messages, and how far other nodes' clocks are from ours
- * (wall_clock.h). */
+/* Wall clocks: the time that a leader gives to new messages, and how far other nodes' clocks are
+ * from ours.
+ *
+ * A message never gets an earlier time than the one before it. So if a leader's clock is years
+ * ahead for a single message, all later ones carry that time. Therefore the leader compares its
+ * clock with those of the nodes that it hears, and takes the one in the middle if its own is off.
+ * If there are two in the middle and they disagree, the one nearer to the newest message wins.
+ *
+ * A node that hears nobody compares its clock with the time that has passed since it last looked.
+ * It believes a jump of a day or more only after it has lasted for a minute.
+ *
+ * Only the leader's choice goes into the log, so all nodes still compute the same.
+ */
 #pragma once
 #include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 
-#include "cluster/gossip/wall_clock.h"
+enum {
+    WALL_CLOCK_DIFFERS_MS = 5000,          /* clocks that differ by less are as good as equal */
+    WALL_CLOCK_JUMP_MS = 24 * 3600 * 1000, /* without other clocks: a larger jump is doubted */
+    WALL_CLOCK_DOUBT_MS = 60 * 1000,       /* and believed after this time */
+    WALL_CLOCK_OTHERS_MAX = 28
+};
+
+struct wall_clock {     /* begins as zeros */
+    int64_t offset;     /* wall clock minus monotonic clock, as last believed */
+    bool is_known;      /* offset is set */
+    uint64_t doubts_ms; /* monotonic time at which the present doubt began; 0 = none */
+};
+
+struct wall_clock_view {
+    int64_t own_ms;  /* this node's wall clock */
+    uint64_t now_ms; /* monotonic */
+    int64_t last_ms; /* time of the newest message; 0 = none */
+    size_t others_count;
+    int64_t others_ms[WALL_CLOCK_OTHERS_MAX]; /* wall clocks of other nodes now */
+};
+
+/* Returns the time to use. It differs from own_ms if this node's clock seems to be wrong.
+ * Pure. */
+int64_t wall_clock_choose(struct wall_clock *wall, const struct wall_clock_view *view);
 
 struct node;
 

@@ -7,7 +7,6 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "cluster/gossip/node_clocks.h"
-#include "cluster/gossip/wall_clock.h"
 #include "cluster/net/dial_error.h"
 #include "cluster/node_state.h"
 
@@ -123,23 +122,22 @@ bool node_runs(const struct node *node, uint64_t id)
     /* If it has just ended, the other nodes have not noticed yet, either. */
     if (node->problems.looked_ms - other->heard_ms < SILENT_MS) return false;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
-        const struct neighbour *progress = &node->heartbeats.neighbours[i];
-        if (neighbour_is_up(progress) && names(&progress->last, id)) return true;
+        const struct neighbour *third = &node->heartbeats.neighbours[i];
+        if (neighbour_is_up(third) && names(&third->last, id)) return true;
     }
     return mesh_peer_status(node->links, id, &link) && link.is_up && !link.is_heard;
 }
 
-/* Uses the last status heartbeats. Release 0.1.0 does not report whom it hears, so assume
- * everybody. */
+/* Uses the last status heartbeats. */
 static bool hears_now(const struct node *node, uint64_t listener_id, uint64_t speaker_id)
 {
     const struct neighbour *listener = heartbeats_know(&node->heartbeats, listener_id),
                            *other = heartbeats_know(&node->heartbeats, speaker_id);
     if (listener_id == node->id) return other == NULL || neighbour_is_up(other);
-    if (listener == NULL || listener->last.is_short) return true;
+    if (listener == NULL) return true;
     if (neighbour_is_up(listener)) return names(&listener->last, speaker_id);
-    /* Without status heartbeats from `who`, assume that the link works in both directions or in
-     * none. */
+    /* Without status heartbeats from the listener, assume that the link works in both directions
+     * or in none. */
     return other == NULL || !neighbour_is_up(other) || names(&other->last, listener_id);
 }
 
@@ -189,9 +187,7 @@ static void look_at_logs(struct node *node, uint64_t now_ms)
     look_at_log(&node->problems.own, mine, highest, now_ms);
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         struct neighbour *other = &node->heartbeats.neighbours[i];
-        /* Status heartbeats of release 0.1.0 do not report it. */
-        bool is_told = neighbour_is_up(other) && !other->last.is_short;
-        uint64_t stored = is_told ? other->last.stored_index : highest;
+        uint64_t stored = neighbour_is_up(other) ? other->last.stored_index : highest;
         look_at_log(&other->sight, stored, highest, now_ms);
     }
 }

@@ -56,7 +56,7 @@ int membership_question_decode(struct membership_question *question, struct slic
     get_cluster(&wire, question->cluster);
     question->joined = wire_get_u64(&wire);
     get_self(&wire, question->self);
-    question->formats_max = wire.rest.len == 0 ? 1 : wire_get_u8(&wire);
+    question->formats_max = wire_get_u8(&wire);
     return wire.failed || version != MEMBERSHIP_VERSION || question->id == 0 ? ERR_FORMAT : 0;
 }
 

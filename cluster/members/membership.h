@@ -22,7 +22,7 @@
  *              | only with claims_history: digest of the first event 16
  *
  * Before each is its length u32, at most MEMBERSHIP_BYTES_MAX. A long text begins with its length
- * in two bytes. New fields go to the end; release 0.1.0 sends no data format.
+ * in two bytes. New fields go to the end.
  *
  * Pure; node_join.c sends and receives.
  */

@@ -259,7 +259,7 @@ void node_history_heard(struct node *node, struct neighbour *from)
     if (!node->raft_is_open) return;
     check_recalled(node, from);
     peer_progress_note(&node->history.progress, from->id, &from->last);
-    if (from->last.is_short || from->last.number == 0 || from->compared.number != 0) return;
+    if (from->last.number == 0 || from->compared.number != 0) return;
     /* Compare a node that is catching up later: reading old events is slow. */
     if ((from->last.flags & HEARTBEAT_CATCHING_UP) != 0) return;
     from->compared.number = from->last.number;

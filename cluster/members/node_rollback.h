@@ -3,16 +3,17 @@
  * other nodes' status heartbeats:
  *
  *   old copy       Another node remembers that this one had more on disk than it has now
- *                  (peer_progress.h). To find out before it votes or acknowledges anything, the node
- *                  drops a member's raft messages until it has that member's first status heartbeat, but only
- *                  for some seconds: a member that does not know this node sends it no status heartbeats. If
- *                  the directory was copied, the node also stays out of elections until it has
+ *                  (peer_progress.h). To find out before it votes or acknowledges anything, the
+ *                  node drops a member's raft messages until it has that member's first heartbeat,
+ *                  but only for some seconds: a member that does not know this node sends it none.
+ *                  If the directory was copied, the node also stays out of elections until it has
  *                  heard every other voter and lacks nothing, or has caught up with a leader. Once
  *                  it has heard all, it may vote for a node that lacks nothing.
- *   other history  A status heartbeat carries the number and the digest of the newest event. If the digests of
- *                  an event differ for DIFFERS_MS, the node that a majority contradicts ends.
- *                  Without a majority, a follower believes its leader. A node that lacks events
- *                  notices a difference when the events that it fetches do not continue its own.
+ *   other history  A heartbeat carries the number and the digest of the newest event. If the
+ *                  digests of an event differ for DIFFERS_MS, the node that a majority contradicts
+ *                  ends. Without a majority, a follower believes its leader. A node that lacks
+ *                  events notices a difference when the events that it fetches do not continue its
+ *                  own.
  */
 #pragma once
 #include <raft.h>

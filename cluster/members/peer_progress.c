@@ -36,11 +36,9 @@ void peer_progress_note(struct peer_progress *progress, uint64_t id,
     if (entry == NULL) return;
     struct peer_progress_entry before = *entry;
     entry->formats_max = heartbeat->formats_max;
-    if (!heartbeat->is_short) {
-        if (heartbeat->term > entry->reached.term) entry->reached.term = heartbeat->term;
-        if (heartbeat->stored_index > entry->reached.stored)
-            entry->reached.stored = heartbeat->stored_index;
-    }
+    if (heartbeat->term > entry->reached.term) entry->reached.term = heartbeat->term;
+    if (heartbeat->stored_index > entry->reached.stored)
+        entry->reached.stored = heartbeat->stored_index;
     if (entry->formats_max != before.formats_max || entry->reached.term != before.reached.term ||
         entry->reached.stored != before.reached.stored)
         progress->is_changed = true;

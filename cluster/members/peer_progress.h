@@ -52,8 +52,7 @@ struct peer_progress {
 
 /* Returns zeros for a member that has not reported. */
 struct peer_progress_entry peer_progress_of(const struct peer_progress *progress, uint64_t id);
-/* Remembers what a status heartbeat reports. Status heartbeats of release 0.1.0 only tell which
- * formats the node reads. */
+/* Remembers what a status heartbeat reports. */
 void peer_progress_note(struct peer_progress *progress, uint64_t id,
                         const struct heartbeat *heartbeat);
 /* Forgets everyone for whom `is_member` is false. */
@@ -62,7 +61,7 @@ void peer_progress_keep(struct peer_progress *progress,
 
 void peer_progress_encode(struct buf *out, const struct peer_progress *progress,
                           const uint8_t cluster[16], const struct file_identity *file);
-/* Sets `file` to the file that the text names. Returns false, and an empty witness, if the text is
+/* Sets `file` to the file that the text names. Returns false, and no entries, if the text is
  * damaged or from another cluster. */
 bool peer_progress_decode(struct peer_progress *progress, struct slice text,
                           const uint8_t cluster[16], struct file_identity *file);

@@ -26,7 +26,7 @@ void cipher_free(struct cipher *cipher);
 /* The size of `len` bytes once encrypted. */
 size_t cipher_size(size_t len);
 
-/* Seals the concatenated parts into `out`, which has room for cipher_size of their sum. */
+/* Encrypts the concatenated parts into `out`, which has room for cipher_size of their sum. */
 void cipher_encrypt(struct cipher *cipher, char *out, const struct slice *parts, size_t count);
 
 /* Removes all complete records from the front of `encrypted` and appends their bytes to `out`.

@@ -58,9 +58,7 @@ void dial_error_explain(char out[REASON_MAX], const struct dial_error *dial_erro
     } else if (dial_error->stage == DIAL_SECRET) {
         SAY("%s has another secret. Compare node.secret_file on both machines", address);
     } else if (dial_error->stage == DIAL_TOO_OLD) {
-        SAY("%s runs a release that is too old for this cluster's data. Install the release that "
-            "the other nodes run",
-            address);
+        SAY("%s " TRANSPORT_TOO_OLD, address);
     } else if (dial_error->error == UV_ETIMEDOUT) {
         SAY("%s accepts connections but does not answer. Is it the cluster.listen address of a "
             "Live Tea node?",

@@ -9,10 +9,10 @@ enum {
 };
 
 struct link {
-    uv_tcp_t tcp;                  /* first, so that a handle can be cast to its link */
-    struct cipher *closes, *opens; /* NULL: the link is not encrypted */
-    struct buf encrypted;          /* received, not opened yet */
-    struct buf bytes;              /* received and opened; the reader has not taken them yet */
+    uv_tcp_t tcp;            /* first, so that a handle can be cast to its link */
+    struct cipher *out, *in; /* NULL during the handshake */
+    struct buf encrypted;    /* received, not decrypted yet */
+    struct buf bytes;        /* decrypted; the reader has not taken them yet */
     struct link_reader reader;
     bool is_closed;
 };
@@ -37,20 +37,15 @@ uv_stream_t *link_stream(struct link *link)
 void link_encrypt(struct link *link, const uint8_t out[CIPHER_KEY_SIZE],
                   const uint8_t in[CIPHER_KEY_SIZE])
 {
-    link->closes = cipher_new(out);
-    link->opens = cipher_new(in);
-}
-
-bool link_is_encrypted(const struct link *link)
-{
-    return link->opens != NULL;
+    link->out = cipher_new(out);
+    link->in = cipher_new(in);
 }
 
 static void on_closed(uv_handle_t *handle)
 {
     struct link *link = (struct link *)handle;
-    cipher_free(link->closes);
-    cipher_free(link->opens);
+    cipher_free(link->out);
+    cipher_free(link->in);
     buf_close(&link->encrypted);
     buf_close(&link->bytes);
     mem_free(link);
@@ -67,7 +62,7 @@ void link_close(struct link *link)
 static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
 {
     struct link *link = (struct link *)handle;
-    struct buf *into = link->opens == NULL ? &link->bytes : &link->encrypted;
+    struct buf *into = &link->encrypted;
     (void)suggested;
     size_t before = into->len;
     char *at = buf_extend(into, READ_SIZE);
@@ -94,12 +89,8 @@ static int hand_over(struct link *link)
 
 static int take(struct link *link, size_t count)
 {
-    if (link->opens == NULL) {
-        link->bytes.len += count;
-        return hand_over(link);
-    }
     link->encrypted.len += count;
-    int rv = cipher_decrypt(link->opens, &link->encrypted, &link->bytes);
+    int rv = cipher_decrypt(link->in, &link->encrypted, &link->bytes);
     if (rv == 0) return hand_over(link);
     log_warn("cluster link closed", "reason=\"its data was changed on the way\"");
     return rv;
@@ -132,18 +123,6 @@ static void on_written(uv_write_t *write, int status)
     if (status != 0 && !link->is_closed) link->reader.on_end(link->reader.owner);
 }
 
-static void fill(struct link *link, char *out, const struct slice *parts, size_t count)
-{
-    if (link->closes != NULL) {
-        cipher_encrypt(link->closes, out, parts, count);
-        return;
-    }
-    for (size_t i = 0; i < count; i++) {
-        if (parts[i].len > 0) memcpy(out, parts[i].at, parts[i].len);
-        out += parts[i].len;
-    }
-}
-
 /* Most messages leave with the first system call. Only the rest of one is queued. */
 static int send_out(struct link *link, struct outgoing *outgoing, size_t size, bool is_first)
 {
@@ -167,11 +146,11 @@ int link_write(struct link *link, const struct slice *parts, size_t count, size_
     size_t size = 0;
     for (size_t i = 0; i < count; i++)
         size += parts[i].len;
-    if (link->closes != NULL) size = cipher_size(size);
+    size = cipher_size(size);
     size_t waiting = uv_stream_get_write_queue_size(link_stream(link));
     if (waiting > 0 && waiting + size > waiting_max) return ERR_FULL;
     struct outgoing *outgoing = mem_grow(NULL, sizeof *outgoing + size);
-    fill(link, outgoing->bytes, parts, count);
+    cipher_encrypt(link->out, outgoing->bytes, parts, count);
     int rv = send_out(link, outgoing, size, waiting == 0);
     if (rv != 0) mem_free(outgoing);
     return rv;

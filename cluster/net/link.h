@@ -1,5 +1,5 @@
 /* A connection to another node after the handshake (transport.h): sends and receives messages,
- * encrypted (cipher.h) if both programs can.
+ * encrypted (cipher.h).
  *
  * The owner reads, writes and closes it. The memory is freed once libuv has called back for
  * everything. One loop.
@@ -28,7 +28,6 @@ uv_stream_t *link_stream(struct link *link);
 /* Call it before the first link_read and link_write. */
 void link_encrypt(struct link *link, const uint8_t out[CIPHER_KEY_SIZE],
                   const uint8_t in[CIPHER_KEY_SIZE]);
-bool link_is_encrypted(const struct link *link);
 
 /* Starts reading. `message_max` limits the bytes of one message. Returns 0 or ERR_IO. */
 int link_read(struct link *link, const struct link_reader *reader, size_t message_max);

@@ -225,15 +225,6 @@ struct mesh *mesh_new(uv_loop_t *loop, struct transport *transport,
     return mesh;
 }
 
-void mesh_close_plain(struct mesh *mesh)
-{
-    struct mesh_peer *peer, *next;
-    DL_FOREACH_SAFE(mesh->peers, peer, next) {
-        if (peer->in != NULL && !link_is_encrypted(peer->in)) close_in(peer);
-        if (peer->out != NULL && !link_is_encrypted(peer->out)) close_out(peer);
-    }
-}
-
 static void maybe_stopped(struct mesh *mesh)
 {
     if (!mesh->is_stopping || mesh->closing > 0) return;

@@ -41,9 +41,6 @@ void mesh_keep(struct mesh *mesh, bool (*is_wanted)(void *owner, uint64_t id));
 /* Takes a link that a peer has opened. Closes it if the peer is unknown. */
 void mesh_accept(struct mesh *mesh, uint64_t id, struct link *link);
 
-/* Closes the links that are not encrypted. They are dialed again. */
-void mesh_close_plain(struct mesh *mesh);
-
 /* Sends the concatenated parts as one message. Returns 0, ERR_CLOSED if there is no link, or
  * ERR_FULL if the queue is full. */
 int mesh_send(struct mesh *mesh, uint64_t to, const struct slice *parts, size_t count);

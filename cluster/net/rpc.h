@@ -11,7 +11,7 @@
 
 /* A reply repeats the request id. Frames without a reply have 0. */
 enum rpc_type {
-    RPC_BOOTSTRAP = 1, /* the state of the sender's directory (bootstrap.h) */
+    RPC_BOOTSTRAP = 1, /* the state of the sender's directory (node_bootstrap.h) */
     RPC_HEARTBEAT,     /* the sender's status, four times a second (heartbeat.h) */
     RPC_FORWARD,       /* commands for the leader (forward.h) */
     RPC_REJECTED,      /* the leader rejects one of them */

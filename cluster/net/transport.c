@@ -62,7 +62,6 @@ struct hand { /* a handshake, on either side */
     bool is_ours; /* we are the client */
     bool has_other_secret, is_too_old;
     enum link_kind kind;
-    bool is_encrypted; /* both programs can seal the link */
     struct dial *dial; /* the client's; NULL after transport_hang_up */
     uint64_t peer;     /* the server that we want, or the id that the client claims */
     unsigned handles;  /* libuv handles and requests that still refer to this memory */
@@ -87,7 +86,6 @@ struct transport {
     struct transport_options options;
     struct rejected rejected[REJECTED_MAX];
     size_t rejected_count; /* the newest is at (count - 1) % REJECTED_MAX */
-    bool refuses_plain;
     uv_tcp_t listener;
     struct hand *hands;
     size_t half_open; /* clients in the handshake */
@@ -174,7 +172,7 @@ static void prove(const struct hand *hand, const char label[3 + 1], size_t chall
     crypto_hmac(out, hand->transport->options.secret, parts, 3);
 }
 
-static void cipher(const struct hand *hand)
+static void encrypt_link(const struct hand *hand)
 {
     uint8_t client[PROOF_SIZE], server[PROOF_SIZE];
     prove(hand, "kcl", CHALLENGE_SIZE, client);
@@ -209,7 +207,7 @@ static void over(struct hand *hand, int status)
     if (!hand->is_ours) hand->transport->half_open--;
     uv_cancel((uv_req_t *)&hand->lookup);
     if (link != NULL) uv_read_stop(link_stream(link));
-    if (status == 0 && hand->is_encrypted) cipher(hand);
+    if (status == 0) encrypt_link(hand);
     hand->state = HAND_OVER;
     hand->link = NULL;
     if (link != NULL && status != 0) {
@@ -301,14 +299,6 @@ static void hello_fill(struct hand *hand)
     memcpy(hello + HELLO_ADDRESS, options->self, len);
 }
 
-static const char too_old[] =
-    "it cannot seal the link: its release is too old for the cluster's data";
-
-static bool refuses(const struct hand *hand)
-{
-    return hand->transport->refuses_plain && !hand->is_encrypted && hand->kind != LINK_ASK;
-}
-
 /* Returns NULL, or the reason to reject the client. */
 static const char *hello_check(struct hand *hand)
 {
@@ -321,14 +311,14 @@ static const char *hello_check(struct hand *hand)
     }
     hand->kind = (enum link_kind)hello[HELLO_KIND];
     hand->peer = little_load(hello + HELLO_FROM, 8);
-    hand->is_encrypted = hello[HELLO_ENCRYPTS] != 0;
+    if (hello[HELLO_ENCRYPTS] == 0) return "it " TRANSPORT_TOO_OLD;
     if (hello[HELLO_SIZE - 1] != 0 || hello[HELLO_ADDRESS] == 0) return "it has no address";
     if (is_question) return NULL;
     if (memcmp(hello + HELLO_CLUSTER, options->cluster, 16) != 0) return "it is of another cluster";
     if (little_load(hello + HELLO_TO, 8) != options->id) return "it looks for another node";
     if (hand->peer == options->id) return "it has this node's own id";
     if (!options->may_link(options->owner, hand->kind, hand->peer)) return "it is not a member";
-    return refuses(hand) ? too_old : NULL;
+    return NULL;
 }
 
 /* Does the reason differ from the client's last one? A rejected node tries again several times a
@@ -366,7 +356,7 @@ static void on_hello(struct hand *hand)
         return;
     }
     crypto_random(hand->challenge, NONCE_SIZE);
-    prove(hand, hand->is_encrypted ? "sv2" : "srv", NONCE_SIZE, hand->challenge + NONCE_SIZE);
+    prove(hand, "sv2", NONCE_SIZE, hand->challenge + NONCE_SIZE);
     hand->state = HAND_WAITING_PROOF;
     hand->got = 0;
     if (!put(hand, hand->challenge, CHALLENGE_SIZE)) over(hand, UV_EIO);
@@ -375,7 +365,7 @@ static void on_hello(struct hand *hand)
 static void on_proof(struct hand *hand)
 {
     uint8_t expected[PROOF_SIZE];
-    prove(hand, hand->is_encrypted ? "cl2" : "cli", CHALLENGE_SIZE, expected);
+    prove(hand, "cl2", CHALLENGE_SIZE, expected);
     if (!crypto_equal(expected, hand->proof, PROOF_SIZE)) {
         reject(hand, "it does not know the secret");
     } else {
@@ -393,19 +383,16 @@ static bool is_proved(const struct hand *hand, const char label[3 + 1])
 static void on_challenge(struct hand *hand)
 {
     uint8_t proof[PROOF_SIZE];
-    hand->is_encrypted = is_proved(hand, "sv2");
-    if (!hand->is_encrypted && !is_proved(hand, "srv")) {
+    if (is_proved(hand, "sv2")) {
+        prove(hand, "cl2", CHALLENGE_SIZE, proof);
+        over(hand, put(hand, proof, PROOF_SIZE) ? 0 : UV_EIO);
+    } else if (is_proved(hand, "srv")) {
+        hand->is_too_old = true; /* the owner logs it (dial_error.h) */
+        over(hand, UV_EACCES);
+    } else {
         hand->has_other_secret = true;
         reject(hand, "the node that we called does not know the secret");
-        return;
     }
-    if (refuses(hand)) {
-        hand->is_too_old = true;
-        reject(hand, too_old);
-        return;
-    }
-    prove(hand, hand->is_encrypted ? "cl2" : "cli", CHALLENGE_SIZE, proof);
-    over(hand, put(hand, proof, PROOF_SIZE) ? 0 : UV_EIO);
 }
 
 /* ---- reading ---- */
@@ -633,11 +620,6 @@ void transport_hang_up(struct dial *dialed)
 void transport_set_cluster(struct transport *transport, const uint8_t cluster[16])
 {
     memcpy(transport->options.cluster, cluster, 16);
-}
-
-void transport_reject_plain(struct transport *transport)
-{
-    transport->refuses_plain = true;
 }
 
 /* ---- open and close ---- */

@@ -3,9 +3,9 @@
  * A connection begins with a handshake, in which both sides prove that they know the cluster's
  * secret. Nothing else is read before. Sizes are fixed, and numbers little-endian:
  *
- *   client  "LVTEAC01" | kind u8 (1 raft, 2 rpc, 3 ask) | seals u8 (1) | 6 zeros | cluster id 16
- *           | its id u64 | wanted id u64 | nonce 32 | its name=host:port, zero padded to 304
- *                                                                                   = 384 bytes
+ *   client  "LVTEAC01" | kind u8 (1 raft, 2 rpc, 3 ask) | encrypts u8 (1) | 6 zeros
+ *           | cluster id 16 | its id u64 | wanted id u64 | nonce 32
+ *           | its name=host:port, zero padded to 304                                = 384 bytes
  *   server  nonce 32 | HMAC("sv2" | all of the above and this nonce) 32             =  64 bytes
  *   client  HMAC("cl2" | all of the above) 32                                       =  32 bytes
  *
@@ -17,11 +17,8 @@
  * Then the link is encrypted (cipher.h). The client's key is the first 16 bytes of HMAC("kcl" | the
  * handshake without the last proof), the server's that of HMAC("ksv" | the same).
  *
- * Release 0.1.0 cannot seal. It sends 0 for `seals`, ignores what others send there, and its
- * proofs begin with "srv" and "cli". Links with such a node are plain, and a relay can change what
- * they carry. A relay cannot make two newer nodes use a plain link, because both proofs cover the
- * `seals` byte. After transport_reject_plain only questions may be plain: the response tells an old
- * program to upgrade.
+ * Release 0.1.0 cannot encrypt, and gets no link. It is recognised only to name the cause: as a
+ * client it sends 0 for `encrypts`, and as a server it signs "srv" in place of "sv2".
  *
  * Nodes that are not members can ask questions (kind 3, membership.h). For these the server checks
  * only the proof. A node that has no cluster yet accepts no other kind.
@@ -35,6 +32,11 @@
 #include "base/err.h"
 #include "base/slice.h"
 #include "cluster/net/link.h"
+
+/* Follows the other node's name or address in the log. */
+#define TRANSPORT_TOO_OLD                                                                          \
+    "runs release 0.1.0, which cannot work beside this one. Upgrade all nodes to 0.2.0 first, or " \
+    "stop all nodes and upgrade them together"
 
 struct transport;
 
@@ -65,16 +67,13 @@ int transport_open(struct transport **out, const struct transport_options *optio
 /* The cluster that this node has joined; before that raft and rpc links are rejected. */
 void transport_set_cluster(struct transport *transport, const uint8_t cluster[16]);
 
-/* Rejects raft and rpc links that are not encrypted from now on, in both directions. */
-void transport_reject_plain(struct transport *transport);
-
 /* How far a dial came, so that its failure can be explained. */
 enum dial_stage {
     DIAL_LOOKUP,   /* the host name was being looked up */
     DIAL_CONNECT,  /* TCP did not connect */
     DIAL_RESPONSE, /* connected, but the other side did not accept the preface */
     DIAL_SECRET,   /* the other side has another secret */
-    DIAL_TOO_OLD   /* the other side cannot seal the link, and plain ones are rejected */
+    DIAL_TOO_OLD   /* the other side runs release 0.1.0 */
 };
 
 struct dial {

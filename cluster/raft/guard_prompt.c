@@ -6,8 +6,8 @@
  *             it at the end of each turn of the loop, unless raft has just done so. Followers do
  *             not answer that: they have acknowledged those entries already.
  *   pipeline  raft sends new entries at once only to followers that it heard from since its last
- *             tick. After a tick at which it sent them nothing, there is no response to hear. So the
- *             guard sends a heartbeat at each such tick.
+ *             tick. After a tick at which it sent them nothing, there is no response to hear. So
+ *             the guard sends a heartbeat at each such tick.
  *   barrier   A new leader counts all followers as unheard until they acknowledge an entry. So the
  *             guard begins each term with an empty entry, a barrier, and sends it at once.
  */

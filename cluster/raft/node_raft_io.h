@@ -16,6 +16,9 @@ struct raft_messages {    /* only node_raft_io.c changes it */
     int (*start_io)(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv);
 };
 
+/* raft_uv needs a transport, even if it only writes the disk. */
+struct raft_uv_transport null_transport(void);
+
 void node_raft_io_open(struct node *node);
 /* Initialises node->io: raft_uv for the disk, our links for messages. Returns 0 or a raft error. */
 int node_raft_io_init(struct node *node, const char *path);

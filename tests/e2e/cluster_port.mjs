@@ -272,17 +272,15 @@ describe('a client that knows the secret', () => {
     await nothingHappened();
   });
 
-  test('S-46 is refused without sealing the link, and may only ask', async () => {
+  test('S-46 is rejected without encryption, like release 0.1.0, and the log says how to upgrade', async () => {
     const to = identityOf(leader);
-    for (const kind of [RAFT, RPC]) {
+    for (const kind of [RAFT, RPC, ASK]) {
       const caller = await call(leader);
-      await caller.say(hello({ from: us, to, kind, seals: 0 }));
+      await caller.say(hello({ from: us, to, kind, encrypts: 0 }));
       await caller.over();
       assert.equal(caller.got.length, 0, `kind ${kind}`);
     }
-    const { caller, first, challenge } = await challenged(leader, () => hello({ from: us, to, kind: ASK, seals: 0 }));
-    assert.deepEqual(challenge.subarray(32), proof(secret, 'srv', first, challenge.subarray(0, 32)));
-    await caller.cut();
+    await until('the log names the cause', () => /runs release 0\.1\.0.*Upgrade all nodes to 0\.2\.0 first, or stop all nodes/.test(leader.log()));
     await nothingHappened();
   });
 

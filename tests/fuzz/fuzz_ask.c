@@ -15,6 +15,7 @@
 #include "base/crypto.h"
 #include "base/little_endian.h"
 #include "base/log.h"
+#include "base/mem.h"
 #include "base/text.h"
 #include "call.h"
 #include "cluster/members/node_join.h"
@@ -176,6 +177,25 @@ static void prove(uint8_t out[PROOF_SIZE], const char *side, const void *hello,
     crypto_hmac(out, slice_of(secret), parts, 3);
 }
 
+/* `side` is "kcl" for what the client sends, and "ksv" for what the server sends. */
+static struct cipher *cipher_of(const char *side, const void *hello, const void *challenge)
+{
+    uint8_t key[PROOF_SIZE];
+    prove(key, side, hello, slice_make(challenge, CHALLENGE_SIZE));
+    return cipher_new(key);
+}
+
+/* Frees the cipher. */
+static void say_encrypted(int fd, struct cipher *cipher, struct slice bytes)
+{
+    size_t size = cipher_size(bytes.len);
+    char *records = mem_new(size + 1);
+    cipher_encrypt(cipher, records, &bytes, 1);
+    say(fd, slice_make(records, size));
+    mem_free(records);
+    cipher_free(cipher);
+}
+
 /* Writes the correct length before the message. */
 static struct slice with_length(struct buf *frame, struct slice bytes)
 {
@@ -189,31 +209,42 @@ static struct slice with_length(struct buf *frame, struct slice bytes)
 
 /* ---- asking ---- */
 
-static int call_lone(void)
+static int call_lone(uint8_t hello[HELLO_SIZE], uint8_t challenge[CHALLENGE_SIZE])
 {
-    uint8_t hello[HELLO_SIZE] = "LVTEAC01", challenge[CHALLENGE_SIZE], proof[PROOF_SIZE];
+    uint8_t proof[PROOF_SIZE];
     int fd = call_port(transport_port(world.lone.node->transport));
     hello[8] = LINK_ASK;
+    hello[9] = 1;
     memcpy(hello + 80, "n2=127.0.0.1:1", 14);
-    say(fd, slice_make(hello, sizeof hello));
-    FUZZ_HOLDS(hear(fd, challenge, sizeof challenge) == sizeof challenge);
-    prove(proof, "cli", hello, slice_make(challenge, sizeof challenge));
+    say(fd, slice_make(hello, HELLO_SIZE));
+    FUZZ_HOLDS(hear(fd, challenge, CHALLENGE_SIZE) == CHALLENGE_SIZE);
+    prove(proof, "cl2", hello, slice_make(challenge, CHALLENGE_SIZE));
     say(fd, slice_make(proof, sizeof proof));
     return fd;
 }
 
 static void ask(struct slice bytes)
 {
-    static char back[4 + MEMBERSHIP_BYTES_MAX + 1];
+    static char back[2 * MEMBERSHIP_BYTES_MAX];
+    uint8_t hello[HELLO_SIZE] = "LVTEAC01", challenge[CHALLENGE_SIZE];
     struct membership_response response;
-    int fd = call_lone();
-    say(fd, bytes);
+    int fd = call_lone(hello, challenge);
+    say_encrypted(fd, cipher_of("kcl", hello, challenge), bytes);
     shutdown(fd, SHUT_WR);
     size_t got = hear(fd, back, sizeof back);
     close(fd);
     if (got == 0) return;
-    FUZZ_HOLDS(got > 4 && little_load(back, 4) == got - 4);
-    FUZZ_HOLDS(membership_response_decode(&response, slice_make(back + 4, got - 4)) == 0);
+    struct buf records, plain;
+    struct cipher *cipher = cipher_of("ksv", hello, challenge);
+    buf_init(&records, sizeof back);
+    buf_init(&plain, sizeof back);
+    buf_append(&records, back, got);
+    FUZZ_HOLDS(cipher_decrypt(cipher, &records, &plain) == 0 && records.len == 0);
+    FUZZ_HOLDS(plain.len > 4 && little_load(plain.at, 4) == plain.len - 4);
+    FUZZ_HOLDS(membership_response_decode(&response, slice_skip(buf_slice(&plain), 4)) == 0);
+    cipher_free(cipher);
+    buf_close(&records);
+    buf_close(&plain);
     FUZZ_HOLDS(response.verdict != MEMBERSHIP_FOREIGN || response.members_count == 0);
     check_line(slice_from(response.error_message));
 }
@@ -247,15 +278,16 @@ static size_t leave(int fd)
 static void give_answer(struct slice bytes)
 {
     uint8_t hello[HELLO_SIZE], challenge[CHALLENGE_SIZE] = {0}, proof[PROOF_SIZE];
-    uint8_t question[4 + MEMBERSHIP_BYTES_MAX];
+    uint8_t question[4 + CIPHER_BYTES_MAX + CIPHER_TAG_SIZE]; /* one record */
     int fd = take_call(hello);
-    prove(challenge + NONCE_SIZE, "srv", hello, slice_make(challenge, NONCE_SIZE));
+    prove(challenge + NONCE_SIZE, "sv2", hello, slice_make(challenge, NONCE_SIZE));
     say(fd, slice_make(challenge, sizeof challenge));
     FUZZ_HOLDS(hear(fd, proof, sizeof proof) == sizeof proof);
     FUZZ_HOLDS(hear(fd, question, 4) == 4);
     size_t len = little_load(question, 4);
-    FUZZ_HOLDS(len <= MEMBERSHIP_BYTES_MAX && hear(fd, question + 4, len) == len);
-    say(fd, bytes);
+    FUZZ_HOLDS(len <= CIPHER_BYTES_MAX);
+    FUZZ_HOLDS(hear(fd, question + 4, len + CIPHER_TAG_SIZE) == len + CIPHER_TAG_SIZE);
+    say_encrypted(fd, cipher_of("ksv", hello, challenge), bytes);
     leave(fd);
 }
 

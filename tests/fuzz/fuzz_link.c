@@ -2,8 +2,8 @@
  *
  *   'p'   a stranger sends this. It never gets a link
  *   'k'   the same after a valid hello, in place of the proof
- *   'f'   a node of commit 0628ad4 that knows the secret sends frames. Byte 1 is the size of the
- *         pieces. Each frame that arrives has the length that its head says
+ *   'f'   a node that knows the secret sends frames. Byte 1 is the size of the encrypted records.
+ *         Each frame that arrives has the length that its head says
  *   's'   a relay without the key sends this on an encrypted link. Nothing of it arrives
  *   'h'   somebody who knows the secret sends a hello with changed bytes: position u16, byte. With
  *         another cluster, id or protocol there is no link
@@ -19,6 +19,7 @@
 #include "base/limits.h"
 #include "base/little_endian.h"
 #include "base/log.h"
+#include "base/mem.h"
 #include "call.h"
 #include "cluster/net/rpc.h"
 
@@ -37,6 +38,7 @@ static struct {
     struct transport *transport;
     struct mesh *links;
     unsigned linked, frames;
+    uint8_t key[PROOF_SIZE]; /* of the client in the last handshake */
     bool is_open;
 } port;
 
@@ -119,6 +121,7 @@ static void fill_hello(uint8_t hello[HELLO_SIZE])
     memset(hello, 0, HELLO_SIZE);
     memcpy(hello, "LVTEAC01", 8);
     hello[8] = LINK_RPC;
+    hello[HELLO_ENCRYPTS] = 1;
     memset(hello + 16, 7, 16);
     little_store(hello + 32, 2, 8);
     little_store(hello + 40, 1, 8);
@@ -132,22 +135,23 @@ static bool prove(int fd, const uint8_t hello[HELLO_SIZE])
     char challenge[CHALLENGE_SIZE];
     say(fd, slice_make(hello, HELLO_SIZE));
     if (hear(fd, challenge, sizeof challenge) < sizeof challenge) return false;
-    struct slice parts[] = {hello[HELLO_ENCRYPTS] == 0 ? slice_of("cli") : slice_of("cl2"),
-                            slice_make(hello, HELLO_SIZE), slice_make(challenge, CHALLENGE_SIZE)};
+    struct slice parts[] = {slice_of("cl2"), slice_make(hello, HELLO_SIZE),
+                            slice_make(challenge, CHALLENGE_SIZE)};
     crypto_hmac(proof, slice_of(secret), parts, 3);
     say(fd, slice_make(proof, PROOF_SIZE));
+    parts[0] = slice_of("kcl");
+    crypto_hmac(port.key, slice_of(secret), parts, 3);
     return true;
 }
 
 /* Returns false if this process was stopped so long that the deadline passed. */
-static bool prove_ourselves(int fd, bool encrypts)
+static bool prove_ourselves(int fd)
 {
     uint8_t hello[HELLO_SIZE];
     char next;
     unsigned links = port.linked;
     uint64_t begun_ms = clock_ms();
     fill_hello(hello);
-    hello[HELLO_ENCRYPTS] = encrypts;
     bool goes_on = prove(fd, hello);
     while (goes_on && port.linked == links) {
         goes_on = recv(fd, &next, 1, MSG_PEEK | MSG_DONTWAIT) != 0;
@@ -170,17 +174,23 @@ static void as_member(int fd, struct slice bytes)
 {
     if (bytes.len < 1) return;
     size_t step = bytes.at[0] == 0 ? SIZE_MAX : (unsigned char)bytes.at[0];
-    if (!prove_ourselves(fd, false)) return;
+    if (!prove_ourselves(fd)) return;
+    struct cipher *cipher = cipher_new(port.key);
     for (bytes = slice_skip(bytes, 1); bytes.len > 0; bytes = slice_skip(bytes, step)) {
-        say(fd, slice_first(bytes, step));
+        struct slice piece = slice_first(bytes, step);
+        char *records = mem_new(cipher_size(piece.len));
+        cipher_encrypt(cipher, records, &piece, 1);
+        say(fd, slice_make(records, cipher_size(piece.len)));
+        mem_free(records);
         uv_run(&port.loop, UV_RUN_NOWAIT);
     }
+    cipher_free(cipher);
 }
 
 static void as_relay(int fd, struct slice bytes)
 {
     unsigned frames = port.frames;
-    if (!prove_ourselves(fd, true)) return;
+    if (!prove_ourselves(fd)) return;
     say(fd, bytes);
     leave(fd);
     FUZZ_HOLDS(port.frames == frames);
@@ -196,7 +206,8 @@ static void as_somebody(int fd, struct slice changes)
         hello[little_load(changes.at, 2) % HELLO_SIZE] = (uint8_t)changes.at[2];
     bool is_known_kind = hello[8] == LINK_RAFT || hello[8] == LINK_RPC;
     bool is_right = memcmp(hello, right, 8) == 0 && memcmp(hello + 16, right + 16, 32) == 0 &&
-                    hello[80] != 0 && hello[HELLO_SIZE - 1] == 0 && is_known_kind;
+                    hello[80] != 0 && hello[HELLO_SIZE - 1] == 0 && is_known_kind &&
+                    hello[HELLO_ENCRYPTS] != 0;
     FUZZ_HOLDS(prove(fd, hello) == is_right);
     leave(fd);
     FUZZ_HOLDS((port.linked == links + 1) == is_right);

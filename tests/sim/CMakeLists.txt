@@ -32,7 +32,7 @@ foreach(function
         clock_ns clock_ms clock_wall_ms crypto_random log_enabled log_line # process.c
         EVP_CIPHER_CTX_new EVP_CIPHER_CTX_free
         getaddrinfo scan_forget_beginning                                  # names.c, raft_disk.c
-        fallocate heartbeat_encode formats_common propose_pump)                 # computer.c
+        fallocate formats_common propose_pump)                             # computer.c
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
 endforeach()
 foreach(name simulation mutations scenarios marker_sync members nodes unfit first_start troubles

@@ -292,11 +292,8 @@ static void check_commit(struct computer *computer)
 
 static void end_turn(struct process *process)
 {
-    const struct computer *computer = computer_of(process);
     loop_turn(process);
     check_commit(computer_of(process));
-    if (computer->is_old && computer->dir.format > 1)
-        process_exit(99, "release 0.1.0 cannot read this data format");
 }
 
 /* What the kernel does when a process has ended. */
@@ -452,7 +449,7 @@ void computer_fill_disk(struct computer *computer, bool is_full)
     computer_run(computer, look_at_disk, computer);
 }
 
-/* Release 0.1.0 knows one data format, and its beats are shorter. */
+/* Keeps a new cluster from switching to the newest data format by itself. */
 WRAP(uint32_t, formats_common, const struct change_view *members, uint64_t self,
      const struct peer_progress *progress, const char **oldest);
 uint32_t __wrap_formats_common(const struct change_view *members, uint64_t self,
@@ -460,19 +457,7 @@ uint32_t __wrap_formats_common(const struct change_view *members, uint64_t self,
 {
     const struct computer *computer = (const struct computer *)process_now();
     uint32_t common = __real_formats_common(members, self, progress, oldest);
-    return computer != NULL && computer->is_old ? 1 : common;
-}
-
-WRAP(void, heartbeat_encode, struct buf *out, const struct heartbeat *mine,
-     const struct neighbour *to, const struct progress_mark *reached, uint64_t now_ns);
-void __wrap_heartbeat_encode(struct buf *out, const struct heartbeat *mine,
-                             const struct neighbour *to, const struct progress_mark *reached,
-                             uint64_t now_ns)
-{
-    const struct computer *computer = (const struct computer *)process_now();
-    size_t rest = 51 + 8 * (size_t)mine->hears_count;
-    __real_heartbeat_encode(out, mine, to, reached, now_ns);
-    if (computer->is_old) buf_truncate(out, out->len - rest);
+    return computer != NULL && computer->simulation->keeps_format_1 ? 1 : common;
 }
 
 WRAP(void, propose_pump, struct propose *propose, uint64_t now_ms, int64_t wall_ms);

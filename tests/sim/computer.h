@@ -35,7 +35,6 @@ struct computer {
     uint64_t ask_ms;  /* when the operator may ask again to make it one */
     uint64_t away_ms; /* until then the operator leaves it off */
     bool joins;       /* with cluster.join instead of peers */
-    bool is_old;      /* its beats are those of release 0.1.0 */
     char peers[512];  /* empty: the right ones */
     char join[512];
     unsigned store_ms; /* until events are in the store */

@@ -112,7 +112,6 @@ static bool may_be_odd(struct simulation *simulation)
         if (simulation->computers[i].is_odd) return false;
     struct cluster_status status;
     unsigned leader = simulation_leader(simulation);
-    if (simulation->is_upgraded) return false; /* 0.1.0 remembers nothing of the others */
     operator_look(simulation); /* a removal may have been done although nobody heard */
     if (leader == simulation->count || operator_count(simulation) < 3) return false;
     return computer_status(&simulation->computers[leader], &status) && !status.is_changing;
@@ -306,7 +305,7 @@ static const struct computer *find_optimist(struct simulation *simulation, size_
 void faults_try_outlook(struct simulation *simulation)
 {
     size_t may_fail;
-    if (simulation->is_rough || simulation->is_upgraded || simulation->complaint[0] != '\0') return;
+    if (simulation->is_rough || simulation->complaint[0] != '\0') return;
     simulation_run(simulation, NOTICED_MS);
     const struct computer *progress = find_optimist(simulation, &may_fail);
     if (progress == NULL) return;

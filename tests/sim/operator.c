@@ -211,23 +211,16 @@ static void forget_oddness(struct computer *computer)
         computer->is_odd = false;
 }
 
-/* Upgrades some nodes of release 0.1.0, and at last the data format. */
+/* Runs finish-upgrade at some time, and again until the leader uses the newest data format. */
 static void upgrade(struct simulation *simulation)
 {
     uint64_t now_ms = simulation->schedule.now_ms;
-    unsigned leader = simulation_leader(simulation), old = 0;
-    for (unsigned i = 0; i < simulation->count; i++) {
-        struct computer *computer = &simulation->computers[i];
-        if (!computer->is_old) continue;
-        if (draw_chance(&simulation->schedule, 30)) {
-            computer_kill(computer, false);
-            computer->is_old = false;
-        }
-        old += computer->is_old;
-    }
+    unsigned leader = simulation_leader(simulation);
+    if (simulation->keeps_format_1 && !draw_chance(&simulation->schedule, 15)) return;
+    simulation->keeps_format_1 = false;
     bool is_done = leader == simulation->count ||
                    simulation->computers[leader].dir.format == DATA_FORMAT_NEWEST;
-    if (old > 0 || is_done || now_ms < simulation->format_ms) return;
+    if (is_done || now_ms < simulation->format_ms) return;
     simulation->format_ms = now_ms + JOIN_MS;
     operator_ask(simulation, CHANGE_FORMAT, leader);
 }

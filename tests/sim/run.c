@@ -162,12 +162,10 @@ static void begin(struct simulation *simulation, const struct run_options *optio
     simulation->disk_ms = disks[draw(&chance, 8)];
     simulation->lookup_ms = draw_chance(&chance, 30) ? 1500 : 5;
     simulation->is_blind = draw_chance(&chance, 30);
-    simulation->is_upgraded = draw_chance(&chance, 15);
-    simulation->is_lost = draw_chance(&chance, LOST_PERCENT) && !simulation->is_upgraded;
+    simulation->keeps_format_1 = draw_chance(&chance, 15);
+    simulation->is_lost = draw_chance(&chance, LOST_PERCENT) && !simulation->keeps_format_1;
     for (unsigned i = 0; i < simulation->count; i++)
         simulation->computers[i].disk.latency_ms = simulation->disk_ms;
-    for (unsigned i = 0; i < simulation->count && simulation->is_upgraded; i++)
-        simulation->computers[i].is_old = draw_chance(&chance, 60);
 }
 
 void run_seed(const struct run_options *options, struct run_result *result)

@@ -27,12 +27,12 @@ struct simulation {
     struct users *users; /* may be NULL */
     struct operator_request *asked;
     enum mistake mistake;
-    bool is_rough;      /* nodes may promise more than they can hold */
-    bool uses_names;    /* nodes know each other by host names, so that addresses may change */
-    bool is_blind;      /* leaders do not look for ids before they append a command */
-    bool is_upgraded;   /* it began with nodes of release 0.1.0 */
-    bool is_lost;       /* at some time all data is lost, and a backup is restored */
-    uint64_t format_ms; /* when the operator may ask again for the newest data format */
+    bool is_rough;       /* nodes may promise more than they can hold */
+    bool uses_names;     /* nodes know each other by host names, so that addresses may change */
+    bool is_blind;       /* leaders do not look for ids before they append a command */
+    bool keeps_format_1; /* until the operator runs finish-upgrade */
+    bool is_lost;        /* at some time all data is lost, and a backup is restored */
+    uint64_t format_ms;  /* when the operator may ask again for the newest data format */
     /* Settings, which may be changed before the first start */
     unsigned window;   /* ids that the chat remembers */
     unsigned keep_log; /* see struct node_options */

@@ -14,7 +14,7 @@
 
 #include "base/mem.h"
 #include "cluster/raft/guard.h"
-#include "cluster/raft/null_transport.h"
+#include "cluster/raft/node_raft_io.h"
 #include "promise.h"
 #include "scratch.h"
 

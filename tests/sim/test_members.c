@@ -188,7 +188,6 @@ static void one_that_was_let_in_and_ended_at_once_finds_its_cluster(void **state
     nodes_agree();
 }
 
-/* Commit 0628ad4 ignores the entry that switches the format, and continues. */
 static void who_cannot_read_the_data_format_gets_no_vote(void **state)
 {
     begin(1);

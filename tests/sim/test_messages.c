@@ -1,4 +1,4 @@
-/* Messages that libraft handles wrongly: late ones, repeated ones, and those of release 0.1.0. */
+/* Messages that libraft handles wrongly: late ones, repeated ones, and some commit indexes. */
 #include <string.h>
 
 #include "cluster/raft/raft_codec.h"
@@ -196,7 +196,7 @@ static void who_cannot_keep_entries_takes_none(void **state)
 
 /* ---- commit indexes ---- */
 
-/* 0.1.0 sends a commit index that the follower cannot use yet. */
+/* libraft sends a commit index that the follower cannot use yet. */
 static void a_heartbeat_does_not_lower_the_commit_index(void **state)
 {
     struct raft_message message = heartbeat(last - 1);
@@ -218,8 +218,8 @@ static int check_heartbeat(struct raft_io *io, struct raft_io_send *request,
     return send_below(io, request, message, on_sent);
 }
 
-/* A follower of 0.1.0 believes what it gets. With a slow disk, it knows that entries are committed
- * before it has acknowledged them. */
+/* A follower with a slow disk knows that entries are committed before it has acknowledged
+ * them. */
 static void our_own_heartbeats_lower_no_commit_index(void **state)
 {
     struct guard *guard = guard_at(leader);

@@ -15,7 +15,7 @@
 
 #include "base/buf.h"
 #include "cluster/raft/log_check.h"
-#include "cluster/raft/null_transport.h"
+#include "cluster/raft/node_raft_io.h"
 #include "promise.h"
 
 /* The segments are raft's own: a lone node writes some entries, and is stopped in the middle. */

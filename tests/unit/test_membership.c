@@ -102,12 +102,9 @@ static void cut_at_any_byte_it_is_none(void **state)
     struct membership_question question = a_question(), heard;
     struct membership_response response = an_answer(), told;
     membership_question_encode(&buf, &question);
-    for (size_t len = 0; len < buf.len - 1; len++) {
+    for (size_t len = 0; len < buf.len; len++) {
         assert_int_equal(membership_question_decode(&heard, slice_make(buf.at, len)), ERR_FORMAT);
     }
-    /* Without its last byte it is what commit 0628ad4 asks. */
-    assert_int_equal(membership_question_decode(&heard, slice_make(buf.at, buf.len - 1)), 0);
-    assert_int_equal(heard.formats_max, 1);
     buf_reset(&buf);
     membership_response_encode(&buf, &response);
     for (size_t len = 0; len < buf.len; len++) {

@@ -34,19 +34,6 @@ static void the_highest_values_are_kept(void **state)
     assert_false(progress.is_changed);
 }
 
-/* Commit 0628ad4 says nothing about its disk; what it said before an upgrade was undone still
- * holds. */
-static void an_old_beat_only_says_which_formats_are_read(void **state)
-{
-    (void)state;
-    struct peer_progress progress = {.count = 0};
-    const struct heartbeat heartbeat = {.is_short = true, .term = 9, .formats_max = 1};
-    note(&progress, 1, 3, 100);
-    peer_progress_note(&progress, 1, &heartbeat);
-    assert_int_equal(peer_progress_of(&progress, 1).reached.term, 3);
-    assert_int_equal(peer_progress_of(&progress, 1).formats_max, 1);
-}
-
 static bool is_two(const void *owner, uint64_t id)
 {
     (void)owner;
@@ -115,7 +102,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_highest_values_are_kept),
-        cmocka_unit_test(an_old_beat_only_says_which_formats_are_read),
         cmocka_unit_test(the_file_brings_all_of_it_back),
         cmocka_unit_test(who_is_no_member_is_forgotten),
         cmocka_unit_test(a_copy_is_told_from_a_file_that_the_system_describes_otherwise),

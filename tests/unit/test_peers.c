@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/members/bootstrap.h"
+#include "cluster/members/node_bootstrap.h"
 #include "cluster/node.h"
 
 static struct peer peers[PEERS_MAX];

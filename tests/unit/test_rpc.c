@@ -24,7 +24,6 @@ struct end { /* one node's half */
     uint64_t id;
     char self[64];
     unsigned frames, linked, asked;
-    bool is_encrypted; /* the last link that came */
     uint64_t last_id;
     uint8_t last_type;
     size_t last_len;
@@ -49,7 +48,6 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
     assert_int_equal(kind, LINK_RPC);
     assert_true(strlen(self) > 0);
     end->linked++;
-    end->is_encrypted = link_is_encrypted(link);
     mesh_accept(end->links, id, link);
 }
 
@@ -367,6 +365,7 @@ static void make_hello(uint8_t hello[384])
     memset(hello, 0, 384);
     memcpy(hello, "LVTEAC01", 8);
     hello[8] = LINK_RPC;
+    hello[9] = 1;
     memset(hello + 16, 7, 16);
     little_store(hello + 32, 1, 8);
     little_store(hello + 40, 2, 8);
@@ -374,11 +373,10 @@ static void make_hello(uint8_t hello[384])
     memcpy(hello + 80, "n1=127.0.0.1:1", 14);
 }
 
-static void prove(uint8_t out[32], const char *secret, const char *sidebar,
-                  const uint8_t hello[384], const char *challenge, size_t len)
+static void prove(uint8_t out[32], const char *secret, const char *label, const uint8_t hello[384],
+                  const char *challenge, size_t len)
 {
-    struct slice parts[] = {slice_from(sidebar), slice_make(hello, 384),
-                            slice_make(challenge, len)};
+    struct slice parts[] = {slice_from(label), slice_make(hello, 384), slice_make(challenge, len)};
     crypto_hmac(out, slice_from(secret), parts, 3);
 }
 
@@ -437,9 +435,9 @@ static bool shake_once(struct stranger *stranger, const uint8_t hello[384], cons
     uint8_t proof[32];
     unsigned links = b.linked, asked = b.asked;
     uint64_t begun_ns = call_and_say_hello(stranger, hello);
-    prove(proof, "a shared secret of thirty-two bytes", "srv", hello, stranger->in, 32);
+    prove(proof, "a shared secret of thirty-two bytes", "sv2", hello, stranger->in, 32);
     assert_memory_equal(proof, stranger->in + 32, 32); /* the server knows it */
-    prove(proof, secret, "cli", hello, stranger->in, 64);
+    prove(proof, secret, "cl2", hello, stranger->in, 64);
     say(stranger, proof, sizeof proof);
     while (!stranger->is_over && b.linked == links && b.asked == asked)
         uv_run(&loop, UV_RUN_ONCE);
@@ -520,7 +518,7 @@ static void a_recorded_session_cannot_be_played_again(void **state)
     mesh_add(b.links, 1, a.self);
     assert_true(shake(&stranger, "a shared secret of thirty-two bytes"));
     make_hello(hello);
-    prove(proof, "a shared secret of thirty-two bytes", "cli", hello, stranger.in, 64);
+    prove(proof, "a shared secret of thirty-two bytes", "cl2", hello, stranger.in, 64);
     leave(&stranger);
     unsigned links = b.linked;
     (void)call_and_say_hello(&stranger, hello);
@@ -531,51 +529,25 @@ static void a_recorded_session_cannot_be_played_again(void **state)
     leave(&stranger);
 }
 
-/* ---- sealed and plain links ---- */
+/* ---- release 0.1.0 ---- */
 
-static void links_are_sealed_when_both_can(void **state)
+static void a_client_that_cannot_encrypt_is_rejected(void **state)
 {
     (void)state;
-    connect_both();
-    assert_true(a.is_encrypted && b.is_encrypted);
-    transport_reject_plain(b.transport);
-    mesh_close_plain(b.links);
-    assert_true(is_up(&b, 1));
-    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("x")), 0);
-    while (b.frames == 0)
-        uv_run(&loop, UV_RUN_ONCE);
-}
-
-static void an_old_program_has_a_plain_link_until_those_are_refused(void **state)
-{
-    (void)state;
-    struct stranger stranger;
     uint8_t hello[384];
     mesh_add(b.links, 1, a.self);
-    assert_true(shake(&stranger, "a shared secret of thirty-two bytes"));
-    assert_false(b.is_encrypted);
-    transport_reject_plain(b.transport);
-    mesh_close_plain(b.links);
-    while (!stranger.is_over)
-        uv_run(&loop, UV_RUN_ONCE);
-    leave(&stranger);
     make_hello(hello);
-    expect_refusal(hello);
-    hello[8] = LINK_RAFT;
-    expect_refusal(hello);
-    hello[8] = LINK_ASK; /* the answer says why */
-    assert_true(shake_with(&stranger, hello, "a shared secret of thirty-two bytes"));
-    leave(&stranger);
+    hello[9] = 0;
+    for (hello[8] = LINK_RAFT; hello[8] <= LINK_ASK; hello[8]++)
+        expect_refusal(hello);
 }
 
-/* Plays node 2 as commit 0628ad4, or as a newer node behind a relay that strips the offer to seal.
- * `a` dials it again and again. */
+/* Plays node 2 as release 0.1.0. `a` dials it again and again. */
 struct old_node {
     uv_tcp_t listener;
     struct stranger *caller; /* the latest one */
     char self[64];
     size_t most; /* bytes that one caller has sent */
-    bool gets_no_offer;
 };
 
 static void respond(const struct old_node *old)
@@ -583,7 +555,6 @@ static void respond(const struct old_node *old)
     uint8_t hello[384], challenge[64] = {0};
     memcpy(hello, old->caller->in, sizeof hello);
     assert_int_equal(hello[9], 1);
-    if (old->gets_no_offer) hello[9] = 0;
     prove(challenge + 32, "a shared secret of thirty-two bytes", "srv", hello,
           (const char *)challenge, 32);
     uv_buf_t part = uv_buf_init((char *)challenge, sizeof challenge);
@@ -645,55 +616,45 @@ static void close_old(struct old_node *old)
     uv_close((uv_handle_t *)&old->listener, NULL);
 }
 
-static void wait_for_refusal(void)
+static void a_server_that_cannot_encrypt_is_rejected(void **state)
 {
+    (void)state;
+    static struct old_node old;
     struct mesh_peer_status status;
+    open_old(&old);
+    mesh_add(a.links, 2, old.self);
     do {
         uv_run(&loop, UV_RUN_ONCE);
         assert_true(mesh_peer_status(a.links, 2, &status));
         assert_false(status.is_up);
     } while (status.error != UV_EACCES);
-}
-
-/* The newer node proves a preface without the offer, which is not the one that was sent. */
-static void nobody_between_can_strip_the_offer(void **state)
-{
-    (void)state;
-    static struct old_node relay;
-    open_old(&relay);
-    relay.gets_no_offer = true;
-    mesh_add(a.links, 2, relay.self);
-    wait_for_refusal();
-    assert_int_equal(relay.most, 384); /* and no proof */
-    close_old(&relay);
-}
-
-static void an_old_node_is_spoken_to_until_plain_links_are_refused(void **state)
-{
-    (void)state;
-    static struct old_node old;
-    open_old(&old);
-    mesh_add(a.links, 2, old.self);
-    while (!is_up(&a, 2))
-        uv_run(&loop, UV_RUN_ONCE);
-    assert_int_equal(rpc_send(a.links, 2, RPC_HEARTBEAT, 1, slice_of("plain")), 0);
-    while (old.caller->got < 384 + 32 + 13 + 5)
-        uv_run(&loop, UV_RUN_ONCE);
-    assert_memory_equal(old.caller->in + 384 + 32 + 13, "plain", 5);
-    transport_reject_plain(a.transport);
-    mesh_close_plain(a.links);
-    wait_for_refusal();
+    assert_int_equal(status.stage, DIAL_TOO_OLD);
+    assert_int_equal(old.most, 384); /* and no proof */
     close_old(&old);
 }
 
 /* ---- frames that are no frames ---- */
+
+/* Sends one record on the link that `shake` has opened. */
+static void say_encrypted(struct stranger *stranger, const void *bytes, size_t len)
+{
+    uint8_t hello[384], key[32];
+    char record[64];
+    make_hello(hello);
+    prove(key, "a shared secret of thirty-two bytes", "kcl", hello, stranger->in, 64);
+    struct cipher *cipher = cipher_new(key);
+    assert_true(cipher_size(len) <= sizeof record);
+    cipher_encrypt(cipher, record, (struct slice[]){slice_make(bytes, len)}, 1);
+    cipher_free(cipher);
+    say(stranger, record, cipher_size(len));
+}
 
 /* With a link that is open. */
 static void expect_closed(const void *bytes, size_t len)
 {
     struct stranger stranger;
     assert_true(shake(&stranger, "a shared secret of thirty-two bytes"));
-    say(&stranger, bytes, len);
+    say_encrypted(&stranger, bytes, len);
     while (!stranger.is_over)
         uv_run(&loop, UV_RUN_ONCE);
     leave(&stranger);
@@ -722,7 +683,7 @@ static void a_frame_cut_at_any_byte_is_no_frame(void **state)
         struct stranger stranger;
         unsigned before = b.frames;
         assert_true(shake(&stranger, "a shared secret of thirty-two bytes"));
-        if (len > 0) say(&stranger, frame, len);
+        if (len > 0) say_encrypted(&stranger, frame, len);
         leave(&stranger);
         struct mesh_peer_status status;
         do {
@@ -800,7 +761,6 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_int_equal(here->last.number, 5);
     assert_int_equal(here->last.browsers, 77);
     assert_string_equal(here->last.http, "http://h:4000");
-    assert_false(here->last.is_short);
     assert_int_equal(here->last.formats_max, 2);
     assert_int_equal(here->last.format, 1);
     assert_int_equal(here->last.digest.bytes[0], 7);
@@ -815,15 +775,8 @@ static void a_beat_says_what_it_was_given(void **state)
     heartbeat_encode(&buf, &mine, here, &reached, 7000000); /* lay there for 2 ms */
     assert_int_equal(heartbeat_decode(there, buf_slice(&buf), 4000000), 0);
     assert_true(there->rtt_ms > 0.999 && there->rtt_ms < 1.001);
-    size_t short_len =
-        buf.len - (2 + 16 + 8 + 8 + 8 + 8 + 1 + 2 * 8); /* what commit 0628ad4 sends */
-    for (size_t len = 0; len < buf.len; len++) {
-        int expected = len == short_len ? 0 : ERR_FORMAT;
-        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000), expected);
-        assert_int_equal(there->last.is_short, len >= short_len);
-    }
-    assert_int_equal(there->last.formats_max, 1);
-    assert_int_equal(there->recalled.stored, 0);
+    for (size_t len = 0; len < buf.len; len++)
+        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000), ERR_FORMAT);
     mine.version[0] = '\xff'; /* no text: it would stand in /status */
     buf_reset(&buf);
     heartbeat_encode(&buf, &mine, there, &reached, 7000000);
@@ -869,10 +822,8 @@ int main(void)
         TEST(whoever_knows_the_secret_may_ask),
         TEST(without_a_cluster_only_questions_are_taken),
         TEST(a_recorded_session_cannot_be_played_again),
-        TEST(links_are_sealed_when_both_can),
-        TEST(an_old_program_has_a_plain_link_until_those_are_refused),
-        TEST(nobody_between_can_strip_the_offer),
-        TEST(an_old_node_is_spoken_to_until_plain_links_are_refused),
+        TEST(a_client_that_cannot_encrypt_is_rejected),
+        TEST(a_server_that_cannot_encrypt_is_rejected),
         TEST(frames_of_impossible_lengths_close_the_link),
         TEST(a_frame_cut_at_any_byte_is_no_frame),
         TEST(for_one_more_than_may_be_in_the_middle_of_a_handshake_the_oldest_goes),

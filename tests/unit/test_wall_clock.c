@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/gossip/wall_clock.h"
+#include "cluster/gossip/node_clocks.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND };
 static const int64_t hour = 60 * (int64_t)MINUTE, year = 365 * 24 * 60 * (int64_t)MINUTE;
