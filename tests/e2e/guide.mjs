@@ -12,7 +12,7 @@ import { pack, repack } from '../lib/deb.mjs';
 import { postJson, request } from '../lib/http.mjs';
 import { Machine, apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
-import { firstRelease } from '../lib/old_release.mjs';
+import { noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const call = (name, ...args) => execFileSync(name, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
@@ -261,22 +261,21 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     assert.deepEqual(await texts(named('tea-3')), [...before, 'again']);
   });
 
-  test('Upgrade: from the first release, back, and up again, while people write', limit, async t => {
-    release = firstRelease();
-    if (!release) return t.skip('the first release does not build here');
+  test('Upgrade: from the previous release, back, and up again, while people write', limit, async t => {
+    release = previousRelease();
+    if (!release) return t.skip(noPreviousRelease);
     await lose(machines);
-    const packages = { [path.basename(deb)]: repack(deb, lab, '0.1.0-1', release), [`new/${path.basename(deb)}`]: deb };
+    const packages = { [path.basename(deb)]: repack(deb, lab, '0.2.0~old-1', release), [`new/${path.basename(deb)}`]: deb };
     await Promise.all([1, 2, 3].map(number => start(`tea-${number}`, `10.0.0.1${number}`, packages)));
     await follow('Install');
-    const version = async () => [...new Set((await Promise.all(machines.map(machine => machine.must('livetea version')))).map(said => said.split('\n')[0]))];
-    const [old] = await version();
-    assert.match(old, /0\.1\.0/);
-    const [up, back, , finish] = guide.get('Upgrade');
+    const programs = async () => [...new Set(await Promise.all(machines.map(machine => machine.must('sha256sum /usr/bin/livetea'))))];
+    const [old] = await programs();
+    const [up, back, finish] = guide.get('Upgrade');
     const said = await writeDuring(async () => {
       await type(up);
-      assert.doesNotMatch((await version()).join(), /0\.1\.0/);
+      assert.ok(!(await programs()).includes(old));
       await type({ ...back, where: 'tea-2' });
-      assert.equal((await version()).length, 2);
+      assert.equal((await programs()).length, 2);
       await type({ ...up, where: 'tea-2' });
     });
     await type(finish);
@@ -287,8 +286,9 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     });
   });
 
-  test('Upgrade: from the first release as its manual had it installed', limit, async t => {
-    if (!release) return t.skip('the first release does not build here');
+  // The unit is that of 0.1.0. upgrade.mjs covers its data, so any older program will do here.
+  test('Upgrade from 0.1.0: as its manual had it installed', limit, async t => {
+    if (!release) return t.skip(noPreviousRelease);
     await lose(machines);
     await start('tea-1', '10.0.0.11', { 'new/livetea_new.deb': deb });
     const tea = named('tea-1');
@@ -300,13 +300,13 @@ else if (apart(import.meta.url)) describe('the guide', () => {
       printf '[cluster]\nadvertise = 10.0.0.11:7000\n' >/etc/livetea/livetea.conf
       systemctl enable --now livetea`);
     await until('it takes a message', async () => (await tea.run('livetea send lobby old --as Kari')).code === 0);
-    await type({ where: 'tea-1', commands: guide.get('Upgrade')[2].commands });
+    await follow('Upgrade from 0.1.0');
     assert.match(await tea.must('ps -C livetea -o user= -o args='), /^_livetea +\/usr\/bin\/livetea serve/);
     assert.deepEqual(await texts(tea), ['old']);
   });
 
   test('every command of the guide was run', () => {
-    if (!release) guide.delete('Upgrade');
+    if (!release) for (const section of ['Upgrade', 'Upgrade from 0.1.0']) guide.delete(section);
     assert.deepEqual([...guide.values()].flat().filter(({ commands }) => !typed.has(commands)), []);
   });
 });

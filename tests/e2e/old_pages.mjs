@@ -1,15 +1,15 @@
-// Open pages during a rolling upgrade from the first release: an old page moves to a new node, and
-// a new page to an old node. Both keep their drafts and can send.
+// Open pages during a rolling upgrade from the previous release: an old page moves to a new node,
+// and a new page to an old node. Both keep their drafts and can send.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
-import { firstRelease } from '../lib/old_release.mjs';
+import { noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
-const old = firstRelease() ?? undefined;
-const skip = old ? false : 'the first release cannot be built here';
+const old = previousRelease();
+const skip = old === null && noPreviousRelease;
 
 let cluster, browser;
 before(async () => {
@@ -17,14 +17,14 @@ before(async () => {
   browser = await Browser.start();
   cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] });
   for (const node of cluster.nodes) {
-    node.program = old;
+    node.program = node.number === 2 ? undefined : old;
     node.begin = () => node.start(['--http-public-url', node.url]);
     node.begin();
   }
   await cluster.ready();
   await until('the nodes know each other\'s addresses', async () =>
     (await Promise.all(cluster.nodes.map(node => node.status()))).every(({ members }) => members.length === 3 && members.every(({ http }) => http)));
-}, { timeout: deadline(180_000) });
+}, { timeout: deadline(60_000) });
 
 after(async () => {
   try {
@@ -33,13 +33,6 @@ after(async () => {
     await cluster?.down();
   }
 }, limit);
-
-async function upgrade(node) {
-  await node.kill();
-  node.program = undefined;
-  node.begin();
-  await node.ready();
-}
 
 const history = async room => (await cluster.up[0].events()).filter(event => event.room === room).map(({ text }) => text);
 const visit = async (node, room) => (await browser.visit(node.url, `/${room}`, { name: 'Kari' })).expectsLoss();
@@ -55,7 +48,6 @@ async function leave(tab, node) {
 
 test('§11.73 a page of the old release keeps its draft on a new node, and can send', { ...limit, skip }, async () => {
   const [one, two] = cluster.nodes;
-  await upgrade(two);
   const tab = await visit(one, 'old-page');
   await tab.mark();
   await tab.say('on the old node');
@@ -107,7 +99,9 @@ test('§11.73 a page of this release keeps its draft on an old node, and can sen
   await tab.type('a last draft');
   two.begin();
   await cluster.ready();
-  await upgrade(cluster.nodes[0]);
+  await cluster.nodes[0].kill();
+  cluster.nodes[0].program = undefined;
+  await cluster.nodes[0].begin().ready();
   await leave(tab, cluster.nodes[2]);
   assert.equal(await tab.text, 'a last draft');
   await tab.page.keyboard.press('Enter');

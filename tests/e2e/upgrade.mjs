@@ -1,16 +1,57 @@
-// This program continues the history of an earlier release: numbers and digests stay the same, and
-// used ids are known. It refuses data of a later release and explains why.
+// Upgrades. This program continues the history of an earlier release: numbers and digests stay the
+// same, and used ids are known. It works beside nodes of the previous release, and each node can go
+// back until `finish-upgrade`. It rejects data of a later release and explains why.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { describe, test } from 'node:test';
-import { differences } from '../lib/cluster.mjs';
+import { after, before, describe, test } from 'node:test';
+import { Cluster, differences, run } from '../lib/cluster.mjs';
 import { crc32c } from '../lib/crc32c.mjs';
-import { fromRelease } from '../lib/old_release.mjs';
+import { postJson } from '../lib/http.mjs';
+import { fromRelease, noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
+import { PageWriters } from '../lib/page_writers.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const usual = () => ['--chat-rate', '0'];
+
+const old = previousRelease();
+const needsOld = { skip: old === null && noPreviousRelease };
+const OLD_FORMAT = 2; // the newest that the previous release reads
+
+const formatOf = node => Number(/^format (\d+)$/m.exec(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'))[1]);
+
+/* Returns the newest data format of this program, once every node knows that all members read it.
+ * A node of a new cluster reports which one that is. */
+let newest;
+async function allReadNewest(cluster) {
+  if (newest === undefined) {
+    const lone = await Cluster.start({ nodes: 1 });
+    newest = (await lone.nodes[0].status().finally(() => lone.down())).cluster.format_possible;
+  }
+  await until(`every node knows that all read format ${newest}`, async () =>
+    (await Promise.all(cluster.up.map(node => node.status()))).every(status => status.cluster.format_possible === newest));
+  return newest;
+}
+
+/* Restarts a node with `program`; undefined is this release. */
+async function restart(node, program) {
+  assert.equal(await node.stop(), 0, node.logTail());
+  node.program = program;
+  await node.start().ready();
+}
+
+/* Returns the history after checking that all nodes have the same one. */
+async function sameHistory(cluster) {
+  const upTo = await cluster.level();
+  const all = Object.fromEntries(await Promise.all(cluster.nodes.map(async node => [node.name, await node.events({ upTo })])));
+  assert.deepEqual(differences(all), []);
+  return all['tea-1'];
+}
+
+// ---- data of earlier releases, with all nodes stopped ----
 
 const say = (node, { room, sender, text, id }) => node.say(room, text, { sender, id });
 
@@ -46,19 +87,18 @@ async function goesOn(kind, format) {
       assert.equal(fresh.status, 201, fresh.text);
       assert.equal(fresh.value.number, ++number);
     }
-    await cluster.level();
-    for (const node of cluster.nodes) {
-      assert.equal(await node.stop(), 0, node.logTail());
-      await node.start().ready();
-    }
-    const all = {};
-    for (const node of cluster.nodes) all[node.name] = await node.events({ upTo: number });
-    assert.deepEqual(differences(all), []);
-    assert.deepEqual(all['tea-1'].slice(0, history.length), history);
-    assert.equal(all['tea-1'].length, number);
-    const late = all['tea-1'].at(-1);
-    assert.equal(late.seq, 1 + all['tea-1'].filter(event => event.room === 'lobby' && event.number < number).length, 'its room goes on');
-    return `${kind}: ${history.length} old events, ${number} now, last digest ${late.digest}`;
+    await allReadNewest(cluster);
+    await cluster.finishUpgrade();
+    for (const node of cluster.nodes) await restart(node);
+    assert.deepEqual(cluster.nodes.map(formatOf), cluster.nodes.map(() => newest));
+    const last = await cluster.nodes[0].post('lobby', 'in the newest format');
+    const events = await sameHistory(cluster);
+    assert.deepEqual(events.slice(0, history.length), history);
+    assert.ok(last.number > number);
+    const lobby = events.filter(event => event.room === 'lobby');
+    assert.equal(lobby.at(-1).number, last.number);
+    assert.equal(lobby.at(-1).seq, lobby.length, 'its room goes on');
+    return `${kind}: ${history.length} old events, ${events.length} now, last digest ${events.at(-1).digest}`;
   } finally {
     await cluster.down();
   }
@@ -70,6 +110,191 @@ for (const format of ['format-1', 'format-2']) {
     test('of three nodes', limit, async context => { context.diagnostic(await goesOn('three', format)); });
   });
 }
+
+// ---- beside nodes of the previous release ----
+
+describe('a rolling upgrade under load', needsOld, () => {
+  let cluster, one, two, three, writers, token;
+  const posted = []; // numbers of the bot's messages
+
+  before(async () => {
+    cluster = await Cluster.prepare({ nodes: 3, options: usual() });
+    [one, two, three] = cluster.nodes;
+    for (const node of cluster.nodes) {
+      node.program = old;
+      node.start();
+    }
+    await cluster.ready();
+    await until('the new cluster has chosen its format', () => cluster.nodes.every(node => formatOf(node) === OLD_FORMAT));
+    token = execFileSync(old, ['programs', 'add', 'backup', '-n', one.url, '--secret-file', cluster.secretFile], { encoding: 'utf8', stdio: 'pipe' }).trim();
+    await everyNodeAnswers(201, token);
+    writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: 12, rate: 40, rooms: 3 });
+    await writers.arrive();
+    writers.start();
+  }, limit);
+
+  after(async () => {
+    try {
+      await writers?.settle(30_000);
+    } finally {
+      await cluster?.down();
+    }
+  }, limit);
+
+  const postWith = (bearer, node, id) =>
+    postJson(`${node.url}/api/rooms/ops/messages`, { text: 'done', id }, { authorization: `Bearer ${bearer}` });
+
+  async function everyNodeAnswers(status, bearer) {
+    for (const node of cluster.up) await until(`${node.name} answers ${status}`, async () => (await postWith(bearer, node, randomUUID())).status === status);
+  }
+
+  /* People write, and no node rejects the token that the previous release created. */
+  async function allWrite() {
+    for (const node of cluster.up) {
+      const id = randomUUID();
+      const answer = await until(`${node.name} has a leader`, async () => {
+        const tried = await postWith(token, node, id);
+        return [503, 504].includes(tried.status) ? null : tried;
+      });
+      assert.equal(answer.status, 201, `${node.name}: ${answer.text}`);
+      posted.push(JSON.parse(answer.text).number);
+    }
+    await writers.more(12);
+  }
+
+  async function change(node, program) {
+    await restart(node, program);
+    await allWrite();
+  }
+
+  async function must(...args) {
+    const { code, out, err } = await cluster.cli(args);
+    assert.equal(code, 0, `${args.join(' ')}: ${err}`);
+    return out.trim();
+  }
+
+  /* Adds a bot through one node, and removes it through another. */
+  async function addAndRemove(adder, remover) {
+    const added = await must('programs', 'add', 'guest', '-n', adder.url);
+    await everyNodeAnswers(201, added);
+    await must('programs', 'remove', 'guest', '-n', remover.url);
+    await everyNodeAnswers(401, added);
+  }
+
+  test('bots are added and removed in the mixed cluster, whichever release leads', limit, async () => {
+    await change(one, undefined);
+    for (const [leader, follower] of [[one, two], [two, one]]) {
+      await until(`${leader.name} leads`, async () => await cluster.leader() === leader || void await cluster.cli(['transfer', leader.name]), 30_000, 200);
+      await addAndRemove(follower, leader);
+      await addAndRemove(leader, follower);
+      await allWrite();
+    }
+  });
+
+  test('a node can go back before finish-upgrade', limit, async () => {
+    await change(two, undefined);
+    await change(three, undefined);
+    await allReadNewest(cluster);
+    await addAndRemove(one, two);
+    assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT]);
+    await change(one, old);
+    if (newest > OLD_FORMAT) {
+      await until('the others know that it went back', async () =>
+        (await Promise.all([two, three].map(node => node.status()))).every(status => status.cluster.format_possible === OLD_FORMAT));
+      await cluster.cli(['finish-upgrade', '-n', two.url]);
+      await allWrite();
+      assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT], 'finish-upgrade waits for all members');
+    }
+    await change(one, undefined);
+  });
+
+  test('P1 P3: after finish-upgrade the old token works, and nothing is lost', limit, async () => {
+    await allReadNewest(cluster);
+    await cluster.finishUpgrade();
+    await allWrite();
+    await addAndRemove(one, two);
+    await change(three, undefined);
+    await writers.settle(30_000);
+    const events = await sameHistory(cluster);
+    assert.deepEqual(writers.audit(events.filter(event => event.room?.startsWith('table-'))).wrong.slice(0, 5), []);
+    assert.deepEqual(writers.problems.slice(0, 5), []);
+    assert.equal(writers.open.size, 0, 'every message got its response');
+    for (const number of posted) assert.equal(events.find(event => event.number === number).sender, 'backup');
+  });
+
+  test('afterwards the previous release rejects the directory, and explains why', limit, async context => {
+    if (newest === OLD_FORMAT) return context.skip('both releases have the same format');
+    await three.stop();
+    three.program = old;
+    assert.equal(await three.start().end(), 3);
+    assert.match(three.log(), new RegExp(`has format ${newest}, made by a newer Live Tea; this one reads up to ${OLD_FORMAT}`));
+  });
+});
+
+describe('a rolling upgrade of a cluster that still uses format 1', needsOld, () => {
+  let cluster, one, two, three, events;
+
+  before(async () => {
+    ({ cluster } = await fromRelease('format-1', 'three', { options: usual() }));
+    [one, two, three] = cluster.nodes;
+    two.program = three.program = old;
+    for (const node of cluster.nodes) node.start();
+    await cluster.ready();
+  }, limit);
+  after(() => cluster?.down(), limit);
+
+  /* A script sends its message to every node, and gets the same number each time. */
+  const numbers = {};
+  async function sendToAll(id) {
+    for (const node of cluster.up) {
+      const { number } = await node.post('tea', 'backup is done', { sender: 'cron', id });
+      assert.equal(number, numbers[id] ??= number, `${id} at ${node.name}`);
+    }
+  }
+
+  test('both releases work together', limit, async () => {
+    await sendToAll('backup-1');
+    await one.post('elsewhere', 'a stranger was first', { id: 'taken' });
+    for (const node of cluster.nodes) assert.equal((await node.say('tea', 'backup is done', { sender: 'cron', id: 'taken' })).status, 409);
+    const bot = await cluster.cli(['programs', 'add', 'backup']);
+    assert.equal(bot.code, 1, bot.err);
+    assert.match(bot.err, /Run livetea finish-upgrade first/);
+    await restart(two, undefined);
+    await sendToAll('backup-2');
+    await restart(three, undefined);
+    assert.deepEqual(cluster.nodes.map(formatOf), [1, 1, 1]);
+  });
+
+  test('the newest format starts while a member is away, which switches later', limit, async () => {
+    await allReadNewest(cluster);
+    await three.stop();
+    await cluster.finishUpgrade();
+    assert.deepEqual(cluster.nodes.map(formatOf), [newest, newest, 1]);
+    assert.equal((await cluster.cli(['programs', 'add', 'backup'])).code, 0);
+    await three.start().ready();
+    await until('the third node has switched', () => formatOf(three) === newest);
+    await cluster.finishUpgrade();
+    for (const id of ['backup-1', 'backup-2', 'taken']) await sendToAll(id);
+    events = await sameHistory(cluster);
+    const salted = id => Boolean(events.find(event => event.number === numbers[id]).salt);
+    assert.deepEqual(['backup-2', 'taken'].map(salted), [false, true], 'events have salts from the switch on');
+  });
+
+  test('a history with several formats can be backed up and restored', limit, async () => {
+    for (const [make, take] of [['export', 'import'], ['backup', 'restore']]) {
+      const file = path.join(cluster.dir, `history.${make}`), to = path.join(cluster.dir, take);
+      const made = await cluster.cli([make, file]);
+      assert.equal(made.code, 0, made.err);
+      const taken = await run([take, file, '--data-dir', to, '--node-name', 'tea-1']);
+      assert.equal(taken.code, 0, taken.err);
+      const verified = await run(['verify', '--data-dir', to]);
+      assert.equal(verified.code, 0, verified.err);
+      assert.match(verified.out, new RegExp(`digest ${events.at(-1).digest}`));
+    }
+  });
+});
+
+// ---- data of later releases ----
 
 /* Replaces bytes everywhere in a file. Returns how often. */
 function patch(file, from, to) {
@@ -91,11 +316,11 @@ async function refuses(spoil, sentence) {
   try {
     const [node] = cluster.nodes;
     await spoil(node, cluster);
-    const before = fs.readFileSync(path.join(node.dataDir, 'history/data.mdb'));
+    const stored = fs.readFileSync(path.join(node.dataDir, 'history/data.mdb'));
     node.start();
     assert.equal(await node.end(), 3, node.logTail());
     assert.match(node.log(), sentence);
-    assert.ok(fs.readFileSync(path.join(node.dataDir, 'history/data.mdb')).equals(before), 'what is refused is left as it is');
+    assert.ok(fs.readFileSync(path.join(node.dataDir, 'history/data.mdb')).equals(stored), 'what is refused is left as it is');
   } finally {
     await cluster.down();
   }
@@ -105,7 +330,7 @@ describe('data of a later release are refused with exit 3', () => {
   test('a data directory', limit, () => refuses(node => {
     const file = path.join(node.dataDir, 'VERSION');
     assert.equal(patch(file, Buffer.from('format 1\n'), Buffer.from('format 9\n')), 1);
-  }, /has format 9, made by a newer Live Tea; this one reads up to 2/));
+  }, /has format 9, made by a newer Live Tea; this one reads up to \d/));
 
   test('an event store', limit, () => refuses(node => {
     const file = path.join(node.dataDir, 'history/data.mdb');

@@ -38,14 +38,19 @@ export async function fromRelease(format, kind, options = {}) {
   return { cluster, history };
 }
 
-/* Builds the program of the first release from this clone. null if that is not possible. */
-export function firstRelease() {
-  const { status, stdout, stderr } = spawnSync(path.join(top, 'scripts/old-release'), ['0628ad4'], { encoding: 'utf8' });
-  if (status === 0) return stdout.trim();
-  if (status !== 77) throw new Error(stderr);
-  console.log(stderr.trim());
-  return null;
+const previousCommit = 'e9b484f'; // release 0.2.0
+
+/* Returns the program of the previous release: LIVETEA_OLD_BIN, or else one that is built from this
+ * clone. Throws if it does not build. Returns null if the clone lacks the commit, except in CI. */
+export function previousRelease() {
+  if (process.env.LIVETEA_OLD_BIN) return process.env.LIVETEA_OLD_BIN;
+  const hasCommit = spawnSync('git', ['-C', top, 'cat-file', '-e', `${previousCommit}^{commit}`]).status === 0;
+  if (!hasCommit && !process.env.CI) return null;
+  return execFileSync(path.join(top, 'scripts/old-release'), [previousCommit], { encoding: 'utf8' }).trim();
 }
+
+/* Why tests are skipped if previousRelease returns null. */
+export const noPreviousRelease = `this clone lacks commit ${previousCommit}`;
 
 /* Saves the data of a cluster's stopped nodes, and their history, as a fixture. */
 export function keepAsFixture(cluster, format, kind, history) {
