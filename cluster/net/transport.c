@@ -226,7 +226,11 @@ static void over(struct hand *hand, int status)
 
 static void reject(struct hand *hand, const char *reason)
 {
-    log_warn("cluster peer refused", "from=%s reason=\"%s\"", hand->where, reason);
+    /* The log limits repeats of each message, so other rejections cannot hide this one. */
+    if (hand->is_too_old)
+        log_warn("cluster peer is too old", "from=%s reason=\"%s\"", hand->where, reason);
+    else
+        log_warn("cluster peer refused", "from=%s reason=\"%s\"", hand->where, reason);
     over(hand, UV_EACCES);
 }
 
@@ -311,7 +315,8 @@ static const char *hello_check(struct hand *hand)
     }
     hand->kind = (enum link_kind)hello[HELLO_KIND];
     hand->peer = little_load(hello + HELLO_FROM, 8);
-    if (hello[HELLO_ENCRYPTS] == 0) return "it " TRANSPORT_TOO_OLD;
+    hand->is_too_old = hello[HELLO_ENCRYPTS] == 0;
+    if (hand->is_too_old) return "it " TRANSPORT_TOO_OLD;
     if (hello[HELLO_SIZE - 1] != 0 || hello[HELLO_ADDRESS] == 0) return "it has no address";
     if (is_question) return NULL;
     if (memcmp(hello + HELLO_CLUSTER, options->cluster, 16) != 0) return "it is of another cluster";
