@@ -8,15 +8,17 @@
  *
  *   1   release 0.1.0 (commit 0628ad4)
  *   2   manifests name the format (manifest.h), VERSION has `format 2`, and the log may hold
- *       switches; links between nodes are encrypted (transport.h); a command id that was made from a
- *       text may be a sender's own (chat/ids.h); programs can have tokens (chat/bots.h);
+ *       switches; a command id that was made from a
+ *       text may be a sender's own (chat/ids.h); bots can have tokens (chat/bots.h);
  *       events have salts (chat/event.h), and backups are version 2 (store/backup.h)
+ *   3   bots are accounts (chat/accounts.h); there are more kinds of events (chat/kinds.h); replaced
+ *       descriptions are erased (chat/room.h); the log has the cursors of webhooks
  *
  * `livetea finish-upgrade` switches the format with an entry in the log. This is allowed once every
  * member has reported that it reads the new format; for a member that is away, its last report
- * counts (peer_progress.h). A cluster without messages switches by itself. Each node writes the
- * format into VERSION when it applies the entry, and older programs then reject the directory. A
- * node that gets a snapshot instead of the entry learns the format from that.
+ * counts (peer_progress.h). A cluster without messages and bots switches by itself. Each node
+ * writes the format into VERSION when it applies the entry, and older programs then reject the
+ * directory. A node that gets a snapshot instead of the entry learns the format from that.
  *
  *   the entry   "LTEAFORM" | format u32 | zero u64 | CRC-32C of all before u32        = 24 bytes
  *
@@ -29,9 +31,9 @@
 #include "store/data_dir.h"
 
 enum {
-    FORMAT_ENCRYPTED = 2,   /* the first format with which plain links are rejected */
-    FORMAT_BOTS = 2,        /* the first format with tokens for programs */
+    FORMAT_BOTS = 2,        /* the first format with tokens for bots */
     FORMAT_SALTED = 2,      /* the first format in which events have a salt */
+    FORMAT_ACCOUNTS = 3,    /* the first format with accounts, and with cursors in the log */
     FORMAT_SWITCH_SIZE = 24 /* must be a multiple of 8 */
 };
 

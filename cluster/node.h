@@ -35,6 +35,7 @@
 #include "store/data_dir.h"
 #include "store/event_store.h"
 #include "store/read_markers.h"
+#include "store/webhook_cursors.h"
 
 struct node;
 
@@ -104,6 +105,12 @@ void node_change(struct node *node, struct change_request *request);
 /* Starts to hand leadership to `name`, or to the most up-to-date voter if it is NULL. Returns 0,
  * ERR_NOT_FOUND, ERR_DENIED (this node does not lead) or ERR_BUSY. */
 int node_transfer(struct node *node, const char *name);
+
+/* The cursors of outgoing webhooks that are committed in the log. */
+const struct webhook_cursors *node_cursors(const struct node *node);
+/* Appends cursors to the log, if this node leads and is ready. Call it again until node_cursors has
+ * them. */
+void node_save_cursors(struct node *node, const struct webhook_cursors *cursors);
 
 /* ---- what the node must know of the event store and the disk ---- */
 

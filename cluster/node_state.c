@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "store/read_all.h"
 
 void node_enter(struct node *node, enum node_phase phase)
 {

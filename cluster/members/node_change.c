@@ -303,16 +303,32 @@ bool node_may_request(const struct node *node, enum change_kind kind,
                                  : node_bots_known(node, response);
 }
 
+static bool must_convert_bots(const struct node *node)
+{
+    return node->options.dir->format >= FORMAT_ACCOUNTS && chat_has_bot_list(node->options.chat);
+}
+
 static void on_appended(struct node *node, bool is_committed)
 {
     struct changes *changes = node->changes;
     struct change *change = changes == NULL ? NULL : changes->running;
     if (change == NULL || change->step != APPENDING) return;
-    if (is_committed) {
-        done(node, change);
-    } else {
+    if (!is_committed)
         unknown(node, change);
-    }
+    else if (!must_convert_bots(node)) /* otherwise convert_bots ends the change */
+        done(node, change);
+}
+
+/* Runs after the switch to format 3, also on a later leader. */
+static void convert_bots(struct node *node, uint64_t now_ms)
+{
+    if (!must_convert_bots(node) || !guard_takes_commands(&node->guard)) return;
+    if (node->in_flight[ENTRY_CHANGE] != NULL) return;
+    struct buf batch;
+    buf_init(&batch, BATCH_BYTES_MAX);
+    node_bots_conversion(node, node_message_time(node, now_ms), &batch);
+    if (!node_append_change(node, buf_slice(&batch), on_appended)) on_appended(node, false);
+    buf_close(&batch);
 }
 
 static bool append_format(struct node *node)
@@ -465,15 +481,16 @@ static void begin_next(struct node *node, uint64_t now_ms)
     }
 }
 
-/* A cluster without messages switches to the newest format by itself: there is nothing yet that
- * older releases would need to read. */
+/* A cluster without messages and bots switches to the newest format by itself: there is nothing yet
+ * that older releases would need to read. */
 static void begin_with_newest_format(struct node *node)
 {
     struct change_view view;
     const char *oldest;
     if (node->options.dir->format == DATA_FORMAT_NEWEST || node->in_flight[ENTRY_CHANGE] != NULL)
         return;
-    if (node->options.chat->number > 0 || node->guard.has_gap) return;
+    if (node->options.chat->number > 0 || chat_has_bot_list(node->options.chat)) return;
+    if (node->guard.has_gap || !guard_takes_commands(&node->guard)) return;
     node_view(node, &view);
     if (formats_common(&view, node->id, &node->history.progress, &oldest) == DATA_FORMAT_NEWEST)
         append_format(node);
@@ -496,6 +513,7 @@ void node_changes_step(struct node *node)
     uint64_t now_ms = clock_ms();
     if (!node_leads(node)) return;
     begin_with_newest_format(node); /* before the first message */
+    convert_bots(node, now_ms);
     if (changes->running == NULL) begin_next(node, now_ms);
     struct change *change = changes->running;
     if (change == NULL || changes->in_raft != NULL) return;

@@ -77,7 +77,7 @@ static struct manifest manifest_of(const struct fsm *fsm, uint64_t index)
                                 .number = chat->number,
                                 .at_ms = chat->at_ms,
                                 .digest = chat->digest,
-                                .format = fsm->format};
+                                .format = fsm->chat->format};
     memcpy(manifest.cluster, fsm->cluster, sizeof manifest.cluster);
     return manifest;
 }
@@ -155,8 +155,8 @@ static void open_gap(struct fsm *fsm, const struct manifest *manifest)
 /* The format never decreases. */
 static void take_format(struct fsm *fsm, uint32_t format)
 {
-    if (format <= fsm->format) return;
-    fsm->format = format;
+    if (format <= fsm->chat->format) return;
+    fsm->chat->format = format;
     fsm->handler.on_format(fsm->handler.owner, format);
 }
 
@@ -164,7 +164,7 @@ static void take_format(struct fsm *fsm, uint32_t format)
 static void take_bots(struct fsm *fsm, struct slice list)
 {
     if (list.len > 0) take_format(fsm, FORMAT_BOTS); /* in case we missed the switch */
-    bots_use(&fsm->chat->bots, list);
+    chat_set_bot_list(fsm->chat, list);
     fsm->handler.on_bots(fsm->handler.owner);
 }
 
@@ -206,7 +206,8 @@ static void on_command(void *owner, const struct command *command)
 {
     struct fsm *fsm = owner;
     struct event event = {.number = 0};
-    if (command->salt.is_set) take_format(fsm, FORMAT_SALTED); /* in case we missed the switch */
+    /* In case we missed the switch: */
+    if (command->salt.is_set) take_format(fsm, command->is_v3 ? FORMAT_ACCOUNTS : FORMAT_SALTED);
     enum chat_outcome outcome = chat_apply(fsm->chat, command, fsm->index, &event);
     if (outcome == CHAT_APPLIED) {
         struct shared *bytes = event_encode(&event);
@@ -247,8 +248,9 @@ static void decide(struct fsm *fsm, uint64_t index, struct slice entry)
         return;
     }
     uint32_t format;
-    /* fsm_apply has handled the other two kinds. */
-    bool has_commands = !format_switch_decode(&format, entry) && !bots_valid(entry);
+    /* fsm_apply has handled the other kinds. */
+    bool has_commands = !format_switch_decode(&format, entry) && !bots_valid(entry) &&
+                        !webhook_cursors_valid(entry);
     if (has_commands && batch_read(entry, on_command, fsm, &errmsg) != 0) {
         fsm->damaged++;
         log_error("an entry of the log cannot be read", "index=%" PRIu64 " reason=\"%s\"", index,
@@ -308,6 +310,7 @@ void fsm_apply(struct fsm *fsm, uint64_t index, struct slice entry)
     fsm->log_bytes += entry.len;
     if (format_switch_decode(&format, entry)) take_format(fsm, format);
     if (bots_valid(entry)) take_bots(fsm, entry);
+    if (webhook_cursors_valid(entry)) webhook_cursors_merge(&fsm->cursors, entry);
     if (fsm->expected.index != 0) check_repeated(fsm, index, entry);
     if (index <= fsm->stored_index) return;
     if (fsm->has_gap) {
@@ -391,6 +394,20 @@ static int apply(struct raft_fsm *raft_fsm, const struct raft_buffer *buf, void 
     return 0;
 }
 
+static struct raft_buffer encode_snapshot(const struct fsm *fsm, struct manifest *manifest)
+{
+    struct buf lists;
+    buf_init(&lists, BOTS_SIZE_MAX + WEBHOOK_CURSORS_SIZE_MAX);
+    if (fsm->chat->accounts == NULL) buf_add(&lists, shared_slice_or_empty(fsm->chat->bot_list));
+    if (fsm->cursors.count > 0) webhook_cursors_encode(&lists, &fsm->cursors);
+    manifest->lists_size = (uint32_t)lists.len;
+    char *bytes = raft_malloc(MANIFEST_SIZE + lists.len);
+    manifest_encode(bytes, manifest);
+    if (lists.len > 0) memcpy(bytes + MANIFEST_SIZE, lists.at, lists.len);
+    buf_close(&lists);
+    return (struct raft_buffer){.base = bytes, .len = MANIFEST_SIZE + manifest->lists_size};
+}
+
 static int snapshot(struct raft_fsm *raft_fsm, struct raft_buffer *bufs[], unsigned *bufs_count)
 {
     struct fsm *fsm = raft_fsm->data;
@@ -405,19 +422,9 @@ static int snapshot(struct raft_fsm *raft_fsm, struct raft_buffer *bufs[], unsig
     if (change != 0 && change <= applied) return RAFT_BUSY;
 
     struct manifest manifest = manifest_of(fsm, applied);
-    struct slice bots = bots_list(&fsm->chat->bots);
-    manifest.bots_size = (uint32_t)bots.len;
+    struct raft_buffer *buf = raft_malloc(sizeof *buf); /* never NULL: see open_raft */
+    *buf = encode_snapshot(fsm, &manifest);
     fsm->handler.on_manifest(fsm->handler.owner, &manifest);
-    struct raft_buffer *buf = raft_malloc(sizeof *buf);
-    if (buf == NULL) return RAFT_NOMEM;
-    buf->len = MANIFEST_SIZE + bots.len;
-    buf->base = raft_malloc(buf->len);
-    if (buf->base == NULL) {
-        raft_free(buf);
-        return RAFT_NOMEM;
-    }
-    manifest_encode(buf->base, &manifest);
-    if (bots.len > 0) memcpy((char *)buf->base + MANIFEST_SIZE, bots.at, bots.len);
     fsm->floor = manifest;
     fsm->manifests++;
     fsm->log_bytes = 0;
@@ -441,6 +448,7 @@ static int restore(struct raft_fsm *raft_fsm, struct raft_buffer *buf)
     }
     fsm->log_bytes = 0;
     take_bots(fsm, manifest_bots(bytes));
+    webhook_cursors_merge(&fsm->cursors, manifest_cursors(bytes));
     raft_free(buf->base);
     return 0;
 }

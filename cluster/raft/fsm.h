@@ -61,9 +61,9 @@ struct fsm_handler {
     int (*digest_at)(void *owner, uint64_t number, struct digest *digest);
     /* From now on the cluster uses this data format (formats.h). */
     void (*on_format)(void *owner, uint32_t format);
-    /* chat->programs has changed. */
+    /* chat->bot_list has changed. */
     void (*on_bots)(void *owner);
-    /* The data is unusable. Should not return. `sentence` says why, but not what to do. */
+    /* The data is unusable. Should not return. The message says why, but not what to do. */
     void (*on_fatal)(void *owner, const char *error_message);
 };
 
@@ -75,7 +75,7 @@ struct fsm {
     struct chat *chat;
     struct fsm_handler handler;
     uint8_t cluster[16];
-    uint32_t format;       /* the cluster's data format; the owner sets it at the start */
+    struct webhook_cursors cursors;
     uint64_t stored_index; /* the event store had everything up to here at the start */
     struct {
         uint64_t number, index; /* 0: nothing to compare */

@@ -5,7 +5,6 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
-#include "chat/bots.h"
 
 enum { /* offsets */
        AT_VERSION = 8,
@@ -30,7 +29,7 @@ void manifest_encode(char out[MANIFEST_SIZE], const struct manifest *manifest)
     bool is_old = manifest->format <= 1;
     little_store(out + AT_VERSION, is_old ? 1 : 2, 4);
     little_store(out + AT_FORMAT, is_old ? 0 : manifest->format, 4);
-    little_store(out + AT_LENGTH, MANIFEST_SIZE + manifest->bots_size, 4);
+    little_store(out + AT_LENGTH, MANIFEST_SIZE + manifest->lists_size, 4);
     memcpy(out + AT_CLUSTER, manifest->cluster, sizeof manifest->cluster);
     little_store(out + AT_INDEX, manifest->index, 8);
     little_store(out + AT_NUMBER, manifest->number, 8);
@@ -44,8 +43,9 @@ static bool is_whole(struct slice bytes, uint32_t version)
     if (bytes.len < MANIFEST_SIZE || version < 1) return false;
     if (little_load_u32(bytes.at + AT_LENGTH) != bytes.len) return false;
     if (little_load_u32(bytes.at + AT_CRC) != crc32c(slice_first(bytes, AT_CRC))) return false;
-    struct slice bots = manifest_bots(bytes);
-    return bots.len == 0 || bots_valid(bots);
+    struct slice bots = manifest_bots(bytes), cursors = manifest_cursors(bytes);
+    return (bots.len == 0 || bots_valid(bots)) &&
+           (cursors.len == 0 || webhook_cursors_valid(cursors));
 }
 
 int manifest_decode(struct manifest *manifest, struct slice bytes, struct errmsg *errmsg)
@@ -72,7 +72,7 @@ int manifest_decode(struct manifest *manifest, struct slice bytes, struct errmsg
                                   .at_ms = (int64_t)little_load(bytes.at + AT_AT_MS, 8)};
     memcpy(manifest->cluster, bytes.at + AT_CLUSTER, sizeof manifest->cluster);
     memcpy(&manifest->digest, bytes.at + AT_DIGEST, sizeof manifest->digest);
-    manifest->bots_size = (uint32_t)(bytes.len - MANIFEST_SIZE);
+    manifest->lists_size = (uint32_t)(bytes.len - MANIFEST_SIZE);
     manifest->format = version == 1 ? 1 : little_load_u32(bytes.at + AT_FORMAT);
     return 0;
 }

@@ -6,6 +6,8 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "cluster/formats.h"
+#include "cluster/members/node_change.h"
 #include "cluster/node_state.h"
 
 struct in_flight { /* raft's callback frees it, even if the node no longer waits for it */
@@ -84,10 +86,11 @@ bool node_append_change(struct node *node, struct slice entry,
     return append(node, entry, ENTRY_CHANGE, on_done) == SUBMITTED;
 }
 
-static void on_base(struct node *node, bool is_committed)
+/* For entries that are appended again as long as they are needed. */
+static void ignore_result(struct node *node, bool is_committed)
 {
     (void)node;
-    (void)is_committed; /* if it is not, node_begins_log tries again */
+    (void)is_committed;
 }
 
 bool node_begins_log(struct node *node)
@@ -97,9 +100,28 @@ bool node_begins_log(struct node *node)
     if (node->in_flight[ENTRY_BASE] != NULL) return true;
     char entry[MANIFEST_SIZE];
     fsm_base_entry(&node->fsm, entry);
-    if (append(node, slice_make(entry, sizeof entry), ENTRY_BASE, on_base) == SUBMITTED)
+    if (append(node, slice_make(entry, sizeof entry), ENTRY_BASE, ignore_result) == SUBMITTED)
         log_info("the log begins after a history", "number=%" PRIu64, chat->number);
     return true;
+}
+
+const struct webhook_cursors *node_cursors(const struct node *node)
+{
+    return &node->fsm.cursors;
+}
+
+void node_save_cursors(struct node *node, const struct webhook_cursors *cursors)
+{
+    if (cursors->count == 0 || node->options.chat->format < FORMAT_ACCOUNTS) return;
+    if (node->phase != NODE_RUNNING || !node_leads(node) || !guard_takes_commands(&node->guard))
+        return;
+    if (node->in_flight[ENTRY_CURSORS] != NULL || node_is_changing(node) || node_begins_log(node))
+        return;
+    struct buf entry;
+    buf_init(&entry, WEBHOOK_CURSORS_SIZE_MAX);
+    webhook_cursors_encode(&entry, cursors);
+    (void)append(node, buf_slice(&entry), ENTRY_CURSORS, ignore_result);
+    buf_close(&entry);
 }
 
 static void on_raft_barrier(struct raft_barrier *barrier, int status)

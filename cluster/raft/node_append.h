@@ -12,6 +12,7 @@ enum entry_kind {
     ENTRY_BARRIER, /* see barrier.h */
     ENTRY_BASE,    /* a manifest that begins a log, see node_begins_log */
     ENTRY_CHANGE,  /* the data format, or the bots */
+    ENTRY_CURSORS, /* of the webhooks: node_save_cursors */
     ENTRIES_KINDS
 };
 

@@ -76,7 +76,7 @@ static void on_guard_change(void *owner)
 static void on_event(void *owner, const struct event *event, struct shared *bytes)
 {
     struct node *node = owner;
-    if (event->kind == EVENT_MESSAGE_REMOVED) node_wipe_plan(node);
+    if (event->number == node->options.chat->last_erasure) node_wipe_plan(node);
     node->options.handler.on_event(node->options.handler.owner, event, bytes);
 }
 
@@ -260,7 +260,7 @@ static void open_raft(struct node *node, const char *path)
                                             .on_fatal = on_fsm_fatal};
     fsm_init(&node->fsm, &node->raft, node->options.chat, node->options.dir->cluster,
              node->options.meta.index, &fsm_handler);
-    node->fsm.format = node->options.dir->format;
+    node->options.chat->format = node->options.dir->format;
     struct event last;
     if (node_event_at(node, node->options.meta.number, &last) == 0) fsm_expect(&node->fsm, &last);
     int rv = node_raft_io_init(node, path);

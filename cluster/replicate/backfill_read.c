@@ -7,6 +7,7 @@
 #include "base/little_endian.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "store/read_all.h"
 
 enum { BODY_MAX = BACKFILL_HEAD_SIZE + BACKFILL_CHUNK_BYTES + 4 + EVENT_BYTES_MAX };
 

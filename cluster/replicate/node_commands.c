@@ -28,11 +28,8 @@ static void send_command(void *owner, const struct command *command, uint64_t se
         propose_add(node->propose, command, node->id, sending);
         return;
     }
-    /* The leader sets the time, so that field is free for the client's address. */
-    struct command forwarded = *command;
-    forwarded.at_ms = (int64_t)command->address;
     if (node->outbox.count == 0) wire_put_u32(&node->outbox.frame, 0);
-    command_encode(&node->outbox.frame, &forwarded);
+    command_encode(&node->outbox.frame, command);
     node->outbox.count++;
     node->outbox.sending = sending;
     bool is_full =
@@ -52,8 +49,6 @@ int node_on_forward(struct node *node, const struct rpc_frame *frame)
         if (command_decode(&command, &wire.rest, &errmsg) != 0) return ERR_FORMAT;
         /* If this node does not lead, the sender will notice and try again. */
         if (!node_leads(node)) continue;
-        command.address = (uint64_t)command.at_ms;
-        command.at_ms = 0;
         propose_add(node->propose, &command, frame->peer, frame->id);
     }
     return 0;

@@ -159,6 +159,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         proposal->has_token = true;
         proposal->command.at_ms = wall_ms;
         proposal->command.salt = handler->draw_salt(handler->owner);
+        proposal->command.is_v3 = propose->chat->format >= 3;
         bool fits = batch_add(&propose->batch, &proposal->command);
         if (!fits) break;
         count++;

@@ -2,8 +2,6 @@
 
 #include <strings.h>
 
-#include "api/admin_check.h"
-#include "api/api.h"
 #include "node/worker/web_thread.h"
 
 static const char json_type_name[] = "application/json";
@@ -75,25 +73,4 @@ bool access_is_old(struct request_context *ctx)
                         "This node is catching up. Try another node, or try again in a moment.",
                         1000);
     return true;
-}
-
-bool access_is_trusted(const struct request_context *ctx, const struct http_request *request,
-                       struct admin_rejection *rejection)
-{
-    const struct api *api = ctx->api;
-    bool is_on_admin_listen = access_is_apart(api) && conn_is_admin(ctx->conn);
-    return api->trusted.is_open || is_on_admin_listen ||
-           trusted_networks_has(&api->trusted, ctx->conn, request) ||
-           admin_check(ctx, request, rejection);
-}
-
-void access_reject_reader(struct request_context *ctx, struct admin_rejection *rejection)
-{
-    if (!rejection->is_signed) {
-        rejection->error_code = "private";
-        errmsg_set(&rejection->error_message,
-                   "Only the node's own machine and administrators may read this. To allow yours, "
-                   "add its address to the node's http.inside.");
-    }
-    admin_reject(ctx, rejection);
 }

@@ -1,10 +1,8 @@
-/* Decides whether a request may be answered: by its origin, by who sent it, and by the state of
+/* Decides whether a request may be answered: by its origin, and by the state of
  * this node.
  */
 #pragma once
 #include "api/context.h"
-
-struct admin_rejection;
 
 /* Is there a separate listener for administrators (http.admin_listen)? Web thread 0 owns it. */
 bool access_is_apart(const struct api *api);
@@ -21,9 +19,3 @@ bool access_is_closed(struct request_context *ctx);
 /* Also responds with 503 while nothing is missing, but this node is behind the cluster and may be
  * outdated. */
 bool access_is_old(struct request_context *ctx);
-
-/* May the client read internal details (trusted_networks.h)? If not, fills `refusal`. */
-bool access_is_trusted(const struct request_context *ctx, const struct http_request *request,
-                       struct admin_rejection *rejection);
-/* Responds with `refusal`, from access_is_trusted. */
-void access_reject_reader(struct request_context *ctx, struct admin_rejection *rejection);

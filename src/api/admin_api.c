@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "api/access.h"
-#include "api/api.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -107,7 +106,7 @@ static int parse_bot(struct change_request *change, bool is_delete, struct slice
         memcpy(change->name, name.at, name.len);
         return 0;
     }
-    errmsg_set(errmsg, "A program's name must be 1 to %d letters, digits, '-', '_' and '.'.",
+    errmsg_set(errmsg, "A bot's name must be 1 to %d letters, digits, '-', '_' and '.'.",
                (int)BOT_NAME_MAX);
     return ERR_FORMAT;
 }
@@ -175,16 +174,15 @@ static const char *with_full_stop(struct errmsg *out, const char *error_message)
     return out->text;
 }
 
-void admin_change_responded(void *owner, struct change_msg *msg)
+void admin_change_respond(struct request_context *ctx, const struct change_request *request,
+                          const struct change_response *response)
 {
-    struct request_context *ctx = owner;
-    const struct change_response *response = &msg->response;
     struct errmsg whole;
     int status = admin_change_status(response);
     const char *error_message = with_full_stop(&whole, response->error_message);
     log_info("change asked for by an administrator", "kind=%s name=%s status=%d word=%s",
-             kind_words[msg->request.kind], msg->request.name[0] == '\0' ? "-" : msg->request.name,
-             status, response->error_code[0] == '\0' ? "-" : response->error_code);
+             kind_words[request->kind], request->name[0] == '\0' ? "-" : request->name, status,
+             response->error_code[0] == '\0' ? "-" : response->error_code);
     if (status == 503) {
         context_retry_after(ctx, status, response->error_code, error_message, 1000);
         return;
@@ -210,13 +208,18 @@ void admin_change_responded(void *owner, struct change_msg *msg)
     buf_close(&body);
 }
 
+static void on_changed(void *owner, struct change_msg *msg)
+{
+    admin_change_respond(owner, &msg->request, &msg->response);
+}
+
 static void send_change(struct request_context *ctx, const struct change_request *change)
 {
     struct change_msg *msg = mem_new(sizeof *msg);
     *msg = (struct change_msg){.msg.kind = MSG_CHANGE,
                                .thread = ctx->thread,
                                .request = *change,
-                               .on_response = admin_change_responded,
+                               .on_response = on_changed,
                                .owner = ctx};
     web_thread_to_domain(ctx->thread, &msg->msg);
 }

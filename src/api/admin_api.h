@@ -5,7 +5,7 @@
  *     POST   /api/cluster/members         {"name", "address"}     admits a joining node as stand-by
  *     POST   /api/cluster/members/:name   {"role": "voter"}       promotes a stand-by
  *     DELETE /api/cluster/members/:name
- *     GET, POST, DELETE /api/cluster/programs[/:name]              bots_api.h
+ *     GET, POST, DELETE /api/cluster/programs[/:name]              bots_api.c
  *     GET    /api/cluster/backup                                  backup_api.h
  *
  * Any node accepts a change and passes it to the leader. The response waits for the commit: 200
@@ -28,8 +28,8 @@ bool admin_body_read(struct request_context *ctx, const struct http_request *req
 /* Reads a requested change. If it is invalid, responds and returns false. `name`: from the path. */
 bool admin_change_read(struct request_context *ctx, const struct http_request *request,
                        struct slice name, const struct json *body, struct change_request *change);
-/* The on_response of a change_msg. Its owner is the exchange to answer. */
-void admin_change_responded(void *owner, struct change_msg *msg);
+void admin_change_respond(struct request_context *ctx, const struct change_request *request,
+                          const struct change_response *response);
 
 /* ---- for tests; pure ---- */
 

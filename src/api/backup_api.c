@@ -3,13 +3,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "api/admin_check.h"
 #include "api/rejection.h"
 #include "base/clock.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
 #include "store/backup.h"
+#include "store/read_all.h"
 
 enum { GONE_MS = 5000 }; /* a voter that is away for longer counts as gone */
 
@@ -99,7 +99,7 @@ static void give(struct request_context *ctx, struct slice body)
     struct buf headers;
     buf_init(&headers, HTTP_LINE_MAX);
     buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
-    admin_add_nonce(ctx, &headers);
+    auth_add_nonce(&ctx->api->auth, &headers);
     context_respond(ctx, &(struct http_response){.status = 200,
                                                  .type = slice_of("application/octet-stream"),
                                                  .headers = buf_slice(&headers),

@@ -1,36 +1,48 @@
-#include "api/bots_api.h"
+/* The API with which administrators manage bots (chat/accounts.h):
+ *
+ *     GET    /api/cluster/programs          {"programs":[{"name","created_at"}]}
+ *     POST   /api/cluster/programs          {"name"} or {"name","read":true}: 201 {"name","token"}
+ *     DELETE /api/cluster/programs/:name
+ *
+ * Nodes store only the token's digest, so only this one response contains the token. Before data
+ * format 3, the leader changes a list instead of accounts (cluster/members/node_bots.h).
+ */
+#include <stdlib.h>
 
 #include "api/access.h"
 #include "api/admin_api.h"
-#include "api/api.h"
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "config/admin.h"
-#include "node/worker/web_thread.h"
+#include "cluster/formats.h"
+#include "node/worker/submit.h"
 
 enum { LIST_MAX = 64 * 1024 };
 
-static const char by_token[] = "/api/by-token";
-
-/* ---- for administrators ---- */
-
-static void respond_list(struct request_context *ctx)
+static int by_creation(const void *left, const void *right)
 {
-    const struct report *report = ctx->thread->report;
+    const struct account *a = left, *b = right;
+    return a->created_ms == b->created_ms  ? strcmp(a->name, b->name)
+           : a->created_ms < b->created_ms ? -1
+                                           : 1;
+}
+
+static void respond_list(struct request_context *ctx, const struct shared *accounts)
+{
+    struct account bots[BOTS_MAX];
+    size_t count = 0;
     struct buf body;
-    if (report == NULL) {
-        context_starting(ctx);
-        return;
-    }
-    struct slice list = bots_list(&report->bots);
+    for (size_t i = 0; i < accounts_count(accounts) && count < BOTS_MAX; i++)
+        if (accounts_at(accounts, i)->is_active) bots[count++] = *accounts_at(accounts, i);
+    qsort(bots, count, sizeof *bots, by_creation);
     buf_init(&body, LIST_MAX);
     buf_add(&body, slice_of("{\"programs\":["));
-    for (size_t i = 0; i < bots_count(list); i++) {
-        struct bot bot = bots_at(list, i);
+    for (size_t i = 0; i < count; i++) {
         json_add_key(&body, NULL);
         buf_add_char(&body, '{');
-        json_add_text(&body, "name", bot.name);
-        json_add_time(&body, "created_at", bot.created_ms);
+        json_add_text(&body, "name", slice_from(bots[i].name));
+        json_add_time(&body, "created_at", bots[i].created_ms);
+        if (!bots[i].has_token) json_add_bool(&body, "needs_token", true);
         buf_add_char(&body, '}');
     }
     buf_add(&body, slice_of("]}\n"));
@@ -38,139 +50,129 @@ static void respond_list(struct request_context *ctx)
     buf_close(&body);
 }
 
-struct new_bot { /* until the cluster has committed it */
+struct bot_change { /* until the cluster has committed it */
     struct request_context *ctx;
+    struct change_request request; /* `address` has the digest of a new token, in hex */
     char token[BOT_READ_TOKEN_LEN + 1];
 };
 
-static void respond_token(const struct new_bot *added, const char *name)
+static void finish(struct bot_change *change, const struct change_response *response)
+{
+    if (response->result == CHANGE_DONE && change->request.kind == CHANGE_BOT_ADD) {
+        struct buf body;
+        buf_init(&body, 1024);
+        buf_add_char(&body, '{');
+        json_add_text(&body, "name", slice_from(change->request.name));
+        json_add_text(&body, "token", slice_from(change->token));
+        buf_add(&body, slice_of("}\n"));
+        context_json(change->ctx, 201, buf_slice(&body));
+        crypto_forget(body.at, body.len);
+        buf_close(&body);
+    } else {
+        admin_change_respond(change->ctx, &change->request, response);
+    }
+    crypto_forget(change, sizeof *change);
+    mem_free(change);
+}
+
+static void on_response(void *owner, struct command_msg *msg);
+
+static void send_command(struct bot_change *change, enum event_kind kind, struct slice body)
+{
+    struct submission submission = {
+        .command = {.kind = kind, .text = body}, .on_response = on_response, .owner = change};
+    sender_id_of_bot(&submission.command.account, slice_from(change->request.name));
+    submit(change->ctx->thread, &change->ctx->caller.principal, NULL, &submission);
+}
+
+static void on_response(void *owner, struct command_msg *msg)
+{
+    struct bot_change *change = owner;
+    struct change_response response;
+    enum chat_rejection rejection = msg->response.rejection;
+    const char *name = change->request.name;
+    if (msg->response.kind == RESPONSE_ACCEPTED &&
+        msg->request.command.kind == EVENT_ACCOUNT_CREATED) {
+        send_command(change, EVENT_TOKEN_SET, slice_from(change->request.address));
+        return;
+    }
+    if (msg->response.kind == RESPONSE_ACCEPTED)
+        change_say(&response, CHANGE_DONE, "done", "%s no longer has a token", name);
+    else if (msg->response.kind != RESPONSE_REJECTED)
+        change_say(&response, CHANGE_UNKNOWN, "unknown",
+                   "The result is unknown. Check `livetea bots`");
+    else if (rejection == CHAT_BOT_EXISTS)
+        change_say(&response, CHANGE_REJECTED, "name_used",
+                   "%s is the name of another bot, or looks like one", name);
+    else
+        change_say(&response, CHANGE_REJECTED, chat_rejection_code(rejection), "%s",
+                   chat_rejection_message(rejection));
+    finish(change, &response);
+}
+
+static void change_account(struct bot_change *change)
 {
     struct buf body;
-    buf_init(&body, 1024);
-    buf_add_char(&body, '{');
-    json_add_text(&body, "name", slice_from(name));
-    json_add_text(&body, "token", slice_from(added->token));
-    buf_add(&body, slice_of("}\n"));
-    context_json(added->ctx, 201, buf_slice(&body));
-    crypto_forget(body.at, body.len);
+    bool is_added = change->request.kind == CHANGE_BOT_ADD;
+    buf_init(&body, ACCOUNT_BODY_MAX);
+    if (is_added) account_created_add(&body, slice_from(change->request.name), clock_wall_ms());
+    send_command(change, is_added ? EVENT_ACCOUNT_CREATED : EVENT_ACCOUNT_DEACTIVATED,
+                 buf_slice(&body));
     buf_close(&body);
 }
 
-static void on_added(void *owner, struct change_msg *msg)
+static void on_list_changed(void *owner, struct change_msg *msg)
 {
-    struct new_bot *added = owner;
-    if (msg->response.result == CHANGE_DONE)
-        respond_token(added, msg->request.name);
-    else
-        admin_change_responded(added->ctx, msg);
-    crypto_forget(added, sizeof *added);
-    mem_free(added);
+    finish(owner, &msg->response);
 }
 
-static void add_bot(struct request_context *ctx, const struct change_request *change, bool may_read)
+static void change_list(struct bot_change *change)
+{
+    struct change_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct change_msg){.msg.kind = MSG_CHANGE,
+                               .thread = change->ctx->thread,
+                               .request = change->request,
+                               .on_response = on_list_changed,
+                               .owner = change};
+    web_thread_to_domain(msg->thread, &msg->msg);
+}
+
+static void make_token(struct bot_change *change, bool may_read)
 {
     uint8_t digest[SHA256_SIZE];
     struct buf hex;
-    struct new_bot *added = mem_new(sizeof *added);
-    struct change_msg *msg = mem_new(sizeof *msg);
-    added->ctx = ctx;
-    bot_token_make(added->token, may_read);
-    bot_token_digest(digest, slice_from(added->token));
-    *msg = (struct change_msg){.msg.kind = MSG_CHANGE,
-                               .thread = ctx->thread,
-                               .request = *change,
-                               .on_response = on_added,
-                               .owner = added};
+    bot_token_make(change->token, may_read);
+    bot_token_digest(digest, slice_from(change->token));
     buf_init(&hex, 2 * sizeof digest);
     buf_add_hex(&hex, digest, sizeof digest);
-    memcpy(msg->request.address, hex.at, hex.len); /* zeroes follow */
+    memcpy(change->request.address, hex.at, hex.len); /* zeros follow */
     buf_close(&hex);
-    web_thread_to_domain(ctx->thread, &msg->msg);
 }
 
 void handle_bots(struct request_context *ctx, const struct http_request *request,
                  const struct route_match *match)
 {
-    struct change_request change;
+    const struct report *report = ctx->thread->report;
+    struct change_request wanted;
     struct json *body;
-    (void)match;
-    if (ctx->method != HTTP_METHOD_POST) {
-        if (access_may_change(ctx, request)) respond_list(ctx);
+    if (report == NULL) {
+        context_starting(ctx);
+        return;
+    }
+    if (context_is_read(ctx)) {
+        if (access_may_change(ctx, request)) respond_list(ctx, report->accounts);
         return;
     }
     if (!admin_body_read(ctx, request, &body)) return;
-    if (admin_change_read(ctx, request, slice_of(""), body, &change))
-        add_bot(ctx, &change, json_to_bool(json_get(body, "read"), false));
+    if (admin_change_read(ctx, request, match->values[0], body, &wanted)) {
+        struct bot_change *change = mem_new(sizeof *change);
+        *change = (struct bot_change){.ctx = ctx, .request = wanted};
+        if (wanted.kind == CHANGE_BOT_ADD)
+            make_token(change, json_to_bool(json_get(body, "read"), false));
+        if (report->cluster.format >= FORMAT_ACCOUNTS)
+            change_account(change);
+        else
+            change_list(change);
+    }
     json_free(body);
-}
-
-/* ---- for programs ---- */
-
-static struct slice token_of(const struct http_request *request)
-{
-    return admin_bearer(http_header_get(request, "authorization"));
-}
-
-bool bots_api_find(struct request_context *ctx, struct slice token, struct slice *name)
-{
-    const struct report *report = ctx->thread->report;
-    struct bot bot;
-    if (report != NULL && bots_find_token(bots_list(&report->bots), token, &bot)) {
-        *name = bot.name;
-        return true;
-    }
-    /* A node that has just started may not know the newest programs yet. */
-    if (report == NULL || !report->cluster.is_ready)
-        context_retry_after(ctx, 503, "catching_up",
-                            "This node is catching up. Try another one, or again in a moment.",
-                            1000);
-    else
-        context_reject_token(ctx);
-    return false;
-}
-
-bool bots_api_sender(struct request_context *ctx, const struct http_request *request,
-                     struct slice *name)
-{
-    struct slice token = token_of(request);
-    *name = (struct slice){NULL, 0};
-    return !bot_token_is(token) || bots_api_find(ctx, token, name);
-}
-
-bool bots_api_take_prefix(struct http_request *request)
-{
-    struct slice prefix = slice_from(by_token);
-    if (!slice_starts(request->path, prefix)) return false;
-    request->path = slice_skip(request->path, prefix.len);
-    request->target = slice_skip(request->target, prefix.len);
-    return true;
-}
-
-bool bots_api_check(struct request_context *ctx, const struct http_request *request,
-                    bool skipped_login)
-{
-    struct slice token = token_of(request), name;
-    /* The administrators' token is random text, so it may begin like a program's. */
-    bool is_bots = bot_token_is(token) &&
-                   !admin_believes(ctx->api->secret, http_header_get(request, "authorization"));
-    if (!is_bots && !skipped_login) return true;
-    if (!bots_api_find(ctx, token, &name)) return false;
-    if (skipped_login && context_is_read(ctx) && !bot_token_may_read(token)) {
-        context_error(ctx, 403, "write_only",
-                      "This token may only write through the proxy. To read, create one with "
-                      "'livetea programs add NAME --read'.");
-        return false;
-    }
-    ctx->has_token = true;
-    bot_token_digest(ctx->token, token);
-    return true;
-}
-
-int bots_api_check_upgrade(const struct web_thread *thread, const struct http_request *request)
-{
-    struct slice token = token_of(request);
-    struct bot bot;
-    if (!bot_token_is(token)) return 0;
-    if (thread->report == NULL) return 503;
-    return bots_find_token(bots_list(&thread->report->bots), token, &bot) ? 0 : 401;
 }

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "api/api.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
@@ -65,9 +64,8 @@ bool context_is_read(const struct request_context *ctx)
 bool context_is_revoked(const struct request_context *ctx)
 {
     const struct report *report = ctx->thread->report;
-    struct bot bot;
-    return ctx->has_token && report != NULL &&
-           !bots_find_digest(bots_list(&report->bots), ctx->token, &bot);
+    return ctx->caller.has_token && report != NULL &&
+           accounts_find_token(report->accounts, ctx->caller.token) == NULL;
 }
 
 void context_respond(struct request_context *ctx, const struct http_response *response)
@@ -134,10 +132,18 @@ void context_json(struct request_context *ctx, int status, struct slice body)
     context_respond_with(ctx, status, "application/json", body);
 }
 
-void context_reject_token(struct request_context *ctx)
+int context_reject_token(struct request_context *ctx)
 {
-    context_reject(ctx, 401, "unauthorized", "No program has this token. It may have been revoked.",
+    const struct report *report = ctx->thread->report;
+    if (report == NULL || !report->cluster.is_ready) {
+        context_retry_after(ctx, 503, "catching_up",
+                            "This node is catching up. Try another one, or again in a moment.",
+                            1000);
+        return 503;
+    }
+    context_reject(ctx, 401, "unauthorized", "No bot has this token. It may have been revoked.",
                    slice_of("WWW-Authenticate: Bearer\r\n"));
+    return 401;
 }
 
 void context_starting(struct request_context *ctx)

@@ -2,35 +2,47 @@
  *
  * Its owner must end it with exactly one call of context_respond, context_error or context_finish.
  * That also holds if the client has closed the connection. Then `conn` is NULL, and these functions
- * only count the request and free the exchange.
+ * only count the request and free the context.
+ *
+ * API errors have the form {"error":"code","message":"An error message."}. Unknown parameters and
+ * members are errors too, because they may be misspelt.
  */
 #pragma once
 #include "api/routes.h"
-#include "base/crypto.h"
+#include "auth/origin.h"
 #include "base/err.h"
 #include "base/limits.h"
 #include "web/http.h"
 
-struct api;
+struct report;
+struct site;
 struct web_thread;
+
+struct api { /* what the requests of one web thread share; app/dispatch.h makes it */
+    struct web_thread *thread;
+    struct auth auth;
+    struct origins origins;
+    const struct report *origins_from; /* the report whose members `origins` has */
+    struct site *site;
+    unsigned drains_held; /* connections that stay open until the process ends */
+    struct buf decoded;   /* values from the path of the current request */
+};
 
 enum user_kind { USER_REQUEST, USER_BROWSER }; /* what a connection's user pointer points to */
 
 struct request_context {
-    enum user_kind kind; /* must be first, as in struct browser (api.c) */
+    enum user_kind kind; /* must be first, as in struct browser (app/dispatch.c) */
     struct api *api;
     struct web_thread *thread;
     struct conn *conn; /* NULL after the client has closed it */
     enum web_route route;
     enum http_method method;
     uint64_t started_ns;
-    bool is_trusted; /* may read internal details in /status and /readyz: see trusted_networks.h */
-    bool has_token;  /* the request came with a program's valid token */
-    uint8_t token[SHA256_SIZE]; /* that token's digest */
-    void *data;                 /* the owner's */
+    struct caller caller;
+    void *data; /* the owner's */
 };
 
-/* Makes the exchange for a new request, and sets it as the connection's user pointer. */
+/* Makes the context for a new request, and sets it as the connection's user pointer. */
 struct request_context *context_new(struct api *api, struct conn *conn,
                                     const struct http_request *request);
 
@@ -40,12 +52,12 @@ bool context_is_read(const struct request_context *ctx);
 struct slice context_ip(const struct request_context *ctx);
 /* Has the request's token been revoked since the request arrived? */
 bool context_is_revoked(const struct request_context *ctx);
-/* Sends the response, counts it, and frees the exchange. If the token of a read has been revoked
+/* Sends the response, counts it, and frees the context. If the token of a read has been revoked
  * meanwhile, sends 401 in place of what was read. */
 void context_respond(struct request_context *ctx, const struct http_response *response);
 void context_error(struct request_context *ctx, int status, const char *error_code,
                    const char *error_message);
-/* Counts the response and frees the exchange. Returns the connection, or NULL: the caller must
+/* Counts the response and frees the context. Returns the connection, or NULL: the caller must
  * respond at once. */
 struct conn *context_finish(struct request_context *ctx, int status);
 
@@ -60,7 +72,8 @@ void context_reject(struct request_context *ctx, int status, const char *error_c
 /* Responds with an error and a Retry-After header. */
 void context_retry_after(struct request_context *ctx, int status, const char *error_code,
                          const char *error_message, uint32_t wait_ms);
-/* Responds with 401, because no program has the request's token. */
-void context_reject_token(struct request_context *ctx);
+/* Responds with 401, because no bot has the request's token. Responds with 503 instead if this node
+ * may not know the newest bots yet. Returns the status. */
+int context_reject_token(struct request_context *ctx);
 /* Responds with 503, because this thread has no report yet. */
 void context_starting(struct request_context *ctx);

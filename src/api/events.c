@@ -38,8 +38,6 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
                      (query->room_len == 0 ||
                       slice_equal(event->room, slice_make(query->room, query->room_len)));
     (void)bytes;
-    history->seen = event->number;
-    history->step++;
     history->has_more = is_wanted && is_full(history);
     if (history->has_more) return false;
     if (is_wanted) {
@@ -52,10 +50,13 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
 static void read_history(void *owner, struct event_reader *reader, int status)
 {
     struct history *history = owner;
-    history->step = 0;
-    if (status == 0)
-        status =
-            event_reader_from(reader, history->seen + 1, EVENTS_STEP, on_history_event, history);
+    struct feed feed = {.next = history->seen + 1,
+                        .limit = EVENTS_STEP,
+                        .on_event = on_history_event,
+                        .owner = history};
+    if (status == 0) status = event_reader_feed(reader, &history->ctx->caller.principal, &feed);
+    history->step = (size_t)(feed.next - 1 - history->seen);
+    history->seen = feed.next - 1;
     history->status = status == ERR_NOT_FOUND ? 0 : status;
 }
 

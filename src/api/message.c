@@ -3,16 +3,14 @@
  *     GET, PATCH, DELETE  /api/rooms/:room/messages/:number
  *     PUT, DELETE         /api/rooms/:room/messages/:number/reactions/:emoji
  *     PATCH               /api/rooms/:room
- *     DELETE              /api/cluster/rooms/:room/messages/:number, for administrators
+ *     DELETE              /api/cluster/rooms/:room/messages/:number[/reactions/:emoji], for operators
  */
 #include "api/access.h"
 #include "api/messages.h"
 #include "api/rejection.h"
 #include "api/send.h"
 #include "base/mem.h"
-#include "base/text.h"
 #include "node/worker/web_thread.h"
-#include "pages/pages.h"
 
 /* Reads the message's number from the path. If it is invalid, responds and returns false. */
 static bool take_number(struct request_context *ctx, const struct route_match *match,
@@ -26,11 +24,10 @@ static bool take_number(struct request_context *ctx, const struct route_match *m
 struct look { /* at a message that this node may lack */
     struct request_context *ctx;
     uint64_t number;
-    size_t room_len;
-    char room[ROOM_MAX];
+    struct room_access *room;
 };
 
-static void respond_with(struct request_context *ctx, struct slice room, uint64_t number)
+static void respond_with(struct request_context *ctx, struct room_access *room, uint64_t number)
 {
     messages_respond(ctx, room,
                      &(struct api_query){.is_single = true,
@@ -45,38 +42,37 @@ static void on_barrier(void *owner, int status)
 {
     struct look *look = owner;
     if (status == 0 || status == ERR_BUSY) /* ERR_BUSY: it has all, but not on disk yet */
-        respond_with(look->ctx, slice_make(look->room, look->room_len), look->number);
+        respond_with(look->ctx, look->room, look->number);
     else
         rejection_outdated(look->ctx, status);
+    room_access_unref(look->room);
     mem_free(look);
 }
 
 /* Responds with the message as it is now. If its number is higher than any that this node has,
  * another node may have accepted it a moment ago. */
 static void read_message(struct request_context *ctx, const struct http_request *request,
-                         struct slice room, uint64_t number)
+                         struct slice name, uint64_t number)
 {
-    struct buf name;
     if (request->query.len > 0) {
         context_error(ctx, 400, "bad_parameter", "There are no parameters here.");
         return;
     }
     if (access_is_old(ctx)) return;
-    buf_init(&name, ROOM_MAX);
-    if (!text_room(&name, room) || pages_is_reserved(buf_slice(&name))) {
+    struct room_access *room = room_access_new(&ctx->caller.principal, name);
+    if (room == NULL) {
         rejection_respond(ctx, CHAT_NO_MESSAGE, 0);
     } else if (number <= ctx->thread->applied) {
-        respond_with(ctx, buf_slice(&name), number);
+        respond_with(ctx, room, number);
     } else {
         struct look *look = mem_new(sizeof *look);
-        *look = (struct look){.ctx = ctx, .number = number, .room_len = name.len};
-        memcpy(look->room, name.at, name.len);
+        *look = (struct look){.ctx = ctx, .number = number, .room = room_access_ref(room)};
         web_thread_barrier(ctx->thread, on_barrier, look);
     }
-    buf_close(&name);
+    room_access_unref(room);
 }
 
-/* ---- the addresses ---- */
+/* ---- the routes ---- */
 
 void handle_message(struct request_context *ctx, const struct http_request *request,
                     const struct route_match *match)
@@ -93,8 +89,15 @@ void handle_message(struct request_context *ctx, const struct http_request *requ
 void handle_removal(struct request_context *ctx, const struct http_request *request,
                     const struct route_match *match)
 {
+    struct api_target target = {.kind = EVENT_MESSAGE_REMOVED, .room = match->values[0]};
+    if (take_number(ctx, match, &target.about)) api_send(ctx, request, &target);
+}
+
+void handle_reaction_removal(struct request_context *ctx, const struct http_request *request,
+                             const struct route_match *match)
+{
     struct api_target target = {
-        .kind = EVENT_MESSAGE_REMOVED, .room = match->values[0], .is_by_admin = true};
+        .kind = EVENT_REACTION_REMOVED, .room = match->values[0], .reaction = match->values[2]};
     if (take_number(ctx, match, &target.about)) api_send(ctx, request, &target);
 }
 

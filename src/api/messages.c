@@ -22,8 +22,7 @@ struct reading {
     enum reading_state state;
     struct later *later; /* a timer, or NULL */
     uint64_t deadline_ms;
-    char room[ROOM_MAX];
-    size_t room_len;
+    struct room_access *room;
     /* The page: ascending with `after`, otherwise from the newest down. */
     struct buf text;
     uint32_t starts[API_MESSAGES_MAX + 1]; /* start of each message in `text` */
@@ -33,11 +32,6 @@ struct reading {
     bool has_next, is_full, has_gap;
     int status; /* result of reading the store */
 };
-
-static struct slice room_of(const struct reading *reading)
-{
-    return slice_make(reading->room, reading->room_len);
-}
 
 /* ---- the page ---- */
 
@@ -122,6 +116,7 @@ static void reading_free(struct reading *reading)
     struct web_thread *thread = reading->ctx->thread;
     if (reading->later != NULL) background_cancel(reading->later);
     rooms_leave(thread->rooms, &reading->waiter);
+    room_access_unref(reading->room);
     buf_close(&reading->text);
     mem_free(reading);
 }
@@ -137,8 +132,8 @@ static void fail(struct reading *reading, int status, const char *error_code,
 static void add_list(struct reading *reading, struct buf *out)
 {
     buf_add_char(out, '{');
-    json_add_text(out, "room", room_of(reading));
-    struct slice description = room_description(reading->waiter.room);
+    json_add_text(out, "room", room_access_name(reading->room));
+    struct slice description = room_state_of(reading->waiter.room).description;
     if (description.len > 0) json_add_text(out, "description", description);
     json_add_key(out, "messages");
     buf_add_char(out, '[');
@@ -197,10 +192,10 @@ static int missing_is_fine(int rv)
 static int read_upwards(struct reading *reading, struct event_reader *reader)
 {
     uint64_t newest = 0;
-    int rv = event_reader_room_after(reader, room_of(reading), reading->query.after,
-                                     reading->query.limit, on_store_event, reading);
+    int rv = event_reader_after(reader, reading->room, reading->query.after, reading->query.limit,
+                                on_store_event, reading);
     if (missing_is_fine(rv) != 0 || reading->has_next) return missing_is_fine(rv);
-    rv = event_reader_room_before(reader, room_of(reading), 0, 1, on_newest, &newest);
+    rv = event_reader_before(reader, reading->room, 0, 1, on_newest, &newest);
     reading->next_seq = newest + 1;
     reading->has_next = true;
     return missing_is_fine(rv);
@@ -212,8 +207,8 @@ static int read_downwards(struct reading *reading, struct event_reader *reader)
     uint64_t below = reading->recent_first_seq, found = 0;
     int rv = 0;
     if (!reading->has_next && reading->query.has_before) {
-        rv = event_reader_room_after(reader, room_of(reading), reading->query.before - 1, 1,
-                                     on_newest, &found);
+        rv = event_reader_after(reader, reading->room, reading->query.before - 1, 1, on_newest,
+                                &found);
         if (missing_is_fine(rv) != 0) return rv;
         if (found != 0 && found < below) below = found;
     }
@@ -221,8 +216,8 @@ static int read_downwards(struct reading *reading, struct event_reader *reader)
     reading->next_seq = below - 1;
     reading->has_next = true;
     uint32_t before = reading->count;
-    rv = event_reader_room_before(reader, room_of(reading), below,
-                                  reading->query.limit - reading->count, on_store_event, reading);
+    rv = event_reader_before(reader, reading->room, below, reading->query.limit - reading->count,
+                             on_store_event, reading);
     if (missing_is_fine(rv) == 0 && reading->count == before) reading->has_gap = true;
     return missing_is_fine(rv);
 }
@@ -349,18 +344,17 @@ static void on_open_too_long(void *owner)
     fail(reading, 503, "busy", "This node is busy. Try again in a moment.");
 }
 
-void messages_respond(struct request_context *ctx, struct slice room, const struct api_query *query)
+void messages_respond(struct request_context *ctx, struct room_access *room,
+                      const struct api_query *query)
 {
     struct web_thread *thread = ctx->thread;
     struct reading *reading = mem_new(sizeof *reading);
-    assert(room.len > 0 && room.len <= ROOM_MAX);
     reading->ctx = ctx;
     reading->query = *query;
     reading->deadline_ms = clock_ms() + query->wait_ms;
     reading->waiter.on_ready = on_ready;
     reading->waiter.on_messages = on_messages;
-    reading->room_len = room.len;
-    memcpy(reading->room, room.at, room.len);
+    reading->room = room_access_ref(room);
     buf_init(&reading->text, 2 * (size_t)PAGE_BYTES_MAX);
     /* Set the time limit first: rooms_open may finish the request before it returns. */
     reading->later = background_later(thread->background, OPEN_MAX_MS, on_open_too_long, reading);

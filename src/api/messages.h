@@ -1,4 +1,4 @@
-/* A room's messages for programs: GET /api/rooms/:room/messages, and a single one.
+/* A room's messages in the API: GET /api/rooms/:room/messages, and a single one.
  *
  *   (no number)  the last `limit` messages        after=N          messages after number N
  *   before=N     the last ones before number N    after=N&wait=T   the same, but waits for one
@@ -12,7 +12,8 @@
  */
 #pragma once
 #include "api/parameters.h"
+#include "chat/room_access.h"
 
-/* Answers now or later. `room` is a valid name and is copied. */
-void messages_respond(struct request_context *ctx, struct slice room,
+/* Answers now or later. Takes its own reference to `room`. */
+void messages_respond(struct request_context *ctx, struct room_access *room,
                       const struct api_query *query);

@@ -50,7 +50,7 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
     struct buf lines;
     if (!takes_flag(ctx, request->query, "verbose")) return;
     buf_init(&lines, 4096);
-    bool ready = readiness_write(&lines, ctx->thread->report, ctx->is_trusted);
+    bool ready = readiness_write(&lines, ctx->thread->report, ctx->caller.is_trusted);
     if (ready && ctx->thread->is_draining) {
         ready = false;
         buf_add(&lines, slice_of("[-]not_draining draining\n"));
@@ -77,7 +77,7 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
     status_write(&plain, report,
                  &(struct status_view){.version = LIVETEA_VERSION,
                                        .commit = LIVETEA_COMMIT,
-                                       .is_trusted = ctx->is_trusted});
+                                       .is_trusted = ctx->caller.is_trusted});
     if (request->query.len > 0) {
         status_pretty(&pretty, buf_slice(&plain));
     } else {

@@ -16,9 +16,15 @@ int rejection_status(enum chat_rejection rejection)
     case CHAT_TOO_FAST: return 429;
     case CHAT_BUSY:
     case CHAT_NO_LEADER: return 503;
+    case CHAT_NEEDS_TOKEN: return 401;
+    case CHAT_NO_REACTION:
     case CHAT_NO_MESSAGE: return 404;
+    case CHAT_FORBIDDEN:
     case CHAT_NOT_YOURS: return 403;
     case CHAT_REMOVED: return 410;
+    case CHAT_BOT_EXISTS:
+    case CHAT_BOTS_FULL:
+    case CHAT_NO_BOT:
     case CHAT_ID_USED:
     case CHAT_NOT_YET:
     case CHAT_EDITS_FULL:
@@ -43,6 +49,9 @@ void rejection_respond(struct request_context *ctx, enum chat_rejection rejectio
     int status = rejection_status(rejection);
     if (status == 429)
         context_retry_after(ctx, status, error_code, error_message, wait_ms);
+    else if (status == 401)
+        context_reject(ctx, status, error_code, error_message,
+                       slice_of("WWW-Authenticate: Bearer\r\n"));
     else if (status == 503)
         context_retry_after(ctx, status, error_code, explain(ctx, error_message), 1000);
     else

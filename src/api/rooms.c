@@ -3,10 +3,8 @@
 #include "api/messages.h"
 #include "api/send.h"
 #include "base/json.h"
-#include "base/text.h"
 #include "chat/chat.h"
 #include "node/worker/web_thread.h"
-#include "pages/pages.h"
 
 enum { BODY_MAX = 1024 * 1024 };
 
@@ -54,17 +52,16 @@ void handle_messages(struct request_context *ctx, const struct http_request *req
 {
     struct slice room = match->values[0];
     struct api_query query;
-    struct buf name;
     if (ctx->method == HTTP_METHOD_POST) {
         api_send(ctx, request, &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = room});
         return;
     }
     if (!api_query_read(ctx, request, &query) || access_is_old(ctx)) return;
-    buf_init(&name, ROOM_MAX);
-    if (!text_room(&name, room) || pages_is_reserved(buf_slice(&name))) {
+    struct room_access *access = room_access_new(&ctx->caller.principal, room);
+    if (access == NULL) {
         context_error(ctx, 404, "no_room", chat_rejection_message(CHAT_ROOM_INVALID));
     } else {
-        messages_respond(ctx, buf_slice(&name), &query);
+        messages_respond(ctx, access, &query);
     }
-    buf_close(&name);
+    room_access_unref(access);
 }

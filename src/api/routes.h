@@ -1,10 +1,11 @@
-/* All HTTP addresses of a node, in the order in which they are tried. A room's page is last,
- * because it matches any other name. Rooms cannot be named like the first part of another address
- * (pages_is_reserved).
+/* All HTTP routes of a node, in the order in which they are tried. A room's page is last, because
+ * it matches any other name. Rooms cannot be named like the first part of a route (chat/room.c).
  *
- * To add an address, add a line here and write its function in any file of src/api.
+ * To add a route, add a line here, write its handler in src/api or src/site, and describe it in
+ * docs/openapi.yaml.
  */
 #pragma once
+#include "auth/authenticate.h"
 #include "web/router.h"
 
 #define ROUTE_READS   (1u << HTTP_METHOD_GET)
@@ -13,21 +14,12 @@
 #define ROUTE_PATCHES (1u << HTTP_METHOD_PATCH)
 #define ROUTE_DELETES (1u << HTTP_METHOD_DELETE)
 
-enum route_access {
-    FOR_ALL,
-    FOR_PROBES, /* also under a host name that is not ours: load balancers and monitors */
-    /* If http.admin_listen is set, only that listener serves the following ones. */
-    FOR_MONITORS, /* everybody, but see exchange->is_trusted */
-    FOR_TRUSTED,  /* see api/trusted_networks.h */
-    FOR_ADMINS
-};
-
 /* id, pattern (also the label `route` in the metrics), methods, access, function */
 #define WEB_ROUTE_TABLE(X)                                                                      \
-    X(ROUTE_HOME, "/", ROUTE_READS, FOR_ALL, handle_page)                                       \
-    X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_ALL, handle_page)                             \
-    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_ALL, handle_form)                            \
-    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_ALL, handle_rooms_page)            \
+    X(ROUTE_HOME, "/", ROUTE_READS, FOR_BROWSERS, handle_page)                                  \
+    X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_BROWSERS, handle_page)                        \
+    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_BROWSERS, handle_form)                       \
+    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_rooms_page)       \
     X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                        \
     X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_favicon)                      \
     X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_robots)                         \
@@ -36,16 +28,16 @@ enum route_access {
     X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, handle_readyz)                          \
     X(ROUTE_STATUS, "/status", ROUTE_READS, FOR_MONITORS, handle_status)                        \
     X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_TRUSTED, handle_metrics)                      \
-    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_ALL, handle_rooms)                        \
-    X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_ALL, handle_search)                     \
-    X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_ALL,     \
+    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_API, handle_rooms)                        \
+    X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_API, handle_search)                     \
+    X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_API,     \
       handle_messages)                                                                          \
-    X(ROUTE_WEBHOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_ALL, handle_webhook)          \
+    X(ROUTE_WEBHOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_WEBHOOKS, handle_webhook)     \
     X(ROUTE_API_MESSAGE, "/api/rooms/:room/messages/:number",                                   \
-      ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_ALL, handle_message)                     \
+      ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_API, handle_message)                     \
     X(ROUTE_API_REACTION, "/api/rooms/:room/messages/:number/reactions/:emoji",                 \
-      ROUTE_PUTS | ROUTE_DELETES, FOR_ALL, handle_reaction)                                     \
-    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_ALL, handle_description)           \
+      ROUTE_PUTS | ROUTE_DELETES, FOR_API, handle_reaction)                                     \
+    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_API, handle_description)           \
     X(ROUTE_API_EVENTS, "/api/events", ROUTE_READS, FOR_TRUSTED, handle_events)                 \
     X(ROUTE_TRANSFER, "/api/cluster/transfer", ROUTE_WRITES, FOR_ADMINS, handle_change)         \
     X(ROUTE_DRAIN, "/api/cluster/drain", ROUTE_WRITES, FOR_ADMINS, handle_drain)                \
@@ -53,16 +45,19 @@ enum route_access {
     X(ROUTE_MEMBER, "/api/cluster/members/:name", ROUTE_WRITES | ROUTE_DELETES, FOR_ADMINS,     \
       handle_change)                                                                            \
     X(ROUTE_BOTS, "/api/cluster/programs", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_bots) \
-    X(ROUTE_BOT, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, handle_change)       \
+    X(ROUTE_BOT, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, handle_bots)         \
     X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,    \
       handle_removal)                                                                           \
+    X(ROUTE_REACTION_REMOVAL, "/api/cluster/rooms/:room/messages/:number/reactions/:emoji",     \
+      ROUTE_DELETES, FOR_ADMINS, handle_reaction_removal)                                       \
     X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,         \
       handle_webhook_skip)                                                                      \
     X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, handle_backup)              \
     X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,            \
       handle_change)                                                                            \
-    X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_ALL, handle_page)                         \
-    X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_ALL, handle_room)
+    X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_page)                           \
+    X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_BROWSERS, handle_page)                    \
+    X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_room)
 
 #define WEB_ROUTE_ENUM(id, pattern, methods, access, handler) id,
 enum web_route { WEB_ROUTE_TABLE(WEB_ROUTE_ENUM) ROUTE_NONE, WEB_ROUTES };

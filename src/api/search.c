@@ -1,26 +1,11 @@
-/* Search: the page GET /rooms?q=WORDS, and for programs
- *
- * GET /api/search ?q=WORDS &before=N &limit=1..100 &wait_ms=0..5000
- *
- *     {"results":[MESSAGE...],"next":N}
- *
- * The newest messages come first. A search ends after `limit` messages or `wait_ms`, and `next` is
- * the value of `before` that continues it; null = the whole history was searched. One search reads
- * for SLICE_MS at a time on libuv's pool, so that others get their turn and no read of the store
- * stays open for long.
- */
-#include "pages/search.h"
+#include "api/search.h"
 
 #include "api/access.h"
-#include "api/api.h"
-#include "api/site.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "chat/changes.h"
 #include "chat/event_json.h"
 #include "node/worker/web_thread.h"
-#include "store/find.h"
 
 enum {
     SLICE_MS = 100,
@@ -31,34 +16,12 @@ enum {
     BODY_MAX = 4 * 1024 * 1024
 };
 
-struct searching {
-    struct request_context *ctx;
-    struct search search;
-    struct finding finding;
-    uint64_t deadline_ns;
-    uint64_t next;
-    size_t found;
-    struct buf body; /* the response so far: JSON or, for the page, HTML */
-    int status;
-    /* for the page */
-    bool is_page;
-    int64_t now_ms;
-    struct buf words; /* as they were written */
-};
-
 static bool on_found(void *owner, const struct event *event, struct slice bytes)
 {
     struct searching *searching = owner;
-    struct changes changes;
     (void)bytes;
     searching->found++;
-    if (searching->is_page && changes_read(&changes, event->changes)) {
-        results_add(&searching->body, &searching->search, event, changes_text(&changes, event),
-                    searching->now_ms);
-        return true;
-    }
-    json_add_key(&searching->body, NULL);
-    event_json_add(&searching->body, event);
+    searching->add_result(searching, event);
     return true;
 }
 
@@ -76,21 +39,20 @@ static void read_slice(void *owner, struct event_reader *reader, int status)
     finding->limit -= searching->found - before;
 }
 
-static void drop(struct searching *searching)
+void searching_free(struct searching *searching)
 {
     buf_close(&searching->body);
     buf_close(&searching->words);
     mem_free(searching);
 }
 
-static void finish_page(struct searching *searching)
+static void add_json(struct searching *searching, const struct event *message)
 {
-    struct request_context *ctx = searching->ctx;
-    results_end(&searching->body, buf_slice(&searching->words), searching->found, searching->next);
-    site_respond(ctx->api->site, ctx, 200, "Search", buf_slice(&searching->body));
+    json_add_key(&searching->body, NULL);
+    event_json_add(&searching->body, message);
 }
 
-static void finish_for_bot(struct searching *searching)
+static void respond_json(struct searching *searching)
 {
     struct buf *body = &searching->body;
     buf_add(body, slice_of("]"));
@@ -106,14 +68,10 @@ static void respond(struct searching *searching)
 {
     if (searching->status != 0)
         context_error(searching->ctx, 500, "unreadable", "The history could not be read.");
-    else if (searching->is_page)
-        finish_page(searching);
     else
-        finish_for_bot(searching);
-    drop(searching);
+        searching->respond(searching);
+    searching_free(searching);
 }
-
-static void search_on(void *owner);
 
 static void on_slice(void *owner)
 {
@@ -124,12 +82,11 @@ static void on_slice(void *owner)
     if (is_over)
         respond(searching);
     else
-        search_on(searching);
+        searching_run(searching);
 }
 
-static void search_on(void *owner)
+void searching_run(struct searching *searching)
 {
-    struct searching *searching = owner;
     struct request_context *ctx = searching->ctx;
     if (background_search(ctx->thread->background, context_ip(ctx), read_slice, on_slice,
                           searching) == 0)
@@ -140,7 +97,7 @@ static void search_on(void *owner)
     }
     context_retry_after(ctx, 503, "busy",
                         "Too many requests are reading the history. Try again in a moment.", 1000);
-    drop(searching);
+    searching_free(searching);
 }
 
 /* Reads a number between `least` and `most`. A missing one keeps its default. */
@@ -156,9 +113,8 @@ static bool read_number(const struct http_request *request, const char *name, ui
     return is_good;
 }
 
-/* Returns NULL, or what is wrong with the query. */
-static const char *read_query(struct searching *searching, const struct http_request *request,
-                              struct errmsg *errmsg)
+const char *searching_read(struct searching *searching, const struct http_request *request,
+                           struct errmsg *errmsg)
 {
     uint64_t limit = RESULTS_DEFAULT, wait_ms = WAIT_DEFAULT_MS, before = 0;
     if (!http_query_get(request, "q", &searching->words))
@@ -171,7 +127,8 @@ static const char *read_query(struct searching *searching, const struct http_req
         return "The parameter 'wait_ms' must be 0 to 5000.";
     if (!read_number(request, "before", 1, UINT64_MAX, &before))
         return "The parameter 'before' must be a number.";
-    searching->finding = (struct finding){.search = &searching->search,
+    searching->finding = (struct finding){.principal = &searching->ctx->caller.principal,
+                                          .search = &searching->search,
                                           .before = before,
                                           .limit = (size_t)limit,
                                           .on_found = on_found,
@@ -180,7 +137,7 @@ static const char *read_query(struct searching *searching, const struct http_req
     return NULL;
 }
 
-static struct searching *searching_new(struct request_context *ctx)
+struct searching *searching_new(struct request_context *ctx)
 {
     struct searching *searching = mem_new(sizeof *searching);
     searching->ctx = ctx;
@@ -196,39 +153,14 @@ void handle_search(struct request_context *ctx, const struct http_request *reque
     (void)match;
     if (access_is_old(ctx)) return;
     struct searching *searching = searching_new(ctx);
-    const char *wrong = read_query(searching, request, &errmsg);
+    const char *wrong = searching_read(searching, request, &errmsg);
     if (wrong != NULL) {
         context_error(ctx, 400, "bad_parameter", wrong);
-        drop(searching);
+        searching_free(searching);
         return;
     }
+    searching->add_result = add_json;
+    searching->respond = respond_json;
     buf_add(&searching->body, slice_of("{\"results\":["));
-    search_on(searching);
-}
-
-static void search_for_page(struct request_context *ctx, const struct http_request *request)
-{
-    struct errmsg errmsg;
-    struct searching *searching = searching_new(ctx);
-    const char *wrong = read_query(searching, request, &errmsg);
-    bool is_asked = searching->words.len > 0; /* otherwise somebody has only opened the page */
-    searching->is_page = true;
-    searching->search.zone = site_zone(ctx->api->site, request);
-    searching->now_ms = clock_wall_ms();
-    results_begin(&searching->body, buf_slice(&searching->words), is_asked ? wrong : NULL);
-    if (wrong == NULL) {
-        search_on(searching);
-        return;
-    }
-    buf_reset(&searching->words); /* nothing was searched */
-    respond(searching);
-}
-
-void handle_rooms_page(struct request_context *ctx, const struct http_request *request,
-                       const struct route_match *match)
-{
-    if (ctx->method == HTTP_METHOD_POST)
-        handle_form(ctx, request, match);
-    else if (!site_is_closed(ctx->api->site, ctx, request))
-        search_for_page(ctx, request);
+    searching_run(searching);
 }

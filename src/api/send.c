@@ -1,17 +1,12 @@
 #include "api/send.h"
 
 #include "api/access.h"
-#include "api/bots_api.h"
-#include "api/proxy_login.h"
 #include "api/rejection.h"
 #include "base/clock.h"
-#include "base/crypto.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "base/text.h"
 #include "node/worker/submit.h"
 #include "node/worker/web_thread.h"
-#include "pages/pages.h"
 
 enum { KNOWN_POLL_MS = 10, KNOWN_MAX_MS = 2000 };
 
@@ -105,18 +100,26 @@ struct known {
     uint64_t deadline_ms;
 };
 
+static bool on_known(void *owner, const struct event *event, struct slice bytes)
+{
+    struct command_response *response = owner;
+    (void)bytes;
+    response->index = event->index;
+    response->at_ms = event->at_ms;
+    return false;
+}
+
 static bool read_known(struct known *known)
 {
     struct event_reader *reader = known->ctx->thread->reader;
-    struct event event;
+    struct feed feed = {.next = known->response.number,
+                        .limit = 1,
+                        .on_event = on_known,
+                        .owner = &known->response};
     if (event_reader_begin(reader, NULL) != 0) return false;
-    bool found = event_reader_get(reader, known->response.number, &event, NULL) == 0;
-    if (found) {
-        known->response.index = event.index;
-        known->response.at_ms = event.at_ms;
-    }
+    (void)event_reader_feed(reader, &known->ctx->caller.principal, &feed);
     event_reader_end(reader);
-    return found;
+    return feed.next > known->response.number;
 }
 
 static void look_for_known(void *owner)
@@ -181,68 +184,6 @@ static void on_response(void *owner, struct command_msg *msg)
     }
 }
 
-static void make_id(struct command_id *id)
-{
-    uint8_t random[10];
-    crypto_random(random, sizeof random);
-    command_id_make(id, clock_wall_ms(), random);
-}
-
-static void send_on(struct request_context *ctx, const struct command *command,
-                    const struct api_target *target, bool is_bot)
-{
-    struct command_msg *msg = command_msg_new(ctx->thread, command);
-    msg->is_by_admin = target->is_by_admin;
-    msg->on_response = on_response;
-    msg->owner = ctx;
-    bool is_known = is_bot || target->is_by_admin;
-    commands_send(ctx->thread, msg, is_known ? NULL : ctx->conn);
-}
-
-static bool take_id(struct command *command, const struct api_post *post)
-{
-    if (!post->has_id) {
-        make_id(&command->id);
-        return true;
-    }
-    command->id_is_text = !command_id_parse(&command->id, post->id);
-    return command_id_from(&command->id, post->id);
-}
-
-static void take_post(struct request_context *ctx, const struct api_target *target,
-                      const struct api_post *post)
-{
-    bool is_message = target->kind == EVENT_MESSAGE_SENT;
-    struct command command = {.kind = target->kind,
-                              .about = is_message ? post->reply_to : target->about,
-                              .text = target->reaction.len > 0 ? target->reaction : post->text};
-    struct buf room_name, sender;
-    if (!take_id(&command, post)) {
-        context_error(ctx, 400, "bad_id", "'id' must be a UUID or 1 to 64 bytes of text.");
-        return;
-    }
-    buf_init(&room_name, ROOM_MAX);
-    buf_init(&sender, NAME_MAX_BYTES);
-    if (!text_room(&room_name, target->room) || pages_is_reserved(buf_slice(&room_name))) {
-        rejection_respond(ctx, CHAT_ROOM_INVALID, 0);
-    } else if (!text_name(&sender, post->sender)) {
-        rejection_respond(ctx, CHAT_NAME_INVALID, 0);
-    } else {
-        command.room = buf_slice(&room_name);
-        command.sender = buf_slice(&sender);
-        sender_id_of_api(&command.sender_id, command.sender);
-        if (post->is_bot)
-            sender_id_of_bot(&command.sender_id, command.sender);
-        else if (post->is_login)
-            command.sender_id = post->person;
-        else
-            command.address = ip_number(conn_ip(ctx->conn));
-        send_on(ctx, &command, target, post->is_bot);
-    }
-    buf_close(&sender);
-    buf_close(&room_name);
-}
-
 static void respond_bad_json(struct request_context *ctx, const struct errmsg *why)
 {
     struct errmsg error_message;
@@ -250,61 +191,54 @@ static void respond_bad_json(struct request_context *ctx, const struct errmsg *w
     context_error(ctx, 400, "bad_json", error_message.text);
 }
 
-/* Without a token or a login, nobody can prove that a name is theirs. So everybody can add
- * something, but not change or take back what was sent under that name. chat_execute relies on this
- * to recognise an administrator's removal. */
-static bool needs_token(const struct api_target *target)
+/* Anonymous clients and operators may choose their name. If something is wrong, responds and
+ * returns false. */
+static bool take_sender(struct request_context *ctx, const struct api_post *post,
+                        struct principal *principal)
 {
-    return event_kinds[target->kind].author == BY_AUTHOR ||
-           slice_starts(target->reaction, slice_of("-"));
-}
-
-/* Finds the sender. A program's name follows from its token, a person's from their login. If
- * something is wrong, responds and returns false. The caller owns `identity`, which may have the
- * name. */
-static bool take_sender(struct request_context *ctx, const struct http_request *request,
-                        const struct api_target *target, struct api_post *post,
-                        struct session *session)
-{
-    struct slice bot;
     struct errmsg errmsg;
-    if (target->is_by_admin) {
-        /* No program can have this name, because it contains a blank. */
-        if (post->sender.at == NULL) post->sender = slice_of("an administrator");
-        return true;
-    }
-    if (!bots_api_sender(ctx, request, &bot)) return false;
-    post->is_bot = bot.len > 0;
-    if (!post->is_bot) {
-        enum login login = login_read(session, ctx->thread->config, ctx->conn, request);
-        if (login == LOGIN_INVALID) {
-            context_error(ctx, 400, "invalid_login",
-                          "The name that came with your login cannot be used here.");
-            return false;
-        }
-        post->is_login = login == LOGIN_KNOWN;
-        if (post->is_login) {
-            post->sender = session_name(session);
-            post->person = session->sender_id;
-        }
-    }
-    if (!post->is_bot && !post->is_login && needs_token(target)) {
-        context_reject(ctx, 401, "needs_token",
-                       "Only a program with a token can change or take back what it sent.",
-                       slice_of("WWW-Authenticate: Bearer\r\n"));
-        return false;
-    }
-    if (!post->is_bot && post->sender.at == NULL) {
+    struct slice name = principal_name(principal);
+    bool has_sender = post->sender.at != NULL;
+    if (principal->kind == PRINCIPAL_ANONYMOUS && !has_sender) {
         context_error(ctx, 400, "bad_body", "The body's member 'sender' is missing.");
         return false;
     }
-    if (post->is_bot && post->sender.at != NULL && !slice_equal(post->sender, bot)) {
-        errmsg_set(&errmsg, "This is the token of %.*s: leave 'sender' out.", (int)bot.len, bot.at);
+    if (principal->kind == PRINCIPAL_BOT && has_sender && !slice_equal(post->sender, name)) {
+        errmsg_set(&errmsg, "This is the token of %.*s: leave 'sender' out.", (int)name.len,
+                   name.at);
         context_error(ctx, 400, "bad_body", errmsg.text);
         return false;
     }
-    if (post->is_bot) post->sender = bot;
+    if (has_sender &&
+        (principal->kind == PRINCIPAL_ANONYMOUS || principal->kind == PRINCIPAL_OPERATOR))
+        *principal = principal_named(principal->kind, post->sender);
     return true;
+}
+
+static void take_post(struct request_context *ctx, const struct api_target *target,
+                      const struct api_post *post)
+{
+    struct principal principal = ctx->caller.principal;
+    struct submission submission = {
+        .command = {.kind = target->kind,
+                    .room = target->room,
+                    .about = target->kind == EVENT_MESSAGE_SENT ? post->reply_to : target->about,
+                    .text = target->reaction.len > 0 ? target->reaction : post->text},
+        .has_id = post->has_id,
+        .on_response = on_response,
+        .owner = ctx};
+    struct command *command = &submission.command;
+    /* A missing token is reported before a missing sender, which the token would replace. */
+    if (may_send(&principal, command) == CHAT_NEEDS_TOKEN) {
+        rejection_respond(ctx, CHAT_NEEDS_TOKEN, 0);
+        return;
+    }
+    if (!take_sender(ctx, post, &principal)) return;
+    command->id_is_text = post->has_id && !command_id_parse(&command->id, post->id);
+    if (post->has_id && !command_id_from(&command->id, post->id))
+        context_error(ctx, 400, "bad_id", "'id' must be a UUID or 1 to 64 bytes of text.");
+    else
+        submit(ctx->thread, &principal, ctx->conn, &submission);
 }
 
 void api_send(struct request_context *ctx, const struct http_request *request,
@@ -312,7 +246,6 @@ void api_send(struct request_context *ctx, const struct http_request *request,
 {
     struct json *body = NULL;
     struct api_post post;
-    struct session session;
     struct errmsg errmsg;
     bool may_be_empty = event_kinds[target->kind].member == NULL && request->body.len == 0;
     if (!access_may_change(ctx, request) || access_is_closed(ctx)) return;
@@ -320,7 +253,7 @@ void api_send(struct request_context *ctx, const struct http_request *request,
         respond_bad_json(ctx, &errmsg);
     } else if (api_post_parse(&post, target->kind, body, &errmsg) != 0) {
         context_error(ctx, 400, "bad_body", errmsg.text);
-    } else if (take_sender(ctx, request, target, &post, &session)) {
+    } else {
         take_post(ctx, target, &post);
     }
     json_free(body);

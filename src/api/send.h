@@ -1,11 +1,12 @@
-/* Sends the commands of programs: messages, edits, removals, reactions and descriptions of rooms.
- * Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the others.
+/* Sends the commands of API clients: messages, edits, removals, reactions and descriptions of
+ * rooms. Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the
+ * others.
  *
  * The response is final (2xx, 404, 409, 410, 422), or nothing was done (400, 401, 403, 415, 429,
  * 503), or the result is unknown (504). In that case the client can send the same id again, as
  * often as it likes.
  *
- * Bots (bots_api.h) and people with a login (proxy_login.h) need no sender. If a
+ * Bots and people with a login need no sender. If a
  * login comes with another sender, the login counts.
  */
 #pragma once
@@ -17,8 +18,7 @@ struct api_target { /* what follows from the method and the path */
     enum event_kind kind;
     struct slice room;     /* as it was typed */
     uint64_t about;        /* number of the message, if the path has one */
-    struct slice reaction; /* "+" or "-" and the emoji; else empty */
-    bool is_by_admin;
+    struct slice reaction; /* the body of a command about a reaction; else empty */
 };
 
 /* Answers now or later. */
@@ -31,9 +31,6 @@ struct api_post { /* the slices point into the parsed body */
     struct slice sender, text, id;
     uint64_t reply_to; /* 0 = the message is not a reply */
     bool has_id;
-    bool is_bot;             /* the sender has a program's token */
-    bool is_login;           /* the sender has logged in at the proxy */
-    struct sender_id person; /* of a login; their pages have the same one */
 };
 
 struct json;

@@ -3,6 +3,7 @@
 #include "api/slack_text.h"
 #include "base/limits.h"
 #include "base/repair.h"
+#include "base/text.h"
 
 enum { DEPTH_MAX = 8 };
 
@@ -186,5 +187,6 @@ void slack_add(struct buf *out, const struct json *payload)
     if (out->len > before) return;
     buf_add(out, slice_of("```\n"));
     json_add_tree(out, payload);
+    repair_controls(out, before);
     buf_add(out, slice_of("\n```"));
 }

@@ -1,29 +1,26 @@
 #include "api/slack_webhook.h"
 
 #include "api/access.h"
-#include "api/api.h"
-#include "api/bots_api.h"
 #include "api/rejection.h"
 #include "api/slack.h"
 #include "api/slack_body.h"
 #include "base/clock.h"
-#include "base/crypto.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/room.h"
 #include "chat/split.h"
 #include "node/worker/submit.h"
 #include "node/worker/web_thread.h"
-#include "pages/pages.h"
 
 enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
 
 struct webhook { /* until all its messages are in the log */
     struct web_thread *thread;
     struct request_context *ctx;
-    struct buf room;   /* empty if the name is invalid */
-    struct buf sender; /* the bot's name; empty if the token is unknown */
+    struct buf room;      /* empty if the name is invalid */
+    struct principal bot; /* has no name if the token is unknown */
     struct buf text;
     struct slice unsent;  /* the end of `text`, from the message on its way */
     struct slice after;   /* the end of `text`, after that message */
@@ -35,7 +32,6 @@ static void end(struct webhook *webhook)
 {
     webhook->thread->hooks_held -= webhook->held;
     buf_close(&webhook->text);
-    buf_close(&webhook->sender);
     buf_close(&webhook->room);
     mem_free(webhook);
 }
@@ -48,15 +44,15 @@ static void end_rejected(struct webhook *webhook, int status, const char *cause)
 {
     char bot[6 * BOT_NAME_MAX], room[6 * ROOM_CODE_POINTS_MAX + 3];
     /* The log limits the repeats of each text, so strangers must not share the one for bots. */
-    log_warn(webhook->sender.len > 0 ? "incoming webhook refused"
-                                     : "incoming webhook with an unknown token refused",
+    log_warn(webhook->bot.name_len > 0 ? "incoming webhook refused"
+                                       : "incoming webhook with an unknown token refused",
              "bot=%s room=%s status=%d cause=%s",
-             log_quote(bot, sizeof bot, buf_slice(&webhook->sender)),
+             log_quote(bot, sizeof bot, principal_name(&webhook->bot)),
              log_quote(room, sizeof room, buf_slice(&webhook->room)), status, cause);
-    if (webhook->sender.len > 0) {
+    if (webhook->bot.name_len > 0) {
         struct bot_rejections one = {
             .count = 1, .last_at_ms = clock_wall_ms(), .last_cause = cause};
-        memcpy(one.bot, webhook->sender.at, webhook->sender.len);
+        memcpy(one.bot, webhook->bot.name, webhook->bot.name_len);
         web_counters_add_rejections(&webhook->thread->counters, &one);
     }
     end(webhook);
@@ -105,23 +101,17 @@ static void on_response(void *owner, struct command_msg *msg)
 static void send_next(void *owner)
 {
     struct webhook *webhook = owner;
-    struct command command = {.room = buf_slice(&webhook->room),
-                              .sender = buf_slice(&webhook->sender)};
-    uint8_t random[10];
     webhook->after = webhook->unsent;
-    command.text = split_next(&webhook->after, webhook->thread->config->chat.message_max);
-    if (command.text.len == 0) {
+    struct slice text = split_next(&webhook->after, webhook->thread->config->chat.message_max);
+    if (text.len == 0) {
         context_respond_with(webhook->ctx, 200, "text/plain; charset=utf-8", slice_of("ok"));
         end(webhook);
         return;
     }
-    crypto_random(random, sizeof random);
-    command_id_make(&command.id, clock_wall_ms(), random);
-    sender_id_of_bot(&command.sender_id, command.sender);
-    struct command_msg *msg = command_msg_new(webhook->thread, &command);
-    msg->on_response = on_response;
-    msg->owner = webhook;
-    commands_send(webhook->thread, msg, NULL);
+    submit(webhook->thread, &webhook->bot, NULL,
+           &(struct submission){.command = {.room = buf_slice(&webhook->room), .text = text},
+                                .on_response = on_response,
+                                .owner = webhook});
 }
 
 /* Short texts are always sent: COMMANDS_WAITING_MAX limits their memory. */
@@ -147,26 +137,12 @@ static void add_name(struct webhook *webhook, struct slice name)
     buf_init(&own, FOLDED_MAX);
     text_name(&clean, name);
     text_fold(&folded, buf_slice(&clean));
-    text_fold(&own, buf_slice(&webhook->sender));
+    text_fold(&own, principal_name(&webhook->bot));
     if (clean.len > 0 && !slice_equal(buf_slice(&folded), buf_slice(&own)))
         buf_printf(&webhook->text, "**%.*s**\n", (int)clean.len, clean.at);
     buf_close(&own);
     buf_close(&folded);
     buf_close(&clean);
-}
-
-/* Adds the payload without control characters, which messages may not contain. */
-static void add_payload(struct webhook *webhook, const struct json *payload)
-{
-    struct buf raw;
-    buf_init(&raw, JSON_TEXT_MAX);
-    slack_add(&raw, payload);
-    for (struct slice rest = buf_slice(&raw); rest.len > 0;) {
-        struct slice point = slice_first(rest, text_prefix(rest, 1));
-        if (!text_has_controls(point)) buf_add(&webhook->text, point);
-        rest = slice_skip(rest, point.len);
-    }
-    buf_close(&raw);
 }
 
 static void take_body(struct webhook *webhook, const struct http_request *request)
@@ -183,18 +159,10 @@ static void take_body(struct webhook *webhook, const struct http_request *reques
         reject_as_chat(webhook, CHAT_ROOM_INVALID, 0);
     } else {
         add_name(webhook, json_slice(json_get(payload, "username")));
-        add_payload(webhook, payload);
+        slack_add(&webhook->text, payload);
         send_text(webhook);
     }
     json_free(payload);
-}
-
-/* Returns the name of the bot with this token, or an empty slice. */
-static struct slice bot_of(const struct web_thread *thread, struct slice token)
-{
-    struct bot bot = {.name = {NULL, 0}};
-    if (thread->report != NULL) bots_find_token(bots_list(&thread->report->bots), token, &bot);
-    return bot.name;
 }
 
 size_t slack_hook_body_max(void *owner, const struct http_request *head)
@@ -203,37 +171,49 @@ size_t slack_hook_body_max(void *owner, const struct http_request *head)
     struct route_match match;
     const struct route *route = router_find(web_routes, ROUTE_NONE, head, &api->decoded, &match);
     if (route == NULL || route->id != ROUTE_WEBHOOK) return 0;
-    return bot_of(api->thread, match.values[1]).len > 0 ? HOOK_BODY_MAX : HTTP_BODY_MAX;
+    const struct report *report = api->thread->report;
+    uint8_t digest[SHA256_SIZE];
+    return report != NULL && auth_find_bot(report->accounts, match.values[1], digest) != NULL
+               ? HOOK_BODY_MAX
+               : HTTP_BODY_MAX;
 }
 
-static struct webhook *hook_new(struct request_context *ctx, struct slice room, struct slice token)
+static struct webhook *hook_new(struct request_context *ctx, struct slice room)
 {
     struct webhook *webhook = mem_new(sizeof *webhook);
-    *webhook = (struct webhook){
-        .thread = ctx->thread, .ctx = ctx, .deadline_ms = clock_ms() + HOOK_WAIT_MAX_MS};
+    *webhook = (struct webhook){.thread = ctx->thread,
+                                .ctx = ctx,
+                                .bot = ctx->caller.principal,
+                                .deadline_ms = clock_ms() + HOOK_WAIT_MAX_MS};
     buf_init(&webhook->room, ROOM_MAX);
-    buf_init(&webhook->sender, NAME_MAX_BYTES);
     buf_init(&webhook->text, JSON_TEXT_MAX);
-    buf_add(&webhook->sender, bot_of(webhook->thread, token));
     /* A URL with room and token swapped must not put the token into the log. */
-    bool is_swapped = webhook->sender.len == 0 && bot_token_is(room);
-    if (is_swapped || !text_room(&webhook->room, room) ||
-        pages_is_reserved(buf_slice(&webhook->room)))
-        buf_reset(&webhook->room);
+    bool is_swapped = webhook->bot.name_len == 0 && bot_token_is(room);
+    if (!is_swapped) (void)room_name_add(&webhook->room, room);
     return webhook;
+}
+
+/* Does it come from Live Tea's outgoing webhook? That would deliver its message again, for ever. */
+static bool is_outgoing_webhook(const struct http_request *request)
+{
+    return http_header_get(request, "webhook-id").len > 0 &&
+           slice_starts(http_header_get(request, "user-agent"), slice_of("livetea"));
 }
 
 void handle_webhook(struct request_context *ctx, const struct http_request *request,
                     const struct route_match *match)
 {
-    const struct report *report = ctx->thread->report;
-    bool is_ready = report != NULL && report->cluster.is_ready;
-    struct webhook *webhook = hook_new(ctx, match->values[0], match->values[1]);
-    struct slice bot;
-    if (access_is_closed(ctx))
+    struct webhook *webhook = hook_new(ctx, match->values[0]);
+    if (access_is_closed(ctx)) {
         end_rejected(webhook, 503, "not_ready");
-    else if (!bots_api_find(ctx, match->values[1], &bot))
-        end_rejected(webhook, is_ready ? 401 : 503, is_ready ? "unauthorized" : "not_ready");
-    else
+    } else if (webhook->bot.kind != PRINCIPAL_BOT) {
+        int status = context_reject_token(ctx);
+        end_rejected(webhook, status, status == 401 ? "unauthorized" : "not_ready");
+    } else if (is_outgoing_webhook(request)) {
+        /* The request is accepted, so that delivery goes on, but makes no message. */
+        context_respond_with(ctx, 200, "text/plain; charset=utf-8", slice_of("ignored"));
+        end_rejected(webhook, 200, "loop");
+    } else {
         take_body(webhook, request);
+    }
 }

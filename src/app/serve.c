@@ -27,8 +27,8 @@
 
 #include <uv.h>
 
-#include "api/api.h"
-#include "api/nonces.h"
+#include "app/dispatch.h"
+#include "auth/nonces.h"
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/log.h"

@@ -29,3 +29,8 @@ static inline struct slice shared_slice(const struct shared *shared)
 {
     return slice_make(shared->bytes, shared->len);
 }
+
+static inline struct slice shared_slice_or_empty(const struct shared *shared)
+{
+    return shared == NULL ? slice_make(NULL, 0) : shared_slice(shared);
+}

@@ -583,3 +583,27 @@ void text_escape_url(struct buf *out, struct slice text)
         }
     }
 }
+
+/* Is it a control character (C0, DEL, C1), or one that changes the direction of writing? */
+static bool steers(uint32_t c)
+{
+    return c < 0x20 || (c >= 0x7f && c < 0xa0) || (c >= 0x202a && c <= 0x202e) ||
+           (c >= 0x2066 && c <= 0x2069) || c == 0x200e || c == 0x200f || c == 0x2028 || c == 0x2029;
+}
+
+void text_add_plain(struct buf *out, struct slice text)
+{
+    while (text.len > 0) {
+        struct slice rest = text;
+        uint32_t c = text_next(&rest);
+        size_t taken = text.len - rest.len;
+        if (c == '\t') {
+            buf_add_char(out, ' ');
+        } else if (c == 0xfffd || steers(c)) {
+            buf_add_char(out, '?');
+        } else {
+            buf_add(out, slice_first(text, taken));
+        }
+        text = rest;
+    }
+}

@@ -96,3 +96,6 @@ bool text_unescape_url(struct buf *out, struct slice text, bool plus);
 
 /* Appends the text with all but unreserved characters (RFC 3986) percent-encoded. */
 void text_escape_url(struct buf *out, struct slice text);
+
+/* Adds text from outside so that a terminal can show it: control characters become '?'. */
+void text_add_plain(struct buf *out, struct slice text);

@@ -1,6 +1,6 @@
 livetea_layer(chat
     SOURCES kinds.c ids.c command.c event.c event_json.c dedup.c rate.c bots.c chat.c changes.c removals.c search.c read_model.c
-        split.c
+        split.c accounts.c permissions.c room.c room_access.c
     BELOW base
     USES PkgConfig::MSGPACK)
 # A search looks at every message of the history: -O3 compares many bytes at once.

@@ -10,21 +10,19 @@
 enum { /* offsets */
        AT_COUNT = 8,
        AT_BOTS = 12,
-       AT_TOKEN = BOT_NAME_MAX, /* in one program */
+       AT_TOKEN = BOT_NAME_MAX, /* in one bot */
        AT_CREATED = AT_TOKEN + SHA256_SIZE,
        CRC_SIZE = 4
 };
-
-enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
 
 static const char magic[AT_COUNT] = {'L', 'T', 'E', 'A', 'P', 'R', 'O', 'G'};
 static const char token_prefix[] = "lvt_";
 static const char read_token_prefix[] = "lvt_read_";
 
-static_assert(AT_BOTS + CRC_SIZE == BOTS_SIZE_MIN, "a list without a program");
+static_assert(AT_BOTS + CRC_SIZE == BOTS_SIZE_MIN, "a list without a bot");
 static_assert(BOT_SIZE % 8 == 0 && BOTS_SIZE_MIN % 8 == 0,
               "raft's entries have a multiple of 8 bytes");
-static_assert((int)BOT_NAME_MAX <= (int)NAME_MAX_BYTES, "a program's name is a sender's");
+static_assert((int)BOT_NAME_MAX <= (int)NAME_MAX_BYTES, "a bot's name is a sender's");
 
 /* ---- the list ---- */
 
@@ -58,6 +56,13 @@ bool bots_valid(struct slice bytes)
     return true;
 }
 
+struct slice bots_prefix(struct slice bytes)
+{
+    if (bytes.len < BOTS_SIZE_MIN || memcmp(bytes.at, magic, sizeof magic) != 0)
+        return slice_first(bytes, 0);
+    return slice_first(bytes, BOTS_SIZE_MIN + bots_count(bytes) * BOT_SIZE);
+}
+
 size_t bots_count(struct slice list)
 {
     return list.len == 0 ? 0 : little_load_u32(list.at + AT_COUNT);
@@ -71,7 +76,7 @@ struct bot bots_at(struct slice list, size_t place)
     return bot;
 }
 
-/* ---- finding a program ---- */
+/* ---- finding a bot ---- */
 
 bool bots_find(struct slice list, struct slice name, struct bot *bot)
 {
@@ -81,24 +86,6 @@ bool bots_find(struct slice list, struct slice name, struct bot *bot)
         return true;
     }
     return false;
-}
-
-bool bots_find_token(struct slice list, struct slice token, struct bot *bot)
-{
-    uint8_t digest[SHA256_SIZE];
-    bot_token_digest(digest, token);
-    return bots_find_digest(list, digest, bot);
-}
-
-bool bots_find_digest(struct slice list, const uint8_t digest[SHA256_SIZE], struct bot *bot)
-{
-    bool is_found = false;
-    for (size_t i = 0; i < bots_count(list); i++) {
-        if (!crypto_equal(record(list, i) + AT_TOKEN, digest, SHA256_SIZE)) continue;
-        *bot = bots_at(list, i);
-        is_found = true;
-    }
-    return is_found;
 }
 
 /* ---- changing the list ---- */
@@ -154,76 +141,6 @@ bool bots_name_valid(struct slice name)
     buf_close(&normal);
     buf_close(&word);
     return is_name;
-}
-
-/* ---- the list in use ---- */
-
-/* Letters and digits that look like another one in some font, after text_fold has made them
- * small. */
-static const struct {
-    uint32_t point;
-    char looks_like;
-} lookalikes[] = {{U'i', 'l'}, {U'1', 'l'}, {U'|', 'l'}, {U'ı', 'l'}, {U'і', 'l'}, {U'ӏ', 'l'},
-                  {U'ι', 'l'}, {U'0', 'o'}, {U'о', 'o'}, {U'ο', 'o'}, {U'а', 'a'}, {U'α', 'a'},
-                  {U'в', 'b'}, {U'β', 'b'}, {U'с', 'c'}, {U'ԁ', 'd'}, {U'е', 'e'}, {U'ε', 'e'},
-                  {U'һ', 'h'}, {U'н', 'h'}, {U'η', 'h'}, {U'ј', 'j'}, {U'к', 'k'}, {U'κ', 'k'},
-                  {U'м', 'm'}, {U'μ', 'm'}, {U'ν', 'v'}, {U'р', 'p'}, {U'ρ', 'p'}, {U'ѕ', 's'},
-                  {U'т', 't'}, {U'τ', 't'}, {U'υ', 'u'}, {U'х', 'x'}, {U'χ', 'x'}, {U'у', 'y'},
-                  {U'γ', 'y'}, {U'ζ', 'z'}};
-
-static void add_look(struct buf *out, uint32_t point, struct slice letter)
-{
-    for (size_t i = 0; i < sizeof lookalikes / sizeof *lookalikes; i++) {
-        if (lookalikes[i].point != point) continue;
-        buf_add_char(out, lookalikes[i].looks_like);
-        return;
-    }
-    buf_add(out, letter);
-}
-
-static uint64_t look_of(struct slice name)
-{
-    struct buf folded, look;
-    buf_init(&folded, FOLDED_MAX);
-    buf_init(&look, FOLDED_MAX);
-    text_fold(&folded, name);
-    struct slice rest = buf_slice(&folded);
-    while (rest.len > 0) {
-        struct slice letter = rest;
-        uint32_t point = text_next(&rest);
-        add_look(&look, point, slice_first(letter, letter.len - rest.len));
-    }
-    uint64_t hash = hash_fnv1a(buf_slice(&look));
-    buf_close(&folded);
-    buf_close(&look);
-    return hash;
-}
-
-void bots_use(struct bots *bots, struct slice list)
-{
-    shared_unref(bots->list);
-    bots->list = list.len == 0 ? NULL : shared_copy(list);
-    for (size_t i = 0; i < bots_count(list); i++)
-        bots->looks[i] = look_of(name_of(record(list, i)));
-}
-
-bool bots_reserve(const struct bots *bots, struct slice name)
-{
-    size_t count = bots_count(bots_list(bots));
-    if (count == 0) return false;
-    uint64_t look = look_of(name);
-    for (size_t i = 0; i < count; i++)
-        if (bots->looks[i] == look) return true;
-    return false;
-}
-
-bool bots_allow(const struct bots *bots, struct slice name, const struct sender_id *sender_id)
-{
-    struct sender_id own;
-    if (bots->list == NULL) return true;
-    sender_id_of_bot(&own, name);
-    if (memcmp(&own, sender_id, sizeof own) != 0) return !bots_reserve(bots, name);
-    return bots_find(bots_list(bots), name, NULL);
 }
 
 /* ---- tokens ---- */

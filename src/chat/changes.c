@@ -81,6 +81,34 @@ bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sen
     return place_of(reaction, sender_id) < reaction->people;
 }
 
+/* Removes variation selectors (U+FE0F), which only ask for a coloured emoji. */
+static struct slice skip_selectors(struct slice text)
+{
+    while (slice_starts(text, slice_of("\xef\xb8\x8f")))
+        text = slice_skip(text, 3);
+    return text;
+}
+
+bool is_same_emoji(struct slice a, struct slice b)
+{
+    while (a.len > 0 && b.len > 0 && a.at[0] == b.at[0]) {
+        a = skip_selectors(slice_skip(a, 1));
+        b = skip_selectors(slice_skip(b, 1));
+    }
+    return a.len == 0 && b.len == 0;
+}
+
+const struct reaction *changes_find_reaction(const struct changes *changes, struct slice emoji)
+{
+    const struct reaction *alike = NULL;
+    for (size_t i = 0; i < changes->reactions_count; i++) {
+        const struct reaction *reaction = &changes->reactions[i];
+        if (slice_equal(reaction->emoji, emoji)) return reaction;
+        if (is_same_emoji(reaction->emoji, emoji)) alike = reaction;
+    }
+    return alike;
+}
+
 /* The number of reactions that the message can take, counting this one. */
 static uint32_t reactions_left(const struct changes *changes, const struct command *command)
 {
@@ -120,7 +148,7 @@ static void add(struct buf *out, uint64_t value, size_t size)
     little_store(buf_extend(out, size), value, size);
 }
 
-/* Adds a reaction without the person at `left_out`, and with `who`, unless that is NULL. */
+/* Adds a reaction without the person at `left_out`, and with `sender_id`, unless that is NULL. */
 static void add_reaction(struct buf *out, const struct reaction *reaction, uint32_t left_out,
                          const struct sender_id *sender_id)
 {
@@ -140,14 +168,16 @@ static void add_reactions(struct buf *out, const struct changes *changes, const 
     uint8_t count = 0;
     bool is_known = event == NULL;
     struct slice emoji = {NULL, 0};
+    bool is_for_all = event != NULL && event->kind == EVENT_REACTION_REMOVED;
     bool is_added = event != NULL && slice_starts(event->body, slice_of("+"));
-    if (event != NULL) emoji = slice_skip(event->body, 1);
+    if (event != NULL) emoji = slice_skip(event->body, is_for_all ? 0 : 1);
     add(out, 0, 1);
     for (size_t i = 0; i < changes->reactions_count; i++) {
         const struct reaction *reaction = &changes->reactions[i];
         uint32_t place = reaction->people;
         const struct sender_id *sender_id = NULL;
         if (event != NULL && slice_equal(reaction->emoji, emoji)) {
+            if (is_for_all) continue;
             bool has_it = reaction_is_by(reaction, &event->sender_id);
             is_known = true;
             if (is_added && !has_it && reaction->people < REACTION_PEOPLE_MAX)
@@ -200,19 +230,14 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     } else {
         add(&out, text.len, 4);
         buf_add(&out, text);
-        add_reactions(&out, &changes, event->kind == EVENT_REACTION_CHANGED ? event : NULL);
+        bool is_reaction =
+            event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED;
+        add_reactions(&out, &changes, is_reaction ? event : NULL);
     }
     assert(!out.overflowed);
     struct shared *value = shared_copy(buf_slice(&out));
     buf_close(&out);
     return value;
-}
-
-struct shared *changes_apply_to_room(struct shared *before, const struct event *event)
-{
-    assert(is_room_change(event));
-    shared_unref(before);
-    return event->body.len == 0 ? NULL : shared_copy(event->body);
 }
 
 /* ---- as JSON ---- */

@@ -1,5 +1,4 @@
-/* What became of a message after it was sent: edits, its removal, and reactions. Also what became
- * of a room: the line in its head.
+/* What became of a message after it was sent: edits, its removal, and reactions.
  *
  * Each event that changes a message has the message's number in `about`. Applied in order, these
  * events give the message's changes, a value that the event store, the domain thread and the web
@@ -41,6 +40,10 @@ bool changes_read(struct changes *changes, struct slice value);
 /* Returns the number of an edit's event; 0 is the place of the first edit. */
 uint64_t changes_edit(const struct changes *changes, uint32_t place);
 bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sender_id);
+/* Compares without variation selectors, which some keyboards add and others do not. */
+bool is_same_emoji(struct slice a, struct slice b);
+/* Finds the reaction with this emoji, or returns NULL. Prefers the same spelling. */
+const struct reaction *changes_find_reaction(const struct changes *changes, struct slice emoji);
 
 /* Can the message take this edit or reaction? Sets command->changes_left. */
 bool changes_take(const struct changes *changes, struct command *command);
@@ -57,11 +60,7 @@ static inline bool changes_is_removal(const struct event *event)
  * reference. */
 struct shared *changes_apply(struct slice before, const struct event *event);
 
-/* Applies an event that changes a room. Takes over the reference to `before`. The value is the line
- * in the room's head; NULL = there is none. */
-struct shared *changes_apply_to_room(struct shared *before, const struct event *event);
-
-/* Adds the members that programs get: "removed", or "edited_at" and "reactions". */
+/* Adds the members of the API: "removed", or "edited_at" and "reactions". */
 void changes_add_json(struct buf *out, const struct changes *changes);
 
 /* The text that a message shows now. */

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/changes.h"
+#include "chat/room.h"
 
 static_assert(sizeof(((struct chat_room *)NULL)->name) == ROOM_MAX, "a room's name fits");
 
@@ -58,7 +59,7 @@ void chat_close(struct chat *chat)
         HASH_DEL(chat->rooms, room);
         shared_unref(room->last);
         shared_unref(room->last_changes);
-        shared_unref(room->description);
+        shared_unref(room->state);
         mem_free(room);
     }
     struct chat_removed *removed, *later;
@@ -70,15 +71,24 @@ void chat_close(struct chat *chat)
     rate_close(&chat->rate);
     rate_close(&chat->bot_room_rate);
     rate_close(&chat->bot_rate);
-    bots_use(&chat->bots, (struct slice){NULL, 0});
+    chat_set_bot_list(chat, slice_make(NULL, 0));
+    shared_unref(chat->accounts);
     *chat = (struct chat){.limits = chat->limits};
+}
+
+void chat_set_bot_list(struct chat *chat, struct slice list)
+{
+    shared_unref(chat->bot_list);
+    shared_unref(chat->listed_accounts);
+    chat->bot_list = list.len == 0 ? NULL : shared_copy(list);
+    chat->listed_accounts = accounts_of_list(list);
 }
 
 /* ---- execute ---- */
 
 /* chat_execute and chat_apply both use these checks. No version of Unicode's tables changes
  * them. */
-static enum chat_rejection check_names(struct slice sender, struct slice room)
+static enum chat_rejection check_names(enum event_kind kind, struct slice sender, struct slice room)
 {
     if (sender.len == 0 || sender.len > NAME_MAX_BYTES) return CHAT_NAME_INVALID;
     if (!text_valid(sender) || text_blank(sender)) return CHAT_NAME_INVALID;
@@ -87,20 +97,22 @@ static enum chat_rejection check_names(struct slice sender, struct slice room)
         return CHAT_NAME_INVALID;
     if (text_code_points(sender) > NAME_CODE_POINTS_MAX) return CHAT_NAME_INVALID;
 
-    return text_room_lawful(room) ? CHAT_ACCEPTED : CHAT_ROOM_INVALID;
+    bool is_right = is_account_kind(kind) ? room.len == 0 : text_room_lawful(room);
+    return is_right ? CHAT_ACCEPTED : CHAT_ROOM_INVALID;
 }
 
 static enum chat_rejection check_lawful(const struct command *command)
 {
     enum chat_rejection rejection =
         chat_check_body(command->kind, command->text, command->about, command->about_seq);
-    return rejection == CHAT_ACCEPTED ? check_names(command->sender, command->room) : rejection;
+    return rejection == CHAT_ACCEPTED ? check_names(command->kind, command->sender, command->room)
+                                      : rejection;
 }
 
 static bool is_body_lawful(const struct event *event)
 {
-    return event->is_erased ||
-           chat_check_body(event->kind, event->body, event->about, event->seq) == CHAT_ACCEPTED;
+    if (event->is_erased) return event->kind != EVENT_ACCOUNT_CREATED;
+    return chat_check_body(event->kind, event->body, event->about, event->seq) == CHAT_ACCEPTED;
 }
 
 /* Is it written the one way that `normalise` writes it? Ignores invisible characters, which nodes
@@ -137,11 +149,14 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
 {
     enum chat_rejection rejection = check_lawful(command);
     if (rejection != CHAT_ACCEPTED) return rejection;
-    if (text_code_points(command->text) > limits->text_code_points_max) return CHAT_TEXT_TOO_LONG;
+    bool is_typed = event_kinds[command->kind].member != NULL;
+    if (is_typed && text_code_points(command->text) > limits->text_code_points_max)
+        return CHAT_TEXT_TOO_LONG;
     if (adds_reaction(command) && !text_is_emoji(slice_skip(command->text, 1)))
         return CHAT_REACTION_INVALID;
     if (!is_plain_word(command->sender) && !is_normal(command->sender, text_name))
         return CHAT_NAME_INVALID;
+    if (is_account_kind(command->kind)) return CHAT_ACCEPTED;
     if (!is_plain_word(command->room) && !is_normal(command->room, text_room))
         return CHAT_ROOM_INVALID;
     return CHAT_ACCEPTED;
@@ -160,7 +175,20 @@ static bool is_removed(const struct chat *chat, const struct command *command)
 /* Only a message can create a room. */
 static bool has_room(const struct chat *chat, const struct command *command)
 {
-    return command->kind == EVENT_MESSAGE_SENT || chat_find_room(chat, command->room) != NULL;
+    return command->kind == EVENT_MESSAGE_SENT || is_account_kind(command->kind) ||
+           chat_find_room(chat, command->room) != NULL;
+}
+
+static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)
+{
+    struct account created;
+    if (chat_has_bot_list(chat)) return CHAT_BUSY; /* the leader is about to convert it */
+    if (command->kind == EVENT_ACCOUNT_CREATED && account_created_read(&created, command->text)) {
+        const struct account *alike = accounts_find_name(chat->accounts, slice_from(created.name));
+        if (alike != NULL && alike != accounts_find(chat->accounts, &command->account))
+            return CHAT_BOT_EXISTS;
+    }
+    return accounts_judge(chat->accounts, command);
 }
 
 enum chat_rejection chat_judge(const struct chat *chat, const struct command *command)
@@ -177,8 +205,9 @@ enum chat_rejection chat_judge(const struct chat *chat, const struct command *co
     if (known != NULL) return CHAT_ID_USED;
     if (!has_room(chat, command)) return CHAT_NO_MESSAGE;
     if (is_removed(chat, command)) return CHAT_REMOVED;
-    /* Checked last, because a message that is in the log may be older than the program. */
-    bool is_allowed = bots_allow(&chat->bots, command->sender, &command->sender_id);
+    if (is_account_kind(command->kind)) return judge_account(chat, command);
+    /* Checked last, because a message that is in the log may be older than the bot. */
+    bool is_allowed = accounts_allow(chat_accounts(chat), command->sender, &command->sender_id);
     return is_allowed ? CHAT_ACCEPTED : CHAT_NAME_TAKEN;
 }
 
@@ -214,27 +243,15 @@ static uint32_t pay_as_bot(struct chat *chat, const struct command *command, uin
     return wait_ms;
 }
 
-/* Does the command's sender id follow from its sender's name by this function? The first node
- * chooses the function by how the client authenticated. */
-static bool has_id_of(void (*make)(struct sender_id *id, struct slice name),
-                      const struct command *command)
+/* An anonymous client and an operator have the same kind of sender id, but may_send accepts a
+ * removal only from the operator. */
+static bool is_by_operator(const struct command *command)
 {
     struct sender_id id;
-    make(&id, command->sender);
+    if (command->kind != EVENT_MESSAGE_REMOVED)
+        return event_kinds[command->kind].author == BY_OPERATOR;
+    sender_id_of_api(&id, command->sender);
     return memcmp(&id, &command->sender_id, sizeof id) == 0;
-}
-
-static bool is_by_bot(const struct chat *chat, const struct command *command)
-{
-    return bots_find(bots_list(&chat->bots), command->sender, NULL) &&
-           has_id_of(sender_id_of_bot, command);
-}
-
-/* Pages, logins and bots have other kinds of sender ids, and the API accepts a removal from nobody
- * else but an administrator (api/send.c). */
-static bool is_removal_by_admin(const struct command *command)
-{
-    return command->kind == EVENT_MESSAGE_REMOVED && has_id_of(sender_id_of_api, command);
 }
 
 enum chat_rejection chat_execute(struct chat *chat, const struct command *command, uint64_t now_ms,
@@ -242,10 +259,11 @@ enum chat_rejection chat_execute(struct chat *chat, const struct command *comman
 {
     *wait_ms = 0;
     enum chat_rejection rejection = chat_judge(chat, command);
-    if (rejection != CHAT_ACCEPTED || is_removal_by_admin(command)) return rejection;
+    if (rejection != CHAT_ACCEPTED || is_by_operator(command)) return rejection;
     struct sender_id payer = payer_of(command);
-    *wait_ms = is_by_bot(chat, command) ? pay_as_bot(chat, command, now_ms)
-                                        : pay(&chat->rate, &payer, command, now_ms);
+    bool is_bot = accounts_find(chat_accounts(chat), &command->sender_id) != NULL;
+    *wait_ms =
+        is_bot ? pay_as_bot(chat, command, now_ms) : pay(&chat->rate, &payer, command, now_ms);
     return *wait_ms == 0 ? CHAT_ACCEPTED : CHAT_TOO_FAST;
 }
 
@@ -321,9 +339,19 @@ static bool is_crowded(const struct chat *chat, const struct command *command)
     return true;
 }
 
-/* Updates the state after an event, which this node or another one has made. */
-static void take_up(struct chat *chat, struct chat_room *room, const struct event *event)
+static void update_account(struct chat *chat, const struct event *event)
 {
+    const struct account *before = accounts_find(chat->accounts, &event->account);
+    struct account account = before == NULL ? (struct account){.is_active = false} : *before;
+    account_apply(&account, event);
+    accounts_put(&chat->accounts, &account);
+}
+
+static void update_room(struct chat *chat, const struct event *event)
+{
+    struct chat_room *room = chat_find_room(chat, event->room);
+    uint64_t replaced = 0;
+    if (room == NULL) room = room_new(chat, event->room);
     if (is_message(event)) {
         room->seq = event->seq;
         room->last_number = event->number;
@@ -339,7 +367,17 @@ static void take_up(struct chat *chat, struct chat_room *room, const struct even
     remember_change(chat, event);
     if (event->kind == EVENT_MESSAGE_REMOVED)
         removals_set(&room->removals, room->seq, event->seq, true);
-    if (is_room_change(event)) room->description = changes_apply_to_room(room->description, event);
+    if (is_room_change(event)) room->state = room_state_apply(room->state, event, &replaced);
+    if (replaced != 0 || is_removal(event)) chat->last_erasure = event->number;
+}
+
+/* Updates the state after an event, which this node or another one has made. */
+static void take_up(struct chat *chat, const struct event *event)
+{
+    if (is_account_kind(event->kind))
+        update_account(chat, event);
+    else
+        update_room(chat, event);
     chat->number = event->number;
     chat->at_ms = event->at_ms;
     chat->digest = event->digest;
@@ -355,21 +393,29 @@ static bool is_decidable(const struct chat *chat, const struct command *command)
 static uint64_t seq_of(const struct chat_room *room, enum event_kind kind, uint64_t about_seq)
 {
     if (kind == EVENT_MESSAGE_SENT) return room->seq + 1;
-    return event_kinds[kind].subject == SUBJECT_ROOM ? room->seq : about_seq;
+    return event_kinds[kind].subject == SUBJECT_MESSAGE ? about_seq : room->seq;
+}
+
+/* An unknown room is empty. So is the room of an event about an account. */
+static const struct chat_room *room_or_empty(const struct chat *chat, struct slice name)
+{
+    static const struct chat_room empty;
+    const struct chat_room *room = chat_find_room(chat, name);
+    return room == NULL ? &empty : room;
 }
 
 static void make_event(struct chat *chat, const struct command *command, uint64_t index,
                        struct event *event)
 {
-    struct chat_room *room = chat_find_room(chat, command->room);
-    if (room == NULL) room = room_new(chat, command->room);
-
+    const struct chat_room *room = room_or_empty(chat, command->room);
     *event = (struct event){
         .kind = command->kind,
         .number = chat->number + 1,
         .index = index,
         .seq = seq_of(room, command->kind, command->about_seq),
         .about = command->about,
+        .account = command->account,
+        .is_v3 = command->is_v3 && may_be_v3(command->kind),
         .room = command->room,
         .sender = command->sender,
         .body = command->text,
@@ -381,8 +427,7 @@ static void make_event(struct chat *chat, const struct command *command, uint64_
     };
     if (is_message(event)) event->run = run_of(room, event);
     event_digest(&event->digest, &chat->digest, event);
-
-    take_up(chat, room, event);
+    take_up(chat, event);
 }
 
 enum chat_outcome chat_apply(struct chat *chat, const struct command *command, uint64_t index,
@@ -393,6 +438,7 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (command->at_ms < 0 || command->at_ms > AT_MS_MAX) return CHAT_INVALID;
     /* Events without a salt are of version 1, which has only messages. */
     if (!command->salt.is_set && !command_is_plain(command)) return CHAT_INVALID;
+    if (!command->is_v3 && event_kinds[command->kind].format >= 3) return CHAT_INVALID;
 
     uint64_t content = command_content(command);
     const struct known_command *known = dedup_find(&chat->window, &command->id);
@@ -405,6 +451,9 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (command->about > chat->number || !has_room(chat, command)) return CHAT_INVALID;
     if (is_removed(chat, command)) return CHAT_GONE;
     if (is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
+    /* An earlier command of this batch has changed the account. The next try is rejected. */
+    if (is_account_kind(command->kind) && accounts_judge(chat->accounts, command) != CHAT_ACCEPTED)
+        return CHAT_SEARCH_AGAIN;
 
     make_event(chat, command, index, event);
     dedup_add(&chat->window, event->number, &event->id, content);
@@ -413,9 +462,9 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
 
 void chat_place(const struct chat *chat, struct event *event)
 {
-    const struct chat_room *room = chat_find_room(chat, event->room);
-    event->previous_at_ms = room == NULL ? 0 : room->last_at_ms;
-    event->run = room == NULL || !is_message(event) ? 0 : run_of(room, event);
+    const struct chat_room *room = room_or_empty(chat, event->room);
+    event->previous_at_ms = room->last_at_ms;
+    event->run = is_message(event) ? run_of(room, event) : 0;
 }
 
 /* Returns NULL, or the reason why the event is not the next one. */
@@ -424,7 +473,8 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
 {
     bool has_seq = is_message(event);
     if (event->number != chat->number + 1) return "its number leaves a gap";
-    if (!is_body_lawful(event) || check_names(event->sender, event->room) != CHAT_ACCEPTED)
+    if (!is_body_lawful(event) ||
+        check_names(event->kind, event->sender, event->room) != CHAT_ACCEPTED)
         return "its text, sender or room is invalid";
     if (event->seq != seq_of(room, event->kind, event->seq))
         return "its seq leaves a gap in its room";
@@ -442,16 +492,13 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
 
 int chat_take(struct chat *chat, const struct event *event, struct errmsg *errmsg)
 {
-    static const struct chat_room none;
-    struct chat_room *room = chat_find_room(chat, event->room);
-    const char *wrong = not_the_next(chat, room == NULL ? &none : room, event);
+    const char *wrong = not_the_next(chat, room_or_empty(chat, event->room), event);
     if (wrong != NULL) {
         errmsg_set(errmsg, "event %" PRIu64 " does not continue the history: %s", event->number,
                    wrong);
         return ERR_DATA;
     }
-    if (room == NULL) room = room_new(chat, event->room);
-    take_up(chat, room, event);
+    take_up(chat, event);
     dedup_add(&chat->window, event->number, &event->id, event_content(event));
     return 0;
 }
@@ -478,11 +525,9 @@ void chat_remember_changes(struct chat_room *room, struct shared *changes)
 void chat_remember(struct chat *chat, const struct event *event, struct shared *bytes)
 {
     struct chat_room *room = chat_find_room(chat, event->room);
-    assert(room != NULL);
+    if (room == NULL) return; /* the event is about an account */
     if (is_change(event) && event->about == room->last_number && room->last != NULL) {
-        struct slice before = {NULL, 0};
-        if (room->last_changes != NULL) before = shared_slice(room->last_changes);
-        struct shared *changes = changes_apply(before, event);
+        struct shared *changes = changes_apply(shared_slice_or_empty(room->last_changes), event);
         chat_remember_changes(room, changes);
         shared_unref(changes);
     }
@@ -506,7 +551,7 @@ struct chat_room *chat_restore_room(struct chat *chat, const struct chat_room *r
     restored->last_at_ms = room->last_at_ms;
     restored->last_sender_id = room->last_sender_id;
     restored->run = room->run;
-    restored->description = room->description; /* takes over the reference */
+    restored->state = room->state; /* takes over the reference */
     return restored;
 }
 

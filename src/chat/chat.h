@@ -22,58 +22,22 @@
  * A message can take a limited number of edits and reactions. The first node counts them up to
  * `unseen_up_to`. If later ones may have used up the rest, the result is CHAT_SEARCH_AGAIN, too.
  *
- * The rate limit counts for each sender. Any program can use any name, so a program's name counts
- * separately for each address. Nobody can use up what a program may send from elsewhere.
- * A bot, which is a bot, has a higher limit for each room. An administrator's
- * removals have no limit.
+ * The rate limit is a token bucket for each sender. An anonymous API client can use any name, so
+ * its name counts separately for each IP address. A bot has a higher limit for each room. An
+ * operator's removals have no limit.
  *
  * For the domain thread.
  */
 #pragma once
 
 #include "base/hash_table.h"
-#include "chat/bots.h"
+#include "chat/accounts.h"
 #include "chat/dedup.h"
 #include "chat/event.h"
 #include "chat/rate.h"
 #include "chat/removals.h"
 
-/* name, word for programs and metrics, sentence for people */
-#define CHAT_REJECTION_TABLE(X)                                                                    \
-    X(CHAT_ACCEPTED, "accepted", "Sent.")                                                          \
-    X(CHAT_TEXT_EMPTY, "empty", "The message is empty.")                                           \
-    X(CHAT_TEXT_TOO_LONG, "too_long", "That message is too long.")                                 \
-    X(CHAT_TEXT_INVALID, "invalid_text", "The message holds characters that cannot be shown.")     \
-    X(CHAT_NAME_INVALID, "invalid_name",                                                           \
-      "A name has 1 to 40 characters that can be seen, all on one line.")                          \
-    X(CHAT_ROOM_INVALID, "invalid_room",                                                           \
-      "That is not a valid name for a room. Use only letters, digits and - _ .")                   \
-    X(CHAT_TOO_FAST, "too_fast", "Slow down a little.")                                            \
-    X(CHAT_ID_USED, "id_used", "This id was used for another message.")                            \
-    X(CHAT_DUPLICATE, "duplicate", "Sent already.")                                                \
-    X(CHAT_BUSY, "busy", "Too much is waiting. Try again in a moment.")                            \
-    X(CHAT_NO_LEADER, "no_leader", "Not sent: no leader.")                                         \
-    X(CHAT_NAME_TAKEN, "name_taken", "That name belongs to a program. Choose another one.")        \
-    X(CHAT_NO_MESSAGE, "no_message", "There is no such message in this room.")                     \
-    X(CHAT_NOT_YOURS, "not_yours", "Only its author can do that.")                                 \
-    X(CHAT_REMOVED, "removed", "That message was removed.")                                        \
-    X(CHAT_REACTION_INVALID, "invalid_reaction", "A reaction must be an emoji.")                   \
-    X(CHAT_REACTIONS_FULL, "too_many_reactions",                                                   \
-      "This message has as many reactions as it can have.")                                        \
-    X(CHAT_NOT_YET, "not_yet",                                                                     \
-      "This works once an administrator has upgraded all nodes and run `livetea finish-upgrade`.") \
-    X(CHAT_EDITS_FULL, "too_many_edits", "This message was edited as often as possible.")
-
-#define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
-enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };
-#undef CHAT_REJECTION_ENUM
-#define CHAT_REJECTION_PLACE(name, error_code, error_message) name##_PLACE,
-enum { CHAT_REJECTION_TABLE(CHAT_REJECTION_PLACE) CHAT_REJECTIONS }; /* their number */
-#undef CHAT_REJECTION_PLACE
-
-const char *chat_rejection_code(enum chat_rejection rejection);
-const char *chat_rejection_message(enum chat_rejection rejection);
-/* The sentence for CHAT_TEXT_TOO_LONG, with the text's length and the limit. */
+/* The error message for CHAT_TEXT_TOO_LONG, with the text's length and the limit. */
 void chat_explain_length(struct errmsg *out, struct slice text, uint32_t code_points_max);
 
 /* The result of chat_apply, for the first node of the command. */
@@ -97,7 +61,7 @@ struct chat_room {
     struct removals removals;        /* after a restart empty, unless the room is listed */
     struct shared *last;             /* its last message, encoded; NULL if the room is not listed */
     struct shared *last_changes;     /* that message's changes (changes.h), or NULL */
-    struct shared *description;      /* the line in its head, or NULL */
+    struct shared *state;            /* see room.h */
     struct chat_room *newer, *older; /* by last_number, newest first: chat.newest */
     UT_hash_handle hh;
 };
@@ -137,8 +101,12 @@ struct chat {
     struct rate bot_room_rate; /* of each bot in each room */
     struct rate bot_rate;      /* of each bot in all rooms together */
     struct chat_limits limits;
-    struct bots bots;             /* their names are reserved; from the log, too */
-    struct chat_removed *removed; /* by `about`; also some that are older than the window */
+    uint32_t format;         /* the cluster's data format; the FSM sets it */
+    uint64_t last_erasure;   /* number of the last event that erased a text; 0 after a start */
+    struct shared *accounts; /* what the events have made of them; use chat_accounts */
+    struct shared *bot_list; /* of data format 2 (bots.h), or NULL */
+    struct shared *listed_accounts; /* the same bots as a table of accounts */
+    struct chat_removed *removed;   /* by `about`; also some that are older than the window */
     struct chat_change latest_changes[CHAT_LATEST_CHANGES]; /* a ring */
     size_t changes_count;                                   /* all that were put into the ring */
     struct chat_room *rooms;  /* a uthash by name; use chat_find_room */
@@ -190,11 +158,24 @@ void chat_remember_changes(struct chat_room *room, struct shared *changes);
 
 /* These load the state from the event store at the start: first the rooms by rising last_number,
  * then the latest events in order, then the position in the log. chat_restore_room takes over the
- * reference to room->description. */
+ * reference to room->state. */
 struct chat_room *chat_restore_room(struct chat *chat, const struct chat_room *room);
 void chat_restore_event(struct chat *chat, const struct event *event);
 void chat_restore(struct chat *chat, uint64_t number, uint64_t index, int64_t at_ms,
                   const struct digest *digest);
+
+/* Replaces the list of bots of data format 2. It counts until the first event about an account. */
+void chat_set_bot_list(struct chat *chat, struct slice list);
+/* Is there a list of bots that has not been converted to events? */
+static inline bool chat_has_bot_list(const struct chat *chat)
+{
+    return chat->accounts == NULL && chat->listed_accounts != NULL;
+}
+/* The table of accounts (accounts.h). */
+static inline struct shared *chat_accounts(const struct chat *chat)
+{
+    return chat_has_bot_list(chat) ? chat->listed_accounts : chat->accounts;
+}
 
 struct chat_room *chat_find_room(const struct chat *chat, struct slice name);
 static inline struct slice chat_room_name(const struct chat_room *room)

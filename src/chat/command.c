@@ -10,12 +10,14 @@
 enum {
     BATCH_PLAIN = 1, /* versions */
     BATCH_SALTED = 2,
+    BATCH_V3 = 3,
     BATCH_HEADER = 24,      /* bytes before the msgpack */
     BATCH_CHECKED_FROM = 8, /* the checksum leaves out the magic and itself */
     BATCH_ARRAY_HEAD = 5,   /* array32 */
     COMMAND_MEMBERS = 8,
     COMMAND_MEMBERS_ALL = 12,
-    COMMAND_OVERHEAD_MAX = 120 /* bytes around the texts of one command */
+    COMMAND_MEMBERS_ACCOUNT = 13,
+    COMMAND_OVERHEAD_MAX = 140 /* bytes around the texts of one command */
 };
 
 static const char batch_magic[4] = {'L', 'T', 'E', 'B'};
@@ -43,43 +45,51 @@ void command_copy(struct command *out, const struct command *command, char *byte
     out->text = copy_text(&bytes, command->text);
 }
 
+static size_t members_of(const struct command *command)
+{
+    if (command_is_plain(command)) return COMMAND_MEMBERS;
+    return is_account_kind(command->kind) ? COMMAND_MEMBERS_ACCOUNT : COMMAND_MEMBERS_ALL;
+}
+
 /* The salt and the text are one member. */
-static void pack_command(struct buf *out, const struct command *command, const struct salt *salt)
+static void pack_command(struct buf *out, const struct command *command, bool is_forwarded)
 {
     msgpack_packer packer;
     msgpack_packer_init(&packer, out, pack_to_buf);
-    msgpack_pack_array(&packer, command_is_plain(command) ? COMMAND_MEMBERS : COMMAND_MEMBERS_ALL);
+    msgpack_pack_array(&packer, members_of(command));
     pack_text(&packer, command->room);
     pack_text(&packer, command->sender);
-    if (salt->is_set)
-        pack_salted(&packer, salt, command->text);
+    if (command->salt.is_set && !is_forwarded)
+        pack_salted(&packer, &command->salt, command->text);
     else
         pack_text(&packer, command->text);
     pack_sixteen(&packer, command->sender_id.bytes);
     pack_sixteen(&packer, command->id.bytes);
     msgpack_pack_uint64(&packer, command->unseen_up_to);
-    msgpack_pack_int64(&packer, command->at_ms);
+    msgpack_pack_int64(&packer, is_forwarded ? (int64_t)command->address : command->at_ms);
     pack_flag(&packer, command->retried);
     if (command_is_plain(command)) return;
     msgpack_pack_uint64(&packer, command->kind);
     msgpack_pack_uint64(&packer, command->about);
     msgpack_pack_uint64(&packer, command->about_seq);
     msgpack_pack_uint64(&packer, command->changes_left);
+    if (is_account_kind(command->kind)) pack_sixteen(&packer, command->account.bytes);
 }
 
 void command_encode(struct buf *out, const struct command *command)
 {
-    static const struct salt none;
-    pack_command(out, command, &none);
+    pack_command(out, command, true);
 }
 
-static void take_command(struct cursor *cursor, struct command *command, bool is_salted)
+/* `version` is that of the batch, or 0 for a forwarded command. */
+static void take_command(struct cursor *cursor, struct command *command, uint32_t version)
 {
     uint64_t members = take_array_size(cursor, "command");
-    if (members != COMMAND_MEMBERS && members != COMMAND_MEMBERS_ALL) fail(cursor, "command");
-    *command = (struct command){.room = take_text(cursor, ROOM_MAX, "room")};
+    if (members != COMMAND_MEMBERS && members < COMMAND_MEMBERS_ALL) fail(cursor, "command");
+    *command =
+        (struct command){.room = take_text(cursor, ROOM_MAX, "room"), .is_v3 = version == BATCH_V3};
     command->sender = take_text(cursor, NAME_MAX_BYTES, "sender");
-    if (is_salted) {
+    if (version >= BATCH_SALTED) {
         command->text = take_salted(cursor, CHAT_TEXT_MAX, &command->salt, "text");
         if (!text_valid(command->text)) fail(cursor, "text");
     } else {
@@ -88,21 +98,28 @@ static void take_command(struct cursor *cursor, struct command *command, bool is
     take_sixteen(cursor, command->sender_id.bytes, "sender_id");
     take_sixteen(cursor, command->id.bytes, "id");
     command->unseen_up_to = take_u64(cursor, "unseen_up_to");
-    command->at_ms = take_at_ms(cursor, "at_ms");
+    if (version == 0)
+        command->address = (uint64_t)take_at_ms(cursor, "address");
+    else
+        command->at_ms = take_at_ms(cursor, "at_ms");
     command->retried = take_bool(cursor, "retried");
-    if (members != COMMAND_MEMBERS_ALL) return;
+    if (members == COMMAND_MEMBERS) return;
     uint64_t kind = take_u64(cursor, "kind");
     if (kind >= EVENT_KINDS) fail(cursor, "kind");
     command->kind = (enum event_kind)(kind < EVENT_KINDS ? kind : 0);
     command->about = take_u64(cursor, "about");
     command->about_seq = take_u64(cursor, "about_seq");
     command->changes_left = take_u64(cursor, "changes_left");
+    bool has_account = is_account_kind(command->kind);
+    if (has_account) take_sixteen(cursor, command->account.bytes, "account");
+    if (members != (has_account ? COMMAND_MEMBERS_ACCOUNT : COMMAND_MEMBERS_ALL))
+        fail(cursor, "command");
 }
 
 int command_decode(struct command *command, struct slice *rest, struct errmsg *errmsg)
 {
     struct cursor cursor = cursor_make(*rest);
-    take_command(&cursor, command, false);
+    take_command(&cursor, command, 0);
     if (cursor.wrong != NULL) {
         errmsg_set(errmsg, "command: %s", cursor.wrong);
         return ERR_FORMAT;
@@ -118,6 +135,7 @@ bool batch_add(struct buf *batch, const struct command *command)
     size_t most = batch->len + BATCH_HEADER + BATCH_ARRAY_HEAD + COMMAND_OVERHEAD_MAX +
                   command->room.len + command->sender.len + command->text.len + 8;
     uint32_t version = command->salt.is_set ? BATCH_SALTED : BATCH_PLAIN;
+    if (command->is_v3) version = BATCH_V3;
     if (most > BATCH_BYTES_MAX || most > batch->max) return false;
 
     if (batch->len == 0) {
@@ -127,7 +145,7 @@ bool batch_add(struct buf *batch, const struct command *command)
         little_store(head + 8, version, 4);
     }
     assert(little_load_u32(batch->at + 8) == version);
-    pack_command(batch, command, &command->salt);
+    pack_command(batch, command, false);
     assert(!batch->overflowed);
     return true;
 }
@@ -163,7 +181,7 @@ static const char *batch_open(struct slice bytes, struct slice *packed, uint32_t
     if (little_load_u32(bytes.at + 4) != crc32c(slice_skip(bytes, BATCH_CHECKED_FROM)))
         return "checksum does not match";
     *version = little_load_u32(bytes.at + 8);
-    if (*version != BATCH_PLAIN && *version != BATCH_SALTED) return "of an unknown version";
+    if (*version < BATCH_PLAIN || *version > BATCH_V3) return "of an unknown version";
     *count = little_load_u32(bytes.at + 12);
     if (*count == 0 || *count > BATCH_COMMANDS_MAX) return "impossible number of commands";
 
@@ -187,7 +205,7 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
         struct cursor cursor = cursor_make(packed);
         take_array(&cursor, count, "count");
         for (uint32_t i = 0; i < count && cursor.wrong == NULL; i++)
-            take_command(&cursor, &commands[i], version == BATCH_SALTED);
+            take_command(&cursor, &commands[i], version);
         if (left(&cursor) > 0) fail(&cursor, "bytes after the last command");
         wrong = cursor.wrong;
     }
@@ -205,9 +223,12 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
 uint64_t command_content(const struct command *command)
 {
     char words[16 + 8 + 8 + 8];
+    struct slice subject = command->room;
+    if (is_account_kind(command->kind))
+        subject = slice_make(&command->account, sizeof command->account);
     size_t len = 32;
     memcpy(words, command->sender_id.bytes, 16);
-    little_store(words + 16, hash_fnv1a(command->room), 8);
+    little_store(words + 16, hash_fnv1a(subject), 8);
     little_store(words + 24, hash_fnv1a(command->text), 8);
     if (!command_is_plain(command)) {
         little_store(words + 32, command->about << 8 | (uint64_t)command->kind, 8);

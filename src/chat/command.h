@@ -8,11 +8,11 @@
  *
  * The msgpack is an array of commands, always with the head dd and the count in 4 bytes,
  * big-endian. A command is an array of eight members in this order. A command of another kind than
- * message_sent, or with a value for `about`, has twelve.
+ * message_sent, or with a value for `about`, has twelve, and one about an account thirteen.
  *
  *   room           str      up to ROOM_MAX bytes
  *   sender         str      up to NAME_MAX_BYTES
- *   text           str      up to CHAT_TEXT_MAX bytes; in version 2 a bin: the salt, 16 bytes, then
+ *   text           str      up to CHAT_TEXT_MAX bytes; from version 2 on a bin: the salt, 16 bytes, then
  *                           the text
  *   sender_id      bin 16
  *   id             bin 16
@@ -23,9 +23,10 @@
  *   about          uint     number of another message
  *   about_seq      uint     its seq
  *   changes_left   uint     see struct command
+ *   account        bin 16
  *
- * The version is 1 in a cluster with data format 1, else 2. Between nodes, a command has neither a
- * salt nor a time, and `at_ms` has the number of the client's address.
+ * The version is the cluster's data format. A command that a node forwards to the leader has no
+ * salt, and the number of the client's IP address instead of a time.
  *
  * Decoding checks every length against the bytes that are left, and every text against UTF-8 and
  * its limit. The slices of a decoded command point into the given bytes. Pure.
@@ -43,7 +44,8 @@ struct command {
     enum event_kind kind;
     struct slice room, sender, text;
     struct sender_id sender_id;
-    struct command_id id;
+    struct sender_id account; /* the subject, if that is an account */
+    struct command_id id;     /* the idempotency key */
     uint64_t unseen_up_to; /* the first node (chat.h) has no event with this id up to this number */
     uint64_t about;        /* see kinds.h. The first node has checked that message */
     uint64_t about_seq;    /* the seq of that message */
@@ -53,9 +55,10 @@ struct command {
     int64_t at_ms;    /* the leader's wall clock when it accepted the command; 0 before */
     bool retried;     /* it may be in the log already; then the rate limit has a reserve */
     struct salt salt; /* random, for its event (event.h); the leader sets it */
+    bool is_v3;       /* its batch has version 3; the leader sets it */
     /* not in the log */
     bool id_is_text;  /* the id was made from a text, which others may use too: ids.h */
-    uint64_t address; /* ip_number of a program without a token, for the rate limit; else 0 */
+    uint64_t address; /* ip_number of an anonymous client, for the rate limit; else 0 */
 };
 
 /* Is it a message that answers no other? Data format 1 has only these. */
@@ -71,7 +74,7 @@ static inline bool command_is_plain(const struct command *command)
 
 /* Appends one command to a batch of up to BATCH_COMMANDS_MAX, starting it if `batch` is empty.
  * Returns false and changes nothing if the batch might exceed BATCH_BYTES_MAX or the buffer's own
- * limit. The caller counts the commands. Either all commands of a batch have a salt or none. The
+ * limit. The caller counts the commands. All commands of a batch have the same version. The
  * command must have passed chat_execute, so its texts are within their limits. */
 bool batch_add(struct buf *batch, const struct command *command);
 /* Completes the batch with the number of commands, at least 1, the checksum and the padding. */

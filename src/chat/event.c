@@ -11,6 +11,7 @@
 enum {
     EVENT_PLAIN = 1, /* versions */
     EVENT_SALTED = 2,
+    EVENT_V3 = 3,
     EVENT_MEMBERS = 14
 };
 
@@ -54,6 +55,18 @@ static bool is_plain(const struct event *event)
     return event->is_erased ? event->is_plain : !event->salt.is_set;
 }
 
+static uint32_t version_of(const struct event *event)
+{
+    if (is_plain(event)) return EVENT_PLAIN;
+    return event->is_v3 ? EVENT_V3 : EVENT_SALTED;
+}
+
+uint32_t event_format(const struct event *event)
+{
+    uint32_t version = version_of(event), format = event_kinds[event->kind].format;
+    return version > format ? version : format;
+}
+
 static void pack_body(msgpack_packer *packer, const struct event *event)
 {
     if (event->is_erased) {
@@ -78,9 +91,10 @@ struct shared *event_encode(const struct event *event)
     struct sink sink = {.at = bytes, .size = sizeof bytes - 4};
     msgpack_packer packer;
     msgpack_packer_init(&packer, &sink, pack_to_sink);
-    msgpack_pack_map(&packer, EVENT_MEMBERS + (event->about != 0 ? 1u : 0u));
+    bool has_account = is_account_kind(event->kind);
+    msgpack_pack_map(&packer, EVENT_MEMBERS + (event->about != 0 || has_account ? 1u : 0u));
     pack_member_text(&packer, "type", event_kinds[event->kind].type);
-    pack_u64(&packer, "v", is_plain(event) ? EVENT_PLAIN : EVENT_SALTED);
+    pack_u64(&packer, "v", version_of(event));
     pack_u64(&packer, "number", event->number);
     pack_u64(&packer, "index", event->index);
     pack_member_text(&packer, "room", event->room);
@@ -91,7 +105,10 @@ struct shared *event_encode(const struct event *event)
     pack_u64(&packer, "at_ms", (uint64_t)event->at_ms);
     pack_u64(&packer, "previous_at_ms", (uint64_t)event->previous_at_ms);
     pack_u64(&packer, "run", event->run);
-    if (event->about != 0) pack_u64(&packer, "about", event->about);
+    if (has_account)
+        pack_member_sixteen(&packer, "account", event->account.bytes);
+    else if (event->about != 0)
+        pack_u64(&packer, "about", event->about);
     pack_member_sixteen(&packer, "id", event->id.bytes);
     pack_member_sixteen(&packer, "digest", event->digest.bytes);
 
@@ -104,6 +121,7 @@ struct shared *event_encode(const struct event *event)
 static void take_body(struct cursor *cursor, struct event *event, uint64_t version)
 {
     event->is_plain = version == EVENT_PLAIN;
+    event->is_v3 = version == EVENT_V3;
     if (has_key(cursor, "hash")) {
         take_sixteen(cursor, event->body_hash.bytes, take_key(cursor, "hash"));
         event->is_erased = true;
@@ -129,14 +147,18 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
     event->at_ms = take_at_ms(cursor, take_key(cursor, "at_ms"));
     event->previous_at_ms = take_at_ms(cursor, take_key(cursor, "previous_at_ms"));
     uint64_t run = take_u64(cursor, take_key(cursor, "run"));
-    if (has_about) event->about = take_u64(cursor, take_key(cursor, "about"));
+    bool has_account = is_account_kind(event->kind);
+    if (has_account)
+        take_sixteen(cursor, event->account.bytes, take_key(cursor, "account"));
+    else if (has_about)
+        event->about = take_u64(cursor, take_key(cursor, "about"));
     take_sixteen(cursor, event->id.bytes, take_key(cursor, "id"));
     take_sixteen(cursor, event->digest.bytes, take_key(cursor, "digest"));
 
-    if (event->number == 0 || event->seq == 0 || event->seq > event->number)
+    if (event->number == 0 || (event->seq == 0) != has_account || event->seq > event->number)
         fail(cursor, "number or seq is impossible");
     if (event->about >= event->number) fail(cursor, "about");
-    if (event->room.len == 0) fail(cursor, "room");
+    if ((event->room.len == 0) != has_account) fail(cursor, "room");
     if (run >= RUN_MAX) fail(cursor, "run");
     event->run = (uint32_t)run;
     if (left(cursor) > 0) fail(cursor, "bytes after the last member");
@@ -161,32 +183,44 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
     uint64_t version = take_u64(&cursor, take_key(&cursor, "v"));
     *event = (struct event){.kind = EVENT_MESSAGE_SENT};
     bool is_known = event_find_kind(type, &event->kind);
-    if (cursor.wrong == NULL && version > EVENT_SALTED) {
+    if (cursor.wrong == NULL && version > EVENT_V3) {
         errmsg_set(errmsg, "event: version %" PRIu64 " is newer than this program knows", version);
         return ERR_TOO_LARGE;
     }
-    if (cursor.wrong == NULL && version == EVENT_SALTED && !is_known) {
+    if (cursor.wrong == NULL && version >= EVENT_SALTED && !is_known) {
         errmsg_set(errmsg, "event: its type is newer than this program knows");
         return ERR_TOO_LARGE;
     }
-    if (version == 0) fail(&cursor, "v");
     if (!is_known) fail(&cursor, "type");
-    bool has_about = version == EVENT_SALTED && members == EVENT_MEMBERS + 1;
-    if (members != EVENT_MEMBERS && !has_about) fail(&cursor, "members");
+    if (version == 0 || (version == EVENT_V3 && !may_be_v3(event->kind))) fail(&cursor, "v");
+    bool has_about = version >= EVENT_SALTED && members == EVENT_MEMBERS + 1;
+    if (!has_about && (members != EVENT_MEMBERS || is_account_kind(event->kind)))
+        fail(&cursor, "members");
     take_event(&cursor, event, version, has_about);
     if (cursor.wrong == NULL) return 0;
     errmsg_set(errmsg, "event: %s", cursor.wrong);
     return ERR_FORMAT;
 }
 
+static struct cursor skip_members(struct slice bytes, int count)
+{
+    struct cursor cursor = cursor_make(bytes);
+    take_map(&cursor);
+    for (int i = 0; i < 2 * count; i++)
+        skip_value(&cursor);
+    return cursor;
+}
+
+struct slice event_peek_room(struct slice bytes)
+{
+    struct cursor cursor = skip_members(bytes, 4);
+    return take_string(&cursor, ROOM_MAX, take_key(&cursor, "room"));
+}
+
 struct slice event_peek_body(struct slice bytes)
 {
-    enum { MEMBERS_BEFORE = 8 };
-    struct cursor cursor = cursor_make(bytes);
+    struct cursor cursor = skip_members(bytes, 8);
     struct salt salt;
-    take_map(&cursor);
-    for (int i = 0; i < 2 * MEMBERS_BEFORE; i++)
-        skip_value(&cursor);
     if (has_key(&cursor, "text"))
         return take_string(&cursor, CHAT_TEXT_MAX, take_key(&cursor, "text"));
     if (has_key(&cursor, "body"))
@@ -235,15 +269,20 @@ void event_digest(struct digest *out, const struct digest *previous, const struc
     struct digest body_hash;
     if (!is_plain(event)) {
         event_body_hash(&body_hash, event);
-        prefix = slice_of("livetea event\n");
+        prefix = event->is_v3 ? slice_of("livetea event 3\n") : slice_of("livetea event\n");
         body[0] = slice_make(body_hash.bytes, sizeof body_hash.bytes);
         body[1] = event_kinds[event->kind].type;
     }
     const struct slice parts[] = {
-        prefix,        slice_make(head, sizeof head),
-        event->room,   slice_make(middle, sizeof middle),
-        event->sender, body[0],
-        body[1],       slice_make(tail, event->about == 0 ? 24 : sizeof tail),
+        prefix,
+        slice_make(head, sizeof head),
+        event->room,
+        slice_make(middle, sizeof middle),
+        event->sender,
+        body[0],
+        body[1],
+        slice_make(tail, event->about == 0 ? 24 : sizeof tail),
+        slice_make(&event->account, is_account_kind(event->kind) ? sizeof event->account : 0),
     };
     hash(out, parts, sizeof parts / sizeof parts[0]);
 }
@@ -272,6 +311,7 @@ uint64_t event_content(const struct event *event)
     if (event->is_erased) return 0;
     return command_content(&(struct command){.kind = event->kind,
                                              .about = event->about,
+                                             .account = event->account,
                                              .room = event->room,
                                              .text = event->body,
                                              .sender_id = event->sender_id});

@@ -1,8 +1,8 @@
 /* Events: the entries of the history. Each accepted command makes one.
  *
  * An event has a head, which is the same for all kinds, and a body that depends on the kind. The
- * store, backfill, room tails and backups use only the head. Code that shows or checks a message
- * reads the body with message_text.
+ * store, backfill, the message cache and backups use only the head. Code that shows or checks a
+ * message reads the body with message_text.
  *
  * kinds.h lists the kinds, and says how to add one.
  *
@@ -10,20 +10,22 @@
  * fourteen or fifteen members in this order, then the map's CRC-32C u32.
  *
  *   type             str      "message_sent"
- *   v                uint     1 if a cluster with data format 1 made the event, else 2
+ *   v                uint     1 if a cluster with data format 1 made the event; 3 if it is about a
+ *                             room or an account, and the format was 3 or later; else 2
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
- *   room             str      1 to ROOM_MAX bytes
- *   seq              uint     position in its room: 1, 2, 3...
+ *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account
+ *   seq              uint     position in its room: 1, 2, 3...; 0 without a room
  *   sender_id        bin 16
  *   sender           str      up to NAME_MAX_BYTES
  *   text             str      in version 1: up to CHAT_TEXT_MAX bytes
- *   or body          bin      in version 2: the salt, 16 bytes, then the body (a message's text)
+ *   or body          bin      from version 2 on: the salt, 16 bytes, then the body (a message's text)
  *   or hash          bin 16   if the body was erased: hash(salt, body); in version 1 zeros
  *   at_ms            uint     the command's time, or the previous event's if that is later
  *   previous_at_ms   uint     time of the previous message in the room; 0 = there is none
  *   run              uint     messages directly before it under the same heading, below RUN_MAX
- *   about            uint     in version 2, and only if it is not 0: see kinds.h
+ *   about            uint     from version 2 on, and only if it is not 0: see kinds.h
+ *   or account       bin 16   if the event is about an account: its id
  *   id               bin 16   of the command
  *   digest           bin 16   of the history up to this event
  *
@@ -36,6 +38,7 @@
  *               | at_ms u64 | id
  *   version 2   "livetea event\n" | the same up to sender | hash(salt, body) | type | at_ms u64
  *               | id | about u64, unless it is 0
+ *   version 3   "livetea event 3\n" | the same as in version 2 | account, if it has one
  *
  * So two nodes with the same digest at a number have the same history up to there. A body of
  * version 2 can be erased with its salt, and the history still verifies. Without the salt, nobody
@@ -54,6 +57,7 @@ struct event {
     uint64_t index;
     uint64_t seq;   /* of a change: that of the message. room_described: of the last message */
     uint64_t about; /* number of another message (kinds.h), or 0 */
+    struct sender_id account; /* the subject, if that is an account */
     struct slice room, sender;
     struct sender_id sender_id;
     struct command_id id;
@@ -67,6 +71,7 @@ struct event {
     bool is_erased;          /* only body_hash is left of the body and its salt */
     struct digest body_hash; /* set if the body was erased; use event_body_hash */
     bool is_plain;           /* version 1, so the digest covers the text itself */
+    bool is_v3;              /* version 3, so it erases the description that it replaces */
 
     /* What became of a message since (changes.h). Not encoded; only where a room is read. */
     struct slice changes;
@@ -80,8 +85,22 @@ static inline bool is_message(const struct event *event)
 /* Does it change an earlier message? See changes.h. */
 static inline bool is_change(const struct event *event)
 {
-    return event->kind != EVENT_MESSAGE_SENT && event->about != 0;
+    return event_kinds[event->kind].subject == SUBJECT_MESSAGE;
 }
+
+/* Does it erase the body of the event `about`? */
+static inline bool is_removal(const struct event *event)
+{
+    return event->kind == EVENT_MESSAGE_REMOVED || event->kind == EVENT_DESCRIPTION_REMOVED;
+}
+
+static inline bool may_be_v3(enum event_kind kind)
+{
+    return event_kinds[kind].subject == SUBJECT_ROOM || is_account_kind(kind);
+}
+
+/* The first data format that has such an event. */
+uint32_t event_format(const struct event *event);
 
 /* Does it change its room? */
 static inline bool is_room_change(const struct event *event)
@@ -102,8 +121,9 @@ struct shared *event_encode(const struct event *event);
 /* Returns 0, ERR_FORMAT if the event is damaged, or ERR_TOO_LARGE if its version or kind is
  * unknown. The slices of `event` point into `bytes`. */
 int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg);
-/* Finds the body of an encoded event quickly, without checking the event. Empty if it was
- * erased. */
+/* These find a member of an encoded event quickly, without checking the event. An erased body is
+ * empty. */
+struct slice event_peek_room(struct slice bytes);
 struct slice event_peek_body(struct slice bytes);
 
 /* hash(salt, body), also if the body was erased. */

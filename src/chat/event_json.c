@@ -37,6 +37,9 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     json_add_text(out, "text", text);
     json_add_time(out, "at", event->at_ms);
     if (event->about != 0) json_add_u64(out, about_key(event->kind), event->about);
+    if (is_account_kind(event->kind))
+        add_hex(out, "account", &event->account, sizeof event->account);
+    if (event->is_v3) json_add_u64(out, "v", 3);
 }
 
 void event_json_add(struct buf *out, const struct event *message)
@@ -50,12 +53,16 @@ void event_json_add(struct buf *out, const struct event *message)
 
 void event_json_add_line(struct buf *out, const struct event *event)
 {
-    add_members(out, event, event->body);
-    if (event->is_erased) {
+    if (event->is_erased || is_secret_kind(event->kind)) {
+        struct digest hash;
+        event_body_hash(&hash, event);
+        add_members(out, event, slice_of(""));
         json_add_bool(out, "removed", true);
-        add_hex(out, "hash", event->body_hash.bytes, sizeof event->body_hash.bytes);
+        add_hex(out, "hash", hash.bytes, sizeof hash.bytes);
+    } else {
+        add_members(out, event, event->body);
+        if (event->salt.is_set) add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
     }
-    if (event->salt.is_set) add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
     add_hex(out, "digest", event->digest.bytes, sizeof event->digest.bytes);
     buf_add(out, slice_of("}\n"));
 }
@@ -125,6 +132,13 @@ const char *event_json_read(struct event *event, bool *has_more, const struct js
     if (!take_text(json, "at", &text) || !clock_parse_rfc3339(text, &event->at_ms)) return "at";
     const char *about = about_key(event->kind);
     if (json_get(json, about) != NULL && !take_number(json, about, &event->about)) return about;
+    if (is_account_kind(event->kind) && !take_hex(json, "account", event->account.bytes))
+        return "account";
+    uint64_t version = 0;
+    event->is_v3 = json_get(json, "v") != NULL;
+    if (event->is_v3 &&
+        (!take_number(json, "v", &version) || version != 3 || !may_be_v3(event->kind)))
+        return "v";
     event->salt.is_set = json_get(json, "salt") != NULL;
     if (event->salt.is_set && !take_hex(json, "salt", event->salt.bytes)) return "salt";
     if (!take_hash(json, event)) return "hash";

@@ -2,10 +2,11 @@
 
 #include "base/text.h"
 #include "chat/chat.h"
+#include "chat/room.h"
 
 const struct event_kind_row event_kinds[EVENT_KINDS] = {
-#define EVENT_KIND_ROW(name, type, subject, author, member) \
-    [name] = {SLICE(type), subject, author, member},
+#define EVENT_KIND_ROW(name, type, format, subject, author, member) \
+    [name] = {SLICE(type), format, subject, author, member},
     EVENT_KIND_TABLE(EVENT_KIND_ROW)
 #undef EVENT_KIND_ROW
 };
@@ -21,7 +22,7 @@ bool event_find_kind(struct slice type, enum event_kind *kind)
 
 /* ---- what a body may contain ---- */
 
-/* The responses stay the same for ever, with any version of Unicode's tables: chat_apply uses them,
+/* The results stay the same for ever, with any version of Unicode's tables: chat_apply uses them,
  * too. */
 static enum chat_rejection check_text(struct slice text)
 {
@@ -33,12 +34,10 @@ static enum chat_rejection check_text(struct slice text)
     return text_code_points(text) > CHAT_TEXT_CODE_POINTS_MAX ? CHAT_TEXT_TOO_LONG : CHAT_ACCEPTED;
 }
 
-/* "+" or "-" and an emoji: one to ten characters, none of them a letter, a control or a blank. */
-static enum chat_rejection check_reaction(struct slice body)
+/* One to ten characters, none of them an ASCII letter, a control or a blank. */
+static enum chat_rejection check_emoji(struct slice emoji)
 {
-    bool has_sign = slice_starts(body, slice_of("+")) || slice_starts(body, slice_of("-"));
-    struct slice emoji = slice_skip(body, 1);
-    if (!has_sign || emoji.len < 2 || emoji.len > REACTION_BYTES_MAX || !text_valid(emoji) ||
+    if (emoji.len < 2 || emoji.len > REACTION_BYTES_MAX || !text_valid(emoji) ||
         text_has_controls(emoji) || text_blank(emoji) || text_code_points(emoji) > 10)
         return CHAT_REACTION_INVALID;
     for (size_t i = 0; i < emoji.len; i++) {
@@ -58,21 +57,42 @@ static enum chat_rejection check_description(struct slice text)
     return check_text(text);
 }
 
+static enum chat_rejection valid_if(bool is_valid)
+{
+    return is_valid ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
+}
+
+static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about_seq)
+{
+    if (event_kinds[kind].subject == SUBJECT_TALK) return true;
+    if (event_kinds[kind].subject == SUBJECT_MESSAGE) return about != 0 && about_seq != 0;
+    return (about != 0) == (kind == EVENT_DESCRIPTION_REMOVED);
+}
+
 enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
                                     uint64_t about_seq)
 {
-    uint8_t digest[16];
-    bool has_message = about != 0 && about_seq != 0;
+    uint8_t digest[SHA256_SIZE];
+    struct account account;
     if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
-    if (event_kinds[kind].subject == SUBJECT_MESSAGE && !has_message) return CHAT_NO_MESSAGE;
-    if (event_kinds[kind].subject == SUBJECT_ROOM && about != 0) return CHAT_NO_MESSAGE;
+    if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
     switch (kind) {
     case EVENT_MESSAGE_SENT:
     case EVENT_MESSAGE_EDITED: return check_text(body);
     case EVENT_MESSAGE_REMOVED:
-        return slice_to_bytes(body, digest, 16) ? CHAT_ACCEPTED : CHAT_NO_MESSAGE;
-    case EVENT_REACTION_CHANGED: return check_reaction(body);
+        return slice_to_bytes(body, digest, sizeof(struct digest)) ? CHAT_ACCEPTED
+                                                                   : CHAT_NO_MESSAGE;
+    case EVENT_REACTION_CHANGED:
+        if (!slice_starts(body, slice_of("+")) && !slice_starts(body, slice_of("-")))
+            return CHAT_REACTION_INVALID;
+        return check_emoji(slice_skip(body, 1));
+    case EVENT_REACTION_REMOVED: return check_emoji(body);
     case EVENT_ROOM_DESCRIBED: return check_description(body);
+    case EVENT_DESCRIPTION_REMOVED:
+        return valid_if(body.len == 0 || slice_is(body, DESCRIPTION_SHOWN));
+    case EVENT_ACCOUNT_CREATED: return valid_if(account_created_read(&account, body));
+    case EVENT_TOKEN_SET: return valid_if(slice_to_bytes(body, digest, sizeof digest));
+    case EVENT_ACCOUNT_DEACTIVATED: return valid_if(body.len == 0);
     case EVENT_KINDS: break;
     }
     return CHAT_TEXT_INVALID;

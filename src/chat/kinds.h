@@ -1,59 +1,78 @@
-/* The kinds of events, and of the commands that make them.
+/* The kinds of commands, and of the events that they make. Each has a subject: a message, a room or
+ * an account.
  *
- *   kind               body                                        about
- *   message_sent       the text                                    the quoted message, or 0
- *   message_edited     the new text                                the message
- *   message_removed    the message's digest, 32 hex digits         the message
- *   reaction_changed   "+" or "-" and the emoji                    the message
- *   room_described     the line in the room's head; may be empty   0
+ *   kind                  body                                   about
+ *   message_sent          the text                               the quoted message, or 0
+ *   message_edited        the new text                           the message
+ *   message_removed       the message's digest, 32 hex digits    the message
+ *   reaction_changed      "+" or "-" and the emoji               the message
+ *   reaction_removed      the emoji; everybody's reaction goes   the message
+ *   room_described        the description; may be empty          0
+ *   description_removed   DESCRIPTION_SHOWN (room.h), or empty   the room_described
+ *   account_created       see accounts.h                         0
+ *   token_set             the token's SHA-256, 64 hex digits     0
+ *   account_deactivated   empty                                  0
  *
- * `about` is the number of another message in the same room. Only data format 2 has kinds other
- * than message_sent.
+ * `about` is the number of an earlier event in the same room.
  *
- * To add a kind:
- *
- *   here              a line in the table
- *   kinds.c           the check of its body
- *   changes.h         what it changes in a message or a room
- *   src/api           an address for it: routes.h and message.c
- *   src/pages         what people see: additions.c for a message, room.heex for a room
- *
- * The log, the event store, other nodes, backups, export and import need no change.
+ * To add a kind, append a row to the table, check its body in kinds.c, and apply it to its subject
+ * in changes.c, room.c or accounts.c. Then give it a route in src/api, and show it in src/pages.
+ * The store and the cluster pass it on unread. But every node must know it, so it belongs to a data
+ * format that has not been released (cluster/formats.h).
  */
 #pragma once
 #include "base/slice.h"
 
 enum kind_subject {
-    SUBJECT_TALK,    /* a message; `about` is the one that it quotes, or 0 */
-    SUBJECT_MESSAGE, /* changes the message `about` */
-    SUBJECT_ROOM     /* changes the room; `about` is 0 */
+    SUBJECT_TALK,    /* a new message */
+    SUBJECT_MESSAGE, /* changes the message `about`: changes.h */
+    SUBJECT_ROOM,    /* changes the room's state: room.h */
+    SUBJECT_ACCOUNT  /* changes an account, and has no room: accounts.h */
 };
 
-enum kind_author {
-    BY_ANYBODY,
-    BY_AUTHOR /* of the message. An administrator can remove any message */
+enum kind_author { /* see permissions.h */
+                   BY_ANYBODY,
+                   BY_AUTHOR, /* of the message. An operator can remove any message */
+                   BY_OPERATOR
 };
 
-/* name, type, subject, author, the member for its body in requests (NULL: the address has it) */
-#define EVENT_KIND_TABLE(X)                                                          \
-    X(EVENT_MESSAGE_SENT, "message_sent", SUBJECT_TALK, BY_ANYBODY, "text")          \
-    X(EVENT_MESSAGE_EDITED, "message_edited", SUBJECT_MESSAGE, BY_AUTHOR, "text")    \
-    X(EVENT_MESSAGE_REMOVED, "message_removed", SUBJECT_MESSAGE, BY_AUTHOR, NULL)    \
-    X(EVENT_REACTION_CHANGED, "reaction_changed", SUBJECT_MESSAGE, BY_ANYBODY, NULL) \
-    X(EVENT_ROOM_DESCRIBED, "room_described", SUBJECT_ROOM, BY_ANYBODY, "description")
+/* name, type, first data format, subject, author, the member for its body in API requests */
+#define EVENT_KIND_TABLE(X)                                                                 \
+    X(EVENT_MESSAGE_SENT, "message_sent", 1, SUBJECT_TALK, BY_ANYBODY, "text")              \
+    X(EVENT_MESSAGE_EDITED, "message_edited", 2, SUBJECT_MESSAGE, BY_AUTHOR, "text")        \
+    X(EVENT_MESSAGE_REMOVED, "message_removed", 2, SUBJECT_MESSAGE, BY_AUTHOR, NULL)        \
+    X(EVENT_REACTION_CHANGED, "reaction_changed", 2, SUBJECT_MESSAGE, BY_ANYBODY, NULL)     \
+    X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, "description")   \
+    X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, NULL)    \
+    X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, NULL) \
+    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)      \
+    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)                  \
+    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)
 
-#define EVENT_KIND_ENUM(name, type, subject, author, member) name,
+#define EVENT_KIND_ENUM(name, type, format, subject, author, member) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
 #undef EVENT_KIND_ENUM
 
 struct event_kind_row {
     struct slice type; /* in the encoded event, in JSON and between browser and server */
+    uint32_t format;
     enum kind_subject subject;
     enum kind_author author;
-    const char *member;
+    const char *member; /* NULL: the URL has the body */
 };
 
 extern const struct event_kind_row event_kinds[EVENT_KINDS];
+
+static inline bool is_account_kind(enum event_kind kind)
+{
+    return event_kinds[kind].subject == SUBJECT_ACCOUNT;
+}
+
+/* Is its body a credential? Backups contain such a body, but exports and the event feed do not. */
+static inline bool is_secret_kind(enum event_kind kind)
+{
+    return kind == EVENT_TOKEN_SET;
+}
 
 /* Returns false for an unknown type. */
 bool event_find_kind(struct slice type, enum event_kind *kind);

@@ -1,4 +1,4 @@
-/* The command `programs`: lists, adds and removes programs that send messages with a token. */
+/* The command `bots`: lists, adds and removes bots. */
 #include "chat/bots.h"
 
 #include <string.h>
@@ -36,6 +36,12 @@ struct wishes {
 
 /* ---- the list ---- */
 
+/* An import has brought the bot without its token. */
+static bool needs_token(const struct json *bot)
+{
+    return json_to_bool(json_get(bot, "needs_token"), false);
+}
+
 static void print_table(struct buf *out, const struct json *bots)
 {
     struct table table;
@@ -46,6 +52,12 @@ static void print_table(struct buf *out, const struct json *bots)
     }
     table_print(&table, out);
     table_close(&table);
+    for (size_t i = 0; i < json_count(bots); i++) {
+        if (!needs_token(json_at(bots, i))) continue;
+        buf_add(out, slice_of("Has no token yet: livetea bots add "));
+        text_add_plain(out, json_slice(json_get(json_at(bots, i), "name")));
+        buf_add_char(out, '\n');
+    }
 }
 
 static void print_json(struct buf *out, const struct json *bots)
@@ -56,6 +68,7 @@ static void print_json(struct buf *out, const struct json *bots)
         buf_add_char(out, '{');
         json_add_text(out, "name", json_slice(json_get(json_at(bots, i), "name")));
         json_add_text(out, "created_at", json_slice(json_get(json_at(bots, i), "created_at")));
+        if (needs_token(json_at(bots, i))) json_add_bool(out, "needs_token", true);
         buf_add_char(out, '}');
     }
     buf_add(out, slice_of("]}\n"));
@@ -66,7 +79,7 @@ static int tell_list(const struct wishes *wishes, const struct client_response *
     struct json *body = NULL;
     struct buf out;
     if (json_parse(&body, buf_slice(&response->body), NULL) != 0) {
-        fprintf(wishes->admin.cli->err, "livetea programs: the answer of %s is not a list\n",
+        fprintf(wishes->admin.cli->err, "livetea bots: the answer of %s is not a list\n",
                 response->node);
         return CLI_REJECTED;
     }
@@ -88,7 +101,7 @@ static int tell_token(const struct wishes *wishes, const struct client_response 
     struct buf token;
     (void)json_parse(&body, buf_slice(&response->body), NULL);
     buf_init(&token, 256);
-    table_add_plain(&token, json_slice(json_get(body, "token")));
+    text_add_plain(&token, json_slice(json_get(body, "token")));
     json_free(body);
     bool is_there = token.len > 0;
     if (is_there) {
@@ -96,7 +109,7 @@ static int tell_token(const struct wishes *wishes, const struct client_response 
         fprintf(cli->err, "This token is not shown again. Keep it where only %s can read it.\n",
                 wishes->words[1]);
     } else {
-        fprintf(cli->err, "livetea programs: the answer of %s has no token\n", response->node);
+        fprintf(cli->err, "livetea bots: the answer of %s has no token\n", response->node);
     }
     buf_close(&token);
     return is_there ? CLI_DONE : CLI_REJECTED;
@@ -112,11 +125,11 @@ static int tell_removed(const struct wishes *wishes, const struct client_respons
 static int tell_unknown(struct wishes *wishes)
 {
     static const char outcome[] =
-        "It is not known whether the change was made: check 'livetea programs'. If the program is "
+        "It is not known whether the change was made: check 'livetea bots'. If the bot is "
         "there but you did not get its token, remove it and add it again";
     struct admin *admin = &wishes->admin;
     if (!diagnosis_print(admin->cli, admin->command, &admin->client, outcome))
-        fprintf(admin->cli->err, "livetea programs: %s\n", outcome);
+        fprintf(admin->cli->err, "livetea bots: %s\n", outcome);
     return CLI_UNKNOWN;
 }
 
@@ -196,10 +209,10 @@ static int change(struct wishes *wishes)
     const char *verb = wishes->words[0], *name = wishes->words[1];
     bool is_add = strcmp(verb, "add") == 0;
     if (!is_add && strcmp(verb, "remove") != 0)
-        return cli_usage_error(cli, "programs", "'%s': must be add or remove", verb);
-    if (name == NULL) return cli_usage_error(cli, "programs", "'%s' needs NAME", verb);
+        return cli_usage_error(cli, "bots", "'%s': must be add or remove", verb);
+    if (name == NULL) return cli_usage_error(cli, "bots", "'%s' needs NAME", verb);
     if (name[0] == '\0' || strlen(name) > BOT_NAME_MAX || !text_valid(slice_from(name)))
-        return cli_usage_error(cli, "programs", "'%s': must be a program's name", name);
+        return cli_usage_error(cli, "bots", "'%s': must be a bot's name", name);
     return is_add ? add(wishes) : remove_bot(wishes);
 }
 
@@ -209,22 +222,22 @@ static int read_wishes(const struct cli *cli, int argc, char *const *argv, struc
     struct errmsg errmsg;
     const char *value;
     *wishes =
-        (struct wishes){.admin = {.cli = cli, .command = "programs"}, .is_table = cli->is_terminal};
+        (struct wishes){.admin = {.cli = cli, .command = "bots"}, .is_table = cli->is_terminal};
     for (;;) {
         int place = options_next(&options, bots_options, sizeof bots_options / sizeof *bots_options,
                                  &value, &errmsg);
         switch (place) {
         case OPTIONS_END: return 0;
-        case OPTIONS_BAD: return cli_usage_error(cli, "programs", "%s", errmsg.text);
+        case OPTIONS_BAD: return cli_usage_error(cli, "bots", "%s", errmsg.text);
         case OPTIONS_WORD:
             if (wishes->words_count == 2)
-                return cli_usage_error(cli, "programs", "unexpected argument '%s'", value);
+                return cli_usage_error(cli, "bots", "unexpected argument '%s'", value);
             wishes->words[wishes->words_count++] = value;
             break;
         case OPTION_OUTPUT:
             wishes->is_table = strcmp(value, "table") == 0;
             if (!wishes->is_table && strcmp(value, "json") != 0)
-                return cli_usage_error(cli, "programs", "-o '%s': must be table or json", value);
+                return cli_usage_error(cli, "bots", "-o '%s': must be table or json", value);
             break;
         case OPTION_READ: wishes->may_read = true; break;
         default: admin_option(&wishes->admin, place, value); break;
@@ -238,18 +251,20 @@ static int run_bots(const struct cli *cli, int argc, char *const *argv)
     int rv = read_wishes(cli, argc, argv, &wishes);
     if (rv != 0) return rv;
     if (wishes.may_read && (wishes.words_count == 0 || strcmp(wishes.words[0], "add") != 0))
-        return cli_usage_error(cli, "programs", "--read needs 'add NAME'");
+        return cli_usage_error(cli, "bots", "--read needs 'add NAME'");
     return cli_finish(cli, wishes.words_count == 0 ? list(&wishes) : change(&wishes));
 }
 
 const struct cli_command bots_command = {
-    .name = "programs",
+    .name = "bots",
+    .alias = "programs",
     .arguments = "[add NAME [--read] | remove NAME]",
-    .summary = "lists programs that have their own token; adds or removes one",
+    .summary = "lists the bots; adds one with a token, or removes one",
     .help =
         "add     prints a new token for `livetea send --token-file` and the HTTP API. From then\n"
-        "        on nobody else can use the program's name, or one that looks like it\n"
+        "        on nobody else can use the bot's name, or one that looks like it\n"
         "remove  revokes the token and frees the name\n"
+        "`livetea programs` is the same command.\n"
         "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
         "5 result unknown (check the list).",
     .options = bots_options,

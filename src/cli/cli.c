@@ -7,10 +7,11 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/text.h"
 #include "cli/table.h"
 #include "client/client.h"
 
-enum { HELP_MAX = 64 * 1024, NEAR = 3 };
+enum { HELP_MAX = 64 * 1024 };
 
 const char *cli_environment(const struct cli *cli, const char *name)
 {
@@ -31,19 +32,6 @@ int cli_usage_error(const struct cli *cli, const char *command, const char *form
     fprintf(cli->err, "\nSee 'livetea %s --help'.\n", command);
     va_end(args);
     return CLI_USAGE;
-}
-
-const char *cli_nearest(const char *word, const char *const *known, size_t known_count)
-{
-    const char *nearest = NULL;
-    size_t least = strlen(word) < 6 ? NEAR : NEAR + 1; /* a less similar word was not meant */
-    for (size_t i = 0; i < known_count; i++) {
-        size_t distance = options_distance(slice_from(word), slice_from(known[i]));
-        if (distance >= least || distance >= strlen(known[i])) continue;
-        least = distance;
-        nearest = known[i];
-    }
-    return nearest;
 }
 
 int cli_client(const struct cli *cli, const char *command, const char *nodes, struct client *client)
@@ -79,11 +67,11 @@ void cli_tell_response(const struct cli *cli, const char *command,
     struct buf plain;
     buf_init(&plain, 4096);
     if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
-        table_add_plain(&plain, slice_first(json_slice(json_get(body, "message")), 1000));
+        text_add_plain(&plain, slice_first(json_slice(json_get(body, "message")), 1000));
     if (plain.len > 0) {
         fprintf(cli->err, "livetea %s: %.*s", command, (int)plain.len, plain.at);
     } else if (response->location[0] != '\0') {
-        table_add_plain(&plain, slice_from(response->location));
+        text_add_plain(&plain, slice_from(response->location));
         fprintf(cli->err,
                 "livetea %s: %s redirects to %.*s. Redirects are not followed: give the right "
                 "address with -n",
@@ -149,7 +137,9 @@ static void command_help(const struct cli *cli, const struct cli_command *comman
 static const struct cli_command *find(const struct cli *cli, const char *name)
 {
     for (size_t i = 0; i < cli->commands_count; i++) {
-        if (strcmp(cli->commands[i]->name, name) == 0) return cli->commands[i];
+        const struct cli_command *command = cli->commands[i];
+        if (strcmp(command->name, name) == 0) return command;
+        if (command->alias != NULL && strcmp(command->alias, name) == 0) return command;
     }
     return NULL;
 }
@@ -160,7 +150,7 @@ static int unknown_command(const struct cli *cli, const char *name)
     size_t known_count = 0;
     for (; known_count < cli->commands_count && known_count < 64; known_count++)
         known[known_count] = cli->commands[known_count]->name;
-    const char *nearest = cli_nearest(name, known, known_count);
+    const char *nearest = options_nearest(name, known, known_count);
     fprintf(cli->err, "livetea: unknown command '%s'.", name);
     if (nearest != NULL) fprintf(cli->err, " Did you mean '%s'?", nearest);
     fprintf(cli->err, "\n'livetea --help' lists all commands.\n");

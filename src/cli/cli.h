@@ -12,7 +12,7 @@
 
 #include "base/crypto.h"
 #include "base/err.h"
-#include "cli/options.h"
+#include "base/options.h"
 
 enum cli_exit {
     CLI_DONE = 0,
@@ -55,6 +55,7 @@ struct cli {
 
 struct cli_command {
     const char *name;
+    const char *alias;     /* its name in earlier releases, or NULL */
     const char *arguments; /* for the usage line: "ROOM [TEXT] [--as NAME]" */
     const char *summary;   /* one line that continues "livetea NAME ..." */
     const char *help;      /* paragraphs, or NULL */
@@ -83,9 +84,6 @@ const char *cli_environment(const struct cli *cli, const char *name);
 __attribute__((format(printf, 3, 4))) int cli_usage_error(const struct cli *cli,
                                                           const char *command, const char *format,
                                                           ...);
-
-/* Returns the known word most similar to `word`, or NULL if none is similar. */
-const char *cli_nearest(const char *word, const char *const *known, size_t known_count);
 
 struct client;
 

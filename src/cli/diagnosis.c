@@ -1,6 +1,7 @@
 #include "cli/diagnosis.h"
 
 #include "base/json.h"
+#include "base/text.h"
 #include "cli/table.h"
 
 enum { ASK_MS = 1000, CAUSE_MAX = 8192 };
@@ -39,7 +40,7 @@ static void add_missing_majority(struct buf *out, const struct json *members)
         voters++;
         if (!slice_is(json_slice(json_get(member, "state")), "away")) continue;
         if (away++ > 0) buf_add(&names, slice_of(", "));
-        table_add_plain(&names, json_slice(json_get(member, "name")));
+        text_add_plain(&names, json_slice(json_get(member, "name")));
     }
     if (away > 0 && (voters - away) * 2 <= voters) {
         buf_printf(out,
@@ -59,7 +60,7 @@ static void add_full_disk(struct buf *out, const struct json *node)
     if (!is_leader || !json_to_bool(json_get(node, "disk_full"), false)) return;
     bool is_map = json_to_bool(json_get(node, "map_full"), false);
     buf_add(out, slice_from(is_map ? "The history of " : "The disk of "));
-    table_add_plain(out, json_slice(json_get(node, "name")));
+    text_add_plain(out, json_slice(json_get(node, "name")));
     buf_add(out, slice_from(
                      is_map ? " has reached store.map_size. Raise it and restart the node."
                             : " is full. Free some space there, and the node resumes by itself."));
@@ -70,7 +71,7 @@ static void add_full_disk(struct buf *out, const struct json *node)
 static void add_summary(struct buf *out, const struct json *cluster)
 {
     if (slice_is(json_slice(json_get(cluster, "health")), "no_majority"))
-        table_add_plain(out, json_slice(json_get(cluster, "sentence")));
+        text_add_plain(out, json_slice(json_get(cluster, "sentence")));
 }
 
 /* Is a node in another cluster? Then neither restarting nodes nor 'livetea recover' would help. */

@@ -5,6 +5,7 @@
 
 #include "base/json.h"
 #include "base/little_endian.h"
+#include "base/text.h"
 #include "chat/event.h"
 #include "cli/table.h"
 
@@ -50,7 +51,7 @@ struct search { /* for the node that the history is taken from */
 static void pass_over(struct search *search, const char *url, struct slice why)
 {
     buf_printf(&search->reasons, "livetea %s: %s: ", search->history->admin.command, url);
-    table_add_plain(&search->reasons, why);
+    text_add_plain(&search->reasons, why);
     buf_add_char(&search->reasons, '\n');
 }
 
@@ -271,9 +272,9 @@ void history_tell(const struct history *history, uint64_t bytes, FILE *out)
     struct buf line;
     buf_init(&line, 2048);
     buf_printf(&line, "%" PRIu64 " events of ", history->head.number);
-    table_add_plain(&line, slice_from(history->head.cluster_name));
+    text_add_plain(&line, slice_from(history->head.cluster_name));
     buf_add(&line, slice_of(" from "));
-    table_add_plain(&line, slice_from(history->head.node));
+    text_add_plain(&line, slice_from(history->head.node));
     buf_add(&line, slice_of(", "));
     table_add_bytes(&line, bytes);
     fprintf(out, "%.*s: %s\n", (int)line.len, line.at, history->path);

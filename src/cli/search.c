@@ -2,11 +2,11 @@
 #include <inttypes.h>
 
 #include "base/json.h"
+#include "base/options.h"
 #include "base/text.h"
 #include "cli/bearer.h"
 #include "cli/cli.h"
 #include "cli/diagnosis.h"
-#include "cli/options.h"
 #include "cli/table.h"
 
 enum {
@@ -94,15 +94,15 @@ static void add_text(struct buf *out, const struct json *message)
     struct slice text = json_slice(json_get(message, "text"));
     int64_t number = 0;
     json_to_i64(json_get(message, "number"), &number);
-    table_add_plain(out, json_slice(json_get(message, "at")));
+    text_add_plain(out, json_slice(json_get(message, "at")));
     buf_add_char(out, ' ');
-    table_add_plain(out, json_slice(json_get(message, "room")));
+    text_add_plain(out, json_slice(json_get(message, "room")));
     buf_printf(out, "/%" PRId64 " ", number);
-    table_add_plain(out, json_slice(json_get(message, "sender")));
+    text_add_plain(out, json_slice(json_get(message, "sender")));
     buf_add_char(out, ':');
     for (const char *before = " "; text.len > 0; before = "\n    ") {
         buf_add(out, slice_from(before));
-        table_add_plain(out, slice_cut(&text, '\n'));
+        text_add_plain(out, slice_cut(&text, '\n'));
     }
     buf_add_char(out, '\n');
 }

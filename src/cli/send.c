@@ -130,7 +130,7 @@ const struct cli_command edit_command = {
 
 /* ---- remove ---- */
 
-enum { REMOVE_SECRET = WRITE_REQUEST_OPTIONS, REMOVE_CONFIG };
+enum { REMOVE_SECRET = WRITE_REQUEST_OPTIONS, REMOVE_CONFIG, REMOVE_REACTION };
 static const struct option_spec remove_options[] = {
     WRITE_REQUEST_OPTION_ROWS,
     [REMOVE_SECRET] = {.name = "secret-file",
@@ -139,7 +139,10 @@ static const struct option_spec remove_options[] = {
     [REMOVE_CONFIG] = {.name = "config",
                        .letter = 'c',
                        .argument = "FILE",
-                       .help = "A node's settings, which may name that file."}};
+                       .help = "A node's settings, which may name that file."},
+    [REMOVE_REACTION] = {.name = "reaction",
+                         .argument = "EMOJI",
+                         .help = "Remove only this reaction, of everybody. Needs the secret."}};
 
 /* Without a token, an administrator removes the message. */
 static int sign(struct write_request *write)
@@ -162,8 +165,15 @@ static int run_remove(const struct cli *cli, int argc, char *const *argv)
     struct write_request write;
     int code = write_request_open(&write, cli, &remove_command, 2, argc, argv);
     if (code == 0) code = add_message(&write);
-    if (code == 0 && write.bearer.token[0] == '\0') code = sign(&write);
-    write.done = "The message was removed.";
+    const char *emoji = write.more[REMOVE_REACTION - WRITE_REQUEST_OPTIONS];
+    if (code == 0 && emoji != NULL) {
+        buf_add(&write.path, slice_of("/reactions/"));
+        text_escape_url(&write.path, slice_from(emoji));
+    }
+    if (code == 0 && emoji != NULL && emoji[0] == '\0')
+        code = cli_usage_error(cli, "remove", "the emoji is missing");
+    if (code == 0 && (write.bearer.token[0] == '\0' || emoji != NULL)) code = sign(&write);
+    write.done = emoji == NULL ? "The message was removed." : "The reaction was removed.";
     if (code == 0) code = write_request_send(&write, "DELETE");
     write_request_close(&write);
     return code;
@@ -171,10 +181,11 @@ static int run_remove(const struct cli *cli, int argc, char *const *argv)
 
 const struct cli_command remove_command = {
     .name = "remove",
-    .arguments = "ROOM NUMBER [--token-file FILE]",
+    .arguments = "ROOM NUMBER [--token-file FILE | --reaction EMOJI]",
     .summary = "removes a message and its text",
-    .help = "With a program's token, it removes a message of that program. Without one, it needs\n"
-            "the cluster's secret and removes any message.\n" EXIT_WORDS,
+    .help = "With a bot's token, it removes a message of that bot. Without one, it needs\n"
+            "the cluster's secret and removes any message. NUMBER may then also be that of a\n"
+            "description: see GET /api/events?kinds=room_described.\n" EXIT_WORDS,
     .options = remove_options,
     .options_count = sizeof remove_options / sizeof *remove_options,
     .run = run_remove};

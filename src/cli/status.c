@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "base/json.h"
+#include "base/text.h"
 #include "cli/cli.h"
 #include "cli/diagnosis.h"
 #include "cli/table.h"
@@ -137,7 +138,7 @@ static void print_status(struct buf *out, const struct json *status)
     table_init(&table, columns, COLUMNS);
     for (size_t i = 0; i < json_count(members); i++)
         add_member(&table, json_at(members, i), json_get(cluster, "term"));
-    table_add_plain(out, json_slice(json_get(cluster, "sentence")));
+    text_add_plain(out, json_slice(json_get(cluster, "sentence")));
     buf_add(out, slice_of("\n\n"));
     table_print(&table, out);
     add_upgrade(out, status);

@@ -36,7 +36,7 @@ void table_set(struct table *table, size_t column, struct slice text)
     if (text.len == 0) return;
     struct buf plain;
     buf_init(&plain, 4 * (size_t)TABLE_CELL_MAX);
-    table_add_plain(&plain, slice_first(text, TABLE_CELL_MAX));
+    text_add_plain(&plain, slice_first(text, TABLE_CELL_MAX));
     char **cell = &table->cells[table->rows_count - 1][column];
     mem_free(*cell);
     *cell = mem_string(plain.at, plain.len);
@@ -88,30 +88,6 @@ void table_print(const struct table *table, struct buf *out)
         for (size_t i = 0; i < table->columns_count; i++)
             print_cell(table, i, table->cells[row][i], widths[i], out);
         buf_add_char(out, '\n');
-    }
-}
-
-/* Is it a control character (C0, DEL, C1), or one that changes the direction of writing? */
-static bool steers(uint32_t c)
-{
-    return c < 0x20 || (c >= 0x7f && c < 0xa0) || (c >= 0x202a && c <= 0x202e) ||
-           (c >= 0x2066 && c <= 0x2069) || c == 0x200e || c == 0x200f || c == 0x2028 || c == 0x2029;
-}
-
-void table_add_plain(struct buf *out, struct slice text)
-{
-    while (text.len > 0) {
-        struct slice rest = text;
-        uint32_t c = text_next(&rest);
-        size_t taken = text.len - rest.len;
-        if (c == '\t') {
-            buf_add_char(out, ' ');
-        } else if (c == 0xfffd || steers(c)) {
-            buf_add_char(out, '?');
-        } else {
-            buf_add(out, slice_first(text, taken));
-        }
-        text = rest;
     }
 }
 

@@ -30,8 +30,6 @@ struct json;
 void table_set_number(struct table *table, size_t column, const struct json *value);
 void table_print(const struct table *table, struct buf *out);
 
-/* Adds text from outside so that a terminal can show it: control characters become '?'. */
-void table_add_plain(struct buf *out, struct slice text);
 /* "41s", "11m", "3h 5m", "6d 4h" */
 void table_add_age(struct buf *out, uint64_t seconds);
 /* "212 MB" */

@@ -160,18 +160,18 @@ static void add_text(struct buf *out, const struct json *message, const struct r
     struct slice text = json_slice(json_get(message, "text"));
     uint64_t about = number_of(message, "about");
     bool is_removal = slice_is(json_slice(json_get(message, "type")), "message_removed");
-    table_add_plain(out, json_slice(json_get(message, "at")));
+    text_add_plain(out, json_slice(json_get(message, "at")));
     if (reading->changes)
         buf_printf(out, " %llu",
                    (unsigned long long)(about != 0 ? about : number_of(message, "number")));
     buf_add(out, slice_from(is_removal ? " removed by " : " "));
-    table_add_plain(out, json_slice(json_get(message, "sender")));
+    text_add_plain(out, json_slice(json_get(message, "sender")));
     if (reading->has_marks) buf_add(out, slice_from(mark_of(message)));
     bool has_text = !is_removal && !(reading->has_marks && is_removed(message));
     if (has_text) buf_add_char(out, ':');
     for (const char *before = " "; has_text && text.len > 0; before = "\n    ") {
         buf_add(out, slice_from(before));
-        table_add_plain(out, slice_cut(&text, '\n'));
+        text_add_plain(out, slice_cut(&text, '\n'));
     }
     buf_add_char(out, '\n');
 }

@@ -33,11 +33,11 @@ static void add_problem(struct buf *out, const struct json *webhook)
     if (strcmp(state_of(webhook), "ok") == 0 || !json_to_i64(json_get(webhook, "number"), &number))
         return;
     buf_add_char(out, '\n');
-    table_add_plain(out, json_slice(json_get(webhook, "name")));
+    text_add_plain(out, json_slice(json_get(webhook, "name")));
     buf_printf(out, " does not get event %" PRId64 ": ", number + 1);
-    table_add_plain(out, problem.len > 0 ? problem : slice_of("ask the leader for the cause"));
+    text_add_plain(out, problem.len > 0 ? problem : slice_of("ask the leader for the cause"));
     buf_add(out, slice_of("\nTo give up on that event: livetea webhooks skip "));
-    table_add_plain(out, json_slice(json_get(webhook, "name")));
+    text_add_plain(out, json_slice(json_get(webhook, "name")));
     buf_printf(out, " %" PRId64 "\n", number + 1);
 }
 
@@ -46,11 +46,11 @@ static void add_rejections(struct buf *out, const struct json *rejections)
     int64_t count = 0;
     json_to_i64(json_get(rejections, "count"), &count);
     buf_add(out, slice_of("\nIncoming webhooks of "));
-    table_add_plain(out, json_slice(json_get(rejections, "bot")));
+    text_add_plain(out, json_slice(json_get(rejections, "bot")));
     buf_printf(out, ": this node has refused %" PRId64 ", the last one at ", count);
-    table_add_plain(out, json_slice(json_get(rejections, "last_at")));
+    text_add_plain(out, json_slice(json_get(rejections, "last_at")));
     buf_add(out, slice_of(" with "));
-    table_add_plain(out, json_slice(json_get(rejections, "last_error")));
+    text_add_plain(out, json_slice(json_get(rejections, "last_error")));
     buf_add_char(out, '\n');
 }
 

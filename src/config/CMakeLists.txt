@@ -1,4 +1,4 @@
 livetea_layer(config
     SOURCES admin.c config_show.c load.c load_checks.c load_file.c load_value.c secret.c settings.c
-    BELOW webhooks cli cluster store chat base
+    BELOW webhooks cluster store chat base
     USES PkgConfig::INIH)

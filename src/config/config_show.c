@@ -1,7 +1,7 @@
 /* Lists the settings: with their values, as a file, and as options. */
 #include <stdio.h>
 
-#include "cli/options.h"
+#include "base/options.h"
 #include "config/config.h"
 #include "config/settings.h"
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/mem.h"
-#include "cli/options.h"
+#include "base/options.h"
 #include "config/config.h"
 
 enum { REPORT_MAX = 64 * 1024 };

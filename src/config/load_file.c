@@ -11,7 +11,7 @@
 #include <ini.h>
 
 #include "base/encoding.h"
-#include "cli/cli.h"
+#include "base/options.h"
 #include "config/load.h"
 
 /* Replaces ';' between quotes while inih parses the text. Text files do not contain this byte. */
@@ -58,7 +58,7 @@ static void report_section(struct load *load, const char *section)
     const char *known[CONFIG_SETTINGS_MAX];
     for (size_t i = 0; i < settings_count; i++)
         known[i] = settings[i].section;
-    const char *nearest = cli_nearest(section, known, settings_count);
+    const char *nearest = options_nearest(section, known, settings_count);
     buf_printf(load->errors, "%s:%d: ", load->config->file, load->line);
     if (section[0] == '\0') {
         buf_add(load->errors, slice_of("a key before the first [section]"));
@@ -78,7 +78,7 @@ static void report_key(struct load *load, const char *section, const char *key)
         if (strcmp(settings[i].section, section) == 0) known[known_count++] = settings[i].key;
         if (strcmp(settings[i].key, key) == 0) elsewhere = settings[i].section;
     }
-    const char *nearest = cli_nearest(key, known, known_count);
+    const char *nearest = options_nearest(key, known, known_count);
     buf_printf(load->errors, "%s:%d: [%s] unknown key '%s'", load->config->file, load->line,
                section, key);
     if (nearest != NULL) {

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cli/table.h"
+#include "base/text.h"
 #include "config/load.h"
 
 enum { SHOWN_MAX = 200 };
@@ -29,7 +29,7 @@ void load_add_place(struct buf *out, const struct config *config, const struct s
         break;
     case CONFIG_DEFAULT: buf_printf(out, "[%s] %s = ", setting->section, setting->key); break;
     }
-    table_add_plain(out, slice_first(value, SHOWN_MAX));
+    text_add_plain(out, slice_first(value, SHOWN_MAX));
     buf_add(out, slice_of(": "));
 }
 

@@ -439,11 +439,7 @@ static const struct live_ref *waiting(const struct live *live)
 void live_dispatch(struct live *live, struct slice text, const struct command_id *id)
 {
     if (live->state == LIVE_DEAD) return;
-    struct command command = {.room = slice_make(live->address.room, live->address.room_len),
-                              .sender = session_name(live->session),
-                              .text = text,
-                              .sender_id = live->session->sender_id,
-                              .id = *id};
+    struct command command = {.room = live_route_room(&live->address), .text = text, .id = *id};
     live->host->dispatch(live->host->owner, live, waiting(live), &command);
 }
 

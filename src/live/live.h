@@ -19,6 +19,7 @@
  */
 #pragma once
 #include "base/zones.h"
+#include "chat/room_access.h"
 #include "live/pubsub.h"
 #include "live/token.h"
 
@@ -35,11 +36,17 @@ enum { LIVE_HINT_UNKNOWN = -1 };
 
 struct live_route { /* the page at a path */
     const struct view *view;
+    size_t page;         /* its place in the host's table of pages, unless it shows a room */
     char room[ROOM_MAX]; /* canonical; only for a room's page */
     uint8_t room_len;
     uint64_t number; /* of the message that the page opens at; 0 = the newest ones */
     int hint; /* result of a form sent without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
 };
+
+static inline struct slice live_route_room(const struct live_route *route)
+{
+    return slice_make(route->room, route->room_len);
+}
 
 enum live_find { LIVE_FOUND, LIVE_NOWHERE, LIVE_ELSEWHERE /* the browser must load `to` */ };
 
@@ -72,7 +79,8 @@ struct live_host {
 
     /* The results of these two come later through live_inform(live, ref, info), unless the live has
      * ended. `ref` belongs to the event that is being handled; copy it. Its len is 0 if no reply is
-     * expected. The command's slices are borrowed. For `history`, see live_history. */
+     * expected. The command has no sender yet, and its slices are borrowed. For `history`, see
+     * live_history. */
     void (*dispatch)(void *owner, struct live *live, const struct live_ref *ref,
                      const struct command *command);
     void (*history)(void *owner, struct live *live, const struct live_ref *ref, uint64_t number,
@@ -83,13 +91,13 @@ struct live_host {
     /* See live_read and live_read_up_to. */
     void (*read)(void *owner, struct live *live, uint64_t seq);
     uint64_t (*read_up_to)(void *owner, const struct live *live, const struct room_key *room);
-    /* Sends a message for the user of `connection`, whichever page is open there. Calls
+    /* Sends a command for the user of `channel`, whichever page is open there. Calls
      * say_responded later. */
-    void (*say)(void *owner, void *connection, struct saying *saying,
+    void (*say)(void *owner, const struct channel *channel, struct saying *saying,
                 const struct command *command);
 
     /* Adds the newest text of a message as it was typed. Returns false if there is none. */
-    bool (*source)(void *owner, struct slice room, uint64_t number, struct buf *out);
+    bool (*source)(void *owner, const struct room_access *room, uint64_t number, struct buf *out);
 
     int64_t (*wall_ms)(void *owner);
     uint64_t (*now_ms)(void *owner); /* monotonic */

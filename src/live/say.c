@@ -90,12 +90,9 @@ static bool read_kind(struct command *command, const struct json *payload)
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
 static void on_say(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
-    const struct session *session = &channel->session;
     struct live_route address;
     struct live_ref join_ref, ref;
-    struct command command = {.sender = session_name(session),
-                              .sender_id = session->sender_id,
-                              .text = json_slice(json_get(request->payload, "text"))};
+    struct command command = {.text = json_slice(json_get(request->payload, "text"))};
     live_ref_set(&join_ref, request->join_ref);
     live_ref_set(&ref, request->ref);
     if (request->ref.len == 0) return; /* without a reply, the page could not learn the result */
@@ -111,36 +108,37 @@ static void on_say(struct channel *channel, const struct request *request, uint3
     struct slice path = json_slice(json_get(request->payload, "room"));
     if (channel_find(channel, path, &address) != LIVE_FOUND || address.room_len == 0)
         rejected = chat_rejection_message(CHAT_ROOM_INVALID);
-    if (session->name_len == 0) rejected = chat_rejection_message(CHAT_NAME_INVALID);
     if (rejected != NULL) {
         reply(channel, &join_ref, &ref, &(struct say_response){.rejected = rejected});
         return;
     }
-    command.room = slice_make(address.room, address.room_len);
+    command.room = live_route_room(&address);
 
     struct saying *saying = mem_new(sizeof *saying);
     *saying = (struct saying){
         .channel = channel, .next = channel->sayings, .join_ref = join_ref, .ref = ref};
     channel->sayings = saying;
     channel->sayings_count++;
-    channel->host->say(channel->host->owner, channel->connection, saying, &command);
+    channel->host->say(channel->host->owner, channel, saying, &command);
 }
 
 /* {"room":"/lobby","number":48214} */
 static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
     struct live_route address;
+    struct room_access *room = NULL;
     struct buf text, response;
-    int64_t number;
+    int64_t number = 0;
     buf_init(&text, CHAT_TEXT_MAX);
     buf_init(&response, 8 * CHAT_TEXT_MAX);
     buf_add_char(&response, '{');
     if (wait_ms == 0 && json_to_i64(json_get(request->payload, "number"), &number) && number > 0 &&
         channel_find(channel, json_slice(json_get(request->payload, "room")), &address) ==
-            LIVE_FOUND &&
-        channel->host->source(channel->host->owner, slice_make(address.room, address.room_len),
-                              (uint64_t)number, &text))
+            LIVE_FOUND)
+        room = room_access_new(&channel->session.principal, live_route_room(&address));
+    if (room != NULL && channel->host->source(channel->host->owner, room, (uint64_t)number, &text))
         json_add_text(&response, "text", buf_slice(&text));
+    room_access_unref(room);
     buf_add_char(&response, '}');
     channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
     buf_close(&response);
@@ -150,7 +148,7 @@ static void on_source(struct channel *channel, const struct request *request, ui
 static void on_typing(struct channel *channel)
 {
     struct live *live = channel->live;
-    if (live != NULL && live->state == LIVE_MOUNTED && channel->session.name_len > 0)
+    if (live != NULL && live->state == LIVE_MOUNTED && channel->session.principal.name_len > 0)
         live_typing(live);
 }
 
@@ -175,8 +173,7 @@ static void on_follow(struct channel *channel, const struct request *request)
     followed->count = 0;
     for (size_t i = 0; i < json_count(rooms) && followed->count < FOLLOWED_MAX; i++) {
         if (channel_find(channel, json_slice(json_at(rooms, i)), &address) == LIVE_FOUND)
-            room_key_of(&followed->rooms[followed->count++],
-                        slice_make(address.room, address.room_len));
+            room_key_of(&followed->rooms[followed->count++], live_route_room(&address));
     }
 }
 

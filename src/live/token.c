@@ -37,14 +37,15 @@ void session_derive(struct session *session)
     crypto_sha256(sum, parts, 2);
     memcpy(session->csrf, sum, sizeof session->csrf);
     if (is_login) memcpy(session->csrf, login_mark, sizeof login_mark);
-    sender_id_of_session(&session->sender_id, person);
+    session->principal.kind = is_login ? PRINCIPAL_PERSON : PRINCIPAL_VISITOR;
+    sender_id_of_session(&session->principal.id, person);
 }
 
 void session_of_login(struct session *session, struct slice name)
 {
-    *session = (struct session){.name_len = (uint8_t)name.len};
-    assert(name.len <= sizeof session->name);
-    memcpy(session->name, name.at, name.len);
+    *session = (struct session){.principal.name_len = (uint8_t)name.len};
+    assert(name.len <= sizeof session->principal.name);
+    memcpy(session->principal.name, name.at, name.len);
     crypto_random(session->id, sizeof session->id);
     memcpy(session->id, login_mark, sizeof login_mark);
     session_derive(session);
@@ -102,7 +103,7 @@ static void add_session(struct buf *out, enum token_kind kind, const struct toke
     buf_append(&payload, session->id, sizeof session->id);
     little_store(issued, (uint64_t)session->issued_s, sizeof issued);
     buf_append(&payload, issued, sizeof issued);
-    add_text(&payload, session->name, session->name_len);
+    add_text(&payload, session->principal.name, session->principal.name_len);
     add_text(&payload, session->node, kind == TOKEN_SESSION ? session->node_len : 0);
     add_token(out, kind, keys, &payload);
     buf_close(&payload);
@@ -166,21 +167,23 @@ static bool take_text(struct slice *rest, char *out, uint8_t *len, size_t max)
 static void renew_name(struct session *session)
 {
     struct buf name;
-    buf_init(&name, sizeof session->name);
+    buf_init(&name, sizeof session->principal.name);
     if (!text_name(&name, session_name(session))) buf_reset(&name);
-    if (name.len > 0) memcpy(session->name, name.at, name.len);
-    session->name_len = (uint8_t)name.len;
+    if (name.len > 0) memcpy(session->principal.name, name.at, name.len);
+    session->principal.name_len = (uint8_t)name.len;
     buf_close(&name);
 }
 
 static bool read_payload(struct session *session, struct slice rest)
 {
     if (rest.len < ID_SIZE + TIME_SIZE) return false;
-    struct session made = {.name_len = 0};
+    struct session made = {.issued_s = 0};
     memcpy(made.id, rest.at, ID_SIZE);
     made.issued_s = (int64_t)little_load(rest.at + ID_SIZE, TIME_SIZE);
     rest = slice_skip(rest, ID_SIZE + TIME_SIZE);
-    if (!take_text(&rest, made.name, &made.name_len, sizeof made.name)) return false;
+    if (!take_text(&rest, made.principal.name, &made.principal.name_len,
+                   sizeof made.principal.name))
+        return false;
     if (!take_text(&rest, made.node, &made.node_len, sizeof made.node)) return false;
     if (rest.len > 0) return false;
     renew_name(&made);

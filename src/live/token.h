@@ -18,7 +18,7 @@
  * can be valid; the first one signs. The csrf id is derived from the session id, so every node can
  * check that a form belongs to its cookie, and a join to its WebSocket. Pure.
  *
- * If a person has logged in at a proxy (api/proxy_login.h), each page has a session id of its own,
+ * If a person has logged in at a proxy (auth/proxy_login.h), each page has a session id of its own,
  * which begins with "a login:". The csrf id and the sender id are then derived from the name
  * instead. So all devices of a person share them, and they survive a new secret. Such a csrf id
  * begins with "a login:", too. No cookie has such an identity.
@@ -27,16 +27,14 @@
 #include "base/buf.h"
 #include "base/crypto.h"
 #include "base/limits.h"
-#include "chat/ids.h"
+#include "chat/permissions.h"
 
 struct session {                /* a browser and its user */
     uint8_t id[16];             /* random; a visitor keeps it, a login gets one for each page */
     uint8_t csrf[16];           /* derived from session, or from a login's name */
-    struct sender_id sender_id; /* derived in the same way */
+    struct principal principal; /* a visitor or a person; the id is derived in the same way */
     int64_t issued_s;           /* wall clock */
-    uint8_t name_len;           /* 0 = the user has not given a name yet */
     uint8_t node_len;
-    char name[NAME_MAX_BYTES];
     char node[NODE_NAME_MAX]; /* the node that rendered the page; only in session tokens */
 };
 
@@ -53,7 +51,7 @@ struct token_keys {
 
 void token_codes_make(struct token_codes *codes, const struct token_keys *keys);
 
-/* Fills csrf and sender_id from session and, for a login, from name. */
+/* Fills the csrf id and the principal's kind and id, from the session id or a login's name. */
 void session_derive(struct session *session);
 /* Makes the identity of a person who has logged in. `name` has passed text_name. */
 void session_of_login(struct session *session, struct slice name);
@@ -61,7 +59,7 @@ void session_of_login(struct session *session, struct slice name);
 bool session_is_login(const uint8_t id[16]);
 static inline struct slice session_name(const struct session *session)
 {
-    return slice_make(session->name, session->name_len);
+    return principal_name(&session->principal);
 }
 
 void token_add_cookie(struct buf *out, const struct token_keys *keys,

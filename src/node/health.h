@@ -10,6 +10,6 @@ enum health health_of(const struct cluster_status *cluster);
 /* Describes the cluster: "All 3 nodes are up. Any one may fail." Counts only voters. With
  * `is_trusted`, the sentence also says why a cluster is not formed yet or does not accept this
  * node. These reasons contain addresses, so not everybody may read them
- * (api/trusted_networks.h). */
+ * (auth/trusted_networks.h). */
 void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster,
                     bool is_trusted);

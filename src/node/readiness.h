@@ -11,7 +11,7 @@ struct ready_check {
 };
 
 /* Runs the checks of /readyz in order. Returns true if all hold. `is_trusted`: the client may read
- * addresses (api/trusted_networks.h). */
+ * addresses (auth/trusted_networks.h). */
 bool readiness_checks(struct ready_check checks[READY_CHECKS], const struct report *report,
                       bool is_trusted);
 

@@ -7,7 +7,6 @@
  */
 #pragma once
 #include "base/histogram.h"
-#include "chat/bots.h"
 #include "cluster/node.h"
 #include "pages/overview.h"
 #include "web/conn.h"
@@ -69,7 +68,7 @@ struct report {
     size_t happened_count;
     struct webhook_status webhooks[ENDPOINTS_MAX];
     size_t webhooks_count;
-    struct bots bots;        /* holds a reference to the list */
+    struct shared *accounts; /* chat/accounts.h; the report holds a reference */
     struct shared *overview; /* made at the same moment; the report holds a reference */
     atomic_uint references;
 };

@@ -45,10 +45,10 @@ struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     struct command_request request; /* its slices point into `text` */
     void *domain;                   /* private to the domain thread */
     struct command_response response;
-    bool is_by_admin;          /* an administrator sent it, who may remove any message */
-    struct digest_text digest; /* the command's text, if it removes a message */
-    bool is_of_store;          /* the response comes from the event store, so it is final */
-    bool has_all;              /* the store has all events accepted before the command arrived */
+    struct principal principal; /* who sent it */
+    struct about_text about_text;
+    bool is_of_store;     /* the response comes from the event store, so it is final */
+    bool has_all;         /* the store has all events accepted before the command arrived */
     uint64_t applied;     /* number of the newest event applied here when the command arrived */
     uint64_t deadline_ms; /* after RESPONSE_SEARCH_AGAIN the web thread tries again until then */
     uint64_t started_ns;
@@ -57,8 +57,6 @@ struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     void (*on_response)(void *owner,
                         struct command_msg *msg); /* must not free the thread message */
     void *owner;
-    uint64_t viewer; /* id of the struct viewer that gets the response */
-    struct live_ref ref;
     char text[];
 };
 
@@ -68,10 +66,10 @@ struct room_msg { /* MSG_ROOM_OPEN, MSG_ROOM_LOADED, MSG_ROOM_CLOSE */
     uint8_t room_len;
     char room[ROOM_MAX];
     /* only for MSG_ROOM_LOADED */
-    uint64_t next_seq;          /* the seq that the room's next message will get */
-    uint64_t number;            /* the number of the newest message; 0 = the room is empty */
-    int status;                 /* 0, or an ERR_ code if the store could not be read */
-    struct shared *description; /* the line in the room's head, with a reference; or NULL */
+    uint64_t next_seq;    /* the seq that the room's next message will get */
+    uint64_t number;      /* the number of the newest message; 0 = the room is empty */
+    int status;           /* 0, or an ERR_ code if the store could not be read */
+    struct shared *state; /* the room's (chat/room.h), with a reference; or NULL */
     size_t count;
     struct shared *messages[RECENT_MAX]; /* oldest first, one reference each */
     struct shared *changes[RECENT_MAX];  /* of each message, or NULL; one reference each */

@@ -189,7 +189,8 @@ static int take_line(struct import *import, struct slice line)
     const char *wrong = event_json_read(&event, &import->has_more, json);
     int rv = wrong == NULL ? apply(import, &event) : bad_member(import, wrong);
     if (rv == 0) {
-        if (event.salt.is_set || event.is_erased) import->format = FORMAT_SALTED;
+        if (event.is_erased && import->format < FORMAT_SALTED) import->format = FORMAT_SALTED;
+        if (event_format(&event) > import->format) import->format = event_format(&event);
         struct shared *bytes = event_encode(&event);
         rv = fresh_dir_add(import->dir, bytes, &import->errmsg);
         shared_unref(bytes);
@@ -244,6 +245,7 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
     }
     const struct chat *chat = fresh_dir_chat(import->dir);
     uint64_t number = chat->number;
+    size_t bots = accounts_count_active(chat->accounts);
     buf_init(&text, 64);
     buf_add_hex(&text, chat->digest.bytes, sizeof chat->digest.bytes);
     rv = fresh_dir_finish(import->dir, &import->errmsg);
@@ -256,6 +258,11 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
     if (rv == 0)
         fprintf(cli->out, "Imported %s events into %s, digest %.*s.\n",
                 progress_grouped(count, number), data_dir, (int)text.len, text.at);
+    if (rv == 0 && bots > 0)
+        fprintf(cli->out,
+                "An export has no tokens, so the tokens of %zu %s gone. Give each bot a new one: "
+                "livetea bots add NAME\n",
+                bots, bots == 1 ? "bot are" : "bots are");
     buf_close(&text);
     return rv;
 }

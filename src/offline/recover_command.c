@@ -211,6 +211,9 @@ static void on_command(void *owner, const struct command *command)
     struct recover *recover = owner;
     struct event event = {.number = 0};
     if (chat_apply(&recover->chat, command, recover->index, &event) != CHAT_APPLIED) return;
+    /* The node may have stopped before it applied the switch to this format. */
+    uint32_t format = event_format(&event);
+    if (format > recover->dir.format) recover->dir.format = format;
     struct shared *bytes = event_encode(&event);
     chat_remember(&recover->chat, &event, bytes);
     recover->events[recover->count++] = bytes;

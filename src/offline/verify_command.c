@@ -16,6 +16,7 @@
 #include "store/event_store.h"
 #include "store/lmdb_file.h"
 #include "store/markers_file.h"
+#include "store/read_all.h"
 
 enum { PATH_SIZE = 512 };
 

@@ -59,7 +59,7 @@ struct cluster_model {
     struct visitor visitor;
 };
 
-void *cluster_shared_new(const struct shared_options *options)
+static void *cluster_shared_new(const struct shared_options *options)
 {
     struct cluster_shared *shared = mem_new(sizeof *shared);
     shared->ui_title = options->ui_title;
@@ -69,7 +69,7 @@ void *cluster_shared_new(const struct shared_options *options)
     return shared;
 }
 
-void cluster_shared_free(void *shared_at)
+static void cluster_shared_free(void *shared_at)
 {
     struct cluster_shared *shared = shared_at;
     if (shared == NULL) return;
@@ -257,7 +257,7 @@ static void make_event(struct cluster_shared *shared, struct cluster_happening *
     };
 }
 
-bool cluster_shared_lists(void *shared_at, struct lists *lists)
+static bool cluster_shared_lists(void *shared_at, struct lists *lists)
 {
     struct cluster_shared *shared = shared_at;
     const struct overview *overview = lists->overview;
@@ -345,7 +345,7 @@ static void cluster_title(struct buf *out, const void *page, const void *at)
     buf_add(out, slice_of("Cluster"));
 }
 
-const struct view cluster_view = {
+static const struct view cluster_view = {
     .name = "cluster",
     .template = &cluster_template,
     .page_size = sizeof(struct cluster_model),
@@ -355,3 +355,6 @@ const struct view cluster_view = {
     .render = cluster_view_render,
     .title = cluster_title,
 };
+
+const struct page cluster_page = {&cluster_view, cluster_shared_new, cluster_shared_free,
+                                  cluster_shared_lists};

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/room.h"
 #include "pages/pages.h"
 #include "pages/sidebar.h"
 #include "pages/visitor.h"
@@ -24,7 +25,7 @@ struct home_shared {
     size_t rooms_count;
 };
 
-enum room_state { ROOM_IDLE, ROOM_INVALID };
+enum name_check { ROOM_IDLE, ROOM_INVALID };
 
 struct home_model {
     struct visitor visitor;
@@ -32,7 +33,7 @@ struct home_model {
     uint8_t rejection; /* enum chat_rejection, if ROOM_INVALID */
 };
 
-void *home_shared_new(const struct shared_options *options)
+static void *home_shared_new(const struct shared_options *options)
 {
     struct home_shared *shared = mem_new(sizeof *shared);
     shared->ui_title = options->ui_title;
@@ -41,7 +42,7 @@ void *home_shared_new(const struct shared_options *options)
     return shared;
 }
 
-void home_shared_free(void *shared_at)
+static void home_shared_free(void *shared_at)
 {
     struct home_shared *shared = shared_at;
     if (shared == NULL) return;
@@ -67,7 +68,7 @@ static void make_room(struct home_shared *shared, struct home_room *room,
     }
 }
 
-bool home_shared_lists(void *shared_at, struct lists *lists)
+static bool home_shared_lists(void *shared_at, struct lists *lists)
 {
     struct home_shared *shared = shared_at;
     struct buf scratch;
@@ -109,7 +110,7 @@ static void open_room(struct live *live, struct home_model *model, const struct 
     struct buf room, path;
     buf_init(&room, ROOM_MAX);
     buf_init(&path, 3 * ROOM_MAX + 1);
-    if (text_room(&room, params_get(params, "room")) && !pages_is_reserved(buf_slice(&room))) {
+    if (room_name_add(&room, params_get(params, "room"))) {
         side_add_path(&path, buf_slice(&room));
         model->room_state = ROOM_IDLE;
         live_navigate(live, buf_slice(&path));
@@ -170,7 +171,7 @@ static void home_title(struct buf *out, const void *page, const void *at)
     buf_add(out, slice_of("Rooms"));
 }
 
-const struct view home_view = {
+static const struct view home_view = {
     .name = "home",
     .template = &home_template,
     .page_size = sizeof(struct home_model),
@@ -180,3 +181,5 @@ const struct view home_view = {
     .render = home_view_render,
     .title = home_title,
 };
+
+const struct page home_page = {&home_view, home_shared_new, home_shared_free, home_shared_lists};

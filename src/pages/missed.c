@@ -36,7 +36,7 @@ static void put_line(struct missed *missed, const struct room_shared *shared, ui
 static uint64_t unseen_from(const struct live *live)
 {
     struct room_key room;
-    room_key_of(&room, slice_make(live->address.room, live->address.room_len));
+    room_key_of(&room, live_route_room(&live->address));
     return reader_unseen_from(live, &room);
 }
 

@@ -6,18 +6,6 @@
 #include "base/text.h"
 #include "pages/sidebar.h"
 
-bool pages_is_reserved(struct slice word)
-{
-    static const char *const reserved[] = {
-        "api",     "assets", "cluster", "favicon.ico", "live",    "livez",
-        "metrics", "readyz", "rooms",   "robots.txt",  "session", "status",
-    };
-    for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
-        if (slice_is(word, reserved[i])) return true;
-    }
-    return false;
-}
-
 /* ---- the frame ---- */
 
 static void add(struct buf *out, const char *markup)

@@ -1,7 +1,6 @@
 /* The pages, their addresses, and the HTML frame around them.
  *
- *   /          home      /:room     a room      /:room/:number   a room at one of its messages
- *   /cluster   the nodes
+ *   /:room   a room      /:room/:number   a room at one of its messages      /-/:page   PAGE_TABLE
  *
  * Each page is a view (live/view.h). What all its readers see is in a shared model, one for each
  * topic. The web thread makes and updates these: one for each time zone, and for each room too if
@@ -11,15 +10,14 @@
 #include "live/live.h"
 #include "pages/overview.h"
 
-extern const struct view home_view, room_view, cluster_view;
+/* The pages that show no room: name, and a second path or NULL. Each is at /-/NAME, because no room
+ * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c. */
+#define PAGE_TABLE(X) X(home, "/") X(cluster, "/cluster")
 
 /* Finds the view for a path ("/lobby?e=too_fast", still encoded). Returns LIVE_ELSEWHERE and sets
  * `to` if the room's name is not in its canonical form ("/Lobby"). Returns LIVE_NOWHERE for
  * reserved words and invalid names. */
 enum live_find pages_find(struct slice path, struct live_route *address, struct buf *to);
-
-/* Is the first part of a path reserved, so that it cannot be a room? */
-bool pages_is_reserved(struct slice word);
 
 struct frame {
     struct slice title;         /* without suffix */
@@ -70,20 +68,30 @@ struct shared_options {
     struct slice ui_title;
 };
 
-void *home_shared_new(const struct shared_options *options);
-void home_shared_free(void *shared);
-bool home_shared_lists(void *shared, struct lists *lists);
+struct page {
+    const struct view *view;
+    void *(*shared_new)(const struct shared_options *options);
+    void (*shared_free)(void *shared);
+    bool (*shared_lists)(void *shared, struct lists *lists);
+};
 
-void *cluster_shared_new(const struct shared_options *options);
-void cluster_shared_free(void *shared);
-bool cluster_shared_lists(void *shared, struct lists *lists);
+#define PAGE_DECLARE(name, path) extern const struct page name##_page;
+PAGE_TABLE(PAGE_DECLARE)
+#undef PAGE_DECLARE
+#define PAGE_PLACE(name, path) PAGE_##name,
+enum { PAGE_TABLE(PAGE_PLACE) PAGES };
+#undef PAGE_PLACE
+
+extern const struct page *const pages[PAGES];
+extern const struct page room_page;
+extern const struct view room_view;
 
 void *room_shared_new(const struct shared_options *options);
 void room_shared_free(void *shared);
 bool room_shared_lists(void *shared, struct lists *lists);
 
-/* Sets the line in the room's head; NULL = none. Keeps a reference. Then call topic_broadcast. */
-void room_shared_describe(void *shared, struct shared *description);
+/* Sets the room's state (chat/room.h). Keeps a reference. Then call topic_broadcast. */
+void room_shared_set_state(void *shared, struct shared *state);
 
 /* How to add a room's new messages and send them:
  *

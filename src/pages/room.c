@@ -6,7 +6,7 @@
  * The page's scripts send messages over the topic "say" (live/say.h). Two kinds of client use the
  * form instead:
  *
- *   without JavaScript   the browser posts the form to src/api/forms.c, and the next page shows the
+ *   without JavaScript   the browser posts the form to src/site/forms.c, and the next page shows the
  *                        result (show_posted)
  *   other programs       they submit the form over the socket, as the event "send_message"
  */
@@ -183,7 +183,7 @@ static enum live_reply send_message(struct live *live, struct chat_model *model,
 {
     struct slice text = trimmed(params_get(params, "message"));
     struct command_id id;
-    if (live->session->name_len == 0) return LIVE_REPLY;
+    if (live->session->principal.name_len == 0) return LIVE_REPLY;
     set_hint(model, slice_of(""));
     if (!command_id_from(&id, params_get(params, "nonce"))) id = model->id;
     if (text_blank(text)) {
@@ -408,7 +408,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     };
     buf_init(&view->style_text, STYLE_MAX);
     buf_init(&view->me_text, PERSON_MARK + 8);
-    side_add_mark(&view->me_text, &model->visitor.live->session->sender_id);
+    side_add_mark(&view->me_text, &model->visitor.live->session->principal.id);
     view->me = buf_slice(&view->me_text);
     command_id_text(view->nonce_text, &model->id);
     view->nonce = slice_make(view->nonce_text, COMMAND_ID_TEXT);

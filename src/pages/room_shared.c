@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "base/mem.h"
+#include "chat/room.h"
 #include "pages/when.h"
 
 enum {
@@ -43,7 +44,7 @@ void room_shared_free(void *shared_at)
     if (shared == NULL) return;
     close_lines(shared);
     line_close(&shared->changed);
-    shared_unref(shared->description_bytes);
+    shared_unref(shared->state);
     mem_free(shared->lines);
     sidebar_close(&shared->sidebar);
     buf_close(&shared->scratch);
@@ -58,12 +59,12 @@ bool room_shared_lists(void *shared_at, struct lists *lists)
     return is_news;
 }
 
-void room_shared_describe(void *shared_at, struct shared *description)
+void room_shared_set_state(void *shared_at, struct shared *state)
 {
     struct room_shared *shared = shared_at;
-    struct shared *before = shared->description_bytes;
-    shared->description_bytes = description == NULL ? NULL : shared_ref(description);
-    shared->description = description == NULL ? slice_make(NULL, 0) : shared_slice(description);
+    struct shared *before = shared->state;
+    shared->state = state == NULL ? NULL : shared_ref(state);
+    shared->description = room_state_read(shared_slice_or_empty(state)).description;
     shared->has_about = shared->sidebar.has_people || shared->description.len > 0;
     shared_unref(before);
 }
@@ -214,3 +215,5 @@ struct room_shared *room_shared_history(const struct room_shared *shared, struct
     history->messages_count = history->lines_count;
     return history;
 }
+
+const struct page room_page = {&room_view, room_shared_new, room_shared_free, room_shared_lists};

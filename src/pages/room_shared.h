@@ -15,7 +15,7 @@ struct room_shared {
     struct sidebar sidebar;
     struct slice ui_title, room;
     struct slice description; /* the line in the room's head; may be empty */
-    struct shared *description_bytes;
+    struct shared *state;
     bool is_place, has_later; /* it has messages from the past; the room has later ones */
     bool has_about;           /* the head shows the description or the people */
     char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX];

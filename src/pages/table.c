@@ -1,6 +1,19 @@
-/* Which page an address shows. */
+/* Which page a URL shows. */
 #include "base/text.h"
+#include "chat/room.h"
 #include "pages/pages.h"
+
+#define PAGE_ROW(name, path) &name##_page,
+const struct page *const pages[PAGES] = {PAGE_TABLE(PAGE_ROW)};
+#undef PAGE_ROW
+
+static const struct {
+    const char *own, *second;
+} paths[PAGES] = {
+#define PAGE_PATHS(name, path) {"/-/" #name, path},
+    PAGE_TABLE(PAGE_PATHS)
+#undef PAGE_PATHS
+};
 
 /* Finds "e=too_fast" or "e=unknown" in the query. */
 static int hint_of(struct slice query)
@@ -29,8 +42,7 @@ static enum live_find find_room(struct slice segment, struct live_route *address
     buf_init(&raw, 4 * 1024);
     buf_init(&room, ROOM_MAX);
     if (text_unescape_url(&raw, segment, false) && !raw.overflowed && text_valid(buf_slice(&raw)) &&
-        text_room(&room, buf_slice(&raw)) && !room.overflowed &&
-        !pages_is_reserved(buf_slice(&room))) {
+        room_name_add(&room, buf_slice(&raw)) && !room.overflowed) {
         if (slice_equal(buf_slice(&raw), buf_slice(&room))) {
             address->view = &room_view;
             memcpy(address->room, room.at, room.len);
@@ -60,15 +72,15 @@ enum live_find pages_find(struct slice path, struct live_route *address, struct 
 
     *address = (struct live_route){.hint = hint_of(query)};
     if (!slice_starts(segment, slice_of("/"))) return LIVE_NOWHERE;
+    for (size_t i = 0; i < PAGES; i++) {
+        if (!slice_is(segment, paths[i].own) &&
+            !(paths[i].second != NULL && slice_is(segment, paths[i].second)))
+            continue;
+        address->view = pages[i]->view;
+        address->page = i;
+        return LIVE_FOUND;
+    }
     segment = slice_skip(segment, 1);
-    if (segment.len == 0) {
-        address->view = &home_view;
-        return LIVE_FOUND;
-    }
-    if (slice_is(segment, "cluster")) {
-        address->view = &cluster_view;
-        return LIVE_FOUND;
-    }
     bool has_place = slice_find(segment, '/') < segment.len;
     struct slice room = slice_cut(&segment, '/');
     if (has_place && !read_place(segment, &address->number)) return LIVE_NOWHERE;

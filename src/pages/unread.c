@@ -41,7 +41,7 @@ void reader_saw(struct live *live, uint64_t seq)
     struct room_key room;
     uint64_t unseen_from = seq + 1;
     size_t at = 0;
-    room_key_of(&room, slice_make(live->address.room, live->address.room_len));
+    room_key_of(&room, live_route_room(&live->address));
     while (at < RECENT && !is_same(&reader->recent[at].room, &room))
         at++;
     if (at == RECENT) {

@@ -73,7 +73,7 @@ void visitor_add_style(struct buf *out, const struct visitor *visitor,
     buf_add(out, slice_of("\">"));
     for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
         buf_add_char(out, '.');
-        side_add_mark(out, &live->session->sender_id);
+        side_add_mark(out, &live->session->principal.id);
         buf_add(out, own[i]);
     }
     for (size_t i = 0; i < NAME_WAYS; i++) {

@@ -14,6 +14,7 @@ livetea_layer(store
         rebuild.c
         rows.c
         verify.c
+        webhook_cursors.c
         wipe.c
     BELOW chat base
     USES PkgConfig::LMDB)

@@ -3,33 +3,70 @@
 #include <stdio.h>
 
 #include "chat/changes.h"
+#include "chat/room.h"
+#include "store/read_all.h"
 
-static enum chat_rejection judge(const struct event *message, struct command *command,
-                                 bool is_by_admin, struct digest_text *digest)
+/* Spells the emoji like the message's reaction, so that it does not become a second one. Returns
+ * false if the message has no such reaction. */
+static bool match_reaction(const struct changes *changes, struct command *command,
+                           struct about_text *text)
+{
+    size_t sign = command->kind == EVENT_REACTION_CHANGED ? 1 : 0;
+    const struct reaction *reaction =
+        changes_find_reaction(changes, slice_skip(command->text, sign));
+    if (reaction == NULL) return false;
+    text->bytes[0] = command->text.at[0];
+    memcpy(text->bytes + sign, reaction->emoji.at, reaction->emoji.len);
+    command->text = slice_make(text->bytes, sign + reaction->emoji.len);
+    return true;
+}
+
+static enum chat_rejection judge(const struct principal *principal, const struct event *message,
+                                 struct command *command, struct about_text *text)
 {
     struct changes changes;
     if (!slice_equal(message->room, command->room)) return CHAT_NO_MESSAGE;
     command->about_seq = message->seq;
     if (!changes_read(&changes, message->changes) || changes.is_removed) return CHAT_REMOVED;
-
-    bool is_removal = command->kind == EVENT_MESSAGE_REMOVED;
-    bool needs_author = event_kinds[command->kind].author == BY_AUTHOR && !is_by_admin;
-    bool is_own = memcmp(&message->sender_id, &command->sender_id, sizeof command->sender_id) == 0;
-    if (needs_author && !is_own) return CHAT_NOT_YOURS;
+    if (!may_change_message(principal, command, message)) return CHAT_NOT_YOURS;
+    if (command->kind == EVENT_REACTION_REMOVED)
+        return match_reaction(&changes, command, text) ? CHAT_ACCEPTED : CHAT_NO_REACTION;
+    if (command->kind == EVENT_REACTION_CHANGED) (void)match_reaction(&changes, command, text);
     if (!changes_take(&changes, command))
         return command->kind == EVENT_MESSAGE_EDITED ? CHAT_EDITS_FULL : CHAT_REACTIONS_FULL;
-    if (!is_removal) return CHAT_ACCEPTED;
+    if (command->kind != EVENT_MESSAGE_REMOVED) return CHAT_ACCEPTED;
     for (size_t i = 0; i < sizeof message->digest.bytes; i++)
-        snprintf(digest->hex + 2 * i, 3, "%02x", message->digest.bytes[i]);
-    command->text = slice_make(digest->hex, 2 * sizeof message->digest.bytes);
+        snprintf(text->bytes + 2 * i, 3, "%02x", message->digest.bytes[i]);
+    command->text = slice_make(text->bytes, 2 * sizeof message->digest.bytes);
     return CHAT_ACCEPTED;
 }
 
-int about_check(struct event_reader *reader, struct command *command, bool is_by_admin,
-                struct digest_text *digest, enum chat_rejection *rejection)
+static int check_description(struct event_reader *reader, struct command *command,
+                             enum chat_rejection *rejection)
 {
     struct event event;
+    struct slice state;
+    int rv = event_reader_get(reader, command->about, &event, NULL);
+    if (rv != 0 || event.kind != EVENT_ROOM_DESCRIBED || !slice_equal(event.room, command->room))
+        return rv;
+    rv = event_reader_room_state(reader, command->room, &state);
+    if (rv != 0) return rv;
+    bool is_shown = slice_equal(room_state_read(state).description, event.body);
+    command->kind = EVENT_DESCRIPTION_REMOVED;
+    command->text = slice_from(is_shown ? DESCRIPTION_SHOWN : "");
+    *rejection = event.is_erased ? CHAT_REMOVED : CHAT_ACCEPTED;
+    return 0;
+}
+
+int about_check(struct event_reader *reader, const struct principal *principal,
+                struct command *command, struct about_text *text, enum chat_rejection *rejection)
+{
+    struct event event;
+    bool is_removal =
+        command->kind == EVENT_MESSAGE_REMOVED || command->kind == EVENT_DESCRIPTION_REMOVED;
     int rv = event_reader_message(reader, command->about, &event, NULL);
-    *rejection = rv == 0 ? judge(&event, command, is_by_admin, digest) : CHAT_NO_MESSAGE;
+    *rejection = rv == 0 ? judge(principal, &event, command, text) : CHAT_NO_MESSAGE;
+    if (rv == ERR_NOT_FOUND && is_removal && principal->kind == PRINCIPAL_OPERATOR)
+        rv = check_description(reader, command, rejection);
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }

@@ -19,7 +19,7 @@
 #include "base/limits.h"
 
 /* See cluster/formats.h. */
-enum { DATA_FORMAT_NEWEST = 2 };
+enum { DATA_FORMAT_NEWEST = 3 };
 
 enum data_dir_state {
     DATA_DIR_EMPTY,   /* a first start: there is no VERSION and nothing else */
@@ -40,7 +40,7 @@ struct data_dir {
     uint64_t raft_id;
     uint8_t cluster[16];
     uint64_t joined; /* raft index of the list of members that added it; 0 for a founder */
-    bool is_private; /* metrics and addresses are private by default: api/trusted_networks.h */
+    bool is_private; /* metrics and addresses are private by default: auth/trusted_networks.h */
     bool has_begun;  /* after joining, raft's log has had entries: if it is empty, data was lost */
 };
 

@@ -333,10 +333,10 @@ static int read_rooms(struct event_reader *reader, room_fn on_room, void *owner)
         struct chat_room room;
         code = room_decode(&room, slice_of_val(&key), slice_of_val(&data));
         if (code != 0) break;
-        struct slice line = room_line(slice_of_val(&data));
-        if (line.len > 0) room.description = shared_copy(line);
+        if (data.mv_size > ROOM_VALUE)
+            room.state = shared_copy(room_row_state(slice_of_val(&data)));
         bool goes_on = on_room(owner, &room);
-        shared_unref(room.description);
+        shared_unref(room.state);
         if (!goes_on) break;
         rv = mdb_cursor_get(cursor, &key, &data, MDB_NEXT);
     }
@@ -410,4 +410,57 @@ int event_reader_message(struct event_reader *reader, uint64_t number, struct ev
 int event_reader_rooms(struct event_reader *reader, room_fn on_room, void *owner)
 {
     return report(reader, read_rooms(reader, on_room, owner), "its rooms cannot be read");
+}
+
+int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state)
+{
+    MDB_val key = val_of(room.at, room.len);
+    MDB_val data;
+    int rv = mdb_get(reader->txn, reader->store->rooms, &key, &data);
+    if (rv == 0) *state = room_row_state(slice_of_val(&data));
+    return code_of(rv);
+}
+
+/* ---- reading for a principal ---- */
+
+int event_reader_before(struct event_reader *reader, const struct room_access *room,
+                        uint64_t before_seq, size_t limit, event_fn on_event, void *owner)
+{
+    return event_reader_room_before(reader, room_access_name(room), before_seq, limit, on_event,
+                                    owner);
+}
+
+int event_reader_after(struct event_reader *reader, const struct room_access *room, uint64_t after,
+                       size_t limit, event_fn on_event, void *owner)
+{
+    return event_reader_room_after(reader, room_access_name(room), after, limit, on_event, owner);
+}
+
+int event_reader_one(struct event_reader *reader, const struct room_access *room, uint64_t number,
+                     struct event *event, struct slice *bytes)
+{
+    int rv = event_reader_message(reader, number, event, bytes);
+    return rv == 0 && !slice_equal(event->room, room_access_name(room)) ? ERR_NOT_FOUND : rv;
+}
+
+struct feed_reading {
+    const struct principal *principal;
+    struct feed *feed;
+};
+
+static bool on_feed_event(void *owner, const struct event *event, struct slice bytes)
+{
+    const struct feed_reading *reading = owner;
+    struct feed *feed = reading->feed;
+    feed->next = event->number + 1;
+    if (!is_account_kind(event->kind) && !may_read_room(reading->principal, event->room))
+        return true;
+    return feed->on_event(feed->owner, event, bytes);
+}
+
+int event_reader_feed(struct event_reader *reader, const struct principal *principal,
+                      struct feed *feed)
+{
+    struct feed_reading reading = {.principal = principal, .feed = feed};
+    return event_reader_from(reader, feed->next, feed->limit, on_feed_event, &reading);
 }

@@ -18,7 +18,6 @@
 
 #include "base/file.h"
 #include "base/mem.h"
-#include "chat/changes.h"
 #include "store/event_store_internal.h"
 #include "store/fault.h"
 #include "store/lmdb_file.h"
@@ -281,7 +280,7 @@ static int open_env(struct event_store *store, const struct event_store_options 
     if (rv != 0) return rv;
     rv = mdb_env_create(&store->env);
     if (rv != 0) return rv;
-    rv = mdb_env_set_maxdbs(store->env, TABLES);
+    rv = mdb_env_set_maxdbs(store->env, TABLES + 1); /* see accounts_table_open */
     if (rv != 0) return rv;
     rv = mdb_env_set_maxreaders(store->env, STORE_READERS_MAX);
     if (rv != 0) return rv;
@@ -448,7 +447,7 @@ static int append_one(struct appending *appending, struct slice bytes, struct er
     marks->number = event.number;
     marks->at_ms = event.at_ms;
     marks->digest = event.digest;
-    if (changes_is_removal(&event)) marks->removed = event.number;
+    if (appending->rows.last_erasure == event.number) marks->removed = event.number;
     return 0;
 }
 

@@ -4,8 +4,9 @@
  *   streams   room, zero byte, seq (u64 big-endian) -> number of the message (u64), then its
  *             changes (chat/changes.h), if there are any
  *   commands  command id (16 bytes) -> number (u64)
- *   rooms     room -> seq, number, time, sender id and run of its last message, then the line in
- *             the room's head
+ *   rooms     room -> seq, number, time, sender id and run of its last message, then its state
+ *             (chat/room.h)
+ *   accounts  account id (16 bytes) -> its state (chat/accounts.h); from data format 3 on
  *   meta      "format", "cluster", "last", "removed" and "overwritten" (the marks: struct
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
  *             the events; missing = 1)
@@ -23,7 +24,7 @@
  */
 #pragma once
 #include "base/err.h"
-#include "chat/chat.h"
+#include "chat/room_access.h"
 
 struct event_store;
 struct event_reader;
@@ -135,49 +136,30 @@ void event_reader_end(struct event_reader *reader);
 /* Call these between event_reader_begin and event_reader_end. Slices and bytes that they return are
  * valid until event_reader_end. Returns ERR_DATA if something is damaged. */
 
-/* Reads one event, or returns ERR_NOT_FOUND. `bytes`, which may be NULL, is set to its encoded
- * form. */
-int event_reader_get(struct event_reader *reader, uint64_t number, struct event *event,
-                     struct slice *bytes);
-
-/* Finds the event with this command id, or returns ERR_NOT_FOUND. */
-int event_reader_command(struct event_reader *reader, const struct command_id *id,
-                         uint64_t *number);
-
 /* Gets one event; `bytes` is its encoded form. Returns false to get no more. */
 typedef bool (*event_fn)(void *owner, const struct event *event, struct slice bytes);
 
-/* Reads up to `limit` events from `number` on, in order. */
-int event_reader_from(struct event_reader *reader, uint64_t number, size_t limit, event_fn on_event,
-                      void *owner);
-
-/* Reads encoded events below the number `before`, newest first, without checking them, until on_row
- * returns false. 0 = from the newest on. */
-int event_reader_back(struct event_reader *reader, uint64_t before,
-                      bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
-                      void *owner);
-
 /* Reads up to `limit` messages of a room before the seq `before_seq`, newest first. 0 = from the
  * newest on. This and the next two functions set event->changes. */
-int event_reader_room_before(struct event_reader *reader, struct slice room, uint64_t before_seq,
-                             size_t limit, event_fn on_event, void *owner);
-
+int event_reader_before(struct event_reader *reader, const struct room_access *room,
+                        uint64_t before_seq, size_t limit, event_fn on_event, void *owner);
 /* Reads up to `limit` messages of a room after the number `after`, oldest first. */
-int event_reader_room_after(struct event_reader *reader, struct slice room, uint64_t after,
-                            size_t limit, event_fn on_event, void *owner);
+int event_reader_after(struct event_reader *reader, const struct room_access *room, uint64_t after,
+                       size_t limit, event_fn on_event, void *owner);
+/* Returns ERR_NOT_FOUND unless the room has a message with this number. `bytes` may be NULL. */
+int event_reader_one(struct event_reader *reader, const struct room_access *room, uint64_t number,
+                     struct event *event, struct slice *bytes);
 
-/* Reads the message with this number. Returns ERR_NOT_FOUND if there is no such event, or if it is
- * not a message. `bytes` may be NULL. */
-int event_reader_message(struct event_reader *reader, uint64_t number, struct event *event,
-                         struct slice *bytes);
+struct feed {
+    uint64_t next; /* number of the first event to read; afterwards, of the first that is unread */
+    size_t limit;  /* events to read, including those that are skipped */
+    event_fn on_event;
+    void *owner;
+};
 
-/* Sets room->removals by the room's newest messages. Reads no events, so it is fast. */
-int event_reader_removals(struct event_reader *reader, struct chat_room *room);
-
-typedef bool (*room_fn)(void *owner, const struct chat_room *room);
-
-/* Calls on_room for each room, in any order, until it returns false. Their `last` is NULL. */
-int event_reader_rooms(struct event_reader *reader, room_fn on_room, void *owner);
+/* Reads events of all kinds in order, and skips the rooms that the principal may not read. */
+int event_reader_feed(struct event_reader *reader, const struct principal *principal,
+                      struct feed *feed);
 
 /* ---- at the start ---- */
 

@@ -19,11 +19,13 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
-#include "store/event_store.h"
+#include "chat/room.h"
+#include "store/read_all.h"
 
 enum {
-    ROOM_VALUE = 48, /* seq 8, last number 8, at_ms 8, sender id 16, run 4, CRC 4; then its line */
-    ROOM_VALUE_MAX = ROOM_VALUE + 4 * DESCRIPTION_CODE_POINTS_MAX,
+    ROOM_VALUE = 48, /* seq 8, last number 8, at_ms 8, sender id 16, run 4, CRC 4; then its state */
+    ROOM_VALUE_MAX = ROOM_VALUE + ROOM_STATE_MAX,
+    ACCOUNT_VALUE = ACCOUNT_STATE_SIZE + 4, /* with a CRC of id and state */
     LAST_VALUE = 52,    /* number 8, index 8, raft durable 8, at_ms 8, digest 16, CRC 4 */
     REMOVED_VALUE = 28, /* removed 8, its index 8, wiped 8, CRC 4 */
     STREAM_KEY_MAX = ROOM_MAX + 1 + 8
@@ -207,8 +209,8 @@ static inline uint32_t room_checksum(struct slice name, struct slice value)
     return value.len == ROOM_VALUE ? sum : crc32c_more(sum, slice_skip(value, ROOM_VALUE));
 }
 
-/* The line in the room's head. */
-static inline struct slice room_line(struct slice value)
+/* The room's state (chat/room.h) in a value of `rooms`. */
+static inline struct slice room_row_state(struct slice value)
 {
     return slice_skip(value, ROOM_VALUE);
 }
@@ -227,6 +229,16 @@ static inline int room_decode(struct chat_room *room, struct slice name, struct 
     memcpy(room->last_sender_id.bytes, value.at + 24, 16);
     return 0;
 }
+
+/* Release 0.2.0 rejects a file with this table, so the first event about an account creates it:
+ * `flags` is MDB_CREATE or 0. Returns LMDB's code. Not for the readers of other threads. */
+static inline int accounts_table_open(MDB_txn *txn, unsigned flags, MDB_dbi *table)
+{
+    return mdb_dbi_open(txn, "accounts", flags, table);
+}
+
+/* In rows.c. Reads all accounts into a table (chat/accounts.h). Returns 0 or an ERR_ code. */
+int accounts_table_read(MDB_txn *txn, struct shared **accounts);
 
 /* ---- reading all events, verify.c ---- */
 

@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "chat/changes.h"
+#include "store/read_all.h"
 
 enum { CLOCK_EVERY_BYTES = 64 * 1024 /* of events between two checks of the deadline */ };
 
@@ -44,7 +45,8 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     struct event event, message;
     scan->next = number;
     scan->unchecked += bytes.len;
-    if (search_has_words(finding->search, event_peek_body(bytes), &scan->scratch)) {
+    if (may_read_room(finding->principal, event_peek_room(bytes)) &&
+        search_has_words(finding->search, event_peek_body(bytes), &scan->scratch)) {
         if (event_decode(&event, bytes, NULL) != 0) scan->rv = ERR_DATA;
         if (scan->rv == 0 && shows(scan->reader, &event, &message, &bytes) &&
             search_allows(finding->search, &message, &scan->scratch)) {

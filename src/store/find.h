@@ -9,6 +9,7 @@
 #include "store/event_store.h"
 
 struct finding {
+    const struct principal *principal; /* other rooms are skipped before any word is compared */
     const struct search *search;
     uint64_t before;      /* starts below this number; 0 = at the newest event */
     size_t limit;         /* messages to find */

@@ -357,11 +357,12 @@ static int check_table(struct walk *walk)
 
 /* ---- the table of tables ---- */
 
-enum { TABLES = 5 };
+enum { TABLES = 6 };
 
 static int on_table(struct walk *walk, const struct lmdb_node *node)
 {
-    static const char *const names[TABLES] = {"commands", "events", "meta", "rooms", "streams"};
+    static const char *const names[TABLES] = {"accounts", "commands", "events",
+                                              "meta",     "rooms",    "streams"};
     struct lmdb_file *file = walk->file;
     size_t place = 0;
     while (place < TABLES && !slice_is(node->key, names[place]))

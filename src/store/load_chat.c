@@ -19,7 +19,7 @@ static bool keep_room(void *owner, const struct chat_room *room)
     }
     struct chat_room *kept = &list->rooms[list->count++];
     *kept = *room;
-    if (kept->description != NULL) shared_ref(kept->description);
+    if (kept->state != NULL) shared_ref(kept->state);
     return true;
 }
 
@@ -44,10 +44,10 @@ static int restore_rooms(struct event_reader *reader, struct chat *chat, uint64_
         }
         before = room->last_number;
         chat_restore_room(chat, room);
-        list.rooms[i].description = NULL; /* the chat has it now */
+        list.rooms[i].state = NULL; /* the chat has it now */
     }
     for (size_t i = 0; i < list.count; i++)
-        shared_unref(list.rooms[i].description);
+        shared_unref(list.rooms[i].state);
     mem_free(list.rooms);
     return rv;
 }
@@ -92,6 +92,16 @@ static int restore_window(struct event_reader *reader, struct chat *chat, uint64
     return rv;
 }
 
+static int restore_accounts(struct event_store *store, struct chat *chat)
+{
+    MDB_txn *txn = NULL;
+    int rv = code_of(mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn));
+    if (rv != 0) return rv;
+    rv = accounts_table_read(txn, &chat->accounts);
+    int committed = code_of(mdb_txn_commit(txn)); /* keeps the table's handle */
+    return rv == 0 ? committed : rv;
+}
+
 int event_store_restore(struct event_store *store, struct chat *chat, struct errmsg *errmsg)
 {
     assert(chat->number == 0 && chat->rooms == NULL);
@@ -107,6 +117,7 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     if (rv == 0) chat_restore(chat, marks.number, marks.index, marks.at_ms, &marks.digest);
     event_reader_end(reader);
     event_reader_close(reader);
+    if (rv == 0) rv = restore_accounts(store, chat);
     if (rv != 0) errmsg_set(errmsg, "event store: cannot load the chat: %s", err_words(rv));
     return rv;
 }

@@ -70,6 +70,8 @@ static int empty_tables(struct event_store *store, struct errmsg *errmsg)
     rv = mdb_drop(txn, store->streams, 0);
     if (rv == 0) rv = mdb_drop(txn, store->commands, 0);
     if (rv == 0) rv = mdb_drop(txn, store->rooms, 0);
+    MDB_dbi accounts;
+    if (rv == 0 && accounts_table_open(txn, 0, &accounts) == 0) rv = mdb_drop(txn, accounts, 0);
     if (rv == 0) rv = derived_put(store, txn, 0);
     if (rv != 0) {
         mdb_txn_abort(txn);

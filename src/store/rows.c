@@ -17,7 +17,7 @@ void rows_close(struct rows *rows)
     mem_free(rows->rows);
     mem_free(rows->changes);
     for (size_t i = 0; i < rows->rooms_count; i++)
-        shared_unref(rows->rooms[i].line);
+        shared_unref(rows->rooms[i].state);
     mem_free(rows->rooms);
     mem_free(rows->places);
 }
@@ -55,9 +55,8 @@ static int load_room(const struct event_store *store, MDB_txn *txn, struct rows_
     int rv = mdb_get(txn, store->rooms, &key, &data);
     if (rv == 0) rv = room_decode(&stored, room->name, slice_of_val(&data));
     if (rv != 0 && rv != MDB_NOTFOUND) return ERR_DATA;
-    struct slice line = {NULL, 0};
-    if (rv == 0) line = room_line(slice_of_val(&data));
-    if (line.len > 0) room->line = shared_copy(line);
+    if (rv == 0 && data.mv_size > ROOM_VALUE)
+        room->state = shared_copy(room_row_state(slice_of_val(&data)));
     room->seq = stored.seq;
     room->last_number = stored.last_number;
     room->last_at_ms = stored.last_at_ms;
@@ -74,7 +73,7 @@ int rows_room(struct rows *rows, const struct event_store *store, MDB_txn *txn, 
     if (*place == 0) {
         struct rows_room *found = &rows->rooms[rows->rooms_count];
         *found = (struct rows_room){.name = name, .first = ROWS_NONE, .last = ROWS_NONE};
-        int rv = load_room(store, txn, found);
+        int rv = name.len == 0 ? 0 : load_room(store, txn, found); /* accounts have no room */
         if (rv != 0) return rv;
         *place = (uint32_t)++rows->rooms_count;
     }
@@ -82,13 +81,20 @@ int rows_room(struct rows *rows, const struct event_store *store, MDB_txn *txn, 
     return 0;
 }
 
-static void add_change(struct rows *rows, const struct event *event)
+static void add_change(struct rows *rows, struct rows_room *room, const struct event *event)
 {
     if (rows->changes_count == rows->changes_size) {
         rows->changes_size = rows->changes_size == 0 ? 64 : 2 * rows->changes_size;
         rows->changes = mem_grow(rows->changes, rows->changes_size * sizeof *rows->changes);
     }
-    rows->changes[rows->changes_count++] = *event;
+    struct rows_change *change = &rows->changes[rows->changes_count++];
+    *change = (struct rows_change){.event = *event};
+    if (is_room_change(event)) {
+        room->state = room_state_apply(room->state, event, &change->replaced);
+        room->has_new_state = true;
+    }
+    if (change->replaced != 0 || is_removal(event) || changes_is_removal(event))
+        rows->last_erasure = event->number;
 }
 
 void rows_add(struct rows *rows, struct rows_room *room, const struct event *event)
@@ -100,12 +106,10 @@ void rows_add(struct rows *rows, struct rows_room *room, const struct event *eve
                                      .seq = event->seq,
                                      .next = ROWS_NONE,
                                      .is_erased = event->is_erased};
-    if (is_change(event)) add_change(rows, event);
-    if (is_room_change(event)) {
-        room->line = changes_apply_to_room(room->line, event);
-        room->is_described = true;
+    if (!is_message(event)) {
+        add_change(rows, room, event);
+        return;
     }
-    if (!is_message(event)) return;
     if (room->first == ROWS_NONE)
         room->first = place;
     else
@@ -155,10 +159,10 @@ static int put_stream(const struct rows *rows, MDB_cursor *streams, const struct
 static int put_room(const struct event_store *store, MDB_txn *txn, const struct rows_room *room)
 {
     char value[ROOM_VALUE_MAX];
-    size_t len = ROOM_VALUE + (room->line == NULL ? 0 : room->line->len);
+    size_t len = ROOM_VALUE + (room->state == NULL ? 0 : room->state->len);
     MDB_val key = val_of(room->name.at, room->name.len);
     MDB_val data = val_of(value, len);
-    if (room->line != NULL) memcpy(value + ROOM_VALUE, room->line->bytes, room->line->len);
+    if (room->state != NULL) memcpy(value + ROOM_VALUE, room->state->bytes, room->state->len);
     little_store(value, room->seq, 8);
     little_store(value + 8, room->last_number, 8);
     little_store(value + 16, (uint64_t)room->last_at_ms, 8);
@@ -175,7 +179,7 @@ static int put_rooms(const struct rows *rows, const struct event_store *store, M
     if (rv != 0) return rv;
     for (size_t i = 0; rv == 0 && i < rows->rooms_count; i++) {
         const struct rows_room *room = &rows->rooms[i];
-        if (room->first == ROWS_NONE && !room->is_described) continue;
+        if (room->first == ROWS_NONE && !room->has_new_state) continue;
         rv = put_stream(rows, streams, room);
         if (rv == 0) rv = put_room(store, txn, room);
     }
@@ -236,7 +240,7 @@ static int put_commands(struct rows *rows, const struct event_store *store, MDB_
     return rv;
 }
 
-/* ---- changes of messages ---- */
+/* ---- changes of messages and rooms ---- */
 
 /* Removes the body of an event. */
 static int erase(const struct event_store *store, MDB_txn *txn, uint64_t number)
@@ -267,7 +271,8 @@ static int erase_all(const struct event_store *store, MDB_txn *txn, uint64_t num
     return rv;
 }
 
-static int put_change(const struct event_store *store, MDB_txn *txn, const struct event *event)
+static int put_message_change(const struct event_store *store, MDB_txn *txn,
+                              const struct event *event)
 {
     char at[STREAM_KEY_MAX];
     uint64_t number = 0;
@@ -292,6 +297,102 @@ static int put_change(const struct event_store *store, MDB_txn *txn, const struc
     shared_unref(row);
     shared_unref(value);
     return rv;
+}
+
+/* Finds the last room_described before this event, in its room. The search may be long, but it
+ * happens only for a description from before data format 3, so once for each room. */
+static int find_description(const struct event_store *store, MDB_txn *txn,
+                            const struct event *later, uint64_t *number)
+{
+    MDB_cursor *cursor = NULL;
+    size_t start = later->number;
+    MDB_val key = val_of(&start, sizeof start);
+    MDB_val data;
+    struct event event = {.kind = EVENT_MESSAGE_SENT};
+    int rv = mdb_cursor_open(txn, store->events, &cursor);
+    if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_SET);
+    while (rv == 0 && event.kind != EVENT_ROOM_DESCRIBED) {
+        rv = mdb_cursor_get(cursor, &key, &data, MDB_PREV);
+        if (rv != 0 || !slice_equal(event_peek_room(slice_of_val(&data)), later->room)) continue;
+        if (event_decode(&event, slice_of_val(&data), NULL) != 0) rv = MDB_CORRUPTED;
+    }
+    mdb_cursor_close(cursor);
+    *number = event.number;
+    return rv;
+}
+
+static int erase_replaced(const struct event_store *store, MDB_txn *txn,
+                          const struct rows_change *change)
+{
+    uint64_t replaced = change->replaced;
+    int rv = replaced == ROOM_LAST_DESCRIPTION
+                 ? find_description(store, txn, &change->event, &replaced)
+                 : 0;
+    if (rv == 0 && replaced != 0) rv = erase(store, txn, replaced);
+    if (rv == 0 && is_removal(&change->event)) rv = erase(store, txn, change->event.about);
+    return rv;
+}
+
+/* ---- accounts ---- */
+
+static uint32_t account_checksum(const MDB_val *key, const char *value)
+{
+    return crc32c_more(crc32c(slice_of_val(key)), slice_make(value, ACCOUNT_STATE_SIZE));
+}
+
+static int take_account(struct account *account, const MDB_val *key, const MDB_val *data)
+{
+    const char *value = data->mv_data;
+    if (key->mv_size != sizeof account->id || data->mv_size != ACCOUNT_VALUE) return MDB_CORRUPTED;
+    if (little_load_u32(value + ACCOUNT_STATE_SIZE) != account_checksum(key, value))
+        return MDB_CORRUPTED;
+    account_decode(account, key->mv_data, value);
+    return 0;
+}
+
+static int put_account(MDB_txn *txn, const struct event *event)
+{
+    char value[ACCOUNT_VALUE];
+    struct account account = {.is_active = false};
+    MDB_dbi table;
+    MDB_val key = val_of(&event->account, sizeof event->account);
+    MDB_val data;
+    int rv = accounts_table_open(txn, MDB_CREATE, &table);
+    if (rv == 0) rv = mdb_get(txn, table, &key, &data);
+    if (rv == 0) rv = take_account(&account, &key, &data);
+    if (rv != 0 && rv != MDB_NOTFOUND) return rv;
+    account_apply(&account, event);
+    account_encode(value, &account);
+    little_store(value + ACCOUNT_STATE_SIZE, account_checksum(&key, value), 4);
+    data = val_of(value, sizeof value);
+    return mdb_put(txn, table, &key, &data, 0);
+}
+
+int accounts_table_read(MDB_txn *txn, struct shared **accounts)
+{
+    MDB_cursor *cursor = NULL;
+    MDB_dbi table;
+    MDB_val key;
+    MDB_val data;
+    int rv = accounts_table_open(txn, 0, &table);
+    if (rv == 0) rv = mdb_cursor_open(txn, table, &cursor);
+    while (rv == 0 && (rv = mdb_cursor_get(cursor, &key, &data, MDB_NEXT)) == 0) {
+        struct account account;
+        rv = take_account(&account, &key, &data);
+        if (rv == 0) accounts_put(accounts, &account);
+    }
+    mdb_cursor_close(cursor);
+    return rv == MDB_NOTFOUND ? 0 : code_of(rv);
+}
+
+/* ---- all rows ---- */
+
+static int put_change(const struct event_store *store, MDB_txn *txn,
+                      const struct rows_change *change)
+{
+    if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
+    return is_room_change(&change->event) ? erase_replaced(store, txn, change)
+                                          : put_account(txn, &change->event);
 }
 
 int rows_put(struct rows *rows, const struct event_store *store, MDB_txn *txn, uint64_t *twice)

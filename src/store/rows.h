@@ -1,5 +1,5 @@
-/* Rows of the derived tables: streams, commands and rooms. They are collected during a transaction
- * and written at its end, in the order of their keys.
+/* Rows of the derived tables: streams, commands, rooms and accounts. They are collected during a
+ * transaction and written at its end, in the order of their keys.
  *
  * Each event has a row in `commands`, and each message one in `streams`. The keys of these tables
  * are in another order than the events. Writing the rows one by one would search a whole tree for
@@ -7,7 +7,7 @@
  * command ids go to the end of their table, because browsers and nodes make ids that rise. With a
  * hundred thousand events, that saves two thirds of the time.
  *
- * Events that change a message are applied last, to the message's row in `streams`.
+ * Events that are not messages are applied last.
  *
  * The texts of the events must stay valid until rows_put. For the thread of the transaction.
  */
@@ -20,9 +20,9 @@ struct rows_room { /* a room after the events that were added */
     int64_t last_at_ms;
     struct sender_id last_sender_id;
     uint32_t run;
-    struct shared *line; /* in the room's head, or NULL */
-    size_t first, last;  /* its first and last message in `rows`; ROWS_NONE = none was added */
-    bool is_described;   /* its line was changed */
+    struct shared *state; /* see chat/room.h */
+    size_t first, last;   /* its first and last message in `rows`; ROWS_NONE = none was added */
+    bool has_new_state;
 };
 
 struct row { /* one event */
@@ -32,11 +32,17 @@ struct row { /* one event */
     bool is_erased;
 };
 
+struct rows_change { /* an event that is not a message */
+    struct event event;
+    uint64_t replaced; /* see room_state_apply */
+};
+
 struct rows {
     struct row *rows;
     size_t count, max;
-    struct event *changes; /* events that change a message, in order */
+    struct rows_change *changes; /* in order */
     size_t changes_count, changes_size;
+    uint64_t last_erasure; /* number of the last event that erases a text; 0 = none */
     struct rows_room *rooms;
     size_t rooms_count, rooms_size;
     uint32_t *places;   /* a hash table by name: index in `rooms` + 1; 0 = free */

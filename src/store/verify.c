@@ -161,7 +161,7 @@ static int look_for_both(void *owner, const struct event *event, struct errmsg *
     turn_to(verify, verify->walk.store->streams, "streams");
     int rv = 0;
     struct changes changes = {.is_removed = false};
-    if (!is_room_change(event))
+    if (is_message(event) || is_change(event))
         rv = look_for(verify, key, is_message(event) ? event->number : event->about, &changes);
     /* The digest of a message of version 1 covers its text, which only a removal may erase. */
     if (rv == 0 && event->is_erased && event->is_plain && !changes.is_removed)
@@ -237,12 +237,10 @@ static int is_own_room(struct verify *verify, struct slice name, const MDB_val *
     if (own == NULL) return bad_row(verify, 0, "has room %.*s, of no event", len, name.at);
     if (room_decode(&room, name, slice_of_val(data)) != 0)
         return bad_row(verify, own->last_number, "has a bad checksum at room %.*s", len, name.at);
-    struct slice line = {NULL, 0};
-    if (own->description != NULL) line = shared_slice(own->description);
     bool is_same =
-        slice_equal(room_line(slice_of_val(data)), line) && room.seq == own->seq &&
-        room.last_number == own->last_number && room.last_at_ms == own->last_at_ms &&
-        room.run == own->run &&
+        slice_equal(room_row_state(slice_of_val(data)), shared_slice_or_empty(own->state)) &&
+        room.seq == own->seq && room.last_number == own->last_number &&
+        room.last_at_ms == own->last_at_ms && room.run == own->run &&
         memcmp(&room.last_sender_id, &own->last_sender_id, sizeof room.last_sender_id) == 0;
     if (is_same) return 0;
     return bad_row(verify, own->last_number, "does not have event %" PRIu64 " as the last of %.*s",
@@ -267,6 +265,29 @@ static int check_rooms(struct verify *verify)
     return bad_row(verify, 0, "has %" PRIu64 " rows", verify->rows);
 }
 
+static bool has_account(const struct shared *accounts, const struct account *account)
+{
+    char wanted[ACCOUNT_STATE_SIZE], stored[ACCOUNT_STATE_SIZE];
+    const struct account *found = accounts_find(accounts, &account->id);
+    if (found == NULL) return false;
+    account_encode(wanted, account);
+    account_encode(stored, found);
+    return memcmp(wanted, stored, sizeof stored) == 0;
+}
+
+static int check_accounts(struct verify *verify)
+{
+    const struct shared *accounts = verify->walk.chat->accounts;
+    struct shared *stored = NULL;
+    bool is_same = accounts_table_read(verify->walk.txn, &stored) == 0 &&
+                   accounts_count(stored) == accounts_count(accounts);
+    for (size_t i = 0; is_same && i < accounts_count(accounts); i++)
+        is_same = has_account(stored, accounts_at(accounts, i));
+    shared_unref(stored);
+    verify->name = "accounts";
+    return is_same ? 0 : bad_row(verify, 0, "does not follow from the events");
+}
+
 int event_store_verify(struct event_store *store, event_store_progress_fn on_progress, void *owner,
                        struct event_store_damage *damage, struct errmsg *errmsg)
 {
@@ -288,6 +309,7 @@ int event_store_verify(struct event_store *store, event_store_progress_fn on_pro
     if (rv == 0) rv = check_rows(&verify, store->streams, "streams");
     if (rv == 0) rv = check_rows(&verify, store->commands, "commands");
     if (rv == 0) rv = check_rooms(&verify);
+    if (rv == 0) rv = check_accounts(&verify);
     chat_close(&chat);
     mdb_txn_abort(verify.walk.txn);
     return rv;

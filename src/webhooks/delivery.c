@@ -180,7 +180,8 @@ static bool on_event(void *owner, const struct event *event, struct slice bytes)
 {
     struct scan *scan = owner;
     (void)bytes;
-    bool is_wanted = endpoint_wants(&scan->delivery->endpoint, event->room);
+    bool is_wanted =
+        !is_account_kind(event->kind) && endpoint_wants(&scan->delivery->endpoint, event->room);
     scan->next = is_wanted ? event->number : event->number + 1;
     if (is_wanted) send_event(scan->delivery, event);
     return !is_wanted;
@@ -200,7 +201,11 @@ static bool take_turn(struct delivery *delivery)
         return false;
 
     struct scan scan = {.delivery = delivery, .next = from};
-    (void)event_reader_from(webhooks->reader, from, SCAN_EVENTS_MAX, on_event, &scan);
+    struct principal bot = principal_named(PRINCIPAL_BOT, slice_from(delivery->endpoint.name));
+    struct feed feed = {
+        .next = from, .limit = SCAN_EVENTS_MAX, .on_event = on_event, .owner = &scan};
+    (void)event_reader_feed(webhooks->reader, &bot, &feed);
+    if (delivery->sending == 0) scan.next = feed.next; /* past the events that it may not read */
     event_reader_end(webhooks->reader);
     pthread_mutex_lock(&webhooks->mutex);
     advance(delivery, scan.next);
@@ -297,7 +302,8 @@ void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored)
     if (is_leader) outgoing_wake(webhooks->outgoing);
 }
 
-void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers)
+void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers,
+                   const struct webhook_cursors *saved, struct webhook_cursors *unsaved)
 {
     static const struct room_key all_rooms = {{0}};
     if (webhooks == NULL) return;
@@ -305,8 +311,12 @@ void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers)
     for (size_t i = 0; i < webhooks->count; i++) {
         struct delivery *delivery = &webhooks->all[i];
         struct sender_id id;
-        sender_id_of_webhook(&id, slice_from(delivery->endpoint.name));
+        const char *name = delivery->endpoint.name;
+        sender_id_of_webhook(&id, slice_from(name));
         advance(delivery, markers_position(markers, &id, &all_rooms));
+        advance(delivery, webhook_cursor(saved, name));
+        if (delivery->next > webhook_cursor(saved, name))
+            webhook_cursors_raise(unsaved, name, delivery->next);
         markers_raise(markers, &id, true, &all_rooms, delivery->next);
     }
     pthread_mutex_unlock(&webhooks->mutex);

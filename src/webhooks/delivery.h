@@ -10,14 +10,17 @@
  * Only a 2xx status counts as delivered. After a failure the event is retried with exponential
  * backoff, or after Retry-After if that is longer. After 410 Gone this leader stops retrying.
  *
- * Each endpoint's cursor is kept among the read markers (store/read_markers.h). All nodes know it
- * about two seconds later, and a new leader continues there. A new endpoint starts at the moment
- * when a leader first saw it. Its cursor may still be on another node, so the leader waits
- * WEBHOOK_NEW_MS.
+ * Each endpoint's cursor goes into the raft log once a second (store/webhook_cursors.h), and a new
+ * leader continues there. A copy travels with the read markers (store/read_markers.h). That is the
+ * only place before data format 3, and it brings a follower's `webhooks skip` to the leader.
+ *
+ * A new endpoint starts at the moment when a leader first saw it. Its cursor may still be on
+ * another node, so the leader waits WEBHOOK_NEW_MS.
  */
 #pragma once
 #include "store/event_store.h"
 #include "store/read_markers.h"
+#include "store/webhook_cursors.h"
 #include "webhooks/endpoints.h"
 
 enum {
@@ -48,8 +51,10 @@ void webhooks_stop(struct webhooks *webhooks);
 
 /* `stored` is the number of the newest event in the event store. */
 void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored);
-/* Merges the cursors with those that other nodes have reported. Call it once a second. */
-void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers);
+/* Merges the cursors with those of the log and of other nodes, and adds those to `unsaved` that are
+ * ahead of the log. Call it once a second. */
+void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers,
+                   const struct webhook_cursors *saved, struct webhook_cursors *unsaved);
 /* Moves an endpoint's cursor past the event `number`. Works on any node. */
 void webhooks_skip(struct webhooks *webhooks, const char *name, uint64_t number);
 /* Returns the number of endpoints. */

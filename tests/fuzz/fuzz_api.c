@@ -14,9 +14,9 @@
 
 #include "api/admin_api.h"
 #include "api/backup_api.h"
-#include "api/origin.h"
 #include "api/parameters.h"
 #include "api/send.h"
+#include "auth/origin.h"
 #include "base/json.h"
 #include "base/text.h"
 #include "config/admin.h"

@@ -83,9 +83,9 @@ static void read_manifest(struct slice bytes)
         FUZZ_HOLDS(errmsg.text[0] != '\0');
         return;
     }
-    FUZZ_HOLDS(bytes.len == MANIFEST_SIZE + manifest.bots_size);
+    FUZZ_HOLDS(bytes.len == MANIFEST_SIZE + manifest.lists_size);
     read_programs(manifest_bots(bytes));
-    manifest.bots_size = 0;
+    manifest.lists_size = 0;
     manifest_encode(out, &manifest);
     struct manifest again;
     FUZZ_HOLDS(manifest_decode(&again, slice_make(out, sizeof out), &errmsg) == 0);

@@ -7,6 +7,7 @@
 #include "cluster/replicate/forward.h"
 #include "simulation.h"
 #include "store/about.h"
+#include "store/read_all.h"
 #include "users.h"
 
 enum { SEARCH_AGAIN_MS = 100 };

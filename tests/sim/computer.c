@@ -10,6 +10,7 @@
 #include "cluster/replicate/propose.h"
 #include "loop.h"
 #include "simulation.h"
+#include "store/read_all.h"
 #include "users.h"
 
 enum { SECOND_MS = 1000, MIB = 1024 * 1024 };

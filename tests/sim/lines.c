@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "chat/changes.h"
+#include "store/read_all.h"
 #include "users_inside.h"
 
 static uint64_t hash_text(struct slice text)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "offline/fresh_dir.h"
+#include "store/read_all.h"
 
 struct restoring {
     struct fresh_dir *dir;

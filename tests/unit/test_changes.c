@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "chat/changes.h"
+#include "store/read_all.h"
 #include "store_fixture.h"
 
 static struct command change(const struct fixture *fixture, enum event_kind kind, uint64_t about,

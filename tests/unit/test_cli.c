@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "base/text.h"
 #include "cli/cli.h"
 #include "cli/table.h"
 #include "fake_node.h"
@@ -272,9 +273,9 @@ static void texts_from_others_cannot_control_the_terminal(void **state)
     struct buf out;
     (void)state;
     buf_init(&out, 4096);
-    table_add_plain(&out, slice_of("a\033[2Jb\nc\td\xe2\x80\xae"
-                                   "e\xc2\x9b"
-                                   "f\xff"));
+    text_add_plain(&out, slice_of("a\033[2Jb\nc\td\xe2\x80\xae"
+                                  "e\xc2\x9b"
+                                  "f\xff"));
     buf_add_char(&out, '\0');
     assert_string_equal(out.at, "a?[2Jb?c d?e?f?");
     buf_close(&out);

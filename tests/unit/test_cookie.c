@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "api/cookie.h"
+#include "auth/cookie.h"
 
 enum { NOW_S = 1000000, DAY_S = 24 * 3600 };
 

@@ -1,6 +1,7 @@
 /* Reading events from the store: by id, by number and by room. */
 #include <stdlib.h>
 
+#include "store/read_all.h"
 #include "store_fixture.h"
 
 static void a_command_is_always_found_by_its_id(void **state)

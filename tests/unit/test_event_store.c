@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "store/fault.h"
+#include "store/read_all.h"
 #include "store_fixture.h"
 #include "synced.h"
 

@@ -22,6 +22,7 @@
 #include "store/data_dir.h"
 #include "store/event_store.h"
 #include "store/lmdb_file.h"
+#include "store/read_all.h"
 
 static char root[SCRATCH_MAX], path[80];
 

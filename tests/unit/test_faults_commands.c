@@ -23,6 +23,7 @@
 #include "scratch.h"
 #include "store/backup.h"
 #include "store/event_store.h"
+#include "store/read_all.h"
 
 enum { EVENTS = 22, STORED = 9, LAST_ENTRY = 25 };
 

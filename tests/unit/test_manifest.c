@@ -105,12 +105,12 @@ static void the_list_of_programs_stands_behind_it(void **state)
     buf_init(&list, 4096);
     bots_add(&list, (struct slice){NULL, 0}, &(struct bot){.name = slice_of("backup")});
     made.format = 2;
-    made.bots_size = (uint32_t)list.len;
+    made.lists_size = (uint32_t)list.len;
     manifest_encode(buf_extend(&bytes, MANIFEST_SIZE), &made);
     buf_add(&bytes, buf_slice(&list));
     assert_int_equal(manifest_decode(&back, buf_slice(&bytes), &errmsg), 0);
     assert_true(slice_equal(manifest_bots(buf_slice(&bytes)), buf_slice(&list)));
-    assert_int_equal(back.bots_size, list.len);
+    assert_int_equal(back.lists_size, list.len);
     for (size_t len = 0; len < bytes.len; len++)
         assert_int_equal(manifest_decode(&back, slice_make(bytes.at, len), &errmsg), ERR_FORMAT);
     for (size_t i = MANIFEST_SIZE; i < bytes.len; i++) {
@@ -124,7 +124,7 @@ static void the_list_of_programs_stands_behind_it(void **state)
     assert_int_equal(manifest_decode(&back, buf_slice(&bytes), &errmsg), 0);
     assert_true(slice_equal(manifest_bots(buf_slice(&bytes)), buf_slice(&list)));
     made.format = 2;
-    made.bots_size = 0;
+    made.lists_size = 0;
     manifest_encode(bytes.at, &made);
     assert_int_equal(manifest_decode(&back, slice_make(bytes.at, MANIFEST_SIZE), &errmsg), 0);
     buf_close(&list);

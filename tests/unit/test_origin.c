@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <uv.h>
 
-#include "api/origin.h"
+#include "auth/origin.h"
 
 static bool is_of(const char *origin, const char *url)
 {

@@ -155,7 +155,7 @@ static void other_pages_of_the_person_are_informed(void **state)
     struct page *same_room = open_page(1, "tea"), *home = open_page(1, "");
     struct page *somebody = open_page(2, "tea");
     struct page *neighbour = open_page(1, "tea"); /* another person in the same bucket */
-    neighbour->session.sender_id.bytes[5] = 1;
+    neighbour->session.principal.id.bytes[5] = 1;
     page_markers_seen(&fixture.markers, &phone->reading, 5);
     page_markers_tell(&fixture.markers);
     news_come();
@@ -198,8 +198,8 @@ static void a_person_takes_the_positions_of_a_visitor(void **state)
 {
     (void)state;
     struct page *visitor = open_page(1, "tea"), *person = open_page(2, "cake");
-    const struct sender_id *before = &visitor->session.sender_id,
-                           *sender_id = &person->session.sender_id;
+    const struct sender_id *before = &visitor->session.principal.id,
+                           *sender_id = &person->session.principal.id;
     assert_false(page_markers_hand_over(&fixture.markers, before, sender_id));
     page_markers_seen(&fixture.markers, &visitor->reading, 5);
     page_markers_tell(&fixture.markers);

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include <uv.h>
 
-#include "api/proxy_login.h"
+#include "auth/proxy_login.h"
 #include "base/mem.h"
 #include "base/text.h"
 
@@ -57,8 +57,8 @@ static void assert_name(const struct config *config, const char *value, const ch
 {
     struct session session;
     assert_int_equal(read_header(&session, config, value), LOGIN_KNOWN);
-    assert_int_equal(session.name_len, strlen(name));
-    assert_memory_equal(session.name, name, strlen(name));
+    assert_int_equal(session.principal.name_len, strlen(name));
+    assert_memory_equal(session.principal.name, name, strlen(name));
     assert_true(session_is_login(session.id) && session_is_login(session.csrf));
 }
 

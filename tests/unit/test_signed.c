@@ -10,8 +10,8 @@
 
 #include <cmocka.h>
 
-#include "api/audience.h"
-#include "api/nonces.h"
+#include "auth/audience.h"
+#include "auth/nonces.h"
 #include "base/mem.h"
 #include "config/admin.h"
 

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 #include <uv.h>
 
-#include "api/trusted_networks.h"
+#include "auth/trusted_networks.h"
 #include "base/mem.h"
 #include "scratch.h"
 

@@ -16,6 +16,7 @@
 #include "base/little_endian.h"
 #include "damaged_store.h"
 #include "store/lmdb_file.h"
+#include "store/read_all.h"
 
 /* Changes a value in a table of numbers; 0 removes the row. */
 static void change_number(const struct fixture *fixture, const char *table, struct slice key,

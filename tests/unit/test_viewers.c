@@ -145,7 +145,7 @@ void commands_send(struct web_thread *thread, struct command_msg *msg, const str
     mem_free(msg);
 }
 
-const char *commands_explain(struct errmsg *out, const struct command_msg *msg)
+const char *submit_explain(struct errmsg *out, const struct command_msg *msg)
 {
     (void)out;
     (void)msg;

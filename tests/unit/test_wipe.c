@@ -9,6 +9,7 @@
 #include "chat/changes.h"
 #include "store/event_store_internal.h"
 #include "store/lmdb_file.h"
+#include "store/read_all.h"
 #include "store/wipe.h"
 #include "store_fixture.h"
 

@@ -73,6 +73,7 @@ struct domain_thread {
     struct disk_space disk;
 
     bool in_entry;
+    bool has_new_accounts; /* the current raft entry has changed one */
     struct outgoing to_store, to_web[STATS_THREADS_MAX];
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
@@ -109,9 +110,13 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     struct slice text = message_text(event);
     domain->in_entry = true;
     if (is_message(event)) markers_keeper_wrote(&domain->markers, event);
+    outgoing_add(&domain->to_store, bytes);
+    if (is_account_kind(event->kind)) {
+        domain->has_new_accounts = true;
+        return;
+    }
     if (domain->node != NULL)
         presence_said(node_presence(domain->node), event->room, &event->sender_id);
-    outgoing_add(&domain->to_store, bytes);
     uint32_t threads = message_cache_add(domain->cache, event, bytes);
     /* A new message with a mention goes to all threads, because the person may be in another
      * room. */
@@ -138,6 +143,7 @@ static void settle_event_waits(struct domain_thread *domain)
 }
 
 static void show_presence(struct domain_thread *domain);
+static void tell_report(struct domain_thread *domain);
 
 static void on_entry(void *owner, uint64_t index)
 {
@@ -160,6 +166,10 @@ static void on_entry(void *owner, uint64_t index)
         mailbox_send(domain->store, &append->msg);
         node_lag(domain->node, message_cache_kept_bytes(domain->cache));
     }
+
+    /* A token must work, or no longer work, when its command gets the response. */
+    if (domain->has_new_accounts) tell_report(domain);
+    domain->has_new_accounts = false;
 
     struct command_msg *response = domain->responses;
     domain->responses = NULL;
@@ -254,8 +264,6 @@ static void take_barrier(struct domain_thread *domain, struct barrier_msg *msg)
 
 /* ---- changes of the cluster ---- */
 
-static void tell_report(struct domain_thread *domain);
-
 static void on_changed(struct change_request *request, const struct change_response *response)
 {
     struct change_msg *msg =
@@ -307,6 +315,13 @@ static void log_ready(struct domain_thread *domain, const struct report *report)
     }
 }
 
+static void sync_webhooks(struct domain_thread *domain)
+{
+    struct webhook_cursors unsaved = {.count = 0};
+    webhooks_sync(domain->webhooks, domain->markers.markers, node_cursors(domain->node), &unsaved);
+    node_save_cursors(domain->node, &unsaved);
+}
+
 /* Sends a new report to all web threads. Once a second it also moves the statistics on. */
 static void send_report(struct domain_thread *domain, bool is_second)
 {
@@ -326,7 +341,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_ms = input.now_ms;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
-    if (is_second) webhooks_sync(domain->webhooks, domain->markers.markers);
+    if (is_second) sync_webhooks(domain);
     domain->leads = report->cluster.is_leader;
     webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
     for (int i = 0; i < domain->web_count; i++) {
@@ -451,8 +466,7 @@ static void on_room_loaded(void *owner, int thread_number, struct room_msg *rece
     const struct chat_room *room =
         chat_find_room(&domain->chat, slice_make(recent->room, recent->room_len));
     if (thread_number < domain->web_count) {
-        if (room != NULL && room->description != NULL)
-            recent->description = shared_ref(room->description);
+        if (room != NULL && room->state != NULL) recent->state = shared_ref(room->state);
         mailbox_send(domain->web[thread_number], &recent->msg);
         return;
     }

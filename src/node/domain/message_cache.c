@@ -4,6 +4,7 @@
 
 #include "base/hash_table.h"
 #include "base/mem.h"
+#include "store/read_all.h"
 
 /* Entries in the ring: at first, and at most while it is empty. */
 enum { KEPT_FIRST = 256, KEPT_IDLE = 4096 };

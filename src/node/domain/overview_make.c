@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "chat/changes.h"
+#include "chat/permissions.h"
 #include "node/health.h"
 #include "pages/markup/markup.h"
 
@@ -21,6 +22,13 @@ static uint8_t excerpt(char *out, size_t size, struct slice text)
         out[i] = c < 0x20 || c == 0x7f ? ' ' : text.at[i];
     }
     return (uint8_t)len;
+}
+
+/* All pages share one overview, so it has only the rooms that everybody may read. */
+static bool is_public(struct slice room)
+{
+    static const struct principal anybody;
+    return may_read_room(&anybody, room);
 }
 
 static void fill_room(struct overview_room *out, const struct chat_room *room,
@@ -109,6 +117,7 @@ static void fill_people(struct overview *overview, const struct overview_input *
     struct present here[PRESENT_MAX];
     for (size_t i = 0; i < input->shown_count; i++) {
         struct slice room = input->shown[i];
+        if (!is_public(room)) continue;
         size_t all = presence_list(input->presence, room, here, room_max);
         size_t count = all < room_max ? all : room_max;
         for (size_t k = 0; k < count && overview->people_count < max; k++) {
@@ -168,7 +177,7 @@ struct shared *overview_make(const struct overview_input *input)
 
     const struct chat_room *room = input->chat->newest;
     for (; room != NULL && overview->rooms_count < LIST_ROOMS_MAX; room = room->older)
-        if (room->seq > 0)
+        if (room->seq > 0 && is_public(chat_room_name(room)))
             fill_room(&overview->rooms[overview->rooms_count++], room, input->presence);
     overview->nodes_count = cluster->members_count;
     memcpy(overview->nodes, cluster->members, cluster->members_count * sizeof *overview->nodes);

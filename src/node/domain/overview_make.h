@@ -12,7 +12,7 @@ struct overview_input {
     const struct slice
         *shown; /* rooms that are open on this node; the overview lists their people */
     size_t shown_count;
-    bool hides_addresses; /* leave out the nodes' addresses (api/trusted_networks.h) */
+    bool hides_addresses; /* leave out the nodes' addresses (auth/trusted_networks.h) */
     int64_t now_ms;       /* wall clock */
     uint64_t version;
     const char *self;

@@ -17,17 +17,15 @@ static bool take_older(void *owner, const struct event *event, struct slice byte
 static void read_store(void *owner, struct event_reader *reader, int status)
 {
     struct history_page *page = owner;
-    struct slice room = slice_make(page->room, page->room_len);
     struct event event;
     page->is_busy = status != 0;
     if (status != 0) return;
     if (page->before_seq == 0) {
-        if (event_reader_get(reader, page->number, &event, NULL) != 0) return;
-        if (!slice_equal(event.room, room)) return;
+        if (event_reader_one(reader, page->room, page->number, &event, NULL) != 0) return;
         page->before_seq = event.seq + page->ahead;
     }
     if (page->before_seq <= 1) return;
-    event_reader_room_before(reader, room, page->before_seq, PAGE_MESSAGES, take_older, page);
+    event_reader_before(reader, page->room, page->before_seq, PAGE_MESSAGES, take_older, page);
 }
 
 static void finish(void *owner)
@@ -36,7 +34,8 @@ static void finish(void *owner)
     struct message messages[PAGE_MESSAGES];
     size_t count = page->count;
     memcpy(messages, page->messages, count * sizeof *messages);
-    page->on_read(page); /* may free `older` */
+    room_access_unref(page->room);
+    page->on_read(page); /* may free the page */
     for (size_t i = 0; i < count; i++)
         message_drop(&messages[i]);
 }
@@ -55,6 +54,7 @@ void history_page_read(struct history_page *page, const struct recent_messages *
     struct background *background = page->thread->background;
     size_t place = place_of(recent, page->number);
     bool is_recent = place < recent->count;
+    room_access_ref(page->room);
     page->count = 0;
     page->is_busy = false;
     page->before_seq = 0;
@@ -71,7 +71,7 @@ void history_page_read(struct history_page *page, const struct recent_messages *
         background_later(background, 0, finish, page);
         return;
     }
-    if (background_read(background, page->address, read_store, finish, page) == 0) return;
+    if (background_read(background, page->ip, read_store, finish, page) == 0) return;
     page->is_busy = true;
     background_later(background, 0, finish, page); /* too many reads: return an empty page */
 }

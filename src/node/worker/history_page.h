@@ -10,15 +10,13 @@
 #include "chat/read_model.h"
 #include "node/worker/web_thread.h"
 
-struct
-    history_page { /* the caller fills it up to `on_read`, and keeps it until on_read is called */
+/* The caller fills it up to `on_read`, and keeps it until on_read is called. */
+struct history_page {
     struct web_thread *thread;
-    char room[ROOM_MAX];
-    uint8_t room_len;
-    uint64_t number; /* of the given message */
+    struct room_access *room; /* history_page_read takes a reference of its own */
+    uint64_t number;          /* of the given message */
     unsigned ahead;  /* how many messages to include from that one on; 0 = only those before it */
-    struct slice
-        address; /* the client's, for background_read; only needed during history_page_read */
+    struct slice ip; /* the client's; only needed during history_page_read */
     /* Called once, in a later turn of the loop. The messages are released when it returns; it may
      * free this struct. */
     void (*on_read)(struct history_page *page);
@@ -29,7 +27,7 @@ struct
     struct message messages[PAGE_MESSAGES];
 };
 
-/* `tail` is the room's, and only needed during this call. If too many reads are waiting, on_read
+/* `recent` is the room's, and only needed during this call. If too many reads are waiting, on_read
  * gets an empty page. */
 void history_page_read(struct history_page *page, const struct recent_messages *recent);
 /* Has the room no messages before this page? */

@@ -21,11 +21,11 @@ static void send_marker_msg(const struct page_markers *markers, const struct sen
 
 static void send_position(const struct page_markers *markers, struct reading *reading)
 {
-    const struct session *sender_id = reading->live->session;
+    const struct session *session = reading->live->session;
     if (reading->seen <= reading->told) return;
     reading->told = reading->seen;
-    send_marker_msg(markers, &sender_id->sender_id, sender_id->name_len > 0, &reading->room,
-                    reading->seen);
+    send_marker_msg(markers, &session->principal.id, session->principal.name_len > 0,
+                    &reading->room, reading->seen);
 }
 
 void page_markers_tell(struct page_markers *markers)
@@ -40,7 +40,7 @@ void page_markers_tell(struct page_markers *markers)
  * does not count as news for it. */
 static uint64_t known_sum(const struct page_markers *markers, const struct reading *reading)
 {
-    const struct sender_id *sender_id = &reading->live->session->sender_id;
+    const struct sender_id *sender_id = &reading->live->session->principal.id;
     uint64_t own = markers_up_to(&markers->view, sender_id, &reading->room);
     return markers_sum(&markers->view, sender_id) - own +
            (own > reading->seen ? own : reading->seen);
@@ -53,21 +53,21 @@ void page_markers_seen(struct page_markers *markers, struct reading *reading, ui
     reading->sum = known_sum(markers, reading);
 }
 
-uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *sender_id,
+uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *session,
                             const struct room_key *room)
 {
-    return markers_up_to(&markers->view, &sender_id->sender_id, room);
+    return markers_up_to(&markers->view, &session->principal.id, room);
 }
 
-void page_markers_mentioned(const struct page_markers *markers, const struct session *sender_id,
+void page_markers_mentioned(const struct page_markers *markers, const struct session *session,
                             const struct event *event)
 {
     struct room_key room;
     room_key_of(&room, event->room);
     /* Stored like the position of a person without a name, so that a full bucket drops it before
      * those of rooms that they have read. */
-    if (page_markers_up_to(markers, sender_id, &room) == 0)
-        send_marker_msg(markers, &sender_id->sender_id, false, &room, event->seq);
+    if (page_markers_up_to(markers, session, &room) == 0)
+        send_marker_msg(markers, &session->principal.id, false, &room, event->seq);
 }
 
 struct heir {
@@ -132,7 +132,7 @@ void page_markers_take(struct page_markers *markers, struct markers_msg *msg)
         is_changed[msg->changes[i].bucket] = true;
     }
     DL_FOREACH(markers->all, reading) {
-        if (is_changed[markers_bucket(&reading->live->session->sender_id)])
+        if (is_changed[markers_bucket(&reading->live->session->principal.id)])
             check_positions(markers, reading);
     }
 }
@@ -142,8 +142,7 @@ void page_markers_take(struct page_markers *markers, struct markers_msg *msg)
 void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live)
 {
     *reading = (struct reading){.live = live};
-    if (live->address.room_len > 0)
-        room_key_of(&reading->room, slice_make(live->address.room, live->address.room_len));
+    if (live->address.room_len > 0) room_key_of(&reading->room, live_route_room(&live->address));
     reading->sum = known_sum(markers, reading);
     DL_APPEND(markers->all, reading);
 }

@@ -21,7 +21,7 @@ struct reading { /* one page that is open or opening */
     uint64_t seen; /* the person has seen all messages of the room before this seq */
     uint64_t told; /* the value of `seen` that the domain thread has */
     uint64_t sum;  /* markers_sum of the positions that the page shows */
-    bool is_due;   /* in readers->due: positions have risen, and the page needs LIVE_LISTS */
+    bool is_due;   /* in markers->due: positions have risen, and the page needs LIVE_LISTS */
     struct reading *next, *prev, *next_due, *prev_due;
 };
 
@@ -32,7 +32,7 @@ struct page_markers {
     uv_idle_t idle; /* runs while some are due */
 };
 
-/* `readers` must not move in memory. */
+/* `markers` must not move in memory. */
 void page_markers_init(struct page_markers *markers, struct web_thread *thread);
 /* Closes its handle. Call page_markers_close after the loop has ended. */
 void page_markers_stop(struct page_markers *markers);
@@ -42,16 +42,16 @@ void page_markers_add(struct page_markers *markers, struct reading *reading, str
 /* Sends the last position to the domain thread. live->address must still be that of the page. */
 void page_markers_remove(struct page_markers *markers, struct reading *reading);
 void page_markers_seen(struct page_markers *markers, struct reading *reading, uint64_t seq);
-uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *sender_id,
+uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *session,
                             const struct room_key *room);
 
-/* This message mentions the person `who`. If they never opened its room, their unread messages
+/* This message mentions the session's user. If they never opened its room, their unread messages
  * there begin with this one. */
-void page_markers_mentioned(const struct page_markers *markers, const struct session *sender_id,
+void page_markers_mentioned(const struct page_markers *markers, const struct session *session,
                             const struct event *event);
 
-/* Gives `who` the positions of `before`, where those are higher. Returns true if `who` has none yet
- * and gets some: they arrive with the next MSG_MARKERS. */
+/* Gives `sender_id` the positions of `before`, where those are higher. Returns true if `sender_id`
+ * has none yet and gets some: they arrive with the next MSG_MARKERS. */
 bool page_markers_hand_over(struct page_markers *markers, const struct sender_id *before,
                             const struct sender_id *sender_id);
 

@@ -18,13 +18,13 @@ struct zone_topic { /* one for all time zones that show the same times */
 };
 
 struct room {
-    char name[ROOM_MAX];
-    uint8_t name_len;
+    struct rooms *rooms;
+    struct room_access *access; /* of its first user; each further one shows its own */
     bool is_ready, is_dirty;
     struct recent_messages recent;
-    struct shared *description; /* the line in the room's head, or NULL */
-    bool is_described_anew;     /* the description must be sent */
-    struct bodies bodies;       /* markup that all topics share */
+    struct shared *state; /* see chat/room.h */
+    bool has_new_state;   /* it must be sent */
+    struct bodies bodies; /* markup that all topics share */
     struct zone_topic *topics;
     struct room_waiter *waiters;
     struct room_waiter *to_wake; /* the next one to call, during wake_waiters */
@@ -52,7 +52,7 @@ struct rooms {
     struct room *dirty;
     struct room *idle; /* the one that is idle longest first */
     size_t idle_count;
-    struct zone_topic *home, *cluster;
+    struct zone_topic *pages[PAGES];
     struct lists *lists;  /* of the newest overview; NULL = none yet */
     struct room *to_list; /* the next one that gets them; NULL = all have them */
     bool lists_again;     /* newer ones came meanwhile, so begin again after the last room */
@@ -135,18 +135,8 @@ static void free_topics(struct zone_topic **topics, void (*shared_free)(void *sh
     }
 }
 
-struct kind { /* a kind of page, with the functions for its topics */
-    const struct view *view;
-    void *(*shared_new)(const struct shared_options *options);
-    bool (*shared_lists)(void *shared, struct lists *lists);
-};
-
-static const struct kind home_kind = {&home_view, home_shared_new, home_shared_lists};
-static const struct kind cluster_kind = {&cluster_view, cluster_shared_new, cluster_shared_lists};
-static const struct kind chat_kind = {&room_view, room_shared_new, room_shared_lists};
-
 /* Makes a shared model without messages. `room` is NULL for pages that show no room. */
-static void *make_shared(struct rooms *rooms, const struct kind *kind, struct room *room,
+static void *make_shared(struct rooms *rooms, const struct page *page, struct room *room,
                          struct zone zone)
 {
     const struct config *config = rooms->thread->config;
@@ -155,28 +145,28 @@ static void *make_shared(struct rooms *rooms, const struct kind *kind, struct ro
                                                         config->http.behind_proxy,
                                      .ui_title = slice_from(config->ui.title)};
     if (room != NULL) {
-        options.room = slice_make(room->name, room->name_len);
+        options.room = room_access_name(room->access);
         options.bodies = &room->bodies;
     }
-    void *shared = kind->shared_new(&options);
-    if (rooms->lists != NULL) kind->shared_lists(shared, rooms->lists);
-    if (room != NULL) room_shared_describe(shared, room->description);
+    void *shared = page->shared_new(&options);
+    if (rooms->lists != NULL) page->shared_lists(shared, rooms->lists);
+    if (room != NULL) room_shared_set_state(shared, room->state);
     return shared;
 }
 
 static struct zone_topic *make_topic(struct rooms *rooms, struct zone_topic **topics,
-                                     const struct kind *kind, struct room *room, struct zone zone)
+                                     const struct page *page, struct room *room, struct zone zone)
 {
-    void *shared = make_shared(rooms, kind, room, zone);
+    void *shared = make_shared(rooms, page, room, zone);
     if (room != NULL) room_shared_recent(shared, &room->recent, clock_wall_ms());
-    return new_topic(topics, kind->view, zone, shared);
+    return new_topic(topics, page->view, zone, shared);
 }
 
 struct topic *rooms_place_new(struct rooms *rooms, struct room *room, struct zone zone,
                               const struct message *messages, size_t count)
 {
     struct zone_topic *alone = NULL;
-    void *shared = make_shared(rooms, &chat_kind, room, zone);
+    void *shared = make_shared(rooms, &room_page, room, zone);
     bool has_later = count > 0 && messages[0].event.seq + 1 < room->recent.next_seq;
     room_shared_place(shared, messages, count, has_later, clock_wall_ms());
     return &new_topic(&alone, &room_view, zone, shared)->topic;
@@ -190,7 +180,7 @@ void rooms_place_free(struct topic *place)
 /* Returns the topic for a time zone, and makes it if necessary. After ZONE_TOPICS_MAX topics, a new
  * time zone gets the topic of its present offset instead, because there are few offsets. */
 static struct topic *topic_for(struct rooms *rooms, struct zone_topic **topics,
-                               const struct kind *kind, struct room *room, struct zone zone)
+                               const struct page *page, struct room *room, struct zone zone)
 {
     const struct zone_topic *each;
     size_t count;
@@ -201,7 +191,7 @@ static struct topic *topic_for(struct rooms *rooms, struct zone_topic **topics,
         zone = zone_fixed(zone, clock_wall_ms());
         topic = find_topic(*topics, zone, since_ms);
     }
-    if (topic == NULL) topic = make_topic(rooms, topics, kind, room, zone);
+    if (topic == NULL) topic = make_topic(rooms, topics, page, room, zone);
     return &topic->topic;
 }
 
@@ -221,17 +211,12 @@ static void trim_streams(struct room *room)
 struct topic *room_topic(struct rooms *rooms, struct room *room, struct zone zone)
 {
     trim_streams(room);
-    return topic_for(rooms, &room->topics, &chat_kind, room, zone);
+    return topic_for(rooms, &room->topics, &room_page, room, zone);
 }
 
-struct topic *rooms_home_topic(struct rooms *rooms, struct zone zone)
+struct topic *rooms_page_topic(struct rooms *rooms, size_t page, struct zone zone)
 {
-    return topic_for(rooms, &rooms->home, &home_kind, NULL, zone);
-}
-
-struct topic *rooms_cluster_topic(struct rooms *rooms, struct zone zone)
-{
-    return topic_for(rooms, &rooms->cluster, &cluster_kind, NULL, zone);
+    return topic_for(rooms, &rooms->pages[page], pages[page], NULL, zone);
 }
 
 static bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
@@ -242,13 +227,14 @@ static bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
 /* ---- edits, removals and reactions ---- */
 
 /* Reads a message from the store. Returns false if it is not there. */
-static bool read_message(struct rooms *rooms, uint64_t number, struct message *message)
+static bool read_message(struct rooms *rooms, const struct room_access *access, uint64_t number,
+                         struct message *message)
 {
     struct event_reader *reader = rooms->thread->reader;
     struct event event;
     struct slice bytes;
     if (event_reader_begin(reader, NULL) != 0) return false;
-    bool is_found = event_reader_message(reader, number, &event, &bytes) == 0;
+    bool is_found = event_reader_one(reader, access, number, &event, &bytes) == 0;
     if (is_found) {
         struct shared *copy = shared_copy(bytes);
         message_keep(message, copy, &event);
@@ -260,7 +246,8 @@ static bool read_message(struct rooms *rooms, uint64_t number, struct message *m
 
 static bool room_find_quoted(void *owner, uint64_t number, struct message *message)
 {
-    return read_message(owner, number, message);
+    const struct room *room = owner;
+    return read_message(room->rooms, room->access, number, message);
 }
 
 static void send_changed(struct rooms *rooms, struct room *room, const struct message *message)
@@ -292,7 +279,7 @@ static bool send_older(struct rooms *rooms, struct room *room, const struct chan
     if (event_reader_begin(reader, &meta) != 0) return true;
     event_reader_end(reader);
     if (meta.number < changed->since) return false;
-    if (read_message(rooms, changed->number, &message)) {
+    if (read_message(rooms, room->access, changed->number, &message)) {
         send_changed(rooms, room, &message);
         message_drop(&message);
     }
@@ -353,18 +340,16 @@ static void room_change(struct room *room, const struct event *event)
                                                             .is_removed = is_removed};
 }
 
-bool rooms_read(struct rooms *rooms, struct slice name, uint64_t number, struct message *message)
+bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t number,
+                struct message *message)
 {
-    const struct room *room = rooms_find(rooms, name);
+    const struct room *room = rooms_find(rooms, room_access_name(access));
     const struct message *recent = room == NULL ? NULL : find_recent(&room->recent, number);
     if (recent != NULL) {
         *message = message_copy(recent);
         return true;
     }
-    if (!read_message(rooms, number, message)) return false;
-    if (slice_equal(message->event.room, name)) return true;
-    message_drop(message);
-    return false;
+    return read_message(rooms, access, number, message);
 }
 
 /* ---- new messages ---- */
@@ -411,12 +396,12 @@ static void send_reset(struct rooms *rooms, struct room *room, struct topic *top
     room->calm_at_ms = uv_now(&rooms->thread->loop) + FLOOD_PAUSE_MS;
 }
 
-static void send_description(struct rooms *rooms, struct room *room)
+static void send_state(struct rooms *rooms, struct room *room)
 {
     struct zone_topic *topic;
-    room->is_described_anew = false;
+    room->has_new_state = false;
     DL_FOREACH(room->topics, topic) {
-        room_shared_describe(topic->topic.shared, room->description);
+        room_shared_set_state(topic->topic.shared, room->state);
         room_shared_fresh(topic->topic.shared); /* so that no message is sent again */
         rooms_broadcast(rooms, &topic->topic);
         room_shared_settle(topic->topic.shared);
@@ -427,7 +412,7 @@ static void send_description(struct rooms *rooms, struct room *room)
 static void flush_room(struct rooms *rooms, struct room *room)
 {
     struct zone_topic *topic;
-    if (room->is_described_anew) send_description(rooms, room);
+    if (room->has_new_state) send_state(rooms, room);
     if (room->fresh_count == 0) {
         room_send_changes(rooms, room);
         return;
@@ -454,8 +439,9 @@ static void send_room_msg(struct rooms *rooms, const struct room *room, int kind
     struct room_msg *msg = mem_new(sizeof *msg);
     msg->msg.kind = kind;
     msg->thread = rooms->thread;
-    msg->room_len = room->name_len;
-    memcpy(msg->room, room->name, room->name_len);
+    struct slice name = room_access_name(room->access);
+    msg->room_len = (uint8_t)name.len;
+    memcpy(msg->room, name.at, name.len);
     web_thread_to_domain(rooms->thread, &msg->msg);
 }
 
@@ -476,17 +462,17 @@ static void end_idling(struct rooms *rooms, struct room *room)
     rooms->idle_count--;
 }
 
-static struct room *new_room(struct rooms *rooms, struct slice name)
+static struct room *new_room(struct rooms *rooms, struct room_access *access)
 {
     struct room *room = mem_new(sizeof *room);
-    assert(name.len > 0 && name.len <= ROOM_MAX);
-    room->name_len = (uint8_t)name.len;
-    memcpy(room->name, name.at, name.len);
+    struct slice name = room_access_name(access);
+    room->rooms = rooms;
+    room->access = room_access_ref(access);
     recent_init(&room->recent);
     room->bodies.recent = &room->recent;
     room->bodies.find = room_find_quoted;
-    room->bodies.owner = rooms;
-    HASH_ADD_KEYPTR(hh, rooms->rooms, room->name, room->name_len, room);
+    room->bodies.owner = room;
+    HASH_ADD_KEYPTR(hh, rooms->rooms, name.at, name.len, room);
     send_room_msg(rooms, room, MSG_ROOM_OPEN);
     return room;
 }
@@ -500,7 +486,8 @@ static void free_room(struct rooms *rooms, struct room *room)
     free_topics(&room->topics, room_shared_free);
     bodies_close(&room->bodies);
     recent_close(&room->recent);
-    shared_unref(room->description);
+    shared_unref(room->state);
+    room_access_unref(room->access);
     mem_free(room->changed);
     mem_free(room);
 }
@@ -541,17 +528,17 @@ void rooms_free(struct rooms *rooms)
         if (!room->is_ready) send_waiters_away(room, ERR_CLOSED);
         free_room(rooms, room);
     }
-    free_topics(&rooms->home, home_shared_free);
-    free_topics(&rooms->cluster, cluster_shared_free);
+    for (size_t i = 0; i < PAGES; i++)
+        free_topics(&rooms->pages[i], pages[i]->shared_free);
     lists_unref(rooms->lists);
     buf_close(&rooms->scratch);
     mem_free(rooms);
 }
 
-void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct slice name)
+void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct room_access *access)
 {
-    struct room *room = rooms_find(rooms, name);
-    if (room == NULL) room = new_room(rooms, name);
+    struct room *room = rooms_find(rooms, room_access_name(access));
+    if (room == NULL) room = new_room(rooms, access);
     /* Send new messages to the earlier readers now. The new one sees them in its first page, and
      * must not get them again at the end of the turn. */
     flush_room(rooms, room);
@@ -577,9 +564,9 @@ const struct recent_messages *room_recent(const struct room *room)
     return &room->recent;
 }
 
-struct slice room_description(const struct room *room)
+struct room_state room_state_of(const struct room *room)
 {
-    return room->description == NULL ? slice_make(NULL, 0) : shared_slice(room->description);
+    return room_state_read(shared_slice_or_empty(room->state));
 }
 
 static void rooms_sweep_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
@@ -652,7 +639,7 @@ void rooms_loaded(struct rooms *rooms, struct room_msg *msg)
         if (msg->changes[i] != NULL) event.changes = shared_slice(msg->changes[i]);
         recent_add(&room->recent, msg->messages[i], &event);
     }
-    if (msg->description != NULL) room->description = shared_ref(msg->description);
+    if (msg->state != NULL) room->state = shared_ref(msg->state);
     room->is_ready = true;
     wake_waiters(room);
     if (room->waiters == NULL) begin_idling(rooms, room);
@@ -668,8 +655,9 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
         mark(rooms, room);
     }
     if (is_room_change(event)) {
-        room->description = changes_apply_to_room(room->description, event);
-        room->is_described_anew = true;
+        uint64_t replaced;
+        room->state = room_state_apply(room->state, event, &replaced);
+        room->has_new_state = true;
         mark(rooms, room);
     }
     if (!is_message(event) || !recent_add(&room->recent, bytes, event)) return;
@@ -706,10 +694,10 @@ size_t rooms_topics(const struct rooms *rooms)
     const struct zone_topic *topic;
     const struct room *room;
     size_t count = 0, some;
-    DL_COUNT(rooms->home, topic, some);
-    count += some;
-    DL_COUNT(rooms->cluster, topic, some);
-    count += some;
+    for (size_t i = 0; i < PAGES; i++) {
+        DL_COUNT(rooms->pages[i], topic, some);
+        count += some;
+    }
     for (room = rooms->rooms; room != NULL; room = room->hh.next) {
         DL_COUNT(room->topics, topic, some);
         count += some;
@@ -762,15 +750,12 @@ void rooms_overview(struct rooms *rooms, struct shared *overview)
     struct zone_topic *topic;
     struct lists *before = rooms->lists;
     rooms->lists = lists_new(overview);
-    rooms_sweep_topics(&rooms->home, home_shared_free);
-    rooms_sweep_topics(&rooms->cluster, cluster_shared_free);
-    DL_FOREACH(rooms->home, topic) {
-        home_shared_lists(topic->topic.shared, rooms->lists);
-        rooms_broadcast(rooms, &topic->topic);
-    }
-    DL_FOREACH(rooms->cluster, topic) {
-        cluster_shared_lists(topic->topic.shared, rooms->lists);
-        rooms_broadcast(rooms, &topic->topic);
+    for (size_t i = 0; i < PAGES; i++) {
+        rooms_sweep_topics(&rooms->pages[i], pages[i]->shared_free);
+        DL_FOREACH(rooms->pages[i], topic) {
+            pages[i]->shared_lists(topic->topic.shared, rooms->lists);
+            rooms_broadcast(rooms, &topic->topic);
+        }
     }
     rooms_flush(rooms); /* first, because a broadcast also sends the stream */
     if (before != NULL) {

@@ -1,6 +1,6 @@
 /* The rooms that a web thread shows, with their newest messages and their topics.
  *
- * The first view, page or program that needs a room opens it: the domain thread then sends the
+ * The first view, page or API request that needs a room opens it: the domain thread then sends the
  * room's newest messages, and from then on every event. A room is closed 10 s after the last of
  * them has left. Empty rooms, and those above ROOMS_IDLE_MAX, are closed earlier.
  *
@@ -10,6 +10,7 @@
  */
 #pragma once
 #include "chat/read_model.h"
+#include "chat/room.h"
 #include "live/pubsub.h"
 #include "node/worker/web_thread.h"
 
@@ -31,15 +32,16 @@ struct rooms *rooms_new(struct web_thread *thread, const struct live_host *host)
 void rooms_free(struct rooms *rooms);
 
 /* Set the waiter's callbacks first. It stays in the room until rooms_leave. */
-void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct slice name);
+void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct room_access *access);
 void rooms_leave(struct rooms *rooms, struct room_waiter *waiter);
 
 /* The room's newest messages. Call it after on_ready. */
 const struct recent_messages *room_recent(const struct room *room);
-/* The line in its head; may be empty. Call it after on_ready. */
-struct slice room_description(const struct room *room);
+/* Call it after on_ready. */
+struct room_state room_state_of(const struct room *room);
 /* Finds a message of a room, in memory or in the store. The caller releases it (message_drop). */
-bool rooms_read(struct rooms *rooms, struct slice room, uint64_t number, struct message *message);
+bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t number,
+                struct message *message);
 /* Returns the room's topic for a time zone, and makes it if necessary. Use it in this turn of the
  * loop: without readers it is soon freed. */
 struct topic *room_topic(struct rooms *rooms, struct room *room, struct zone zone);
@@ -48,9 +50,8 @@ struct topic *room_topic(struct rooms *rooms, struct room *room, struct zone zon
 struct topic *rooms_place_new(struct rooms *rooms, struct room *room, struct zone zone,
                               const struct message *messages, size_t count);
 void rooms_place_free(struct topic *place);
-/* The same for the pages that show no room. */
-struct topic *rooms_home_topic(struct rooms *rooms, struct zone zone);
-struct topic *rooms_cluster_topic(struct rooms *rooms, struct zone zone);
+/* Like room_topic, for a page of PAGE_TABLE (pages/pages.h). */
+struct topic *rooms_page_topic(struct rooms *rooms, size_t page, struct zone zone);
 
 /* ---- for web_thread ---- */
 /* Handles thread messages from the domain thread. Does not free it. */

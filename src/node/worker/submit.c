@@ -1,10 +1,14 @@
 #include "node/worker/submit.h"
 
 #include "base/clock.h"
+#include "base/crypto.h"
+#include "base/ip.h"
 #include "base/mem.h"
+#include "chat/changes.h"
 #include "cluster/replicate/forward.h"
 #include "node/worker/rooms.h"
 #include "store/about.h"
+#include "store/read_all.h"
 
 /* While the store is too far behind to decide about a command, it is tried again at this interval.
  * Each try may cost a log entry that makes no event. */
@@ -13,7 +17,7 @@ enum { RETRY_MAX_MS = FORWARD_DEADLINE_MS, RETRY_EVERY_MS = 100 };
  * leader is asked. */
 enum { ABOUT_MAX_MS = 500 };
 
-struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)
+static struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)
 {
     struct command_msg *msg = mem_new(sizeof *msg + command_texts_len(command));
     msg->thread = thread;
@@ -45,12 +49,10 @@ static int find(struct event_reader *reader, const struct command_id *id, struct
     return event_reader_get(reader, number, event, NULL) == 0 ? 0 : ERR_DATA;
 }
 
-/* Is the cluster's data format at least 2? Before that, commands have no ids of their own, and only
- * messages can be sent. */
-static bool has_format_2(const struct web_thread *thread)
+static bool has_format(const struct web_thread *thread, uint32_t format)
 {
     const struct report *report = thread->report;
-    return report != NULL && report->cluster.format >= 2;
+    return report != NULL && report->cluster.format >= format;
 }
 
 static bool is_equal(const struct sender_id *a, const struct sender_id *b)
@@ -70,14 +72,22 @@ static bool find_other_sender(struct sender_id *other, const struct command *com
     return has_token || is_equal(&command->sender_id, &without);
 }
 
+/* about_check may have changed the kind and the text of the first copy. */
+static bool has_same_content(const struct event *event, const struct command *command)
+{
+    if (is_removal(event) && command->kind == EVENT_MESSAGE_REMOVED) return true;
+    if (event->kind != command->kind) return false;
+    if (event->is_erased || is_removal(event)) return true; /* then the id decides */
+    if (event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED)
+        return is_same_emoji(event->body, command->text);
+    return slice_equal(event->body, command->text);
+}
+
 static bool is_same_message(const struct event *event, const struct command *command)
 {
     struct sender_id other;
-    /* An erased text cannot be compared, so then the id decides. */
-    bool has_same_text = event->is_erased || slice_equal(event->body, command->text) ||
-                         event->kind == EVENT_MESSAGE_REMOVED;
-    if (event->kind != command->kind || event->about != command->about) return false;
-    if (!slice_equal(event->room, command->room) || !has_same_text) return false;
+    if (event->about != command->about || !slice_equal(event->room, command->room)) return false;
+    if (!has_same_content(event, command)) return false;
     return is_equal(&event->sender_id, &command->sender_id) ||
            (find_other_sender(&other, command) && is_equal(&event->sender_id, &other));
 }
@@ -124,7 +134,7 @@ static int find_or_rename(struct command_msg *msg, const struct event_meta *meta
     if (rv == ERR_NOT_FOUND && find_before(reader, command, event)) return 0;
     if (rv == ERR_NOT_FOUND && meta->number < msg->applied && find_other_sender(&other, command))
         return ERR_BUSY;
-    if (rv != 0 && !has_format_2(thread)) return 0;
+    if (rv != 0 && !has_format(thread, 2)) return 0;
     if (rv == 0) *event = own_event;
     command->id = own;
     command->id_is_text = false;
@@ -139,13 +149,15 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
 {
     struct command *command = &msg->request.command;
     if (command_is_plain(command)) return 0;
-    *rejection = CHAT_NOT_YET;
-    if (!has_format_2(msg->thread)) return 0;
-    *rejection = CHAT_ACCEPTED;
-    if (event_kinds[command->kind].subject == SUBJECT_ROOM) return 0;
-
-    if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
-    return about_check(msg->thread->reader, command, msg->is_by_admin, &msg->digest, rejection);
+    int rv = 0;
+    if (command->about != 0 && has_format(msg->thread, 2)) {
+        if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
+        rv =
+            about_check(msg->thread->reader, &msg->principal, command, &msg->about_text, rejection);
+    }
+    if (!has_format(msg->thread, 2) || !has_format(msg->thread, event_kinds[command->kind].format))
+        *rejection = CHAT_NOT_YET;
+    return rv;
 }
 
 /* Searches the store for the command. Returns 0 with the response filled in, ERR_NOT_FOUND with
@@ -253,13 +265,47 @@ static enum chat_rejection check(struct command command)
     return chat_check(&limits, &command);
 }
 
-void commands_send(struct web_thread *thread, struct command_msg *msg, const struct conn *from)
+/* Completes the command with what follows from the principal and the room. */
+static struct command complete(const struct principal *principal, const struct room_access *room,
+                               const struct submission *submission)
 {
-    struct command *command = &msg->request.command;
+    struct command command = submission->command;
+    uint8_t random[10];
+    command.room = room == NULL ? slice_make(NULL, 0) : room_access_name(room);
+    command.sender = principal_name(principal);
+    command.sender_id = principal->id;
+    if (command.kind == EVENT_MESSAGE_REMOVED) command.text.len = 0; /* not the client's */
+    if (submission->has_id) return command;
+    crypto_random(random, sizeof random);
+    command_id_make(&command.id, clock_wall_ms(), random);
+    return command;
+}
+
+static enum chat_rejection admit(const struct principal *principal, const struct command *command)
+{
+    if (command->room.len == 0 && !is_account_kind(command->kind)) return CHAT_ROOM_INVALID;
+    if (principal->name_len == 0) return CHAT_NAME_INVALID;
+    enum chat_rejection rejection = may_send(principal, command);
+    return rejection == CHAT_ACCEPTED ? check(*command) : rejection;
+}
+
+void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
+            const struct submission *submission)
+{
+    struct room_access *room = room_access_new(principal, submission->command.room);
+    struct command command = complete(principal, room, submission);
+    if (principal->kind == PRINCIPAL_ANONYMOUS) command.address = ip_number(conn_ip(from));
+    enum chat_rejection rejection = admit(principal, &command);
+    struct command_msg *msg = command_msg_new(thread, &command);
+    room_access_unref(room);
+    msg->principal = *principal;
+    msg->is_for_page = submission->is_for_page;
+    msg->on_response = submission->on_response;
+    msg->owner = submission->owner;
+
     uint32_t wait_ms = 0;
-    if (command->kind == EVENT_MESSAGE_REMOVED) command->text.len = 0; /* not the client's */
-    enum chat_rejection rejection = check(*command);
-    if (rejection == CHAT_ACCEPTED && from != NULL)
+    bool shares_limit = principal->kind != PRINCIPAL_BOT && principal->kind != PRINCIPAL_OPERATOR;
+    if (rejection == CHAT_ACCEPTED && shares_limit)
         wait_ms = web_thread_rate_ip(thread, conn_ip(from));
     if (wait_ms > 0) rejection = CHAT_TOO_FAST;
     if (rejection == CHAT_ACCEPTED) {
@@ -271,7 +317,7 @@ void commands_send(struct web_thread *thread, struct command_msg *msg, const str
     background_later(thread->background, 0, deliver_later, msg);
 }
 
-const char *commands_explain(struct errmsg *out, const struct command_msg *msg)
+const char *submit_explain(struct errmsg *out, const struct command_msg *msg)
 {
     const struct command_response *response = &msg->response;
     if (response->rejection == CHAT_TOO_FAST && response->wait_ms > 0) {

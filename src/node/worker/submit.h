@@ -1,9 +1,11 @@
-/* Sends commands from browsers and programs to the domain thread, and delivers the responses.
+/* The only way to write: checks a principal's command, sends it to the domain thread, and delivers
+ * the response.
  *
- * This node's event store is searched for the command's id first. If it has the id, the response is
- * known. If not, the domain thread gets the command and the number of the newest event that was
- * searched. RESPONSE_SEARCH_AGAIN means that this number is too old. Then the same command is
- * looked up and sent again, and the caller does not notice.
+ * A command's id is its idempotency key. For deduplication, this node's event store is searched for
+ * the command's id first. If it has the id, the response is known. If not, the domain thread gets
+ * the command and the number of the newest event that was searched. RESPONSE_SEARCH_AGAIN means
+ * that this number is too old. Then the same command is looked up and sent again, and the caller
+ * does not notice.
  *
  * Programs may use a text as an id (command.id_is_text), so another sender or room may have used
  * the same one. Then the command gets an id of its own (command_id_own), and is looked up and sent
@@ -27,17 +29,23 @@
 #pragma once
 #include "node/worker/web_thread.h"
 
-/* Returns a thread message with copies of the command's texts. Set on_response and owner, then call
- * commands_send. */
-struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command);
+struct submission {
+    /* Set its kind, text, `about`, and its room as the client typed it or its account. */
+    struct command command;
+    bool has_id;      /* otherwise the command gets a new one */
+    bool is_for_page; /* the room's pages get the message before on_response is called */
+    void (*on_response)(void *owner, struct command_msg *msg); /* must not free `msg` */
+    void *owner;
+};
 
-/* Checks the command, counts it against the rate limit of the address of `from`, and sends it.
- * `from` is NULL for bots and administrators, who do not share the limit of their address. Takes
- * ownership of the thread message. on_response gets the response in a later turn of the loop. */
-void commands_send(struct web_thread *thread, struct command_msg *msg, const struct conn *from);
+/* Checks the room, the principal's permission, the command and the rate limit, and sends a copy of
+ * the command. on_response follows in a later turn of the loop. `from` is the client's connection.
+ * It may be NULL for bots and operators, who do not share the rate limit of their IP address. */
+void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
+            const struct submission *submission);
 
 /* Explains a rejection to the sender, including the limit or the time to wait. */
-const char *commands_explain(struct errmsg *out, const struct command_msg *msg);
+const char *submit_explain(struct errmsg *out, const struct command_msg *msg);
 
 /* ---- for web_thread ---- */
 

@@ -20,6 +20,7 @@ struct viewer {
     uint64_t id;
     struct live *live;
     struct viewers *viewers;
+    struct room_access *access; /* NULL if it shows no room, or is not open yet */
     struct room_waiter waiter;
     uint64_t seen;            /* the view opens after this event is applied; 0 = at once */
     bool is_queued;           /* waits in viewers->queued */
@@ -70,15 +71,15 @@ enum {
 static void tell_presence(struct viewer *viewer, enum presence_what what)
 {
     const struct live *live = viewer->live;
-    if (what == PRESENCE_ENTER) viewer->present = live->session->sender_id;
+    if (what == PRESENCE_ENTER) viewer->present = live->session->principal.id;
     struct presence_msg *msg = mem_new(sizeof *msg);
     *msg = (struct presence_msg){.msg.kind = MSG_PRESENCE,
                                  .what = what,
                                  .sender_id = viewer->present,
                                  .room_len = live->address.room_len,
-                                 .name_len = live->session->name_len};
+                                 .name_len = live->session->principal.name_len};
     memcpy(msg->room, live->address.room, live->address.room_len);
-    memcpy(msg->name, live->session->name, live->session->name_len);
+    memcpy(msg->name, live->session->principal.name, live->session->principal.name_len);
     web_thread_to_domain(viewer->viewers->thread, &msg->msg);
 }
 
@@ -86,7 +87,7 @@ static void tell_presence(struct viewer *viewer, enum presence_what what)
 
 static bool shows_room(const struct viewer *viewer)
 {
-    return viewer->live->address.view == &room_view;
+    return viewer->live->address.room_len > 0;
 }
 
 static struct topic *topic_for(struct viewer *viewer)
@@ -94,15 +95,14 @@ static struct topic *topic_for(struct viewer *viewer)
     struct rooms *rooms = viewer->viewers->thread->rooms;
     struct zone zone = viewer->live->zone;
     if (shows_room(viewer)) return room_topic(rooms, viewer->waiter.room, zone);
-    if (viewer->live->address.view == &cluster_view) return rooms_cluster_topic(rooms, zone);
-    return rooms_home_topic(rooms, zone);
+    return rooms_page_topic(rooms, viewer->live->address.page, zone);
 }
 
 static void opened(struct viewer *viewer)
 {
     uint64_t before_ns = clock_ns();
     struct viewers *viewers = viewer->viewers;
-    if (shows_room(viewer) && viewer->live->session->name_len > 0) {
+    if (shows_room(viewer) && viewer->live->session->principal.name_len > 0) {
         viewer->is_present = true;
         tell_presence(viewer, PRESENCE_ENTER);
     }
@@ -129,8 +129,11 @@ static void open_room(struct viewer *viewer)
         opened(viewer);
         return;
     }
-    rooms_open(viewer->viewers->thread->rooms, &viewer->waiter,
-               slice_make(address->room, address->room_len));
+    viewer->access = room_access_new(&viewer->live->session->principal, live_route_room(address));
+    if (viewer->access == NULL)
+        live_rejected(viewer->live, "stale"); /* the browser loads the page, and gets 404 */
+    else
+        rooms_open(viewer->viewers->thread->rooms, &viewer->waiter, viewer->access);
 }
 
 static void send_event_wait(const struct viewer *viewer, int kind)
@@ -259,6 +262,7 @@ static void host_close(void *owner, struct live *live)
     if (viewers->to_tell == viewer) viewers->to_tell = viewer->next;
     DL_DELETE(viewers->all, viewer);
     HASH_DEL(viewers->by_id, viewer);
+    room_access_unref(viewer->access);
     mem_free(viewer);
 }
 
@@ -304,14 +308,21 @@ static bool is_too_soon(const struct viewers *viewers, uint64_t *last_ms, uint64
 
 /* ---- commands from pages ---- */
 
+struct dispatched { /* a view's command that waits for its response */
+    struct viewers *viewers;
+    uint64_t viewer;
+    struct live_ref ref;
+};
+
 static void on_response(void *owner, struct command_msg *msg)
 {
-    struct viewers *viewers = owner;
+    struct dispatched dispatched = *(struct dispatched *)owner;
+    mem_free(owner);
     static const enum live_outcome of_response[] = {[RESPONSE_ACCEPTED] = LIVE_ACCEPTED,
                                                     [RESPONSE_REJECTED] = LIVE_REJECTED,
                                                     [RESPONSE_UNKNOWN] = LIVE_UNKNOWN,
                                                     [RESPONSE_SEARCH_AGAIN] = LIVE_UNKNOWN};
-    struct viewer *viewer = viewers_find(viewers, msg->viewer);
+    struct viewer *viewer = viewers_find(dispatched.viewers, dispatched.viewer);
     if (viewer == NULL) return; /* the page has gone */
     struct errmsg error_message;
     struct live_info info = {.kind = LIVE_RESPONDED,
@@ -321,8 +332,8 @@ static void on_response(void *owner, struct command_msg *msg)
                              .rejection = msg->response.rejection,
                              .number = msg->response.number};
     if (info.outcome == LIVE_REJECTED)
-        info.error_message = slice_from(commands_explain(&error_message, msg));
-    live_inform(viewer->live, msg->ref.len == 0 ? NULL : &msg->ref, &info);
+        info.error_message = slice_from(submit_explain(&error_message, msg));
+    live_inform(viewer->live, dispatched.ref.len == 0 ? NULL : &dispatched.ref, &info);
 }
 
 static void host_dispatch(void *owner, struct live *live, const struct live_ref *ref,
@@ -330,13 +341,14 @@ static void host_dispatch(void *owner, struct live *live, const struct live_ref 
 {
     struct viewers *viewers = owner;
     const struct viewer *viewer = live->host_data;
-    struct command_msg *msg = command_msg_new(viewers->thread, command);
-    msg->on_response = on_response;
-    msg->owner = viewers;
-    msg->viewer = viewer->id;
-    msg->is_for_page = true;
-    msg->ref = *ref;
-    commands_send(viewers->thread, msg, live->channel->connection);
+    struct dispatched *dispatched = mem_new(sizeof *dispatched);
+    *dispatched = (struct dispatched){.viewers = viewers, .viewer = viewer->id, .ref = *ref};
+    submit(viewers->thread, &live->session->principal, live->channel->connection,
+           &(struct submission){.command = *command,
+                                .has_id = true,
+                                .is_for_page = true,
+                                .on_response = on_response,
+                                .owner = dispatched});
 }
 
 static void on_said(void *owner, struct command_msg *msg)
@@ -349,22 +361,24 @@ static void on_said(void *owner, struct command_msg *msg)
     if (is_rejected && response->rejection == CHAT_TOO_FAST) said.wait_ms = response->wait_ms;
     bool may_pass = response->rejection == CHAT_TOO_FAST || response->rejection == CHAT_BUSY ||
                     response->rejection == CHAT_NO_LEADER;
-    if (is_rejected && !may_pass) said.rejected = commands_explain(&error_message, msg);
+    if (is_rejected && !may_pass) said.rejected = submit_explain(&error_message, msg);
     say_responded(owner, &said);
 }
 
-static void host_say(void *owner, void *connection, struct saying *saying,
+static void host_say(void *owner, const struct channel *channel, struct saying *saying,
                      const struct command *command)
 {
     struct viewers *viewers = owner;
-    struct command_msg *msg = command_msg_new(viewers->thread, command);
-    msg->is_for_page = true;
-    msg->on_response = on_said;
-    msg->owner = saying;
-    commands_send(viewers->thread, msg, connection);
+    submit(viewers->thread, &channel->session.principal, channel->connection,
+           &(struct submission){.command = *command,
+                                .has_id = true,
+                                .is_for_page = true,
+                                .on_response = on_said,
+                                .owner = saying});
 }
 
-static bool host_source(void *owner, struct slice room, uint64_t number, struct buf *out)
+static bool host_source(void *owner, const struct room_access *room, uint64_t number,
+                        struct buf *out)
 {
     const struct viewers *viewers = owner;
     struct message message;
@@ -404,15 +418,14 @@ static void host_history(void *owner, struct live *live, const struct live_ref *
     const struct viewer *viewer = live->host_data;
     struct history *history = mem_new(sizeof *history);
     *history = (struct history){.page = {.thread = viewers->thread,
-                                         .room_len = live->address.room_len,
+                                         .room = viewer->access,
                                          .number = number,
                                          .ahead = ahead,
-                                         .address = conn_ip(live->channel->connection),
+                                         .ip = conn_ip(live->channel->connection),
                                          .on_read = on_older},
                                 .viewers = viewers,
                                 .viewer = viewer->id,
                                 .ref = *ref};
-    memcpy(history->page.room, live->address.room, live->address.room_len);
     history_page_read(&history->page, room_recent(viewer->waiter.room));
 }
 
@@ -583,7 +596,8 @@ void viewers_mention(struct viewers *viewers, const struct event *event)
     DL_FOREACH(viewers->all, viewer) {
         const struct session *session = viewer->live->session;
         if (!name_set_has(&mentioned, viewer->ways) ||
-            memcmp(&session->sender_id, &event->sender_id, sizeof session->sender_id) == 0)
+            !may_read_room(&session->principal, event->room) ||
+            memcmp(&session->principal.id, &event->sender_id, sizeof session->principal.id) == 0)
             continue;
         page_markers_mentioned(&viewers->markers, session, event);
         if (notice.len == 0) notices_add_mention(&notice, event);

@@ -76,7 +76,7 @@ static void take_tail(struct web_thread *thread, struct room_msg *msg)
     rooms_loaded(thread->rooms, msg);
     shared_unref_all(msg->messages, msg->count);
     shared_unref_all(msg->changes, msg->count);
-    shared_unref(msg->description);
+    shared_unref(msg->state);
     mem_free(msg);
 }
 

@@ -3,6 +3,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/text.h"
+#include "chat/room.h"
 #include "pages/markup/parts.h"
 #include "pages/pages.h"
 #include "pages/sidebar.h"
@@ -52,8 +53,7 @@ static void add_room(struct buf *out, const struct part *part)
 {
     struct buf room;
     buf_init(&room, ROOM_MAX);
-    bool is_room =
-        text_room(&room, slice_skip(part->text, 1)) && !pages_is_reserved(buf_slice(&room));
+    bool is_room = room_name_add(&room, slice_skip(part->text, 1));
     if (is_room) {
         add(out, "<a href=\"");
         side_add_path(out, buf_slice(&room));

@@ -1,6 +1,6 @@
-#include "api/audience.h"
+#include "auth/audience.h"
 
-#include "api/origin.h"
+#include "auth/origin.h"
 
 static bool is_another_member(struct slice node, const struct overview *overview)
 {

@@ -1,4 +1,4 @@
-#include "api/cookie.h"
+#include "auth/cookie.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -51,7 +51,7 @@ void cookie_read(struct cookie *cookie, const struct token_keys *keys,
 {
     *cookie = (struct cookie){.needs_cookie = true};
     read_or_make(cookie, keys, request, now_s);
-    cookie->visitor = cookie->session.sender_id;
+    cookie->visitor = cookie->session.principal.id;
     cookie->born_s = cookie->session.issued_s;
     cookie->left_s = cookie->born_s + COOKIE_AGE_S - now_s;
 }

@@ -1,22 +1,13 @@
-#include "api/proxy_login.h"
+#include "auth/proxy_login.h"
 
 #include <strings.h>
 
-#include "base/clock.h"
 #include "base/crypto.h"
 #include "base/ip.h"
 #include "base/log.h"
-#include "base/mem.h"
 #include "base/text.h"
-#include "node/worker/page_markers.h"
-#include "node/worker/viewers.h"
-#include "node/worker/web_thread.h"
 
-enum {
-    HEADER_MAX = 3 * NAME_MAX_BYTES, /* each byte may be percent-encoded */
-    MARKERS_WAIT_MS = 1500,          /* a web thread gets new positions within a second */
-    MARKERS_POLL_MS = 20
-};
+enum { HEADER_MAX = 3 * NAME_MAX_BYTES }; /* each byte may be percent-encoded */
 
 static bool is_from_proxy(const struct config *config, const struct conn *conn)
 {
@@ -75,66 +66,6 @@ enum login login_read(struct session *session, const struct config *config, cons
                  config->http.user_header, count, log_quote(quoted, sizeof quoted, value));
     buf_close(&name);
     return good ? LOGIN_KNOWN : LOGIN_INVALID;
-}
-
-const char *login_identify(struct cookie *cookie, const struct request_context *ctx,
-                           const struct http_request *request)
-{
-    const struct web_thread *thread = ctx->thread;
-    struct session session;
-    cookie_read(cookie, &thread->keys, request, clock_wall_ms() / 1000);
-    enum login login = login_read(&session, thread->config, ctx->conn, request);
-    if (login == LOGIN_NONE) return NULL;
-    if (login == LOGIN_INVALID)
-        return "The name that came with your login cannot be used here. It must be sent once, in "
-               "UTF-8, with up to 40 characters and none that are invisible. Please tell your "
-               "administrator.";
-    if (thread->report != NULL && bots_reserve(&thread->report->bots, session_name(&session)))
-        return "Your login has the name of a program that writes here. Please ask your "
-               "administrator to rename one of them.";
-    cookie->session = session;
-    cookie->needs_cookie = false;
-    return NULL;
-}
-
-struct markers_wait {
-    struct web_thread *thread;
-    struct sender_id cookie;
-    uint64_t deadline_ms;
-    void (*go_on)(void *owner);
-    void *owner;
-};
-
-static void wait_for_markers(void *owner)
-{
-    struct markers_wait *wait = owner;
-    const struct page_markers *markers = viewers_markers(wait->thread->viewers);
-    bool is_over = wait->thread->is_draining || clock_ms() >= wait->deadline_ms;
-    if (!is_over && markers_sum(&markers->view, &wait->cookie) == 0) {
-        background_later(wait->thread->background, MARKERS_POLL_MS, wait_for_markers, wait);
-        return;
-    }
-    wait->go_on(wait->owner);
-    mem_free(wait);
-}
-
-void login_take_markers(struct web_thread *thread, const struct cookie *cookie,
-                        void (*go_on)(void *owner), void *owner)
-{
-    bool has_to_wait = session_is_login(cookie->session.id) &&
-                       page_markers_hand_over(viewers_markers(thread->viewers), &cookie->visitor,
-                                              &cookie->session.sender_id);
-    if (!has_to_wait) {
-        go_on(owner);
-        return;
-    }
-    struct markers_wait *wait = mem_new(sizeof *wait);
-    *wait = (struct markers_wait){.thread = thread,
-                                  .cookie = cookie->session.sender_id,
-                                  .deadline_ms = clock_ms() + MARKERS_WAIT_MS,
-                                  .go_on = go_on,
-                                  .owner = owner};
-    wait_for_markers(wait);
 }
 
 int login_check_upgrade(uint8_t csrf[16], const struct config *config, const struct conn *conn,

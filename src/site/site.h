@@ -1,9 +1,8 @@
 /* The website: the pages, the forms that work without JavaScript, and the upgrade to a WebSocket.
  *
- * The site identifies a person by their login at a proxy (api/proxy_login.h), or else by the
- * browser's cookie (live/token.h). A browser without a valid one gets a new identity. Forms need a
- * CSRF token that matches the identity, or get 403. The upgrade ignores the cookie: it checks the
- * origin, the CSRF token and the login, and the join then says who the reader is.
+ * Forms need a CSRF token that matches the caller's session, or get 403. The upgrade ignores the
+ * cookie: it checks the origin, the CSRF token and the login, and the join then says who the reader
+ * is.
  */
 #pragma once
 #include "api/context.h"
@@ -14,9 +13,11 @@ struct site; /* of one web thread */
 struct site *site_new(struct api *api);
 void site_free(struct site *site);
 
-/* Responds with 404 with a page. */
-void site_not_found(struct site *site, struct request_context *ctx,
-                    const struct http_request *request);
+/* Responds with 404 and a page that shows `path`, unless that is empty. */
+void site_not_found(struct site *site, struct request_context *ctx, struct slice path);
+/* Responds with a page that says what is wrong with the login. */
+void site_reject_login(struct site *site, struct request_context *ctx, int status,
+                       const char *error_message);
 
 /* Responds with a page that is not live. `html`: the content of its body. */
 void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,

@@ -1,4 +1,4 @@
-#include "api/nonces.h"
+#include "auth/nonces.h"
 
 #include <assert.h>
 

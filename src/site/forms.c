@@ -1,18 +1,10 @@
 /* The forms of the pages. They work without JavaScript. */
-#include "api/site_internal.h"
 #include "base/clock.h"
 #include "base/crypto.h"
-#include "base/mem.h"
 #include "base/text.h"
 #include "node/worker/submit.h"
 #include "pages/pages.h"
-
-struct posted { /* a message from a form without JavaScript */
-    struct site *site;
-    struct request_context *ctx;
-    char room[ROOM_MAX];
-    uint8_t room_len;
-};
+#include "site/site_internal.h"
 
 static void respond_see_other(struct site *site, struct request_context *ctx, struct slice to)
 {
@@ -28,8 +20,8 @@ static enum chat_rejection take_name(struct site *site, struct slice name, struc
     buf_reset(&site->text);
     if (!text_name(&site->text, name)) return CHAT_NAME_INVALID;
     if (site_is_bot_name(site, buf_slice(&site->text))) return CHAT_NAME_TAKEN;
-    cookie->session.name_len = (uint8_t)site->text.len;
-    memcpy(cookie->session.name, site->text.at, site->text.len);
+    cookie->session.principal.name_len = (uint8_t)site->text.len;
+    memcpy(cookie->session.principal.name, site->text.at, site->text.len);
     site_add_cookie(site, cookie);
     return CHAT_ACCEPTED;
 }
@@ -58,35 +50,37 @@ static void post_session(struct site *site, struct request_context *ctx,
     respond_see_other(site, ctx, buf_slice(&site->text));
 }
 
+/* Appends the room's path, or the home page's if the room is empty. */
+static void add_room_path(struct buf *out, struct slice room)
+{
+    buf_add_char(out, '/');
+    text_escape_url(out, room);
+}
+
 static void post_rooms(struct site *site, struct request_context *ctx, const struct params *params)
 {
-    struct buf room;
-    buf_init(&room, ROOM_MAX);
+    struct room_access *room = room_access_new(&ctx->caller.principal, params_get(params, "room"));
     buf_reset(&site->text);
-    if (text_room(&room, params_get(params, "room")) && !pages_is_reserved(buf_slice(&room))) {
-        buf_add_char(&site->text, '/');
-        text_escape_url(&site->text, buf_slice(&room));
-    } else {
+    if (room != NULL)
+        add_room_path(&site->text, room_access_name(room));
+    else
         buf_add(&site->text, slice_of("/?e=invalid_room"));
-    }
-    buf_close(&room);
+    room_access_unref(room);
     respond_see_other(site, ctx, buf_slice(&site->text));
 }
 
 static void on_posted(void *owner, struct command_msg *msg)
 {
-    struct posted *posted = owner;
-    struct site *site = posted->site;
+    struct request_context *ctx = owner;
+    struct site *site = ctx->api->site;
     buf_reset(&site->headers);
     buf_reset(&site->text);
-    buf_add_char(&site->text, '/');
-    text_escape_url(&site->text, slice_make(posted->room, posted->room_len));
+    add_room_path(&site->text, msg->request.command.room);
     if (msg->response.kind == RESPONSE_REJECTED)
         buf_printf(&site->text, "?e=%s", chat_rejection_code(msg->response.rejection));
     else if (msg->response.kind == RESPONSE_UNKNOWN)
         buf_add(&site->text, slice_of("?e=unknown"));
-    respond_see_other(site, posted->ctx, buf_slice(&site->text));
-    mem_free(posted);
+    respond_see_other(site, ctx, buf_slice(&site->text));
 }
 
 /* Converts line ends from CR LF, which browsers use in forms, to LF. */
@@ -105,40 +99,24 @@ static struct slice lines_of(struct buf *out, struct slice text)
 }
 
 static void post_message(struct site *site, struct request_context *ctx,
-                         const struct http_request *request, const struct params *params,
-                         const struct session *session)
+                         const struct http_request *request, const struct params *params)
 {
     struct live_route address = {0};
-    struct command_id id;
-    uint8_t random[10];
+    struct slice nonce = params_get(params, "nonce");
+    struct submission submission = {
+        .has_id = nonce.len > 0, .on_response = on_posted, .owner = ctx};
     buf_reset(&site->text);
-    if (pages_find(request->path, &address, &site->text) != LIVE_FOUND ||
-        address.view != &room_view) {
-        site_not_found(site, ctx, request);
+    if (pages_find(request->path, &address, &site->text) != LIVE_FOUND || address.room_len == 0) {
+        site_not_found(site, ctx, request->path);
         return;
     }
-
-    struct slice nonce = params_get(params, "nonce");
-    crypto_random(random, sizeof random);
-    if (nonce.len == 0)
-        command_id_make(&id, clock_wall_ms(), random);
-    else if (!command_id_from(&id, nonce)) {
+    if (submission.has_id && !command_id_from(&submission.command.id, nonce)) {
         context_error(ctx, 400, "invalid_nonce", "The form's nonce is too long.");
         return;
     }
-
-    struct posted *posted = mem_new(sizeof *posted);
-    *posted = (struct posted){.site = site, .ctx = ctx, .room_len = address.room_len};
-    memcpy(posted->room, address.room, address.room_len);
-    struct command command = {.room = slice_make(address.room, address.room_len),
-                              .sender = session_name(session),
-                              .text = lines_of(&site->text, params_get(params, "message")),
-                              .sender_id = session->sender_id,
-                              .id = id};
-    struct command_msg *msg = command_msg_new(site->thread, &command);
-    msg->on_response = on_posted;
-    msg->owner = posted;
-    commands_send(site->thread, msg, ctx->conn);
+    submission.command.room = live_route_room(&address);
+    submission.command.text = lines_of(&site->text, params_get(params, "message"));
+    submit(site->thread, &ctx->caller.principal, ctx->conn, &submission);
 }
 
 /* Is the form's token valid, and was it made for this browser? */
@@ -154,7 +132,7 @@ static bool form_is_allowed(struct site *site, const struct http_request *reques
 
 /* Uses the session token of a page that moved here from a node with another host name, so that its
  * cookie is missing. This requires an Origin header, which is checked later: no other site can give
- * the reader an identity. */
+ * the reader a session. */
 static void read_session(const struct site *site, const struct http_request *request,
                          const struct params *params, struct cookie *cookie)
 {
@@ -162,14 +140,15 @@ static void read_session(const struct site *site, const struct http_request *req
     struct slice token = params_get(params, "session");
     if (token.len == 0 || http_header_get(request, "Origin").len == 0) return;
     if (token_read_session(&session, &site->thread->keys, token, clock_wall_ms() / 1000) &&
-        !session_is_login(session.id) && !session_is_login(cookie->session.id))
+        session.principal.kind == PRINCIPAL_VISITOR &&
+        cookie->session.principal.kind == PRINCIPAL_VISITOR)
         cookie->session = session;
 }
 
 static void post_form(struct site *site, struct request_context *ctx,
                       const struct http_request *request)
 {
-    struct cookie cookie;
+    struct cookie cookie = ctx->caller.cookie;
     struct params params;
     if (site_is_closed(site, ctx, request)) return;
     struct slice type = http_header_get(request, "Content-Type");
@@ -179,7 +158,6 @@ static void post_form(struct site *site, struct request_context *ctx,
                       "Forms must be sent as application/x-www-form-urlencoded.");
         return;
     }
-    if (!site_identify(site, ctx, request, &cookie)) return;
     params_init(&params);
     params_read_form(&params, request->body);
     if (ctx->route == ROUTE_SESSION) read_session(site, request, &params, &cookie);
@@ -190,7 +168,7 @@ static void post_form(struct site *site, struct request_context *ctx,
     } else if (!form_is_allowed(site, request, &params, &cookie.session)) {
         context_error(ctx, 403, "forbidden",
                       "This form does not belong to a current page of this site. Reload the page.");
-    } else if (ctx->route == ROUTE_SESSION && session_is_login(cookie.session.id)) {
+    } else if (ctx->route == ROUTE_SESSION && cookie.session.principal.kind == PRINCIPAL_PERSON) {
         site_reject_login(
             site, ctx, 403,
             "Your name comes from your login, so it cannot be changed here. To sign out, "
@@ -200,7 +178,7 @@ static void post_form(struct site *site, struct request_context *ctx,
     } else if (ctx->route == ROUTE_ROOMS) {
         post_rooms(site, ctx, &params);
     } else {
-        post_message(site, ctx, request, &params, &cookie.session);
+        post_message(site, ctx, request, &params);
     }
     params_close(&params);
 }

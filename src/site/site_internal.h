@@ -2,13 +2,13 @@
  *
  *   site.c     the pages
  *   forms.c    the forms, for browsers without JavaScript
+ *   search.c   the search page
  *   upgrade.c  the upgrade to a WebSocket
  */
 #pragma once
 #include "api/access.h"
-#include "api/api.h"
-#include "api/proxy_login.h"
-#include "api/site.h"
+#include "auth/proxy_login.h"
+#include "site/site.h"
 
 struct site {
     struct api *api;
@@ -21,12 +21,5 @@ struct site {
 bool site_is_secure(const struct site *site);
 /* Adds this browser's cookie to site->headers. */
 void site_add_cookie(struct site *site, const struct cookie *cookie);
-/* Does the name belong to a program? */
+/* Does the name belong to a bot? */
 bool site_is_bot_name(const struct site *site, struct slice name);
-
-/* Finds out who sends the request. If the login is invalid, responds and returns false. */
-bool site_identify(struct site *site, struct request_context *ctx,
-                   const struct http_request *request, struct cookie *cookie);
-/* Answers that the login does not allow this. */
-void site_reject_login(struct site *site, struct request_context *ctx, int status,
-                       const char *error_message);

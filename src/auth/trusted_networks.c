@@ -1,4 +1,4 @@
-#include "api/trusted_networks.h"
+#include "auth/trusted_networks.h"
 
 #include <stdio.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "cli/options.h"
+#include "base/options.h"
 
 #include <stdio.h>
 
@@ -28,6 +28,21 @@ size_t options_distance(struct slice a, struct slice b)
         }
     }
     return rows[(a.len + 1) % 3][b.len];
+}
+
+enum { NEAR = 3 }; /* edits */
+
+const char *options_nearest(const char *word, const char *const *known, size_t known_count)
+{
+    const char *nearest = NULL;
+    size_t least = strlen(word) < 6 ? NEAR : NEAR + 1; /* a less similar word was not meant */
+    for (size_t i = 0; i < known_count; i++) {
+        size_t distance = options_distance(slice_from(word), slice_from(known[i]));
+        if (distance >= least || distance >= strlen(known[i])) continue;
+        least = distance;
+        nearest = known[i];
+    }
+    return nearest;
 }
 
 static int unknown(const char *word, const struct option_spec *known, size_t known_count,

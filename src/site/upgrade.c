@@ -1,7 +1,7 @@
 /* Upgrades from HTTP to a WebSocket. */
-#include "api/site_internal.h"
 #include "base/log.h"
 #include "node/worker/viewers.h"
+#include "site/site_internal.h"
 
 enum { BACKLOG_MAX_MS = 3000 };
 

@@ -1,23 +1,31 @@
-#include "api/site.h"
+#include "site/site.h"
 
-#include "api/site_internal.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "node/worker/history_page.h"
+#include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
 #include "node/worker/viewers.h"
 #include "pages/pages.h"
 #include "pages/when.h"
+#include "site/site_internal.h"
 #include "web/assets.h"
+
+enum {
+    MARKERS_WAIT_MS = 1500, /* a web thread gets new read markers within a second */
+    MARKERS_POLL_MS = 20
+};
 
 struct visit { /* a page being prepared; its room may have to be loaded first */
     struct room_waiter waiter;
     struct site *site;
     struct request_context *ctx;
     struct live_route address;
+    struct room_access *room; /* NULL if the page shows none */
     struct cookie cookie;
-    bool by_address; /* the browser used this node's IP address to open the page */
+    uint64_t markers_until_ms; /* see wait_for_markers */
+    bool by_address;           /* the browser used this node's IP address to open the page */
 };
 
 struct site *site_new(struct api *api)
@@ -44,7 +52,7 @@ void site_free(struct site *site)
     mem_free(site);
 }
 
-/* ---- the reader's identity ---- */
+/* ---- the reader's session ---- */
 
 bool site_is_secure(const struct site *site)
 {
@@ -60,7 +68,7 @@ void site_add_cookie(struct site *site, const struct cookie *cookie)
 bool site_is_bot_name(const struct site *site, struct slice name)
 {
     const struct report *report = site->thread->report;
-    return report != NULL && bots_reserve(&report->bots, name);
+    return report != NULL && accounts_find_name(report->accounts, name) != NULL;
 }
 
 /* ---- pages ---- */
@@ -173,12 +181,11 @@ bool site_is_closed(struct site *site, struct request_context *ctx,
     return closed;
 }
 
-void site_not_found(struct site *site, struct request_context *ctx,
-                    const struct http_request *request)
+void site_not_found(struct site *site, struct request_context *ctx, struct slice path)
 {
     buf_reset(&site->html);
     buf_reset(&site->headers);
-    pages_not_found(&site->html, request->path);
+    pages_not_found(&site->html, path);
     respond_plain(site, ctx, 404, slice_of("Not found"));
 }
 
@@ -215,14 +222,6 @@ void site_reject_login(struct site *site, struct request_context *ctx, int statu
     respond_plain(site, ctx, status, slice_of("Your login"));
 }
 
-bool site_identify(struct site *site, struct request_context *ctx,
-                   const struct http_request *request, struct cookie *cookie)
-{
-    const char *problem = login_identify(cookie, ctx, request);
-    if (problem != NULL) site_reject_login(site, ctx, 400, problem);
-    return problem == NULL;
-}
-
 /* `place`: the topic with the messages around visit->address.number, or NULL for the newest. */
 static void render_visit(struct visit *visit, struct topic *place)
 {
@@ -230,16 +229,15 @@ static void render_visit(struct visit *visit, struct topic *place)
     struct rooms *rooms = site->thread->rooms;
     struct zone zone = site_zone(site, NULL);
     const struct live_route *address = &visit->address;
-    struct topic *topic = place != NULL ? place
-                          : address->view == &room_view
-                              ? room_topic(rooms, visit->waiter.room, zone)
-                          : address->view == &cluster_view ? rooms_cluster_topic(rooms, zone)
-                                                           : rooms_home_topic(rooms, zone);
+    struct topic *topic = place;
+    if (topic == NULL)
+        topic = visit->room != NULL ? room_topic(rooms, visit->waiter.room, zone)
+                                    : rooms_page_topic(rooms, address->page, zone);
     const char *node = site->thread->config->node.name;
     char nonce[PAGES_NONCE];
     struct buf tokens;
 
-    /* Complete the identity first. The page's nonce and those of later joins are
+    /* Complete the session first. The page's nonce and those of later joins are
      * derived from it. */
     visit->cookie.session.issued_s = clock_wall_ms() / 1000;
     visit->cookie.session.node_len = (uint8_t)strlen(node);
@@ -271,7 +269,7 @@ static void reject_visit(struct visit *visit)
     struct buf path;
     buf_init(&path, HTTP_LINE_MAX);
     buf_add_char(&path, '/');
-    text_escape_url(&path, slice_make(visit->address.room, visit->address.room_len));
+    text_escape_url(&path, live_route_room(&visit->address));
     respond_unavailable(visit->site, visit->ctx, buf_slice(&path),
                         slice_of("This room cannot be loaded at the moment."));
     buf_close(&path);
@@ -280,6 +278,7 @@ static void reject_visit(struct visit *visit)
 static void finish_visit(struct visit *visit)
 {
     rooms_leave(visit->site->thread->rooms, &visit->waiter);
+    room_access_unref(visit->room);
     mem_free(visit);
 }
 
@@ -298,7 +297,7 @@ static void respond_no_message(const struct visit *visit)
     const struct live_route *address = &visit->address;
     buf_reset(&site->html);
     buf_reset(&site->headers);
-    pages_no_message(&site->html, slice_make(address->room, address->room_len), address->number);
+    pages_no_message(&site->html, live_route_room(address), address->number);
     respond_plain(site, visit->ctx, 404, slice_of("No such message"));
 }
 
@@ -311,7 +310,7 @@ static bool has_message(const struct history_page *page)
 
 static void on_place_read(struct history_page *page)
 {
-    struct place *place = (struct place *)page; /* `older` is the first member */
+    struct place *place = (struct place *)page; /* `page` is the first member */
     struct visit *visit = place->visit;
     struct site *site = visit->site;
     if (page->is_busy) {
@@ -333,13 +332,12 @@ static void read_place(struct visit *visit)
     const struct live_route *address = &visit->address;
     struct place *place = mem_new(sizeof *place);
     *place = (struct place){.page = {.thread = visit->site->thread,
-                                     .room_len = address->room_len,
+                                     .room = visit->room,
                                      .number = address->number,
                                      .ahead = PLACE_AHEAD,
-                                     .address = context_ip(visit->ctx),
+                                     .ip = context_ip(visit->ctx),
                                      .on_read = on_place_read},
                             .visit = visit};
-    memcpy(place->page.room, address->room, address->room_len);
     history_page_read(&place->page, room_recent(visit->waiter.room));
 }
 
@@ -369,8 +367,7 @@ static void respond_moved(struct site *site, struct request_context *ctx, struct
 
 static void open_room(struct visit *visit)
 {
-    rooms_open(visit->site->thread->rooms, &visit->waiter,
-               slice_make(visit->address.room, visit->address.room_len));
+    rooms_open(visit->site->thread->rooms, &visit->waiter, visit->room);
 }
 
 static void on_barrier(void *owner, int status)
@@ -381,19 +378,31 @@ static void on_barrier(void *owner, int status)
         return;
     }
     reject_visit(visit);
-    mem_free(visit);
+    finish_visit(visit);
 }
 
-static void begin_visit(void *owner)
+static void begin_visit(struct visit *visit)
 {
-    struct visit *visit = owner;
     struct web_thread *thread = visit->site->thread;
-    if (visit->address.view != &room_view)
+    if (visit->room == NULL)
         on_visit_ready(&visit->waiter, 0);
     else if (visit->address.number > thread->applied) /* another node may have that message */
         web_thread_barrier(thread, on_barrier, visit);
     else
         open_room(visit);
+}
+
+/* On a person's first visit, waits until the read markers from their cookie have arrived. */
+static void wait_for_markers(void *owner)
+{
+    struct visit *visit = owner;
+    struct web_thread *thread = visit->site->thread;
+    const struct markers_view *markers = &viewers_markers(thread->viewers)->view;
+    bool is_over = thread->is_draining || clock_ms() >= visit->markers_until_ms;
+    if (is_over || markers_sum(markers, &visit->cookie.session.principal.id) != 0)
+        begin_visit(visit);
+    else
+        background_later(thread->background, MARKERS_POLL_MS, wait_for_markers, visit);
 }
 
 void handle_page(struct request_context *ctx, const struct http_request *request,
@@ -409,7 +418,7 @@ void handle_page(struct request_context *ctx, const struct http_request *request
         return;
     }
     if (found == LIVE_NOWHERE) {
-        site_not_found(site, ctx, request);
+        site_not_found(site, ctx, request->path);
         return;
     }
     if (site->thread->is_draining) {
@@ -418,19 +427,29 @@ void handle_page(struct request_context *ctx, const struct http_request *request
     }
     if (site_is_closed(site, ctx, request)) return;
 
-    struct cookie cookie;
-    if (!site_identify(site, ctx, request, &cookie)) return;
+    struct room_access *room = room_access_new(&ctx->caller.principal, live_route_room(&address));
+    if (room == NULL && address.room_len > 0) {
+        site_not_found(site, ctx, slice_of(""));
+        return;
+    }
     struct sockaddr_storage there, here;
     struct visit *visit = mem_new(sizeof *visit);
     *visit = (struct visit){.site = site,
                             .ctx = ctx,
                             .address = address,
-                            .cookie = cookie,
+                            .room = room,
+                            .cookie = ctx->caller.cookie,
                             .waiter.on_ready = on_visit_ready};
     visit->by_address = conn_ends(ctx->conn, &there, &here) &&
                         origin_host_is_address(request->host, (const struct sockaddr *)&here);
-    /* If a program has taken this person's name since, the page asks for another one. */
+    /* If a bot has taken this person's name since, the page asks for another one. */
     if (site_is_bot_name(site, session_name(&visit->cookie.session)))
-        visit->cookie.session.name_len = 0;
-    login_take_markers(site->thread, &visit->cookie, begin_visit, visit);
+        visit->cookie.session.principal.name_len = 0;
+    /* A person with a login has read what their browser's visitor has read. */
+    const struct principal *principal = &ctx->caller.principal;
+    if (principal->kind == PRINCIPAL_PERSON &&
+        page_markers_hand_over(viewers_markers(site->thread->viewers), &visit->cookie.visitor,
+                               &principal->id))
+        visit->markers_until_ms = clock_ms() + MARKERS_WAIT_MS;
+    wait_for_markers(visit);
 }

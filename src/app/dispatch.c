@@ -1,20 +1,19 @@
-#include "api/api.h"
+#include "app/dispatch.h"
 
 #include <resolv.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "api/access.h"
-#include "api/admin_check.h"
-#include "api/bots_api.h"
-#include "api/proxy_login.h"
-#include "api/site.h"
 #include "api/slack_webhook.h"
+#include "auth/proxy_login.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "config/admin.h"
 #include "live/channel.h"
 #include "node/worker/viewers.h"
 #include "node/worker/web_thread.h"
+#include "site/site.h"
 #include "web/assets.h"
 
 struct browser { /* one WebSocket */
@@ -118,24 +117,54 @@ static void update_origins(struct api *api)
                      report->cluster.members[i].address);
 }
 
-/* Checks the route's access. If the client has none, responds and returns false. */
-static bool may_enter(struct request_context *ctx, const struct http_request *request)
+static void reject_caller(struct request_context *ctx, const struct auth_error *error)
 {
-    struct admin_rejection rejection;
-    switch (handlers[ctx->route].access) {
-    case FOR_PROBES:
-    case FOR_MONITORS: ctx->is_trusted = access_is_trusted(ctx, request, &rejection); return true;
-    case FOR_TRUSTED:
-        if (access_is_trusted(ctx, request, &rejection)) return true;
-        access_reject_reader(ctx, &rejection);
-        return false;
-    case FOR_ADMINS:
-        if (admin_check(ctx, request, &rejection)) return true;
-        admin_reject(ctx, &rejection);
-        return false;
-    case FOR_ALL:
-    default: return true;
+    struct buf headers;
+    if (error->problem == AUTH_UNKNOWN_TOKEN) {
+        context_reject_token(ctx);
+        return;
     }
+    if (error->problem == AUTH_BAD_LOGIN) {
+        site_reject_login(ctx->api->site, ctx, error->status, error->message.text);
+        return;
+    }
+    buf_init(&headers, 1024);
+    if (error->problem == AUTH_NOT_ADMIN && error->status == 401) {
+        bool takes_token = ctx->thread->config->http.admin_token;
+        buf_printf(&headers, "WWW-Authenticate: %s\r\n", takes_token ? "Bearer" : "Livetea");
+        auth_add_nonce(&ctx->api->auth, &headers);
+    }
+    context_reject(ctx, error->status, error->code, error->message.text, buf_slice(&headers));
+    buf_close(&headers);
+}
+
+/* Sets ctx->caller. If the request may not go on, responds and returns false. */
+static bool find_caller(struct request_context *ctx, const struct http_request *request,
+                        const struct route_match *match, bool skipped_login)
+{
+    const struct web_thread *thread = ctx->thread;
+    struct auth_error error;
+    struct auth_request asked = {
+        .conn = ctx->conn,
+        .http = request,
+        .access = ctx->route == ROUTE_NONE ? FOR_ALL : handlers[ctx->route].access,
+        .url_token = match->values[1],
+        .skipped_login = skipped_login,
+        .accounts = thread->report == NULL ? NULL : thread->report->accounts,
+        .overview = thread->overview};
+    if (authenticate(&ctx->api->auth, &asked, &ctx->caller, &error)) return true;
+    reject_caller(ctx, &error);
+    return false;
+}
+
+/* Removes "/api/by-token" (auth/authenticate.h) from the path. Returns false if it is not there. */
+static bool take_token_prefix(struct http_request *request)
+{
+    struct slice prefix = slice_of("/api/by-token");
+    if (!slice_starts(request->path, prefix)) return false;
+    request->path = slice_skip(request->path, prefix.len);
+    request->target = slice_skip(request->target, prefix.len);
+    return true;
 }
 
 static void on_request(void *owner, struct conn *conn, const struct http_request *received)
@@ -143,7 +172,7 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
     struct api *api = owner;
     struct route_match match = {0};
     struct http_request unprefixed = *received;
-    bool skipped_login = bots_api_take_prefix(&unprefixed);
+    bool skipped_login = take_token_prefix(&unprefixed);
     const struct http_request *request = &unprefixed;
     struct request_context *ctx = context_new(api, conn, request);
 
@@ -155,32 +184,46 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
         return;
     }
     bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(conn);
-    /* A token opens only the API for programs: no pages, and nothing for administrators. */
+    /* A token opens only the API: no pages, and nothing for administrators. */
     if (skipped_login && (match.is_admin || !is_api(request))) is_hidden = true;
     if (route != NULL && !is_hidden) ctx->route = (enum web_route)route->id;
-    if (!bots_api_check(ctx, request, skipped_login)) return;
+    if (!find_caller(ctx, request, &match, skipped_login)) return;
     if (route == NULL && match.allowed != 0 && !is_hidden) {
         respond_method(api, ctx, request, match.allowed);
         return;
     }
     if (route == NULL || is_hidden) {
+        /* Most tools do not report the error. The path has a token, so it is not logged. */
+        if (slice_starts(request->path, slice_of("/api/hooks/")))
+            log_warn("incoming webhook with a wrong URL refused", "status=404 hint=\"%s\"",
+                     "the path must be /api/hooks/ROOM/TOKEN");
         if (is_api(request) || is_hidden)
             context_error(ctx, 404, "not_found", "There is nothing at this address.");
         else
-            site_not_found(api->site, ctx, request);
+            site_not_found(api->site, ctx, request->path);
         return;
     }
-    if (may_enter(ctx, request)) handlers[route->id].handler(ctx, request, &match);
+    handlers[route->id].handler(ctx, request, &match);
 }
 
 /* ---- WebSockets ---- */
+
+/* Returns 0, or the HTTP status for a revoked token. */
+static int check_upgrade_token(const struct web_thread *thread, const struct http_request *request)
+{
+    uint8_t digest[SHA256_SIZE];
+    struct slice token = admin_bearer(http_header_get(request, "authorization"));
+    if (!bot_token_is(token)) return 0;
+    if (thread->report == NULL) return 503;
+    return auth_find_bot(thread->report->accounts, token, digest) != NULL ? 0 : 401;
+}
 
 static int on_upgrade(void *owner, struct conn *conn, const struct http_request *request)
 {
     struct api *api = owner;
     uint8_t csrf[16];
     update_origins(api); /* this may be the first request since the members changed */
-    int status = bots_api_check_upgrade(api->thread, request);
+    int status = check_upgrade_token(api->thread, request);
     if (status == 0) status = site_upgrade(api->site, conn, request, csrf);
     if (status != 0) return status;
 
@@ -202,8 +245,8 @@ static void on_message(void *owner, struct conn *conn, struct slice text)
 
 static void on_closed(void *owner, struct conn *conn, enum conn_end end)
 {
-    enum user_kind *kind =
-        conn_user(conn); /* the first member of struct browser and of struct request_context */
+    /* It is the first member of struct browser and of struct request_context. */
+    enum user_kind *kind = conn_user(conn);
     (void)owner;
     (void)end;
     if (kind == NULL) return;
@@ -250,9 +293,11 @@ struct api *api_new(struct web_thread *thread, const struct trusted_networks *tr
 {
     struct api *api = mem_new(sizeof *api);
     api->thread = thread;
-    api->trusted = *trusted;
-    api->secret = secret;
-    api->nonces = nonces;
+    api->auth = (struct auth){.config = thread->config,
+                              .secret = secret,
+                              .keys = &thread->keys,
+                              .nonces = nonces,
+                              .trusted = *trusted};
     api->origins.public_url = thread->config->http.public_url;
     api->origins.allowed = thread->config->http.allowed_origins;
     api->origins.address = thread->config->cluster.advertise;

@@ -1,4 +1,4 @@
-#include "api/origin.h"
+#include "auth/origin.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

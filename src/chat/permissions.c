@@ -1,0 +1,49 @@
+#include "chat/permissions.h"
+
+#include "base/text.h"
+
+struct principal principal_named(enum principal_kind kind, struct slice name)
+{
+    struct principal principal = {.kind = kind};
+    struct buf normal;
+    buf_init(&normal, sizeof principal.name);
+    if (text_name(&normal, name)) {
+        memcpy(principal.name, normal.at, normal.len);
+        principal.name_len = (uint8_t)normal.len;
+    }
+    buf_close(&normal);
+    if (kind == PRINCIPAL_BOT)
+        sender_id_of_bot(&principal.id, principal_name(&principal));
+    else
+        sender_id_of_api(&principal.id, principal_name(&principal));
+    return principal;
+}
+
+/* Every room is public. */
+bool may_read_room(const struct principal *principal, struct slice room)
+{
+    (void)principal;
+    (void)room;
+    return true;
+}
+
+enum chat_rejection may_send(const struct principal *principal, const struct command *command)
+{
+    enum kind_author author = event_kinds[command->kind].author;
+    if (author == BY_OPERATOR && principal->kind != PRINCIPAL_OPERATOR) return CHAT_FORBIDDEN;
+    /* An anonymous client cannot prove that a name is its own. So it can add something, but not
+     * change or take back what was sent under that name. chat_execute relies on this rule to
+     * recognise an operator's removal. */
+    bool takes_back =
+        command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("-"));
+    bool needs_proof = author == BY_AUTHOR || takes_back;
+    return needs_proof && principal->kind == PRINCIPAL_ANONYMOUS ? CHAT_NEEDS_TOKEN : CHAT_ACCEPTED;
+}
+
+bool may_change_message(const struct principal *principal, const struct command *command,
+                        const struct event *message)
+{
+    if (event_kinds[command->kind].author != BY_AUTHOR) return true;
+    if (principal->kind == PRINCIPAL_OPERATOR) return command->kind == EVENT_MESSAGE_REMOVED;
+    return memcmp(&message->sender_id, &principal->id, sizeof principal->id) == 0;
+}

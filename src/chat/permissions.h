@@ -1,0 +1,41 @@
+/* Authorization: who may read a room, and who may send which command. All such rules are here.
+ *
+ * src/auth finds the principal once for each request or socket. Writes go through submit
+ * (node/worker/submit.h), and reads need a struct room_access (room_access.h). Pure.
+ */
+#pragma once
+#include "chat/chat.h"
+
+enum principal_kind {
+    PRINCIPAL_ANONYMOUS, /* an API client without credentials; it can claim any free name */
+    PRINCIPAL_VISITOR,   /* a browser with our cookie */
+    PRINCIPAL_PERSON,    /* logged in at a proxy */
+    PRINCIPAL_BOT,       /* has a token, or is the endpoint of an outgoing webhook */
+    PRINCIPAL_OPERATOR   /* knows the cluster's secret */
+};
+
+#define OPERATOR_NAME "an administrator" /* no bot can have this name, because it has a blank */
+
+struct principal { /* who reads or writes; all zero is the public */
+    enum principal_kind kind;
+    struct sender_id id;
+    uint8_t name_len; /* 0 = it has no name yet, and cannot write */
+    char name[NAME_MAX_BYTES];
+};
+
+static inline struct slice principal_name(const struct principal *principal)
+{
+    return slice_make(principal->name, principal->name_len);
+}
+
+/* Makes a principal whose id follows from its name: an anonymous one, a bot or an operator. If
+ * the name is invalid, the principal has none. */
+struct principal principal_named(enum principal_kind kind, struct slice name);
+
+/* May the principal see anything of this room: messages, description, people, or that it exists? */
+bool may_read_room(const struct principal *principal, struct slice room);
+/* Checks a command without its subject's state. */
+enum chat_rejection may_send(const struct principal *principal, const struct command *command);
+/* May the principal send this command about `message`? */
+bool may_change_message(const struct principal *principal, const struct command *command,
+                        const struct event *message);

@@ -1,0 +1,45 @@
+/* The reasons for which a command is rejected. */
+#pragma once
+
+/* name, error code, error message. Nodes send each other the place of a row, so append new ones. */
+#define CHAT_REJECTION_TABLE(X)                                                                    \
+    X(CHAT_ACCEPTED, "accepted", "Sent.")                                                          \
+    X(CHAT_TEXT_EMPTY, "empty", "The message is empty.")                                           \
+    X(CHAT_TEXT_TOO_LONG, "too_long", "That message is too long.")                                 \
+    X(CHAT_TEXT_INVALID, "invalid_text", "The message holds characters that cannot be shown.")     \
+    X(CHAT_NAME_INVALID, "invalid_name",                                                           \
+      "A name has 1 to 40 characters that can be seen, all on one line.")                          \
+    X(CHAT_ROOM_INVALID, "invalid_room",                                                           \
+      "That is not a valid name for a room. Use only letters, digits and - _ .")                   \
+    X(CHAT_TOO_FAST, "too_fast", "Slow down a little.")                                            \
+    X(CHAT_ID_USED, "id_used", "This id was used for another message.")                            \
+    X(CHAT_DUPLICATE, "duplicate", "Sent already.")                                                \
+    X(CHAT_BUSY, "busy", "Too much is waiting. Try again in a moment.")                            \
+    X(CHAT_NO_LEADER, "no_leader", "Not sent: no leader.")                                         \
+    X(CHAT_NAME_TAKEN, "name_taken", "That name belongs to a bot. Choose another one.")            \
+    X(CHAT_NO_MESSAGE, "no_message", "There is no such message in this room.")                     \
+    X(CHAT_NOT_YOURS, "not_yours", "Only its author can do that.")                                 \
+    X(CHAT_REMOVED, "removed", "That message was removed.")                                        \
+    X(CHAT_REACTION_INVALID, "invalid_reaction", "A reaction must be an emoji.")                   \
+    X(CHAT_REACTIONS_FULL, "too_many_reactions",                                                   \
+      "This message has as many reactions as it can have.")                                        \
+    X(CHAT_NOT_YET, "not_yet",                                                                     \
+      "This works once an administrator has upgraded all nodes and run `livetea finish-upgrade`.") \
+    X(CHAT_EDITS_FULL, "too_many_edits", "This message was edited as often as possible.")          \
+    X(CHAT_NEEDS_TOKEN, "needs_token",                                                             \
+      "Only a bot with a token can change or take back what it sent.")                             \
+    X(CHAT_FORBIDDEN, "forbidden", "Only an administrator can do that.")                           \
+    X(CHAT_BOT_EXISTS, "name_used", "That is the name of another bot, or looks like one.")         \
+    X(CHAT_BOTS_FULL, "too_many", "There are as many bots as a cluster can have.")                 \
+    X(CHAT_NO_BOT, "no_program", "There is no bot with this name.")                                \
+    X(CHAT_NO_REACTION, "no_reaction", "This message has no such reaction.")
+
+#define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
+enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };
+#undef CHAT_REJECTION_ENUM
+#define CHAT_REJECTION_PLACE(name, error_code, error_message) name##_PLACE,
+enum { CHAT_REJECTION_TABLE(CHAT_REJECTION_PLACE) CHAT_REJECTIONS }; /* their number */
+#undef CHAT_REJECTION_PLACE
+
+const char *chat_rejection_code(enum chat_rejection rejection);
+const char *chat_rejection_message(enum chat_rejection rejection);

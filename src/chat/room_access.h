@@ -1,0 +1,19 @@
+/* The proof that a principal may read a room.
+ *
+ * Every function that opens, reads or announces a room takes a struct room_access instead of a
+ * name. The type is opaque and only room_access_new makes one, so code that forgets the permission
+ * check does not compile. It is immutable and counted, so other threads can hold it, too.
+ */
+#pragma once
+#include "chat/permissions.h"
+
+struct room_access;
+
+/* Normalises a room's name as a client typed it, and checks may_read_room. Returns NULL if the name
+ * is invalid or the room is forbidden. Callers cannot tell these apart, and neither can clients. */
+struct room_access *room_access_new(const struct principal *principal, struct slice typed);
+struct room_access *room_access_ref(struct room_access *access);
+void room_access_unref(struct room_access *access); /* accepts NULL */
+
+/* The room's normalised name. */
+struct slice room_access_name(const struct room_access *access);

@@ -1,0 +1,53 @@
+/* Reads the event store without asking who may see what.
+ *
+ * Nothing that is read here may reach a client, except in an operator's backup. So
+ * scripts/check-layers.sh lists the files that may include this header: replication, the message
+ * cache, deduplication, backups and the offline commands. All others use the checked readers of
+ * event_store.h, whose rules for transactions and errors also hold here.
+ */
+#pragma once
+#include "store/event_store.h"
+
+/* Reads one event, or returns ERR_NOT_FOUND. `bytes`, which may be NULL, is set to its encoded
+ * form. */
+int event_reader_get(struct event_reader *reader, uint64_t number, struct event *event,
+                     struct slice *bytes);
+
+/* Finds the event with this command id, or returns ERR_NOT_FOUND. */
+int event_reader_command(struct event_reader *reader, const struct command_id *id,
+                         uint64_t *number);
+
+/* Reads up to `limit` events from `number` on, in order. */
+int event_reader_from(struct event_reader *reader, uint64_t number, size_t limit, event_fn on_event,
+                      void *owner);
+
+/* Reads encoded events below the number `before`, newest first, without checking them, until on_row
+ * returns false. 0 = from the newest on. */
+int event_reader_back(struct event_reader *reader, uint64_t before,
+                      bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
+                      void *owner);
+
+/* Reads up to `limit` messages of a room before the seq `before_seq`, newest first. 0 = from the
+ * newest on. This and the next two functions set event->changes. */
+int event_reader_room_before(struct event_reader *reader, struct slice room, uint64_t before_seq,
+                             size_t limit, event_fn on_event, void *owner);
+
+/* Reads up to `limit` messages of a room after the number `after`, oldest first. */
+int event_reader_room_after(struct event_reader *reader, struct slice room, uint64_t after,
+                            size_t limit, event_fn on_event, void *owner);
+
+/* Reads the message with this number. Returns ERR_NOT_FOUND if there is no such event, or if it is
+ * not a message. `bytes` may be NULL. */
+int event_reader_message(struct event_reader *reader, uint64_t number, struct event *event,
+                         struct slice *bytes);
+
+/* Sets room->removals by the room's newest messages. Reads no events, so it is fast. */
+int event_reader_removals(struct event_reader *reader, struct chat_room *room);
+
+/* Reads a room's state (chat/room.h). */
+int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state);
+
+typedef bool (*room_fn)(void *owner, const struct chat_room *room);
+
+/* Calls on_room for each room, in any order, until it returns false. Their `last` is NULL. */
+int event_reader_rooms(struct event_reader *reader, room_fn on_room, void *owner);
