@@ -4,6 +4,9 @@
 # for some seconds, starting from its corpus. scripts/fuzz does this for longer; add the inputs
 # that it finds to the corpus together with the fix. Without LIVETEA_FUZZ, the test replays the
 # corpus and MUTANTS changed inputs, which takes a second or two with sanitizers.
+#
+# A corpus has two parts: named inputs in corpus/NAME/, and libFuzzer's in corpus/NAME.hex. A new
+# target starts with an empty .hex file.
 function(livetea_fuzz name mutants)
     add_executable(fuzz_${name} fuzz_${name}.c)
     foreach(library ${ARGN})
@@ -13,13 +16,17 @@ function(livetea_fuzz name mutants)
     set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
     set(found ${CMAKE_CURRENT_BINARY_DIR}/found/${name})
     if(LIVETEA_FUZZ)
-        file(MAKE_DIRECTORY ${found})
+        add_custom_command(OUTPUT ${name}.unpacked
+            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/corpus.sh unpack ${name} ${found}
+            COMMAND ${CMAKE_COMMAND} -E touch ${name}.unpacked
+            DEPENDS ${corpus}.hex)
+        target_sources(fuzz_${name} PRIVATE ${name}.unpacked)
         target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
         add_test(NAME fuzz.${name} COMMAND fuzz_${name} -max_total_time=5 -timeout=10 -verbosity=0
             -artifact_prefix=${CMAKE_CURRENT_BINARY_DIR}/found/ ${found} ${corpus})
     else()
         target_sources(fuzz_${name} PRIVATE replay.c)
-        add_test(NAME fuzz.${name} COMMAND fuzz_${name} ${corpus} --mutants ${mutants})
+        add_test(NAME fuzz.${name} COMMAND fuzz_${name} ${corpus} ${corpus}.hex --mutants ${mutants})
     endif()
     set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz TIMEOUT 240)
 endfunction()

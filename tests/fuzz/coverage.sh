@@ -13,7 +13,9 @@ cmake --build "$build" -j "$(nproc)" --target "${@/#/fuzz_}" >&2
 
 for target in "$@"; do
     program=$build/tests/fuzz/fuzz_$target
-    corpora=("tests/fuzz/corpus/$target")
+    corpora=("$build/corpus/$target")
+    rm -rf "${corpora[0]}"
+    tests/fuzz/corpus.sh unpack "$target" "${corpora[0]}"
     [ ! -d "build/fuzz/runs/$target/corpus" ] || corpora+=("build/fuzz/runs/$target/corpus")
     LLVM_PROFILE_FILE=$build/$target.profraw "$program" -runs=0 "${corpora[@]}" >"$build/$target.log" 2>&1
     llvm-profdata merge -o "$build/$target.profdata" "$build/$target.profraw"

@@ -1,7 +1,8 @@
-/* Runs a fuzz target with files and directories of files, and then with changed ones:
+/* Runs a fuzz target with the given inputs, and then with changed ones:
  *
- *   fuzz_NAME corpus/NAME --mutants N
+ *   fuzz_NAME corpus/NAME corpus/NAME.hex --mutants N
  *
+ * An argument is an input, a directory of inputs, or a .hex file with one input on each line.
  * For the same corpus and program, the N changed inputs are always the same. So each preset and
  * compiler has a short test. If one fails, it is written to a file, whose name is printed.
  * libFuzzer finds much more, because it sees which code each input reaches (scripts/fuzz).
@@ -26,7 +27,7 @@ enum {
     PIECE_MAX = 64
 };
 
-static struct slice inputs[INPUTS_MAX]; /* all replayed files, each in its own memory */
+static struct slice inputs[INPUTS_MAX]; /* all replayed inputs, each in its own memory */
 static size_t inputs_count;
 
 static struct { /* the current input, for the report of a failure */
@@ -48,6 +49,39 @@ static void run(struct slice input)
     running.at = NULL;
 }
 
+static void keep_and_run(struct slice input)
+{
+    if (inputs_count < INPUTS_MAX)
+        inputs[inputs_count++] = slice_make(mem_copy(input.at, input.len), input.len);
+    run(input);
+}
+
+static int replay_hex(const char *path)
+{
+    static char input[INPUT_MAX];
+    FILE *file = fopen(path, "r");
+    if (file == NULL) {
+        perror(path);
+        return 1;
+    }
+    char *line = NULL;
+    size_t capacity = 0;
+    int failed = 0;
+    for (unsigned number = 1; getline(&line, &capacity, file) > 0; number++) {
+        struct slice hex = slice_make(line, strcspn(line, "\n"));
+        size_t len = hex.len / 2;
+        if (len <= sizeof input && slice_to_bytes(hex, input, len)) {
+            keep_and_run(slice_make(input, len));
+        } else {
+            fprintf(stderr, "%s:%u: invalid hexadecimal, or too long\n", path, number);
+            failed = 1;
+        }
+    }
+    free(line);
+    fclose(file);
+    return failed;
+}
+
 static int replay_file(const char *path)
 {
     struct buf input;
@@ -59,8 +93,7 @@ static int replay_file(const char *path)
     buf_init(&input, INPUT_MAX);
     char *at = buf_extend(&input, INPUT_MAX);
     size_t len = fread(at, 1, INPUT_MAX, file);
-    if (inputs_count < INPUTS_MAX) inputs[inputs_count++] = slice_make(mem_copy(at, len), len);
-    run(slice_make(at, len));
+    keep_and_run(slice_make(at, len));
     buf_close(&input);
     fclose(file);
     return 0;
@@ -73,6 +106,9 @@ static int is_shown(const struct dirent *entry)
 
 static int replay(const char *path)
 {
+    const char *extension = strrchr(path, '.');
+    if (extension != NULL && strcmp(extension, ".hex") == 0) return replay_hex(path);
+
     struct dirent **entries;
     int failed = 0;
     int count = scandir(path, &entries, is_shown, alphasort);
