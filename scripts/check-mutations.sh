@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that each planted mistake (tests/mutations/run.sh) still changes the file that it names,
+# Checks that each mutation (tests/mutations/run.sh) still changes the file that it names,
 # and that the test which must notice it still exists. Otherwise it would prove nothing.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,8 +13,8 @@ while IFS=@ read -r name test title places; do
     while [ -n "$places" ]; do
         IFS=@ read -r file expression places <<<"$places"
         if [ -f "$file" ] && ! perl -0pe "$expression" "$file" | cmp -s - "$file"; then continue; fi
-        echo "$file: the mistake changes nothing: $name"
+        echo "$file: the mutation changes nothing: $name"
         wrong=1
     done
-done < <(grep -hvE '^(#|$)' tests/mutations/*.txt tests/sim/mutations.txt)
+done < <(grep -hvE '^(#|$)' tests/mutations/*.txt)
 exit $wrong

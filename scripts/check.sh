@@ -122,7 +122,7 @@ valgrind) step valgrind check_valgrind ;;
     step_by clang-format 14.0 format check_format
     step layers scripts/check-layers.sh
     step words scripts/check-words.sh
-    step mistakes scripts/check-mutations.sh
+    step mutations scripts/check-mutations.sh
     step attacks node tests/attack_list.mjs
     step scripts check_shell
     step lint node_modules/.bin/eslint .

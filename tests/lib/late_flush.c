@@ -1,4 +1,4 @@
-/* A planted mistake (tests/mutations/chaos.txt): data counts as durable before it is on disk.
+/* A mutation (tests/mutations/chaos.txt): data counts as durable before it is on disk.
  *
  * This replaces all flushes, ours and the libraries', with ones that do nothing. Only every LATE_S
  * seconds, the event store and its file system are really flushed. After a power cut the disk is

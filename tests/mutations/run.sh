@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Checks that tests notice mistakes in the program. It copies the tree, breaks one place, builds,
-# and runs the test that must fail. Then it restores the place and goes on with the next one.
+# Mutation testing: checks that tests notice bugs. It copies the tree, applies one mutation, builds,
+# and runs the test that must fail. Then it undoes the mutation and goes on with the next one.
 #
 #   tests/mutations/run.sh LIST [PATTERN]
-#   tests/mutations/run.sh tests/mutations/security.txt '^S-1:'
+#   tests/mutations/run.sh tests/mutations/access.txt '^S-1:'
 #
 # PATTERN (grep -E) selects lines of LIST. They have this form; # begins a comment:
 #
@@ -14,7 +14,7 @@
 #   title   part of an e2e test's title, the function of a unit test, or what a script prints if it
 #           fails; empty: any failure counts
 #
-# Each test must first run and pass with the unbroken program. Exit: 1 if a mistake was not
+# Each test must first run and pass with the unbroken program. Exit: 1 if a mutation was not
 # noticed, changed nothing, or does not build.
 set -euo pipefail
 list=$(realpath -e "${1:?the list is missing}")
