@@ -6,6 +6,12 @@ if(LIVETEA_SANITIZE)
     target_compile_options(livetea_safety INTERFACE
         -fsanitize=${LIVETEA_SANITIZE} -fno-sanitize-recover=all)
     target_link_options(livetea_safety INTERFACE -fsanitize=${LIVETEA_SANITIZE})
+    # The tests are about 200 programs, and mold links them in less than half the time.
+    include(CheckLinkerFlag)
+    check_linker_flag(C -fuse-ld=mold LIVETEA_HAS_MOLD)
+    if(LIVETEA_HAS_MOLD)
+        target_link_options(livetea_safety INTERFACE -fuse-ld=mold)
+    endif()
     if(LIVETEA_FUZZ)
         target_compile_options(livetea_safety INTERFACE -fsanitize=fuzzer-no-link)
     endif()

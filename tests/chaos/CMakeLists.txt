@@ -8,8 +8,8 @@ add_test(NAME chaos.checker
 set_tests_properties(chaos.checker PROPERTIES LABELS unit TIMEOUT 240)
 
 # Runs each fault once, but does not judge times, because other tests run too. Without namespaces
-# the first is skipped; the second always runs. They wait most of the time, so they start first,
-# one after another, and leave the other cores to the unit tests.
+# the first is skipped. The second needs none, and repeats some faults in scripts/test --all. They
+# wait most of the time, so they start first, one after another.
 function(livetea_chaos name)
     add_test(NAME chaos.${name}
         COMMAND ${CMAKE_SOURCE_DIR}/scripts/chaos --built --short ${ARGN})
@@ -23,3 +23,4 @@ function(livetea_chaos name)
 endfunction()
 livetea_chaos(short --strict)
 livetea_chaos(loopback --loopback --faults kill_one,kill_majority,stop_one,pause_one)
+set_tests_properties(chaos.loopback PROPERTIES LABELS long)

@@ -67,13 +67,12 @@ livetea_e2e(erased)
 livetea_e2e(rolling)
 livetea_e2e(members)
 livetea_e2e(containers)
-livetea_e2e(package) # builds the program once more, as a user would
+livetea_e2e(package)
 livetea_e2e(install) # skipped where there are no namespaces
 livetea_e2e(disk_full) # skipped where nothing can be mounted
 livetea_e2e(guide) # skipped where there are no namespaces
 
-# In Chromium (LIVETEA_CHROMIUM, or /usr/bin/chromium), with the stock clients. essentials.mjs and
-# habits.mjs also run in Firefox (LIVETEA_FIREFOX, or /usr/bin/firefox-esr).
+# In a browser, with the stock clients (tests/lib/browser.mjs).
 livetea_e2e(essentials)
 livetea_e2e(browser)
 livetea_e2e(markup)
@@ -88,9 +87,12 @@ livetea_e2e(reading)
 livetea_e2e(login)
 livetea_e2e(old_pages)
 livetea_e2e(three_nodes)
-livetea_e2e(heartbeat) # takes real minutes: ctest -L long
-set_tests_properties(e2e.heartbeat PROPERTIES LABELS long COST 1000)
+livetea_e2e(heartbeat)
+
+# scripts/test runs these only with --all, or by their label.
+set_tests_properties(e2e.heartbeat e2e.guide PROPERTIES LABELS long COST 1000)
 # Start the longest tests first, so that none runs alone at the end.
-set_tests_properties(e2e.browser e2e.members e2e.three_nodes e2e.admin e2e.restart PROPERTIES COST 200)
+set_tests_properties(e2e.browser e2e.members e2e.three_nodes e2e.admin e2e.restart e2e.damage
+    e2e.disk_full e2e.outbox e2e.missed e2e.changes PROPERTIES COST 200)
 # bad_clients.mjs compares times, so it needs a release build and no other load. Run it by hand:
 #   LIVETEA_BIN=build/release/src/app/livetea node --test tests/e2e/bad_clients.mjs

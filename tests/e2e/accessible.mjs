@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { isAll } from '../lib/scope.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -32,12 +33,12 @@ after(async () => {
   }
 }, limit);
 
-/* Checks a page in all four combinations, then closes it. */
+/* Checks a page in both sizes and both colour schemes, then closes it. */
 async function look(tab) {
   const found = [];
   for (const viewport of [desktop, phone]) {
     await tab.page.setViewportSize(viewport);
-    for (const colorScheme of ['light', 'dark']) {
+    for (const colorScheme of isAll ? ['light', 'dark'] : [viewport === desktop ? 'light' : 'dark']) {
       await tab.page.emulateMedia({ colorScheme });
       await tab.accessible(`${viewport.width} px, ${colorScheme}`).catch(error => found.push(error.message));
     }

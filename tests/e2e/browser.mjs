@@ -6,6 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { json } from '../lib/http.mjs';
+import { isAll, onlyInAll } from '../lib/scope.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 let cluster, browser, one, two;
@@ -419,7 +420,7 @@ describe('between rooms', () => {
       }
     }));
     try {
-      for (let i = 1; i <= 30; i++) {
+      for (let i = 1; i <= (isAll ? 30 : 12); i++) {
         // The two links swap places all the time, so a mouse could click the wrong one.
         await a.page.locator(`.side .rooms a[href="/${two_[i % 2]}"]`).evaluate(link => link.click());
         const goal = count + 5;
@@ -439,7 +440,7 @@ describe('between rooms', () => {
       await b.sees('end'); // its node may be slightly behind
       const fresh = await look(b);
       assert.equal(fresh.length, 50);
-      // The last of the thirty changes may still be in progress, so only the final state counts.
+      // The last of the changes may still be in progress, so only the final state counts.
       let shown;
       const isSame = async () => isDeepStrictEqual(shown = await look(a), fresh);
       await until('it ends as the fresh one', isSame).catch(() => assert.deepEqual(shown, fresh));
@@ -450,6 +451,6 @@ describe('between rooms', () => {
   });
 });
 
-describe('with a latency of 800 ms', () => {
+describe('with a latency of 800 ms', onlyInAll, () => {
   writing(number => `§11.61 (${number})`, 800);
 });

@@ -1,5 +1,6 @@
 // The checklist of docs/liveview.md, as far as a WebSocket client can test it. Each test has the
-// number of its line. browser.mjs and three_nodes.mjs test the lines that need a browser.
+// number of its line. browser.mjs and three_nodes.mjs test the lines that need a browser. No
+// client can make a view crash, so golden/leave.txt tests §11.63 (phx_error, then a new join).
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -788,8 +789,6 @@ describe('invalid frames', () => {
     assert.ok(silent.socket.isOpen);
     await silent.close();
   });
-
-  test('§11.63 phx_error makes the client rejoin', { skip: 'nothing that a client can send makes a view crash' }, () => {});
 });
 
 describe('without a leader', () => {

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Cluster, differences, run } from '../lib/cluster.mjs';
 import { request } from '../lib/http.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const say = (node, room, text) => node.say(room, text, { sender: 'Maja' });
@@ -122,8 +123,8 @@ describe('P12: a damaged node', () => {
       if (more) assert.match(last, more);
     });
 
-  const heals = (name, damage) =>
-    test(`${name}: it heals`, { timeout: deadline(90_000) }, async () => {
+  const heals = (name, damage, scope = {}) =>
+    test(`${name}: it heals`, { timeout: deadline(90_000), ...scope }, async () => {
       putBack();
       damage();
       await three.start().ready(30_000);
@@ -221,16 +222,16 @@ describe('P12: a damaged node', () => {
     cut(older, 10);
   });
   heals('a history that is missing', () => fs.rmSync(history, { recursive: true }));
-  heals('an empty file of the history', () => cut(data(), 0));
+  heals('an empty file of the history', () => cut(data(), 0), onlyInAll);
   heals('a snapshot that was never finished', () => {
     fs.writeFileSync(path.join(raft, 'snapshot-9-99999-1.meta'), 'torn');
     fs.writeFileSync(path.join(raft, 'tmp-7'), 'torn');
   });
-  heals('a lock file that lies about', () => fs.writeFileSync(path.join(three.dataDir, 'LOCK'), 'x'));
+  heals('a lock file that lies about', () => fs.writeFileSync(path.join(three.dataDir, 'LOCK'), 'x'), onlyInAll);
 
   // ---- damage that shows while a node runs: the file is changed under it ----
-  const ends = (name, damage, words) =>
-    test(`${name}: exit 3`, { timeout: deadline(90_000) }, async () => {
+  const ends = (name, damage, words, scope = {}) =>
+    test(`${name}: exit 3`, { timeout: deadline(90_000), ...scope }, async () => {
       putBack();
       await three.start().ready(30_000);
       await cluster.level();
@@ -265,9 +266,9 @@ describe('P12: a damaged node', () => {
     assert.notEqual(places.length, 0);
     overwrite(places, Buffer.from('ROUND'));
   }, /cannot be read/);
-  ends('pages that turn to zeros under a running node', () => overwrite(pages(data(), 2), Buffer.alloc(pageSize)), /damaged/);
+  ends('pages that turn to zeros under a running node', () => overwrite(pages(data(), 2), Buffer.alloc(pageSize)), /damaged/, onlyInAll);
   ends('pages that turn to nonsense under a running node', () => overwrite(pages(data(), 2).map(at => at + 16), Buffer.alloc(pageSize - 16, 0xa5)), /damaged/);
-  ends('branches that turn to nonsense under a running node', () => overwrite(pages(data(), 1).map(at => at + 16), Buffer.alloc(pageSize - 16, 0x5a)), /damaged/);
+  ends('branches that turn to nonsense under a running node', () => overwrite(pages(data(), 1).map(at => at + 16), Buffer.alloc(pageSize - 16, 0x5a)), /damaged/, onlyInAll);
   ends('a file that is cut under a running node', () => fs.truncateSync(data(), 3 * pageSize), /damaged/);
 
   const skip = process.getuid() === 0 ? false : 'only root gives files away';

@@ -7,6 +7,7 @@ import { Cluster, run } from '../lib/cluster.mjs';
 import { request } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
 import { fromRelease } from '../lib/old_release.mjs';
+import { isAll } from '../lib/scope.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -115,7 +116,7 @@ describe('removed texts', () => {
     for (let i = 0; i < 300; i++) await one.post('tea', `message ${i} ${'x'.repeat(10 * i)}`);
     // A node overwrites its history 1000 ms after each removal, in steps of 50 ms. It cuts raft's
     // log then, and 3 s later.
-    for (const ms of [1000, 1050, 1100, 1200, 4050, 4150]) {
+    for (const ms of isAll ? [1000, 1050, 1100, 1200, 4050, 4150] : [1050, 4050]) {
       const number = await write('the cup is behind the sofa', 'the cup is on the roof');
       await ask(two, 'DELETE', `/${number}`);
       await pause(ms);

@@ -2,16 +2,17 @@
 // die.
 //
 // 250 people write 200 messages per second through the pages of three nodes. The test kills the
-// leader with -9 ten times (LIVETEA_KILLS=100 for the long run). Each time, its pages move to other
+// leader with -9 several times (LIVETEA_KILLS sets how often). Each time, its pages move to other
 // nodes and send again what had no answer. In the end, every history must match the
 // acknowledgements.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
 import { PageWriters, median } from '../lib/page_writers.mjs';
+import { isAll } from '../lib/scope.mjs';
 import { deadline, slow, until } from '../lib/wait.mjs';
 
-const kills = Number(process.env.LIVETEA_KILLS ?? 10);
+const kills = Number(process.env.LIVETEA_KILLS ?? (isAll ? 10 : 3));
 const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 100 : 200));
 const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 125 : 250));
 

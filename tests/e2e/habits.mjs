@@ -1,9 +1,10 @@
 // Habits that people bring from other chats: how they change rooms, type, undo and copy. Runs in
-// Chromium and Firefox.
+// Chromium, and with LIVETEA_ALL=1 also in Firefox.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { isAll } from '../lib/scope.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -15,7 +16,7 @@ before(async () => {
 }, limit);
 after(() => cluster?.down(), limit);
 
-for (const kind of ['chromium', 'firefox']) describe(kind, () => {
+for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind, () => {
   let browser, tab;
   before(async () => {
     browser = await Browser.start({ kind });

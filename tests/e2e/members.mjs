@@ -7,6 +7,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { admit, change, passes, promote, remove, say, transferTo, voters, votersAre } from '../lib/members.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
 import { deadline, slow, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(150_000) };
@@ -203,7 +204,7 @@ describe('under load', () => {
     }
   });
 
-  test('seven nodes form a cluster, and three of them may die', limit, async () => {
+  test('seven nodes form a cluster, and three of them may die', { ...limit, ...onlyInAll }, async () => {
     const cluster = await Cluster.start({ nodes: 7, options });
     try {
       await votersAre(cluster, cluster.nodes.map(node => node.name).join(' '));

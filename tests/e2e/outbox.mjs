@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Keys } from '../lib/keyboard.mjs';
 import { BrowserLink, hosts, startBehindLinks } from '../lib/browser_link.mjs';
+import { isAll } from '../lib/scope.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -45,7 +46,7 @@ describe('§11.76 six sentences without a pause arrive once, complete and in ord
   const typed = keysOf(sentences);
 
   test('however slow the line is', limit, async () => {
-    await Promise.all([0, 120, 300, 600].map(async latency => {
+    await Promise.all((isAll ? [0, 120, 300, 600] : [0, 300]).map(async latency => {
       const room = freshRoom(), link = await BrowserLink.open(cluster.nodes[1]);
       // On a busy machine a page may give up the connection. The other nodes do not know the
       // address of the link.
@@ -107,7 +108,7 @@ describe('§11.76 six sentences without a pause arrive once, complete and in ord
 });
 
 describe('while another room opens', () => {
-  for (const latency of [0, 150, 400]) {
+  for (const latency of isAll ? [0, 150, 400] : [150]) {
     test(`typed text belongs to that room, with a delay of ${latency} ms`, limit, async () => {
       const [here, there] = [freshRoom(), freshRoom()], link = await BrowserLink.open(cluster.nodes[1]);
       const tab = await browser.visit(link.url, `/${here}`, { name: 'Kari' }), keys = await Keys.of(tab);

@@ -1,4 +1,5 @@
-// The Debian package, built from a source archive without git and without a network.
+// The Debian package. With LIVETEA_ALL=1 it is built from a source archive, without git and without
+// a network. Otherwise it is packed from the build under test.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -8,10 +9,13 @@ import os from 'node:os';
 import path from 'node:path';
 import { before, describe, test } from 'node:test';
 import { top } from '../lib/cluster.mjs';
+import { buildDir, pack } from '../lib/deb.mjs';
+import { isAll, onlyInAll } from '../lib/scope.mjs';
 
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-package-'));
 process.on('exit', () => fs.rmSync(dir, { recursive: true, force: true }));
-const [source, build, clients, unpacked] = ['source', 'build', 'clients', 'unpacked'].map(name => path.join(dir, name));
+const [source, clients, unpacked] = ['source', 'clients', 'unpacked'].map(name => path.join(dir, name));
+const build = isAll ? path.join(dir, 'build') : buildDir;
 const program = path.join(unpacked, 'usr/bin/livetea');
 
 function run(name, args, options = {}) {
@@ -30,6 +34,18 @@ function archive() {
   run('tar', ['-x', '-C', source], { input: run('git', [...git, 'archive', changed || 'HEAD'], { encoding: 'buffer' }) });
 }
 
+function buildArchive() {
+  fs.mkdirSync(clients);
+  for (const name of ['phoenix', 'phoenix_live_view']) {
+    fs.copyFileSync(path.join(top, `node_modules/${name}/priv/static/${name}.min.js`), path.join(clients, `${name}.min.js`));
+  }
+  // An isolated network proves that nothing is downloaded, but only root can create one. `nice`
+  // lets other tests go first.
+  const offline = ['-n', '19', ...(process.getuid() === 0 ? ['unshare', '--net'] : []), 'cmake'];
+  run('nice', [...offline, '-G', 'Ninja', '-S', source, '-B', build, '-DCMAKE_BUILD_TYPE=Debug', '-DLIVETEA_TESTS=OFF', `-DLIVETEA_CLIENTS=${clients}`]);
+  run('nice', [...offline, '--build', build]);
+}
+
 const filesOf = deb => run('dpkg-deb', ['-c', deb]).split('\n').filter(line => line.startsWith('-')).map(line => line.split(/\s+/)[5].slice(1)).sort();
 
 describe('the Debian package', () => {
@@ -37,21 +53,12 @@ describe('the Debian package', () => {
 
   before(() => {
     archive();
-    fs.mkdirSync(clients);
-    for (const name of ['phoenix', 'phoenix_live_view']) {
-      fs.copyFileSync(path.join(top, `node_modules/${name}/priv/static/${name}.min.js`), path.join(clients, `${name}.min.js`));
-    }
-    // An isolated network proves that nothing is downloaded, but only root can create one. `nice`
-    // lets other tests go first.
-    const offline = ['-n', '19', ...(process.getuid() === 0 ? ['unshare', '--net'] : []), 'cmake'];
-    run('nice', [...offline, '-G', 'Ninja', '-S', source, '-B', build, '-DCMAKE_BUILD_TYPE=Debug', '-DLIVETEA_TESTS=OFF', `-DLIVETEA_CLIENTS=${clients}`]);
-    run('nice', [...offline, '--build', build]);
-    run('cpack', ['--config', path.join(build, 'CPackConfig.cmake'), '-B', dir]);
-    deb = path.join(dir, fs.readdirSync(dir).find(name => name.endsWith('.deb')));
+    if (isAll) buildArchive();
+    deb = pack(dir, build);
     run('dpkg-deb', ['-x', deb, unpacked]);
   });
 
-  test('knows its commit, although the archive has no git', () => {
+  test('knows its commit, although the archive has no git', onlyInAll, () => {
     assert.match(run(program, ['--version']), /^livetea \d+\.\d+\.\d+ \([0-9a-f]{7,}\)$/m);
   });
 
@@ -72,7 +79,7 @@ describe('the Debian package', () => {
     assert.ok(depends.includes('tzdata'), depends.join());
   });
 
-  test('passes lintian', { skip: without('lintian') }, () => {
+  test('passes lintian', { skip: onlyInAll.skip || without('lintian') }, () => {
     assert.equal(run('lintian', ['--allow-root', '--fail-on', 'error,warning', deb]), '');
   });
 

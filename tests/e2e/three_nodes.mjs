@@ -8,6 +8,7 @@ import { Browser } from '../lib/browser.mjs';
 import { Cluster, differences } from '../lib/cluster.mjs';
 import { json } from '../lib/http.mjs';
 import { LoadBalancer } from '../lib/load_balancer.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -65,8 +66,8 @@ async function close(cluster) {
   }
 }
 
-function demonstration(title, options) {
-  describe(title, () => {
+function demonstration(title, options, scope = {}) {
+  describe(title, scope, () => {
     let cluster;
     const room = 'tea-house';
     const people = ['Kari', 'Maja', 'Ola'];
@@ -183,7 +184,7 @@ function demonstration(title, options) {
   });
 }
 
-demonstration('three nodes at three ports of one host', { names: false });
+demonstration('three nodes at three ports of one host', { names: false }, onlyInAll);
 demonstration('three nodes at three host names', { names: true });
 
 describe('a single node that is killed and returns', () => {

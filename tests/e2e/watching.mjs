@@ -7,7 +7,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { Cluster, top } from '../lib/cluster.mjs';
+import { Cluster, freePorts, top } from '../lib/cluster.mjs';
 import { transferTo } from '../lib/members.mjs';
 import { alerts, Prometheus } from '../lib/prometheus.mjs';
 import { SmallDisk } from '../lib/small_disk.mjs';
@@ -47,6 +47,10 @@ describe('a monitored cluster', { skip }, () => {
     const hasDisk = SmallDisk.problem(tryDir) === null;
     fs.rmSync(tryDir, { recursive: true });
     cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] });
+    // The metrics of webhooks exist only if there is one. Nobody writes in its room.
+    const [port] = await freePorts(1), hooks = path.join(cluster.dir, 'hooks');
+    fs.writeFileSync(hooks, `idle http://127.0.0.1:${port}/ whsec_${Buffer.alloc(32).toString('base64')} unused\n`, { mode: 0o600 });
+    cluster.options.push('--node-hooks-file', hooks);
     const [,, third] = cluster.nodes;
     if (hasDisk) {
       disk = SmallDisk.make(path.join(third.dir, 'disk'), 400);

@@ -9,9 +9,11 @@
 //
 // No test waits for a guessed time: each wait has a condition that the page itself shows.
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import axe from 'axe-core';
 import { chromium, firefox } from 'playwright-core';
 import { nobodyLeads } from './phoenix.mjs';
+import { isAll } from './scope.mjs';
 import { deadline, until } from './wait.mjs';
 
 const switches = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
@@ -20,9 +22,13 @@ const switches = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic
 /* Headless Firefox reports a touch screen, unless these say that there is a mouse. */
 const mouse = { 'ui.primaryPointerCapabilities': 6, 'ui.allPointerCapabilities': 6 };
 
+/* The headless shell has Chromium's engine without its windows, and needs half the CPU time. */
+const shell = '/usr/bin/chromium-headless-shell';
+const chromiumPath = process.env.LIVETEA_CHROMIUM ?? (!isAll && fs.existsSync(shell) ? shell : '/usr/bin/chromium');
+
 /* Starts each browser. `hosts` are names to resolve to this machine. */
 const launch = {
-  chromium: hosts => chromium.launch({ executablePath: process.env.LIVETEA_CHROMIUM ?? '/usr/bin/chromium', timeout: deadline(60_000),
+  chromium: hosts => chromium.launch({ executablePath: chromiumPath, timeout: deadline(60_000),
     args: [...switches, ...(hosts.length ? [`--host-resolver-rules=${hosts.map(host => `MAP ${host} 127.0.0.1`).join(',')}`] : [])] }),
   // This channel drives Debian's Firefox. It does not report WebSocket frames, so `probe` does.
   firefox: hosts => firefox.launch({ channel: 'moz-firefox', executablePath: process.env.LIVETEA_FIREFOX ?? '/usr/bin/firefox-esr',

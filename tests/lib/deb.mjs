@@ -4,10 +4,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { program } from './cluster.mjs';
 
-/* Makes the package in `dir`, from the files of the build. Returns its path. */
-export function pack(dir) {
+export const buildDir = path.join(path.dirname(program), '../..');
+
+/* Makes the package in `dir`, from the files of `build`. Returns its path. */
+export function pack(dir, build = buildDir) {
   const into = path.join(dir, 'package');
-  execFileSync('cpack', ['--config', path.join(path.dirname(program), '../../CPackConfig.cmake'), '-B', into], { stdio: 'ignore' });
+  execFileSync('cpack', ['--config', path.join(build, 'CPackConfig.cmake'), '-B', into], { stdio: 'ignore' });
   return path.join(into, fs.readdirSync(into).find(name => name.endsWith('.deb')));
 }
 
