@@ -119,7 +119,7 @@ describe('behind a login', () => {
   let cluster, one, two;
 
   before(async () => {
-    cluster = await startNodes(1, 2);
+    cluster = await startNodes(1, 2, ['--http-user-header-encoded', 'true']);
     [one, two] = cluster.nodes;
   }, limit);
   after(async () => {
@@ -208,7 +208,7 @@ describe('behind a login', () => {
     const other = await openDoor(one, 'ola');
     assertError(await edit(other.url, events[0].number), 403, 'not_yours');
     assertError(await edit((await openDoor(one, '')).url, events[0].number), 401, 'needs_token');
-    assertError(await postJson(`${one.url}/api/rooms/desk/messages`, { sender: 'ola', text: 'x' }, { [header]: 'K\xe5ri' }), 400, 'invalid_login');
+    assertError(await postJson(`${one.url}/api/rooms/desk/messages`, { sender: 'ola', text: 'x' }, { [header]: 'K%E5ri' }), 400, 'invalid_login');
   });
 
   test('programs keep their names behind a login, and without one', limit, async () => {
