@@ -2,10 +2,11 @@
 # Checks to run before a commit, in about a minute. To run them before each one:
 # git config core.hooksPath scripts/hooks
 #
-#   scripts/check.sh            all checks, the build and the quick tests
+#   scripts/check.sh            all checks, the build, clang-tidy on changed lines, the quick tests
 #   scripts/check.sh --form     checks that need no build: format, includes, words, scripts,
 #                               JavaScript, spelling, the systemd unit, cppcheck
-#   scripts/check.sh --tidy     only clang-tidy; takes some minutes
+#   scripts/check.sh --ci       the same, the build, and clang-tidy on changed lines
+#   scripts/check.sh --tidy     only clang-tidy, on all of src and cluster; takes some minutes
 #   scripts/check.sh --valgrind the unit tests of a release build under memcheck; takes some minutes
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,7 +14,7 @@ cd "$(dirname "$0")/.."
 part=all
 case ${1-} in
 '') ;;
---form | --tidy | --valgrind) part=${1#--} ;;
+--form | --ci | --tidy | --valgrind) part=${1#--} ;;
 *)
     echo "check: unknown argument '$1'" >&2
     exit 2
@@ -136,9 +137,12 @@ valgrind) step valgrind check_valgrind ;;
     step_by cppcheck 2.10 cppcheck check_cpp
     ;;
 esac
+if [ "$part" = all ] || [ "$part" = ci ]; then
+    step build build
+    step_by clang-tidy 14.0 tidy scripts/check-tidy.mjs
+fi
 if [ "$part" = all ]; then
     step headers check_headers
-    step build build
     [ ${#failed[@]} -gt 0 ] || step quick ctest --preset quick --no-tests=error -j "$(nproc)"
 fi
 

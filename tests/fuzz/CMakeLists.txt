@@ -68,6 +68,7 @@ add_executable(costs costs.c costs_table.c ${parsers})
 target_include_directories(costs PRIVATE
     $<TARGET_PROPERTY:livetea_pages,INCLUDE_DIRECTORIES>
     $<TARGET_PROPERTY:livetea_web,INCLUDE_DIRECTORIES>)
+set_target_properties(costs PROPERTIES EXPORT_COMPILE_COMMANDS OFF) # or clang-tidy checks them twice
 target_compile_definitions(costs PRIVATE _GNU_SOURCE)
 # -g0: valgrind 3.19 cannot read clang's debug information.
 target_compile_options(costs PRIVATE -O3 -g0 -ffunction-sections -fdata-sections -Wall -Wextra)

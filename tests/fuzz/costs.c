@@ -60,6 +60,7 @@ static bool find_recipe(struct recipe *recipe, const struct parser *parser, size
         *recipe = (struct recipe){text, text, ALTERNATE, parser->wrappers};
         return true;
     }
+    if (pieces == 0) return false;
     number -= plains;
     *recipe = (struct recipe){.a = parser->pieces[number % pieces],
                               .b = parser->pieces[number / pieces % pieces],
@@ -238,6 +239,7 @@ static void count_instructions(double *counts, const char *self, const struct pa
                            NULL};
     pid_t child;
     int status;
+    /* NOLINTNEXTLINE(performance-no-int-to-ptr): posix_spawnp does not change the words */
     if (posix_spawnp(&child, words[0], NULL, NULL, (char **)(uintptr_t)words, environ) != 0)
         give_up("cannot start valgrind; scripts/setup installs it");
     if (waitpid(child, &status, 0) != child || status != 0) give_up("valgrind failed");
@@ -249,7 +251,7 @@ static void count_instructions(double *counts, const char *self, const struct pa
 
 static bool check(const char *self, const struct parser *parser, struct buf *input)
 {
-    size_t numbers[PLAIN_MAX + SUSPECTS], plains = count_of(parser->plain);
+    size_t numbers[PLAIN_MAX + SUSPECTS] = {0}, plains = count_of(parser->plain);
     double counts[PLAIN_MAX + SUSPECTS], plain = 0, worst = 0;
     struct recipe recipe, worst_recipe = {0};
     if (plains > PLAIN_MAX) give_up("a parser has too many plain texts");
