@@ -72,27 +72,21 @@ livetea_e2e(install) # skipped where there are no namespaces
 livetea_e2e(disk_full) # skipped where nothing can be mounted
 livetea_e2e(guide) # skipped where there are no namespaces
 
-# In a browser, with the stock clients (tests/lib/browser.mjs).
-livetea_e2e(essentials)
-livetea_e2e(browser)
-livetea_e2e(markup)
-livetea_e2e(people)
-livetea_e2e(accessible)
-livetea_e2e(look)
-livetea_e2e(habits)
-livetea_e2e(changes)
-livetea_e2e(missed)
-livetea_e2e(outbox)
-livetea_e2e(reading)
-livetea_e2e(login)
-livetea_e2e(old_pages)
-livetea_e2e(three_nodes)
-livetea_e2e(heartbeat)
+# In a browser, with the stock clients (tests/lib/browser.mjs); the longest first. These need much
+# CPU time. The locks let only a few run at once, so that they overlap with the tests that wait.
+cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+set(lane 0)
+foreach(name three_nodes outbox browser changes missed look old_pages login reading accessible
+        essentials people markup habits heartbeat)
+    livetea_e2e(${name})
+    math(EXPR lane "(${lane} + 1) % (${cores} + 1)")
+    set_tests_properties(e2e.${name} PROPERTIES RESOURCE_LOCK browser_${lane} COST 300)
+endforeach()
 
-# scripts/test runs these only with --all, or by their label.
-set_tests_properties(e2e.heartbeat e2e.guide PROPERTIES LABELS long COST 1000)
 # Start the longest tests first, so that none runs alone at the end.
-set_tests_properties(e2e.browser e2e.members e2e.three_nodes e2e.admin e2e.restart e2e.damage
-    e2e.disk_full e2e.outbox e2e.missed e2e.changes PROPERTIES COST 200)
+set_tests_properties(e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
+# scripts/test runs these only with --all, or by their label.
+set_tests_properties(e2e.heartbeat e2e.guide PROPERTIES LABELS long)
+
 # bad_clients.mjs compares times, so it needs a release build and no other load. Run it by hand:
 #   LIVETEA_BIN=build/release/src/app/livetea node --test tests/e2e/bad_clients.mjs
