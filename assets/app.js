@@ -200,31 +200,13 @@ function push(event, value, callback) {
   if (end) live.js().push(end, event, { value, callback });
 }
 
-// During a rolling upgrade, the node may take any command for a message.
-const TOO_OLD = "This works once all nodes have been upgraded.";
-let hasKinds = false;
-
 /** Ends the wait for a reply when the connection breaks. */
 let lose = () => {};
 
 /** @param {Message} message @param {number} ms @returns {Promise<Answer | null>} */
 const ask = (message, ms) => new Promise(resolve => {
-  if ((message.about || message.kind) && !hasKinds) return resolve({ refused: TOO_OLD });
   lose = () => resolve(null);
   say.push("say", message, ms).receive("ok", resolve).receive("error", () => resolve({ wait: 1000 })).receive("timeout", lose);
-});
-
-/** For nodes of release 0.1.0, which may serve this page during a rolling upgrade. They do not have
- * the topic "say", so this uses the form of the open room. To be deleted in the release after this
- * one.
- * @param {Message} message @param {number} ms @returns {Promise<Answer | null>} */
-const askByForm = ({ id, room, text, kind, about }, ms) => new Promise(resolve => {
-  if (kind || about) return resolve({ refused: TOO_OLD });
-  lose = () => resolve(null);
-  setTimeout(lose, ms);
-  const nonce = () => document.querySelector("#compose-form [name=nonce]")?.getAttribute("value");
-  if (room === box.room) push("send_message", { nonce: id, message: text }, () => resolve(nonce() === id ? { wait: 1000 } : { number: 1 }));
-  else resolve({ wait: 1000 });
 });
 
 say.onError(() => {
@@ -262,18 +244,11 @@ notices.show();
 describe.show();
 links.show();
 live.connect();
-say.join()
-  .receive("ok", ({ kinds }) => {
-    hasKinds = !!kinds;
-    outbox.ask = ask;
-    outbox.send();
-    reading.begin();
-    notices.follow();
-    forgetRemoved();
-  })
-  .receive("error", ({ reason }) => {
-    if (reason !== "unmatched topic") return;
-    outbox.ask = askByForm;
-    outbox.send();
-  });
+say.join().receive("ok", () => {
+  outbox.ask = ask;
+  outbox.send();
+  reading.begin();
+  notices.follow();
+  forgetRemoved();
+});
 window.liveSocket = live; // for tests and the browser's console

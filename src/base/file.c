@@ -4,10 +4,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "base/clock.h"
 
 int file_write(int fd, struct slice bytes)
 {
@@ -145,4 +148,16 @@ int file_list(const char *path, file_name_fn on_name, void *owner, struct errmsg
     if (error == 0) return rv;
     errmsg_set(errmsg, "cannot list %s: %s", path, strerror(error));
     return listing == NULL && error == ENOENT ? ERR_NOT_FOUND : ERR_IO;
+}
+
+int file_wait(int fd, short events, uint64_t deadline_ms)
+{
+    for (;;) {
+        uint64_t now = clock_ms();
+        if (now >= deadline_ms) return ERR_TIMEOUT;
+        struct pollfd poll_fd = {.fd = fd, .events = events};
+        int rv = poll(&poll_fd, 1, (int)(deadline_ms - now));
+        if (rv > 0) return 0;
+        if (rv < 0 && errno != EINTR) return ERR_IO;
+    }
 }

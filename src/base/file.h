@@ -47,3 +47,6 @@ typedef int (*file_name_fn)(void *owner, const char *name);
 /* Calls `on_name` for each name in a directory except "." and "..", in no particular order. Returns
  * 0, ERR_NOT_FOUND if there is no such directory, ERR_IO, or what `on_name` returned to stop. */
 int file_list(const char *path, file_name_fn on_name, void *owner, struct errmsg *errmsg);
+
+/* Waits until poll reports one of the events. Returns 0, ERR_TIMEOUT, or ERR_IO with errno. */
+int file_wait(int fd, short events, uint64_t deadline_ms);

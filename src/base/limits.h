@@ -1,4 +1,5 @@
-/* All limits of Live Tea. The assertions at the end state which ones depend on each other. */
+/* The limits that several modules share. A limit of one module is in that module. The assertions at
+ * the end state which ones depend on each other. */
 #pragma once
 #include <assert.h>
 #include <stdint.h>
@@ -194,6 +195,6 @@ static_assert(BACKFILL_CHUNK_BYTES + CHAT_TEXT_MAX + 4096 < RPC_FRAME_MAX, "a ch
 static_assert(BACKFILL_LAG_MAX < STORE_LAG_BYTES_MAX, "backfill alone never blocks the log");
 static_assert(LOG_STILL_LEADER_MS < LOG_STILL_MAX_MS, "a leader steps down before a node ends");
 static_assert(RECENT_MAX >= RECENT_MIN && RECENT_MIN >= PAGE_MESSAGES,
-              "a first page comes from the tail");
+              "a first page comes from the message cache");
 static_assert(WINDOW_EVENTS >= 3 * (COMMANDS_WAITING_MAX + STORE_BATCH_EVENTS_MAX),
               "the window still covers a command after its look-up in the store");

@@ -5,10 +5,10 @@
 
 enum { BEARER_MAX = 255 }; /* bytes */
 
-#define BEARER_OPTION_ROW                                       \
-    {                                                           \
-        .name = "token-file", .argument = "FILE",               \
-        .help = "The program's token. Default: $LIVETEA_TOKEN." \
+#define BEARER_OPTION_ROW                                   \
+    {                                                       \
+        .name = "token-file", .argument = "FILE",           \
+        .help = "The bot's token. Default: $LIVETEA_TOKEN." \
     }
 
 struct bearer {

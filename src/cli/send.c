@@ -97,7 +97,7 @@ static int need_token(const struct write_request *write)
 {
     if (write->bearer.token[0] != '\0') return 0;
     return cli_usage_error(write->admin.cli, write->command->name,
-                           "this needs the token of the program that sent it: use --token-file");
+                           "this needs the token of the bot that sent it: use --token-file");
 }
 
 static const struct option_spec edit_options[] = {WRITE_REQUEST_OPTION_ROWS};
@@ -121,8 +121,8 @@ static int run_edit(const struct cli *cli, int argc, char *const *argv)
 const struct cli_command edit_command = {
     .name = "edit",
     .arguments = "ROOM NUMBER [TEXT] [--token-file FILE]",
-    .summary = "changes a program's message to TEXT, or standard input",
-    .help = "NUMBER is what 'livetea send' printed. Only the program that sent a message can edit\n"
+    .summary = "changes a bot's message to TEXT, or standard input",
+    .help = "NUMBER is what 'livetea send' printed. Only the bot that sent a message can edit\n"
             "it, with its token.\n" EXIT_WORDS,
     .options = edit_options,
     .options_count = sizeof edit_options / sizeof *edit_options,

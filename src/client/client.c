@@ -7,10 +7,10 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "client/connection.h"
 #include "client/response.h"
-#include "client/wait.h"
 
 enum {
     HEAD_MAX = 16 * 1024,
@@ -348,7 +348,7 @@ int client_wait_end(struct client_response *response, unsigned ms)
         if (got == 0) return 0;
         if (got > 0 || errno == EINTR) continue;
         if (errno != EAGAIN) return ERR_IO;
-        int rv = wait_for_fd(response->held_fd, POLLIN, deadline_ms);
+        int rv = file_wait(response->held_fd, POLLIN, deadline_ms);
         if (rv != 0) return rv;
     }
 }

@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/mem.h"
 #include "client/tls.h"
-#include "client/wait.h"
 
 /* ---- names ---- */
 
@@ -97,7 +97,7 @@ static int connect_to(const struct addrinfo *address, uint64_t deadline_ms, int 
     if (rv != 0 && errno == EINPROGRESS) {
         int error = 0;
         socklen_t error_len = sizeof error;
-        rv = wait_for_fd(fd, POLLOUT, deadline_ms);
+        rv = file_wait(fd, POLLOUT, deadline_ms);
         if (rv == 0 && getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &error_len) == 0 &&
             error != 0) {
             errno = error;
@@ -167,7 +167,7 @@ int connection_write(const struct connection *connection, struct slice bytes, ui
         }
         if (errno == EINTR) continue;
         if (errno != EAGAIN) return ERR_IO;
-        int rv = wait_for_fd(connection->fd, POLLOUT, deadline_ms);
+        int rv = file_wait(connection->fd, POLLOUT, deadline_ms);
         if (rv != 0) return rv;
     }
     return 0;
@@ -185,7 +185,7 @@ int connection_read(const struct connection *connection, void *at, size_t size,
         }
         if (errno == EINTR) continue;
         if (errno != EAGAIN) return ERR_IO;
-        int rv = wait_for_fd(connection->fd, POLLIN, deadline_ms);
+        int rv = file_wait(connection->fd, POLLIN, deadline_ms);
         if (rv != 0) return rv;
     }
 }

@@ -10,9 +10,9 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include "base/file.h"
 #include "base/mem.h"
 #include "client/connection.h"
-#include "client/wait.h"
 
 struct tls {
     SSL *ssl;
@@ -66,7 +66,7 @@ static int do_step(const struct tls *tls, enum step step, void *at, size_t len, 
         if (error == SSL_ERROR_ZERO_RETURN) return 0;
         if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) {
             short events = error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT;
-            rv = wait_for_fd(tls->fd, events, deadline_ms);
+            rv = file_wait(tls->fd, events, deadline_ms);
             if (rv != 0) return rv;
             continue;
         }

@@ -235,8 +235,7 @@ static int64_t read_number(const struct json *params, const char *name)
 }
 
 /* The page sends the name of its time zone and the zone's current offset. If the zone is unknown or
- * has another offset here, only the offset is used: the browser may know newer rules. Pages of
- * release 0.1.0 send no name.
+ * has another offset here, only the offset is used: the browser may know newer rules.
  *
  * Each offset in a room costs another rendering of its messages, so only real ones are accepted. */
 static struct zone read_zone(const struct live_host *host, const struct json *params)

@@ -56,7 +56,7 @@ int channel_receive(struct channel *channel, struct slice text);
 
 /* ---- for the topic "say" ---- */
 
-/* Sets channel->identity from the session token. Returns false if that is missing or invalid. */
+/* Sets channel->session from the session token. Returns false if that is missing or invalid. */
 bool channel_identify(struct channel *channel, const struct request *request);
 /* Finds the page that a URL or path shows. */
 enum live_find channel_find(struct channel *channel, struct slice url, struct live_route *address);

@@ -76,8 +76,7 @@ void say_close(struct channel *channel)
     channel->followed = NULL;
 }
 
-/* Reads the kind of command and the message that it is about. Returns false for an unknown kind.
- * Pages of release 0.1.0 send neither. */
+/* Reads the kind of command and the message that it is about. Returns false for an unknown kind. */
 static bool read_kind(struct command *command, const struct json *payload)
 {
     struct slice name = json_slice(json_get(payload, "kind"));

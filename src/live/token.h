@@ -1,7 +1,7 @@
 /* Signed tokens that tell every node who uses a page.
  *
- *   cookie   keeps the identity between page loads; the WebSocket ignores it
- *   session  data-phx-session, sent with each join: the identity, the node that rendered the page,
+ *   cookie   keeps the session between page loads; the WebSocket ignores it
+ *   session  data-phx-session, sent with each join: the session, the node that rendered the page,
  *            and when
  *   csrf     in a meta element and each form, sent with the WebSocket's upgrade and with forms: the
  *            browser's csrf id
@@ -21,7 +21,7 @@
  * If a person has logged in at a proxy (auth/proxy_login.h), each page has a session id of its own,
  * which begins with "a login:". The csrf id and the sender id are then derived from the name
  * instead. So all devices of a person share them, and they survive a new secret. Such a csrf id
- * begins with "a login:", too. No cookie has such an identity.
+ * begins with "a login:", too. No cookie has such a session.
  */
 #pragma once
 #include "base/buf.h"
@@ -53,7 +53,7 @@ void token_codes_make(struct token_codes *codes, const struct token_keys *keys);
 
 /* Fills the csrf id and the principal's kind and id, from the session id or a login's name. */
 void session_derive(struct session *session);
-/* Makes the identity of a person who has logged in. `name` has passed text_name. */
+/* Makes the session of a person who has logged in. `name` has passed text_name. */
 void session_of_login(struct session *session, struct slice name);
 /* Does this session or csrf id belong to a login? */
 bool session_is_login(const uint8_t id[16]);

@@ -37,11 +37,11 @@ enum live_outcome { LIVE_ACCEPTED, LIVE_REJECTED, LIVE_UNKNOWN };
 
 struct live_info {
     enum live_info_kind kind;
-    struct command_id id;           /* ANSWERED */
-    struct slice text;              /* ANSWERED: the message; borrowed */
-    enum live_outcome outcome;      /* ANSWERED */
-    enum chat_rejection rejection;  /* REFUSED */
-    struct slice error_message;     /* REFUSED: the reason, for the reader; borrowed */
+    struct command_id id;           /* RESPONDED */
+    struct slice text;              /* RESPONDED: the message; borrowed */
+    enum live_outcome outcome;      /* RESPONDED */
+    enum chat_rejection rejection;  /* REJECTED */
+    struct slice error_message;     /* REJECTED: the reason, for the reader; borrowed */
     uint64_t number;                /* of the message; LOOKED: 0 = the newest is out of sight */
     bool is_away;                   /* LOOKED: the page is hidden */
     const struct message *messages; /* HISTORY: newest first */

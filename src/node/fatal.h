@@ -5,6 +5,6 @@
  */
 #pragma once
 
-/* First logs `words` as an error, with `sentence` as the reason. `exit_code` is 1 (failed while
- * running), 2 (wrong configuration) or 3 (unusable data). */
+/* First logs `words` as an error, with `error_message` as the reason. `exit_code` is 1 (failed
+ * while running), 2 (wrong configuration) or 3 (unusable data). */
 _Noreturn void fatal(int exit_code, const char *words, const char *error_message);

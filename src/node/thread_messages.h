@@ -1,7 +1,7 @@
 /* The messages that the node's threads send each other, called thread messages.
  *
  * The receiver owns a thread message and the references in it. It frees the thread message or sends
- * it on. Slices in a thread messages point into the thread message's own memory.
+ * it on. Slices in a thread message point into the thread message's own memory.
  */
 #pragma once
 #include "base/hash_table.h"
@@ -16,7 +16,7 @@ struct web_thread;
 enum msg_kind {
     MSG_COMMAND,     /* web -> domain: send a message; returns as MSG_RESPONSE */
     MSG_RESPONSE,    /* domain -> web, or web -> itself: the command with its response */
-    MSG_ROOM_OPEN,   /* web -> domain: send this room's tail and its later events */
+    MSG_ROOM_OPEN,   /* web -> domain: send this room's cache and its later events */
     MSG_ROOM_LOADED, /* domain -> web: the room's newest messages; its later events follow */
     MSG_ROOM_CLOSE,  /* web -> domain: this thread no longer shows the room */
     MSG_EVENT_WAIT,  /* web -> domain: returns when event `number` is applied, or after a while */

@@ -16,8 +16,8 @@ struct body {
 
 struct bodies {
     struct body *ring; /* indexed by seq; NULL until the first message */
-    /* Mentions can mean the people who wrote here recently (tail, older) or are online (overview).
-     * Each may be NULL. */
+    /* Mentions can mean the people who wrote here recently (recent, older) or are online
+     * (overview). Each may be NULL. */
     const struct recent_messages *recent;
     const struct overview *overview;
     const struct message *older; /* for a page of older messages, which are not cached; else NULL */

@@ -35,7 +35,7 @@ void pages_frame(struct buf *out, const struct frame *frame);
 void pages_add_unread(struct buf *out, uint64_t unread);
 
 /* Makes the nonce of the reader's private style, for the Content-Security-Policy and
- * live_dead_render. It is derived from the session id and issued_s, so pass the same identity as to
+ * live_dead_render. It is derived from the session id and issued_s, so pass the same session as to
  * token_add_session. Joins then derive the same nonce, which the client needs when it navigates to
  * another page. */
 enum { PAGES_NONCE = 23 }; /* including the final NUL */
@@ -119,7 +119,7 @@ void room_shared_settle(void *shared);
  * messages after them. */
 void room_shared_place(void *shared, const struct message *messages, size_t count, bool has_later,
                        int64_t now_ms);
-/* Replaces all messages by the newest ones of the tail, when too many came at once to show them
+/* Replaces all messages by the newest ones of the cache, when too many came at once to show them
  * all. Send the result with topic_broadcast_reset. */
 void room_shared_restart(void *shared, const struct recent_messages *recent, int64_t now_ms);
 /* Updates the names of days after midnight, for later joins. Open pages do that themselves

@@ -95,7 +95,7 @@ bool http_reader_expects(const struct http_reader *reader);
 /* Is there a header with this name, whatever its value? */
 bool http_header_is_there(const struct http_request *request, const char *name);
 
-/* Does a header with this name contain `word`, in any case, as one of its
+/* Does a header with this name contain `error_code`, in any case, as one of its
  * comma-separated elements? */
 bool http_header_has(const struct http_request *request, const char *name, const char *error_code);
 
@@ -117,7 +117,7 @@ void http_add_head(struct buf *out, const struct http_response *response,
  * the body for HEAD. Does nothing if the connection is closing. */
 void http_respond(struct conn *conn, const struct http_response *response);
 
-/* Answers an API request with {"error":word,"message":sentence}. Adds "Retry-After: 1" to a 503. */
+/* Answers an API request with {"error":CODE,"message":MESSAGE}. Adds "Retry-After: 1" to a 503. */
 void http_respond_error(struct conn *conn, int status, const char *error_code,
                         const char *error_message);
 /* Responds with one line of plain text. */

@@ -48,7 +48,7 @@ struct domain_thread {
     struct mailbox *store, *main;
     struct webhooks *webhooks; /* NULL = there are none */
     struct mailbox *web[STATS_THREADS_MAX];
-    int web_count; /* 0 after MSG_QUIET is done, so that no more thread messages is sent */
+    int web_count; /* 0 after MSG_QUIET is done, so that no more thread messages are sent */
     uv_timer_t second, soon;
     struct loop_delay delay;
     uv_sem_t quiet;
@@ -431,8 +431,8 @@ static void on_delay(void *owner)
     settle_event_waits(domain);
     settle_barriers(domain);
     show_presence(domain);
-    /* The end of a tail's load may free events, too, without a thread message from the store
-     * thread. */
+    /* The end of a message cache's load may free events, too, without a thread message from the
+     * store thread. */
     if (domain->node != NULL) node_lag(domain->node, message_cache_kept_bytes(domain->cache));
 }
 
@@ -641,7 +641,7 @@ static void on_msg(void *owner, struct msg *msg)
         node_stop(domain->node, now_quiet, domain);
         break;
     case MSG_STOP: stop(domain); break;
-    default: assert(false && "unknown kind of mail"); break;
+    default: assert(false && "unknown kind of thread message"); break;
     }
     mem_free(msg);
 }

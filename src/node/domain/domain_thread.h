@@ -1,5 +1,5 @@
-/* The domain thread owns the chat's state, the raft node, the order of events and the tails of
- * shown rooms. It never waits for a disk and has no connections to browsers.
+/* The domain thread owns the chat's state, the raft node, the order of events and the message
+ * caches of shown rooms. It never waits for a disk and has no connections to browsers.
  *
  * It also keeps the events that the store does not have on disk yet (message_cache.h).
  */

@@ -15,7 +15,7 @@ static void put(struct event_waits *reach, size_t place, struct event_wait *msg)
     msg->place = place;
 }
 
-/* Moves `mail` up while the entry above has a greater number. */
+/* Moves `msg` up while the entry above has a greater number. */
 static void rise(struct event_waits *reach, size_t place, struct event_wait *msg)
 {
     while (place > 0) {
@@ -27,7 +27,7 @@ static void rise(struct event_waits *reach, size_t place, struct event_wait *msg
     put(reach, place, msg);
 }
 
-/* Moves `mail` down while an entry below has a smaller number. */
+/* Moves `msg` down while an entry below has a smaller number. */
 static void sink(struct event_waits *reach, size_t place, struct event_wait *msg)
 {
     for (;;) {

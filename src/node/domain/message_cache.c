@@ -13,8 +13,8 @@ struct shown_room {
     char name[ROOM_MAX];
     uint8_t name_len;
     bool is_loaded, is_loading, is_queued; /* waits for its read */
-    uint32_t threads;                      /* a bit for each that has the tail and gets events */
-    uint32_t waiting;                      /* a bit for each that waits for the tail */
+    uint32_t threads;                      /* a bit for each that has the cache and gets events */
+    uint32_t waiting;                      /* a bit for each that waits for the cache */
     struct recent_messages recent;
     struct shown_room *next_queued, *prev_queued;
     UT_hash_handle hh;
@@ -26,7 +26,7 @@ struct load { /* one read on the pool */
     struct event_store *store;
     char name[ROOM_MAX];
     uint8_t name_len;
-    uint64_t floor; /* tails->durable when it began: keep all later events until it ends */
+    uint64_t floor; /* cache->durable when it began: keep all later events until it ends */
     int status;
     size_t count;
     struct message newest_first[RECENT_MAX];
@@ -151,7 +151,7 @@ size_t message_cache_kept_bytes(const struct message_cache *cache)
     return cache->kept_bytes;
 }
 
-/* ---- tails ---- */
+/* ---- rooms ---- */
 
 static void send_recent(struct message_cache *cache, struct shown_room *room, int thread_number,
                         int status)
@@ -211,7 +211,7 @@ static void add_event(struct shown_room *room, struct shared *bytes, const struc
     if (is_change(event)) recent_change(&room->recent, event);
 }
 
-/* Makes the tail from the store's messages, and the kept ones that follow them. */
+/* Makes the cache from the store's messages, and the kept ones that follow them. */
 static void fill_tail(struct message_cache *cache, struct shown_room *room, struct load *load)
 {
     recent_reset(&room->recent, 1);

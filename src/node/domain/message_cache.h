@@ -1,7 +1,7 @@
-/* The newest messages (tails) of the rooms that this node shows, and the events that are not in its
- * event store yet.
+/* The message cache: the newest messages of the rooms that this node shows, and the events that are
+ * not in its event store yet.
  *
- * A thread that opens a room gets its tail: at once if the room is in memory, otherwise after a
+ * A thread that opens a room gets its cache: at once if the room is in memory, otherwise after a
  * read on libuv's pool. That read returns what the store had when it began, and the events kept
  * here complete it. Each event is kept until it is on disk and no read that began earlier is still
  * running. So no message is missing between the two.
@@ -21,7 +21,7 @@
 
 struct message_cache;
 
-/* Gets a room's tail for one thread, and owns the thread message. */
+/* Gets a room's cache for one thread, and owns the thread message. */
 typedef void (*cache_loaded_fn)(void *owner, int thread_number, struct room_msg *recent);
 
 struct message_cache *message_cache_new(uv_loop_t *loop, struct event_store *store,

@@ -40,7 +40,7 @@ static void finish(void *owner)
         message_drop(&messages[i]);
 }
 
-/* Returns the place of the message in the tail, or tail->count if it is not there. */
+/* Returns the place of the message in the cache, or recent->count if it is not there. */
 static size_t place_of(const struct recent_messages *recent, uint64_t number)
 {
     size_t place = 0;

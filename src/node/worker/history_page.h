@@ -1,5 +1,5 @@
 /* Reads one page of older messages of a room, newest first: those directly before a given message,
- * or around it. They come from the room's tail in memory or, if it does not reach that far, from
+ * or around it. They come from the room's cache in memory or, if it does not reach that far, from
  * the event store.
  *
  * A page has no gaps: it ends early at a message that the store does not have yet. So an empty page

@@ -32,7 +32,7 @@ struct room {
     uint64_t idle_since_ms;
     struct room *next_idle, *prev_idle;
     uint64_t applied_ns;   /* when the newest unsent message was applied */
-    uint64_t fresh_count;  /* unsent messages; may be more than the tail holds */
+    uint64_t fresh_count;  /* unsent messages; may be more than the cache holds */
     uint64_t calm_at_ms;   /* when the pause after a reset ends */
     struct changed {       /* changed messages, to be sent again */
         uint64_t number;   /* of the message */
@@ -268,7 +268,7 @@ static const struct message *find_recent(const struct recent_messages *recent, u
     return NULL;
 }
 
-/* Sends a changed message that is older than the tail, because some pages may show it. Returns
+/* Sends a changed message that is older than the cache, because some pages may show it. Returns
  * false if the store does not have the change yet. */
 static bool send_older(struct rooms *rooms, struct room *room, const struct changed *changed)
 {
@@ -286,7 +286,7 @@ static bool send_older(struct rooms *rooms, struct room *room, const struct chan
     return true;
 }
 
-/* Sends the tail's replies to a message again, because they quote it. */
+/* Sends the cache's replies to a message again, because they quote it. */
 static void send_replies(struct rooms *rooms, struct room *room, uint64_t number)
 {
     for (size_t i = 0; i < room->recent.count; i++) {
@@ -354,7 +354,7 @@ bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t 
 
 /* ---- new messages ---- */
 
-/* Sends up to PAGE_MESSAGES messages of the tail, from `place` on, in one diff. So a diff is never
+/* Sends up to PAGE_MESSAGES messages of the cache, from `place` on, in one diff. So a diff is never
  * larger than a page. */
 static void send_some(struct rooms *rooms, const struct room *room, size_t place,
                       struct topic *topic)
@@ -374,7 +374,7 @@ static void send_some(struct rooms *rooms, const struct room *room, size_t place
     room_shared_settle(topic->shared);
 }
 
-/* Sends the newest `room->fresh_count` messages of the tail. Each part goes to all time zones
+/* Sends the newest `room->fresh_count` messages of the cache. Each part goes to all time zones
  * before the next part, because room->bodies holds the markup of PAGE_MESSAGES only. */
 static void send_fresh(struct rooms *rooms, const struct room *room)
 {
@@ -386,7 +386,7 @@ static void send_fresh(struct rooms *rooms, const struct room *room)
 }
 
 /* Replaces all messages on the readers' pages by the newest ones, then pauses for FLOOD_PAUSE_MS.
- * This is for more new messages than the tail holds, as when this node fetches missing events. So
+ * This is for more new messages than the cache holds, as when this node fetches missing events. So
  * pages are updated a few times a second at most, and never have gaps. */
 static void send_reset(struct rooms *rooms, struct room *room, struct topic *topic)
 {
@@ -649,7 +649,7 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
                uint64_t applied_ns)
 {
     struct room *room = rooms_find(rooms, event->room);
-    if (room == NULL || !room->is_ready) return; /* the tail that will arrive includes it */
+    if (room == NULL || !room->is_ready) return; /* the cache that will arrive includes it */
     if (is_change(event)) {
         room_change(room, event);
         mark(rooms, room);

@@ -60,8 +60,8 @@ static bool is_equal(const struct sender_id *a, const struct sender_id *b)
     return memcmp(a, b, sizeof *a) == 0;
 }
 
-/* A program's name has one sender id with a token and another without. Sets `other` to the one that
- * the command does not use. Returns false for a command from a page. */
+/* An API client's name has one sender id with a token and another without. Sets `other` to the one
+ * that the command does not use. Returns false for a command from a page. */
 static bool find_other_sender(struct sender_id *other, const struct command *command)
 {
     struct sender_id with_token, without;
@@ -115,7 +115,7 @@ static bool find_before(struct event_reader *reader, const struct command *comma
 }
 
 /* Searches for the event with the command's id. If it is from another sender or room, gives the
- * command an id of its own. Returns ERR_BUSY if the store needs the events up to mail->applied to
+ * command an id of its own. Returns ERR_BUSY if the store needs the events up to msg->applied to
  * decide. */
 static int find_or_rename(struct command_msg *msg, const struct event_meta *meta,
                           struct event *event)
@@ -143,7 +143,7 @@ static int find_or_rename(struct command_msg *msg, const struct event_meta *meta
 }
 
 /* Checks the message that a command is about, and completes the command with what is known of it.
- * Returns 0 with `refusal` set, or an error if the store cannot tell yet. */
+ * Returns 0 with `rejection` set, or an error if the store cannot tell yet. */
 static int check_about(struct command_msg *msg, const struct event_meta *meta,
                        enum chat_rejection *rejection)
 {
@@ -351,7 +351,7 @@ static void tell(struct web_thread *thread, struct command_msg *msg)
     }
     if (clock_ms() < msg->deadline_ms) {
         /* The first copy may still reach the log, unless the leader rejected it. So without a
-         * leader the response is now UNKNOWN, not REFUSED. */
+         * leader the response is now UNKNOWN, not REJECTED. */
         if (!is_taken) msg->request.command.retried = true;
         background_later(thread->background, RETRY_EVERY_MS, send_again, msg);
         return;

@@ -7,17 +7,17 @@
  * that this number is too old. Then the same command is looked up and sent again, and the caller
  * does not notice.
  *
- * Programs may use a text as an id (command.id_is_text), so another sender or room may have used
+ * API clients may use a text as an id (command.id_is_text), so another sender or room may have used
  * the same one. Then the command gets an id of its own (command_id_own), and is looked up and sent
  * under that. Only an event in the store decides this. The first id belongs to that event for ever,
  * so no copy of the command can enter the log under it, and all nodes choose the same own id. The
  * leader may reject a text as used before the store has the event. Then the store is searched again
  * a moment later.
  *
- * A program's sender id changes when its name gets or loses a token. So this search treats a
+ * An API client's sender id changes when its name gets or loses a token. So this search treats a
  * message with the same id, room, text and name as the same message. The leader does not, because
  * nodes of all releases must decide alike about the entries of the log. So if it rejects an id as
- * used, the store is searched, too. A program's command that would get an own id first waits until
+ * used, the store is searched, too. Its command that would get an own id first waits until
  * the store has all events that were applied when the command arrived: its earlier copy may be
  * among them.
  *

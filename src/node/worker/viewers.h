@@ -1,6 +1,6 @@
 /* Implements struct live_host, which gives the LiveView engine access to its web thread.
  *
- * Each live view that is open or opening has a viewer. Thread messages for a view carries the
+ * Each live view that is open or opening has a viewer. A thread message for a view carries the
  * viewer's id, because the view may be gone when the response arrives. At most JOINS_PER_TURN_MAX
  * views are opened in one turn of the loop; the others wait in order.
  */

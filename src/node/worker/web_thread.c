@@ -90,7 +90,7 @@ static void drain(struct web_thread *thread)
 }
 
 /* Ends the loop after all connections are closed and all commands answered, since a response frees
- * the exchange that waits for it. */
+ * the request context that waits for it. */
 static void close_if_done(struct web_thread *thread)
 {
     if (thread->servers_open > 0 || thread->is_closed) return;
@@ -153,7 +153,7 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_REPORT: take_report(thread, ((struct report_msg *)msg)->report); break;
     case MSG_DRAIN: drain(thread); break;
     case MSG_STOP: stop(thread); break;
-    default: assert(false && "unknown kind of mail"); break;
+    default: assert(false && "unknown kind of thread message"); break;
     }
     mem_free(msg);
 }
