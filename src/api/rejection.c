@@ -12,34 +12,13 @@ static const char *explain(const struct request_context *ctx, const char *error_
 
 int rejection_status(enum chat_rejection rejection)
 {
-    switch (rejection) {
-    case CHAT_TOO_FAST: return 429;
-    case CHAT_BUSY:
-    case CHAT_NO_LEADER: return 503;
-    case CHAT_NEEDS_TOKEN: return 401;
-    case CHAT_NO_REACTION:
-    case CHAT_NO_MESSAGE: return 404;
-    case CHAT_FORBIDDEN:
-    case CHAT_NOT_YOURS: return 403;
-    case CHAT_REMOVED: return 410;
-    case CHAT_BOT_EXISTS:
-    case CHAT_BOTS_FULL:
-    case CHAT_NO_BOT:
-    case CHAT_ID_USED:
-    case CHAT_NOT_YET:
-    case CHAT_EDITS_FULL:
-    case CHAT_REACTIONS_FULL: return 409;
-    case CHAT_REACTION_INVALID:
-    case CHAT_ACCEPTED:
-    case CHAT_TEXT_EMPTY:
-    case CHAT_TEXT_TOO_LONG:
-    case CHAT_TEXT_INVALID:
-    case CHAT_NAME_INVALID:
-    case CHAT_ROOM_INVALID:
-    case CHAT_DUPLICATE:
-    case CHAT_NAME_TAKEN:
-    default: return 422;
-    }
+    static const short statuses[CHAT_REJECTIONS] = {
+        [CHAT_NEEDS_TOKEN] = 401, [CHAT_FORBIDDEN] = 403,   [CHAT_NOT_YOURS] = 403,
+        [CHAT_NO_MESSAGE] = 404,  [CHAT_NO_REACTION] = 404, [CHAT_ID_USED] = 409,
+        [CHAT_NOT_YET] = 409,     [CHAT_EDITS_FULL] = 409,  [CHAT_REACTIONS_FULL] = 409,
+        [CHAT_REMOVED] = 410,     [CHAT_TOO_FAST] = 429,    [CHAT_BUSY] = 503,
+        [CHAT_NO_LEADER] = 503};
+    return statuses[rejection] == 0 ? 422 : statuses[rejection];
 }
 
 void rejection_respond(struct request_context *ctx, enum chat_rejection rejection, uint32_t wait_ms)

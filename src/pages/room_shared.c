@@ -3,7 +3,6 @@
 #include <assert.h>
 
 #include "base/mem.h"
-#include "chat/room.h"
 #include "pages/when.h"
 
 enum {
@@ -44,7 +43,7 @@ void room_shared_free(void *shared_at)
     if (shared == NULL) return;
     close_lines(shared);
     line_close(&shared->changed);
-    shared_unref(shared->state);
+    shared_unref(shared->state_bytes);
     mem_free(shared->lines);
     sidebar_close(&shared->sidebar);
     buf_close(&shared->scratch);
@@ -55,17 +54,17 @@ bool room_shared_lists(void *shared_at, struct lists *lists)
 {
     struct room_shared *shared = shared_at;
     bool is_news = sidebar_update(&shared->sidebar, lists);
-    shared->has_about = shared->sidebar.has_people || shared->description.len > 0;
+    shared->has_about = shared->sidebar.has_people || shared->state.description.len > 0;
     return is_news;
 }
 
 void room_shared_set_state(void *shared_at, struct shared *state)
 {
     struct room_shared *shared = shared_at;
-    struct shared *before = shared->state;
-    shared->state = state == NULL ? NULL : shared_ref(state);
-    shared->description = room_state_read(shared_slice_or_empty(state)).description;
-    shared->has_about = shared->sidebar.has_people || shared->description.len > 0;
+    struct shared *before = shared->state_bytes;
+    shared->state_bytes = state == NULL ? NULL : shared_ref(state);
+    shared->state = room_state_read(shared_slice_or_empty(state));
+    shared->has_about = shared->sidebar.has_people || shared->state.description.len > 0;
     shared_unref(before);
 }
 

@@ -5,6 +5,7 @@
  * messages.
  */
 #pragma once
+#include "chat/room.h"
 #include "pages/line.h"
 #include "pages/pages.h"
 #include "pages/sidebar.h"
@@ -14,8 +15,8 @@ enum { CHAT_PATH_MAX = 3 * ROOM_MAX + 1 };
 struct room_shared {
     struct sidebar sidebar;
     struct slice ui_title, room;
-    struct slice description; /* the line in the room's head; may be empty */
-    struct shared *state;
+    struct room_state state; /* points into state_bytes */
+    struct shared *state_bytes;
     bool is_place, has_later; /* it has messages from the past; the room has later ones */
     bool has_about;           /* the head shows the description or the people */
     char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX];
