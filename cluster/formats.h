@@ -11,8 +11,8 @@
  *       switches; a command id that was made from a
  *       text may be a sender's own (chat/ids.h); bots can have tokens (chat/bots.h);
  *       events have salts (chat/event.h), and backups are version 2 (store/backup.h)
- *   3   bots are accounts (chat/accounts.h); there are more kinds of events (chat/kinds.h); replaced
- *       descriptions are erased (chat/room.h); the log has the cursors of webhooks
+ *   3   bots are accounts (chat/accounts.h); there are more kinds of events (chat/kinds.h);
+ *       replaced descriptions are erased (chat/room.h); the log has the cursors of webhooks
  *
  * `livetea finish-upgrade` switches the format with an entry in the log. This is allowed once every
  * member has reported that it reads the new format; for a member that is away, its last report

@@ -104,7 +104,6 @@ tests/unit/test_backfill.c tests/unit/test_change.c
 tests/unit/test_forward.c tests/unit/test_fsm.c tests/unit/test_manifest.c
 tests/unit/test_quorum.c tests/unit/test_presence.c tests/unit/test_raft_codec.c
 tests/unit/test_rpc.c tests/unit/test_log_check.c tests/unit/test_cipher.c
-tests/unit/test_watchdog.c tests/unit/test_peer_progress.c
 '
 
 texts=$(git ls-files --cached --others --exclude-standard -- '*.c' '*.h' '*.mjs' '*.js' '*.css' '*.heex' '*.md' \

@@ -36,8 +36,8 @@ struct log_check_found {
 };
 
 enum log_check_depth {
-    LOG_CHECK_START, /* only the names of closed segments: raft itself reads these, and reports errors */
-    LOG_CHECK_ALL /* everything */
+    LOG_CHECK_START, /* only the names of closed segments, because raft reads these itself */
+    LOG_CHECK_ALL    /* everything */
 };
 
 /* Checks the metadata files, the segments and the newest snapshot, and whether they fit together.

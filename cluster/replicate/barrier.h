@@ -1,5 +1,6 @@
 /* Barriers let a node find out when it has applied everything that any node had accepted before.
- * The API uses one before a backup, so that the backup contains every accepted message.
+ * The API uses one before a backup, so that the backup contains every accepted message. A read
+ * after a barrier is linearizable.
  *
  * The node asks the leader (RPC_BARRIER). The leader waits until all commands that it had queued
  * are in the log, and appends a raft barrier. When that is committed, the leader responds with its

@@ -3,7 +3,7 @@
  *     GET, PATCH, DELETE  /api/rooms/:room/messages/:number
  *     PUT, DELETE         /api/rooms/:room/messages/:number/reactions/:emoji
  *     PATCH               /api/rooms/:room
- *     DELETE              /api/cluster/rooms/:room/messages/:number[/reactions/:emoji], for operators
+ *     DELETE              /api/cluster/rooms/:room/messages/:number[/reactions/:emoji] (operators)
  */
 #include "api/access.h"
 #include "api/messages.h"

@@ -130,6 +130,7 @@ static bool has_address(struct slack_text *text, struct slice shown, struct slic
     size_t budget = SEARCH_PER_BYTE * (text->out->len - text->start + text->links.len);
     if (shown.len > SEEN_MAX) shown = slice_skip(shown, shown.len - SEEN_MAX);
     while (shown.len >= address.len && text->searched + shown.len <= budget) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.NonNull*): `at` is valid if there is a length */
         const char *found = memmem(shown.at, shown.len, address.at, address.len);
         text->searched += shown.len;
         if (found == NULL) return false;
@@ -214,6 +215,7 @@ static bool is_marked(struct slice rest, char before, size_t *len)
            (inside.at[*len - 1] != ' ' || *len + 1 == inside.len);
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): marked text cannot contain its own mark, and there are two */
 void slack_text_add(struct slack_text *text, struct slice rest)
 {
     struct buf *out = text->out;

@@ -11,7 +11,7 @@
  *
  *     DRAIN -> domain    hands leadership over; /readyz responds with 503
  *     DRAIN -> web       closes the listener, then all WebSockets with 1012
- *     QUIET -> domain    stops the node and responses all waiting commands; sends no more thread messages
+ *     QUIET -> domain    stops the node and answers all waiting commands; then sends no more
  *     STOP  -> web       joined
  *     STOP  -> store     commits the rest, reports to the domain thread; joined
  *     STOP  -> domain    joined

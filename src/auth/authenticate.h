@@ -1,8 +1,8 @@
 /* Authentication: finds the principal (chat/permissions.h) of an HTTP request, once.
  *
  *   operator    signs the request with the cluster's secret (base/signature.h) or, unless
- *               http.admin_token is false, sends the fixed token (config/admin.h). A signature needs
- *               a nonce from this node, and each 401 provides one
+ *               http.admin_token is false, sends the fixed token (config/admin.h). A signature
+ *               needs a nonce from this node, and each 401 provides one
  *   bot         "Authorization: Bearer lvt_...", or the token in the URL of an incoming webhook.
  *               Other values of that header are ignored, because they may be meant for a proxy
  *   person      a header from the proxy: proxy_login.h

@@ -12,8 +12,8 @@
  *
  *   room           str      up to ROOM_MAX bytes
  *   sender         str      up to NAME_MAX_BYTES
- *   text           str      up to CHAT_TEXT_MAX bytes; from version 2 on a bin: the salt, 16 bytes, then
- *                           the text
+ *   text           str      up to CHAT_TEXT_MAX bytes; from version 2 on a bin: the salt, 16 bytes,
+ *                           then the text
  *   sender_id      bin 16
  *   id             bin 16
  *   unseen_up_to   uint

@@ -19,7 +19,7 @@
  *   sender_id        bin 16
  *   sender           str      up to NAME_MAX_BYTES
  *   text             str      in version 1: up to CHAT_TEXT_MAX bytes
- *   or body          bin      from version 2 on: the salt, 16 bytes, then the body (a message's text)
+ *   or body          bin      from version 2 on: the salt, 16 bytes, then the body
  *   or hash          bin 16   if the body was erased: hash(salt, body); in version 1 zeros
  *   at_ms            uint     the command's time, or the previous event's if that is later
  *   previous_at_ms   uint     time of the previous message in the room; 0 = there is none

@@ -49,11 +49,12 @@ static int send_text(struct write_request *write, uint64_t reply_to)
         write->part++;
         text = split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX);
     } while (text.len > 0);
-    if (code != 0 && write->part > 0)
+    if (code != 0 && write->part > 0) {
         fprintf(write->admin.cli->err,
                 "livetea send: Only a part of the text was sent. To send the rest, repeat the "
                 "command with --id %s\n",
                 write->id);
+    }
     return code;
 }
 

@@ -40,7 +40,7 @@ struct live_route { /* the page at a path */
     char room[ROOM_MAX]; /* canonical; only for a room's page */
     uint8_t room_len;
     uint64_t number; /* of the message that the page opens at; 0 = the newest ones */
-    int hint; /* result of a form sent without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
+    int hint;        /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
 };
 
 static inline struct slice live_route_room(const struct live_route *route)

@@ -169,11 +169,12 @@ static void tell(const struct recover *recover)
     if (text.len > 0) fprintf(out, ", the last of %.*s", (int)text.len, text.at);
     fprintf(out, ".\n");
     buf_close(&text);
-    if (recover->last > recover->after)
+    if (recover->last > recover->after) {
         fprintf(out,
                 "Entries %" PRIu64 " to %" PRIu64
                 " of the raft log are added: this node had accepted them.\n",
                 recover->after + 1, recover->last);
+    }
     tell_loss(recover);
     fflush(out);
 }

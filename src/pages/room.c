@@ -6,8 +6,8 @@
  * The page's scripts send messages over the topic "say" (live/say.h). Two kinds of client use the
  * form instead:
  *
- *   without JavaScript   the browser posts the form to src/site/forms.c, and the next page shows the
- *                        result (show_posted)
+ *   without JavaScript   the browser posts the form to src/site/forms.c, and the next page shows
+ *                        the result (show_posted)
  *   other programs       they submit the form over the socket, as the event "send_message"
  */
 #include <inttypes.h>

@@ -113,7 +113,7 @@ async function settleIn(cluster, history, random, onProblem) {
   }
   cluster.nodes.forEach((_, i) => watchers.push(
     new Watcher({ history, cluster, sub: `s${i}`, at: i, room: rooms[i % 2], localAddress: address(count + i), random, onProblem })));
-  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === 2);
+  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === 3);
   for (let i = 0; i < cluster.nodes.length; i++) {
     const by = `robot-${i}`;
     const { value } = await change(cluster, 'POST', 'programs', { name: by });

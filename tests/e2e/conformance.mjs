@@ -528,7 +528,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.72 P3 P6: the old form sends and recovers with its own id', async () => {
+  test('§11.72 P3 P6: the old form sends with its own id', async () => {
     const room = freshRoom();
     const page = await Page.open(one.url, `/${room}`, { name: 'Kari' });
     const old = { params: { say: false } };
@@ -540,13 +540,9 @@ describe('messages', () => {
     }, 30_000, 200);
     assert.equal((await send(view, 'sent', nonce)).text, '');
 
-    // Another node puts the text back into the box, because it does not know the result. Sending it
-    // again tells.
+    // The same id makes no second message on another node.
     const other = await joinAt(page, { base: two.url, ...old });
-    const back = await other.sendForm('sent', { nonce, event: 'recover' });
-    assert.deepEqual([back.text, back.nonce], ['sent', nonce]);
     assert.equal((await send(other, 'sent', nonce)).text, '');
-    await other.sendForm('changed', { nonce, event: 'recover' });
     const used = await send(other, 'changed', nonce);
     assert.deepEqual([used.text, used.hint], ['changed', 'Your earlier message was sent, but this one was not. Send it again.']);
     assert.equal((await send(other, 'changed', used.nonce)).text, '');

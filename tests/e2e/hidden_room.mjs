@@ -103,7 +103,7 @@ async function walkRoutes(node, methods) {
   return leaks;
 }
 
-/* Sends every socket event from every page, while the room is in use. Returns the frames with a secret. */
+/* Sends every socket event from every page, while the room is in use. Returns the leaks. */
 async function walkSockets(node, sentKinds) {
   const page = await Page.open(node.url, '/lobby', { name: 'Kari' });
   const views = [];

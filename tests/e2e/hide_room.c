@@ -2,7 +2,8 @@
  * everybody. See hidden_room.mjs. */
 #include "chat/permissions.h"
 
-/* NOLINTBEGIN(*-reserved-identifier, cert-dcl*, readability-identifier-naming): the linker's names */
+/* The linker's option --wrap needs this name. */
+/* NOLINTBEGIN(*-reserved-identifier, cert-dcl*, readability-identifier-naming) */
 bool __wrap_may_read_room(const struct principal *principal, struct slice room);
 
 bool __wrap_may_read_room(const struct principal *principal, struct slice room)

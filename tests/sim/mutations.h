@@ -1,6 +1,6 @@
 /* Mistakes in what the simulation replaces: clients, pages, the disk, and the threads around the
  * node. The checker must find each of them: test_mutations.c. Mistakes in the program itself are
- * rows of tests/mutations/seeds.txt. */
+ * rows of tests/mutations/data.txt. */
 #pragma once
 
 #define MISTAKE_TABLE(X)                                                          \

@@ -63,6 +63,7 @@ void web_thread_send_response(struct web_thread *one, struct msg *msg)
     mailed = msg;
 }
 
+/* NOLINTNEXTLINE(readability-inconsistent-*): `thread` would shadow the global */
 uint32_t web_thread_rate_ip(struct web_thread *one, struct slice address)
 {
     (void)one;

@@ -1,6 +1,6 @@
 /* Read markers (store/read_markers.h) for the pages of one web thread.
  *
- *   page_markers_seen --- MSG_MARKER ---> domain thread <--- cluster/gossip/marker_sync.h ---> other nodes
+ *   page_markers_seen --- MSG_MARKER ---> domain thread <--- marker_sync.h ---> other nodes
  *   page_markers_up_to <-- MSG_MARKERS -------'
  *
  * Each web thread has a view of the whole table, in memory that all threads share. So a page can
