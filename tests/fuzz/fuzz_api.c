@@ -205,9 +205,9 @@ static void make_token(char kind, struct slice rest)
     rest = slice_skip(rest, 1);
     struct slice name = slice_first(rest, rest.len % (NAME_MAX_BYTES + 1u));
     struct slice node = slice_first(slice_skip(rest, name.len), NODE_NAME_MAX);
-    if (name.len > 0) memcpy(cookie.name, name.at, name.len);
+    if (name.len > 0) memcpy(cookie.principal.name, name.at, name.len);
     if (node.len > 0) memcpy(cookie.node, node.at, node.len);
-    cookie.name_len = (uint8_t)name.len;
+    cookie.principal.name_len = (uint8_t)name.len;
     cookie.node_len = (uint8_t)node.len;
     memset(cookie.id, (int)place, sizeof cookie.id);
     session_derive(&cookie);

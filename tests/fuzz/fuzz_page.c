@@ -18,7 +18,7 @@
 
 enum { LINES_MAX = 48, SHOWN_MAX = 3 };
 
-static struct chat_pages pages;
+static struct chat_pages site;
 static struct session kari, maja, nobody;
 static struct saying *saying; /* waits for its answer */
 
@@ -74,17 +74,17 @@ static void answer_saying(void)
     saying = NULL;
     if (waiting == NULL) return;
     times++;
-    say_responded(waiting, &(struct say_response){.number = times % 3 == 0 ? pages.number + 1 : 0,
+    say_responded(waiting, &(struct say_response){.number = times % 3 == 0 ? site.number + 1 : 0,
                                                   .rejected = times % 3 == 1 ? "No <zq" : NULL,
                                                   .wait_ms = 100});
 }
 
 /* Each is answered when the next one comes, or after the connection has closed. */
-static void on_say(void *owner, void *connection, struct saying *next,
+static void on_say(void *owner, const struct channel *channel, struct saying *next,
                    const struct command *command)
 {
     (void)owner;
-    (void)connection;
+    (void)channel;
     answer_saying();
     FUZZ_HOLDS(command->sender.len > 0 && command->room.len > 0);
     saying = next;
@@ -92,15 +92,15 @@ static void on_say(void *owner, void *connection, struct saying *next,
 
 static struct message message_of(struct slice text)
 {
-    uint64_t number = ++pages.number;
+    uint64_t number = ++site.number;
     return (struct message){.event = {.number = number,
                                       .seq = number,
                                       .sender = session_name(&maja),
-                                      .sender_id = maja.sender_id,
+                                      .sender_id = maja.principal.id,
                                       .room = slice_of("lobby"),
                                       .body = text,
-                                      .at_ms = pages.fake.now_ms,
-                                      .previous_at_ms = pages.fake.now_ms - 1}};
+                                      .at_ms = site.fake.now_ms,
+                                      .previous_at_ms = site.fake.now_ms - 1}};
 }
 
 static void inform(const struct fake_request *request, struct slice line)
@@ -121,7 +121,7 @@ static void inform(const struct fake_request *request, struct slice line)
                             .text = buf_slice(&request->text),
                             .outcome = (enum live_outcome)(digit % (LIVE_UNKNOWN + 1u)),
                             .rejection = (enum chat_rejection)(reason % (CHAT_NAME_TAKEN + 1u)),
-                            .number = pages.number + 1,
+                            .number = site.number + 1,
                             .error_message = slice_of("No <zq"),
                             .messages = messages,
                             .messages_count = count,
@@ -130,7 +130,7 @@ static void inform(const struct fake_request *request, struct slice line)
 
 static void respond(struct slice line)
 {
-    struct fake_request *request = fake_host_take(&pages.fake);
+    struct fake_request *request = fake_host_take(&site.fake);
     if (request != NULL && request->live != NULL) inform(request, line);
     fake_request_free(request);
 }
@@ -143,8 +143,8 @@ static void show_overview(struct slice name)
     struct overview *overview = overview_fill(bytes);
     struct buf made;
     memset(overview, 0, offsetof(struct overview, people)); /* it is shorter than struct overview */
-    overview->made_at_ms = pages.fake.now_ms;
-    overview->number = pages.number;
+    overview->made_at_ms = site.fake.now_ms;
+    overview->number = site.number;
     overview->voters = 3;
     overview->voters_up = 2;
     overview->health = HEALTH_DEGRADED;
@@ -153,7 +153,7 @@ static void show_overview(struct slice name)
     overview->nodes[overview->nodes_count++] = (struct member_status){
         .name = "tea-2", .http = "http://h:1", .is_self = true, .known = true};
     struct overview_room *room = &overview->rooms[overview->rooms_count++];
-    *room = (struct overview_room){.messages = pages.number, .last_number = pages.number};
+    *room = (struct overview_room){.messages = site.number, .last_number = site.number};
     buf_init(&made, 4 * NAME_MAX_BYTES);
     bool is_room = text_room(&made, name);
     struct slice room_name = is_room ? buf_slice(&made) : slice_of("lobby");
@@ -167,7 +167,7 @@ static void show_overview(struct slice name)
         memcpy(room->preview, made.at, room->preview_len = (uint8_t)made.len);
     }
     buf_close(&made);
-    chat_pages_show(&pages, bytes);
+    chat_pages_show(&site, bytes);
 }
 
 static void say(struct slice text)
@@ -175,7 +175,7 @@ static void say(struct slice text)
     bool is_text = text_valid(text) && !text_has_controls(text) && !text_blank(text);
     if (!is_text || text.len > CHAT_TEXT_MAX) return;
     struct message message = message_of(text);
-    chat_pages_say(&pages, &message);
+    chat_pages_say(&site, &message);
 }
 
 static void receive(struct slice line)
@@ -186,26 +186,25 @@ static void receive(struct slice line)
         bool is_named = slice_starts(line, slice_of("%S"));
         if (is_named || slice_starts(line, slice_of("%N"))) {
             const struct session *who = is_named ? &kari : &nobody;
-            if (pages.channel.live == NULL) chat_pages_connect(&pages, who);
-            token_add_session(&frame, &pages.fake.host.keys, who);
+            if (site.channel.live == NULL) chat_pages_connect(&site, who);
+            token_add_session(&frame, &site.fake.host.keys, who);
             line = slice_skip(line, 2);
         } else {
             buf_add_char(&frame, line.at[0]);
             line = slice_skip(line, 1);
         }
     }
-    if (channel_receive(&pages.channel, buf_slice(&frame)) != 0) chat_pages_connect(&pages, &kari);
+    if (channel_receive(&site.channel, buf_slice(&frame)) != 0) chat_pages_connect(&site, &kari);
     buf_close(&frame);
 }
 
 static void wake(struct slice line)
 {
-    pages.fake.now_ms += line.len > 0 ? 24 * 3600 * 1000 : 1000;
-    if (room_shared_next_day(pages.chat.shared, pages.fake.now_ms))
-        topic_stream_changed(&pages.chat);
-    if (pages.channel.live == NULL || pages.fake.wakes == 0) return;
-    pages.fake.wakes = 0;
-    live_inform(pages.channel.live, NULL, &(struct live_info){.kind = LIVE_WOKEN});
+    site.fake.now_ms += line.len > 0 ? 24 * 3600 * 1000 : 1000;
+    if (room_shared_next_day(site.chat.shared, site.fake.now_ms)) topic_stream_changed(&site.chat);
+    if (site.channel.live == NULL || site.fake.wakes == 0) return;
+    site.fake.wakes = 0;
+    live_inform(site.channel.live, NULL, &(struct live_info){.kind = LIVE_WOKEN});
 }
 
 static void dead_page(struct slice path)
@@ -217,14 +216,14 @@ static void dead_page(struct slice path)
     buf_init(&frame, FAKE_FRAME_MAX);
     if (pages_find(path, &address, &title) == LIVE_FOUND) {
         const struct zone utc = {.rules = NULL};
-        live_dead_render(&pages.fake.host, &address, &kari, chat_pages_topic(&pages, address.view),
+        live_dead_render(&site.fake.host, &address, &kari, chat_pages_topic(&site, address.view),
                          utc, "NONCE", &html, &title);
         pages_frame(&frame, &(struct frame){.title = buf_slice(&title),
                                             .ui_title = slice_of("Live Tea"),
                                             .content = buf_slice(&html)});
     } else if (text_valid(path)) {
         pages_not_found(&html, path);
-        pages_unavailable(&html, slice_of("It starts."), overview_of(pages.overview), path);
+        pages_unavailable(&html, slice_of("It starts."), overview_of(site.overview), path);
         buf_add(&frame, buf_slice(&html));
     }
     FUZZ_HOLDS(text_valid(buf_slice(&frame)));
@@ -236,21 +235,21 @@ static void dead_page(struct slice path)
 
 static void begin(void)
 {
-    chat_pages_init(&pages);
-    pages.fake.on_sent = on_sent;
-    pages.fake.host.say = on_say;
-    kari = fake_identity(&pages.fake, slice_of("1"), slice_of("Kari <zq"));
-    maja = fake_identity(&pages.fake, slice_of("2"), slice_of("Maja \"zq"));
-    nobody = fake_identity(&pages.fake, slice_of("1"), slice_of(""));
-    chat_pages_connect(&pages, &kari);
+    chat_pages_init(&site);
+    site.fake.on_sent = on_sent;
+    site.fake.host.say = on_say;
+    kari = fake_identity(&site.fake, slice_of("1"), slice_of("Kari <zq"));
+    maja = fake_identity(&site.fake, slice_of("2"), slice_of("Maja \"zq"));
+    nobody = fake_identity(&site.fake, slice_of("1"), slice_of(""));
+    chat_pages_connect(&site, &kari);
     show_overview(slice_of("Ola"));
 }
 
 static void end(void)
 {
-    channel_close(&pages.channel);
+    channel_close(&site.channel);
     answer_saying();
-    chat_pages_close(&pages);
+    chat_pages_close(&site);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -13,13 +13,13 @@ struct chat_pages {
     uint64_t number; /* of the last event */
 };
 
-void chat_pages_init(struct chat_pages *pages);
-void chat_pages_close(struct chat_pages *pages);
+void chat_pages_init(struct chat_pages *site);
+void chat_pages_close(struct chat_pages *site);
 
-struct topic *chat_pages_topic(struct chat_pages *pages, const struct view *view);
+struct topic *chat_pages_topic(struct chat_pages *site, const struct view *view);
 /* Opens a connection for this person, and closes the one before. */
-void chat_pages_connect(struct chat_pages *pages, const struct session *who);
+void chat_pages_connect(struct chat_pages *site, const struct session *who);
 /* Shows a overview, and owns it from now on. */
-void chat_pages_show(struct chat_pages *pages, struct shared *overview);
+void chat_pages_show(struct chat_pages *site, struct shared *overview);
 /* Adds a message to the room. */
-void chat_pages_say(struct chat_pages *pages, const struct message *message);
+void chat_pages_say(struct chat_pages *site, const struct message *message);

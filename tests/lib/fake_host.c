@@ -22,11 +22,12 @@ static struct fake_request *add_request(struct fake_host *fake, enum fake_reques
     return request;
 }
 
-static void keep_command(struct fake_request *request, const struct command *command)
+static void keep_command(struct fake_request *request, const struct session *session,
+                         const struct command *command)
 {
     request->id = command->id;
     buf_add(&request->text, command->text);
-    buf_add(&request->sender, command->sender);
+    buf_add(&request->sender, session_name(session));
 }
 
 struct fake_request *fake_host_take(struct fake_host *fake)
@@ -85,18 +86,17 @@ static void host_close(void *owner, struct live *live)
 static void host_dispatch(void *owner, struct live *live, const struct live_ref *ref,
                           const struct command *command)
 {
-    keep_command(add_request(owner, REQUEST_SEND, live, ref), command);
+    keep_command(add_request(owner, REQUEST_SEND, live, ref), live->session, command);
 }
 
-static void host_say(void *owner, void *connection, struct saying *saying,
+static void host_say(void *owner, const struct channel *channel, struct saying *saying,
                      const struct command *command)
 {
     struct fake_request *request = add_request(owner, REQUEST_SAY, NULL, NULL);
-    (void)connection;
     request->saying = saying;
     request->address.room_len = (uint8_t)command->room.len;
     memcpy(request->address.room, command->room.at, command->room.len);
-    keep_command(request, command);
+    keep_command(request, &channel->session, command);
 }
 
 static void host_history(void *owner, struct live *live, const struct live_ref *ref,
@@ -106,10 +106,11 @@ static void host_history(void *owner, struct live *live, const struct live_ref *
     add_request(owner, REQUEST_HISTORY, live, ref)->number = number;
 }
 
-static bool host_source(void *owner, struct slice room, uint64_t number, struct buf *out)
+static bool host_source(void *owner, const struct room_access *room, uint64_t number,
+                        struct buf *out)
 {
     (void)owner;
-    if (!slice_is(room, "lobby") || number != 1) return false;
+    if (!slice_is(room_access_name(room), "lobby") || number != 1) return false;
     buf_add(out, slice_of("**hi**"));
     return true;
 }
@@ -218,10 +219,11 @@ void fake_host_close(struct fake_host *fake)
 
 struct session fake_identity(const struct fake_host *fake, struct slice session, struct slice name)
 {
-    struct session who = {.issued_s = fake->now_ms / 1000 - 60, .name_len = (uint8_t)name.len};
-    assert(session.len <= sizeof who.id && name.len <= sizeof who.name);
+    struct session who = {.issued_s = fake->now_ms / 1000 - 60,
+                          .principal.name_len = (uint8_t)name.len};
+    assert(session.len <= sizeof who.id && name.len <= sizeof who.principal.name);
     memcpy(who.id, session.at, session.len);
-    if (name.len > 0) memcpy(who.name, name.at, name.len);
+    if (name.len > 0) memcpy(who.principal.name, name.at, name.len);
     session_derive(&who);
     return who;
 }

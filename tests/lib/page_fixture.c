@@ -1,6 +1,6 @@
 #include "page_fixture.h"
 
-struct chat_pages pages;
+struct chat_pages site;
 struct session kari, maja, nobody;
 struct buf sent;
 const char first_id[] = "018f6c1e-7a40-7cc3-9b1d-2f0e5a6d41c7";
@@ -17,9 +17,9 @@ int page_setup(void **state)
 {
     (void)state;
     buf_init(&sent, FAKE_FRAME_MAX);
-    chat_pages_init(&pages);
-    pages.fake.on_sent = on_sent;
-    pages.number = 1000;
+    chat_pages_init(&site);
+    site.fake.on_sent = on_sent;
+    site.number = 1000;
     kari = person("1", "Kari", "tea-2");
     maja = person("2", "Maja", "tea-2");
     nobody = person("3", "", "tea-2");
@@ -35,7 +35,7 @@ int page_setup(void **state)
 int page_teardown(void **state)
 {
     (void)state;
-    chat_pages_close(&pages);
+    chat_pages_close(&site);
     buf_close(&sent);
     return 0;
 }
@@ -45,16 +45,16 @@ int page_teardown(void **state)
 void receive(const char *frame)
 {
     buf_reset(&sent);
-    assert_int_equal(channel_receive(&pages.channel, slice_from(frame)), 0);
+    assert_int_equal(channel_receive(&site.channel, slice_from(frame)), 0);
 }
 
 static void join_by(const char *word, const struct session *who, const char *path,
                     const char *params)
 {
     struct buf session, frame;
-    chat_pages_connect(&pages, who);
+    chat_pages_connect(&site, who);
     buf_init(&session, TOKEN_MAX);
-    token_add_session(&session, &pages.fake.host.keys, who);
+    token_add_session(&session, &site.fake.host.keys, who);
     buf_init(&frame, 8 * 1024);
     buf_printf(&frame,
                "[\"4\",\"4\",\"lv:lt\",\"phx_join\",{\"%s\":\"http://127.0.0.1:4002%s\","
@@ -111,13 +111,13 @@ void send_text(const char *text)
 
 void inform(struct live_info info)
 {
-    struct fake_request *request = fake_host_take(&pages.fake);
+    struct fake_request *request = fake_host_take(&site.fake);
     buf_reset(&sent);
     if (request != NULL && info.kind == LIVE_RESPONDED) {
         info.id = request->id;
         info.text = buf_slice(&request->text);
     }
-    live_inform(pages.channel.live, request == NULL ? NULL : &request->ref, &info);
+    live_inform(site.channel.live, request == NULL ? NULL : &request->ref, &info);
     fake_request_free(request);
 }
 
@@ -127,12 +127,12 @@ void respond(enum live_outcome outcome, enum chat_rejection rejection)
                               .outcome = outcome,
                               .rejection = rejection,
                               .error_message = slice_of("That is why."),
-                              .number = pages.number + 1});
+                              .number = site.number + 1});
 }
 
 void wake(void)
 {
-    pages.fake.now_ms += pages.fake.wake_ms;
+    site.fake.now_ms += site.fake.wake_ms;
     inform((struct live_info){.kind = LIVE_WOKEN});
 }
 
@@ -142,7 +142,7 @@ struct message message_of(const struct session *who, const char *text, uint64_t 
     return (struct message){.event = {.number = 1000 + seq,
                                       .seq = seq,
                                       .sender = session_name(who),
-                                      .sender_id = who->sender_id,
+                                      .sender_id = who->principal.id,
                                       .room = slice_of("lobby"),
                                       .body = slice_from(text),
                                       .at_ms = at_ms,
@@ -155,12 +155,12 @@ void say(const struct session *who, const char *text, uint64_t seq, uint32_t run
     int64_t at_ms = MORNING_MS + (int64_t)seq;
     struct message message = message_of(who, text, seq, at_ms, at_ms - 1, run);
     buf_reset(&sent);
-    chat_pages_say(&pages, &message);
+    chat_pages_say(&site, &message);
 }
 
 struct session person(const char *session, const char *name, const char *node)
 {
-    struct session who = fake_identity(&pages.fake, slice_from(session), slice_from(name));
+    struct session who = fake_identity(&site.fake, slice_from(session), slice_from(name));
     who.node_len = (uint8_t)strlen(node);
     memcpy(who.node, node, who.node_len);
     return who;
@@ -183,11 +183,11 @@ void add_person(struct overview *overview, const struct session *who, bool is_ty
 {
     struct overview_person *one = &overview->people[overview->people_count++];
     *one = (struct overview_person){.room_len = 5,
-                                    .name_len = who->name_len,
+                                    .name_len = who->principal.name_len,
                                     .is_typing = is_typing,
-                                    .sender_id = who->sender_id};
+                                    .sender_id = who->principal.id};
     memcpy(one->room, "lobby", 5);
-    memcpy(one->name, who->name, who->name_len);
+    memcpy(one->name, who->principal.name, who->principal.name_len);
 }
 
 struct overview *new_overview(struct shared **bytes)
@@ -195,7 +195,7 @@ struct overview *new_overview(struct shared **bytes)
     *bytes = overview_new(OVERVIEW_PEOPLE_MAX);
     struct overview *overview = overview_fill(*bytes);
     *overview = (struct overview){.made_at_ms = MORNING_MS,
-                                  .number = pages.number,
+                                  .number = site.number,
                                   .voters = 3,
                                   .voters_up = 3,
                                   .health = HEALTH_OK,
@@ -218,7 +218,7 @@ struct overview *new_overview(struct shared **bytes)
 void show_overview(struct shared *bytes)
 {
     buf_reset(&sent);
-    chat_pages_show(&pages, bytes);
+    chat_pages_show(&site, bytes);
 }
 
 /* ---- frames ---- */

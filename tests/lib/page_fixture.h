@@ -16,7 +16,7 @@
 #include "chat_pages.h"
 #include "promise.h"
 
-extern struct chat_pages pages;
+extern struct chat_pages site;
 extern struct session kari, maja, nobody; /* nobody has no name */
 extern struct buf sent;                   /* all frames since the last event, each with a newline */
 

@@ -52,13 +52,21 @@ static void on_messages(struct room_waiter *waiter)
     fixture.waiter_told++;
 }
 
+void wait_for_room(struct room_waiter *waiter, const char *name)
+{
+    struct room_access *access = room_access_new(&fixture.kari.principal, slice_from(name));
+    assert_non_null(access);
+    rooms_open(fixture.thread.rooms, waiter, access);
+    room_access_unref(access);
+}
+
 static void on_open(void *owner, struct live *live, uint64_t seen)
 {
     (void)owner;
     (void)seen;
     fixture.live = live;
     fixture.waiter = (struct room_waiter){.on_ready = on_ready, .on_messages = on_messages};
-    rooms_open(fixture.thread.rooms, &fixture.waiter, slice_of("lobby"));
+    wait_for_room(&fixture.waiter, "lobby");
 }
 
 static void on_close(void *owner, struct live *live)

@@ -43,6 +43,8 @@ static inline struct zone east(int16_t minutes)
     return (struct zone){.offset_minutes = minutes};
 }
 
+/* Calls rooms_open for the reader. */
+void wait_for_room(struct room_waiter *waiter, const char *name);
 /* The reader's page joins. */
 void join(void);
 

@@ -16,7 +16,7 @@ struct taken {
     struct command_request request; /* first */
     struct computer *computer;
     uint64_t attempt, deadline_ms;
-    struct digest_text digest;
+    struct about_text text;
     struct taken *next; /* answered in the same entry */
     struct command_response response;
     char bytes[];
@@ -41,6 +41,7 @@ static int search(struct taken *taken, struct command_response *response)
 {
     struct computer *computer = taken->computer;
     struct command *command = &taken->request.command;
+    const struct principal principal = {.kind = PRINCIPAL_VISITOR, .id = command->sender_id};
     struct event_meta meta;
     struct event event;
     uint64_t number = 0;
@@ -56,8 +57,8 @@ static int search(struct taken *taken, struct command_response *response)
     } else if (computer->dir.format < 2 && !command_is_plain(command)) {
         rejection = CHAT_NOT_YET;
     } else if (command->about > meta.number ||
-               (command->about != 0 &&
-                about_check(computer->reader, command, false, &taken->digest, &rejection) != 0)) {
+               (command->about != 0 && about_check(computer->reader, &principal, command,
+                                                   &taken->text, &rejection) != 0)) {
         rv = ERR_BUSY;
     }
     event_reader_end(computer->reader);

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "chat/changes.h"
+#include "chat/room.h"
 #include "store/read_all.h"
 #include "users_inside.h"
 
@@ -73,8 +74,8 @@ void users_add_states(const struct chat *chat, struct event_reader *reader,
         struct event event;
         if (event_reader_get(reader, lines[i].number, &event, NULL) != 0) continue;
         const struct chat_room *room = chat_find_room(chat, event.room);
-        if (lines[i].kind == DESCRIBES && room->description != NULL)
-            lines[i].state = hash_text(shared_slice(room->description));
+        if (lines[i].kind == DESCRIBES && room->state != NULL)
+            lines[i].state = hash_text(room_state_read(shared_slice(room->state)).description);
         if (lines[i].kind != SAYS) continue;
         if (event_reader_message(reader, lines[i].number, &event, NULL) == 0 &&
             is_same_in_chat(room, &event))

@@ -8,7 +8,7 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
-#include "chat/bots.h"
+#include "chat/accounts.h"
 
 static void add(struct buf *list, const char *name, const char *token)
 {
@@ -29,6 +29,13 @@ static void make_two(struct buf *list)
     add(list, "alarm", "two");
 }
 
+static const struct account *find_token(const struct shared *accounts, const char *token)
+{
+    uint8_t digest[SHA256_SIZE];
+    bot_token_digest(digest, slice_from(token));
+    return accounts_find_token(accounts, digest);
+}
+
 static void programs_are_added_and_removed(void **state)
 {
     (void)state;
@@ -39,10 +46,11 @@ static void programs_are_added_and_removed(void **state)
     assert_int_equal(bots_count(buf_slice(&list)), 2);
     bot = bots_at(buf_slice(&list), 0);
     assert_true(slice_is(bot.name, "backup") && bot.created_ms == 1700000000123);
-    assert_true(bots_find_token(buf_slice(&list), slice_of("two"), &bot));
-    assert_true(slice_is(bot.name, "alarm"));
-    assert_false(bots_find_token(buf_slice(&list), slice_of("three"), &bot));
-    assert_false(bots_find_token((struct slice){NULL, 0}, slice_of("one"), &bot));
+    struct shared *accounts = accounts_of_list(buf_slice(&list));
+    assert_string_equal(find_token(accounts, "two")->name, "alarm");
+    assert_null(find_token(accounts, "three"));
+    assert_null(find_token(NULL, "one"));
+    shared_unref(accounts);
 
     buf_init(&next, BOTS_SIZE_MAX);
     bots_remove(&next, buf_slice(&list), slice_of("backup"));
@@ -118,26 +126,27 @@ static void only_the_program_can_use_its_name(void **state)
 {
     (void)state;
     struct buf list, rest;
-    struct bots bots = {.list = NULL};
+    struct shared *bots = NULL;
     struct sender_id bot, other, stranger;
     make_two(&list);
     sender_id_of_bot(&bot, slice_of("backup"));
     sender_id_of_bot(&other, slice_of("alarm"));
     sender_id_of_api(&stranger, slice_of("backup"));
-    assert_true(bots_allow(&bots, slice_of("backup"), &stranger)); /* there was never a list */
+    assert_true(accounts_allow(bots, slice_of("backup"), &stranger)); /* there was never a list */
 
-    bots_use(&bots, buf_slice(&list));
-    assert_true(bots_allow(&bots, slice_of("backup"), &bot));
-    assert_false(bots_allow(&bots, slice_of("backup"), &stranger));
-    assert_false(bots_allow(&bots, slice_of("backup"), &other));
-    assert_true(bots_allow(&bots, slice_of("Kari"), &stranger));
+    bots = accounts_of_list(buf_slice(&list));
+    assert_true(accounts_allow(bots, slice_of("backup"), &bot));
+    assert_false(accounts_allow(bots, slice_of("backup"), &stranger));
+    assert_false(accounts_allow(bots, slice_of("backup"), &other));
+    assert_true(accounts_allow(bots, slice_of("Kari"), &stranger));
 
     buf_init(&rest, BOTS_SIZE_MAX);
     bots_remove(&rest, buf_slice(&list), slice_of("backup"));
-    bots_use(&bots, buf_slice(&rest));
-    assert_false(bots_allow(&bots, slice_of("backup"), &bot)); /* revoked */
-    assert_true(bots_allow(&bots, slice_of("backup"), &stranger));
-    bots_use(&bots, (struct slice){NULL, 0});
+    shared_unref(bots);
+    bots = accounts_of_list(buf_slice(&rest));
+    assert_false(accounts_allow(bots, slice_of("backup"), &bot)); /* revoked */
+    assert_true(accounts_allow(bots, slice_of("backup"), &stranger));
+    shared_unref(bots);
     buf_close(&rest);
     buf_close(&list);
 }
@@ -149,14 +158,15 @@ static void a_name_that_looks_like_a_programs_is_taken(void **state)
                                        "аlarm", "ａlarm", "αlαrm", "al\u00adarm"};
     static const char *const others[] = {"alarm 2", "alarms", "alàrm", "larm", "Kari", "警報"};
     struct buf list;
-    struct bots bots = {.list = NULL};
+    struct shared *bots = NULL;
     make_two(&list);
-    bots_use(&bots, buf_slice(&list));
+    bots = accounts_of_list(buf_slice(&list));
     for (size_t i = 0; i < sizeof same / sizeof *same; i++)
-        if (!bots_reserve(&bots, slice_from(same[i]))) fail_msg("%s is free", same[i]);
+        if (accounts_find_name(bots, slice_from(same[i])) == NULL) fail_msg("%s is free", same[i]);
     for (size_t i = 0; i < sizeof others / sizeof *others; i++)
-        if (bots_reserve(&bots, slice_from(others[i]))) fail_msg("%s is taken", others[i]);
-    bots_use(&bots, (struct slice){NULL, 0});
+        if (accounts_find_name(bots, slice_from(others[i])) != NULL)
+            fail_msg("%s is taken", others[i]);
+    shared_unref(bots);
     buf_close(&list);
 }
 

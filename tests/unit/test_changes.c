@@ -8,6 +8,8 @@
 #include <cmocka.h>
 
 #include "chat/changes.h"
+#include "chat/room.h"
+#include "store/about.h"
 #include "store/read_all.h"
 #include "store_fixture.h"
 
@@ -348,13 +350,13 @@ static void a_room_keeps_its_description(void **state)
     chat_init(&restored, &store_limits);
     assert_int_equal(event_store_restore(fixture->store, &restored, NULL), 0);
     const struct chat_room *room = chat_find_room(&restored, slice_of("tea"));
-    assert_true(slice_is(shared_slice(room->description), "All about tea"));
+    assert_true(slice_is(room_state_read(shared_slice(room->state)).description, "All about tea"));
     chat_close(&restored);
 
     make(fixture, EVENT_ROOM_DESCRIBED, 0, "");
     append(fixture, 4, 1);
     check_sound(fixture);
-    assert_null(chat_find_room(&fixture->chat, slice_of("tea"))->description);
+    assert_null(chat_find_room(&fixture->chat, slice_of("tea"))->state);
 }
 
 /* For unread counts. */

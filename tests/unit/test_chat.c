@@ -211,7 +211,7 @@ static void a_bot_has_a_higher_limit_in_each_room_and_one_for_all(void **state)
     sender_id_of_bot(&bot.sender_id, bot.sender);
     buf_init(&list, BOTS_SIZE_MAX);
     bots_add(&list, slice_of(""), &(struct bot){.name = bot.sender});
-    bots_use(&chat->bots, buf_slice(&list));
+    chat_set_bot_list(chat, buf_slice(&list));
     buf_close(&list);
 
     for (size_t i = 0; i < 5; i++) {

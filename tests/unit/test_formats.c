@@ -28,7 +28,7 @@ static void a_switch_says_which_format(void **state)
 
 static void report(struct peer_progress *progress, uint64_t id, uint8_t formats_max)
 {
-    const struct heartbeat heartbeat = {.is_short = formats_max == 1, .formats_max = formats_max};
+    const struct heartbeat heartbeat = {.formats_max = formats_max};
     peer_progress_note(progress, id, &heartbeat);
 }
 

@@ -327,7 +327,7 @@ static void make_program(struct buf *list, const char *name)
 
 static bool has_program(const struct one *one, const char *name)
 {
-    return bots_find(bots_list(&one->chat.bots), slice_from(name), NULL);
+    return bots_find(shared_slice_or_empty(one->chat.bot_list), slice_from(name), NULL);
 }
 
 /* The node that joins has an older list, of a snapshot before. */
@@ -354,7 +354,7 @@ static void programs_come_by_the_log_or_by_a_snapshot(void **state)
     assert_int_equal(one.fsm.raft_fsm.snapshot(&one.fsm.raft_fsm, &bufs, &count), 0);
     assert_int_equal(bufs->len, MANIFEST_SIZE + entry.len);
     one_init(&late, 0);
-    bots_use(&late.chat.bots, buf_slice(&old));
+    chat_set_bot_list(&late.chat, buf_slice(&old));
     assert_int_equal(late.fsm.raft_fsm.restore(&late.fsm.raft_fsm, bufs), 0); /* frees the bytes */
     assert_true(has_program(&late, "backup") && !has_program(&late, "alarm"));
     raft_free(bufs);

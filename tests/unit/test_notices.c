@@ -58,7 +58,7 @@ static int begin(void **state)
     fixture.overview_bytes = overview_new(0);
     fixture.overview = overview_fill(fixture.overview_bytes);
     memset(fixture.overview, 0, offsetof(struct overview, people));
-    fixture.kari = (struct session){.name = "Kari", .name_len = 4};
+    fixture.kari = (struct session){.principal = {.name = "Kari", .name_len = 4}};
     fixture.channel.followed = &fixture.followed;
     fixture.live = (struct live){.channel = &fixture.channel, .session = &fixture.kari};
     room_key_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("ops"));
@@ -93,7 +93,7 @@ static void nobody_gets_notices_of_messages_they_wrote_or_have_seen(void **state
 {
     (void)state;
     struct read_markers *markers = markers_new();
-    const struct sender_id *who = &fixture.kari.sender_id;
+    const struct sender_id *who = &fixture.kari.principal.id;
     add_room("ops", 7, "Kari");
     add_room("the bar", 8, "Ola");
     markers_raise(markers, who, true, &fixture.followed.rooms[1], 11);

@@ -4,9 +4,9 @@
 static void unread_messages_elsewhere_are_counted_in_style_and_title(void **state)
 {
     (void)state;
-    fake_host_read(&pages.fake, slice_of("ops"), 8);
+    fake_host_read(&site.fake, slice_of("ops"), 8);
     join();
-    pages.number = 1004;
+    site.number = 1004;
     struct shared *bytes;
     struct overview *overview = new_overview(&bytes);
     add_room(overview, "ops", 10, 1004);
@@ -110,7 +110,7 @@ static void the_new_line_is_above_the_first_unread_message(void **state)
     (void)state;
     for (uint64_t seq = 1; seq <= 3; seq++)
         say(&maja, "x", seq, 0);
-    fake_host_read(&pages.fake, slice_of("lobby"), 2);
+    fake_host_read(&site.fake, slice_of("lobby"), 2);
     show_lobby(3);
     join_as(&kari, "/lobby", ",\"say\":true");
     assert_true(sent_has("#m-1002::before"));
@@ -118,13 +118,13 @@ static void the_new_line_is_above_the_first_unread_message(void **state)
     look(1003, false);
     assert_true(sent_has("\"t\":\"#lobby\""));
     assert_true(sent_has("#m-1002::before")); /* the line stays */
-    assert_int_equal(pages.fake.positions[0].seq, 4);
+    assert_int_equal(site.fake.positions[0].seq, 4);
 
     /* The line also stays on another node, which may not have the new read position yet. */
-    pages.fake.positions[0].seq = 2;
+    site.fake.positions[0].seq = 2;
     join_as(&kari, "/lobby", ",\"say\":true,\"_mounts\":1,\"read\":1003,\"line\":1002");
     assert_true(sent_has("#m-1002::before"));
-    assert_int_equal(pages.fake.positions[0].seq, 4);
+    assert_int_equal(site.fake.positions[0].seq, 4);
     join_as(&kari, "/lobby", ",\"say\":true");
     assert_false(sent_has("::before{content:\\\"New\\\""));
 }
@@ -134,7 +134,7 @@ static void a_new_line_further_up_appears_with_its_message(void **state)
     (void)state;
     for (uint64_t seq = 11; seq <= 70; seq++)
         say(&maja, "x", seq, 0);
-    fake_host_read(&pages.fake, slice_of("lobby"), 10);
+    fake_host_read(&site.fake, slice_of("lobby"), 10);
     join_as(&kari, "/lobby", ",\"say\":true");
     assert_false(sent_has("::before{content:\\\"New\\\""));
     assert_true(sent_has("data-count=\\\"61\\\"")); /* the number on the button */
@@ -180,7 +180,7 @@ static void removed_messages_are_not_unread(void **state)
     (void)state;
     for (uint64_t seq = 1; seq <= 4; seq++)
         say(&maja, "x", seq, 0);
-    fake_host_read(&pages.fake, slice_of("lobby"), 2);
+    fake_host_read(&site.fake, slice_of("lobby"), 2);
     show_removed(4, 2, 2);
     join_as(&kari, "/lobby", ",\"say\":true");
     assert_true(sent_has("(2) #lobby"));
@@ -205,7 +205,7 @@ static void the_new_line_stays_if_its_message_is_removed_later(void **state)
     (void)state;
     for (uint64_t seq = 1; seq <= 3; seq++)
         say(&maja, "x", seq, 0);
-    fake_host_read(&pages.fake, slice_of("lobby"), 2);
+    fake_host_read(&site.fake, slice_of("lobby"), 2);
     show_lobby(3);
     join_as(&kari, "/lobby", ",\"say\":true");
     look(1003, false);

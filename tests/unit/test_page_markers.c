@@ -57,7 +57,7 @@ static struct page *open_page(uint8_t person, const char *room)
 {
     struct page *page = &fixture.pages[fixture.pages_count++];
     *page = (struct page){.live = {.state = LIVE_MOUNTED, .session = &page->session},
-                          .session = {.sender_id = {{person}}, .name_len = 3}};
+                          .session = {.principal.id = {{person}}, .principal.name_len = 3}};
     page->live.address.room_len = (uint8_t)strlen(room);
     memcpy(page->live.address.room, room, strlen(room));
     page_markers_add(&fixture.markers, &page->reading, &page->live);

@@ -16,7 +16,7 @@ static void a_page_that_moved_says_so_for_a_while(void **state)
     show_first_node(MEMBER_AWAY);
     join_as(&moved, "/lobby", ",\"_mounts\":1");
     assert_true(sent_has("tea-1 went away. tea-2 serves you now."));
-    assert_int_equal(pages.fake.wake_ms, 8000);
+    assert_int_equal(site.fake.wake_ms, 8000);
     wake();
     assert_false(sent_has("went away"));
     assert_true(sent.len > 0);
@@ -57,7 +57,7 @@ static void a_page_that_moved_to_a_node_that_lags_says_so(void **state)
     (void)state;
     struct session moved = person("1", "Kari", "tea-1");
     char more[64];
-    uint64_t seen = pages.number + 1;
+    uint64_t seen = site.number + 1;
     show_first_node(MEMBER_AWAY);
     snprintf(more, sizeof more, ",\"_mounts\":1,\"seen\":%llu", (unsigned long long)seen);
     join_as(&moved, "/lobby", more);
@@ -67,7 +67,7 @@ static void a_page_that_moved_to_a_node_that_lags_says_so(void **state)
     struct shared *bytes;
     struct overview *overview = new_overview(&bytes);
     say(&maja, "here it is", 1, 0);
-    assert_int_equal(pages.number, seen);
+    assert_int_equal(site.number, seen);
     add_room(overview, "lobby", 1, seen);
     show_overview(bytes);
     assert_false(sent_has("catching up"));
@@ -79,12 +79,12 @@ static void a_page_does_not_wait_for_messages_of_the_room_before(void **state)
 {
     (void)state;
     char more[64];
-    snprintf(more, sizeof more, ",\"seen\":%llu", (unsigned long long)pages.number + 1);
+    snprintf(more, sizeof more, ",\"seen\":%llu", (unsigned long long)site.number + 1);
     join_redirected(&kari, "/lobby", more);
     assert_false(sent_has("catching up"));
     /* When the same page joins again, `seen` belongs to this room. */
     snprintf(more, sizeof more, ",\"_mounts\":1,\"seen\":%llu",
-             (unsigned long long)pages.number + 1);
+             (unsigned long long)site.number + 1);
     join_redirected(&kari, "/lobby", more);
     assert_true(sent_has("catching up"));
 }
@@ -162,8 +162,8 @@ static void pages_have_no_links_that_need_an_administrator(void **state)
     (void)state;
     struct shared_options options = {.is_status_apart = true, .ui_title = slice_of("Live Tea")};
     struct shared *bytes;
-    cluster_shared_free(pages.cluster.shared);
-    pages.cluster.shared = cluster_shared_new(&options);
+    cluster_page.shared_free(site.cluster.shared);
+    site.cluster.shared = cluster_page.shared_new(&options);
     new_overview(&bytes);
     show_overview(bytes);
     join_as(&kari, "/cluster", "");

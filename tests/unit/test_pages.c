@@ -20,11 +20,11 @@ static void every_path_shows_its_page(void **state)
 {
     (void)state;
     assert_int_equal(find("/"), LIVE_FOUND);
-    assert_ptr_equal(address.view, &home_view);
+    assert_ptr_equal(address.view, home_page.view);
     assert_int_equal(find("/?e=too_fast"), LIVE_FOUND);
     assert_int_equal(address.hint, CHAT_TOO_FAST);
     assert_int_equal(find("/cluster"), LIVE_FOUND);
-    assert_ptr_equal(address.view, &cluster_view);
+    assert_ptr_equal(address.view, cluster_page.view);
     assert_int_equal(find("/lobby?a=b&e=no_leader#latest"), LIVE_FOUND);
     assert_ptr_equal(address.view, &room_view);
     assert_true(slice_is(slice_make(address.room, address.room_len), "lobby"));
@@ -157,7 +157,7 @@ static void the_style_nonce_depends_on_the_session(void **state)
     struct session who = {.id = {1}, .issued_s = 1795596423};
     char first[PAGES_NONCE], again[PAGES_NONCE], later[PAGES_NONCE], other[PAGES_NONCE];
     pages_style_nonce(first, &who);
-    who.name_len = 4;
+    who.principal.name_len = 4;
     pages_style_nonce(again, &who);
     who.issued_s++;
     pages_style_nonce(later, &who);

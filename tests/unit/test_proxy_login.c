@@ -169,7 +169,7 @@ static void a_page_connects_only_as_its_own_login(void **state)
     session_of_login(&kari, slice_of("kari"));
     session_of_login(&again, slice_of("kari"));
     assert_memory_equal(kari.csrf, again.csrf, sizeof kari.csrf);
-    assert_memory_equal(&kari.sender_id, &again.sender_id, sizeof kari.sender_id);
+    assert_memory_equal(&kari.principal.id, &again.principal.id, sizeof kari.principal.id);
     assert_memory_not_equal(kari.id, again.id, sizeof kari.id);
 
     memcpy(csrf, kari.csrf, sizeof csrf);

@@ -213,7 +213,7 @@ static void readers_in_all_zones_get_a_limited_number_of_renderings(void **state
         struct slice line = slice_cut(&index, '\n');
         struct zone zone;
         if (slice_is(slice_cut(&line, ' '), "Z") && zones_find(zones, slice_cut(&line, ' '), &zone))
-            rooms_home_topic(fixture.thread.rooms, zone);
+            rooms_page_topic(fixture.thread.rooms, PAGE_home, zone);
     }
     size_t topics = rooms_topics(fixture.thread.rooms);
     assert_true(topics > ZONE_TOPICS_MAX && topics <= ZONE_TOPICS_MAX + OFFSETS);

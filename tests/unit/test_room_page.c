@@ -43,7 +43,7 @@ static void render_dead(struct buf *html, struct buf *title, const char *path)
     buf_reset(title);
     pages_find(slice_from(path), &address, title);
     const struct zone utc = {.rules = NULL};
-    live_dead_render(&pages.fake.host, &address, &kari, &pages.chat, utc, "NONCE", html, title);
+    live_dead_render(&site.fake.host, &address, &kari, &site.chat, utc, "NONCE", html, title);
     buf_add_char(html, '\0');
 }
 
@@ -110,7 +110,7 @@ static void people_without_a_name_can_read_and_are_asked_for_one(void **state)
     assert_true(sent_has("name-form"));
     assert_false(sent_has("compose-form"));
     send_text("hi");
-    assert_null(pages.fake.requests);
+    assert_null(site.fake.requests);
     event("set_name", "name=%20%20");
     assert_true(sent_has("A name has 1 to 40 characters"));
     assert_false(sent_has("phx-trigger-action"));
@@ -124,8 +124,8 @@ static void an_accepted_message_empties_the_form_and_renews_its_id(void **state)
     (void)state;
     join();
     send_text("%0A%20hi%20there%0A");
-    assert_true(slice_is(buf_slice(&pages.fake.requests->text), " hi there"));
-    assert_null(pages.fake.requests->next);
+    assert_true(slice_is(buf_slice(&site.fake.requests->text), " hi there"));
+    assert_null(site.fake.requests->next);
     assert_int_equal(sent.len, 0);
     respond(LIVE_ACCEPTED, CHAT_ACCEPTED);
     assert_true(sent_has("[\"4\",\"8\",\"lv:lt\",\"phx_reply\",{\"status\":\"ok\""));
@@ -138,7 +138,7 @@ static void a_blank_message_is_not_sent(void **state)
     (void)state;
     join();
     send_text("%20%0A");
-    assert_null(pages.fake.requests);
+    assert_null(site.fake.requests);
     assert_true(sent_has("value=\\\"01a2"));
 }
 
@@ -205,7 +205,7 @@ static void older_messages_are_shown_above_the_others(void **state)
     join();
     receive("[\"4\",\"8\",\"lv:lt\",\"event\",{\"type\":\"js\",\"event\":\"older\","
             "\"value\":{\"id\":\"m-1011\",\"_overran\":true}}]");
-    assert_int_equal(pages.fake.requests->number, 1011);
+    assert_int_equal(site.fake.requests->number, 1011);
     struct message older[] = {
         message_of(&maja, "ten", 10, MORNING_MS - 100000000, MORNING_MS - 100000001, 1),
         message_of(&maja, "nine", 9, MORNING_MS - 100000001, 0, 0)};
@@ -229,8 +229,8 @@ static void older_messages_for_a_replaced_page_are_dropped(void **state)
     event("older", "id=m-1101");
     struct recent_messages recent;
     recent_init(&recent);
-    room_shared_restart(pages.chat.shared, &recent, pages.fake.now_ms);
-    topic_broadcast_reset(&pages.chat, &pages.fake.host, &pages.fake.scratch);
+    room_shared_restart(site.chat.shared, &recent, site.fake.now_ms);
+    topic_broadcast_reset(&site.chat, &site.fake.host, &site.fake.scratch);
     struct message message = message_of(&kari, "long ago", 100, MORNING_MS, MORNING_MS, 0);
     struct live_info info = {
         .kind = LIVE_HISTORY, .messages = &message, .messages_count = 1, .reached_start = true};
@@ -257,7 +257,7 @@ static void an_invalid_position_for_older_messages_is_ignored(void **state)
         receive(frame);
         assert_true(sent_has("\"response\":{}"));
     }
-    assert_null(pages.fake.requests);
+    assert_null(site.fake.requests);
 }
 
 static void other_people_do_not_change_a_draft(void **state)
@@ -281,7 +281,7 @@ static void a_join_has_the_style_nonce_of_its_page(void **state)
     (void)state;
     char nonce[PAGES_NONCE], style[PAGES_NONCE + 32];
     join();
-    pages_style_nonce(nonce, &pages.channel.session);
+    pages_style_nonce(nonce, &site.channel.session);
     snprintf(style, sizeof style, "<style nonce=\\\"%s\\\">", nonce);
     assert_true(sent_has(style));
 }
@@ -289,7 +289,7 @@ static void a_join_has_the_style_nonce_of_its_page(void **state)
 static void today_becomes_yesterday(void **state)
 {
     const int64_t day_ms = 24 * 3600 * 1000;
-    void *shared = pages.chat.shared;
+    void *shared = site.chat.shared;
     (void)state;
     struct message message = message_of(&maja, "hi", 1, MORNING_MS, 0, 1);
     room_shared_add(shared, &message, MORNING_MS);
@@ -300,7 +300,7 @@ static void today_becomes_yesterday(void **state)
     assert_true(sent_has("<div class=\\\"day\\\"><span>Today</span>"));
 
     assert_true(room_shared_next_day(shared, MORNING_MS + day_ms));
-    topic_stream_changed(&pages.chat);
+    topic_stream_changed(&site.chat);
     assert_false(room_shared_next_day(shared, MORNING_MS + day_ms));
     join();
     assert_true(sent_has("<span>Yesterday</span>"));
@@ -311,8 +311,8 @@ static void a_similar_sender_id_is_not_shown_as_ones_own(void **state)
 {
     (void)state;
     struct session stranger = maja;
-    stranger.sender_id = kari.sender_id;
-    stranger.sender_id.bytes[7] ^= 1;
+    stranger.principal.id = kari.principal.id;
+    stranger.principal.id.bytes[7] ^= 1;
     join();
     char mark[PERSON_MARK + 1] = "";
     const char *rule = strstr(sent_text(), " .who{color:");

@@ -169,7 +169,7 @@ static void open_room(const char *name, size_t messages,
 {
     struct room_waiter waiter = {.on_ready = on_opened};
     struct room_msg *recent = mem_new(sizeof *recent);
-    rooms_open(fixture.thread.rooms, &waiter, slice_from(name));
+    wait_for_room(&waiter, name);
     recent->room_len = (uint8_t)strlen(name);
     memcpy(recent->room, name, recent->room_len);
     recent->next_seq = 1 + messages;
@@ -340,7 +340,7 @@ static void a_topic_without_readers_is_closed_by_the_next_overview(void **state)
 {
     (void)state;
     visit_room("garden", 1);
-    rooms_home_topic(fixture.thread.rooms, east(0));
+    rooms_page_topic(fixture.thread.rooms, PAGE_home, east(0));
     assert_int_equal(rooms_topics(fixture.thread.rooms), 3);
     begin_overview(3);
     list_all();
@@ -372,7 +372,7 @@ static void on_one_ready(struct room_waiter *waiter, int status)
     if (i == 2) rooms_leave(rooms, &many.waiters[0]); /* one that was answered */
     if (i == 3) rooms_leave(rooms, waiter);
     if (i == WAITERS - 1) {
-        rooms_open(rooms, &many.waiters[WAITERS], slice_of("attic"));
+        wait_for_room(&many.waiters[WAITERS], "attic");
         rooms_leave(rooms, waiter);
     }
 }
@@ -384,7 +384,7 @@ static void let_many_wait(int status)
     for (size_t i = 0; i <= WAITERS; i++)
         many.waiters[i].on_ready = on_one_ready;
     for (size_t i = 0; i < WAITERS; i++)
-        rooms_open(fixture.thread.rooms, &many.waiters[i], slice_of("attic"));
+        wait_for_room(&many.waiters[i], "attic");
     struct room_msg recent = {.room_len = 5, .room = "attic", .next_seq = 1, .status = status};
     rooms_loaded(fixture.thread.rooms, &recent);
     for (size_t i = 0; i <= WAITERS; i++)

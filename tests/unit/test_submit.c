@@ -70,6 +70,12 @@ uint32_t web_thread_rate_ip(struct web_thread *one, struct slice address)
     return 0;
 }
 
+struct slice conn_ip(const struct conn *conn)
+{
+    (void)conn;
+    return slice_of("127.0.0.1");
+}
+
 bool rooms_is_resting(const struct rooms *rooms, struct slice name)
 {
     (void)rooms;
@@ -143,12 +149,26 @@ static int end(void **state)
     return uv_loop_close(&loop);
 }
 
-static struct command_msg *mail_of(struct command_id id)
+static const struct principal maja = {.kind = PRINCIPAL_VISITOR, .name = "Maja", .name_len = 4};
+
+static void send_as(const struct principal *principal, struct command command)
 {
-    const struct command command = {
-        .id = id, .room = slice_of("lobby"), .sender = slice_of("Maja"), .text = slice_of("tea")};
-    struct command_msg *msg = command_msg_new(&thread, &command);
-    msg->on_response = on_response;
+    submit(&thread, principal, NULL,
+           &(struct submission){.command = command, .has_id = true, .on_response = on_response});
+}
+
+static struct command tea(struct command_id id)
+{
+    return (struct command){.id = id, .room = slice_of("lobby"), .text = slice_of("tea")};
+}
+
+/* Returns the thread message to the domain thread. */
+static struct command_msg *take_asked(void)
+{
+    struct command_msg *msg = (struct command_msg *)asked;
+    assert_null(mailed);
+    assert_non_null(msg);
+    asked = NULL;
     return msg;
 }
 
@@ -158,7 +178,7 @@ static struct command_msg *mail_of(struct command_id id)
 static void an_answer_from_the_store_follows_earlier_messages(void **state)
 {
     (void)state;
-    commands_send(&thread, mail_of(known), NULL);
+    send_as(&maja, tea(known));
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(told, 0);
     assert_null(asked);
@@ -176,7 +196,7 @@ static void an_answer_from_the_store_follows_earlier_messages(void **state)
 static void a_command_missing_in_the_store_goes_to_the_domain_thread(void **state)
 {
     (void)state;
-    commands_send(&thread, mail_of((struct command_id){.bytes = "another"}), NULL);
+    send_as(&maja, tea((struct command_id){.bytes = "another"}));
     assert_null(mailed);
     struct command_msg *msg = (struct command_msg *)asked;
     assert_non_null(msg);
@@ -193,17 +213,14 @@ static enum chat_rejection send_letters(enum event_kind kind, const char *room, 
                                     .about = event_kinds[kind].subject == SUBJECT_MESSAGE,
                                     .id = {.bytes = "letters"},
                                     .room = slice_from(room),
-                                    .sender = slice_of("Maja"),
                                     .text = slice_make(memset(text, 'x', len), len)};
-    struct command_msg *msg = command_msg_new(&thread, &command);
-    msg->on_response = on_response;
-    commands_send(&thread, msg, NULL);
+    send_as(&maja, command);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_null(mailed);
     if (asked == NULL) return last.rejection;
+    struct command_msg *msg = take_asked();
     assert_true(msg->request.command.text.len <= CHAT_TEXT_MAX);
-    mem_free(asked);
-    asked = NULL;
+    mem_free(msg);
     return CHAT_ACCEPTED;
 }
 
@@ -238,10 +255,10 @@ static void only_a_store_with_all_events_can_lack_a_message(void **state)
     (void)state;
     for (size_t i = 0; i < 2; i++) {
         struct responses responses = {.first = NULL};
-        struct command_msg *msg = mail_of((struct command_id){.bytes = "reply"});
-        msg->request.command.about = 7;
-        msg->deadline_ms -= 1000; /* it has waited for a second */
-        commands_send(&thread, msg, NULL);
+        struct command reply = tea((struct command_id){.bytes = "reply"});
+        reply.about = 7;
+        send_as(&maja, reply);
+        uv_run(&loop, UV_RUN_DEFAULT); /* until it stops waiting for the store */
         void (*tell)(void *owner, int status) = on_barrier;
         assert_non_null(tell);
         on_barrier = NULL;
@@ -254,14 +271,14 @@ static void only_a_store_with_all_events_can_lack_a_message(void **state)
     }
 }
 
-static struct command_msg *responded(struct slice room, uint64_t viewer, uint64_t number)
+static struct command_msg *responded(struct slice room, bool is_for_page, uint64_t number)
 {
-    const struct command command = {
-        .id = known, .room = room, .sender = slice_of("Maja"), .text = slice_of("tea")};
-    struct command_msg *msg = command_msg_new(&thread, &command);
-    msg->on_response = on_response;
-    msg->viewer = viewer;
-    msg->is_for_page = viewer != 0;
+    struct command command = tea((struct command_id){.bytes = "new"});
+    command.room = room;
+    submit(&thread, &maja, NULL,
+           &(struct submission){
+               .command = command, .is_for_page = is_for_page, .on_response = on_response});
+    struct command_msg *msg = take_asked();
     msg->response = (struct command_response){.kind = RESPONSE_ACCEPTED, .number = number};
     return msg;
 }
@@ -273,10 +290,10 @@ static void a_page_gets_its_answer_after_the_rooms_pause(void **state)
     struct responses responses = {.first = NULL};
     (void)state;
     lobby_is_resting = true;
-    responses_add(&responses, responded(slice_of("lobby"), 7, 1));
-    responses_add(&responses, responded(slice_of("lobby"), 0, 2));
-    responses_add(&responses, responded(slice_of("garden"), 8, 3));
-    responses_add(&responses, responded(slice_of("lobby"), 9, 4));
+    responses_add(&responses, responded(slice_of("lobby"), true, 1));
+    responses_add(&responses, responded(slice_of("lobby"), false, 2));
+    responses_add(&responses, responded(slice_of("garden"), true, 3));
+    responses_add(&responses, responded(slice_of("lobby"), true, 4));
     assert_int_equal(responses_deliver(&thread, &responses, false), 2);
     assert_int_equal(told, 1);
     assert_int_equal(told_page, 1);
@@ -296,7 +313,7 @@ static void a_stop_answers_all_waiting_pages(void **state)
     struct responses responses = {.first = NULL};
     (void)state;
     lobby_is_resting = true;
-    responses_add(&responses, responded(slice_of("lobby"), 7, 1));
+    responses_add(&responses, responded(slice_of("lobby"), true, 1));
     assert_int_equal(responses_deliver(&thread, &responses, true), 1);
     assert_int_equal(told_page, 1);
 }
@@ -306,14 +323,10 @@ static void a_stop_answers_all_waiting_pages(void **state)
 /* Sends as Maja, with the id that her "tea" in the lobby has in the store. */
 static void send_text_id(const char *room, const char *text)
 {
-    const struct command command = {.id = known,
+    send_as(&maja, (struct command){.id = known,
                                     .room = slice_from(room),
-                                    .sender = slice_of("Maja"),
                                     .text = slice_from(text),
-                                    .id_is_text = true};
-    struct command_msg *msg = command_msg_new(&thread, &command);
-    msg->on_response = on_response;
-    commands_send(&thread, msg, NULL);
+                                    .id_is_text = true});
 }
 
 /* Delivers the answer that came from the store. */
@@ -327,16 +340,6 @@ static void tell_mailed(void)
     told = 0;
     responses_deliver(&thread, &responses, false);
     assert_int_equal(told, 1);
-}
-
-/* Returns the mail to the domain thread. */
-static struct command_msg *take_asked(void)
-{
-    struct command_msg *msg = (struct command_msg *)asked;
-    assert_null(mailed);
-    assert_non_null(msg);
-    asked = NULL;
-    return msg;
 }
 
 static void a_text_id_used_by_somebody_else_is_replaced(void **state)
@@ -388,9 +391,11 @@ static void only_the_store_knows_who_used_a_text_id(void **state)
 {
     const struct command_id fresh = {.bytes = "fresh"};
     struct responses responses = {.first = NULL};
-    struct command_msg *msg = mail_of(fresh);
+    struct command command = tea(fresh);
     (void)state;
-    msg->request.command.id_is_text = true;
+    command.id_is_text = true;
+    send_as(&maja, command);
+    struct command_msg *msg = take_asked();
     msg->response = (struct command_response){.kind = RESPONSE_REJECTED, .rejection = CHAT_ID_USED};
     responses_add(&responses, msg);
     responses_deliver(&thread, &responses, false);
@@ -404,27 +409,27 @@ static void only_the_store_knows_who_used_a_text_id(void **state)
 
 /* ---- a name that gets a token, or loses it ---- */
 
-static struct command_msg *mail_from(const struct sender_id *sender_id, struct command_id id,
-                                     bool id_is_text, const char *text)
+static void send_from(const struct sender_id *sender_id, struct command_id id, bool id_is_text,
+                      const char *text)
 {
-    const struct command command = {.id = id,
-                                    .room = slice_of("ops"),
-                                    .sender = slice_of("backup"),
-                                    .text = slice_from(text),
-                                    .sender_id = *sender_id,
-                                    .id_is_text = id_is_text,
-                                    .at_ms = 1};
-    struct command_msg *msg = command_msg_new(&thread, &command);
-    msg->on_response = on_response;
-    return msg;
+    struct principal backup = principal_named(PRINCIPAL_BOT, slice_of("backup"));
+    if (memcmp(&backup.id, sender_id, sizeof *sender_id) != 0)
+        backup = principal_named(PRINCIPAL_ANONYMOUS, slice_of("backup"));
+    send_as(&backup, (struct command){.id = id,
+                                      .room = slice_of("ops"),
+                                      .text = slice_from(text),
+                                      .id_is_text = id_is_text});
 }
 
 static void keep_from(const struct sender_id *sender_id, struct command_id id)
 {
-    struct command_msg *msg = mail_from(sender_id, id, false, "done");
-    msg->request.command.unseen_up_to = chat.number;
-    keep(&msg->request.command);
-    mem_free(msg);
+    keep(&(struct command){.id = id,
+                           .room = slice_of("ops"),
+                           .sender = slice_of("backup"),
+                           .text = slice_of("done"),
+                           .sender_id = *sender_id,
+                           .unseen_up_to = chat.number,
+                           .at_ms = 1});
 }
 
 static void a_program_keeps_its_messages_with_a_token_and_without(void **state)
@@ -437,18 +442,18 @@ static void a_program_keeps_its_messages_with_a_token_and_without(void **state)
     keep_from(&senders[0], uuid);
     keep_from(&senders[1], text);
     for (size_t i = 0; i < 2; i++) {
-        commands_send(&thread, mail_from(&senders[i], uuid, false, "done"), NULL);
+        send_from(&senders[i], uuid, false, "done");
         tell_mailed();
         assert_int_equal(last.number, 2);
-        commands_send(&thread, mail_from(&senders[i], text, true, "done"), NULL);
+        send_from(&senders[i], text, true, "done");
         tell_mailed();
         assert_int_equal(last.number, 3);
-        commands_send(&thread, mail_from(&senders[i], uuid, false, "not done"), NULL);
+        send_from(&senders[i], uuid, false, "not done");
         tell_mailed();
         assert_int_equal(last.rejection, CHAT_ID_USED);
     }
     /* Messages that somebody else sent under the name do not count. */
-    commands_send(&thread, mail_from(&senders[0], text, true, "not done"), NULL);
+    send_from(&senders[0], text, true, "not done");
     mem_free(take_asked());
 }
 
@@ -463,7 +468,7 @@ static void a_program_keeps_messages_under_a_replaced_id(void **state)
     sender_id_of_bot(&with_token, slice_of("backup"));
     command_id_own(&own, &known, &without, slice_of("ops"));
     keep_from(&without, own);
-    commands_send(&thread, mail_from(&with_token, known, true, "done"), NULL);
+    send_from(&with_token, known, true, "done");
     tell_mailed();
     assert_int_equal(last.kind, RESPONSE_ACCEPTED);
     assert_int_equal(last.number, 2);
@@ -480,7 +485,7 @@ static void a_replaced_id_waits_for_the_store(void **state)
     sender_id_of_bot(&with_token, slice_of("backup"));
     command_id_own(&own, &known, &without, slice_of("ops"));
     thread.applied = chat.number + 1;
-    commands_send(&thread, mail_from(&with_token, known, true, "done"), NULL);
+    send_from(&with_token, known, true, "done");
     assert_null(asked);
     keep_from(&without, own);
     uv_run(&loop, UV_RUN_DEFAULT); /* until the store is read again */
@@ -500,7 +505,8 @@ static void the_store_decides_what_the_leader_refused_to_a_program(void **state)
     (void)state;
     sender_id_of_api(&without, slice_of("backup"));
     sender_id_of_bot(&with_token, slice_of("backup"));
-    struct command_msg *msg = mail_from(&with_token, uuid, false, "done");
+    send_from(&with_token, uuid, false, "done");
+    struct command_msg *msg = take_asked();
     msg->response = (struct command_response){.kind = RESPONSE_REJECTED, .rejection = CHAT_ID_USED};
     responses_add(&responses, msg);
     responses_deliver(&thread, &responses, false);

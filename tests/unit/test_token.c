@@ -16,9 +16,9 @@ static const struct token_keys others = {
 
 static struct session ann(void)
 {
-    struct session who = {.issued_s = NOW_S, .name_len = 4, .node_len = 5};
+    struct session who = {.issued_s = NOW_S, .principal.name_len = 4, .node_len = 5};
     memcpy(who.id, "0123456789abcdef", 16);
-    memcpy(who.name, "\xc3\x85nn", 4);
+    memcpy(who.principal.name, "\xc3\x85nn", 4);
     memcpy(who.node, "tea-1", 5);
     session_derive(&who);
     return who;
@@ -42,7 +42,7 @@ static void a_session_token_returns_its_identity(void **state)
     assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S + 5));
     assert_memory_equal(read.id, who.id, 16);
     assert_memory_equal(read.csrf, who.csrf, 16);
-    assert_memory_equal(read.sender_id.bytes, who.sender_id.bytes, 16);
+    assert_memory_equal(read.principal.id.bytes, who.principal.id.bytes, 16);
     assert_int_equal(read.issued_s, NOW_S);
     assert_true(slice_is(session_name(&read), "\xc3\x85nn"));
     assert_int_equal(read.node_len, 5);
@@ -67,15 +67,15 @@ static void the_longest_name_fits(void **state)
     struct session who = ann();
     struct session read;
     (void)state;
-    who.name_len = NAME_MAX_BYTES;
+    who.principal.name_len = NAME_MAX_BYTES;
     who.node_len = NODE_NAME_MAX;
     for (size_t i = 0; i < NAME_MAX_BYTES; i += 4)
-        memcpy(who.name + i, "\xf0\x9f\xab\x96", 4);
+        memcpy(who.principal.name + i, "\xf0\x9f\xab\x96", 4);
     memset(who.node, 'y', NODE_NAME_MAX);
     make_session(&who, &keys);
     assert_true(token.len <= TOKEN_MAX);
     assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S));
-    assert_memory_equal(read.name, who.name, NAME_MAX_BYTES);
+    assert_memory_equal(read.principal.name, who.principal.name, NAME_MAX_BYTES);
 }
 
 /* S-35: an older release accepted invisible characters. */
@@ -89,12 +89,12 @@ static void a_name_that_is_no_longer_valid_is_dropped(void **state)
                  {SLICE("\xe3\x85\xa4"), SLICE("")}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct session who = ann(), read;
-        who.name_len = (uint8_t)cases[i].old.len;
-        memcpy(who.name, cases[i].old.at, cases[i].old.len);
+        who.principal.name_len = (uint8_t)cases[i].old.len;
+        memcpy(who.principal.name, cases[i].old.at, cases[i].old.len);
         make_session(&who, &keys);
         assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S));
         assert_true(slice_equal(session_name(&read), cases[i].name));
-        assert_memory_equal(&read.sender_id, &who.sender_id, sizeof who.sender_id);
+        assert_memory_equal(&read.principal.id, &who.principal.id, sizeof who.principal.id);
     }
 }
 
@@ -171,7 +171,7 @@ static void an_old_secret_is_accepted_until_it_is_removed(void **state)
     make_session(&who, &keys);
     assert_true(token_read_session(&read, &both, buf_slice(&token), NOW_S));
     assert_memory_equal(read.csrf, who.csrf, 16);
-    assert_memory_equal(read.sender_id.bytes, who.sender_id.bytes, 16);
+    assert_memory_equal(read.principal.id.bytes, who.principal.id.bytes, 16);
     assert_false(token_read_session(&read, &others, buf_slice(&token), NOW_S));
     make_session(&who, &both); /* the first secret signs */
     assert_true(token_read_session(&read, &others, buf_slice(&token), NOW_S));
@@ -217,11 +217,11 @@ static void ids_are_derived_from_the_session_and_do_not_reveal_it(void **state)
     session_derive(&two);
     assert_memory_equal(one.csrf, two.csrf, 16);
     assert_memory_not_equal(one.csrf, one.id, 16);
-    assert_memory_not_equal(one.csrf, one.sender_id.bytes, 16);
+    assert_memory_not_equal(one.csrf, one.principal.id.bytes, 16);
     two.id[0] ^= 1;
     session_derive(&two);
     assert_memory_not_equal(one.csrf, two.csrf, 16);
-    assert_memory_not_equal(one.sender_id.bytes, two.sender_id.bytes, 16);
+    assert_memory_not_equal(one.principal.id.bytes, two.principal.id.bytes, 16);
 }
 
 static int close_token(void **state)
@@ -239,17 +239,17 @@ static void pages_of_a_login_share_all_ids_but_the_sessions(void **state)
     session_of_login(&two, slice_of("kari"));
     session_of_login(&other, slice_of("Kari"));
     assert_memory_equal(one.csrf, two.csrf, 16);
-    assert_memory_equal(one.sender_id.bytes, two.sender_id.bytes, 16);
+    assert_memory_equal(one.principal.id.bytes, two.principal.id.bytes, 16);
     assert_memory_not_equal(one.id, two.id, 16); /* the style's nonce depends on it */
     assert_memory_not_equal(one.csrf, other.csrf, 16);
-    assert_memory_not_equal(one.sender_id.bytes, other.sender_id.bytes, 16);
+    assert_memory_not_equal(one.principal.id.bytes, other.principal.id.bytes, 16);
 
     two.issued_s = NOW_S;
     make_session(&two, &keys);
     assert_true(token_read_session(&read, &keys, buf_slice(&token), NOW_S));
     assert_true(session_is_login(read.id) && session_is_login(read.csrf));
     assert_memory_equal(read.csrf, one.csrf, 16);
-    assert_memory_equal(read.sender_id.bytes, one.sender_id.bytes, 16);
+    assert_memory_equal(read.principal.id.bytes, one.principal.id.bytes, 16);
 }
 
 int main(void)

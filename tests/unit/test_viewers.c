@@ -78,11 +78,11 @@ void __wrap_live_inform(struct live *live, const struct live_ref *ref, const str
 }
 
 /* The tests here call none of these. */
-void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct slice name)
+void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct room_access *access)
 {
     (void)rooms;
     (void)waiter;
-    (void)name;
+    (void)access;
     fail();
 }
 
@@ -97,7 +97,8 @@ void rooms_flush(struct rooms *rooms)
     (void)rooms;
 }
 
-bool rooms_read(struct rooms *rooms, struct slice room, uint64_t number, struct message *message)
+bool rooms_read(struct rooms *rooms, const struct room_access *room, uint64_t number,
+                struct message *message)
 {
     (void)rooms;
     (void)room;
@@ -114,13 +115,9 @@ struct topic *room_topic(struct rooms *rooms, struct room *room, struct zone zon
     return NULL;
 }
 
-struct topic *rooms_home_topic(struct rooms *rooms, struct zone zone)
+struct topic *rooms_page_topic(struct rooms *rooms, size_t page, struct zone zone)
 {
-    return room_topic(rooms, NULL, zone);
-}
-
-struct topic *rooms_cluster_topic(struct rooms *rooms, struct zone zone)
-{
+    (void)page;
     return room_topic(rooms, NULL, zone);
 }
 
@@ -130,19 +127,14 @@ const struct recent_messages *room_recent(const struct room *room)
     return NULL;
 }
 
-struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)
+void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
+            const struct submission *submission)
 {
     (void)thread;
-    struct command_msg *msg = mem_new(sizeof *msg);
-    msg->request.command = *command;
-    return msg;
-}
-
-void commands_send(struct web_thread *thread, struct command_msg *msg, const struct conn *from)
-{
-    (void)thread;
+    (void)principal;
     (void)from;
-    mem_free(msg);
+    (void)submission;
+    fail();
 }
 
 const char *submit_explain(struct errmsg *out, const struct command_msg *msg)
@@ -201,8 +193,8 @@ static int begin(void **state)
     fixture.thread.config = &fixture.config;
     fixture.viewers = viewers_new(&fixture.thread);
     fixture.host = viewers_host(fixture.viewers);
-    fixture.live =
-        (struct live){.host = fixture.host, .session = &somebody, .address = {.view = &home_view}};
+    fixture.live = (struct live){
+        .host = fixture.host, .session = &somebody, .address = {.view = home_page.view}};
     fixture.host->open(fixture.host->owner, &fixture.live, 1);
     return 0;
 }
