@@ -323,7 +323,7 @@ static void on_appended(struct node *node, bool is_committed)
 static void convert_bots(struct node *node, uint64_t now_ms)
 {
     if (!must_convert_bots(node) || !guard_takes_commands(&node->guard)) return;
-    if (node->in_flight[ENTRY_CHANGE] != NULL) return;
+    if (node->in_flight[ENTRY_CHANGE] != NULL || node->changes->in_raft != NULL) return;
     struct buf batch;
     buf_init(&batch, BATCH_BYTES_MAX);
     node_bots_conversion(node, node_message_time(node, now_ms), &batch);

@@ -6,8 +6,6 @@
 
 #include "base/log.h"
 #include "base/mem.h"
-#include "cluster/formats.h"
-#include "cluster/members/node_change.h"
 #include "cluster/node_state.h"
 
 struct in_flight { /* raft's callback frees it, even if the node no longer waits for it */
@@ -105,23 +103,9 @@ bool node_begins_log(struct node *node)
     return true;
 }
 
-const struct webhook_cursors *node_cursors(const struct node *node)
+void node_append_cursors(struct node *node, struct slice entry)
 {
-    return &node->fsm.cursors;
-}
-
-void node_save_cursors(struct node *node, const struct webhook_cursors *cursors)
-{
-    if (cursors->count == 0 || node->options.chat->format < FORMAT_ACCOUNTS) return;
-    if (node->phase != NODE_RUNNING || !node_leads(node) || !guard_takes_commands(&node->guard))
-        return;
-    if (node->in_flight[ENTRY_CURSORS] != NULL || node_is_changing(node) || node_begins_log(node))
-        return;
-    struct buf entry;
-    buf_init(&entry, WEBHOOK_CURSORS_SIZE_MAX);
-    webhook_cursors_encode(&entry, cursors);
-    (void)append(node, buf_slice(&entry), ENTRY_CURSORS, ignore_result);
-    buf_close(&entry);
+    (void)append(node, entry, ENTRY_CURSORS, ignore_result);
 }
 
 static void on_raft_barrier(struct raft_barrier *barrier, int status)

@@ -23,6 +23,8 @@ bool node_append_barrier(void *owner);                       /* the append of ba
 /* Appends an entry of kind ENTRY_CHANGE. Returns false if raft rejects. */
 bool node_append_change(struct node *node, struct slice entry,
                         void (*on_done)(struct node *node, bool is_committed));
+/* Appends an entry of kind ENTRY_CURSORS. It may get lost. */
+void node_append_cursors(struct node *node, struct slice entry);
 /* After a restore the log is new, but the history is not, so the log must begin with an entry that
  * says how far the history reached. A leader calls this before it appends anything else. Returns
  * true until that entry is committed. */

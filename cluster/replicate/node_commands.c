@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "cluster/formats.h"
+#include "cluster/members/node_change.h"
 #include "cluster/net/wire.h"
 #include "cluster/node_state.h"
 
@@ -179,4 +180,25 @@ void node_commands_start(struct node *node)
                                                           .reply = reply_barrier,
                                                           .append = node_append_barrier});
     buf_init(&node->outbox.frame, RPC_FRAME_MAX / 2);
+}
+
+/* ---- the cursors of webhooks ---- */
+
+const struct webhook_cursors *node_cursors(const struct node *node)
+{
+    return &node->fsm.cursors;
+}
+
+void node_save_cursors(struct node *node, const struct webhook_cursors *cursors)
+{
+    if (cursors->count == 0 || node->options.chat->format < FORMAT_ACCOUNTS) return;
+    if (node->phase != NODE_RUNNING || !node_leads(node) || !guard_takes_commands(&node->guard))
+        return;
+    if (node->in_flight[ENTRY_CURSORS] != NULL || node_is_changing(node) || node_begins_log(node))
+        return;
+    struct buf entry;
+    buf_init(&entry, WEBHOOK_CURSORS_SIZE_MAX);
+    webhook_cursors_encode(&entry, cursors);
+    node_append_cursors(node, buf_slice(&entry));
+    buf_close(&entry);
 }

@@ -146,7 +146,8 @@ void accounts_put(struct shared **accounts, const struct account *account)
 
 struct shared *accounts_of_list(struct slice list)
 {
-    struct shared *accounts = NULL;
+    /* A list without bots is not NULL, so that accounts_allow rejects the bots that it had. */
+    struct shared *accounts = list.len == 0 ? NULL : shared_new(0);
     for (size_t i = 0; i < bots_count(list); i++) {
         struct bot bot = bots_at(list, i);
         struct account account = {

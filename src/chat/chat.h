@@ -169,12 +169,12 @@ void chat_set_bot_list(struct chat *chat, struct slice list);
 /* Is there a list of bots that has not been converted to events? */
 static inline bool chat_has_bot_list(const struct chat *chat)
 {
-    return chat->accounts == NULL && chat->listed_accounts != NULL;
+    return chat->accounts == NULL && accounts_count(chat->listed_accounts) > 0;
 }
 /* The table of accounts (accounts.h). */
 static inline struct shared *chat_accounts(const struct chat *chat)
 {
-    return chat_has_bot_list(chat) ? chat->listed_accounts : chat->accounts;
+    return chat->accounts == NULL ? chat->listed_accounts : chat->accounts;
 }
 
 struct chat_room *chat_find_room(const struct chat *chat, struct slice name);

@@ -62,9 +62,10 @@ int about_check(struct event_reader *reader, const struct principal *principal,
                 struct command *command, struct about_text *text, enum chat_rejection *rejection)
 {
     struct event event;
-    bool is_removal =
-        command->kind == EVENT_MESSAGE_REMOVED || command->kind == EVENT_DESCRIPTION_REMOVED;
-    int rv = event_reader_message(reader, command->about, &event, NULL);
+    bool is_for_description = command->kind == EVENT_DESCRIPTION_REMOVED;
+    bool is_removal = is_for_description || command->kind == EVENT_MESSAGE_REMOVED;
+    int rv = is_for_description ? ERR_NOT_FOUND
+                                : event_reader_message(reader, command->about, &event, NULL);
     *rejection = rv == 0 ? judge(principal, &event, command, text) : CHAT_NO_MESSAGE;
     if (rv == ERR_NOT_FOUND && is_removal && principal->kind == PRINCIPAL_OPERATOR)
         rv = check_description(reader, command, rejection);
