@@ -43,7 +43,7 @@ static void read_command(struct slice bytes)
         FUZZ_HOLDS(!out.overflowed);
         struct slice rest = buf_slice(&out);
         FUZZ_HOLDS(command_decode(&again, &rest, &errmsg) == 0 && rest.len == 0);
-        FUZZ_HOLDS(slice_equal(again.text, command.text) && again.at_ms == command.at_ms);
+        FUZZ_HOLDS(slice_equal(again.text, command.text) && again.address == command.address);
         FUZZ_HOLDS(command_id_equal(&again.id, &command.id));
         buf_close(&out);
     }

@@ -84,9 +84,8 @@ static void on_say(void *owner, const struct channel *channel, struct saying *ne
                    const struct command *command)
 {
     (void)owner;
-    (void)channel;
     answer_saying();
-    FUZZ_HOLDS(command->sender.len > 0 && command->room.len > 0);
+    FUZZ_HOLDS(channel->session.principal.name_len > 0 && command->room.len > 0);
     saying = next;
 }
 

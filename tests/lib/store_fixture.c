@@ -97,6 +97,31 @@ void reopen(struct fixture *fixture)
     open_store(fixture);
 }
 
+void check_sound(struct fixture *fixture)
+{
+    struct event_store_damage damage;
+    struct errmsg errmsg = {.text = ""};
+    if (event_store_verify(fixture->store, NULL, NULL, &damage, &errmsg) != 0)
+        fail_msg("%s", errmsg.text);
+}
+
+void check_through_restarts(struct fixture *fixture,
+                            void (*check)(struct fixture *fixture, const struct chat *restored))
+{
+    for (int step = 0; step < 3; step++) {
+        struct event_store_damage damage;
+        struct chat restored;
+        if (step == 1) reopen(fixture);
+        if (step == 2)
+            assert_int_equal(event_store_rebuild(fixture->store, NULL, NULL, &damage, NULL), 0);
+        check_sound(fixture);
+        chat_init(&restored, &store_limits);
+        assert_int_equal(event_store_restore(fixture->store, &restored, NULL), 0);
+        check(fixture, &restored);
+        chat_close(&restored);
+    }
+}
+
 uint64_t last_number(struct fixture *fixture)
 {
     struct event_meta meta;

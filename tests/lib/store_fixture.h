@@ -49,6 +49,13 @@ void append(struct fixture *fixture, uint64_t first, size_t count);
 int append_from(struct fixture *fixture, uint64_t first, size_t count, struct errmsg *errmsg);
 uint64_t last_number(struct fixture *fixture);
 
+/* Verifies the store. */
+void check_sound(struct fixture *fixture);
+/* Reopens the store, then rebuilds it. Before and after each step, verifies it and calls `check`
+ * with the chat that it restores. */
+void check_through_restarts(struct fixture *fixture,
+                            void (*check)(struct fixture *fixture, const struct chat *restored));
+
 /* A reader of the events that the store has now. The caller closes it. */
 struct event_reader *begin_reading(struct fixture *fixture);
 

@@ -33,7 +33,8 @@ struct checker_line users_line(const struct event *event)
     if (has_text && !event->is_erased) line.text = hash_text(event->body);
     if (line.kind == REACTS) line.emoji = emoji_of(event->body);
     if (line.kind == REACTS && event->body.at[0] == '-') line.kind = TAKES_BACK;
-    line.room = (unsigned)(event->room.at[event->room.len - 1] - '0') % ROOMS;
+    if (event->room.len > 0)
+        line.room = (unsigned)(event->room.at[event->room.len - 1] - '0') % ROOMS;
     memcpy(&line.client, event->sender_id.bytes, sizeof line.client);
     memcpy(&line.id, event->id.bytes, sizeof line.id);
     memcpy(&line.digest, event->digest.bytes, sizeof line.digest);

@@ -134,7 +134,7 @@ static void programs_are_listed_added_and_removed(void **state)
            NULL, "DELETE /api/cluster/programs/a.b ");
     expect(ANSWERS(REFUSED("old_format", "Run livetea finish-upgrade first.")),
            WORDS("programs", "add", "alarm"), 1, "", "finish-upgrade", NULL);
-    expect(ANSWERS("", WELL), WORDS("programs", "add", "alarm"), 5, "", "check 'livetea programs'",
+    expect(ANSWERS("", WELL), WORDS("programs", "add", "alarm"), 5, "", "check 'livetea bots'",
            NULL);
     expect(NOTHING, WORDS("programs", "add"), 2, "", "needs NAME", NULL);
     expect(NOTHING, WORDS("programs", "rename", "a"), 2, "", "must be add or remove", NULL);

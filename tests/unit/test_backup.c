@@ -98,9 +98,9 @@ static void a_newer_version_is_reported_as_newer(void **state)
     struct errmsg errmsg;
     struct buf bytes = encoded(&example);
     (void)state;
-    bytes.at[8] = 3;
+    bytes.at[8] = 9;
     assert_int_equal(backup_head_decode(&head, buf_slice(&bytes), &errmsg), ERR_FORMAT);
-    assert_non_null(strstr(errmsg.text, "version 3"));
+    assert_non_null(strstr(errmsg.text, "version 9"));
     assert_non_null(strstr(errmsg.text, "newer"));
     buf_close(&bytes);
     assert_int_equal(backup_head_decode(&head, slice_of("{\"number\":1, no backup}"), &errmsg),

@@ -25,7 +25,8 @@ static struct command change(const struct fixture *fixture, enum event_kind kind
                               .id = id_of(fixture->count + 1),
                               .unseen_up_to = fixture->count,
                               .at_ms = 5000 + (int64_t)fixture->count,
-                              .salt = {.is_set = true, .bytes = {9}}};
+                              .salt = {.is_set = true, .bytes = {9}},
+                              .is_v3 = fixture->chat.format >= 3};
     struct event event;
     if (about != 0 && about <= fixture->count) {
         assert_int_equal(event_decode(&event, shared_slice(fixture->events[about - 1]), NULL), 0);
@@ -57,14 +58,6 @@ static struct changes stored(struct event_reader *reader, uint64_t number, struc
     assert_int_equal(event_reader_message(reader, number, event, NULL), 0);
     assert_true(changes_read(&changes, event->changes));
     return changes;
-}
-
-static void check_sound(struct fixture *fixture)
-{
-    struct event_store_damage damage;
-    struct errmsg errmsg = {.text = ""};
-    if (event_store_verify(fixture->store, NULL, NULL, &damage, &errmsg) != 0)
-        fail_msg("%s", errmsg.text);
 }
 
 static void an_edit_changes_the_text_and_not_the_seqs(void **state)
@@ -404,6 +397,196 @@ static void a_list_of_rooms_shows_the_newest_text(void **state)
     assert_null(chat_find_room(&fixture->chat, slice_of("tea"))->last_changes);
 }
 
+/* ---- data format 3 ---- */
+
+static const struct principal admin = {.kind = PRINCIPAL_OPERATOR};
+
+/* Checks a command against the store, as submit does. If it passes, applies and stores it. */
+static enum chat_rejection send_as(struct fixture *fixture, const struct principal *principal,
+                                   enum event_kind kind, uint64_t about, const char *text)
+{
+    struct command command = change(fixture, kind, about, text);
+    struct about_text from_store;
+    enum chat_rejection rejection = CHAT_ACCEPTED;
+    command.sender_id = principal->id;
+    command.about_seq = 0;
+    struct event_reader *reader = begin_reading(fixture);
+    if (about != 0)
+        assert_int_equal(about_check(reader, principal, &command, &from_store, &rejection), 0);
+    event_reader_close(reader);
+    if (rejection != CHAT_ACCEPTED) return rejection;
+    apply(fixture, &command, fixture->count / 2 + 1);
+    append(fixture, fixture->count, 1);
+    return CHAT_ACCEPTED;
+}
+
+static void describe(struct fixture *fixture, const char *text)
+{
+    assert_int_equal(send_as(fixture, &admin, EVENT_ROOM_DESCRIBED, 0, text), CHAT_ACCEPTED);
+}
+
+static enum chat_rejection remove_as_operator(struct fixture *fixture, uint64_t number)
+{
+    return send_as(fixture, &admin, EVENT_MESSAGE_REMOVED, number, "");
+}
+
+static void begin_room(struct fixture *fixture)
+{
+    say(fixture, "tea", "hello");
+    append(fixture, 1, 1);
+}
+
+static const char *expected_bodies, *expected_description;
+
+static void check_descriptions(struct fixture *fixture, const struct chat *restored)
+{
+    struct slice live =
+        shared_slice_or_empty(chat_find_room(&fixture->chat, slice_of("tea"))->state);
+    assert_true(slice_is(room_state_read(live).description, expected_description));
+    assert_true(
+        slice_equal(shared_slice_or_empty(chat_find_room(restored, slice_of("tea"))->state), live));
+    struct event_reader *reader = begin_reading(fixture);
+    char bodies[16] = "";
+    for (uint64_t number = 1; number <= fixture->count; number++) {
+        struct event event;
+        assert_int_equal(event_reader_get(reader, number, &event, NULL), 0);
+        bodies[number - 1] = event.is_erased ? 'x' : '.';
+    }
+    event_reader_close(reader);
+    assert_string_equal(bodies, expected_bodies);
+}
+
+/* `bodies` has a character for each event: x if it is erased, else a dot. */
+static void expect(struct fixture *fixture, const char *bodies, const char *description)
+{
+    expected_bodies = bodies;
+    expected_description = description;
+    check_through_restarts(fixture, check_descriptions);
+}
+
+static void format_3_erases_a_replaced_description(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_room(fixture);
+    describe(fixture, "first");
+    describe(fixture, "second");
+    say(fixture, "cake", "hello");
+    struct command elsewhere = change(fixture, EVENT_ROOM_DESCRIBED, 0, "cake");
+    elsewhere.room = slice_of("cake");
+    apply(fixture, &elsewhere, 3);
+    append(fixture, 4, 2);
+    expect(fixture, ".....", "second");
+    assert_int_equal(fixture->chat.last_erasure, 0);
+
+    fixture->chat.format = 3;
+    describe(fixture, "third");
+    expect(fixture, "..x...", "third");
+    assert_int_equal(fixture->chat.last_erasure, 6);
+    make(fixture, EVENT_ROOM_DESCRIBED, 0, "fourth");
+    make(fixture, EVENT_ROOM_DESCRIBED, 0, "");
+    append(fixture, 7, 2);
+    expect(fixture, "..x..xx.", "");
+    struct event_meta meta;
+    event_store_meta(fixture->store, &meta);
+    assert_int_equal(meta.removed, 8); /* so the file gets wiped */
+}
+
+static void an_operator_removes_any_description(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct principal visitor = {.kind = PRINCIPAL_VISITOR};
+    begin_room(fixture);
+    describe(fixture, "first");
+    describe(fixture, "second");
+    fixture->chat.format = 3;
+    assert_int_equal(send_as(fixture, &visitor, EVENT_MESSAGE_REMOVED, 2, ""), CHAT_NO_MESSAGE);
+    assert_int_equal(remove_as_operator(fixture, 2), CHAT_ACCEPTED);
+    expect(fixture, ".x..", "second");
+    assert_int_equal(remove_as_operator(fixture, 2), CHAT_REMOVED);
+    assert_int_equal(remove_as_operator(fixture, 4), CHAT_NO_MESSAGE);
+    assert_int_equal(remove_as_operator(fixture, 3), CHAT_ACCEPTED);
+    expect(fixture, ".xx..", "");
+    describe(fixture, "third");
+    assert_int_equal(remove_as_operator(fixture, 6), CHAT_ACCEPTED);
+    expect(fixture, ".xx..x.", "");
+    /* It would erase the text, but not mark the message as removed. */
+    assert_int_equal(send_as(fixture, &admin, EVENT_DESCRIPTION_REMOVED, 1, ""), CHAT_NO_MESSAGE);
+}
+
+/* As on a node that fetches the events from a peer, or restores a backup. */
+static void a_history_with_erased_descriptions_can_be_copied(void **state)
+{
+    struct fixture *fixture = *state, *copy;
+    begin_room(fixture);
+    describe(fixture, "first");
+    describe(fixture, "second");
+    fixture->chat.format = 3;
+    describe(fixture, "third");
+    describe(fixture, "fourth");
+    assert_int_equal(store_setup((void **)&copy), 0);
+    struct event_reader *reader = begin_reading(fixture);
+    for (; copy->count < fixture->count; copy->count++) {
+        struct event event;
+        struct slice bytes;
+        assert_int_equal(event_reader_get(reader, copy->count + 1, &event, &bytes), 0);
+        assert_int_equal(chat_take(&copy->chat, &event, NULL), 0);
+        copy->events[copy->count] = shared_copy(bytes);
+    }
+    event_reader_close(reader);
+    append(copy, 1, copy->count);
+    expect(copy, "..xx.", "fourth");
+    store_teardown((void **)&copy);
+}
+
+static uint32_t people_of(struct fixture *fixture, const char *emoji, size_t reactions)
+{
+    struct event event;
+    struct event_reader *reader = begin_reading(fixture);
+    struct changes changes = stored(reader, 1, &event);
+    const struct reaction *reaction = changes_find_reaction(&changes, slice_from(emoji));
+    event_reader_close(reader);
+    assert_int_equal(changes.reactions_count, reactions);
+    return reaction == NULL ? 0 : reaction->people;
+}
+
+static void react(struct fixture *fixture, uint8_t person, const char *text)
+{
+    const struct principal visitor = {.kind = PRINCIPAL_VISITOR, .id = {{person}}};
+    assert_int_equal(send_as(fixture, &visitor, EVENT_REACTION_CHANGED, 1, text), CHAT_ACCEPTED);
+}
+
+static void a_variation_selector_makes_no_second_reaction(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_room(fixture);
+    react(fixture, 1, "+\u2764\uFE0F");
+    react(fixture, 2, "+\u2764");
+    assert_int_equal(people_of(fixture, "\u2764", 1), 2);
+    react(fixture, 1, "-\u2764");
+    assert_int_equal(people_of(fixture, "\u2764", 1), 1);
+    react(fixture, 1, "+\u2764\uFE0F\u200D\U0001F525");
+    assert_int_equal(people_of(fixture, "\u2764", 2), 1);
+}
+
+static void an_operator_removes_a_reaction_of_all_people(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    begin_room(fixture);
+    react(fixture, 1, "+\u2764\uFE0F");
+    react(fixture, 2, "+\u2764\uFE0F");
+    react(fixture, 2, "+\U0001F44D");
+    struct command early = change(fixture, EVENT_REACTION_REMOVED, 1, "\U0001F44D");
+    assert_int_equal(chat_apply(&fixture->chat, &early, 3, &event), CHAT_INVALID);
+    fixture->chat.format = 3;
+    assert_int_equal(send_as(fixture, &admin, EVENT_REACTION_REMOVED, 1, "\u2764"), CHAT_ACCEPTED);
+    assert_int_equal(people_of(fixture, "\u2764", 1), 0);
+    assert_int_equal(people_of(fixture, "\U0001F44D", 1), 1);
+    assert_int_equal(send_as(fixture, &admin, EVENT_REACTION_REMOVED, 1, "\u2764"),
+                     CHAT_NO_REACTION);
+    check_sound(fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -420,6 +603,11 @@ int main(void)
         STORE_TEST(a_room_keeps_its_description),
         STORE_TEST(a_room_knows_its_removed_messages_also_after_a_restart),
         STORE_TEST(a_list_of_rooms_shows_the_newest_text),
+        STORE_TEST(format_3_erases_a_replaced_description),
+        STORE_TEST(an_operator_removes_any_description),
+        STORE_TEST(a_history_with_erased_descriptions_can_be_copied),
+        STORE_TEST(a_variation_selector_makes_no_second_reaction),
+        STORE_TEST(an_operator_removes_a_reaction_of_all_people),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

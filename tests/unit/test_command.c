@@ -45,7 +45,26 @@ static void assert_same_command(const struct command *a, const struct command *b
     assert_memory_equal(&a->id, &b->id, sizeof a->id);
     assert_true(a->unseen_up_to == b->unseen_up_to);
     assert_true(a->at_ms == b->at_ms);
+    assert_true(a->address == b->address);
     assert_true(a->retried == b->retried);
+    assert_true(a->kind == b->kind && a->is_v3 == b->is_v3);
+    assert_memory_equal(&a->account, &b->account, sizeof a->account);
+}
+
+/* It has no time yet. */
+static struct command a_forwarded_command(const char *text)
+{
+    struct command command = a_command(text);
+    command.at_ms = 0;
+    command.address = 0x0a000007;
+    return command;
+}
+
+static void make_account_command(struct command *command)
+{
+    command->kind = EVENT_TOKEN_SET;
+    command->room = slice_of("");
+    memset(&command->account, 0xac, sizeof command->account);
 }
 
 /* ---- commands ---- */
@@ -55,8 +74,9 @@ static void a_command_can_be_read_back(void **state)
     (void)state;
     struct buf buf;
     buf_init(&buf, 1000);
-    struct command first = a_command("one");
-    struct command second = a_command("two");
+    struct command first = a_forwarded_command("one");
+    struct command second = a_forwarded_command("two");
+    make_account_command(&second);
     second.retried = false;
     second.unseen_up_to = UINT64_MAX;
     command_encode(&buf, &first);
@@ -160,13 +180,15 @@ static void on_command(void *owner, const struct command *command)
     reading->commands[reading->count++] = *command;
 }
 
-static void a_batch(struct buf *batch, bool is_salted)
+static void a_batch(struct buf *batch, uint32_t version)
 {
     static const char *const texts[] = {"one", "", "three, which is much longer than the others"};
     buf_init(batch, BATCH_BYTES_MAX);
     for (size_t i = 0; i < 3; i++) {
         struct command command = a_command(texts[i]);
-        command.salt.is_set = is_salted;
+        command.salt.is_set = version >= 2;
+        command.is_v3 = version == 3;
+        if (version == 3 && i == 1) make_account_command(&command);
         assert_true(batch_add(batch, &command));
     }
     batch_finish(batch, 3);
@@ -177,7 +199,7 @@ static void a_batch_returns_its_commands_in_order(void **state)
     (void)state;
     struct buf batch;
     struct reading reading = {.count = 0};
-    a_batch(&batch, false);
+    a_batch(&batch, 1);
     assert_int_equal(batch.len % 8, 0);
     assert_int_equal(batch_read(buf_slice(&batch), on_command, &reading, NULL), 0);
     assert_int_equal(reading.count, 3);
@@ -188,11 +210,11 @@ static void a_batch_returns_its_commands_in_order(void **state)
     buf_close(&batch);
 }
 
-static void damage_batch(bool is_salted)
+static void damage_batch(uint32_t version)
 {
     struct buf batch;
     struct reading reading = {.count = 0};
-    a_batch(&batch, is_salted);
+    a_batch(&batch, version);
     for (size_t len = 0; len < batch.len; len++) {
         char *copy = exact_copy(slice_make(batch.at, len));
         assert_int_equal(batch_read(slice_make(copy, len), on_command, &reading, NULL), ERR_FORMAT);
@@ -216,8 +238,8 @@ static void damage_batch(bool is_salted)
 static void a_damaged_batch_returns_nothing(void **state)
 {
     (void)state;
-    damage_batch(false);
-    damage_batch(true);
+    for (uint32_t version = 1; version <= 3; version++)
+        damage_batch(version);
 }
 
 static void seal(char *bytes, size_t len)
@@ -228,10 +250,10 @@ static void seal(char *bytes, size_t len)
 }
 
 /* The same with a valid checksum: even a forged log must not crash a node. */
-static void forge_batch(bool is_salted)
+static void forge_batch(uint32_t version)
 {
     struct buf batch;
-    a_batch(&batch, is_salted);
+    a_batch(&batch, version);
     size_t accepted = 0;
     for (size_t place = 8; place < batch.len; place++)
         for (int value = 0; value < 256; value++) {
@@ -251,8 +273,8 @@ static void forge_batch(bool is_salted)
 static void a_forged_batch_returns_all_commands_or_none(void **state)
 {
     (void)state;
-    forge_batch(false);
-    forge_batch(true);
+    for (uint32_t version = 1; version <= 3; version++)
+        forge_batch(version);
 }
 
 static void a_full_batch_refuses_one_more_unchanged(void **state)
@@ -343,7 +365,7 @@ static void a_batch_without_salts_has_version_1(void **state)
     (void)state;
     struct buf batch;
     struct reading reading = {.count = 0};
-    a_batch(&batch, false);
+    a_batch(&batch, 1);
     assert_int_equal(batch.at[8], 1);
     assert_int_equal(batch_read(buf_slice(&batch), on_command, &reading, NULL), 0);
     assert_false(reading.commands[0].salt.is_set);
@@ -354,7 +376,7 @@ static void a_forwarded_command_has_no_salt(void **state)
 {
     (void)state;
     struct buf buf;
-    struct command command = a_command("one"), read;
+    struct command command = a_forwarded_command("one"), read;
     buf_init(&buf, 1000);
     command.salt = salt_of(1);
     command_encode(&buf, &command);
@@ -387,6 +409,62 @@ static void the_hash_of_a_command_depends_on_its_content(void **state)
     assert_true(content != command_content(&reply));
 }
 
+static void a_batch_of_version_3_has_accounts(void **state)
+{
+    (void)state;
+    struct buf batch;
+    struct reading reading = {.count = 0};
+    struct command second = a_command("");
+    second.is_v3 = true;
+    make_account_command(&second);
+    a_batch(&batch, 3);
+    assert_int_equal(batch.at[8], 3);
+    assert_int_equal(batch_read(buf_slice(&batch), on_command, &reading, NULL), 0);
+    assert_int_equal(reading.count, 3);
+    assert_same_command(&reading.commands[1], &second);
+    assert_true(reading.commands[0].is_v3 && reading.commands[0].salt.is_set);
+    buf_close(&batch);
+
+    reading.commands[0] = second;
+    second.account.bytes[15]++;
+    assert_true(command_content(&second) != command_content(&reading.commands[0]));
+}
+
+/* The checksums are those of release 0.2.0 for the same commands. */
+static void versions_1_and_2_keep_their_bytes(void **state)
+{
+    (void)state;
+    static const uint32_t checksums[] = {0x8fefa79e, 0x866b6971, 0x987db729};
+    for (size_t i = 0; i < 3; i++) {
+        struct buf batch;
+        struct command command = a_command("one");
+        command.salt.is_set = i > 0;
+        if (i == 2) {
+            command.kind = EVENT_MESSAGE_EDITED;
+            command.about = 7;
+            command.about_seq = 5;
+            command.changes_left = 3;
+        }
+        buf_init(&batch, BATCH_BYTES_MAX);
+        assert_true(batch_add(&batch, &command));
+        batch_finish(&batch, 1);
+        assert_int_equal(crc32c(slice_skip(buf_slice(&batch), 8)), checksums[i]);
+        buf_close(&batch);
+    }
+}
+
+/* Release 0.2.0 sends the address in place of the time, and has this checksum. */
+static void a_forwarded_command_keeps_its_bytes(void **state)
+{
+    (void)state;
+    struct buf buf;
+    struct command command = a_forwarded_command("one");
+    buf_init(&buf, 1000);
+    command_encode(&buf, &command);
+    assert_int_equal(crc32c(buf_slice(&buf)), 0x2ded94a0);
+    buf_close(&buf);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -404,6 +482,9 @@ int main(void)
         cmocka_unit_test(a_batch_without_salts_has_version_1),
         cmocka_unit_test(a_forwarded_command_has_no_salt),
         cmocka_unit_test(the_hash_of_a_command_depends_on_its_content),
+        cmocka_unit_test(a_batch_of_version_3_has_accounts),
+        cmocka_unit_test(versions_1_and_2_keep_their_bytes),
+        cmocka_unit_test(a_forwarded_command_keeps_its_bytes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

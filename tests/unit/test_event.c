@@ -14,7 +14,7 @@
 
 /* ---- fixtures ---- */
 
-enum form { PLAIN, SALTED, ERASED, FORMS }; /* of the body */
+enum form { PLAIN, SALTED, ERASED, DESCRIBED_V3, ACCOUNT_V3, FORMS };
 
 static void erase(struct event *event)
 {
@@ -43,6 +43,14 @@ static struct event an_event(enum form form)
     event.salt.is_set = form != PLAIN;
     if (event.salt.is_set) memset(event.salt.bytes, 0x5a, sizeof event.salt.bytes);
     if (form == ERASED) erase(&event);
+    event.is_v3 = form == DESCRIBED_V3 || form == ACCOUNT_V3;
+    if (form == DESCRIBED_V3) event.kind = EVENT_ROOM_DESCRIBED;
+    if (form == ACCOUNT_V3) {
+        event.kind = EVENT_TOKEN_SET;
+        event.room = slice_of("");
+        event.seq = 0;
+        memset(&event.account, 0xac, sizeof event.account);
+    }
     return event;
 }
 
@@ -70,6 +78,8 @@ static void check_event_comes_back(enum form form)
     assert_true(slice_equal(read.sender, event.sender));
     assert_true(slice_equal(read.body, event.body));
     assert_memory_equal(&read.sender_id, &event.sender_id, 16);
+    assert_true(read.kind == event.kind && read.is_v3 == event.is_v3);
+    assert_memory_equal(&read.account, &event.account, 16);
     assert_memory_equal(&read.id, &event.id, 16);
     assert_memory_equal(&read.digest, &event.digest, 16);
     assert_true(read.salt.is_set == event.salt.is_set && read.is_erased == event.is_erased);
@@ -149,8 +159,9 @@ static void forge_event(enum form form)
             copy[place] = (char)value;
             seal_event(copy, bytes->len);
             if (event_decode(&event, slice_make(copy, bytes->len), NULL) == 0) {
-                assert_true(event.number > 0 && event.seq > 0 && event.seq <= event.number);
-                assert_true(event.room.len > 0 && event.run < RUN_MAX);
+                bool has_room = !is_account_kind(event.kind);
+                assert_true(event.number > 0 && event.seq <= event.number && event.run < RUN_MAX);
+                assert_true((event.room.len > 0) == has_room && (event.seq > 0) == has_room);
             }
             free(copy);
         }
@@ -172,12 +183,12 @@ static void a_newer_version_is_distinguished_from_damage(void **state)
     char *copy = exact_copy(shared_slice(bytes));
     char *version = memmem(copy, bytes->len, "\xa1v\x01", 3);
     assert_non_null(version);
-    version[2] = 3;
+    version[2] = 4;
     copy[0] = (char)0x8f; /* one more field */
     seal_event(copy, bytes->len);
     struct errmsg errmsg = {.text = ""};
     assert_int_equal(event_decode(&event, slice_make(copy, bytes->len), &errmsg), ERR_TOO_LARGE);
-    assert_non_null(strstr(errmsg.text, "version 3"));
+    assert_non_null(strstr(errmsg.text, "version 4"));
     free(copy);
     shared_unref(bytes);
 }
@@ -186,7 +197,7 @@ static void a_newer_version_is_distinguished_from_damage(void **state)
 static void an_unknown_kind_is_distinguished_from_damage(void **state)
 {
     (void)state;
-    for (enum form form = PLAIN; form < FORMS; form++) {
+    for (enum form form = PLAIN; form <= ERASED; form++) {
         struct event event = an_event(form);
         struct shared *bytes = event_encode(&event);
         char *copy = exact_copy(shared_slice(bytes));
@@ -251,7 +262,7 @@ static void change_each_part(enum form form)
 static void the_digest_covers_each_part_of_an_event_except_its_index(void **state)
 {
     (void)state;
-    for (enum form form = PLAIN; form < FORMS; form++)
+    for (enum form form = PLAIN; form < ACCOUNT_V3; form++)
         change_each_part(form);
 }
 
@@ -286,6 +297,47 @@ static void a_digest_matches_the_documented_format(void **state)
     assert_digest(&event, "e64ebcea06d0474b80506e4f982f221f");
 }
 
+static void the_digest_covers_the_version_and_the_account(void **state)
+{
+    (void)state;
+    const struct digest previous = {{1}};
+    struct event event = an_event(DESCRIBED_V3);
+    event_digest(&event.digest, &previous, &event);
+    event.is_v3 = false;
+    assert_false(event_follows(&event, &previous));
+
+    event = an_event(ACCOUNT_V3);
+    event_digest(&event.digest, &previous, &event);
+    assert_true(event_follows(&event, &previous));
+    event.account.bytes[15]++;
+    assert_false(event_follows(&event, &previous));
+}
+
+/* The checksums are those of release 0.2.0 for the same events. */
+static void versions_1_and_2_keep_their_bytes(void **state)
+{
+    (void)state;
+    static const struct {
+        enum form form;
+        enum event_kind kind;
+        uint64_t about;
+        uint32_t checksum;
+    } cases[] = {{PLAIN, EVENT_MESSAGE_SENT, 0, 0x6bcadf37},
+                 {SALTED, EVENT_MESSAGE_SENT, 0, 0x4b6a83e5},
+                 {ERASED, EVENT_MESSAGE_SENT, 0, 0x92a28ba3},
+                 {SALTED, EVENT_MESSAGE_EDITED, 7, 0x781cafd4},
+                 {SALTED, EVENT_ROOM_DESCRIBED, 0, 0x29631b54}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct event event = an_event(cases[i].form);
+        event.kind = cases[i].kind;
+        event.about = cases[i].about;
+        event_digest(&event.digest, &(struct digest){{0}}, &event);
+        struct shared *bytes = event_encode(&event);
+        assert_int_equal(crc32c(slice_make(bytes->bytes, bytes->len - 4)), cases[i].checksum);
+        shared_unref(bytes);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -298,6 +350,8 @@ int main(void)
         cmocka_unit_test(a_salt_takes_sixteen_bytes),
         PROMISE("P2", the_digest_covers_each_part_of_an_event_except_its_index),
         cmocka_unit_test(a_digest_matches_the_documented_format),
+        cmocka_unit_test(the_digest_covers_the_version_and_the_account),
+        cmocka_unit_test(versions_1_and_2_keep_their_bytes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -147,6 +147,29 @@ static void the_number_of_readers_is_limited(void **state)
     }
 }
 
+static void a_checked_reader_stays_in_its_room(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct principal public = {.kind = PRINCIPAL_ANONYMOUS};
+    struct room_access *cake = room_access_new(&public, slice_of("Cake"));
+    struct page before = {.count = 0}, after = {.count = 0}, all = {.count = 0};
+    struct feed feed = {.next = 3, .limit = 4, .on_event = collect, .owner = &all};
+    struct event event;
+    say_many(fixture, 12); /* 1, 6 and 11 are in "cake" */
+    append(fixture, 1, 12);
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(event_reader_before(reader, cake, 3, 10, collect, &before), 0);
+    assert_true(before.count == 2 && before.numbers[0] == 6 && before.numbers[1] == 1);
+    assert_int_equal(event_reader_after(reader, cake, 1, 10, collect, &after), 0);
+    assert_true(after.count == 2 && after.numbers[0] == 6 && after.numbers[1] == 11);
+    assert_int_equal(event_reader_one(reader, cake, 6, &event, NULL), 0);
+    assert_int_equal(event_reader_one(reader, cake, 7, &event, NULL), ERR_NOT_FOUND);
+    assert_int_equal(event_reader_feed(reader, &public, &feed), 0);
+    assert_true(all.count == 4 && all.numbers[0] == 3 && feed.next == 7);
+    event_reader_close(reader);
+    room_access_unref(cake);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -156,6 +179,7 @@ int main(void)
         STORE_TEST(a_room_can_be_read_backwards_in_pages),
         STORE_TEST(a_room_can_be_read_from_any_number),
         STORE_TEST(the_number_of_readers_is_limited),
+        STORE_TEST(a_checked_reader_stays_in_its_room),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

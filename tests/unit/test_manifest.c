@@ -131,6 +131,36 @@ static void the_list_of_programs_stands_behind_it(void **state)
     buf_close(&bytes);
 }
 
+static void cursors_follow_the_bots_or_stand_alone(void **state)
+{
+    (void)state;
+    struct webhook_cursors cursors = {.count = 0};
+    webhook_cursors_raise(&cursors, "alarm", 7);
+    for (size_t bots = 0; bots < 2; bots++) {
+        struct manifest made = sample, back;
+        struct webhook_cursors read = {.count = 0};
+        struct errmsg errmsg;
+        struct buf bytes;
+        buf_init(&bytes, 4096);
+        (void)buf_extend(&bytes, MANIFEST_SIZE);
+        if (bots > 0) bots_add(&bytes, slice_of(""), &(struct bot){.name = slice_of("backup")});
+        webhook_cursors_encode(&bytes, &cursors);
+        made.format = 3;
+        made.lists_size = (uint32_t)(bytes.len - MANIFEST_SIZE);
+        manifest_encode(bytes.at, &made);
+        assert_int_equal(manifest_decode(&back, buf_slice(&bytes), &errmsg), 0);
+        assert_int_equal(bots_count(manifest_bots(buf_slice(&bytes))), bots);
+        webhook_cursors_merge(&read, manifest_cursors(buf_slice(&bytes)));
+        assert_int_equal(webhook_cursor(&read, "alarm"), 7);
+        for (size_t i = MANIFEST_SIZE; i < bytes.len; i++) {
+            bytes.at[i] ^= 1;
+            assert_int_equal(manifest_decode(&back, buf_slice(&bytes), &errmsg), ERR_FORMAT);
+            bytes.at[i] ^= 1;
+        }
+        buf_close(&bytes);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -140,6 +170,7 @@ int main(void)
         cmocka_unit_test(one_that_is_cut_or_too_long_is_none),
         cmocka_unit_test(a_newer_version_is_named_as_such),
         cmocka_unit_test(the_list_of_programs_stands_behind_it),
+        cmocka_unit_test(cursors_follow_the_bots_or_stand_alone),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

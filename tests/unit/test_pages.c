@@ -193,6 +193,19 @@ static int end(void **state)
     return 0;
 }
 
+static void pages_have_a_prefix_that_is_no_room(void **state)
+{
+    (void)state;
+    static const char *const nowhere[] = {"/-/x", "/-", "/-/", "/-/7", "/-/home/", "/-/home/7"};
+    assert_int_equal(find("/-/home?e=too_fast"), LIVE_FOUND);
+    assert_true(address.view == home_page.view && address.page == PAGE_home);
+    assert_int_equal(find("/-/cluster"), LIVE_FOUND);
+    assert_true(address.view == cluster_page.view && address.page == PAGE_cluster);
+    assert_int_equal(address.room_len, 0);
+    for (size_t i = 0; i < sizeof nowhere / sizeof *nowhere; i++)
+        if (find(nowhere[i]) != LIVE_NOWHERE) fail_msg("%s was found", nowhere[i]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -203,6 +216,7 @@ int main(void)
         cmocka_unit_test(the_policy_allows_the_nodes_sockets_and_nothing_else),
         cmocka_unit_test(the_style_nonce_depends_on_the_session),
         cmocka_unit_test(a_missing_page_says_so),
+        cmocka_unit_test(pages_have_a_prefix_that_is_no_room),
     };
     return cmocka_run_group_tests(tests, NULL, end);
 }
