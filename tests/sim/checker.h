@@ -67,7 +67,7 @@ enum checker_error { CHECKER_TABLE(CHECKER_ENUM) CHECKER_ERRORS };
 
 const char *checker_name(enum checker_error error);
 
-enum checker_kind { SAYS, EDITS, REMOVES, REACTS, TAKES_BACK, DESCRIBES };
+enum checker_kind { SAYS, EDITS, REMOVES, REACTS, TAKES_BACK, DESCRIBES, ADDS_BOT };
 enum { CHECKER_EMOJIS = 32, CHECKER_EMOJIS_MAX = 20 }; /* there are; on a message */
 
 struct checker_line { /* of a log */

@@ -98,6 +98,7 @@ struct message *changes_replay(struct checker *checker, const struct checker_lin
         const struct checker_line *line = &lines[i];
         if (line->number != i + 1) break;
         if (line->kind == SAYS) messages[line->number].state = line->text;
+        if (line->kind == ADDS_BOT) messages[line->number].state = 1; /* the account exists */
         if (line->kind == DESCRIBES) described[line->room % ROOMS_MAX] = line->text;
         if (line->about != 0) change(checker, messages, lines, line);
     }

@@ -25,7 +25,7 @@ struct checker_line users_line(const struct event *event)
     static const enum checker_kind kinds[EVENT_KINDS] = {
         [EVENT_MESSAGE_SENT] = SAYS,        [EVENT_MESSAGE_EDITED] = EDITS,
         [EVENT_MESSAGE_REMOVED] = REMOVES,  [EVENT_REACTION_CHANGED] = REACTS,
-        [EVENT_ROOM_DESCRIBED] = DESCRIBES,
+        [EVENT_ROOM_DESCRIBED] = DESCRIBES, [EVENT_ACCOUNT_CREATED] = ADDS_BOT,
     };
     struct checker_line line = {
         .number = event->number, .kind = kinds[event->kind], .about = event->about};
@@ -33,8 +33,9 @@ struct checker_line users_line(const struct event *event)
     if (has_text && !event->is_erased) line.text = hash_text(event->body);
     if (line.kind == REACTS) line.emoji = emoji_of(event->body);
     if (line.kind == REACTS && event->body.at[0] == '-') line.kind = TAKES_BACK;
-    if (event->room.len > 0)
-        line.room = (unsigned)(event->room.at[event->room.len - 1] - '0') % ROOMS;
+    line.room = event->room.len == 0
+                    ? event->account.bytes[0] % ROOMS
+                    : (unsigned)(event->room.at[event->room.len - 1] - '0') % ROOMS;
     memcpy(&line.client, event->sender_id.bytes, sizeof line.client);
     memcpy(&line.id, event->id.bytes, sizeof line.id);
     memcpy(&line.digest, event->digest.bytes, sizeof line.digest);
@@ -77,6 +78,8 @@ void users_add_states(const struct chat *chat, struct event_reader *reader,
         const struct chat_room *room = chat_find_room(chat, event.room);
         if (lines[i].kind == DESCRIBES && room->state != NULL)
             lines[i].state = hash_text(room_state_read(shared_slice(room->state)).description);
+        if (lines[i].kind == ADDS_BOT)
+            lines[i].state = accounts_find(chat->accounts, &event.account) != NULL;
         if (lines[i].kind != SAYS) continue;
         if (event_reader_message(reader, lines[i].number, &event, NULL) == 0 &&
             is_same_in_chat(room, &event))

@@ -102,6 +102,7 @@ static void write_text(const struct deed *deed, char *out, size_t size)
     else
         snprintf(out, size, "c%u-%u", client_of(deed->id), sequence_of(deed->id));
     if (deed->kind == REMOVES) out[0] = '\0';
+    if (deed->kind == ADDS_BOT) snprintf(out, size, "bot 1 bot-%u-%u", deed->room, deed->emoji);
 }
 
 static void on_arrived(struct process_event *event, bool is_dropped)
@@ -110,6 +111,7 @@ static void on_arrived(struct process_event *event, bool is_dropped)
         [SAYS] = EVENT_MESSAGE_SENT,           [EDITS] = EVENT_MESSAGE_EDITED,
         [REMOVES] = EVENT_MESSAGE_REMOVED,     [REACTS] = EVENT_REACTION_CHANGED,
         [TAKES_BACK] = EVENT_REACTION_CHANGED, [DESCRIBES] = EVENT_ROOM_DESCRIBED,
+        [ADDS_BOT] = EVENT_ACCOUNT_CREATED,
     };
     struct arriving arriving = *(struct arriving *)event;
     const struct deed *deed = &arriving.deed;
@@ -130,6 +132,10 @@ static void on_arrived(struct process_event *event, bool is_dropped)
                               .sender = slice_from(sender),
                               .text = slice_from(text),
                               .about = deed->about};
+    if (deed->kind == ADDS_BOT) { /* it gets no token, so it can be added again */
+        command.room = slice_of("");
+        command.account = (struct sender_id){{(uint8_t)deed->room, (uint8_t)deed->emoji, [15] = 1}};
+    }
     memcpy(command.sender_id.bytes, &client, sizeof client);
     memcpy(command.id.bytes, &id, sizeof id);
     computer_take((struct computer *)arriving.event.process, &command, arriving.attempt);
@@ -244,9 +250,9 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
         unsigned up_to; /* percent */
         enum checker_kind kind;
         bool is_reply;
-    } shares[] = {{50, SAYS, false},      {60, SAYS, true},    {70, EDITS, false},
-                  {78, REMOVES, false},   {92, REACTS, false}, {97, TAKES_BACK, false},
-                  {100, DESCRIBES, false}};
+    } shares[] = {{50, SAYS, false},      {60, SAYS, true},      {70, EDITS, false},
+                  {78, REMOVES, false},   {91, REACTS, false},   {96, TAKES_BACK, false},
+                  {99, DESCRIBES, false}, {100, ADDS_BOT, false}};
     const struct users *users = client->users;
     struct schedule *schedule = &users->simulation->schedule;
     struct deed deed = {.id = id, .room = client->room};
@@ -262,7 +268,8 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
         place++;
     deed.kind = shares[place].kind;
     bool is_own = (deed.kind == EDITS || deed.kind == REMOVES) && draw_chance(schedule, 80);
-    if ((deed.kind != SAYS && deed.kind != DESCRIBES) || shares[place].is_reply)
+    if ((deed.kind != SAYS && deed.kind != DESCRIBES && deed.kind != ADDS_BOT) ||
+        shares[place].is_reply)
         deed.about = choose_message(users, client, is_own);
     return deed;
 }

@@ -235,8 +235,9 @@ static void change_each_part(enum form form)
     event_digest(&before, &previous, &event);
 
     struct event changed[11];
-    const bool is_in[11] = {true, true, true,  true,           form != ERASED, true,
-                            true, true, false, form == SALTED, form == ERASED};
+    const bool is_in[11] = {true,          true, true, true,  form != ERASED,
+                            true,          true, true, false, event.salt.is_set,
+                            form == ERASED};
     for (size_t i = 0; i < 11; i++)
         changed[i] = event;
     changed[0].number++;
@@ -262,7 +263,7 @@ static void change_each_part(enum form form)
 static void the_digest_covers_each_part_of_an_event_except_its_index(void **state)
 {
     (void)state;
-    for (enum form form = PLAIN; form < ACCOUNT_V3; form++)
+    for (enum form form = PLAIN; form < FORMS; form++)
         change_each_part(form);
 }
 
