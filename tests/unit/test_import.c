@@ -36,6 +36,11 @@ static void add_events(struct buf *out, bool has_marks)
                               .id = {{(uint8_t)i}},
                               .at_ms = 1763886771204,
                               .salt = {.is_set = i > 1, .bytes = {(uint8_t)i}}};
+        if (i == EVENTS) { /* so the three events have the data formats 1, 2 and 3 */
+            event.kind = EVENT_ROOM_DESCRIBED;
+            event.seq--;
+            event.is_v3 = true;
+        }
         event_digest(&digest, &digest, &event);
         event.digest = digest;
         event_json_add_line(out, &event);

@@ -90,7 +90,7 @@ static size_t count_in_file(const struct fixture *fixture, const char *text)
     return found;
 }
 
-static void check_sound(struct fixture *fixture)
+static void check_store_and_file(struct fixture *fixture)
 {
     struct event_store_damage damage;
     struct errmsg errmsg = {.text = ""};
@@ -152,7 +152,7 @@ static void a_removed_text_leaves_the_file(void **state)
         append_rest(fixture, 1 + i);
         assert_int_equal(count_in_file(fixture, secret) + count_in_file(fixture, edited), 0);
     }
-    check_sound(fixture);
+    check_store_and_file(fixture);
     assert_false(wipe_is_needed(fixture->store));
 }
 
@@ -183,7 +183,7 @@ static void a_removed_text_leaves_the_buffers_too(void **state)
     assert_int_equal(count_in_file(fixture, secret), 0);
     append_long(fixture);
     assert_int_equal(count_in_file(fixture, secret), 0);
-    check_sound(fixture);
+    check_store_and_file(fixture);
 }
 
 /* Appends go on between the steps, and the process may end after any of them. */
@@ -201,7 +201,7 @@ static void the_store_is_sound_after_each_step(void **state)
         rv = wipe_step(&wipe, fixture->store, NULL);
         say_many(fixture, 3);
         append_rest(fixture, 2);
-        check_sound(fixture);
+        check_store_and_file(fixture);
     }
     assert_int_equal(rv, 0);
     assert_int_equal(count_in_file(fixture, secret) + count_in_file(fixture, edited), 0);
@@ -227,7 +227,7 @@ static void pages_that_a_reader_needs_stay(void **state)
     event_reader_close(reader);
     assert_false(wipe_is_needed(fixture->store));
     assert_int_equal(count_in_file(fixture, secret), 0);
-    check_sound(fixture);
+    check_store_and_file(fixture);
 }
 
 static void a_second_removal_starts_again(void **state)
@@ -289,7 +289,7 @@ static void a_removed_text_leaves_the_pages_of_an_unfinished_commit(void **state
     append_rest(fixture, 200);
     wipe_all(fixture);
     assert_int_equal(count_in_file(fixture, secret), 0);
-    check_sound(fixture);
+    check_store_and_file(fixture);
 }
 
 /* A list of 300 free pages gets its own page from a buffer. LMDB uses older lists first. */
@@ -307,7 +307,7 @@ static void a_removed_text_leaves_the_lists_of_free_pages(void **state)
     reopen(fixture);
     wipe_all(fixture);
     assert_int_equal(count_in_file(fixture, secret), 0);
-    check_sound(fixture);
+    check_store_and_file(fixture);
 }
 
 /* Release 0.2.0 missed some texts, and then wrote only this mark. */
@@ -354,7 +354,7 @@ static void an_erased_edit_removes_its_message(void **state)
     assert_true(wipe_is_needed(fixture->store));
     wipe_all(fixture);
     assert_int_equal(count_in_file(fixture, secret) + count_in_file(fixture, edited), 0);
-    check_sound(fixture);
+    check_store_and_file(fixture);
 }
 
 /* ---- random histories ---- */
@@ -471,7 +471,7 @@ static void play(struct history *history)
         say(fixture, "cake", random_text(history, teapot));
     append_rest(fixture, EVENTS_MAX);
     assert_no_secret(history);
-    check_sound(fixture);
+    check_store_and_file(fixture);
 }
 
 /* LIVETEA_LONG=1 tries more seeds. */
