@@ -11,6 +11,7 @@ static enum { WAITING, DONE, FAILED } outcome; /* of `change` */
 
 static void on_changed(struct change_request *request, const struct change_response *response)
 {
+    (void)request;
     outcome = response->result == CHANGE_DONE ? DONE : FAILED;
 }
 
@@ -40,6 +41,8 @@ static void make_change(enum change_kind kind, unsigned bot)
 
 static void ignore_result(struct node *node, bool is_committed)
 {
+    (void)node;
+    (void)is_committed;
 }
 
 /* As release 0.2.0 does. */
@@ -92,6 +95,7 @@ static void restart_all(void)
 
 static void finish_upgrade_converts_as_many_bots_as_there_can_be(void **state)
 {
+    (void)state;
     begin_with_bots(BOTS_MAX);
     make_change(CHANGE_FORMAT, 0);
     assert_int_equal(leader()->chat.number, 2 * BOTS_MAX); /* before it reports success */
@@ -104,6 +108,7 @@ static void finish_upgrade_converts_as_many_bots_as_there_can_be(void **state)
 
 static void a_list_without_bots_makes_no_event(void **state)
 {
+    (void)state;
     begin_with_bots(1);
     nodes_write_many(0, 1, "hello");
     make_change(CHANGE_BOT_REMOVE, 1);
@@ -112,9 +117,20 @@ static void a_list_without_bots_makes_no_event(void **state)
     assert_converted(0, 2);
 }
 
+static void wait_for_switch(const struct computer *computer)
+{
+    WAIT_FOR(computer->dir.format == DATA_FORMAT_NEWEST);
+}
+
+static void wait_for_next_leader(const struct computer *last)
+{
+    WAIT_FOR(nodes_others_lead(last));
+}
+
 /* The leader dies at each millisecond from the switch until the conversion is done. */
 static void the_next_leader_converts_the_bots_once(void **state)
 {
+    (void)state;
     bool is_done = false;
     unsigned converted_later = 0;
     for (unsigned after_ms = 0; !is_done; after_ms++) {
@@ -122,12 +138,12 @@ static void the_next_leader_converts_the_bots_once(void **state)
         begin_with_bots(BOTS);
         struct computer *first = leader();
         ask(CHANGE_FORMAT, 0);
-        WAIT_FOR(first->dir.format == DATA_FORMAT_NEWEST);
+        wait_for_switch(first);
         if (after_ms == 0) simulation_isolate(&cluster, first->place, true);
         simulation_run(&cluster, after_ms);
         is_done = outcome != WAITING;
         computer_kill(first, true);
-        WAIT_FOR(nodes_others_lead(first));
+        wait_for_next_leader(first);
         converted_later += leader()->chat.number == 0;
         nodes_write_many(leader()->place, 1, "hello");
         simulation_isolate(&cluster, first->place, false);
@@ -139,6 +155,7 @@ static void the_next_leader_converts_the_bots_once(void **state)
 
 static void a_node_that_missed_the_upgrade_gets_the_accounts(void **state)
 {
+    (void)state;
     begin_with_bots(BOTS);
     unsigned away = nodes_follower();
     nodes_stop(away);
@@ -173,6 +190,7 @@ static bool all_have_cursor(uint64_t next)
 /* Release 0.2.0 would take such an entry for a damaged one. */
 static void format_2_has_no_cursors_in_the_log(void **state)
 {
+    (void)state;
     uint64_t next = 7;
     begin_with_bots(1);
     computer_run(leader(), save_cursor, &next);
@@ -182,6 +200,7 @@ static void format_2_has_no_cursors_in_the_log(void **state)
 
 static void cursors_survive_snapshots_and_a_restart_of_all_nodes(void **state)
 {
+    (void)state;
     uint64_t next = 7;
     nodes_begin(NODES, SHORT_LOG);
     nodes_write_many(0, 1, "hello");
