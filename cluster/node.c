@@ -43,7 +43,7 @@ static void end_turn(struct node *node)
     bool has_leader = can_follow(node);
     forward_flush(node->forward, has_leader, now_ms);
     barrier_flush(node->barrier, has_leader, now_ms);
-    /* raft does not pass its own entries, such as barriers, to the machine. */
+    /* raft does not pass its own entries, such as barriers, to the FSM. */
     fsm_drain(&node->fsm);
     node_bound_log(node);
     barrier_applied(node->barrier, fsm_decided(&node->fsm));

@@ -87,7 +87,7 @@ struct node_options {
 int node_start(struct node **out, const struct node_options *options, struct errmsg *errmsg);
 
 /* Hands leadership over, which takes at most one election timeout, closes everything, frees the
- * node, and calls on_stopped. Waiting requests get a response first: node_send UNKNOWN, or REFUSED
+ * node, and calls on_stopped. Waiting requests get a response first: node_send UNKNOWN, or REJECTED
  * (no_leader) if it was never sent; node_barrier ERR_CLOSED; node_change UNKNOWN. */
 void node_stop(struct node *node, void (*on_stopped)(void *owner), void *owner);
 

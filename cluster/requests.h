@@ -7,7 +7,7 @@
 
 enum response_kind {
     RESPONSE_ACCEPTED,    /* applied here: `number`, `index` and `at_ms` are set */
-    RESPONSE_REJECTED,    /* not in the log, and never will be: see `refusal` */
+    RESPONSE_REJECTED,    /* not in the log, and never will be: see `rejection` */
     RESPONSE_UNKNOWN,     /* may be in the log, or get there later */
     RESPONSE_SEARCH_AGAIN /* search the store, then send it again with a newer unseen_up_to */
 };
@@ -69,7 +69,7 @@ struct change_response {
 struct change_request {
     enum change_kind kind;
     char name[NODE_NAME_MAX + 1]; /* for a transfer, empty: the most up-to-date voter */
-    /* For a new node: host:port. For a new program: its token's digest in hex. */
+    /* For a new node: host:port. For a new bot: its token's digest in hex. */
     char address[ADDRESS_MAX + 1];
     uint32_t patience_ms; /* how long the caller waits; 0: CHANGE_DEADLINE_MS */
     void (*on_changed)(struct change_request *request, const struct change_response *response);

@@ -38,8 +38,9 @@ struct problems {       /* only node_problems.c changes it */
 };
 
 void node_problems_tick(struct node *node, uint64_t now_ms);
-/* The node at `address` answered a question (membership.h). `sentence` explains what keeps it and
- * this node apart, and may be empty. `is_elsewhere` means that it belongs to another cluster. */
+/* The node at `address` answered a question (membership.h). `error_message` explains what keeps it
+ * and this node apart, and may be empty. `is_elsewhere` means that it belongs to another
+ * cluster. */
 void node_note_response(struct node *node, const char *address, const char *error_message,
                         bool is_elsewhere);
 

@@ -500,6 +500,7 @@ bool node_awaits_format(const struct node *node, uint64_t now_ms)
 {
     if (node->options.dir->format == DATA_FORMAT_NEWEST || node->options.chat->number > 0)
         return false;
+    if (node->in_flight[ENTRY_CHANGE] != NULL) return true;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         if (!other->is_known && now_ms - other->heard_ms < FIRST_HEARTBEAT_MS) return true;

@@ -5,7 +5,7 @@
  *                   |-----> PROMOTING ------------------^
  *                   |-----> REMOVING -------------------^
  *                   |-----> TRANSFERRING ---------------^
- *                   +-----> APPENDING ------------------^    the data format, or a program's token
+ *                   +-----> APPENDING ------------------^    the data format, or a bot's token
  *
  *   WAITING   To add a node, the leader waits until that node asks to join. To promote one, it
  *             waits until the node reports that it has all events.

@@ -116,7 +116,7 @@ static void make_unsure(struct change_request *request, uint64_t now_ms)
     if (request->deadline_ms > now_ms + UNSURE_MS) request->deadline_ms = now_ms + UNSURE_MS;
 }
 
-/* A program uses its new token at this node at once, so wait until this node has applied the
+/* A bot uses its new token at this node at once, so wait until this node has applied the
  * change, too. */
 static bool must_wait(const struct node *node, const struct change_request *request)
 {

@@ -17,7 +17,7 @@
  *   UNKNOWN       It may still get there.
  *   SEARCH_AGAIN  Only the event store can decide, for example because the id may have been used
  *                 long ago. The caller must search it again, and then repeat the command.
- *   REFUSED       This request changes nothing, now or later. That is certain only if:
+ *   REJECTED       This request changes nothing, now or later. That is certain only if:
  *                 - It was never sent, because there was no leader for some time.
  *                 - It was sent once, and the leader rejects that copy.
  *                 - This node has applied it, but it made no event: its id belongs to another
@@ -34,7 +34,7 @@
  *
  * A client may send the same command twice. The second request joins the first and gets the same
  * response. If its content differs, the id belongs to another message (id_used). This node does not
- * know of copies that went through another node: one may succeed although this one is REFUSED.
+ * know of copies that went through another node: one may succeed although this one is REJECTED.
  *
  * Does not depend on raft or libuv. For the domain thread.
  */
@@ -54,13 +54,13 @@ struct forward_handler {
 /* Sendings are numbered from random_start + 1. */
 struct forward *forward_new(struct chat *chat, unsigned election_timeout_ms, uint64_t random_start,
                             const struct forward_handler *handler);
-/* Answers all requests: UNKNOWN, or REFUSED (no_leader) if the command was never sent. */
+/* Answers all requests: UNKNOWN, or REJECTED (no_leader) if the command was never sent. */
 void forward_free(struct forward *forward);
 
 /* May answer at once. At most COMMANDS_WAITING_MAX wait; more are rejected (busy). */
 void forward_add(struct forward *forward, struct command_request *request, uint64_t now_ms);
 
-/* The response to a command that cannot be sent: REFUSED, or UNKNOWN if it is a retry, because an
+/* The response to a command that cannot be sent: REJECTED, or UNKNOWN if it is a retry, because an
  * earlier copy may be in a log. */
 struct command_response forward_not_taken(const struct command *command,
                                           enum chat_rejection rejection);
@@ -87,6 +87,6 @@ void forward_rejected(struct forward *forward, const struct command_id *id,
 void forward_dropped(struct forward *forward, const struct command_id *id, bool may_be_in_log);
 
 size_t forward_waiting(const struct forward *forward);
-/* Answers so far: ACCEPTED, REFUSED, REFUSED because of no_leader, UNKNOWN, and ACCEPTED for a
+/* Answers so far: ACCEPTED, REJECTED, REJECTED because of no_leader, UNKNOWN, and ACCEPTED for a
  * command that was in the history already. */
 void forward_results(const struct forward *forward, uint64_t results[5]);

@@ -14,9 +14,9 @@
  *                              the first 4 bytes are replaced by "own" and a zero byte
  *   sender in a browser        hash("livetea session\n", session id)
  *   sender with a login        hash("livetea session\n", SHA-256("livetea login\n", name))
- *   bot       hash("livetea program\n", name)
- *   program without a token    hash("livetea api sender\n", name)
- *   room in a read marker    hash("livetea room\n", room), the first 8 bytes
+ *   bot                        hash("livetea program\n", name)
+ *   anonymous API client       hash("livetea api sender\n", name)
+ *   room in a read marker      hash("livetea room\n", room), the first 8 bytes
  *
  * All functions are pure.
  */
@@ -74,7 +74,7 @@ void command_id_text(char out[COMMAND_ID_TEXT], const struct command_id *id);
 void sender_id_of_bot(struct sender_id *id, struct slice name);
 /* For a browser: `session` is the session id in its cookie. For a login: the hash of its name. */
 void sender_id_of_session(struct sender_id *id, struct slice session);
-/* For a program without a token. */
+/* For an anonymous API client, or an operator. */
 void sender_id_of_api(struct sender_id *id, struct slice name);
 /* For an outgoing webhook, whose cursor is kept among the read markers. */
 void sender_id_of_webhook(struct sender_id *id, struct slice name);

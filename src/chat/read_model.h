@@ -1,8 +1,8 @@
 /* The newest messages of a room, in order and without a gap, as pages show them.
  *
- * A tail is a ring of up to RECENT_MAX messages. The domain thread has one for each room that a
- * page on this node shows. Each web thread has a copy for the rooms of its own pages. The copies
- * share the bytes of the messages. One thread for each tail.
+ * A message cache is a ring of up to RECENT_MAX messages. The domain thread has one for each room
+ * that a page on this node shows. Each web thread has a copy for the rooms of its own pages. The
+ * copies share the bytes of the messages. One thread for each cache.
  */
 #pragma once
 #include "base/limits.h"
@@ -31,15 +31,15 @@ struct recent_messages {
 
 void recent_init(struct recent_messages *recent);
 void recent_close(struct recent_messages *recent);
-/* Empties the tail; the next message must have this seq. */
+/* Empties the cache; the next message must have this seq. */
 void recent_reset(struct recent_messages *recent, uint64_t next_seq);
-/* Adds the next message and keeps a reference to its bytes. Returns false if the tail has had that
+/* Adds the next message and keeps a reference to its bytes. Returns false if the cache has had that
  * seq already. A seq above next_seq fails an assertion. */
 bool recent_add(struct recent_messages *recent, struct shared *bytes, const struct event *event);
-/* Applies an event that changes a message. Returns the message, or NULL if the tail does not have
+/* Applies an event that changes a message. Returns the message, or NULL if the cache does not have
  * it. */
 const struct message *recent_change(struct recent_messages *recent, const struct event *change);
-/* Place 0 is the oldest message that the tail has. */
+/* Place 0 is the oldest message that the cache has. */
 const struct message *recent_at(const struct recent_messages *recent, size_t place);
 /* Does it have the room's first message? */
 bool recent_whole(const struct recent_messages *recent);

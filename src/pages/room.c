@@ -460,3 +460,5 @@ const struct view room_view = {
     .render = chat_view_render,
     .title = chat_title,
 };
+
+const struct page room_page = {&room_view, room_shared_new, room_shared_free, room_shared_lists};

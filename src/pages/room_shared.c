@@ -214,5 +214,3 @@ struct room_shared *room_shared_history(const struct room_shared *shared, struct
     history->messages_count = history->lines_count;
     return history;
 }
-
-const struct page room_page = {&room_view, room_shared_new, room_shared_free, room_shared_lists};

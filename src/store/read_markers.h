@@ -86,8 +86,8 @@ struct markers_view {                     /* what one thread sees of the table *
 size_t markers_bucket(const struct sender_id *sender_id);
 /* The seqs of all this person's positions, added up. Changes when a position rises. */
 uint64_t markers_sum(const struct markers_view *view, const struct sender_id *sender_id);
-/* Calls `take` for each position of `who` that is higher than that of `other` in the same room.
- * Returns their number. */
+/* Calls `take` for each position of `sender_id` that is higher than that of `other` in the same
+ * room. Returns their number. */
 size_t markers_ahead(const struct markers_view *view, const struct sender_id *sender_id,
                      const struct sender_id *other,
                      void (*take)(void *owner, const struct room_key *room, uint64_t seq),

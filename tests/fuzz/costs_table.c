@@ -146,7 +146,9 @@ static void parse_form(struct slice input)
 }
 
 /* pages_find returns only the addresses of these. The real ones would link the whole engine. */
-const struct view home_view, room_view, cluster_view;
+const struct view room_view;
+#define PAGE_STAND_IN(name, path) const struct page name##_page;
+PAGE_TABLE(PAGE_STAND_IN)
 
 static void parse_url(struct slice input)
 {

@@ -124,6 +124,26 @@ static void add(struct log *log, unsigned id, const char *text)
     propose_add(log->propose, &made, 5, 0);
 }
 
+static void of_two_bots_that_look_alike_only_the_first_is_added(void **state)
+{
+    static const char *const bodies[] = {"bot 1 alarm", "bot 1 aIarm"};
+    struct log *log = *state;
+    log->gives_salts = true;
+    log->chat.format = 3;
+    for (unsigned i = 0; i < 2; i++) {
+        struct command made = command(i + 1, bodies[i]);
+        made.kind = EVENT_ACCOUNT_CREATED;
+        made.room = slice_of("");
+        made.account = made.sender_id;
+        propose_add(log->propose, &made, 5, 0);
+    }
+    propose_pump(log->propose, 0, 1000);
+    propose_done(log->propose);
+    propose_pump(log->propose, 0, 1000);
+    assert_int_equal(accounts_count(log->chat.accounts), 1);
+    assert_int_equal(log->last_refusal, CHAT_BOT_EXISTS);
+}
+
 static void a_turns_commands_are_one_entry_of_a_lawful_length(void **state)
 {
     struct log *log = *state;
@@ -402,6 +422,7 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
     const struct CMUnitTest tests[] = {
+        TEST(of_two_bots_that_look_alike_only_the_first_is_added),
         TEST(a_turns_commands_are_one_entry_of_a_lawful_length),
         TEST(each_command_gets_a_salt_if_the_format_has_them),
         PROMISE_WITH("P4", there_is_one_entry_in_flight, setup, teardown),
