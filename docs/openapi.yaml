@@ -58,7 +58,7 @@ paths:
         '400': {$ref: '#/components/responses/NotUnderstood'}
         '401':
           description: |
-            `needs_token`: only a program with a token, or a person with a login, can change or take
+            `needs_token`: only a bot with a token, or a person with a login, can change or take
             back what they sent.
             `unauthorized`: the token is unknown or was revoked
           headers: {WWW-Authenticate: {required: true, schema: {type: string}}}
@@ -69,7 +69,9 @@ paths:
             the request
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404':
-          description: '`no_message`: there is no such message in this room'
+          description: |
+            `no_message`: there is no such message in this room. `no_reaction`: the message has no
+            such reaction
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '409':
           description: |
@@ -83,7 +85,7 @@ paths:
         '422':
           description: |
             The body or the emoji is invalid: `empty`, `too_long`, `invalid_text`, `invalid_name`,
-            `invalid_room`, `invalid_reaction`, or `name_taken` by a program with a token
+            `invalid_room`, `invalid_reaction`, or `name_taken` by a bot with a token
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '429': {$ref: '#/components/responses/NotNow'}
         '503': {$ref: '#/components/responses/NotNow'}
@@ -148,7 +150,7 @@ paths:
         '422':
           description: |
             The message is invalid: `empty`, `too_long`, `invalid_text`, `invalid_name`,
-            `invalid_room`, or `name_taken` by a program with a token
+            `invalid_room`, or `name_taken` by a bot with a token
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '429': {$ref: '#/components/responses/NotNow'}
         '503': {$ref: '#/components/responses/NotNow'}
@@ -189,12 +191,12 @@ paths:
       responses: *changed
 
   /api/rooms/{room}/messages/{number}/reactions/{emoji}:
-    parameters: [*room, *number, {name: emoji, in: path, required: true, schema: {type: string}, example: 👍}]
+    parameters: [*room, *number, &emoji {name: emoji, in: path, required: true, schema: {type: string}, example: 👍}]
     put:
       tags: [Chat]
       operationId: addReaction
       summary: React to a message
-      description: An emoji counts once for each sender and message.
+      description: An emoji counts once for each sender and message, with or without U+FE0F.
       security: [{}, {program: []}]
       requestBody: *only_id
       responses: *changed
@@ -230,11 +232,12 @@ paths:
   /api/hooks/{room}/{token}:
     parameters:
       - *room
-      - {name: token, in: path, required: true, description: Of a program, schema: {type: string}, example: lvt_x}
+      - {name: token, in: path, required: true, description: Of a bot, schema: {type: string}, example: lvt_x}
     post:
       tags: [Chat]
       operationId: sendLikeSlack
       summary: Send a message from a tool that can post to Slack
+      description: A request from an outgoing webhook of Live Tea gets 200 `ignored` and makes no message.
       requestBody:
         required: true
         content:
@@ -266,7 +269,9 @@ paths:
           in: query
           description: |
             `all`, or some of `message_sent`, `message_edited`, `message_removed`,
-            `reaction_changed` and `room_described`, separated by commas
+            `reaction_changed`, `reaction_removed`, `room_described`, `description_removed`,
+            `account_created`, `token_set` and `account_deactivated`, separated by commas.
+            With `all` and without `room`, no number is missing
           schema: {type: string, default: message_sent}
         - {name: room, in: query, description: Only events of this room, schema: {type: string}}
       responses:
@@ -476,7 +481,7 @@ paths:
     get:
       tags: [Administration]
       operationId: listPrograms
-      summary: The programs with a token
+      summary: The bots
       security: [{administrator: []}]
       responses:
         '200':
@@ -487,10 +492,11 @@ paths:
     post:
       tags: [Administration]
       operationId: addProgram
-      summary: Create a token for a program
+      summary: Add a bot, and create its token
       description: |
         The node that answers accepts the token at once, the others some milliseconds later. A
-        cluster that was upgraded from 0.1.0 needs `livetea finish-upgrade` first.
+        cluster that was upgraded from 0.1.0 needs `livetea finish-upgrade` first. From data format
+        3 on, this writes two events. A bot that is added again still owns its messages.
       security: [{administrator: []}]
       requestBody:
         required: true
@@ -519,7 +525,7 @@ paths:
     delete:
       tags: [Administration]
       operationId: removeProgram
-      summary: Revoke a program's token
+      summary: Remove a bot, and revoke its token
       security: [{administrator: []}]
       parameters:
         - {name: name, in: path, required: true, schema: {type: string}, example: backup}
@@ -529,7 +535,20 @@ paths:
     delete:
       tags: [Administration]
       operationId: removeAnyMessage
-      summary: Remove any message
+      summary: Remove any message, or erase a description
+      description: |
+        From data format 3 on, `number` may also be that of a `room_described` event. If the room
+        still shows that description, it has none afterwards.
+      security: [{administrator: []}]
+      requestBody: *only_id
+      responses: *changed
+  /api/cluster/rooms/{room}/messages/{number}/reactions/{emoji}:
+    parameters: [*room, *number, *emoji]
+    delete:
+      tags: [Administration]
+      operationId: removeAnyReaction
+      summary: Remove everybody's reaction with this emoji
+      description: Needs data format 3.
       security: [{administrator: []}]
       requestBody: *only_id
       responses: *changed
@@ -569,6 +588,10 @@ paths:
     get: {tags: [Pages], summary: All rooms, responses: &page {'200': {$ref: '#/components/responses/Page'}}}
   /cluster:
     get: {tags: [Pages], summary: The cluster, responses: *page}
+  /-/{page}:
+    parameters:
+      - {name: page, in: path, required: true, schema: {type: string}, example: cluster}
+    get: {tags: [Pages], summary: 'A page without a room, such as `home` or `cluster`', responses: *page}
   /{room}:
     parameters:
       - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
@@ -613,7 +636,7 @@ paths:
 
 components:
   securitySchemes:
-    program: {type: http, scheme: bearer, description: 'The token that `livetea programs add` prints. Others, such as those for a proxy, are ignored.'}
+    program: {type: http, scheme: bearer, description: 'The token that `livetea bots add` prints. Others, such as those for a proxy, are ignored.'}
     administrator:
       type: http
       scheme: bearer
@@ -783,12 +806,13 @@ components:
       properties:
         type:
           type: string
-          enum: [message_edited, message_removed, reaction_changed, room_described]
+          enum: [message_edited, message_removed, reaction_changed, reaction_removed, room_described,
+            description_removed, account_created, token_set, account_deactivated]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}
-        room: *text
-        seq: {type: integer, format: int64, minimum: 1, description: 'Position of the message in the room'}
+        room: {type: string, description: Empty for an event about an account}
+        seq: {type: integer, format: int64, minimum: 0, description: 'Position of the message in the room; 0 for an event about an account'}
         id: {type: string, format: uuid}
         sender_id: {type: string, pattern: '^[0-9a-f]{32}$'}
         sender: *text
@@ -796,10 +820,14 @@ components:
           type: string
           description: |
             Of a message, an edit or a description: the text. `reaction_changed`: `+` or `-` and the
-            emoji. `message_removed`: the message's digest
+            emoji. `message_removed`: the message's digest. `reaction_removed`: the emoji.
+            `account_created`: `bot`, the time of its creation in milliseconds, and its name.
+            `token_set` always has `removed` and `hash` instead of a text
         at: *time
         reply_to: *reply_to
-        about: {type: integer, format: int64, minimum: 1, description: Number of the message that it changes}
+        about: {type: integer, format: int64, minimum: 1, description: Number of the message or description that it changes}
+        account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
+        v: {type: integer, enum: [3], description: The event follows the rules of data format 3 (formats.md)}
         removed: *removed
         hash:
           type: string
@@ -808,7 +836,7 @@ components:
         salt:
           type: string
           pattern: '^[0-9a-f]{32}$'
-          description: 'Only for events of data format 2. The digest covers it'
+          description: 'Only from data format 2 on. The digest covers it'
         digest:
           type: string
           pattern: '^[0-9a-f]{32}$'
@@ -870,7 +898,13 @@ components:
           items:
             type: object
             required: [name, created_at]
-            properties: {name: *text, created_at: *time}
+            properties:
+              name: *text
+              created_at: *time
+              needs_token:
+                type: boolean
+                enum: [true]
+                description: It has no token, as after `livetea import`. Add it again to give it one
     Status:
       type: object
       description: |

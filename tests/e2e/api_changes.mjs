@@ -16,7 +16,7 @@ const tokens = {};
 before(async () => {
   cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] });
   [node] = cluster.nodes;
-  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format === 2);
+  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format >= 3);
   for (const name of ['backup', 'alarm']) tokens[name] = (await change(cluster, 'POST', 'programs', { name })).value.token;
 }, limit);
 after(() => cluster?.down(), limit);
@@ -214,7 +214,7 @@ describe('copies of the history have all events', () => {
     const text = await copy('export', 'import', 'history.ndjson');
     assert.doesNotMatch(text, /text that is removed/);
     const kinds = new Set(linesOf(text).map(event => event.type));
-    assert.deepEqual([...kinds].sort(), ['message_edited', 'message_removed', 'reaction_changed', 'room_described', undefined]);
+    assert.deepEqual([...kinds].sort(), ['account_created', 'message_edited', 'message_removed', 'reaction_changed', 'room_described', 'token_set', undefined]);
   });
 
   test('backup and restore', limit, async () => {

@@ -414,7 +414,7 @@ test('recover continues after a snapshot that is ahead of the history\'s last en
   const cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'], env: { TEA_TEST_WIPE_AFTER_MS: '1000' } });
   t.after(() => cluster.down());
   const [node] = cluster.nodes;
-  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format === 2);
+  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format >= 3);
   await say(node, 'lobby', 'oops');
   assert.equal((await node.admin('DELETE', 'rooms/lobby/messages/1')).status, 200);
   await node.stop();
@@ -436,7 +436,7 @@ describe('what restore and import say', () => {
   before(async () => {
     cluster = await Cluster.start({ nodes: 1 });
     backup = path.join(cluster.dir, 'tea.backup');
-    await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === 2);
+    await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format >= 3);
     await say(cluster.nodes[0], 'lobby', 'hello');
     for (const args of [['backup', backup], ['export', `${backup}.json`]])
       assert.equal((await cluster.cli([...args, '--secret-file', cluster.secretFile])).code, 0);
@@ -457,7 +457,7 @@ describe('what restore and import say', () => {
     const checked = bytes.readUInt32LE(12) - 4;
     bytes.writeUInt32LE(1, 8);
     bytes.writeUInt32LE(crc32c(bytes.subarray(0, checked)), checked);
-    assert.match(await make('restore', bytes), /The file has data format 1\. The new cluster uses format 2/);
+    assert.match(await make('restore', bytes), /The file has data format 1\. The new cluster uses format 3/);
   });
 
   const skip = spawnSync('unshare', ['--mount', 'true']).status === 0 ? false : 'needs root, with the right to mount';

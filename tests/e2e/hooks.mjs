@@ -98,6 +98,12 @@ test('livetea send cleans its standard input, and splits it on request', async (
   }
 });
 
+test('a wrong URL is logged without the token', async () => {
+  assertError(await postJson(`${node.url}/api/hooks/${token}`, { text: 'no room' }), 404, 'not_found');
+  assert.match(node.log(), /incoming webhook with a wrong URL refused status=404/);
+  assert.ok(!node.log().includes(token));
+});
+
 test('invalid requests get the reason, and are logged without the token', async () => {
   assertError(await tell('{"text":"x"}', { by: 'lvt_unknown' }), 401, 'unauthorized');
   assertError(await tell('{"text":'), 400, 'bad_json');

@@ -4,7 +4,7 @@ import net from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { Cluster } from '../lib/cluster.mjs';
 import { raw, request, responses, statusOf } from '../lib/http.mjs';
-import { Page, Socket } from '../lib/phoenix.mjs';
+import { Page, Socket, visit } from '../lib/phoenix.mjs';
 import { deadline } from '../lib/wait.mjs';
 
 let cluster, node;
@@ -15,6 +15,19 @@ before(async () => {
 after(() => cluster?.down(), { timeout: deadline(30_000) });
 
 const get = (where, options) => request(node.url + where, options);
+
+test('pages without a room are under /-/, and keep their older addresses', async () => {
+  const titleOf = async where => {
+    const { status, text } = await get(where);
+    assert.equal(status, 200, where);
+    return /<title.*?<\/title>/s.exec(text)[0];
+  };
+  for (const [where, older] of [['/-/home', '/'], ['/-/cluster', '/cluster']]) {
+    assert.equal(await titleOf(where), await titleOf(older));
+    await (await visit(node.url, where)).close();
+  }
+  for (const where of ['/-/nothing', '/-/1']) assert.equal((await get(where)).status, 404, where);
+});
 
 describe('invalid requests', () => {
   const head = 'GET /livez HTTP/1.1\r\nHost: x\r\n';

@@ -109,6 +109,8 @@ describe('a cluster answers as described', () => {
     }, 20_000, 0);
     await api.ask(node, `GET ${one}`, 200, { params });
     await api.ask(node, `DELETE ${one}/reactions/{emoji}`, 200, { ...others, params });
+    await api.ask(node, reaction, 200, { ...others, params });
+    await eventually(node, 'DELETE /api/cluster/rooms/{room}/messages/{number}/reactions/{emoji}', 200, { headers: admin, params });
     await api.ask(node, 'PATCH /api/rooms/{room}', 200, { ...own, body: { description: 'What the machines say' } });
     await api.ask(node, `DELETE ${one}`, 200, { ...own, params });
     await eventually(node, `PATCH ${one}`, 410, { ...own, params, body: { text: 'x' } });

@@ -44,7 +44,7 @@ describe('programs with tokens of their own', () => {
   before(async () => {
     // Limits are per thread.
     cluster = await Cluster.start({ nodes: 3, options: ['--store-keep-log', '64', '--http-threads', '1'] });
-    await until('the cluster uses the newest format', async () => (await cluster.up[0].status()).cluster.format === 2);
+    await until('the cluster uses the newest format', async () => (await cluster.up[0].status()).cluster.format >= 3);
     token = await add('backup');
     assert.match(token, /^lvt_[\w-]{43}$/);
   }, limit);
@@ -78,13 +78,13 @@ describe('programs with tokens of their own', () => {
     assert.equal(named.status, 303);
     assert.equal(named.headers.location, '/ops?e=name_taken');
     const told = await request(`${two.url}/ops?e=name_taken`, { headers: { cookie: cookieOf(named, page.cookie) } });
-    assert.match(told.text, /That name belongs to a program/);
+    assert.match(told.text, /That name belongs to a bot/);
     /* A person who used the name before the program can no longer write under it, and has to choose
      * another. */
     const early = await Page.open(two.url, '/ops', { name: 'alarm' });
     const view = await View.join(early);
     const alarm = await add('alarm');
-    assert.match((await view.send('no alarm')).refused, /That name belongs to a program/);
+    assert.match((await view.send('no alarm')).refused, /That name belongs to a bot/);
     await view.close();
     await sends(two, alarm, 'fire');
     const asked = await request(`${two.url}/tea`, { headers: { cookie: early.cookie } });
@@ -115,7 +115,7 @@ describe('programs with tokens of their own', () => {
     assert.equal((await cli(['send', 'ops', 'from a variable'], { LIVETEA_TOKEN: added.out.trim() })).code, 0);
     const again = await cli(['programs', 'add', 'Cron']);
     assert.equal(again.code, 1);
-    assert.match(again.err, /Cron is the name of another program, or looks like one/);
+    assert.match(again.err, /Cron is the name of another bot, or looks like one/);
     const names = JSON.parse((await cli(['programs'])).out).programs.map(one => one.name);
     assert.deepEqual([names[0], names.at(-1)], ['backup', 'cron']);
     assert.match((await cli(['programs', '-o', 'table'])).out, /^NAME +CREATED\nbackup +20/);

@@ -11,14 +11,15 @@ import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { Cluster, freePorts, top } from '../lib/cluster.mjs';
 import { postJson, request } from '../lib/http.mjs';
+import { change } from '../lib/members.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const key = Buffer.alloc(24, 'tea');
 const limit = { timeout: deadline(120_000) };
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-receivers-'));
-let cluster;
+let cluster, token;
 
-/* A server that keeps the events it accepts. `answer(response)` may do something else. */
+/* A server that keeps the events it accepts. `answer(response, request, body)` may do something else. */
 class Receiver {
   constructor(tls) {
     this.got = [];
@@ -34,7 +35,7 @@ class Receiver {
       this.tries++;
       const right = `v1,${createHmac('sha256', key).update(`${id}.${at}.${body}`).digest('base64')}`;
       if (signature !== right) response.writeHead(401).end();
-      else if (this.answer) this.answer(response);
+      else if (this.answer) this.answer(response, incoming, body);
       else if (body.length > (this.bodyMax ?? Infinity)) response.writeHead(413).end();
       else {
         this.got.push(JSON.parse(body));
@@ -193,6 +194,51 @@ test('the next leader goes on from there, and nothing is lost', limit, async () 
     await hasAll(name, 'four');
     assert.deepEqual(receivers[name].texts(), ['one', 'two', 'three "quoted" \\ <b>', 'four'], name);
   }
+});
+
+test('cursors survive when all nodes are killed and lose their read markers', limit, async () => {
+  const { good } = receivers;
+  for (const node of cluster.nodes.filter(one => !one.isUp)) await node.start().ready();
+  await say('ops', 'five');
+  await hasAll('good', 'five');
+  const told = good.got.length, { tries } = good;
+  good.answer = response => response.writeHead(500).end();
+  for (const text of ['six', 'seven']) await say('ops', text);
+  await until('it has failed three times', () => good.tries >= tries + 3, 30_000); // the cursor is saved once a second
+  await Promise.all(cluster.nodes.map(node => node.kill()));
+  good.answer = null;
+  for (const node of cluster.nodes) {
+    fs.rmSync(path.join(node.dataDir, 'reads'), { force: true });
+    node.start();
+  }
+  await hasAll('good', 'six', 'seven');
+  assert.deepEqual(good.texts().slice(-4), ['four', 'five', 'six', 'seven']);
+  assert.ok(good.got.slice(told).every(({ text }) => ['five', 'six', 'seven'].includes(text)), 'at most the last one is repeated');
+});
+
+test('a webhook for all rooms gets no event about a bot', limit, async () => {
+  await cluster.ready();
+  ({ token } = (await change(cluster, 'POST', 'programs', { name: 'echo' })).value);
+  await say('ops', 'eight');
+  await hasAll('failing', 'eight');
+  assert.deepEqual(receivers.failing.got.filter(({ type }) => type), []);
+});
+
+test('an outgoing webhook that leads to an incoming one makes no loop', limit, async () => {
+  const leader = await cluster.leader();
+  await until('the leader knows the bot', async () => (await leader.admin('GET', 'programs')).value.programs.length === 1);
+  const answers = [];
+  receivers.good.answer = async (response, { headers }, body) => {
+    const answer = await request(`${leader.url}/api/hooks/ops/${token}`, { method: 'POST', headers, body });
+    answers.push(answer.text);
+    response.writeHead(answer.status).end();
+  };
+  await say('ops', 'nine');
+  await until('the event has come back', () => answers.length > 0);
+  assert.equal(answers[0], 'ignored');
+  assert.match(leader.log(), /webhook refused bot="echo" room="ops" status=200 cause=loop/);
+  const upTo = await leader.barrier();
+  assert.deepEqual((await leader.events({ upTo })).filter(({ sender }) => sender === 'echo'), []);
 });
 
 test('a file with a mistake is refused, and the message names the line', limit, async () => {

@@ -1,30 +1,24 @@
 // Restarts the nodes one after another while people write, as in an upgrade. Nobody is refused for
 // long, and no message is lost. LIVETEA_ROUNDS sets the number of rounds (1; with LIVETEA_LONG=1
-// 10), which use SIGTERM and the administrator's drain in turn. The nodes first run the first
-// release, or LIVETEA_OLD_BIN=PROGRAM, and restart with this program.
+// 10), which use SIGTERM and the administrator's drain in turn.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
 import { PageWriters, median } from '../lib/page_writers.mjs';
-import { firstRelease } from '../lib/old_release.mjs';
 import { deadline, slow } from '../lib/wait.mjs';
 
 const rounds = Number(process.env.LIVETEA_ROUNDS ?? (process.env.LIVETEA_LONG === '1' ? 10 : 1));
 const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 100 : 200));
 const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 60 : 200));
-const old = process.env.LIVETEA_OLD_BIN ?? firstRelease() ?? undefined;
 
 let cluster;
 before(async () => {
-  cluster = await Cluster.prepare({ nodes: 3, options: old ? [] : ['--store-keep-log', '64'] });
-  for (const node of cluster.nodes) node.program = old;
-  for (const node of cluster.nodes) node.start();
-  await cluster.ready();
+  cluster = await Cluster.start({ nodes: 3, options: ['--store-keep-log', '64'] });
 }, { timeout: deadline(60_000) });
 after(() => cluster?.down(), { timeout: deadline(60_000) });
 
 async function leave(node, turn) {
-  if (turn % 2 === 0 || node.program) return node.stop();
+  if (turn % 2 === 0) return node.stop();
   const ended = node.end(60_000);
   const answer = await node.admin('POST', 'drain', {});
   assert.ok(answer.status >= 200 && answer.status < 300, answer.text);
@@ -56,7 +50,6 @@ test(`P1 P3 P10: ${rounds} rolling restarts under load`, { timeout: deadline(60_
       const clock = new Date().toISOString().slice(11, 23);
       assert.equal(await leave(node, turn), 0, node.logTail());
       await writers.more(people / 4, 30_000);
-      node.program = undefined;
       await node.start().ready();
       await writers.more(people / 4, 30_000);
       silences.push(longest);

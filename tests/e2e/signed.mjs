@@ -1,7 +1,6 @@
 // An administrator's command may send its request to a listener at the wrong address. The listener
 // must not be able to use it again, for something else or at another node.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import http from 'node:http';
 import net from 'node:net';
@@ -9,7 +8,6 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Cluster, freePorts } from '../lib/cluster.mjs';
 import { request } from '../lib/http.mjs';
-import { firstRelease } from '../lib/old_release.mjs';
 import { nonceOf, sign } from '../lib/signed.mjs';
 import { deadline } from '../lib/wait.mjs';
 
@@ -157,14 +155,16 @@ test('the fixed token is accepted unless this is switched off', limit, async () 
   try {
     const [node] = cluster.nodes;
     assert.equal((await node.admin('GET', 'backup')).status, 200);
+    const file = path.join(cluster.dir, 'tea.bak');
+    const accepted = await cluster.cli(['backup', file, '--old-token']);
+    assert.equal(accepted.code, 0, accepted.err);
     assert.equal(await node.stop(), 0);
     await node.start(['--http-admin-token', 'false']).ready();
     const { status, headers, value } = await node.admin('GET', 'backup');
     assert.equal(status, 401);
     assert.equal(headers['www-authenticate'], 'Livetea');
     assert.match(value.message, /http\.admin_token is false/);
-    const file = path.join(cluster.dir, 'tea.bak');
-    assert.equal((await cluster.cli(['backup', file])).code, 0);
+    assert.equal((await cluster.cli(['backup', file, '--force'])).code, 0);
     // Clients on other machines need a signature to read internal data.
     const secret = fs.readFileSync(cluster.secretFile, 'utf8').trim();
     const read = (target, headers = {}) => request(node.url + target, { headers: { via: 'a proxy', ...headers } });
@@ -180,30 +180,6 @@ test('the fixed token is accepted unless this is switched off', limit, async () 
     const refused = await cluster.cli(['backup', file, '--force', '--old-token']);
     assert.equal(refused.code, 1);
     assert.match(refused.err, /http\.admin_token is false/);
-  } finally {
-    await cluster.down();
-  }
-});
-
-const old = firstRelease();
-test('the first release and this one can administer each other', { ...limit, skip: old === null && 'it cannot be built here' }, async () => {
-  const cluster = await Cluster.prepare({ nodes: 2 });
-  try {
-    const [first, second] = cluster.nodes;
-    first.program = old;
-    for (const node of cluster.nodes) node.start();
-    await cluster.ready();
-    const file = path.join(cluster.dir, 'tea.bak');
-    const refusal = await cluster.cli(['backup', file, '-n', first.url]);
-    assert.equal(refusal.code, 1);
-    assert.match(refusal.err, new RegExp(`${first.url}: it cannot check signed requests.* --old-token`));
-    // The command asks the node that can check signatures. Only the answer of that node matters
-    // here.
-    const transfer = await cluster.cli(['transfer', 'tea-9', '-n', `${first.url},${second.url}`]);
-    assert.match(transfer.err, /There is no member/);
-    assert.equal((await cluster.cli(['backup', file, '--old-token', '-n', first.url])).code, 0);
-    const byOld = spawnSync(old, ['backup', file, '--force', '-n', second.url, '--secret-file', cluster.secretFile], { encoding: 'utf8' });
-    assert.equal(byOld.status, 0, byOld.stderr);
   } finally {
     await cluster.down();
   }

@@ -5,13 +5,15 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
+import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Cluster, differences, run } from '../lib/cluster.mjs';
 import { crc32c } from '../lib/crc32c.mjs';
 import { postJson } from '../lib/http.mjs';
-import { fromRelease, noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
+import { fixtures, fromRelease, historyOf, hooksOption, noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
+import { askRoom, mustAskRoom, outputOf } from '../lib/requests.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -111,6 +113,55 @@ for (const format of ['format-1', 'format-2']) {
   });
 }
 
+describe('what format 3 added', () => {
+  const known = kind => JSON.parse(fs.readFileSync(path.join(fixtures, `format-3/${kind}.json`), 'utf8'));
+
+  async function hasAll(node, { tokens }, { hasTokens = true } = {}) {
+    const { description, messages } = await mustAskRoom(node, 'GET', 'ops/messages');
+    assert.equal(description, 'What the machines say');
+    assert.deepEqual(messages[0].reactions, [{ emoji: '👍', count: 1 }]);
+    assert.deepEqual((await node.admin('GET', 'programs')).value.programs.map(({ name }) => name), ['deploy']);
+    const edit = async token => (await askRoom(node, 'PATCH', `ops/messages/${messages[0].number}`, { token, body: { text: 'edited' } })).status;
+    assert.deepEqual([await edit(tokens.deploy), await edit(tokens.retired)], [hasTokens ? 200 : 401, 401]);
+  }
+
+  for (const kind of ['alone', 'three']) {
+    test(`is in the directories: ${kind}`, limit, async t => {
+      const { cluster, history } = await fromRelease('format-3', kind, { options: usual() });
+      const delivered = [];
+      const server = http.createServer(({ headers }, response) => {
+        delivered.push(parseInt(headers['webhook-id'], 10));
+        response.end();
+      });
+      t.after(() => cluster.down().finally(() => server.close()));
+      await new Promise(resolve => server.listen(0, '127.0.0.1', resolve));
+      cluster.options.push(...hooksOption(cluster, `http://127.0.0.1:${server.address().port}/`));
+      for (const node of cluster.nodes) {
+        fs.rmSync(path.join(node.dataDir, 'reads')); // it has a copy of the cursor
+        node.start();
+      }
+      await cluster.ready();
+      for (const node of cluster.nodes) assert.deepEqual(await node.events({ upTo: history.length }), history, node.name);
+      for (const node of cluster.nodes) await hasAll(node, known(kind));
+      await until('the webhook goes on', () => delivered.length > 0);
+      assert.equal(delivered[0], known(kind).delivered + 1);
+    });
+  }
+
+  for (const [command, file] of [['restore', 'alone.backup'], ['import', 'alone.export']]) {
+    test(`is in ${file}`, limit, async t => {
+      const cluster = await Cluster.prepare({ nodes: 1, options: usual() });
+      t.after(() => cluster.down());
+      const [node] = cluster.nodes;
+      fs.mkdirSync(node.dir);
+      await outputOf(run([command, path.join(fixtures, 'format-3', file), '--data-dir', node.dataDir, '--node-name', node.name]));
+      await node.start().ready();
+      assert.deepEqual(await node.events(), historyOf('format-3', 'alone'));
+      await hasAll(node, known('alone'), { hasTokens: command === 'restore' });
+    });
+  }
+});
+
 // ---- beside nodes of the previous release ----
 
 describe('a rolling upgrade under load', needsOld, () => {
@@ -167,11 +218,7 @@ describe('a rolling upgrade under load', needsOld, () => {
     await allWrite();
   }
 
-  async function must(...args) {
-    const { code, out, err } = await cluster.cli(args);
-    assert.equal(code, 0, `${args.join(' ')}: ${err}`);
-    return out.trim();
-  }
+  const must = (...args) => outputOf(cluster.cli(args));
 
   /* Adds a bot through one node, and removes it through another. */
   async function addAndRemove(adder, remover) {
@@ -198,13 +245,11 @@ describe('a rolling upgrade under load', needsOld, () => {
     await addAndRemove(one, two);
     assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT]);
     await change(one, old);
-    if (newest > OLD_FORMAT) {
-      await until('the others know that it went back', async () =>
-        (await Promise.all([two, three].map(node => node.status()))).every(status => status.cluster.format_possible === OLD_FORMAT));
-      await cluster.cli(['finish-upgrade', '-n', two.url]);
-      await allWrite();
-      assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT], 'finish-upgrade waits for all members');
-    }
+    await until('the others know that it went back', async () =>
+      (await Promise.all([two, three].map(node => node.status()))).every(status => status.cluster.format_possible === OLD_FORMAT));
+    await cluster.cli(['finish-upgrade', '-n', two.url]);
+    await allWrite();
+    assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT], 'finish-upgrade waits for all members');
     await change(one, undefined);
   });
 
@@ -222,8 +267,7 @@ describe('a rolling upgrade under load', needsOld, () => {
     for (const number of posted) assert.equal(events.find(event => event.number === number).sender, 'backup');
   });
 
-  test('afterwards the previous release rejects the directory, and explains why', limit, async context => {
-    if (newest === OLD_FORMAT) return context.skip('both releases have the same format');
+  test('afterwards the previous release rejects the directory, and explains why', limit, async () => {
     await three.stop();
     three.program = old;
     assert.equal(await three.start().end(), 3);

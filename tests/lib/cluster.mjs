@@ -252,14 +252,9 @@ export class Node {
   async *#pages({ after = 0, upTo = null, base = this.url, limit = 1000 } = {}) {
     const wait = slow ? 2000 : 500; // longer than the age of /status
     let end = performance.now() + deadline(20_000);
-    let kinds = '&kinds=all';
     for (;;) {
       if (upTo !== null && after >= upTo) return;
-      const answer = await request(`${base}/api/events?after=${after}&limit=${limit}&wait=${wait}ms${kinds}`, { ms: 30_000 });
-      if (answer.status === 400 && kinds !== '') { // a node of release 0.1.0
-        kinds = '';
-        continue;
-      }
+      const answer = await request(`${base}/api/events?after=${after}&limit=${limit}&wait=${wait}ms&kinds=all`, { ms: 30_000 });
       if (answer.status !== 200) throw new Error(`/api/events: ${answer.status} ${answer.text}`);
       const some = answer.text.split('\n').filter(Boolean).map(line => JSON.parse(line));
       if (some.length > 0) {

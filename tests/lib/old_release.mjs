@@ -28,14 +28,23 @@ export async function prepareFixture(kind, options = {}) {
   return cluster;
 }
 
-/* The same with the data of the old release. */
+export const historyOf = (format, kind) =>
+  fs.readFileSync(path.join(fixtures, format, `${kind}.ndjson`), 'utf8').split('\n').filter(Boolean).map(line => JSON.parse(line));
+
+/* Prepares such a cluster with the data of the old release. */
 export async function fromRelease(format, kind, options = {}) {
   const cluster = await prepareFixture(kind, options);
   const from = path.join(fixtures, format, kind);
   const archive = zlib.gunzipSync(fs.readFileSync(`${from}.tar.gz`));
   execFileSync('tar', ['-xpf', '-', '-C', cluster.dir], { input: archive, stdio: ['pipe', 'ignore', 'inherit'] });
-  const history = fs.readFileSync(`${from}.ndjson`, 'utf8').split('\n').filter(Boolean).map(line => JSON.parse(line));
-  return { cluster, history };
+  return { cluster, history: historyOf(format, kind) };
+}
+
+/* The option for the fixtures' outgoing webhook, which sends the room ops to `url`. */
+export function hooksOption(cluster, url) {
+  const file = path.join(cluster.dir, 'hooks');
+  fs.writeFileSync(file, `archive ${url} whsec_${'A'.repeat(32)} ops\n`, { mode: 0o600 });
+  return ['--node-hooks-file', file];
 }
 
 const previousCommit = 'e9b484f'; // release 0.2.0

@@ -279,24 +279,20 @@ export class View {
              html: form };
   }
 
-  /* Joins the topic "say". False on a node of commit 0628ad4, which only supports the form. */
-  async #maySay() {
-    if (this.socket.sayRef === undefined) {
-      const ref = this.socket.nextRef();
-      const [, , , , reply] = await this.socket.ask(ref, ref, 'say', 'phx_join', { session: this.page.session });
-      this.socket.sayRef = reply.status === 'ok' ? ref : null;
-    }
-    return this.socket.sayRef !== null;
+  /* Joins the topic "say", once for each socket. */
+  async #joinSay() {
+    if (this.socket.sayRef !== undefined) return;
+    const ref = this.socket.nextRef();
+    const [, , , , reply] = await this.socket.ask(ref, ref, 'say', 'phx_join', { session: this.page.session });
+    if (reply.status !== 'ok') throw new Error(`the join of "say" was answered ${JSON.stringify(reply)}`);
+    this.socket.sayRef = ref;
   }
 
   /* Sends a message to the room on the page. Resolves to its `id` with `number`,
    * `refused` or `wait`. */
   async send(text, { id = randomUUID(), ms } = {}) {
     const room = this.path; // the page may move to another room meanwhile
-    if (!await this.#maySay()) {
-      const { nonce } = await this.sendForm(text, { nonce: id, ms });
-      return { id, ...(nonce === id ? { wait: 200 } : { number: this.numbers.at(-1) }) };
-    }
+    await this.#joinSay();
     const [, , , , reply] = await this.socket.ask(this.socket.sayRef, this.socket.nextRef(), 'say', 'say', { id, room, text }, { ms });
     if (reply.status !== 'ok') throw new Error(`the message was answered ${JSON.stringify(reply)}`);
     return { id, ...reply.response };
