@@ -1,5 +1,5 @@
-// Bots are accounts in the history. Their tokens survive everything but an export, and no way out
-// of a backup or an older data format adds or erases an event.
+// Bots are accounts in the history. Their tokens survive restore and recover, but not an export.
+// Restore, import and recover add and erase no event, whatever the data format.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -24,7 +24,8 @@ const bots = async cluster => JSON.parse(await outputOf(cluster.cli(['bots']))).
 async function save(cluster) {
   const [node] = cluster.nodes;
   const history = await node.events({ upTo: await node.barrier() });
-  for (const command of ['backup', 'export']) await outputOf(cluster.cli([command, path.join(cluster.dir, command), '--force']));
+  await outputOf(cluster.cli(['backup', path.join(cluster.dir, 'backup'), '--force']));
+  fs.writeFileSync(path.join(cluster.dir, 'export'), `${await outputOf(cluster.cli(['export', '-']))}\n`);
   assert.equal(await node.stop(), 0);
   return history;
 }

@@ -10,6 +10,7 @@ import { crc32c } from '../lib/crc32c.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { request } from '../lib/http.mjs';
 import { admit, change, say } from '../lib/members.mjs';
+import { fromRelease } from '../lib/old_release.mjs';
 import { deadline, slow, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(150_000) };
@@ -122,7 +123,7 @@ describe('histories in files', () => {
     const changed = (at, byte) => Buffer.concat([whole.subarray(0, at), Buffer.from([byte]), whole.subarray(at + 1)]);
     const middle = whole.length >> 1;
     cases.push(
-      ['a newer version', changed(8, 3), /version 3, made by a newer Live Tea/],
+      ['a newer version', changed(8, 9), /version 9, made by a newer Live Tea/],
       ['another file', Buffer.from(lines(events)), /no backup of Live Tea/],
       ['a bit in its head', changed(40, whole[40] ^ 1), /head is damaged/],
       ['a bit in the middle', changed(middle, whole[middle] ^ 1), /is damaged after event \d+/],
@@ -411,23 +412,22 @@ describe('a majority that is permanently lost', () => {
 });
 
 test('recover continues after a snapshot that is ahead of the history\'s last entry', limit, async t => {
-  const cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'], env: { TEA_TEST_WIPE_AFTER_MS: '1000' } });
+  const { cluster, history } = await fromRelease('format-2', 'alone', { options: ['--chat-rate', '0'], env: { TEA_TEST_WIPE_AFTER_MS: '1000' } });
   t.after(() => cluster.down());
   const [node] = cluster.nodes;
-  await until('the cluster uses the newest format', async () => (await node.status()).cluster.format >= 3);
-  await say(node, 'lobby', 'oops');
+  await node.start().ready();
   assert.equal((await node.admin('DELETE', 'rooms/lobby/messages/1')).status, 200);
   await node.stop();
   const [file, early] = [path.join(node.dataDir, 'history', 'data.mdb'), path.join(cluster.dir, 'early')];
   fs.copyFileSync(file, early);
   await node.start().ready();
-  await change(cluster, 'POST', 'programs', { name: 'backup' }); // an entry without an event
+  await change(cluster, 'POST', 'programs', { name: 'backup' }); // in format 2, an entry without an event
   await until('the log is wiped', () => /removed texts are deleted/.test(node.log()), 30_000);
   assert.equal((await say(node, 'lobby', 'acknowledged')).status, 201);
   await node.kill();
   fs.copyFileSync(early, file); // the power failed before the store had the message
   const done = await run(['recover', '--data-dir', node.dataDir, '--yes']);
-  assert.match(done.out, /Recovered 3 events, 1 of them from the raft log/);
+  assert.match(done.out, new RegExp(`Recovered ${history.length + 2} events, 1 of them from the raft log`));
   assert.doesNotMatch(done.out, /cannot be used/);
 });
 
@@ -437,6 +437,7 @@ describe('what restore and import say', () => {
     cluster = await Cluster.start({ nodes: 1 });
     backup = path.join(cluster.dir, 'tea.backup');
     await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format >= 3);
+    await change(cluster, 'POST', 'programs', { name: 'backup' }); // only its events show an export's format
     await say(cluster.nodes[0], 'lobby', 'hello');
     for (const args of [['backup', backup], ['export', `${backup}.json`]])
       assert.equal((await cluster.cli([...args, '--secret-file', cluster.secretFile])).code, 0);

@@ -8,16 +8,28 @@
 // 32768), so no other connection gets it by chance.
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
+import net from 'node:net';
 import path from 'node:path';
 import zlib from 'node:zlib';
 import { Cluster, top } from './cluster.mjs';
+import { until } from './wait.mjs';
 
 const kinds = { alone: 1, three: 3 };
 export const fixtures = path.join(top, 'tests/fixtures');
 
+/* Test files run at the same time, but only one cluster can have the addresses. Resolves to a
+ * server that reserves them until it is closed, or null. */
+const reserveAddresses = () => new Promise(resolve => {
+  const server = net.createServer().once('error', () => resolve(null));
+  server.listen(17077, '127.77.1.254', () => resolve(server.unref()));
+});
+
 /* Prepares a cluster with the fixtures' addresses, but without data. */
 export async function prepareFixture(kind, options = {}) {
+  const lock = await until('no other test uses the addresses of the fixtures', reserveAddresses, 60_000, 50);
   const cluster = await Cluster.prepare({ nodes: kinds[kind], ...options });
+  const down = cluster.down.bind(cluster);
+  cluster.down = how => down(how).finally(() => lock.close());
   for (const node of cluster.nodes) {
     const own = node.address;
     const before = node.options.bind(node);
