@@ -30,7 +30,7 @@ async function save(cluster) {
   return history;
 }
 
-/* Starts a new cluster from what `save` left, with restore, import or recover. It ends with the test. */
+/* Starts a new cluster for one test from what `save` left, with restore, import or recover. */
 async function continueBy(t, command, from) {
   const cluster = await Cluster.prepare({ nodes: 1, options });
   t.after(() => cluster.down());

@@ -19,7 +19,7 @@ const limit = { timeout: deadline(120_000) };
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-receivers-'));
 let cluster, token;
 
-/* A server that keeps the events it accepts. `answer(response, request, body)` may do something else. */
+/* A server that keeps the events it accepts, unless `answer(response, request, body)` is set. */
 class Receiver {
   constructor(tls) {
     this.got = [];
@@ -204,7 +204,8 @@ test('cursors survive when all nodes are killed and lose their read markers', li
   const told = good.got.length, { tries } = good;
   good.answer = response => response.writeHead(500).end();
   for (const text of ['six', 'seven']) await say('ops', text);
-  await until('it has failed three times', () => good.tries >= tries + 3, 30_000); // the cursor is saved once a second
+  // That takes longer than the second after which a cursor is saved.
+  await until('it has failed three times', () => good.tries >= tries + 3, 30_000);
   await Promise.all(cluster.nodes.map(node => node.kill()));
   good.answer = null;
   for (const node of cluster.nodes) {
