@@ -238,11 +238,11 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   });
 
   test('Remove a person: her open page is cut off', limit, async () => {
-    kari.expectsLoss();
+    kari.expectsLoss().expected.push(/status of 403/);
     await follow('Remove a person');
     await until('her page is refused', async () => {
       const logs = await Promise.all(machines.map(machine => machine.must('cat /var/log/nginx/access.log')));
-      return / kari .*GET \/live\/websocket\S* HTTP\/1.1" 401/.test(logs.join(''));
+      return / kari .*GET \/live\/websocket\S* HTTP\/1.1" 403/.test(logs.join(''));
     }, 20_000, 200);
   });
 
