@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Live Tea
-  version: 0.2.0
+  version: 0.3.0
   license: {name: MIT}
   description: |
     Every address of a node. [http-api.md](http-api.md) shows how to send and follow messages, when to send
@@ -196,7 +196,7 @@ paths:
       tags: [Chat]
       operationId: addReaction
       summary: React to a message
-      description: An emoji counts once for each sender and message, with or without U+FE0F.
+      description: An emoji counts once for each sender and message, from data format 3 on with or without U+FE0F.
       security: [{}, {program: []}]
       requestBody: *only_id
       responses: *changed

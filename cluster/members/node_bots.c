@@ -10,7 +10,7 @@ bool node_bots_known(const struct node *node, struct change_response *response)
     uint32_t format = node->options.dir->format;
     if (format == FORMAT_BOTS) return true;
     if (format > FORMAT_BOTS)
-        change_say(response, CHANGE_REJECTED, "busy",
+        change_say(response, CHANGE_REJECTED, "new_format",
                    "The data format has just changed: try again");
     else
         change_say(response, CHANGE_REJECTED, "old_format",

@@ -258,6 +258,11 @@ static void transfer(struct node *node, struct change *change)
 
 /* ---- the data format ---- */
 
+static bool must_convert_bots(const struct node *node)
+{
+    return node->options.dir->format >= FORMAT_ACCOUNTS && chat_has_bot_list(node->options.chat);
+}
+
 /* Returns false with a response: a rejection, or CHANGE_DONE if the newest format is in use
  * already. */
 static bool may_switch_format(const struct node *node, struct change_response *response)
@@ -266,6 +271,11 @@ static bool may_switch_format(const struct node *node, struct change_response *r
     const char *oldest;
     node_view(node, &view);
     uint32_t in_use = node->options.dir->format;
+    if (must_convert_bots(node)) {
+        change_say(response, CHANGE_REJECTED, "not_ready",
+                   "The bots are being converted: try again");
+        return false;
+    }
     if (in_use == DATA_FORMAT_NEWEST) {
         change_say(response, CHANGE_DONE, "done", "The cluster already uses data format %u",
                    (unsigned)in_use);
@@ -301,11 +311,6 @@ bool node_may_request(const struct node *node, enum change_kind kind,
     if (!is_entry(kind)) return true;
     return kind == CHANGE_FORMAT ? may_switch_format(node, response)
                                  : node_bots_known(node, response);
-}
-
-static bool must_convert_bots(const struct node *node)
-{
-    return node->options.dir->format >= FORMAT_ACCOUNTS && chat_has_bot_list(node->options.chat);
 }
 
 static void on_appended(struct node *node, bool is_committed)
@@ -439,7 +444,8 @@ static bool is_asking(const struct node *node, const struct change *change)
 bool node_change_is_so(const struct node *node, const struct change_request *request)
 {
     struct change_view view;
-    if (request->kind == CHANGE_FORMAT) return node->options.dir->format == DATA_FORMAT_NEWEST;
+    if (request->kind == CHANGE_FORMAT)
+        return node->options.dir->format == DATA_FORMAT_NEWEST && !must_convert_bots(node);
     if (is_entry(request->kind)) return node_bots_is_so(node, request);
     if (!node->raft_is_open || node->raft.configuration_uncommitted_index != 0) return false;
     node_view(node, &view);

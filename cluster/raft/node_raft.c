@@ -153,6 +153,7 @@ static void on_format(void *owner, uint32_t format)
     if (data_dir_mark(node->options.dir, node->options.dir->state, &errmsg) != 0)
         node_fatal(node, 1, "%s", errmsg.text);
     log_info("data format switched", "format=%u", (unsigned)format);
+    node_changed(node);
 }
 
 static void on_bots(void *owner)

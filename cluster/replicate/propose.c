@@ -165,8 +165,8 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         count++;
         leave_queue(propose, proposal);
         DL_APPEND(propose->in_flight, proposal);
-        /* Only the leader compares names that look alike, so it must see this one applied first. */
-        if (proposal->command.kind == EVENT_ACCOUNT_CREATED) break;
+        /* The next command about an account must be judged after this one is applied. */
+        if (is_account_kind(proposal->command.kind)) break;
     }
     return count;
 }

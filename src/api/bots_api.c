@@ -13,6 +13,7 @@
 #include "api/admin_api.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/log.h"
 #include "base/mem.h"
 #include "cluster/formats.h"
 #include "node/worker/submit.h"
@@ -60,6 +61,8 @@ static void finish(struct bot_change *change, const struct change_response *resp
 {
     if (response->result == CHANGE_DONE && change->request.kind == CHANGE_BOT_ADD) {
         struct buf body;
+        log_info("change asked for by an administrator",
+                 "kind=add_program name=%s status=201 word=done", change->request.name);
         buf_init(&body, 1024);
         buf_add_char(&body, '{');
         json_add_text(&body, "name", slice_from(change->request.name));
@@ -123,7 +126,10 @@ static void change_account(struct bot_change *change)
 
 static void on_list_changed(void *owner, struct change_msg *msg)
 {
-    finish(owner, &msg->response);
+    if (strcmp(msg->response.error_code, "new_format") == 0)
+        change_account(owner); /* the cluster has switched since the last report */
+    else
+        finish(owner, &msg->response);
 }
 
 static void change_list(struct bot_change *change)

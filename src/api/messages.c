@@ -69,7 +69,7 @@ static bool page_add(struct reading *reading, const struct event *event)
     return !reading->is_full;
 }
 
-/* The index of the first message in the tail with a number above `number`. */
+/* The index of the first message in the cache with a number above `number`. */
 static size_t place_above(const struct recent_messages *recent, uint64_t number)
 {
     size_t low = 0, high = recent->count;
@@ -89,7 +89,7 @@ static uint64_t first_seq(const struct recent_messages *recent)
     return recent->next_seq - recent->count;
 }
 
-/* Builds the page from the tail in memory. False if the store has to provide a part of it. */
+/* Builds the page from the cache in memory. False if the store has to provide a part of it. */
 static bool page_from_recent(struct reading *reading, const struct recent_messages *recent)
 {
     const struct api_query *query = &reading->query;
@@ -201,7 +201,7 @@ static int read_upwards(struct reading *reading, struct event_reader *reader)
     return missing_is_fine(rv);
 }
 
-/* Descending: reads from the start of the tail, or from `before` if that is older. */
+/* Descending: reads from the start of the cache, or from `before` if that is older. */
 static int read_downwards(struct reading *reading, struct event_reader *reader)
 {
     uint64_t below = reading->recent_first_seq, found = 0;
@@ -233,7 +233,7 @@ static void read_store(void *owner, struct event_reader *reader, int status)
 
 static void wait_or_respond(struct reading *reading);
 
-/* Back in the loop. The tail may have more messages by now. */
+/* Back in the loop. The cache may have more messages by now. */
 static void on_store_read(void *owner)
 {
     struct reading *reading = owner;

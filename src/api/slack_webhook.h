@@ -1,6 +1,6 @@
 /* The incoming webhook, for tools that can post to Slack: POST /api/hooks/:room/:token.
  *
- * The token is a bot's, so administrators create, list and revoke such URLs as programs. The body
+ * The token is a bot's, so administrators create, list and revoke such URLs as bots. The body
  * (api/slack_body.h) has a payload (api/slack.h), whose text becomes one or more messages. Like
  * Slack, the webhook answers "ok".
  */

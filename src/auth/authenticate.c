@@ -89,10 +89,10 @@ static bool check_admin(const struct auth *auth, const struct auth_request *requ
 static bool find_operator(const struct auth *auth, const struct auth_request *request,
                           struct caller *caller, struct auth_error *error)
 {
-    caller->is_trusted = check_admin(auth, request, error);
-    if (caller->is_trusted)
-        caller->principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
-    return caller->is_trusted;
+    if (!check_admin(auth, request, error)) return false;
+    caller->is_trusted = true;
+    caller->principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    return true;
 }
 
 static bool find_trusted(const struct auth *auth, const struct auth_request *request,
@@ -102,7 +102,10 @@ static bool find_trusted(const struct auth *auth, const struct auth_request *req
         auth->config->http.admin_listen[0] != '\0' && conn_is_admin(request->conn);
     caller->is_trusted = auth->trusted.is_open || is_on_admin_listen ||
                          trusted_networks_has(&auth->trusted, request->conn, request->http);
-    return caller->is_trusted || find_operator(auth, request, caller, error);
+    if (!caller->is_trusted) return find_operator(auth, request, caller, error);
+    if (!caller->has_token && http_header_get(request->http, "authorization").len > 0)
+        (void)find_operator(auth, request, caller, error);
+    return true;
 }
 
 /* ---- bots ---- */

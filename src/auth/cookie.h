@@ -1,4 +1,4 @@
-/* The cookie that carries a browser's identity (live/token.h) from one page load to the next.
+/* The cookie that carries a browser's session (live/token.h) from one page load to the next.
  *
  * The cookie is called "livetea". Browsers send a host's cookies to all its ports, so two clusters
  * on one host name see each other's. If the browser has a "livetea" cookie of another cluster, this
@@ -13,14 +13,14 @@
 
 struct cookie {
     struct session session;
-    struct sender_id visitor; /* of the cookie, also if `identity` is that of a login */
+    struct sender_id visitor; /* of the cookie, also if `session` is that of a login */
     int64_t born_s;           /* when the browser got its first cookie; wall clock */
     int64_t left_s;           /* time until the cookie expires */
     bool needs_cookie; /* the browser has no valid cookie, or one signed with the older secret */
     bool is_apart;     /* the cookie has the second name */
 };
 
-/* Reads the request's cookie. A browser without a valid one gets a new identity. */
+/* Reads the request's cookie. A browser without a valid one gets a new session. */
 void cookie_read(struct cookie *cookie, const struct token_keys *keys,
                  const struct http_request *request, int64_t now_s);
 /* Appends a Set-Cookie line. */

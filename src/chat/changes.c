@@ -89,7 +89,7 @@ static struct slice skip_selectors(struct slice text)
     return text;
 }
 
-bool is_same_emoji(struct slice a, struct slice b)
+static bool is_same_emoji(struct slice a, struct slice b)
 {
     while (a.len > 0 && b.len > 0 && a.at[0] == b.at[0]) {
         a = skip_selectors(slice_skip(a, 1));
@@ -171,13 +171,16 @@ static void add_reactions(struct buf *out, const struct changes *changes, const 
     bool is_for_all = event != NULL && event->kind == EVENT_REACTION_REMOVED;
     bool is_added = event != NULL && slice_starts(event->body, slice_of("+"));
     if (event != NULL) emoji = slice_skip(event->body, is_for_all ? 0 : 1);
+    const struct reaction *alike =
+        event != NULL && event->is_v3 ? changes_find_reaction(changes, emoji) : NULL;
+    if (alike != NULL) emoji = alike->emoji;
     add(out, 0, 1);
     for (size_t i = 0; i < changes->reactions_count; i++) {
         const struct reaction *reaction = &changes->reactions[i];
         uint32_t place = reaction->people;
         const struct sender_id *sender_id = NULL;
+        if (is_for_all && is_same_emoji(reaction->emoji, emoji)) continue;
         if (event != NULL && slice_equal(reaction->emoji, emoji)) {
-            if (is_for_all) continue;
             bool has_it = reaction_is_by(reaction, &event->sender_id);
             is_known = true;
             if (is_added && !has_it && reaction->people < REACTION_PEOPLE_MAX)

@@ -40,9 +40,8 @@ bool changes_read(struct changes *changes, struct slice value);
 /* Returns the number of an edit's event; 0 is the place of the first edit. */
 uint64_t changes_edit(const struct changes *changes, uint32_t place);
 bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sender_id);
-/* Compares without variation selectors, which some keyboards add and others do not. */
-bool is_same_emoji(struct slice a, struct slice b);
-/* Finds the reaction with this emoji, or returns NULL. Prefers the same spelling. */
+/* Finds the reaction with this emoji, or returns NULL. Prefers the same spelling, but ignores
+ * variation selectors, which some keyboards add and others do not. */
 const struct reaction *changes_find_reaction(const struct changes *changes, struct slice emoji);
 
 /* Can the message take this edit or reaction? Sets command->changes_left. */

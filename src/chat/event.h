@@ -10,8 +10,8 @@
  * fourteen or fifteen members in this order, then the map's CRC-32C u32.
  *
  *   type             str      "message_sent"
- *   v                uint     1 if a cluster with data format 1 made the event; 3 if it is about a
- *                             room or an account, and the format was 3 or later; else 2
+ *   v                uint     1 if a cluster with data format 1 made the event; 3 if may_be_v3 says
+ *                             so, and the format was 3 or later; else 2
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
  *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account
@@ -71,7 +71,7 @@ struct event {
     bool is_erased;          /* only body_hash is left of the body and its salt */
     struct digest body_hash; /* set if the body was erased; use event_body_hash */
     bool is_plain;           /* version 1, so the digest covers the text itself */
-    bool is_v3;              /* version 3, so it erases the description that it replaces */
+    bool is_v3; /* version 3: erases the description that it replaces; ignores U+FE0F */
 
     /* What became of a message since (changes.h). Not encoded; only where a room is read. */
     struct slice changes;
@@ -94,9 +94,11 @@ static inline bool is_removal(const struct event *event)
     return event->kind == EVENT_MESSAGE_REMOVED || event->kind == EVENT_DESCRIPTION_REMOVED;
 }
 
+/* The other kinds follow the same rules in data formats 2 and 3. */
 static inline bool may_be_v3(enum event_kind kind)
 {
-    return event_kinds[kind].subject == SUBJECT_ROOM || is_account_kind(kind);
+    return event_kinds[kind].subject == SUBJECT_ROOM || is_account_kind(kind) ||
+           kind == EVENT_REACTION_CHANGED;
 }
 
 /* The first data format that has such an event. */

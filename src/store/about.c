@@ -6,21 +6,6 @@
 #include "chat/room.h"
 #include "store/read_all.h"
 
-/* Spells the emoji like the message's reaction, so that it does not become a second one. Returns
- * false if the message has no such reaction. */
-static bool match_reaction(const struct changes *changes, struct command *command,
-                           struct about_text *text)
-{
-    size_t sign = command->kind == EVENT_REACTION_CHANGED ? 1 : 0;
-    const struct reaction *reaction =
-        changes_find_reaction(changes, slice_skip(command->text, sign));
-    if (reaction == NULL) return false;
-    text->bytes[0] = command->text.at[0];
-    memcpy(text->bytes + sign, reaction->emoji.at, reaction->emoji.len);
-    command->text = slice_make(text->bytes, sign + reaction->emoji.len);
-    return true;
-}
-
 static enum chat_rejection judge(const struct principal *principal, const struct event *message,
                                  struct command *command, struct about_text *text)
 {
@@ -30,8 +15,8 @@ static enum chat_rejection judge(const struct principal *principal, const struct
     if (!changes_read(&changes, message->changes) || changes.is_removed) return CHAT_REMOVED;
     if (!may_change_message(principal, command, message)) return CHAT_NOT_YOURS;
     if (command->kind == EVENT_REACTION_REMOVED)
-        return match_reaction(&changes, command, text) ? CHAT_ACCEPTED : CHAT_NO_REACTION;
-    if (command->kind == EVENT_REACTION_CHANGED) (void)match_reaction(&changes, command, text);
+        return changes_find_reaction(&changes, command->text) != NULL ? CHAT_ACCEPTED
+                                                                      : CHAT_NO_REACTION;
     if (!changes_take(&changes, command))
         return command->kind == EVENT_MESSAGE_EDITED ? CHAT_EDITS_FULL : CHAT_REACTIONS_FULL;
     if (command->kind != EVENT_MESSAGE_REMOVED) return CHAT_ACCEPTED;

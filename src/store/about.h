@@ -6,7 +6,7 @@
 #include "store/event_store.h"
 
 struct about_text { /* a command's text that comes from the store */
-    char bytes[REACTION_BYTES_MAX + 2 * sizeof(struct digest)];
+    char bytes[2 * sizeof(struct digest) + 1];
 };
 
 /* Call it between event_reader_begin and event_reader_end, for a room that the principal may read.

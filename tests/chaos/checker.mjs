@@ -100,8 +100,9 @@ function commandsOf(history, numberOf, isTimed, fail) {
 
 function checkLog(log, commands, fail) {
   const seen = new Map(), lastSeq = new Map();
-  log.forEach(([number, id], at) => {
+  log.forEach(([number, id, room], at) => {
     if (at > 0 && number !== log[at - 1][0] + 1) fail('LOG_ORDER', `${number} follows ${log[at - 1][0]}`);
+    if (room === '') return; // the set-up has added a bot
     if (seen.has(id)) {
       fail('DUPLICATE', `${id} has the numbers ${seen.get(id)} and ${number}`);
       return;

@@ -412,7 +412,7 @@ describe('after the attacks', () => {
     }
     // A removed node may only ask about its membership. The answer is that it was removed.
     const self = Buffer.from(`${us.name}=${us.address}`);
-    const question = Buffer.concat([Buffer.from([1]), u64(us.id), us.cluster, u64(0), u16(self.length), self]);
+    const question = Buffer.concat([Buffer.from([1]), u64(us.id), us.cluster, u64(0), u16(self.length), self, Buffer.from([3])]);
     const answer = await inTime('an answer', async () => {
       const caller = await call(leader);
       await caller.shake(secret, { from: us, to: identityOf(leader), kind: ASK });

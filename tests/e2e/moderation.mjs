@@ -83,7 +83,6 @@ test('an operator removes a reaction of everybody', limit, async () => {
 
 test('an emoji with and without U+FE0F is one reaction', limit, async () => {
   await react(2, '❤\ufe0f', 'Ola');
-  await stored();
   await react(2, '❤', 'Per');
   assert.deepEqual(await reactionsOf(2), [{ emoji: '❤\ufe0f', count: 2 }]);
   await outputOf(remove('lobby', 2, '--reaction', '❤'));

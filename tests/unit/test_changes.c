@@ -559,6 +559,7 @@ static void a_variation_selector_makes_no_second_reaction(void **state)
 {
     struct fixture *fixture = *state;
     begin_room(fixture);
+    fixture->chat.format = 3;
     react(fixture, 1, "+\u2764\uFE0F");
     react(fixture, 2, "+\u2764");
     assert_int_equal(people_of(fixture, "\u2764", 1), 2);
@@ -574,7 +575,7 @@ static void an_operator_removes_a_reaction_of_all_people(void **state)
     struct event event;
     begin_room(fixture);
     react(fixture, 1, "+\u2764\uFE0F");
-    react(fixture, 2, "+\u2764\uFE0F");
+    react(fixture, 2, "+\u2764"); /* in format 2, a reaction of its own */
     react(fixture, 2, "+\U0001F44D");
     struct command early = change(fixture, EVENT_REACTION_REMOVED, 1, "\U0001F44D");
     assert_int_equal(chat_apply(&fixture->chat, &early, 3, &event), CHAT_INVALID);

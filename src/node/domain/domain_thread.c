@@ -269,8 +269,8 @@ static void on_changed(struct change_request *request, const struct change_respo
     struct change_msg *msg =
         (struct change_msg *)((char *)request - offsetof(struct change_msg, request));
     msg->response = *response;
-    /* Send the new member list before the response, so that the caller sees the change. */
-    if (response->result == CHANGE_DONE) tell_report(msg->domain);
+    /* The report comes first, so that the caller sees the change, or why it was rejected. */
+    tell_report(msg->domain);
     mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
 }
 

@@ -4,7 +4,6 @@
 #include "base/crypto.h"
 #include "base/ip.h"
 #include "base/mem.h"
-#include "chat/changes.h"
 #include "cluster/replicate/forward.h"
 #include "node/worker/rooms.h"
 #include "store/about.h"
@@ -78,8 +77,6 @@ static bool has_same_content(const struct event *event, const struct command *co
     if (is_removal(event) && command->kind == EVENT_MESSAGE_REMOVED) return true;
     if (event->kind != command->kind) return false;
     if (event->is_erased || is_removal(event)) return true; /* then the id decides */
-    if (event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED)
-        return is_same_emoji(event->body, command->text);
     return slice_equal(event->body, command->text);
 }
 
@@ -152,6 +149,8 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
     int rv = 0;
     if (command->about != 0 && has_format(msg->thread, 2)) {
         if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
+        /* The reaction may be so new that the store does not have it yet. */
+        if (command->kind == EVENT_REACTION_REMOVED && meta->number < msg->applied) return ERR_BUSY;
         rv =
             about_check(msg->thread->reader, &msg->principal, command, &msg->about_text, rejection);
     }
