@@ -30,7 +30,7 @@ static int by_creation(const void *left, const void *right)
 
 static void respond_list(struct request_context *ctx, const struct shared *accounts)
 {
-    struct account bots[BOTS_MAX];
+    struct account bots[BOTS_MAX] = {0};
     size_t count = 0;
     struct buf body;
     for (size_t i = 0; i < accounts_count(accounts) && count < BOTS_MAX; i++)

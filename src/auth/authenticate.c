@@ -121,8 +121,8 @@ static bool find_bot(const struct auth_request *request, struct slice token, str
 {
     const struct account *bot = auth_find_bot(request->accounts, token, caller->token);
     caller->has_token = bot != NULL;
-    caller->principal = bot == NULL ? (struct principal){.kind = PRINCIPAL_ANONYMOUS}
-                                    : principal_named(PRINCIPAL_BOT, slice_from(bot->name));
+    caller->principal = (struct principal){.kind = PRINCIPAL_ANONYMOUS};
+    if (bot != NULL) caller->principal = principal_named(PRINCIPAL_BOT, slice_from(bot->name));
     return caller->has_token;
 }
 

@@ -342,7 +342,8 @@ static bool is_crowded(const struct chat *chat, const struct command *command)
 static void update_account(struct chat *chat, const struct event *event)
 {
     const struct account *before = accounts_find(chat->accounts, &event->account);
-    struct account account = before == NULL ? (struct account){.is_active = false} : *before;
+    struct account account = {.is_active = false};
+    if (before != NULL) account = *before;
     account_apply(&account, event);
     accounts_put(&chat->accounts, &account);
 }

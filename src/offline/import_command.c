@@ -258,11 +258,12 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
     if (rv == 0)
         fprintf(cli->out, "Imported %s events into %s, digest %.*s.\n",
                 progress_grouped(count, number), data_dir, (int)text.len, text.at);
-    if (rv == 0 && bots > 0)
+    if (rv == 0 && bots > 0) {
         fprintf(cli->out,
                 "An export has no tokens, so the tokens of %zu %s gone. Give each bot a new one: "
                 "livetea bots add NAME\n",
                 bots, bots == 1 ? "bot are" : "bots are");
+    }
     buf_close(&text);
     return rv;
 }

@@ -227,13 +227,13 @@ static void render_visit(struct visit *visit, struct topic *place)
 {
     struct site *site = visit->site;
     struct rooms *rooms = site->thread->rooms;
+    const char *node = site->thread->config->node.name;
     struct zone zone = site_zone(site, NULL);
     const struct live_route *address = &visit->address;
     struct topic *topic = place;
     if (topic == NULL)
         topic = visit->room != NULL ? room_topic(rooms, visit->waiter.room, zone)
                                     : rooms_page_topic(rooms, address->page, zone);
-    const char *node = site->thread->config->node.name;
     char nonce[PAGES_NONCE];
     struct buf tokens;
 

@@ -20,6 +20,6 @@ struct topic *chat_pages_topic(struct chat_pages *site, const struct view *view)
 /* Opens a connection for this person, and closes the one before. */
 void chat_pages_connect(struct chat_pages *site, const struct session *who);
 /* Shows a overview, and owns it from now on. */
-void chat_pages_show(struct chat_pages *site, struct shared *overview);
+void chat_pages_show(struct chat_pages *site, struct shared *bytes);
 /* Adds a message to the room. */
 void chat_pages_say(struct chat_pages *site, const struct message *message);
