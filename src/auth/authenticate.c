@@ -167,11 +167,12 @@ static bool find_browser(const struct auth *auth, const struct auth_request *req
     caller->principal = cookie->session.principal;
     if (login == LOGIN_NONE) return true;
     cookie->needs_cookie = false;
-    if (login == LOGIN_INVALID)
+    if (login == LOGIN_INVALID) {
         return fail(error, AUTH_BAD_LOGIN, 400, "invalid_login",
                     "The name that came with your login cannot be used here. It must be sent once, "
                     "in UTF-8, with up to 40 characters and none that are invisible. Please tell "
                     "your administrator.");
+    }
     if (accounts_find_name(request->accounts, session_name(&cookie->session)) == NULL) return true;
     return fail(error, AUTH_BAD_LOGIN, 400, "invalid_login",
                 "Your login has the name of a bot that writes here. Please ask your administrator "
