@@ -85,9 +85,9 @@ foreach(name three_nodes outbox browser changes missed look old_pages login read
 endforeach()
 
 # Start the longest tests first, so that none runs alone at the end.
-set_tests_properties(e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
-# scripts/test runs these only with --all, or by their label.
-set_tests_properties(e2e.heartbeat e2e.guide PROPERTIES LABELS long)
+set_tests_properties(e2e.guide e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
+# scripts/test runs this only with --all, or by its label.
+set_tests_properties(e2e.heartbeat PROPERTIES LABELS long)
 
 # bad_clients.mjs compares times, so it needs a release build and no other load. Run it by hand:
 #   LIVETEA_BIN=build/release/src/app/livetea node --test tests/e2e/bad_clients.mjs

@@ -272,7 +272,7 @@ describe('the command line', () => {
 
   test('says what is wrong', limit, async () => {
     const number = (await cli(0, ['send', 'terminal', 'hello'], { by: 'backup' })).trim();
-    assert.match(await cli(2, ['edit', 'terminal', number, 'x']), /token of the program that sent it/);
+    assert.match(await cli(2, ['edit', 'terminal', number, 'x']), /token of the bot that sent it/);
     assert.match(await cli(2, ['edit', 'terminal', 'x', 'y'], { by: 'backup' }), /'x' is not the number of a message/);
     assert.match(await cli(2, ['edit', 'terminal'], { by: 'backup' }), /the number of the message is missing/);
     assert.match(await cli(2, ['react', 'terminal', number]), /the emoji is missing/);
