@@ -414,7 +414,7 @@ static void conn_on_eof(struct conn *conn)
                                                    conn->pending != NULL || conn->out.count > 0);
     bool is_sending = conn->state == CONN_DRAINING && !conn->was_websocket && conn->out.count > 0;
     /* Send first what the kernel accepts, such as the response to the upgrade. */
-    if (conn->state == CONN_WEBSOCKET) conn_flush(conn);
+    if (conn->was_websocket) conn_flush(conn);
     if (!is_working && !is_sending) conn_end(conn, CONN_END_CLIENT);
 }
 

@@ -42,8 +42,6 @@ static struct {
     struct shared *large;
     struct buf out, body;
     bool is_open;
-    bool is_shut;         /* the browser has closed its half */
-    bool is_upgrade_late; /* accepted after that, so the server need not send its response */
 } host;
 
 /* ---- the server's owner ---- */
@@ -83,7 +81,6 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     host.rejected += slice_is(request->path, "/origin") ? 1 : 0;
     if (slice_is(request->path, "/origin")) return 403;
     host.upgrades++;
-    host.is_upgrade_late = host.is_shut;
     host.handed++;
     host.browser = conn;
     return 0;
@@ -171,7 +168,6 @@ static void send_all(int fd, struct slice bytes, size_t step, size_t at_once)
 static void hear_out(int fd)
 {
     shutdown(fd, SHUT_WR);
-    host.is_shut = true;
     unsigned idle = 0;
     for (unsigned skips = 0; conn_server_counters(host.server)->connections > 0;) {
         size_t before = host.out.len;
@@ -270,8 +266,7 @@ static void check_out(struct slice rest)
         if (response.status >= 400 && (response.status != 405 || is_over)) bad++;
         responses++;
     }
-    FUZZ_HOLDS(upgrades <= host.upgrades && host.upgrades <= 1);
-    FUZZ_HOLDS(upgrades == host.upgrades || host.is_upgrade_late);
+    FUZZ_HOLDS(upgrades == host.upgrades && upgrades <= 1);
     FUZZ_HOLDS(responses <= host.asked + bad);
 }
 
@@ -281,7 +276,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size < 2) return 0;
     if (!host.is_open) start_host();
     host.asked = host.upgrades = host.rejected = host.handed = host.closed = 0;
-    host.is_shut = host.is_upgrade_late = false;
     buf_reset(&host.out);
     FUZZ_HOLDS(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) == 0);
     conn_accept(host.server, pair[1]);
