@@ -68,18 +68,23 @@ bool context_is_revoked(const struct request_context *ctx)
            accounts_find_token(report->accounts, ctx->caller.token) == NULL;
 }
 
-void context_respond(struct request_context *ctx, const struct http_response *response)
+static void send_response(struct request_context *ctx, const struct http_response *response)
 {
-    if (response->status == 200 && context_is_read(ctx) && context_is_revoked(ctx)) {
-        shared_unref(response->body_shared);
-        context_reject_token(ctx);
-        return;
-    }
     struct conn *conn = context_finish(ctx, response->status);
     if (conn != NULL)
         http_respond(conn, response);
     else
         shared_unref(response->body_shared);
+}
+
+void context_respond(struct request_context *ctx, const struct http_response *response)
+{
+    if (response->status == 200 && context_is_read(ctx) && context_is_revoked(ctx)) {
+        shared_unref(response->body_shared);
+        context_reject_token(ctx);
+    } else {
+        send_response(ctx, response);
+    }
 }
 
 void context_error(struct request_context *ctx, int status, const char *error_code,
@@ -110,10 +115,10 @@ void context_reject(struct request_context *ctx, int status, const char *error_c
     json_add_text(&body, "error", slice_from(error_code));
     json_add_text(&body, "message", slice_from(error_message));
     buf_add(&body, slice_of("}\n"));
-    context_respond(ctx, &(struct http_response){.status = status,
-                                                 .type = slice_from("application/json"),
-                                                 .headers = buf_slice(&all),
-                                                 .body = buf_slice(&body)});
+    send_response(ctx, &(struct http_response){.status = status,
+                                               .type = slice_from("application/json"),
+                                               .headers = buf_slice(&all),
+                                               .body = buf_slice(&body)});
     buf_close(&all);
     buf_close(&body);
 }

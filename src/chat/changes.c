@@ -161,19 +161,24 @@ static void add_reaction(struct buf *out, const struct reaction *reaction, uint3
     if (sender_id != NULL) buf_append(out, sender_id->bytes, ID);
 }
 
+/* The emoji that the event is about. From version 3 on, in the spelling that the message has. */
+static struct slice emoji_of(const struct changes *changes, const struct event *event)
+{
+    if (event->kind == EVENT_REACTION_REMOVED) return event->body;
+    struct slice emoji = slice_skip(event->body, 1);
+    const struct reaction *alike = event->is_v3 ? changes_find_reaction(changes, emoji) : NULL;
+    return alike == NULL ? emoji : alike->emoji;
+}
+
 /* Writes all reactions, with the change of `event`, which may be NULL. */
 static void add_reactions(struct buf *out, const struct changes *changes, const struct event *event)
 {
     size_t count_at = out->len;
     uint8_t count = 0;
     bool is_known = event == NULL;
-    struct slice emoji = {NULL, 0};
+    struct slice emoji = event == NULL ? slice_make(NULL, 0) : emoji_of(changes, event);
     bool is_for_all = event != NULL && event->kind == EVENT_REACTION_REMOVED;
     bool is_added = event != NULL && slice_starts(event->body, slice_of("+"));
-    if (event != NULL) emoji = slice_skip(event->body, is_for_all ? 0 : 1);
-    const struct reaction *alike =
-        event != NULL && event->is_v3 ? changes_find_reaction(changes, emoji) : NULL;
-    if (alike != NULL) emoji = alike->emoji;
     add(out, 0, 1);
     for (size_t i = 0; i < changes->reactions_count; i++) {
         const struct reaction *reaction = &changes->reactions[i];

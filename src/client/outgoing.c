@@ -143,12 +143,13 @@ static void finish(struct outgoing *outgoing, struct transfer *transfer, CURLcod
     struct outgoing_response response = {.status = status_of(transfer),
                                          .retry_after_s =
                                              retry_after_s > 0 ? (uint64_t)retry_after_s : 0};
-    if (response.status == 0)
+    if (response.status == 0) {
         errmsg_set(&response.error, "%s%s",
                    transfer->error[0] != '\0' ? transfer->error : curl_easy_strerror(result),
                    result == CURLE_PEER_FAILED_VERIFICATION
                        ? ". For a private certificate authority, set SSL_CERT_FILE for the node"
                        : "");
+    }
     transfer->on_response(transfer->owner, &response);
     transfer_free(outgoing, transfer);
 }
