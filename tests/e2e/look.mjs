@@ -30,9 +30,12 @@ async function say(room, texts, sender = 'Maja') {
 }
 const lines = count => Array.from({ length: count }, (_, i) => `line ${i + 1}`);
 
+/* Finds the first such element and reads it in one step: an update may move it in between. */
+const readFirst = (tab, selector, read, argument) => until(`the page has ${selector}`,
+  () => tab.page.locator(selector).evaluateAll(read, argument)).then(([value]) => value);
 /* Returns an element's place: {left, right, top, bottom, width, height}. */
-const place = (tab, selector) => tab.page.locator(selector).first().evaluate(element => element.getBoundingClientRect().toJSON());
-const styleOf = (tab, selector, name) => tab.page.locator(selector).first().evaluate((element, what) => getComputedStyle(element)[what], name);
+const place = (tab, selector) => readFirst(tab, selector, ([element]) => element && [element.getBoundingClientRect().toJSON()]);
+const styleOf = (tab, selector, name) => readFirst(tab, selector, ([element], what) => element && [getComputedStyle(element)[what]], name);
 
 /* Adds style rules, to imitate an older browser or larger fonts. */
 const restyle = (tab, rules) => tab.page.evaluate(text => {
