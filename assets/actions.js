@@ -39,14 +39,14 @@ class Actions {
     this.add("＋", line => this.choose(line), { name: "React with another emoji" });
     this.add("Reply", line => this.reply(line));
     this.add("Edit", line => this.edit(line), { for: "own" });
-    this.add("Remove", line => this.remove(line), { for: "own" });
+    this.add("Remove", line => this.remove(line), { for: "removable" });
     this.add("Copy text", line => this.copy(line, Lines.text(line), "Text copied."), { for: "touch" });
     this.add("Copy link", line => this.copy(line, `${location.origin}${box.room}/${Lines.number(line)}`, "Link copied."), { for: "all" });
     this.listen();
   }
 
   /** @param {string} text @param {(line: HTMLElement) => void} act
-   * @param {{name?: string, for?: "named" | "wide" | "own" | "touch" | "all"}} [options] */
+   * @param {{name?: string, for?: "named" | "wide" | "own" | "removable" | "touch" | "all"}} [options] */
   add(text, act, options = {}) {
     const button = document.createElement("button");
     button.type = "button";
@@ -136,6 +136,7 @@ class Actions {
     const isTouched = Box.isTouched(), isNamed = !!this.box.area;
     /** @type {Record<string, boolean>} */
     const has = { all: true, touch: isTouched, named: isNamed, own: isNamed && Lines.isOwn(line),
+      removable: isNamed && (Lines.isOwn(line) || !!document.querySelector("[data-admin]")),
       wide: isNamed && (isTouched || innerWidth > Actions.NARROW_PX) };
     for (const button of this.bar.querySelectorAll("button")) button.hidden = !has[button.dataset.for ?? ""];
     this.bar.hidden = false;

@@ -214,22 +214,37 @@ say.onError(() => {
   lose();
 });
 
-// The form for the name is posted over HTTP, because the response sets a cookie. Post it to the
-// node that serves the page now, because the one that the page was loaded from may be gone. The
-// browser may not have a cookie for that host yet, so add the session token.
-document.addEventListener("submit", event => {
-  const form = /** @type {HTMLFormElement} */ (event.target);
-  const node = serving();
-  if (node === location.origin || form.getAttribute("action") !== "/session") return;
-  event.preventDefault();
-  event.stopPropagation();
-  form.append(Object.assign(document.createElement("input"), { type: "hidden", name: "session", value: token() }));
+/** Posts a form to /session on another node. The browser may have no cookie for that host, so the
+ * form gets the page's token. @param {HTMLFormElement} form @param {string} node
+ * @param {Record<string, string>} [fields] */
+function postSession(form, node, fields = {}) {
+  for (const [name, value] of Object.entries({ ...fields, session: token() })) {
+    form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+  }
   // The page's referrer policy would hide its origin, and without an origin the node refuses the
   // request.
   document.head.append(Object.assign(document.createElement("meta"), { name: "referrer", content: "origin" }));
-  form.action = `${node}/session`;
-  form.submit();
+  Object.assign(form, { action: `${node}/session`, method: "post" }).submit();
+}
+
+// The form for the name is posted over HTTP, because the response sets a cookie. Post it to the
+// node that serves the page now, because the one that the page was loaded from may be gone.
+document.addEventListener("submit", event => {
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  if (serving() === location.origin || form.getAttribute("action") !== "/session") return;
+  event.preventDefault();
+  event.stopPropagation();
+  postSession(form, serving());
 }, true);
+
+// A link to a node with another host name takes the account's session along.
+document.addEventListener("click", event => {
+  const link = links.link(event), isSignedIn = document.querySelector("[href$='/-/settings']");
+  if (!link || link.hostname === location.hostname || !isSignedIn || event.defaultPrevented || event.ctrlKey || event.metaKey) return;
+  event.preventDefault();
+  postSession(document.body.appendChild(document.createElement("form")), link.origin,
+    { _csrf_token: csrf, back: link.pathname + link.search + link.hash });
+});
 
 // Warn before drafts and messages are lost that the browser could not store.
 addEventListener("beforeunload", event => {

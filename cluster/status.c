@@ -187,6 +187,7 @@ void node_status(const struct node *node, struct cluster_status *status)
                                       .leader_changes = node->leadership.changes,
                                       .commit = *propose_times(node->propose)};
     snprintf(status->name, sizeof status->name, "%s", node->options.cluster_name);
+    memcpy(status->id, node->options.dir->cluster, sizeof status->id);
     if (node->phase == NODE_FORMING) {
         snprintf(status->waiting_for, sizeof status->waiting_for, "%s", node->founding.waits_for);
         snprintf(status->waiting_reason, sizeof status->waiting_reason, "%s",

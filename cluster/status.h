@@ -59,6 +59,7 @@ struct member_status {
 
 struct cluster_status {
     char name[64];
+    uint8_t id[16];                      /* `restore` and `recover` make a new one */
     bool is_forming;                     /* waits for the other founders */
     char waiting_for[NODE_NAME_MAX + 1]; /* the founder that it waits for */
     char waiting_reason[REASON_MAX];     /* why that founder cannot be reached; may be empty */

@@ -19,9 +19,9 @@ webhooks base chat store client webhooks
 config  base chat store cluster webhooks config
 offline base chat store cluster cli config offline
 node    base chat store cluster web live pages webhooks config node
-auth    base chat store web live pages config auth
+auth    base chat store web live pages client config auth
 api     base chat store cluster web live pages config node auth api
-site    base chat web live pages node auth api site
+site    base chat store web live pages node auth api site
 app     base chat store cluster web live pages cli webhooks config offline node auth api site app
 tools   base tools
 '
@@ -38,6 +38,8 @@ jansson.h       src/base/json.*
 openssl/*       src/base/crypto.* src/client/tls.c src/tools/embed.c cluster/net/cipher.c
 utf8proc.h      src/base/text.c src/base/fold.c
 curl/*          src/client/outgoing.c
+sodium.h        src/auth/password.c
+cjose/*         src/auth/id_token.c
 ini.h           src/config/load_file.c
 raft.h          cluster/*
 raft/*          cluster/*

@@ -18,7 +18,7 @@ bool node_bots_known(const struct node *node, struct change_response *response)
     return false;
 }
 
-static bool may_add(const struct shared *bots, const struct change_request *request,
+static bool may_add(const struct accounts *bots, const struct change_request *request,
                     struct change_response *response)
 {
     const char *name = request->name;
@@ -93,9 +93,12 @@ void node_bots_conversion(const struct node *node, int64_t at_ms, struct buf *ou
     for (size_t i = 0; i < count; i++) {
         const struct account *bot = accounts_at(chat->listed_accounts, i);
         command.account = bot->id;
-        account_created_add(&body, slice_from(bot->name), bot->created_ms);
+        account_body_add(&body, EVENT_ACCOUNT_CREATED,
+                         &(struct account_body){.role = ROLE_BOT,
+                                                .created_ms = bot->created_ms,
+                                                .text = slice_from(bot->login)});
         add_command(out, command, EVENT_ACCOUNT_CREATED, &body);
-        buf_add_hex(&body, bot->token, sizeof bot->token);
+        buf_add_hex(&body, bot->credentials[0].digest, SHA256_SIZE);
         add_command(out, command, EVENT_TOKEN_SET, &body);
     }
     buf_close(&body);

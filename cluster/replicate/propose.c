@@ -147,6 +147,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
     DL_FOREACH_SAFE(propose->queue, proposal, next) {
         uint32_t wait_ms = 0;
         if (count == BATCH_COMMANDS_MAX) break;
+        proposal->command.at_ms = wall_ms;
         enum chat_rejection rejection =
             proposal->has_token ? chat_judge(propose->chat, &proposal->command)
                                 : chat_execute(propose->chat, &proposal->command, now_ms, &wait_ms);
@@ -157,7 +158,6 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
             continue;
         }
         proposal->has_token = true;
-        proposal->command.at_ms = wall_ms;
         proposal->command.salt = handler->draw_salt(handler->owner);
         proposal->command.is_v3 = propose->chat->format >= 3;
         bool fits = batch_add(&propose->batch, &proposal->command);
@@ -165,7 +165,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         count++;
         leave_queue(propose, proposal);
         DL_APPEND(propose->in_flight, proposal);
-        /* The next command about an account must be judged after this one is applied. */
+        /* The next command must be judged after this one is applied. */
         if (is_account_kind(proposal->command.kind)) break;
     }
     return count;

@@ -31,6 +31,9 @@ bool admin_change_read(struct request_context *ctx, const struct http_request *r
 void admin_change_respond(struct request_context *ctx, const struct change_request *request,
                           const struct change_response *response);
 
+/* Responds with the bots, as this member of an object. In bots_api.c. */
+void bots_respond_list(struct request_context *ctx, const char *member);
+
 /* ---- for tests; pure ---- */
 
 /* Parses a requested change. `name` comes from the path; `body` may be NULL, which means {}.

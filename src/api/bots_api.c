@@ -7,9 +7,8 @@
  * Nodes store only the token's digest, so only this one response contains the token. Before data
  * format 3, the leader changes a list instead of accounts (cluster/members/node_bots.h).
  */
-#include <stdlib.h>
-
 #include "api/access.h"
+#include "api/accounts/lists.h"
 #include "api/admin_api.h"
 #include "base/clock.h"
 #include "base/json.h"
@@ -20,33 +19,23 @@
 
 enum { LIST_MAX = 64 * 1024 };
 
-static int by_creation(const void *left, const void *right)
+void bots_respond_list(struct request_context *ctx, const char *member)
 {
-    const struct account *a = left, *b = right;
-    return a->created_ms == b->created_ms  ? strcmp(a->name, b->name)
-           : a->created_ms < b->created_ms ? -1
-                                           : 1;
-}
-
-static void respond_list(struct request_context *ctx, const struct shared *accounts)
-{
-    struct account bots[BOTS_MAX] = {0};
-    size_t count = 0;
+    struct list bots = list_bots(ctx->accounts);
     struct buf body;
-    for (size_t i = 0; i < accounts_count(accounts) && count < BOTS_MAX; i++)
-        if (accounts_at(accounts, i)->is_active) bots[count++] = *accounts_at(accounts, i);
-    qsort(bots, count, sizeof *bots, by_creation);
     buf_init(&body, LIST_MAX);
-    buf_add(&body, slice_of("{\"programs\":["));
-    for (size_t i = 0; i < count; i++) {
+    buf_printf(&body, "{\"%s\":[", member);
+    for (size_t i = 0; i < bots.count; i++) {
+        const struct account *bot = bots.items[i].account;
         json_add_key(&body, NULL);
         buf_add_char(&body, '{');
-        json_add_text(&body, "name", slice_from(bots[i].name));
-        json_add_time(&body, "created_at", bots[i].created_ms);
-        if (!bots[i].has_token) json_add_bool(&body, "needs_token", true);
+        json_add_text(&body, "name", slice_from(bot->login));
+        json_add_time(&body, "created_at", bot->created_ms);
+        if (bot->credentials_count == 0) json_add_bool(&body, "needs_token", true);
         buf_add_char(&body, '}');
     }
     buf_add(&body, slice_of("]}\n"));
+    mem_free(bots.items);
     context_json(ctx, 200, buf_slice(&body));
     buf_close(&body);
 }
@@ -118,7 +107,11 @@ static void change_account(struct bot_change *change)
     struct buf body;
     bool is_added = change->request.kind == CHANGE_BOT_ADD;
     buf_init(&body, ACCOUNT_BODY_MAX);
-    if (is_added) account_created_add(&body, slice_from(change->request.name), clock_wall_ms());
+    if (is_added)
+        account_body_add(&body, EVENT_ACCOUNT_CREATED,
+                         &(struct account_body){.role = ROLE_BOT,
+                                                .created_ms = clock_wall_ms(),
+                                                .text = slice_from(change->request.name)});
     send_command(change, is_added ? EVENT_ACCOUNT_CREATED : EVENT_ACCOUNT_DEACTIVATED,
                  buf_slice(&body));
     buf_close(&body);
@@ -166,7 +159,7 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
         return;
     }
     if (context_is_read(ctx)) {
-        if (access_may_change(ctx, request)) respond_list(ctx, report->accounts);
+        if (access_may_change(ctx, request)) bots_respond_list(ctx, "programs");
         return;
     }
     if (!admin_body_read(ctx, request, &body)) return;

@@ -19,6 +19,7 @@ struct request_context *context_new(struct api *api, struct conn *conn,
                                     .conn = conn,
                                     .route = ROUTE_NONE,
                                     .method = request->method,
+                                    .accounts = accounts_ref(api->thread->accounts),
                                     .started_ns = clock_ns()};
     conn_set_user(conn, ctx);
     return ctx;
@@ -47,6 +48,7 @@ struct conn *context_finish(struct request_context *ctx, int status)
     struct conn *conn = ctx->conn;
     count(&ctx->thread->counters, ctx, status);
     if (conn != NULL) conn_set_user(conn, NULL);
+    accounts_unref(ctx->accounts);
     mem_free(ctx);
     return conn;
 }
@@ -61,11 +63,16 @@ bool context_is_read(const struct request_context *ctx)
     return ctx->method == HTTP_METHOD_GET || ctx->method == HTTP_METHOD_HEAD;
 }
 
+void context_update(struct request_context *ctx)
+{
+    accounts_unref(ctx->accounts);
+    ctx->accounts = accounts_ref(ctx->thread->accounts);
+}
+
 bool context_is_revoked(const struct request_context *ctx)
 {
-    const struct report *report = ctx->thread->report;
-    return ctx->caller.has_token && report != NULL &&
-           accounts_find_token(report->accounts, ctx->caller.token) == NULL;
+    struct directory directory = web_thread_directory(ctx->thread);
+    return auth_is_revoked(&ctx->caller, &directory);
 }
 
 static void send_response(struct request_context *ctx, const struct http_response *response)
@@ -140,6 +147,12 @@ void context_json(struct request_context *ctx, int status, struct slice body)
 int context_reject_token(struct request_context *ctx)
 {
     const struct report *report = ctx->thread->report;
+    if (report != NULL && accounts_enabled(ctx->thread->accounts) && report->cluster.behind == 0) {
+        context_reject(ctx, 401, "unauthorized",
+                       "This needs a valid token. If you sent one, it has expired or was revoked.",
+                       slice_of("WWW-Authenticate: Bearer\r\n"));
+        return 401;
+    }
     if (report == NULL || !report->cluster.is_ready) {
         context_retry_after(ctx, 503, "catching_up",
                             "This node is catching up. Try another one, or again in a moment.",

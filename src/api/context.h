@@ -15,6 +15,7 @@
 #include "web/http.h"
 
 struct report;
+struct sign_in_services;
 struct site;
 struct web_thread;
 
@@ -24,6 +25,7 @@ struct api { /* what the requests of one web thread share; app/dispatch.h makes 
     struct origins origins;
     const struct report *origins_from; /* the report whose members `origins` has */
     struct site *site;
+    struct sign_in_services *services;
     unsigned drains_held; /* connections that stay open until the process ends */
     struct buf decoded;   /* values from the path of the current request */
 };
@@ -39,7 +41,9 @@ struct request_context {
     enum http_method method;
     uint64_t started_ns;
     struct caller caller;
-    void *data; /* the owner's */
+    struct accounts *accounts; /* a reference, so that reads on other threads can use the table */
+    bool has_waited;           /* for all events that any node had accepted */
+    void *data;                /* the owner's */
 };
 
 /* Makes the context for a new request, and sets it as the connection's user pointer. */
@@ -50,7 +54,9 @@ struct request_context *context_new(struct api *api, struct conn *conn,
 bool context_is_read(const struct request_context *ctx);
 /* The client's address (conn_ip). Empty if the client has closed the connection. */
 struct slice context_ip(const struct request_context *ctx);
-/* Has the request's token been revoked since the request arrived? */
+/* Takes the thread's newest accounts. Not while another thread reads for the request. */
+void context_update(struct request_context *ctx);
+/* Has the caller lost access since the request arrived? */
 bool context_is_revoked(const struct request_context *ctx);
 /* Sends the response, counts it, and frees the context. If the token of a read has been revoked
  * meanwhile, sends 401 in place of what was read. */
@@ -72,7 +78,7 @@ void context_reject(struct request_context *ctx, int status, const char *error_c
 /* Responds with an error and a Retry-After header. */
 void context_retry_after(struct request_context *ctx, int status, const char *error_code,
                          const char *error_message, uint32_t wait_ms);
-/* Responds with 401, because no bot has the request's token. Responds with 503 instead if this node
+/* Responds with 401, because the request has no valid token. Responds with 503 instead if this node
  * may not know the newest bots yet. Returns the status. */
 int context_reject_token(struct request_context *ctx);
 /* Responds with 503, because this thread has no report yet. */

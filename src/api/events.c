@@ -37,11 +37,17 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
     bool is_wanted = (query->kinds & 1u << event->kind) != 0 &&
                      (query->room_len == 0 ||
                       slice_equal(event->room, slice_make(query->room, query->room_len)));
+    const struct request_context *ctx = history->ctx;
+    /* With accounts, only the operator gets the history as it is stored, which an import needs. */
+    bool is_export =
+        !accounts_enabled(ctx->accounts) ||
+        (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && query->kinds == ALL_KINDS);
     (void)bytes;
+    if (!is_export && is_account_kind(event->kind)) return true;
     history->has_more = is_wanted && is_full(history);
     if (history->has_more) return false;
     if (is_wanted) {
-        event_json_add_line(&history->body, event);
+        event_json_add_line(&history->body, event, is_export ? NULL : ctx->accounts);
         history->count++;
     }
     return true;
@@ -78,6 +84,7 @@ static void on_history_read(void *owner);
 static void start_read(struct history *history)
 {
     struct request_context *ctx = history->ctx;
+    context_update(ctx);
     if (background_read(ctx->thread->background, context_ip(ctx), read_history, on_history_read,
                         history) == 0)
         return;
@@ -98,7 +105,8 @@ static bool is_there(struct history *history)
 
 static bool is_over(const struct history *history)
 {
-    return history->ctx->thread->is_draining || clock_ms() >= history->deadline_ms;
+    return history->ctx->thread->is_draining || clock_ms() >= history->deadline_ms ||
+           context_is_revoked(history->ctx);
 }
 
 static void wait_for_history(void *owner)

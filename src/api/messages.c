@@ -61,7 +61,7 @@ static bool page_add(struct reading *reading, const struct event *event)
         return false;
     }
     reading->starts[reading->count++] = (uint32_t)reading->text.len;
-    event_json_add(&reading->text, event);
+    event_json_add(&reading->text, event, reading->ctx->accounts);
     reading->next_seq = is_upwards(reading) ? event->seq + 1 : event->seq - 1;
     reading->has_next = true;
     reading->is_full =
@@ -237,6 +237,7 @@ static void wait_or_respond(struct reading *reading);
 static void on_store_read(void *owner)
 {
     struct reading *reading = owner;
+    context_update(reading->ctx);
     if (reading->status != 0) {
         fail(reading, 500, "unreadable", "The history could not be read.");
         return;
@@ -263,6 +264,7 @@ static void on_store_read(void *owner)
 
 static void look(struct reading *reading)
 {
+    context_update(reading->ctx);
     if (page_from_recent(reading, room_recent(reading->waiter.room))) {
         wait_or_respond(reading);
         return;

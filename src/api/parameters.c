@@ -30,7 +30,7 @@ static bool parse_kinds(struct slice text, uint32_t *kinds)
     struct slice rest = buf_slice(&plain);
     *kinds = 0;
     if (slice_is(rest, "all")) {
-        *kinds = (1u << EVENT_KINDS) - 1;
+        *kinds = ALL_KINDS;
         rest = slice_make(NULL, 0);
     }
     while (is_good && rest.len > 0) {

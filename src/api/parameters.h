@@ -16,6 +16,7 @@ struct api_query {  /* of a GET under /api */
     uint32_t kinds; /* bits 1u << enum event_kind; only messages unless the client wants others */
 };
 
+enum { ALL_KINDS = (1 << EVENT_KINDS) - 1 };
 enum { API_EVENTS_MAX = 10000, API_EVENTS_DEFAULT = 1000, API_MESSAGES_DEFAULT = 50 };
 
 /* Parses a query string. Returns 0, or ERR_FORMAT with an error message for the client. */

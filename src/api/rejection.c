@@ -13,11 +13,16 @@ static const char *explain(const struct request_context *ctx, const char *error_
 int rejection_status(enum chat_rejection rejection)
 {
     static const short statuses[CHAT_REJECTIONS] = {
-        [CHAT_NEEDS_TOKEN] = 401, [CHAT_FORBIDDEN] = 403,   [CHAT_NOT_YOURS] = 403,
-        [CHAT_NO_MESSAGE] = 404,  [CHAT_NO_REACTION] = 404, [CHAT_ID_USED] = 409,
-        [CHAT_NOT_YET] = 409,     [CHAT_EDITS_FULL] = 409,  [CHAT_REACTIONS_FULL] = 409,
-        [CHAT_REMOVED] = 410,     [CHAT_TOO_FAST] = 429,    [CHAT_BUSY] = 503,
-        [CHAT_NO_LEADER] = 503};
+        [CHAT_NEEDS_TOKEN] = 401,    [CHAT_FORBIDDEN] = 403,    [CHAT_NOT_YOURS] = 403,
+        [CHAT_NO_MESSAGE] = 404,     [CHAT_NO_REACTION] = 404,  [CHAT_ID_USED] = 409,
+        [CHAT_NOT_YET] = 409,        [CHAT_EDITS_FULL] = 409,   [CHAT_REACTIONS_FULL] = 409,
+        [CHAT_REMOVED] = 410,        [CHAT_TOO_FAST] = 429,     [CHAT_BUSY] = 503,
+        [CHAT_NO_LEADER] = 503,      [CHAT_SIGNED_OUT] = 401,   [CHAT_DEACTIVATED] = 401,
+        [CHAT_PROOF_REPLACED] = 401, [CHAT_NO_ACCOUNT] = 404,   [CHAT_NO_BOT] = 404,
+        [CHAT_NO_CREDENTIAL] = 404,  [CHAT_ACCOUNTS_OFF] = 409, [CHAT_ACCOUNT_EXISTS] = 409,
+        [CHAT_ACCOUNTS_FULL] = 409,  [CHAT_BOT_EXISTS] = 409,   [CHAT_BOTS_FULL] = 409,
+        [CHAT_LOGIN_TAKEN] = 409,    [CHAT_LAST_ADMIN] = 409,   [CHAT_INVITATIONS_FULL] = 409,
+        [CHAT_LINK_INVALID] = 410,   [CHAT_LINK_USED] = 410};
     return statuses[rejection] == 0 ? 422 : statuses[rejection];
 }
 

@@ -15,48 +15,76 @@
 #define ROUTE_DELETES (1u << HTTP_METHOD_DELETE)
 
 /* id, pattern (also the label `route` in the metrics), methods, access, function */
-#define WEB_ROUTE_TABLE(X)                                                                      \
-    X(ROUTE_HOME, "/", ROUTE_READS, FOR_BROWSERS, handle_page)                                  \
-    X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_BROWSERS, handle_page)                        \
-    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_BROWSERS, handle_form)                       \
-    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_rooms_page)       \
-    X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                        \
-    X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_favicon)                      \
-    X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_robots)                         \
-    X(ROUTE_SOCKET, "/live/websocket", ROUTE_READS, FOR_ALL, handle_socket)                     \
-    X(ROUTE_LIVEZ, "/livez", ROUTE_READS, FOR_PROBES, handle_livez)                             \
-    X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, handle_readyz)                          \
-    X(ROUTE_STATUS, "/status", ROUTE_READS, FOR_MONITORS, handle_status)                        \
-    X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_TRUSTED, handle_metrics)                      \
-    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_API, handle_rooms)                        \
-    X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_API, handle_search)                     \
-    X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_API,     \
-      handle_messages)                                                                          \
-    X(ROUTE_WEBHOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_WEBHOOKS, handle_webhook)     \
-    X(ROUTE_API_MESSAGE, "/api/rooms/:room/messages/:number",                                   \
-      ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_API, handle_message)                     \
-    X(ROUTE_API_REACTION, "/api/rooms/:room/messages/:number/reactions/:emoji",                 \
-      ROUTE_PUTS | ROUTE_DELETES, FOR_API, handle_reaction)                                     \
-    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_API, handle_description)           \
-    X(ROUTE_API_EVENTS, "/api/events", ROUTE_READS, FOR_TRUSTED, handle_events)                 \
-    X(ROUTE_TRANSFER, "/api/cluster/transfer", ROUTE_WRITES, FOR_ADMINS, handle_change)         \
-    X(ROUTE_DRAIN, "/api/cluster/drain", ROUTE_WRITES, FOR_ADMINS, handle_drain)                \
-    X(ROUTE_MEMBERS, "/api/cluster/members", ROUTE_WRITES, FOR_ADMINS, handle_change)           \
-    X(ROUTE_MEMBER, "/api/cluster/members/:name", ROUTE_WRITES | ROUTE_DELETES, FOR_ADMINS,     \
-      handle_change)                                                                            \
-    X(ROUTE_BOTS, "/api/cluster/programs", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_bots) \
-    X(ROUTE_BOT, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, handle_bots)         \
-    X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,    \
-      handle_removal)                                                                           \
-    X(ROUTE_REACTION_REMOVAL, "/api/cluster/rooms/:room/messages/:number/reactions/:emoji",     \
-      ROUTE_DELETES, FOR_ADMINS, handle_reaction_removal)                                       \
-    X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,         \
-      handle_webhook_skip)                                                                      \
-    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, handle_backup)              \
-    X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,            \
-      handle_change)                                                                            \
-    X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_page)                           \
-    X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_BROWSERS, handle_page)                    \
+#define WEB_ROUTE_TABLE(X)                                                                         \
+    X(ROUTE_HOME, "/", ROUTE_READS, FOR_BROWSERS, handle_page)                                     \
+    X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_BROWSERS, handle_page)                           \
+    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_GUESTS, handle_form)                            \
+    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_rooms_page)          \
+    X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                           \
+    X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_favicon)                         \
+    X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_robots)                            \
+    X(ROUTE_SOCKET, "/live/websocket", ROUTE_READS, FOR_ALL, handle_socket)                        \
+    X(ROUTE_LIVEZ, "/livez", ROUTE_READS, FOR_PROBES, handle_livez)                                \
+    X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, handle_readyz)                             \
+    X(ROUTE_STATUS, "/status", ROUTE_READS, FOR_MONITORS, handle_status)                           \
+    X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_TRUSTED, handle_metrics)                         \
+    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_API, handle_rooms)                           \
+    X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_API, handle_search)                        \
+    X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_API,        \
+      handle_messages)                                                                             \
+    X(ROUTE_WEBHOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_WEBHOOKS, handle_webhook)        \
+    X(ROUTE_API_MESSAGE, "/api/rooms/:room/messages/:number",                                      \
+      ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_API, handle_message)                        \
+    X(ROUTE_API_REACTION, "/api/rooms/:room/messages/:number/reactions/:emoji",                    \
+      ROUTE_PUTS | ROUTE_DELETES, FOR_API, handle_reaction)                                        \
+    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_API, handle_description)              \
+    X(ROUTE_SIGN_IN, "/api/sessions", ROUTE_WRITES, FOR_ALL, handle_accounts)                      \
+    X(ROUTE_SESSIONS, "/api/sessions", ROUTE_READS, FOR_ACCOUNTS, handle_accounts)                 \
+    X(ROUTE_END_SESSION, "/api/sessions/:id", ROUTE_DELETES, FOR_ACCOUNTS, handle_accounts)        \
+    X(ROUTE_ME, "/api/me", ROUTE_READS | ROUTE_PATCHES, FOR_ACCOUNTS, handle_accounts)             \
+    X(ROUTE_MY_PASSWORD, "/api/me/password", ROUTE_WRITES, FOR_ACCOUNTS, handle_accounts)          \
+    X(ROUTE_MY_TOKEN, "/api/me/token", ROUTE_WRITES | ROUTE_DELETES, FOR_ACCOUNTS,                 \
+      handle_accounts)                                                                             \
+    X(ROUTE_PEOPLE, "/api/accounts", ROUTE_READS | ROUTE_WRITES, FOR_ACCOUNTS, handle_accounts)    \
+    X(ROUTE_ENABLE, "/api/accounts/enable", ROUTE_WRITES, FOR_ACCOUNTS, handle_accounts)           \
+    X(ROUTE_ERASE, "/api/accounts/:login", ROUTE_DELETES, FOR_ACCOUNTS, handle_accounts)           \
+    X(ROUTE_ROLE, "/api/accounts/:login/role", ROUTE_WRITES, FOR_ACCOUNTS, handle_accounts)        \
+    X(ROUTE_DEACTIVATE, "/api/accounts/:login/deactivate", ROUTE_WRITES, FOR_ACCOUNTS,             \
+      handle_accounts)                                                                             \
+    X(ROUTE_ACTIVATE, "/api/accounts/:login/activate", ROUTE_WRITES, FOR_ACCOUNTS,                 \
+      handle_accounts)                                                                             \
+    X(ROUTE_RESET_LINK, "/api/accounts/:login/reset", ROUTE_WRITES, FOR_ACCOUNTS, handle_accounts) \
+    X(ROUTE_INVITATIONS, "/api/invitations", ROUTE_READS | ROUTE_WRITES, FOR_ACCOUNTS,             \
+      handle_accounts)                                                                             \
+    X(ROUTE_INVITATION, "/api/invitations/:number", ROUTE_DELETES, FOR_ACCOUNTS, handle_accounts)  \
+    X(ROUTE_TEAM_BOTS, "/api/bots", ROUTE_READS | ROUTE_WRITES, FOR_ACCOUNTS, handle_accounts)     \
+    X(ROUTE_TEAM_BOT, "/api/bots/:name", ROUTE_DELETES, FOR_ACCOUNTS, handle_accounts)             \
+    X(ROUTE_AUDIT, "/api/audit", ROUTE_READS, FOR_ACCOUNTS, handle_accounts)                       \
+    X(ROUTE_API_EVENTS, "/api/events", ROUTE_READS, FOR_FEED, handle_events)                       \
+    X(ROUTE_TRANSFER, "/api/cluster/transfer", ROUTE_WRITES, FOR_ADMINS, handle_change)            \
+    X(ROUTE_DRAIN, "/api/cluster/drain", ROUTE_WRITES, FOR_ADMINS, handle_drain)                   \
+    X(ROUTE_MEMBERS, "/api/cluster/members", ROUTE_WRITES, FOR_ADMINS, handle_change)              \
+    X(ROUTE_MEMBER, "/api/cluster/members/:name", ROUTE_WRITES | ROUTE_DELETES, FOR_ADMINS,        \
+      handle_change)                                                                               \
+    X(ROUTE_BOTS, "/api/cluster/programs", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_bots)    \
+    X(ROUTE_BOT, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, handle_bots)            \
+    X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,       \
+      handle_removal)                                                                              \
+    X(ROUTE_REACTION_REMOVAL, "/api/cluster/rooms/:room/messages/:number/reactions/:emoji",        \
+      ROUTE_DELETES, FOR_ADMINS, handle_reaction_removal)                                          \
+    X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,            \
+      handle_webhook_skip)                                                                         \
+    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, handle_backup)                 \
+    X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,               \
+      handle_change)                                                                               \
+    X(ROUTE_SIGN_IN_PAGE, "/-/sign-in", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)    \
+    X(ROUTE_JOIN, "/-/join/:token", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)        \
+    X(ROUTE_RESET, "/-/reset/:token", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)      \
+    X(ROUTE_OIDC, "/-/oidc", ROUTE_READS, FOR_GUESTS, handle_oidc)                                 \
+    X(ROUTE_SETTINGS, "/-/settings", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_settings)    \
+    X(ROUTE_ADMIN, "/-/admin", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_admin)             \
+    X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_page)                              \
+    X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_BROWSERS, handle_page)                       \
     X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_room)
 
 #define WEB_ROUTE_ENUM(id, pattern, methods, access, handler) id,

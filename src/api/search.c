@@ -49,7 +49,7 @@ void searching_free(struct searching *searching)
 static void add_json(struct searching *searching, const struct event *message)
 {
     json_add_key(&searching->body, NULL);
-    event_json_add(&searching->body, message);
+    event_json_add(&searching->body, message, searching->ctx->accounts);
 }
 
 static void respond_json(struct searching *searching)
@@ -127,6 +127,7 @@ const char *searching_read(struct searching *searching, const struct http_reques
         return "The parameter 'wait_ms' must be 0 to 5000.";
     if (!read_number(request, "before", 1, UINT64_MAX, &before))
         return "The parameter 'before' must be a number.";
+    searching->search.accounts = searching->ctx->accounts;
     searching->finding = (struct finding){.principal = &searching->ctx->caller.principal,
                                           .search = &searching->search,
                                           .before = before,

@@ -6,8 +6,8 @@
  * 503), or the result is unknown (504). In that case the client can send the same id again, as
  * often as it likes.
  *
- * Bots and people with a login need no sender. If a
- * login comes with another sender, the login counts.
+ * Bots, accounts and people with a login need no sender. If a person gives another one, it is
+ * ignored.
  */
 #pragma once
 #include "api/context.h"

@@ -171,11 +171,8 @@ size_t slack_hook_body_max(void *owner, const struct http_request *head)
     struct route_match match;
     const struct route *route = router_find(web_routes, ROUTE_NONE, head, &api->decoded, &match);
     if (route == NULL || route->id != ROUTE_WEBHOOK) return 0;
-    const struct report *report = api->thread->report;
-    uint8_t digest[SHA256_SIZE];
-    return report != NULL && auth_find_bot(report->accounts, match.values[1], digest) != NULL
-               ? HOOK_BODY_MAX
-               : HTTP_BODY_MAX;
+    return auth_find_bot(api->thread->accounts, match.values[1]) != NULL ? HOOK_BODY_MAX
+                                                                         : HTTP_BODY_MAX;
 }
 
 static struct webhook *hook_new(struct request_context *ctx, struct slice room)

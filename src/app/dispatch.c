@@ -5,12 +5,14 @@
 #include <unistd.h>
 
 #include "api/access.h"
+#include "api/rejection.h"
 #include "api/slack_webhook.h"
 #include "auth/proxy_login.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "config/admin.h"
 #include "live/channel.h"
+#include "node/worker/sessions.h"
 #include "node/worker/viewers.h"
 #include "node/worker/web_thread.h"
 #include "site/site.h"
@@ -117,9 +119,14 @@ static void update_origins(struct api *api)
                      report->cluster.members[i].address);
 }
 
-static void reject_caller(struct request_context *ctx, const struct auth_error *error)
+static void reject_caller(struct request_context *ctx, const struct http_request *request,
+                          const struct auth_error *error)
 {
     struct buf headers;
+    if (error->problem == AUTH_SIGNED_OUT) {
+        site_send_to_sign_in(ctx, request);
+        return;
+    }
     if (error->problem == AUTH_UNKNOWN_TOKEN) {
         context_reject_token(ctx);
         return;
@@ -138,23 +145,26 @@ static void reject_caller(struct request_context *ctx, const struct auth_error *
     buf_close(&headers);
 }
 
-/* Sets ctx->caller. If the request may not go on, responds and returns false. */
+/* Sets ctx->caller. Returns false if the request may not go on. */
 static bool find_caller(struct request_context *ctx, const struct http_request *request,
-                        const struct route_match *match, bool skipped_login)
+                        const struct route_match *match, bool skipped_login,
+                        struct auth_error *error)
 {
-    const struct web_thread *thread = ctx->thread;
-    struct auth_error error;
-    struct auth_request asked = {
-        .conn = ctx->conn,
-        .http = request,
-        .access = ctx->route == ROUTE_NONE ? FOR_ALL : handlers[ctx->route].access,
-        .url_token = match->values[1],
-        .skipped_login = skipped_login,
-        .accounts = thread->report == NULL ? NULL : thread->report->accounts,
-        .overview = thread->overview};
-    if (authenticate(&ctx->api->auth, &asked, &ctx->caller, &error)) return true;
-    reject_caller(ctx, &error);
-    return false;
+    struct web_thread *thread = ctx->thread;
+    struct auth_request asked = {.conn = ctx->conn,
+                                 .http = request,
+                                 .access = ctx->route == ROUTE_NONE ? FOR_ALL
+                                                                    : handlers[ctx->route].access,
+                                 .url_token = match->values[1],
+                                 .skipped_login = skipped_login,
+                                 .directory = web_thread_directory(thread),
+                                 .applied = thread->report == NULL ? 0 : thread->applied,
+                                 .overview = thread->overview};
+    if (ctx->has_waited) asked.applied = UINT64_MAX;
+    if (!authenticate(&ctx->api->auth, &asked, &ctx->caller, error)) return false;
+    if (ctx->caller.principal.kind == PRINCIPAL_ACCOUNT)
+        sessions_use(thread, &ctx->caller.credential);
+    return true;
 }
 
 /* Removes "/api/by-token" (auth/authenticate.h) from the path. Returns false if it is not there. */
@@ -167,14 +177,16 @@ static bool take_token_prefix(struct http_request *request)
     return true;
 }
 
-static void on_request(void *owner, struct conn *conn, const struct http_request *received)
+static void wait_for_events(struct request_context *ctx, const struct http_request *request);
+
+static void dispatch(struct request_context *ctx, const struct http_request *received)
 {
-    struct api *api = owner;
+    struct api *api = ctx->api;
+    struct auth_error error;
     struct route_match match = {0};
     struct http_request unprefixed = *received;
     bool skipped_login = take_token_prefix(&unprefixed);
     const struct http_request *request = &unprefixed;
-    struct request_context *ctx = context_new(api, conn, request);
 
     update_origins(api);
     const struct route *route = router_find(web_routes, ROUTE_NONE, request, &api->decoded, &match);
@@ -183,11 +195,17 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
         reject_host(api, ctx, request);
         return;
     }
-    bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(conn);
+    bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(ctx->conn);
     /* A token opens only the API: no pages, and nothing for administrators. */
     if (skipped_login && (match.is_admin || !is_api(request))) is_hidden = true;
     if (route != NULL && !is_hidden) ctx->route = (enum web_route)route->id;
-    if (!find_caller(ctx, request, &match, skipped_login)) return;
+    if (!find_caller(ctx, request, &match, skipped_login, &error)) {
+        if (error.problem == AUTH_AHEAD)
+            wait_for_events(ctx, received);
+        else
+            reject_caller(ctx, request, &error);
+        return;
+    }
     if (route == NULL && match.allowed != 0 && !is_hidden) {
         respond_method(api, ctx, request, match.allowed);
         return;
@@ -206,22 +224,50 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
     handlers[route->id].handler(ctx, request, &match);
 }
 
+static void on_events(void *owner, int status)
+{
+    struct request_context *ctx = owner;
+    struct http_request *request = ctx->data;
+    ctx->has_waited = true;
+    context_update(ctx);
+    /* ERR_BUSY: it has all, but not on disk yet. */
+    if (ctx->conn != NULL && (status == 0 || status == ERR_BUSY))
+        dispatch(ctx, request);
+    else if (is_api(request))
+        rejection_outdated(ctx, status);
+    else
+        site_respond_behind(ctx, request);
+    mem_free(request);
+}
+
+/* Somebody has just signed in at another node. */
+static void wait_for_events(struct request_context *ctx, const struct http_request *request)
+{
+    ctx->data = http_request_copy(request);
+    web_thread_barrier(ctx->thread, on_events, ctx);
+}
+
+static void on_request(void *owner, struct conn *conn, const struct http_request *request)
+{
+    dispatch(context_new(owner, conn, request), request);
+}
+
 /* ---- WebSockets ---- */
 
 /* Returns 0, or the HTTP status for a revoked token. */
 static int check_upgrade_token(const struct web_thread *thread, const struct http_request *request)
 {
-    uint8_t digest[SHA256_SIZE];
     struct slice token = admin_bearer(http_header_get(request, "authorization"));
     if (!bot_token_is(token)) return 0;
     if (thread->report == NULL) return 503;
-    return auth_find_bot(thread->report->accounts, token, digest) != NULL ? 0 : 401;
+    return auth_find_bot(thread->accounts, token) != NULL ? 0 : 401;
 }
 
 static int on_upgrade(void *owner, struct conn *conn, const struct http_request *request)
 {
     struct api *api = owner;
     uint8_t csrf[16];
+    struct session named;
     update_origins(api); /* this may be the first request since the members changed */
     int status = check_upgrade_token(api->thread, request);
     if (status == 0) status = site_upgrade(api->site, conn, request, csrf);
@@ -231,6 +277,10 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     browser->kind = USER_BROWSER;
     conn_set_lifetime(conn, login_open_ms(api->thread->config));
     channel_init(&browser->channel, viewers_host(api->thread->viewers), conn, csrf);
+    if (login_read(&named, api->thread->config, conn, request) == LOGIN_KNOWN) {
+        browser->channel.has_proxy_user = true;
+        browser->channel.proxy_user = named.principal.id;
+    }
     conn_set_user(conn, browser);
     return 0;
 }
@@ -289,10 +339,12 @@ static void find_machine(struct origins *origins)
 }
 
 struct api *api_new(struct web_thread *thread, const struct trusted_networks *trusted,
-                    const struct secret *secret, struct nonces *nonces)
+                    const struct secret *secret, struct nonces *nonces,
+                    struct sign_in_services *services)
 {
     struct api *api = mem_new(sizeof *api);
     api->thread = thread;
+    api->services = services;
     api->auth = (struct auth){.config = thread->config,
                               .secret = secret,
                               .keys = &thread->keys,

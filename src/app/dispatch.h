@@ -5,7 +5,8 @@
 #include "api/context.h"
 
 struct api *api_new(struct web_thread *thread, const struct trusted_networks *trusted,
-                    const struct secret *secret, struct nonces *nonces);
+                    const struct secret *secret, struct nonces *nonces,
+                    struct sign_in_services *services);
 /* Call it after web_thread_join, which may still answer requests. */
 void api_free(struct api *api);
 /* The handler for web_thread_listen. */

@@ -4,12 +4,12 @@
 #include "offline/data_commands.h"
 
 const struct cli_command *const program_commands[] = {
-    &serve_command,      &status_command,  &members_command,        &transfer_command,
-    &drain_command,      &send_command,    &tail_command,           &edit_command,
-    &remove_command,     &react_command,   &describe_command,       &search_command,
-    &backup_command,     &export_command,  &verify_command,         &restore_command,
-    &recover_command,    &import_command,  &check_config_command,   &default_config_command,
-    &gen_secret_command, &version_command, &finish_upgrade_command, &bots_command,
-    &webhooks_command,
+    &serve_command,      &status_command,   &members_command,        &transfer_command,
+    &drain_command,      &send_command,     &tail_command,           &edit_command,
+    &remove_command,     &react_command,    &describe_command,       &search_command,
+    &backup_command,     &export_command,   &verify_command,         &restore_command,
+    &recover_command,    &import_command,   &check_config_command,   &default_config_command,
+    &gen_secret_command, &version_command,  &finish_upgrade_command, &bots_command,
+    &webhooks_command,   &accounts_command,
 };
 const size_t program_commands_count = sizeof program_commands / sizeof *program_commands;

@@ -27,6 +27,7 @@
 
 #include <uv.h>
 
+#include "api/accounts/services.h"
 #include "app/dispatch.h"
 #include "auth/nonces.h"
 #include "base/clock.h"
@@ -50,6 +51,7 @@ struct server {
     struct data_dir dir;
     struct secret secret;
     struct nonces nonces;
+    struct sign_in_services services;
     struct zones *zones;
     struct event_store *event_store;
     struct domain_thread *domain;
@@ -242,10 +244,12 @@ static void stop_all(struct server *server)
     send_to(domain_thread_mailbox(server->domain), MSG_QUIET);
     domain_thread_wait_quiet(server->domain);
     webhooks_stop(server->webhooks);
+    sign_in_services_cancel(&server->services);
     for (uint32_t i = 0; i < server->web_count; i++)
         send_to(web_thread_mailbox(server->web[i]), MSG_STOP);
     for (uint32_t i = 0; i < server->web_count; i++)
         close_web(server, i);
+    sign_in_services_stop(&server->services);
     /* The store thread reports its last commit to the domain thread, so it must end first. */
     send_to(store_thread_mailbox(server->store), MSG_STOP);
     store_thread_join(server->store);
@@ -375,6 +379,9 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
     if (rv != 0) return rv;
     struct mailbox *domain_box = domain_thread_mailbox(server->domain);
 
+    rv = sign_in_services_start(&server->services, config, errmsg);
+    if (rv != 0) return rv;
+
     log_readers(config, &trusted);
     server->web_count = config->http.threads;
     for (uint32_t i = 0; i < server->web_count; i++) {
@@ -388,7 +395,8 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                          .drained = &server->drained};
         rv = web_thread_start(&server->web[i], &web, errmsg);
         if (rv != 0) return rv;
-        server->apis[i] = api_new(server->web[i], &trusted, &server->secret, &server->nonces);
+        server->apis[i] =
+            api_new(server->web[i], &trusted, &server->secret, &server->nonces, &server->services);
         struct conn_handler handler = api_handler(server->apis[i]);
         rv = web_thread_listen(server->web[i], &handler, errmsg);
         if (rv != 0) return rv;

@@ -56,7 +56,7 @@ static bool check_admin_token(const struct auth *auth, const struct auth_request
 {
     bool takes_token = auth->config->http.admin_token;
     if (takes_token && admin_believes(auth->secret, authorization)) return true;
-    if (request->access != FOR_ADMINS)
+    if (request->access != FOR_ADMINS && request->access != FOR_ACCOUNTS)
         return not_admin(error, "private",
                          "Only the node's own machine and administrators may read this. To allow "
                          "yours, add its address to the node's http.inside.");
@@ -108,22 +108,57 @@ static bool find_trusted(const struct auth *auth, const struct auth_request *req
     return true;
 }
 
-/* ---- bots ---- */
-
-const struct account *auth_find_bot(const struct shared *accounts, struct slice token,
-                                    uint8_t digest[SHA256_SIZE])
+/* Proxies keep /api/cluster from the internet, but not these routes. So the administrators' fixed
+ * token does not count here if a proxy has forwarded it. */
+static bool find_manager(const struct auth *auth, const struct auth_request *request,
+                         struct caller *caller, struct auth_error *error)
 {
+    struct slice authorization = http_header_get(request->http, "authorization");
+    bool is_apart = auth->config->http.admin_listen[0] != '\0' && !conn_is_admin(request->conn);
+    bool is_exposed =
+        admin_bearer(authorization).len > 0 && trusted_networks_is_forwarded(request->http);
+    if (is_apart && authorization.len > 0)
+        return not_admin(
+            error, "unauthorized",
+            "This needs a person's token. The cluster's secret counts only at http.admin_listen.");
+    if (is_exposed || authorization.len == 0)
+        return not_admin(error, "unauthorized",
+                         "This needs a person's token, or a signature with the cluster's secret.");
+    return find_operator(auth, request, caller, error);
+}
+
+/* ---- tokens ---- */
+
+const struct account *auth_find_bot(const struct accounts *accounts, struct slice token)
+{
+    uint8_t digest[SHA256_SIZE];
     bot_token_digest(digest, token);
-    return accounts_find_token(accounts, digest);
+    return accounts_find_bot(accounts, digest);
 }
 
 static bool find_bot(const struct auth_request *request, struct slice token, struct caller *caller)
 {
-    const struct account *bot = auth_find_bot(request->accounts, token, caller->token);
-    caller->has_token = bot != NULL;
-    caller->principal = (struct principal){.kind = PRINCIPAL_ANONYMOUS};
-    if (bot != NULL) caller->principal = principal_named(PRINCIPAL_BOT, slice_from(bot->name));
-    return caller->has_token;
+    const struct account *bot = auth_find_bot(request->directory.accounts, token);
+    *caller = (struct caller){.has_token = bot != NULL, .has_credential = bot != NULL};
+    if (bot == NULL) return false;
+    caller->principal = principal_named(PRINCIPAL_BOT, slice_from(bot->login));
+    caller->credential = credential_ref_of(bot, account_first(bot, CREDENTIAL_TOKEN));
+    return true;
+}
+
+/* Returns the session or token, or NULL with the problem. */
+static const struct credential *find_account(const struct auth_request *request,
+                                             const struct credential_ref *ref,
+                                             struct caller *caller, struct auth_error *error)
+{
+    const struct account *account;
+    const struct credential *credential = directory_find(&request->directory, ref, &account);
+    error->problem = ref->number > request->applied ? AUTH_AHEAD : AUTH_UNKNOWN_TOKEN;
+    if (credential == NULL || credential->kind > CREDENTIAL_SESSION) return NULL;
+    caller->principal = principal_of(account);
+    caller->credential = credential_ref_of(account, credential);
+    caller->has_credential = true;
+    return credential;
 }
 
 /* A revoked token is an error on every route. */
@@ -132,19 +167,29 @@ static bool check_bearer(const struct auth *auth, const struct auth_request *req
 {
     struct slice authorization = http_header_get(request->http, "authorization");
     struct slice token = admin_bearer(authorization);
+    struct credential_ref ref;
     /* The administrators' token is random text, so it may begin like a bot's. */
-    bool is_of_bot = bot_token_is(token) && !admin_believes(auth->secret, authorization);
-    if (!is_of_bot && !request->skipped_login) return true;
+    bool is_ours = bot_token_is(token) && !admin_believes(auth->secret, authorization);
+    if (!is_ours && !request->skipped_login) return true;
+    if (credential_token_read(&ref, token)) {
+        caller->has_token = find_account(request, &ref, caller, error) != NULL;
+        return caller->has_token;
+    }
     error->problem = AUTH_UNKNOWN_TOKEN;
     if (!find_bot(request, token, caller)) return false;
-    if (!request->skipped_login || !is_read(request->http) || bot_token_may_read(token))
-        return true;
+    bool is_guarded =
+        request->skipped_login || (accounts_enabled(request->directory.accounts) &&
+                                   (request->access == FOR_API || request->access == FOR_FEED));
+    if (!is_guarded || !is_read(request->http) || bot_token_may_read(token)) return true;
     return fail(error, AUTH_OTHER, 403, "write_only",
-                "This token may only write through the proxy. To read, create one with 'livetea "
-                "bots add NAME --read'.");
+                request->skipped_login
+                    ? "This token may only write through the proxy. To read, create one with "
+                      "'livetea bots add NAME --read'."
+                    : "This token may only write. To read, create one with 'livetea bots add NAME "
+                      "--read'.");
 }
 
-/* ---- people ---- */
+/* ---- people in an open cluster ---- */
 
 /* A client with an invalid login may still read what is public. */
 static bool find_api_login(const struct auth *auth, const struct auth_request *request,
@@ -152,19 +197,21 @@ static bool find_api_login(const struct auth *auth, const struct auth_request *r
 {
     struct session session;
     enum login login = login_read(&session, auth->config, request->conn, request->http);
+    caller->needs_open_cluster = true;
     if (login == LOGIN_KNOWN) caller->principal = session.principal;
     if (login != LOGIN_INVALID || is_read(request->http)) return true;
     return fail(error, AUTH_OTHER, 400, "invalid_login",
                 "The name that came with your login cannot be used here.");
 }
 
-static bool find_browser(const struct auth *auth, const struct auth_request *request,
+static bool find_visitor(const struct auth *auth, const struct auth_request *request,
                          struct caller *caller, struct auth_error *error)
 {
     struct cookie *cookie = &caller->cookie;
-    cookie_read(cookie, auth->keys, request->http, clock_wall_ms() / 1000);
+    if (cookie->session.number != 0) cookie_renew(cookie, clock_wall_ms() / 1000);
     enum login login = login_read(&cookie->session, auth->config, request->conn, request->http);
     caller->principal = cookie->session.principal;
+    caller->needs_open_cluster = request->access != FOR_GUESTS;
     if (login == LOGIN_NONE) return true;
     cookie->needs_cookie = false;
     if (login == LOGIN_INVALID) {
@@ -173,10 +220,79 @@ static bool find_browser(const struct auth *auth, const struct auth_request *req
                     "in UTF-8, with up to 40 characters and none that are invisible. Please tell "
                     "your administrator.");
     }
-    if (accounts_find_name(request->accounts, session_name(&cookie->session)) == NULL) return true;
+    if (accounts_find_name(request->directory.accounts, session_name(&cookie->session)) == NULL)
+        return true;
     return fail(error, AUTH_BAD_LOGIN, 400, "invalid_login",
                 "Your login has the name of a bot that writes here. Please ask your administrator "
                 "to rename one of them.");
+}
+
+/* ---- people with accounts ---- */
+
+/* Reads the cookie, and looks up the session that it names. A session that the proxy has opened
+ * does not count while the proxy names somebody else. */
+static bool find_session(const struct auth *auth, const struct auth_request *request,
+                         struct caller *caller, struct auth_error *error)
+{
+    struct session *session = &caller->cookie.session, named;
+    struct caller found;
+    cookie_read(&caller->cookie, auth->keys, request->http, clock_wall_ms() / 1000);
+    error->problem = AUTH_UNKNOWN_TOKEN;
+    if (session->number == 0) return false;
+    struct credential_ref ref = session_ref(session);
+    found = *caller;
+    const struct credential *credential = find_account(request, &ref, &found, error);
+    if (credential == NULL) return false;
+    if (credential->way == WAY_PROXY &&
+        login_read(&named, auth->config, request->conn, request->http) == LOGIN_KNOWN &&
+        !sender_id_equal(&named.principal.id, &ref.account))
+        return false;
+    *caller = found;
+    session->principal = caller->principal;
+    return true;
+}
+
+static bool find_browser(const struct auth *auth, const struct auth_request *request,
+                         struct caller *caller, struct auth_error *error)
+{
+    *caller = (struct caller){.principal.kind = PRINCIPAL_ANONYMOUS}; /* a token opens no page */
+    if (find_session(auth, request, caller, error)) return true;
+    if (error->problem == AUTH_AHEAD) return false;
+    if (!accounts_enabled(request->directory.accounts))
+        return find_visitor(auth, request, caller, error);
+    error->problem = AUTH_SIGNED_OUT;
+    return request->access == FOR_GUESTS;
+}
+
+static bool find_api_client(const struct auth *auth, const struct auth_request *request,
+                            struct caller *caller, struct auth_error *error)
+{
+    const struct accounts *accounts = request->directory.accounts;
+    struct session named;
+    if (caller->has_token) return true;
+    if (!accounts_enabled(accounts)) return find_api_login(auth, request, caller, error);
+    error->problem = AUTH_UNKNOWN_TOKEN;
+    if (is_read(request->http) && find_session(auth, request, caller, error)) return true;
+    if (login_read(&named, auth->config, request->conn, request->http) != LOGIN_KNOWN) return false;
+    const struct account *account = accounts_find(accounts, &named.principal.id);
+    if (account == NULL || !account->is_active || account->proof_number != 0) return false;
+    caller->principal = principal_of(account);
+    return true;
+}
+
+/* With accounts, being on this machine is not enough to read the history, and "open" counts no
+ * longer. */
+static bool find_feed_reader(const struct auth *auth, const struct auth_request *request,
+                             struct caller *caller, struct auth_error *error)
+{
+    bool is_named = (auth->config->http.admin_listen[0] != '\0' && conn_is_admin(request->conn)) ||
+                    trusted_networks_lists(&auth->trusted, request->conn, request->http);
+    if (!find_trusted(auth, request, caller, error)) return false;
+    if (is_named || caller->has_token || caller->principal.kind == PRINCIPAL_OPERATOR) return true;
+    caller->needs_open_cluster = true;
+    return !accounts_enabled(request->directory.accounts) ||
+           not_admin(error, "unauthorized",
+                     "This needs a token, or an address in the node's http.inside.");
 }
 
 bool authenticate(const struct auth *auth, const struct auth_request *request,
@@ -186,13 +302,27 @@ bool authenticate(const struct auth *auth, const struct auth_request *request,
     if (!check_bearer(auth, request, caller, error)) return false;
     switch (request->access) {
     case FOR_ALL: break;
-    case FOR_BROWSERS: return find_browser(auth, request, caller, error);
-    case FOR_API: return caller->has_token || find_api_login(auth, request, caller, error);
+    case FOR_BROWSERS:
+    case FOR_GUESTS: return find_browser(auth, request, caller, error);
+    case FOR_API: return find_api_client(auth, request, caller, error);
+    case FOR_ACCOUNTS: return caller->has_token || find_manager(auth, request, caller, error);
     case FOR_WEBHOOKS: (void)find_bot(request, request->url_token, caller); break;
     case FOR_PROBES:
     case FOR_MONITORS: (void)find_trusted(auth, request, caller, error); break;
     case FOR_TRUSTED: return find_trusted(auth, request, caller, error);
+    case FOR_FEED: return find_feed_reader(auth, request, caller, error);
     case FOR_ADMINS: return find_operator(auth, request, caller, error);
     }
     return true;
+}
+
+bool auth_is_revoked(const struct caller *caller, const struct directory *directory)
+{
+    const struct account *account;
+    if (caller->has_credential)
+        return directory_find(directory, &caller->credential, &account) == NULL;
+    if (caller->principal.kind != PRINCIPAL_ACCOUNT)
+        return caller->needs_open_cluster && accounts_enabled(directory->accounts);
+    account = accounts_find(directory->accounts, &caller->principal.id);
+    return account == NULL || !account->is_active;
 }

@@ -5,8 +5,13 @@
  *               needs a nonce from this node, and each 401 provides one
  *   bot         "Authorization: Bearer lvt_...", or the token in the URL of an incoming webhook.
  *               Other values of that header are ignored, because they may be meant for a proxy
+ *   account     such a header with a person's token (chat/credentials.h), or a cookie that names a
+ *               session. The API takes the cookie only for reads
  *   person      a header from the proxy: proxy_login.h
  *   visitor     a cookie: cookie.h. A WebSocket gets its principal with the join (live/token.h)
+ *
+ * Once accounts are enabled, there are no persons, visitors or anonymous clients any more, and a
+ * bot needs a read token to read: the token in a webhook's URL must not open the history.
  *
  * A proxy cannot check a bot's token. If it lets a request with a token skip its login, it puts
  * "/api/by-token" before the path. The node then requires a valid token, and a read token for GET
@@ -25,12 +30,15 @@ struct overview;
 enum route_access {
     FOR_ALL, /* the response is the same for everybody */
     FOR_BROWSERS,
+    FOR_GUESTS, /* browsers that need not be signed in */
     FOR_API,
+    FOR_ACCOUNTS, /* a token, or an operator */
     FOR_WEBHOOKS, /* with a wrong token the principal is anonymous, and the route rejects it */
     FOR_PROBES,   /* also under a host name that is not ours: load balancers and monitors */
     /* If http.admin_listen is set, only that listener serves the following ones. */
     FOR_MONITORS, /* everybody, but see caller.is_trusted */
     FOR_TRUSTED,  /* see trusted_networks.h */
+    FOR_FEED,     /* the same; with accounts, this machine needs a token, too */
     FOR_ADMINS
 };
 
@@ -48,20 +56,25 @@ struct auth_request {
     enum route_access access;
     struct slice url_token; /* only FOR_WEBHOOKS */
     bool skipped_login;     /* the path began with "/api/by-token" */
-    const struct shared *accounts;
+    struct directory directory;
+    uint64_t applied; /* the newest event here; UINT64_MAX = do not wait for later ones */
     const struct overview *overview; /* may be NULL */
 };
 
 struct caller {
     struct principal principal;
-    struct cookie cookie;       /* only FOR_BROWSERS */
-    bool is_trusted;            /* may read internal details */
-    bool has_token;             /* the request came with a bot's valid token */
-    uint8_t token[SHA256_SIZE]; /* that token's digest */
+    struct cookie cookie; /* only FOR_BROWSERS and FOR_GUESTS */
+    bool is_trusted;      /* may read internal details */
+    bool has_token;       /* the request came with a valid token */
+    bool has_credential;  /* with that, or with the cookie of a session */
+    struct credential_ref credential;
+    bool needs_open_cluster; /* it was let in because accounts are not enabled */
 };
 
 enum auth_problem {
     AUTH_UNKNOWN_TOKEN, /* the other members of struct auth_error are not set */
+    AUTH_AHEAD,         /* the same; the credential may be newer than this node's events */
+    AUTH_SIGNED_OUT,    /* the same; a browser must sign in */
     AUTH_BAD_LOGIN,     /* of a browser, which gets a page */
     AUTH_NOT_ADMIN,
     AUTH_OTHER
@@ -78,8 +91,10 @@ struct auth_error {
 bool authenticate(const struct auth *auth, const struct auth_request *request,
                   struct caller *caller, struct auth_error *error);
 
-/* Returns the bot with this token, or NULL. Sets `digest`. */
-const struct account *auth_find_bot(const struct shared *accounts, struct slice token,
-                                    uint8_t digest[SHA256_SIZE]);
+/* Has the caller lost access since then? */
+bool auth_is_revoked(const struct caller *caller, const struct directory *directory);
+
+/* Returns the bot with this token, or NULL. */
+const struct account *auth_find_bot(const struct accounts *accounts, struct slice token);
 /* Appends a header line with a nonce for an operator's next request. */
 void auth_add_nonce(const struct auth *auth, struct buf *headers);

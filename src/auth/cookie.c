@@ -28,6 +28,18 @@ static bool read_cookie(struct cookie *cookie, const struct token_keys *keys,
     return !cookie->needs_cookie || token_read_cookie(&cookie->session, keys, value, now_s);
 }
 
+void cookie_renew(struct cookie *cookie, int64_t now_s)
+{
+    *cookie = (struct cookie){.session.issued_s = now_s,
+                              .born_s = now_s,
+                              .left_s = COOKIE_AGE_S,
+                              .needs_cookie = true,
+                              .is_apart = cookie->is_apart};
+    crypto_random(cookie->session.id, sizeof cookie->session.id);
+    session_derive(&cookie->session);
+    cookie->visitor = cookie->session.principal.id;
+}
+
 static void read_or_make(struct cookie *cookie, const struct token_keys *keys,
                          const struct http_request *request, int64_t now_s)
 {
@@ -41,9 +53,7 @@ static void read_or_make(struct cookie *cookie, const struct token_keys *keys,
         return;
     }
     cookie->is_apart = http_cookie_get(request, plain_name).len > 0;
-    cookie->session.issued_s = now_s;
-    crypto_random(cookie->session.id, sizeof cookie->session.id);
-    session_derive(&cookie->session);
+    cookie_renew(cookie, now_s);
 }
 
 void cookie_read(struct cookie *cookie, const struct token_keys *keys,
@@ -87,4 +97,31 @@ void cookie_forget(struct buf *headers, const struct token_keys *keys, const str
         buf_printf(headers, "Set-Cookie: %s=", name);
         add_attributes(headers, 0, is_secure);
     }
+}
+
+static void sign_login(uint8_t code[SHA256_SIZE], struct slice secret, struct slice login)
+{
+    struct slice parts[] = {SLICE("livetea known browser\n"), login};
+    crypto_hmac(code, secret, parts, 2);
+}
+
+void cookie_add_known(struct buf *headers, const struct token_keys *keys, struct slice login,
+                      bool is_secure)
+{
+    uint8_t code[SHA256_SIZE];
+    sign_login(code, keys->secrets[0], login);
+    buf_add(headers, slice_of("Set-Cookie: " COOKIE_KNOWN "="));
+    buf_add_hex(headers, code, sizeof code);
+    add_attributes(headers, COOKIE_AGE_S, is_secure);
+}
+
+bool cookie_is_known(const struct token_keys *keys, struct slice value, struct slice login)
+{
+    uint8_t code[SHA256_SIZE], given[SHA256_SIZE];
+    if (!slice_to_bytes(value, given, sizeof given)) return false;
+    for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
+        sign_login(code, keys->secrets[i], login);
+        if (crypto_equal(code, given, sizeof code)) return true;
+    }
+    return false;
 }

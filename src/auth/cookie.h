@@ -23,9 +23,19 @@ struct cookie {
 /* Reads the request's cookie. A browser without a valid one gets a new session. */
 void cookie_read(struct cookie *cookie, const struct token_keys *keys,
                  const struct http_request *request, int64_t now_s);
+/* Starts over with a new visitor's session. */
+void cookie_renew(struct cookie *cookie, int64_t now_s);
 /* Appends a Set-Cookie line. */
 void cookie_add(struct buf *headers, const struct token_keys *keys, const struct cookie *cookie,
                 bool is_secure);
 /* Appends Set-Cookie lines that remove this cluster's cookies, under each of their names. */
 void cookie_forget(struct buf *headers, const struct token_keys *keys, const struct cookie *cookie,
                    bool is_secure);
+
+/* ---- a second cookie shows that a browser has signed in under a login before: guesses.h ---- */
+
+#define COOKIE_KNOWN "livetea-known"
+
+void cookie_add_known(struct buf *headers, const struct token_keys *keys, struct slice login,
+                      bool is_secure);
+bool cookie_is_known(const struct token_keys *keys, struct slice value, struct slice login);

@@ -30,7 +30,7 @@ bool trusted_networks_is_open(const struct config *config, const struct data_dir
     return strcmp(config->http.inside, "open") == 0;
 }
 
-static bool is_passed_on(const struct http_request *request)
+bool trusted_networks_is_forwarded(const struct http_request *request)
 {
     static const char *const added_by_proxies[] = {"X-Forwarded-For",   "X-Forwarded-Host",
                                                    "X-Forwarded-Proto", "X-Real-IP",
@@ -40,12 +40,20 @@ static bool is_passed_on(const struct http_request *request)
     return false;
 }
 
+bool trusted_networks_lists(const struct trusted_networks *trusted, const struct conn *conn,
+                            const struct http_request *request)
+{
+    struct sockaddr_storage there, here;
+    return !trusted_networks_is_forwarded(request) && conn_ends(conn, &there, &here) &&
+           ip_is_among((struct sockaddr *)&there, slice_from(trusted->readers));
+}
+
 bool trusted_networks_has(const struct trusted_networks *trusted, const struct conn *conn,
                           const struct http_request *request)
 {
     struct sockaddr_storage there, here;
     const struct sockaddr *asks = (struct sockaddr *)&there;
-    if (is_passed_on(request) || !conn_ends(conn, &there, &here)) return false;
+    if (trusted_networks_is_forwarded(request) || !conn_ends(conn, &there, &here)) return false;
     /* Podman's port forwarder gives all connections the container's own address. */
     bool is_own = !trusted->in_container && ip_equal(asks, (struct sockaddr *)&here);
     return is_own || ip_is_loopback(asks) || ip_is_among(asks, slice_from(trusted->readers));

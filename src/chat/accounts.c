@@ -1,64 +1,24 @@
 #include "chat/accounts.h"
 
-#include <inttypes.h>
-
 #include "base/checksum.h"
-#include "base/little_endian.h"
+#include "base/mem.h"
 #include "base/text.h"
 
-enum { FLAG_ACTIVE = 1, FLAG_TOKEN = 2 };
-enum { AT_CREATED = 1, AT_TOKEN = 9, AT_NAME = AT_TOKEN + SHA256_SIZE };
 enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
 
-/* ---- one account ---- */
+struct entry { /* has what searches compare, so that they need not read the accounts */
+    struct sender_id id;
+    uint64_t login_look, name_look; /* look_of; 0 = it has no such name that counts */
+    struct shared *account;
+    bool is_active_bot;
+};
 
-void account_encode(char out[ACCOUNT_STATE_SIZE], const struct account *account)
-{
-    out[0] = (char)((account->is_active ? FLAG_ACTIVE : 0) | (account->has_token ? FLAG_TOKEN : 0));
-    little_store(out + AT_CREATED, (uint64_t)account->created_ms, 8);
-    memcpy(out + AT_TOKEN, account->token, SHA256_SIZE);
-    memcpy(out + AT_NAME, account->name, BOT_NAME_MAX);
-}
-
-void account_decode(struct account *account, const struct sender_id *id,
-                    const char value[ACCOUNT_STATE_SIZE])
-{
-    *account = (struct account){.id = *id,
-                                .is_active = (value[0] & FLAG_ACTIVE) != 0,
-                                .has_token = (value[0] & FLAG_TOKEN) != 0,
-                                .created_ms = (int64_t)little_load(value + AT_CREATED, 8)};
-    memcpy(account->token, value + AT_TOKEN, SHA256_SIZE);
-    memcpy(account->name, value + AT_NAME, BOT_NAME_MAX);
-}
-
-void account_created_add(struct buf *out, struct slice name, int64_t created_ms)
-{
-    buf_printf(out, "bot %" PRId64 " %.*s", created_ms, (int)name.len, name.at);
-}
-
-bool account_created_read(struct account *account, struct slice body)
-{
-    uint64_t ms = 0;
-    if (!slice_is(slice_cut(&body, ' '), "bot") || !slice_to_u64(slice_cut(&body, ' '), &ms))
-        return false;
-    if (ms > AT_MS_MAX || body.len == 0 || body.len > BOT_NAME_MAX) return false;
-    *account = (struct account){.is_active = true, .created_ms = (int64_t)ms};
-    memcpy(account->name, body.at, body.len);
-    return text_valid(body) && !text_has_controls(body);
-}
-
-void account_apply(struct account *account, const struct event *event)
-{
-    if (event->kind == EVENT_ACCOUNT_CREATED) {
-        (void)account_created_read(account, event->body); /* chat_check_body has accepted it */
-    } else {
-        memset(account->token, 0, sizeof account->token);
-        account->has_token = event->kind == EVENT_TOKEN_SET &&
-                             slice_to_bytes(event->body, account->token, sizeof account->token);
-    }
-    if (event->kind == EVENT_ACCOUNT_DEACTIVATED) account->is_active = false;
-    account->id = event->account;
-}
+struct accounts {
+    atomic_uint references;
+    bool is_enabled;
+    size_t count, size;
+    struct entry entries[]; /* sorted by id */
+};
 
 /* ---- names that look alike ---- */
 
@@ -103,111 +63,224 @@ static uint64_t look_of(struct slice name)
     return hash;
 }
 
-/* ---- the table ---- */
+/* ---- changing the table ---- */
 
-size_t accounts_count(const struct shared *accounts)
+struct accounts *accounts_ref(struct accounts *accounts)
 {
-    return accounts == NULL ? 0 : accounts->len / sizeof(struct account);
+    if (accounts != NULL) atomic_fetch_add(&accounts->references, 1);
+    return accounts;
 }
 
-const struct account *accounts_at(const struct shared *accounts, size_t place)
+void accounts_unref(struct accounts *accounts)
 {
-    return (const struct account *)(const void *)accounts->bytes + place;
+    if (accounts == NULL || atomic_fetch_sub(&accounts->references, 1) > 1) return;
+    for (size_t i = 0; i < accounts->count; i++)
+        shared_unref(accounts->entries[i].account);
+    mem_free(accounts);
 }
 
-size_t accounts_count_active(const struct shared *accounts)
+static struct accounts *accounts_new(size_t size)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < accounts_count(accounts); i++)
-        count += accounts_at(accounts, i)->is_active;
-    return count;
+    struct accounts *accounts = mem_new(sizeof *accounts + size * sizeof(struct entry));
+    atomic_init(&accounts->references, 1);
+    accounts->size = size;
+    return accounts;
 }
 
-static size_t place_of(const struct shared *accounts, const struct sender_id *id)
+/* Returns a table that nobody else has, with room for another account. Releases the given one. */
+static struct accounts *make_writable(struct accounts *accounts)
 {
-    size_t place = 0;
-    while (place < accounts_count(accounts) &&
-           memcmp(&accounts_at(accounts, place)->id, id, sizeof *id) != 0)
-        place++;
-    return place;
+    size_t count = accounts_count(accounts);
+    if (accounts != NULL && count < accounts->size && atomic_load(&accounts->references) == 1)
+        return accounts;
+    struct accounts *copy = accounts_new(count + count / 8 + 4);
+    copy->is_enabled = accounts_enabled(accounts);
+    for (; copy->count < count; copy->count++) {
+        copy->entries[copy->count] = accounts->entries[copy->count];
+        shared_ref(copy->entries[copy->count].account);
+    }
+    accounts_unref(accounts);
+    return copy;
 }
 
-void accounts_put(struct shared **accounts, const struct account *account)
+/* The place of the first entry whose id is not lower. */
+static size_t place_of(const struct accounts *accounts, const struct sender_id *id)
 {
-    size_t count = accounts_count(*accounts), place = place_of(*accounts, &account->id);
-    struct shared *copy = shared_new((place == count ? count + 1 : count) * sizeof *account);
-    struct account *all = (void *)copy->bytes;
-    if (count > 0) memcpy(all, (*accounts)->bytes, (*accounts)->len);
-    all[place] = *account;
-    all[place].look = look_of(slice_from(account->name));
-    shared_unref(*accounts);
-    *accounts = copy;
+    size_t low = 0, high = accounts_count(accounts);
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (memcmp(&accounts->entries[middle].id, id, sizeof *id) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
 }
 
-struct shared *accounts_of_list(struct slice list)
+static const struct entry *find_entry(const struct accounts *accounts, const struct sender_id *id)
+{
+    size_t place = place_of(accounts, id);
+    if (place == accounts_count(accounts)) return NULL;
+    return sender_id_equal(&accounts->entries[place].id, id) ? &accounts->entries[place] : NULL;
+}
+
+void accounts_put(struct accounts **accounts, struct shared *bytes)
+{
+    const struct account *account = account_of(bytes);
+    struct accounts *table = *accounts = make_writable(*accounts);
+    size_t place = place_of(table, &account->id);
+    struct entry *entry = &table->entries[place];
+    if (find_entry(table, &account->id) != NULL)
+        shared_unref(entry->account);
+    else
+        memmove(entry + 1, entry, (table->count++ - place) * sizeof *entry);
+    *entry = (struct entry){.id = account->id,
+                            .account = bytes,
+                            .is_active_bot = account->role == ROLE_BOT && account->is_active};
+    table->is_enabled |= account->role == ROLE_OPERATOR;
+    if (account->login[0] == '\0' || !(account_is_person(account) || account->is_active)) return;
+    entry->login_look = look_of(slice_from(account->login));
+    entry->name_look = look_of(account_name(account));
+}
+
+struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event)
+{
+    struct account_erasures erasures = {.needs_wipe = false};
+    struct sender_id ids[2];
+    for (size_t i = 0, count = account_subjects(ids, event); i < count; i++) {
+        struct shared *after =
+            account_apply(accounts_find(*accounts, &ids[i]), &ids[i], event, &erasures);
+        if (after != NULL) accounts_put(accounts, after);
+    }
+    return erasures;
+}
+
+struct accounts *accounts_of_list(struct slice list)
 {
     /* A list without bots is not NULL, so that accounts_allow rejects the bots that it had. */
-    struct shared *accounts = list.len == 0 ? NULL : shared_new(0);
+    struct accounts *accounts = list.len == 0 ? NULL : accounts_new(0);
     for (size_t i = 0; i < bots_count(list); i++) {
         struct bot bot = bots_at(list, i);
-        struct account account = {
-            .is_active = true, .has_token = true, .created_ms = bot.created_ms};
-        sender_id_of_bot(&account.id, bot.name);
-        memcpy(account.token, bot.token, sizeof account.token);
-        memcpy(account.name, bot.name.at, bot.name.len);
-        accounts_put(&accounts, &account);
+        struct shared *bytes = shared_new(sizeof(struct account) + sizeof(struct credential));
+        struct account *account = (void *)bytes->bytes;
+        *account = (struct account){.role = ROLE_BOT,
+                                    .is_active = true,
+                                    .created_ms = bot.created_ms,
+                                    .credentials_count = 1};
+        sender_id_of_bot(&account->id, bot.name);
+        memcpy(account->login, bot.name.at, bot.name.len);
+        account->credentials[0] =
+            (struct credential){.kind = CREDENTIAL_TOKEN, .ends_ms = AT_MS_MAX};
+        memcpy(account->credentials[0].digest, bot.token, sizeof bot.token);
+        accounts_put(&accounts, bytes);
     }
     return accounts;
 }
 
-enum chat_rejection accounts_judge(const struct shared *accounts, const struct command *command)
+/* ---- reading the table ---- */
+
+bool accounts_enabled(const struct accounts *accounts)
 {
-    const struct account *account = accounts_find(accounts, &command->account);
-    bool is_active = account != NULL && account->is_active;
-    if (!is_active && command->kind != EVENT_ACCOUNT_CREATED) return CHAT_NO_BOT;
-    if (!is_active)
-        return accounts_count_active(accounts) < BOTS_MAX ? CHAT_ACCEPTED : CHAT_BOTS_FULL;
-    bool would_take_over = account->has_token && command->kind != EVENT_ACCOUNT_DEACTIVATED;
-    return would_take_over ? CHAT_BOT_EXISTS : CHAT_ACCEPTED;
+    return accounts != NULL && accounts->is_enabled;
 }
 
-const struct account *accounts_find(const struct shared *accounts, const struct sender_id *id)
+size_t accounts_count(const struct accounts *accounts)
 {
-    size_t place = place_of(accounts, id);
-    return place < accounts_count(accounts) ? accounts_at(accounts, place) : NULL;
+    return accounts == NULL ? 0 : accounts->count;
 }
 
-const struct account *accounts_find_token(const struct shared *accounts,
-                                          const uint8_t digest[SHA256_SIZE])
+const struct account *accounts_at(const struct accounts *accounts, size_t place)
 {
-    const struct account *found = NULL;
+    return account_of(accounts->entries[place].account);
+}
+
+size_t accounts_count_bots(const struct accounts *accounts)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < accounts_count(accounts); i++)
+        count += accounts->entries[i].is_active_bot;
+    return count;
+}
+
+const struct account *accounts_find(const struct accounts *accounts, const struct sender_id *id)
+{
+    const struct entry *entry = find_entry(accounts, id);
+    return entry == NULL ? NULL : account_of(entry->account);
+}
+
+const struct account *accounts_find_login(const struct accounts *accounts, struct slice login)
+{
+    const struct account *account =
+        login_is_valid(login) ? accounts_find_name(accounts, login) : NULL;
+    return account_is_person(account) && slice_is(login, account->login) ? account : NULL;
+}
+
+const struct account *accounts_find_identity(const struct accounts *accounts, struct slice identity)
+{
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         const struct account *account = accounts_at(accounts, i);
-        if (crypto_equal(account->token, digest, SHA256_SIZE) && account->has_token &&
-            account->is_active)
-            found = account;
-    }
-    return found;
-}
-
-const struct account *accounts_find_name(const struct shared *accounts, struct slice name)
-{
-    if (accounts_count(accounts) == 0) return NULL;
-    uint64_t look = look_of(name);
-    for (size_t i = 0; i < accounts_count(accounts); i++) {
-        const struct account *account = accounts_at(accounts, i);
-        if (account->is_active && account->look == look) return account;
+        if (account->has_identity && slice_is(identity, account->proof)) return account;
     }
     return NULL;
 }
 
-bool accounts_allow(const struct shared *accounts, struct slice name,
+const struct account *accounts_find_bot(const struct accounts *accounts,
+                                        const uint8_t digest[SHA256_SIZE])
+{
+    const struct account *found = NULL;
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        if (!accounts->entries[i].is_active_bot) continue;
+        const struct credential *token = account_first(accounts_at(accounts, i), CREDENTIAL_TOKEN);
+        if (token != NULL && crypto_equal(token->digest, digest, SHA256_SIZE))
+            found = accounts_at(accounts, i);
+    }
+    return found;
+}
+
+const struct account *accounts_find_name(const struct accounts *accounts, struct slice name)
+{
+    if (accounts_count(accounts) == 0) return NULL;
+    uint64_t look = look_of(name);
+    for (size_t i = 0; i < accounts->count; i++)
+        if (accounts->entries[i].login_look == look) return accounts_at(accounts, i);
+    return NULL;
+}
+
+bool accounts_allow(const struct accounts *accounts, struct slice name,
                     const struct sender_id *sender_id)
 {
     struct sender_id own;
-    if (accounts == NULL) return true;
+    if (accounts == NULL || name.len == 0) return true;
     sender_id_of_bot(&own, name);
-    if (memcmp(&own, sender_id, sizeof own) != 0) return accounts_find_name(accounts, name) == NULL;
+    if (!sender_id_equal(&own, sender_id)) {
+        const struct account *alike = accounts_find_name(accounts, name);
+        return alike == NULL || alike->role != ROLE_BOT;
+    }
     const struct account *account = accounts_find(accounts, sender_id);
     return account != NULL && account->is_active;
+}
+
+bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *id)
+{
+    const struct entry *own = find_entry(accounts, id);
+    if (own == NULL || own->name_look == 0) return false;
+    for (size_t i = 0; i < accounts->count; i++) {
+        const struct entry *other = &accounts->entries[i];
+        bool is_alike = other->name_look == own->name_look || other->login_look == own->name_look;
+        if (is_alike && other != own) return true;
+    }
+    return false;
+}
+
+struct author accounts_author(const struct accounts *accounts, const struct event *event)
+{
+    struct author author = {.name = event->sender};
+    const struct account *account = accounts_find(accounts, &event->sender_id);
+    if (account_is_person(account)) {
+        author.login = slice_from(account->login);
+        /* A message from before the account keeps the name that it was sent under. */
+        if (author.name.len == 0 || account->is_erased) author.name = account_name(account);
+    }
+    if (author.name.len == 0) author.name = slice_of("Somebody");
+    return author;
 }

@@ -7,7 +7,9 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/account_rules.h"
 #include "chat/changes.h"
+#include "chat/permissions.h"
 #include "chat/room.h"
 
 static_assert(sizeof(((struct chat_room *)NULL)->name) == ROOM_MAX, "a room's name fits");
@@ -49,6 +51,8 @@ void chat_init(struct chat *chat, const struct chat_limits *limits)
     uint32_t bot_window_ms = BOT_WINDOWS * limits->rate_window_ms;
     rate_init(&chat->bot_room_rate, bot_burst, bot_window_ms);
     rate_init(&chat->bot_rate, BOT_ROOMS * bot_burst, bot_window_ms);
+    rate_init(&chat->account_rate, ACCOUNT_BURST * limits->rate,
+              ACCOUNT_BURST * limits->rate_window_ms);
 }
 
 void chat_close(struct chat *chat)
@@ -71,15 +75,16 @@ void chat_close(struct chat *chat)
     rate_close(&chat->rate);
     rate_close(&chat->bot_room_rate);
     rate_close(&chat->bot_rate);
+    rate_close(&chat->account_rate);
     chat_set_bot_list(chat, slice_make(NULL, 0));
-    shared_unref(chat->accounts);
+    accounts_unref(chat->accounts);
     *chat = (struct chat){.limits = chat->limits};
 }
 
 void chat_set_bot_list(struct chat *chat, struct slice list)
 {
     shared_unref(chat->bot_list);
-    shared_unref(chat->listed_accounts);
+    accounts_unref(chat->listed_accounts);
     chat->bot_list = list.len == 0 ? NULL : shared_copy(list);
     chat->listed_accounts = accounts_of_list(list);
 }
@@ -87,11 +92,11 @@ void chat_set_bot_list(struct chat *chat, struct slice list)
 /* ---- execute ---- */
 
 /* chat_execute and chat_apply both use these checks. No version of Unicode's tables changes
- * them. */
+ * them. accounts_judge decides whether the sender's name may be empty. */
 static enum chat_rejection check_names(enum event_kind kind, struct slice sender, struct slice room)
 {
-    if (sender.len == 0 || sender.len > NAME_MAX_BYTES) return CHAT_NAME_INVALID;
-    if (!text_valid(sender) || text_blank(sender)) return CHAT_NAME_INVALID;
+    if (sender.len > NAME_MAX_BYTES) return CHAT_NAME_INVALID;
+    if (!text_valid(sender) || (sender.len > 0 && text_blank(sender))) return CHAT_NAME_INVALID;
     if (text_has_controls(sender)) return CHAT_NAME_INVALID;
     if (slice_find(sender, '\n') < sender.len || slice_find(sender, '\t') < sender.len)
         return CHAT_NAME_INVALID;
@@ -111,7 +116,7 @@ static enum chat_rejection check_lawful(const struct command *command)
 
 static bool is_body_lawful(const struct event *event)
 {
-    if (event->is_erased) return event->kind != EVENT_ACCOUNT_CREATED;
+    if (event->is_erased) return is_erasable_kind(event->kind);
     return chat_check_body(event->kind, event->body, event->about, event->seq) == CHAT_ACCEPTED;
 }
 
@@ -154,7 +159,10 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
         return CHAT_TEXT_TOO_LONG;
     if (adds_reaction(command) && !text_is_emoji(slice_skip(command->text, 1)))
         return CHAT_REACTION_INVALID;
-    if (!is_plain_word(command->sender) && !is_normal(command->sender, text_name))
+    if (command->sender.len > 0 && !is_plain_word(command->sender) &&
+        !is_normal(command->sender, text_name))
+        return CHAT_NAME_INVALID;
+    if (command->kind == EVENT_NAME_SET && !is_normal(command->text, text_name))
         return CHAT_NAME_INVALID;
     if (is_account_kind(command->kind)) return CHAT_ACCEPTED;
     if (!is_plain_word(command->room) && !is_normal(command->room, text_room))
@@ -181,14 +189,17 @@ static bool has_room(const struct chat *chat, const struct command *command)
 
 static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)
 {
-    struct account created;
+    struct account_body body;
+    enum event_kind kind = command->kind;
     if (chat_has_bot_list(chat)) return CHAT_BUSY; /* the leader is about to convert it */
-    if (command->kind == EVENT_ACCOUNT_CREATED && account_created_read(&created, command->text)) {
-        const struct account *alike = accounts_find_name(chat->accounts, slice_from(created.name));
-        if (alike != NULL && alike != accounts_find(chat->accounts, &command->account))
-            return CHAT_BOT_EXISTS;
-    }
-    return accounts_judge(chat->accounts, command);
+    enum chat_rejection rejection = accounts_judge(chat->accounts, command);
+    if (rejection != CHAT_ACCEPTED || !account_body_read(&body, kind, command->text))
+        return rejection;
+    if (kind == EVENT_IDENTITY_LINKED && accounts_find_identity(chat->accounts, body.text) != NULL)
+        return CHAT_ACCOUNT_EXISTS;
+    if (kind == EVENT_LOGIN_SET || kind == EVENT_NAME_SET || body.role == ROLE_BOT)
+        return accounts_judge_name(chat->accounts, &command->account, kind, body.text);
+    return CHAT_ACCEPTED;
 }
 
 enum chat_rejection chat_judge(const struct chat *chat, const struct command *command)
@@ -208,7 +219,7 @@ enum chat_rejection chat_judge(const struct chat *chat, const struct command *co
     if (is_account_kind(command->kind)) return judge_account(chat, command);
     /* Checked last, because a message that is in the log may be older than the bot. */
     bool is_allowed = accounts_allow(chat_accounts(chat), command->sender, &command->sender_id);
-    return is_allowed ? CHAT_ACCEPTED : CHAT_NAME_TAKEN;
+    return is_allowed ? accounts_judge(chat->accounts, command) : CHAT_NAME_TAKEN;
 }
 
 /* The sender that the rate limit counts: the same name at another address is another sender. */
@@ -243,28 +254,26 @@ static uint32_t pay_as_bot(struct chat *chat, const struct command *command, uin
     return wait_ms;
 }
 
-/* An anonymous client and an operator have the same kind of sender id, but may_send accepts a
- * removal only from the operator. */
-static bool is_by_operator(const struct command *command)
+static uint32_t pay_for(struct chat *chat, const struct command *command, uint64_t now_ms)
 {
-    struct sender_id id;
-    if (command->kind != EVENT_MESSAGE_REMOVED)
-        return event_kinds[command->kind].author == BY_OPERATOR;
-    sender_id_of_api(&id, command->sender);
-    return memcmp(&id, &command->sender_id, sizeof id) == 0;
+    const struct accounts *accounts = chat_accounts(chat);
+    const struct account *sender = accounts_find(accounts, &command->sender_id);
+    struct sender_id payer = payer_of(command);
+    if (command_is_by_operator(command)) return 0;
+    if (is_account_kind(command->kind)) {
+        bool is_free = command->sender.len > 0 || accounts_is_admin(accounts, &command->sender_id);
+        return is_free ? 0 : pay(&chat->account_rate, &payer, command, now_ms);
+    }
+    if (sender != NULL && sender->role == ROLE_BOT) return pay_as_bot(chat, command, now_ms);
+    return pay(&chat->rate, &payer, command, now_ms);
 }
 
 enum chat_rejection chat_execute(struct chat *chat, const struct command *command, uint64_t now_ms,
                                  uint32_t *wait_ms)
 {
-    *wait_ms = 0;
     enum chat_rejection rejection = chat_judge(chat, command);
-    if (rejection != CHAT_ACCEPTED || is_by_operator(command)) return rejection;
-    struct sender_id payer = payer_of(command);
-    bool is_bot = accounts_find(chat_accounts(chat), &command->sender_id) != NULL;
-    *wait_ms =
-        is_bot ? pay_as_bot(chat, command, now_ms) : pay(&chat->rate, &payer, command, now_ms);
-    return *wait_ms == 0 ? CHAT_ACCEPTED : CHAT_TOO_FAST;
+    *wait_ms = rejection == CHAT_ACCEPTED ? pay_for(chat, command, now_ms) : 0;
+    return *wait_ms == 0 ? rejection : CHAT_TOO_FAST;
 }
 
 /* ---- apply ---- */
@@ -339,15 +348,6 @@ static bool is_crowded(const struct chat *chat, const struct command *command)
     return true;
 }
 
-static void update_account(struct chat *chat, const struct event *event)
-{
-    const struct account *before = accounts_find(chat->accounts, &event->account);
-    struct account account = {.is_active = false};
-    if (before != NULL) account = *before;
-    account_apply(&account, event);
-    accounts_put(&chat->accounts, &account);
-}
-
 static void update_room(struct chat *chat, const struct event *event)
 {
     struct chat_room *room = chat_find_room(chat, event->room);
@@ -375,10 +375,10 @@ static void update_room(struct chat *chat, const struct event *event)
 /* Updates the state after an event, which this node or another one has made. */
 static void take_up(struct chat *chat, const struct event *event)
 {
-    if (is_account_kind(event->kind))
-        update_account(chat, event);
-    else
+    if (!is_account_kind(event->kind))
         update_room(chat, event);
+    else if (accounts_apply(&chat->accounts, event).needs_wipe)
+        chat->last_erasure = event->number;
     chat->number = event->number;
     chat->at_ms = event->at_ms;
     chat->digest = event->digest;
@@ -436,6 +436,7 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
 {
     if (index > chat->index) chat->index = index;
     if (check_lawful(command) != CHAT_ACCEPTED) return CHAT_INVALID;
+    if (command->sender.len == 0 && !accounts_enabled(chat->accounts)) return CHAT_INVALID;
     if (command->at_ms < 0 || command->at_ms > AT_MS_MAX) return CHAT_INVALID;
     /* Events without a salt are of version 1, which has only messages. */
     if (!command->salt.is_set && !command_is_plain(command)) return CHAT_INVALID;
@@ -452,9 +453,8 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (command->about > chat->number || !has_room(chat, command)) return CHAT_INVALID;
     if (is_removed(chat, command)) return CHAT_GONE;
     if (is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
-    /* An earlier command of this batch has changed the account. The next try is rejected. */
-    if (is_account_kind(command->kind) && accounts_judge(chat->accounts, command) != CHAT_ACCEPTED)
-        return CHAT_SEARCH_AGAIN;
+    /* The leader has judged by another state, or a link has just expired. It judges again. */
+    if (accounts_judge(chat->accounts, command) != CHAT_ACCEPTED) return CHAT_SEARCH_AGAIN;
 
     make_event(chat, command, index, event);
     dedup_add(&chat->window, event->number, &event->id, content);
@@ -474,7 +474,7 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
 {
     bool has_seq = is_message(event);
     if (event->number != chat->number + 1) return "its number leaves a gap";
-    if (!is_body_lawful(event) ||
+    if (!is_body_lawful(event) || (event->sender.len == 0 && !accounts_enabled(chat->accounts)) ||
         check_names(event->kind, event->sender, event->room) != CHAT_ACCEPTED)
         return "its text, sender or room is invalid";
     if (event->seq != seq_of(room, event->kind, event->seq))

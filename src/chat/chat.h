@@ -24,7 +24,7 @@
  *
  * The rate limit is a token bucket for each sender. An anonymous API client can use any name, so
  * its name counts separately for each IP address. A bot has a higher limit for each room. An
- * operator's removals have no limit.
+ * operator's removals and administrators' commands about accounts have no limit.
  *
  * For the domain thread.
  */
@@ -35,6 +35,7 @@
 #include "chat/dedup.h"
 #include "chat/event.h"
 #include "chat/rate.h"
+#include "chat/rejections.h"
 #include "chat/removals.h"
 
 /* The error message for CHAT_TEXT_TOO_LONG, with the text's length and the limit. */
@@ -77,6 +78,7 @@ struct chat_change { /* an event that changed a message */
     uint64_t number; /* of the event */
 };
 
+enum { ACCOUNT_BURST = 6 }; /* account_rate allows this many times `rate`, in as many windows */
 enum { CHAT_LATEST_CHANGES = 1024 }; /* a power of two */
 
 enum {                   /* a bot's rate limit, derived from that of a person */
@@ -100,13 +102,14 @@ struct chat {
     struct rate rate;          /* of each sender without a token */
     struct rate bot_room_rate; /* of each bot in each room */
     struct rate bot_rate;      /* of each bot in all rooms together */
+    struct rate account_rate;  /* of a member's commands about their own account */
     struct chat_limits limits;
-    uint32_t format;         /* the cluster's data format; the FSM sets it */
-    uint64_t last_erasure;   /* number of the last event that erased a text; 0 after a start */
-    struct shared *accounts; /* what the events have made of them; use chat_accounts */
-    struct shared *bot_list; /* of data format 2 (bots.h), or NULL */
-    struct shared *listed_accounts; /* the same bots as a table of accounts */
-    struct chat_removed *removed;   /* by `about`; also some that are older than the window */
+    uint32_t format;           /* the cluster's data format; the FSM sets it */
+    uint64_t last_erasure;     /* number of the last event that erased a text; 0 after a start */
+    struct accounts *accounts; /* what the events have made of them; use chat_accounts */
+    struct shared *bot_list;   /* of data format 2 (bots.h), or NULL */
+    struct accounts *listed_accounts; /* the same bots as a table of accounts */
+    struct chat_removed *removed;     /* by `about`; also some that are older than the window */
     struct chat_change latest_changes[CHAT_LATEST_CHANGES]; /* a ring */
     size_t changes_count;                                   /* all that were put into the ring */
     struct chat_room *rooms;  /* a uthash by name; use chat_find_room */
@@ -172,7 +175,7 @@ static inline bool chat_has_bot_list(const struct chat *chat)
     return chat->accounts == NULL && accounts_count(chat->listed_accounts) > 0;
 }
 /* The table of accounts (accounts.h). */
-static inline struct shared *chat_accounts(const struct chat *chat)
+static inline struct accounts *chat_accounts(const struct chat *chat)
 {
     return chat->accounts == NULL ? chat->listed_accounts : chat->accounts;
 }

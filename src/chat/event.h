@@ -17,7 +17,7 @@
  *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account
  *   seq              uint     position in its room: 1, 2, 3...; 0 without a room
  *   sender_id        bin 16
- *   sender           str      up to NAME_MAX_BYTES
+ *   sender           str      up to NAME_MAX_BYTES; empty if the sender has a person's account
  *   text             str      in version 1: up to CHAT_TEXT_MAX bytes
  *   or body          bin      from version 2 on: the salt, 16 bytes, then the body
  *   or hash          bin 16   if the body was erased: hash(salt, body); in version 1 zeros

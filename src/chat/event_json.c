@@ -21,8 +21,11 @@ static void add_hex(struct buf *out, const char *key, const void *bytes, size_t 
 }
 
 /* The members that all forms have. Only messages have no "type", as before there were others. */
-static void add_members(struct buf *out, const struct event *event, struct slice text)
+static void add_members(struct buf *out, const struct event *event, struct slice text,
+                        const struct accounts *accounts)
 {
+    struct author author = {.name = event->sender};
+    if (accounts != NULL) author = accounts_author(accounts, event);
     char id[COMMAND_ID_TEXT];
     command_id_text(id, &event->id);
     buf_add_char(out, '{');
@@ -33,7 +36,8 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     json_add_u64(out, "seq", event->seq);
     json_add_text(out, "id", slice_make(id, sizeof id));
     add_hex(out, "sender_id", event->sender_id.bytes, sizeof event->sender_id.bytes);
-    json_add_text(out, "sender", event->sender);
+    json_add_text(out, "sender", author.name);
+    if (author.login.len > 0) json_add_text(out, "login", author.login);
     json_add_text(out, "text", text);
     json_add_time(out, "at", event->at_ms);
     if (event->about != 0) json_add_u64(out, about_key(event->kind), event->about);
@@ -42,25 +46,26 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     if (event->is_v3) json_add_u64(out, "v", 3);
 }
 
-void event_json_add(struct buf *out, const struct event *message)
+void event_json_add(struct buf *out, const struct event *message, const struct accounts *accounts)
 {
     struct changes changes;
     if (!changes_read(&changes, message->changes)) changes = (struct changes){.is_removed = false};
-    add_members(out, message, changes_text(&changes, message));
+    add_members(out, message, changes_text(&changes, message), accounts);
     changes_add_json(out, &changes);
     buf_add_char(out, '}');
 }
 
-void event_json_add_line(struct buf *out, const struct event *event)
+void event_json_add_line(struct buf *out, const struct event *event,
+                         const struct accounts *accounts)
 {
     if (event->is_erased || is_secret_kind(event->kind)) {
         struct digest hash;
         event_body_hash(&hash, event);
-        add_members(out, event, slice_of(""));
+        add_members(out, event, slice_of(""), accounts);
         json_add_bool(out, "removed", true);
         add_hex(out, "hash", hash.bytes, sizeof hash.bytes);
     } else {
-        add_members(out, event, event->body);
+        add_members(out, event, event->body, accounts);
         if (event->salt.is_set) add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
     }
     add_hex(out, "digest", event->digest.bytes, sizeof event->digest.bytes);

@@ -2,7 +2,7 @@
  * is exported.
  *
  *   both      "number","index","room","seq","id","sender_id","sender","text","at", and "reply_to"
- *             if the message quotes another one
+ *             if the message quotes another one. "login" if the sender has a person's account
  *   message   the newest text, with "edited_at" if it was edited, and "reactions". A removed one
  *             has an empty text and "removed":true
  *   line      the text as it was sent, "salt" if the event has one, and the "digest" of the history
@@ -14,14 +14,16 @@
  * Pure.
  */
 #pragma once
-#include "chat/event.h"
+#include "chat/accounts.h"
 
 struct json;
 
 /* Adds a message. Its changes are those of event->changes. */
-void event_json_add(struct buf *out, const struct event *message);
-/* Adds a line of the history, with a newline. */
-void event_json_add_line(struct buf *out, const struct event *event);
+void event_json_add(struct buf *out, const struct event *message, const struct accounts *accounts);
+/* Adds a line of the history, with a newline. An export passes no accounts, because
+ * the digest covers the sender's name as it is stored. */
+void event_json_add_line(struct buf *out, const struct event *event,
+                         const struct accounts *accounts);
 /* Puts "more":true into the line that ends `out`. */
 void event_json_add_more(struct buf *out);
 

@@ -49,6 +49,11 @@ static inline bool command_id_equal(const struct command_id *a, const struct com
     return memcmp(a, b, sizeof *a) == 0;
 }
 
+static inline bool sender_id_equal(const struct sender_id *a, const struct sender_id *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
 /* Reads the text form of a UUID, also of an own id. Returns false if `text` is something else. */
 bool command_id_parse(struct command_id *id, struct slice text);
 

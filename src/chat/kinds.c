@@ -73,10 +73,11 @@ enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uin
                                     uint64_t about_seq)
 {
     uint8_t digest[SHA256_SIZE];
-    struct account account;
+    struct account_body account;
     if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
     if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
-    switch (kind) {
+    if (is_account_kind(kind)) return valid_if(account_body_read(&account, kind, body));
+    switch ((int)kind) {
     case EVENT_MESSAGE_SENT:
     case EVENT_MESSAGE_EDITED: return check_text(body);
     case EVENT_MESSAGE_REMOVED:
@@ -90,10 +91,6 @@ enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uin
     case EVENT_ROOM_DESCRIBED: return check_description(body);
     case EVENT_DESCRIPTION_REMOVED:
         return valid_if(body.len == 0 || slice_is(body, DESCRIPTION_SHOWN));
-    case EVENT_ACCOUNT_CREATED: return valid_if(account_created_read(&account, body));
-    case EVENT_TOKEN_SET: return valid_if(slice_to_bytes(body, digest, sizeof digest));
-    case EVENT_ACCOUNT_DEACTIVATED: return valid_if(body.len == 0);
-    case EVENT_KINDS: break;
+    default: return CHAT_TEXT_INVALID;
     }
-    return CHAT_TEXT_INVALID;
 }

@@ -9,14 +9,12 @@
  *   reaction_removed      the emoji; everybody's reaction goes   the message
  *   room_described        the description; may be empty          0
  *   description_removed   DESCRIPTION_SHOWN (room.h), or empty   the room_described
- *   account_created       see accounts.h                         0
- *   token_set             the token's SHA-256, 64 hex digits     0
- *   account_deactivated   empty                                  0
+ *   those about accounts  see account.h                          0
  *
  * `about` is the number of an earlier event in the same room.
  *
  * To add a kind, append a row to the table, check its body in kinds.c, and apply it to its subject
- * in changes.c, room.c or accounts.c. Then give it a route in src/api, and show it in src/pages.
+ * in changes.c, room.c or account.c. Then give it a route in src/api, and show it in src/pages.
  * The store and the cluster pass it on unread. But every node must know it, so it belongs to a data
  * format that has not been released (cluster/formats.h).
  */
@@ -27,12 +25,14 @@ enum kind_subject {
     SUBJECT_TALK,    /* a new message */
     SUBJECT_MESSAGE, /* changes the message `about`: changes.h */
     SUBJECT_ROOM,    /* changes the room's state: room.h */
-    SUBJECT_ACCOUNT  /* changes an account, and has no room: accounts.h */
+    SUBJECT_ACCOUNT  /* changes an account, and has no room: account.h */
 };
 
 enum kind_author { /* see permissions.h */
                    BY_ANYBODY,
-                   BY_AUTHOR, /* of the message. An operator can remove any message */
+                   BY_AUTHOR, /* of the message. An administrator can remove any message */
+                   BY_OWNER,  /* the account itself, or an administrator: account_rules.c */
+                   BY_ADMIN,  /* an administrator, or the operator */
                    BY_OPERATOR
 };
 
@@ -45,9 +45,22 @@ enum kind_author { /* see permissions.h */
     X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, "description")   \
     X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, NULL)    \
     X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, NULL) \
-    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)      \
-    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)                  \
-    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)
+    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
+    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                     \
+    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL) \
+    X(EVENT_ACCOUNTS_ENABLED, "accounts_enabled", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)    \
+    X(EVENT_ACCOUNT_ACTIVATED, "account_activated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)     \
+    X(EVENT_ACCOUNT_ERASED, "account_erased", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)           \
+    X(EVENT_LOGIN_SET, "login_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                     \
+    X(EVENT_NAME_SET, "name_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                       \
+    X(EVENT_ROLE_SET, "role_set", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)                       \
+    X(EVENT_PASSWORD_SET, "password_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)               \
+    X(EVENT_IDENTITY_LINKED, "identity_linked", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
+    X(EVENT_SESSION_BEGAN, "session_began", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)             \
+    X(EVENT_SESSION_RENEWED, "session_renewed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
+    X(EVENT_INVITATION_MADE, "invitation_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)         \
+    X(EVENT_RESET_LINK_MADE, "reset_link_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)         \
+    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)
 
 #define EVENT_KIND_ENUM(name, type, format, subject, author, member) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -71,7 +84,15 @@ static inline bool is_account_kind(enum event_kind kind)
 /* Is its body a credential? Backups contain such a body, but exports and the event feed do not. */
 static inline bool is_secret_kind(enum event_kind kind)
 {
-    return kind == EVENT_TOKEN_SET;
+    return kind == EVENT_TOKEN_SET || kind == EVENT_PASSWORD_SET || kind == EVENT_SESSION_BEGAN ||
+           kind == EVENT_INVITATION_MADE || kind == EVENT_RESET_LINK_MADE;
+}
+
+/* May an event of this kind lack its body? */
+static inline bool is_erasable_kind(enum event_kind kind)
+{
+    return !is_account_kind(kind) || is_secret_kind(kind) || kind == EVENT_LOGIN_SET ||
+           kind == EVENT_NAME_SET || kind == EVENT_IDENTITY_LINKED;
 }
 
 /* Returns false for an unknown type. */

@@ -19,6 +19,18 @@ struct principal principal_named(enum principal_kind kind, struct slice name)
     return principal;
 }
 
+struct principal principal_of(const struct account *account)
+{
+    struct slice name = account_name(account);
+    struct principal principal = {.kind = PRINCIPAL_ACCOUNT,
+                                  .id = account->id,
+                                  .name_len = (uint8_t)name.len,
+                                  .is_admin = account->role == ROLE_ADMIN};
+    memcpy(principal.name, name.at, name.len);
+    memcpy(principal.login, account->login, sizeof principal.login);
+    return principal;
+}
+
 /* Every room is public. */
 bool may_read_room(const struct principal *principal, struct slice room)
 {
@@ -31,19 +43,34 @@ enum chat_rejection may_send(const struct principal *principal, const struct com
 {
     enum kind_author author = event_kinds[command->kind].author;
     if (author == BY_OPERATOR && principal->kind != PRINCIPAL_OPERATOR) return CHAT_FORBIDDEN;
+    if (author == BY_ADMIN && !principal_is_admin(principal)) return CHAT_FORBIDDEN;
+    if (author == BY_OWNER && principal->kind != PRINCIPAL_ACCOUNT &&
+        !principal_is_admin(principal))
+        return CHAT_FORBIDDEN;
     /* An anonymous client cannot prove that a name is its own. So it can add something, but not
-     * change or take back what was sent under that name. chat_execute relies on this rule to
-     * recognise an operator's removal. */
+     * change or take back what was sent under that name. */
     bool takes_back =
         command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("-"));
     bool needs_proof = author == BY_AUTHOR || takes_back;
     return needs_proof && principal->kind == PRINCIPAL_ANONYMOUS ? CHAT_NEEDS_TOKEN : CHAT_ACCEPTED;
 }
 
+/* An anonymous client and an operator have the same kind of sender id, but may_send accepts a
+ * removal only from the operator. */
+bool command_is_by_operator(const struct command *command)
+{
+    struct sender_id id;
+    if (command->kind != EVENT_MESSAGE_REMOVED)
+        return event_kinds[command->kind].author == BY_OPERATOR;
+    sender_id_of_api(&id, command->sender);
+    return sender_id_equal(&id, &command->sender_id);
+}
+
 bool may_change_message(const struct principal *principal, const struct command *command,
                         const struct event *message)
 {
     if (event_kinds[command->kind].author != BY_AUTHOR) return true;
-    if (principal->kind == PRINCIPAL_OPERATOR) return command->kind == EVENT_MESSAGE_REMOVED;
+    if (principal_is_admin(principal) && command->kind == EVENT_MESSAGE_REMOVED) return true;
+    if (principal->kind == PRINCIPAL_OPERATOR) return false;
     return memcmp(&message->sender_id, &principal->id, sizeof principal->id) == 0;
 }

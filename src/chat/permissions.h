@@ -1,4 +1,5 @@
-/* Authorization: who may read a room, and who may send which command. All such rules are here.
+/* Authorization: who may read a room, and who may send which command. Rules that depend on the
+ * state of accounts are in account_rules.h, and all others here.
  *
  * src/auth finds the principal once for each request or socket. Writes go through submit
  * (node/worker/submit.h), and reads need a struct room_access (room_access.h). Pure.
@@ -9,7 +10,8 @@
 enum principal_kind {
     PRINCIPAL_ANONYMOUS, /* an API client without credentials; it can claim any free name */
     PRINCIPAL_VISITOR,   /* a browser with our cookie */
-    PRINCIPAL_PERSON,    /* logged in at a proxy */
+    PRINCIPAL_PERSON,    /* logged in at a proxy, in an open cluster */
+    PRINCIPAL_ACCOUNT,   /* has a session or a token of a person's account */
     PRINCIPAL_BOT,       /* has a token, or is the endpoint of an outgoing webhook */
     PRINCIPAL_OPERATOR   /* knows the cluster's secret */
 };
@@ -21,6 +23,8 @@ struct principal { /* who reads or writes; all zero is the public */
     struct sender_id id;
     uint8_t name_len; /* 0 = it has no name yet, and cannot write */
     char name[NAME_MAX_BYTES];
+    char login[LOGIN_MAX + 1]; /* only PRINCIPAL_ACCOUNT */
+    bool is_admin;             /* only PRINCIPAL_ACCOUNT */
 };
 
 static inline struct slice principal_name(const struct principal *principal)
@@ -31,11 +35,20 @@ static inline struct slice principal_name(const struct principal *principal)
 /* Makes a principal whose id follows from its name: an anonymous one, a bot or an operator. If
  * the name is invalid, the principal has none. */
 struct principal principal_named(enum principal_kind kind, struct slice name);
+/* Makes the principal of a person's account. */
+struct principal principal_of(const struct account *account);
+/* Is it an administrator, or the operator? */
+static inline bool principal_is_admin(const struct principal *principal)
+{
+    return principal->is_admin || principal->kind == PRINCIPAL_OPERATOR;
+}
 
 /* May the principal see anything of this room: messages, description, people, or that it exists? */
 bool may_read_room(const struct principal *principal, struct slice room);
 /* Checks a command without its subject's state. */
 enum chat_rejection may_send(const struct principal *principal, const struct command *command);
+/* Can only the operator have sent this command? */
+bool command_is_by_operator(const struct command *command);
 /* May the principal send this command about `message`? */
 bool may_change_message(const struct principal *principal, const struct command *command,
                         const struct event *message);

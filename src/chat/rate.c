@@ -100,6 +100,12 @@ uint32_t rate_take_again(struct rate *rate, const struct sender_id *sender_id, u
     return take(rate, sender_id, now_ms, 2);
 }
 
+void rate_refund(struct rate *rate, const struct sender_id *sender_id)
+{
+    struct rate_bucket *bucket = find(rate, sender_id);
+    if (bucket != NULL && bucket->full_us >= token_us(rate)) bucket->full_us -= token_us(rate);
+}
+
 uint32_t rate_senders(const struct rate *rate)
 {
     return HASH_COUNT(rate->buckets);

@@ -30,5 +30,7 @@ uint32_t rate_take_again(struct rate *rate, const struct sender_id *sender_id, u
 /* Returns what rate_take or, with `is_again`, rate_take_again would return, but takes no token. */
 uint32_t rate_wait(const struct rate *rate, const struct sender_id *sender_id, uint64_t now_ms,
                    bool is_again);
+/* Returns a token that was taken. */
+void rate_refund(struct rate *rate, const struct sender_id *sender_id);
 /* The number of buckets. Some may have become full since the last sweep. */
 uint32_t rate_senders(const struct rate *rate);

@@ -32,7 +32,34 @@
     X(CHAT_BOT_EXISTS, "name_used", "That is the name of another bot, or looks like one.")         \
     X(CHAT_BOTS_FULL, "too_many", "There are as many bots as a cluster can have.")                 \
     X(CHAT_NO_BOT, "no_program", "There is no bot with this name.")                                \
-    X(CHAT_NO_REACTION, "no_reaction", "This message has no such reaction.")
+    X(CHAT_NO_REACTION, "no_reaction", "This message has no such reaction.")                       \
+    X(CHAT_SIGNED_OUT, "signed_out", "Sign in first.")                                             \
+    X(CHAT_DEACTIVATED, "deactivated", "This account is deactivated.")                             \
+    X(CHAT_ACCOUNTS_OFF, "accounts_off",                                                           \
+      "This cluster is open. Run `livetea accounts enable` first.")                                \
+    X(CHAT_NO_ACCOUNT, "no_account", "Nobody has this login.")                                     \
+    X(CHAT_ACCOUNT_EXISTS, "account_exists", "This account exists already.")                       \
+    X(CHAT_ACCOUNTS_FULL, "too_many_accounts",                                                     \
+      "There are as many accounts as a cluster can have.")                                         \
+    X(CHAT_LOGIN_INVALID, "invalid_login",                                                         \
+      "A login has 1 to 32 of the letters a to z and digits, with . _ or - between them.")         \
+    X(CHAT_LOGIN_TAKEN, "login_taken", "That login is taken, or looks like one that is.")          \
+    X(CHAT_NAME_IMITATES, "name_imitates",                                                         \
+      "That name looks like another person's login or a bot's name. Add your surname or an "       \
+      "initial.")                                                                                  \
+    X(CHAT_LAST_ADMIN, "last_admin",                                                               \
+      "This is the last administrator. Make somebody else an administrator first.")                \
+    X(CHAT_LINK_INVALID, "invalid_link",                                                           \
+      "This link has expired or was revoked, or it is incomplete. Ask an administrator for a new " \
+      "one.")                                                                                      \
+    X(CHAT_LINK_USED, "link_used",                                                                 \
+      "This invitation is used up. Ask an administrator for a new one.")                           \
+    X(CHAT_INVITATIONS_FULL, "too_many_invitations",                                               \
+      "You have 200 invitations that have not expired. Revoke some first.")                        \
+    X(CHAT_PROOF_REPLACED, "credential_replaced",                                                  \
+      "The password or link that you used is no longer valid.")                                    \
+    X(CHAT_NO_CREDENTIAL, "no_credential",                                                         \
+      "There is no such session, token or invitation. It may have ended already.")
 
 #define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

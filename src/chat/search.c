@@ -245,10 +245,11 @@ struct slice search_first(const struct search *search, struct slice text)
     return slice_skip(slice_first(text, end), start);
 }
 
-static bool is_by(const struct event *event, const struct search_word *from, struct buf *scratch)
+static bool is_by(struct author author, const struct search_word *from, struct buf *scratch)
 {
+    if (slice_equal(author.login, from->text)) return true;
     buf_reset(scratch);
-    fold_like(scratch, from, event->sender);
+    fold_like(scratch, from, author.name);
     for (struct slice name = buf_slice(scratch); name.len > 0; slice_cut(&name, ' '))
         if (slice_starts(name, from->text)) return true;
     return false;
@@ -259,5 +260,6 @@ bool search_allows(const struct search *search, const struct event *event, struc
     if (search->room.len > 0 && !slice_equal(event->room, search->room)) return false;
     int64_t wall_ms = zone_wall_ms(search->zone, event->at_ms);
     if (wall_ms < search->since_ms || wall_ms >= search->until_ms) return false;
-    return search->from.text.len == 0 || is_by(event, &search->from, scratch);
+    return search->from.text.len == 0 ||
+           is_by(accounts_author(search->accounts, event), &search->from, scratch);
 }

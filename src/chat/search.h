@@ -2,7 +2,7 @@
  *
  *   tea time          both words, in any order and as parts of words
  *   "tea time"        this phrase
- *   from:Kari         by this sender: the beginning of a name, or of a word in it
+ *   from:Kari         by this sender: the beginning of a name, or of a word in it, or a login
  *   from:"Ola Nord"   the same for several words
  *   in:lobby          in this room
  *   since:2026-12-01  on this day or later, until:2026-12-24 on this day or earlier
@@ -15,7 +15,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/zone.h"
-#include "chat/event.h"
+#include "chat/accounts.h"
 
 enum { SEARCH_WORDS_MAX = 8, SEARCH_BYTES_MAX = 512 };
 
@@ -31,6 +31,7 @@ struct search {
     struct slice room;
     int64_t since_ms, until_ms; /* since_ms <= time < until_ms, on the wall clock of `zone` */
     struct zone zone; /* of the reader. search_parse sets UTC, and the caller may change it */
+    const struct accounts *accounts; /* have the names for `from`; the caller sets them */
     char bytes[4 * SEARCH_BYTES_MAX];
     size_t used;
 };

@@ -1,14 +1,14 @@
-/* The bot token that a command sends as "Authorization: Bearer". One thread. */
+/* The token that a command sends as "Authorization: Bearer". One thread. */
 #pragma once
 #include "cli/cli.h"
 #include "client/client.h"
 
 enum { BEARER_MAX = 255 }; /* bytes */
 
-#define BEARER_OPTION_ROW                                   \
-    {                                                       \
-        .name = "token-file", .argument = "FILE",           \
-        .help = "The bot's token. Default: $LIVETEA_TOKEN." \
+#define BEARER_OPTION_ROW                                             \
+    {                                                                 \
+        .name = "token-file", .argument = "FILE",                     \
+        .help = "A bot's or person's token. Default: $LIVETEA_TOKEN." \
     }
 
 struct bearer {

@@ -46,7 +46,8 @@ static void print_table(struct buf *out, const struct json *bots)
 {
     struct table table;
     table_init(&table, columns, COLUMNS);
-    for (size_t i = 0; i < json_count(bots) && table_row(&table); i++) {
+    for (size_t i = 0; i < json_count(bots); i++) {
+        table_row(&table);
         table_set(&table, NAME, json_slice(json_get(json_at(bots, i), "name")));
         table_set(&table, CREATED, json_slice(json_get(json_at(bots, i), "created_at")));
     }

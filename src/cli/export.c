@@ -21,7 +21,7 @@ static int on_event(void *owner, const struct event *event, struct slice framed)
     struct export *export = owner;
     (void)framed;
     buf_reset(&export->line);
-    event_json_add_line(&export->line, event);
+    event_json_add_line(&export->line, event, NULL);
     if (event->number < export->history.head.number) event_json_add_more(&export->line);
     return new_file_write(&export->file, buf_slice(&export->line));
 }

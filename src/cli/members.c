@@ -72,7 +72,7 @@ static void add_state(struct buf *out, const struct json *member)
 static void add_row(struct table *table, const struct json *member)
 {
     struct buf text;
-    if (!table_row(table)) return;
+    table_row(table);
     buf_init(&text, TABLE_CELL_MAX);
     add_state(&text, member);
     table_set(table, NAME, json_slice(json_get(member, "name")));

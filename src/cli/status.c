@@ -82,7 +82,7 @@ static void add_member(struct table *table, const struct json *member, const str
     struct buf text;
     int64_t number;
     bool is_away = slice_is(json_slice(json_get(member, "state")), "away");
-    if (!table_row(table)) return;
+    table_row(table);
     buf_init(&text, 4 * (size_t)TABLE_CELL_MAX);
     add_role(&text, member);
     table_set(table, NODE, json_slice(json_get(member, "name")));

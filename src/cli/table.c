@@ -18,16 +18,18 @@ void table_close(struct table *table)
         for (size_t i = 0; i < table->columns_count; i++)
             mem_free(table->cells[row][i]);
     }
+    mem_free(table->cells);
+    table->cells = NULL;
     table->rows_count = 0;
 }
 
-bool table_row(struct table *table)
+void table_row(struct table *table)
 {
-    if (table->rows_count == TABLE_ROWS_MAX) return false;
+    if ((table->rows_count & (table->rows_count - 1)) == 0)
+        table->cells = mem_grow(table->cells, (2 * table->rows_count + 1) * sizeof *table->cells);
     for (size_t i = 0; i < table->columns_count; i++)
         table->cells[table->rows_count][i] = mem_string("-", 1);
     table->rows_count++;
-    return true;
 }
 
 void table_set(struct table *table, size_t column, struct slice text)

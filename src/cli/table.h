@@ -5,7 +5,7 @@
 #pragma once
 #include "base/buf.h"
 
-enum { TABLE_COLUMNS_MAX = 16, TABLE_ROWS_MAX = 64, TABLE_CELL_MAX = 256 };
+enum { TABLE_COLUMNS_MAX = 16, TABLE_CELL_MAX = 256 };
 
 struct table_column {
     const char *title;
@@ -16,13 +16,13 @@ struct table_column {
 struct table {
     const struct table_column *columns;
     size_t columns_count, rows_count;
-    char *cells[TABLE_ROWS_MAX][TABLE_COLUMNS_MAX];
+    char *(*cells)[TABLE_COLUMNS_MAX];
 };
 
 void table_init(struct table *table, const struct table_column *columns, size_t columns_count);
 void table_close(struct table *table);
-/* Adds a row of "-". Returns false if the table has TABLE_ROWS_MAX rows already. */
-bool table_row(struct table *table);
+/* Adds a row of "-". */
+void table_row(struct table *table);
 /* Sets a cell of the last row. An empty text leaves "-". */
 void table_set(struct table *table, size_t column, struct slice text);
 struct json;

@@ -62,7 +62,8 @@ static void print_list(FILE *file, const struct json *status)
     struct buf out;
     buf_init(&out, OUT_MAX);
     table_init(&table, columns, COLUMNS);
-    for (size_t i = 0; i < json_count(webhooks) && table_row(&table); i++) {
+    for (size_t i = 0; i < json_count(webhooks); i++) {
+        table_row(&table);
         const struct json *webhook = json_at(webhooks, i);
         table_set(&table, NAME, json_slice(json_get(webhook, "name")));
         table_set_number(&table, DELIVERED, json_get(webhook, "number"));

@@ -35,19 +35,24 @@ int outgoing_new(struct outgoing **out, struct errmsg *errmsg)
     return 0;
 }
 
-static void transfer_free(struct outgoing *outgoing, struct transfer *transfer)
+static void transfer_free(struct transfer *transfer)
 {
-    DL_DELETE(outgoing->transfers, transfer);
-    curl_multi_remove_handle(outgoing->multi, transfer->easy);
     curl_easy_cleanup(transfer->easy);
     curl_slist_free_all(transfer->headers);
     mem_free(transfer);
 }
 
+static void transfer_end(struct outgoing *outgoing, struct transfer *transfer)
+{
+    DL_DELETE(outgoing->transfers, transfer);
+    curl_multi_remove_handle(outgoing->multi, transfer->easy);
+    transfer_free(transfer);
+}
+
 void outgoing_free(struct outgoing *outgoing)
 {
     while (outgoing->transfers != NULL)
-        transfer_free(outgoing, outgoing->transfers);
+        transfer_end(outgoing, outgoing->transfers);
     curl_multi_cleanup(outgoing->multi);
     mem_free(outgoing);
 }
@@ -104,7 +109,7 @@ static void set_from_environment(CURL *easy, CURLoption option, const char *vari
     if (value != NULL && value[0] != '\0') curl_easy_setopt(easy, option, value);
 }
 
-void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
+static struct transfer *transfer_new(const struct outgoing_post *post)
 {
     struct transfer *transfer = mem_new(sizeof *transfer);
     CURL *easy = must(curl_easy_init());
@@ -130,8 +135,44 @@ void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     set_from_environment(easy, CURLOPT_CAINFO, "SSL_CERT_FILE");
     set_from_environment(easy, CURLOPT_CAPATH, "SSL_CERT_DIR");
-    if (curl_multi_add_handle(outgoing->multi, easy) != CURLM_OK) mem_exhausted(0);
+    return transfer;
+}
+
+void outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
+{
+    struct transfer *transfer = transfer_new(post);
+    if (curl_multi_add_handle(outgoing->multi, transfer->easy) != CURLM_OK) mem_exhausted(0);
     DL_APPEND(outgoing->transfers, transfer);
+}
+
+static void explain(struct errmsg *error, const struct transfer *transfer, CURLcode result)
+{
+    errmsg_set(error, "%s%s",
+               transfer->error[0] != '\0' ? transfer->error : curl_easy_strerror(result),
+               result == CURLE_PEER_FAILED_VERIFICATION
+                   ? ". For a private certificate authority, set SSL_CERT_FILE for the node"
+                   : "");
+}
+
+static size_t keep_body(const char *bytes, size_t size, size_t count, void *owner)
+{
+    struct buf *body = owner;
+    buf_append(body, bytes, size * count);
+    return body->overflowed ? 0 : size * count;
+}
+
+void outgoing_fetch(const struct outgoing_post *request, struct outgoing_response *response,
+                    struct buf *body)
+{
+    struct transfer *transfer = transfer_new(request);
+    if (request->body.len == 0) curl_easy_setopt(transfer->easy, CURLOPT_HTTPGET, 1L);
+    curl_easy_setopt(transfer->easy, CURLOPT_WRITEFUNCTION, keep_body);
+    curl_easy_setopt(transfer->easy, CURLOPT_WRITEDATA, body);
+    CURLcode result = curl_easy_perform(transfer->easy);
+    *response = (struct outgoing_response){.status = result == CURLE_OK ? status_of(transfer) : 0};
+    if (response->status == 0) explain(&response->error, transfer, result);
+    if (body->overflowed) errmsg_set(&response->error, "the response is too large");
+    transfer_free(transfer);
 }
 
 /* Reports the result and frees the transfer. libcurl keeps the connection if the response is
@@ -143,15 +184,9 @@ static void finish(struct outgoing *outgoing, struct transfer *transfer, CURLcod
     struct outgoing_response response = {.status = status_of(transfer),
                                          .retry_after_s =
                                              retry_after_s > 0 ? (uint64_t)retry_after_s : 0};
-    if (response.status == 0) {
-        errmsg_set(&response.error, "%s%s",
-                   transfer->error[0] != '\0' ? transfer->error : curl_easy_strerror(result),
-                   result == CURLE_PEER_FAILED_VERIFICATION
-                       ? ". For a private certificate authority, set SSL_CERT_FILE for the node"
-                       : "");
-    }
+    if (response.status == 0) explain(&response.error, transfer, result);
     transfer->on_response(transfer->owner, &response);
-    transfer_free(outgoing, transfer);
+    transfer_end(outgoing, transfer);
 }
 
 void outgoing_run(struct outgoing *outgoing, int wait_ms)

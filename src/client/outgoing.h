@@ -5,11 +5,11 @@
  * Redirects are not followed, and http_proxy is ignored.
  * Certificates are checked against the system's authorities, SSL_CERT_FILE and SSL_CERT_DIR.
  *
- * For one thread, except outgoing_wake.
+ * For one thread, except outgoing_wake and outgoing_fetch.
  */
 #pragma once
+#include "base/buf.h"
 #include "base/err.h"
-#include "base/slice.h"
 
 struct outgoing_response {
     int status;             /* 0 = no response arrived */
@@ -25,6 +25,11 @@ struct outgoing_post {
     void (*on_response)(void *owner, const struct outgoing_response *response);
     void *owner;
 };
+
+/* Sends a GET, or a POST if there is a body, and waits for the whole response. Ignores on_response.
+ * Fails if the response does not fit into `body`. Any thread that may block. */
+void outgoing_fetch(const struct outgoing_post *request, struct outgoing_response *response,
+                    struct buf *body);
 
 struct outgoing;
 

@@ -90,6 +90,15 @@ struct config {
         uint32_t rate_window_ms;
     } chat;
     struct {
+        bool plain_http;               /* passwords may come over an unencrypted network */
+        char oidc_issuer[URL_MAX + 1]; /* empty: there is no OpenID provider */
+        char oidc_client_id[URL_MAX + 1];
+        char oidc_secret_file[CONFIG_FILE_PATH_MAX + 1]; /* empty: a public client */
+        char oidc_name[CONFIG_TITLE_MAX + 1];
+        char oidc_scopes[URL_MAX + 1];        /* separated by blanks */
+        char oidc_allow[CONFIG_LIST_MAX + 1]; /* separated by blanks */
+    } accounts;
+    struct {
         int level;                           /* enum log_level */
         int format;                          /* enum log_format */
         char file[CONFIG_FILE_PATH_MAX + 1]; /* empty: standard error */
@@ -110,6 +119,12 @@ struct config {
  * Only reads the file and the environment. Main thread, at the start. */
 int config_load(struct config *config, const struct config_input *input, struct buf *errors,
                 struct buf *warnings);
+
+/* Do browsers reach this node with TLS? */
+static inline bool config_is_secure(const struct config *config)
+{
+    return slice_starts(slice_from(config->http.public_url), slice_of("https:"));
+}
 
 /* The default name of a node: the host's name up to the first dot. False if it is not valid. */
 bool config_host_name(char name[NODE_NAME_MAX + 1]);

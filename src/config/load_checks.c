@@ -245,6 +245,19 @@ static void check_login(struct load *load)
         load_report(load, "http", "user_header_from", "needs user_header");
 }
 
+static void check_provider(struct load *load)
+{
+    const struct config *config = load->config;
+    const char *file = config->accounts.oidc_secret_file;
+    bool has_issuer = config->accounts.oidc_issuer[0] != '\0';
+    if (has_issuer && config->accounts.oidc_client_id[0] == '\0')
+        load_report(load, "accounts", "oidc_issuer", "needs oidc_client_id");
+    if (!has_issuer && config->accounts.oidc_client_id[0] != '\0')
+        load_report(load, "accounts", "oidc_client_id", "needs oidc_issuer");
+    if (file[0] != '\0' && access(file, R_OK) != 0)
+        load_report(load, "accounts", "oidc_secret_file", "cannot be read");
+}
+
 static void check_zones(struct load *load)
 {
     const struct {
@@ -299,6 +312,7 @@ void load_complete(struct load *load, bool has_errors)
     derive_cluster(load);
     check_cluster(load);
     check_login(load);
+    check_provider(load);
     check_secret(load);
     check_webhooks(load);
     check_zones(load);

@@ -240,6 +240,27 @@ static const char *cluster_name_problem(struct slice name)
     return NULL;
 }
 
+static const char *issuer_problem(struct slice url)
+{
+    static const char *const starts[] = {"https://",
+                                         "http://127.0.0.1:", "http://localhost:", "http://[::1]:"};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+        if (slice_starts(url, slice_from(starts[i])) && slice_find(url, '@') == url.len)
+            return NULL;
+    return "must be the provider's issuer, a URL that begins with https://";
+}
+
+static const char *allow_problem(struct slice list)
+{
+    if (slice_is(list, "invited") || slice_is(list, "everybody")) return NULL;
+    while (list.len > 0) {
+        struct slice value = slice_cut(&list, ' '), kind = slice_cut(&value, ':');
+        if (value.len == 0 || !(slice_is(kind, "domain") || slice_is(kind, "group")))
+            return "must be invited, everybody, or a list such as domain:example.com, group:chat";
+    }
+    return NULL;
+}
+
 /* ---- the table ---- */
 
 #define TEXT_AT(field)                                             \
@@ -360,6 +381,28 @@ const struct setting settings[] = {
              "times as many at once in each room. Must be the same on all nodes."},
     {"chat", "rate_window", "TIME", DURATION_AT(chat.rate_window_ms, 100, 3600000),
      .fallback = "10s", .help = "The period for rate."},
+    {"accounts", "plain_http", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
+     .place = offsetof(struct config, accounts.plain_http),
+     .help =
+         "Accept passwords over plain HTTP from other machines, where the network can read them."},
+    {"accounts", "oidc_issuer", "URL", TEXT_AT(accounts.oidc_issuer), .check = issuer_problem,
+     .derived = "none",
+     .help = "The OpenID Connect provider at which people can sign in. Register http.public_url "
+             "with /-/oidc there as the redirect URI."},
+    {"accounts", "oidc_client_id", "ID", TEXT_AT(accounts.oidc_client_id), .derived = "none",
+     .help = "Live Tea's client id at that provider."},
+    {"accounts", "oidc_secret_file", "FILE", TEXT_AT(accounts.oidc_secret_file),
+     .derived = "none: a public client",
+     .help = "The file whose first line is the client's secret."},
+    {"accounts", "oidc_name", "TEXT", TEXT_AT(accounts.oidc_name), .is_prose = true,
+     .fallback = "single sign-on", .help = "What the sign-in page calls the provider."},
+    {"accounts", "oidc_scopes", "LIST", TEXT_AT(accounts.oidc_scopes), .is_list = true,
+     .derived = "openid, profile, email",
+     .help = "The scopes to request. Some providers need `groups` for oidc_allow."},
+    {"accounts", "oidc_allow", "WHO", TEXT_AT(accounts.oidc_allow), .check = allow_problem,
+     .is_list = true, .fallback = "invited",
+     .help = "Who may join through the provider: invited, everybody, or besides the invited a list "
+             "such as domain:example.com, group:chat."},
     {"log", "level", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
      .help = "Read again at SIGHUP."},

@@ -135,6 +135,7 @@ bool channel_identify(struct channel *channel, const struct request *request)
     for (size_t i = 0; i < sizeof session.csrf; i++)
         difference |= (uint8_t)(session.csrf[i] ^ channel->csrf[i]);
     if (difference != 0) return false;
+    if (host->admit != NULL && !host->admit(host->owner, channel, &session)) return false;
     channel->session = session;
     channel->token = mem_string(token.at, token.len);
     return true;
@@ -170,6 +171,7 @@ void channel_init(struct channel *channel, const struct live_host *host, void *c
 
 void channel_close(struct channel *channel)
 {
+    if (channel->host->release != NULL) channel->host->release(channel->host->owner, channel);
     say_close(channel);
     if (channel->live != NULL) live_close(channel->live);
     mem_free(channel->token);

@@ -31,6 +31,10 @@ struct channel {
     char *token;
     bool is_joined_once;    /* a join has succeeded */
     uint64_t joins_full_ms; /* for channel_take: joins and patches */
+    /* ---- for the host ---- */
+    struct channel *next, *prev;
+    struct sender_id proxy_user; /* whom a proxy named when the WebSocket was opened */
+    bool has_proxy_user;
     /* ---- the topic "say" ---- */
     bool may_say; /* the topic is joined */
     uint8_t sayings_count;

@@ -69,6 +69,11 @@ struct live_host {
     enum live_find (*find)(void *owner, struct slice path, struct live_route *address,
                            struct buf *to);
 
+    /* May this session join? Completes its principal from its account. `release` follows when the
+     * channel closes. Both may be NULL. */
+    bool (*admit)(void *owner, struct channel *channel, struct session *session);
+    void (*release)(void *owner, struct channel *channel);
+
     /* Prepares what live->address shows, such as the room's newest messages. Waits until this node
      * has applied event number `seen`, but at most SEEN_HOLD_MS. Then calls live_opened or
      * live_rejected, perhaps before it returns. */

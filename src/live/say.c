@@ -83,7 +83,8 @@ static bool read_kind(struct command *command, const struct json *payload)
     int64_t about;
     if (json_to_i64(json_get(payload, "about"), &about) && about > 0)
         command->about = (uint64_t)about;
-    return name.len == 0 || event_find_kind(name, &command->kind);
+    return name.len == 0 ||
+           (event_find_kind(name, &command->kind) && !is_account_kind(command->kind));
 }
 
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */

@@ -7,7 +7,7 @@
 #include "base/little_endian.h"
 #include "base/text.h"
 
-enum { TOKEN_VERSION = 1, ID_SIZE = 16, TIME_SIZE = 8, FUTURE_MAX_S = 24 * 3600 };
+enum { TOKEN_VERSION = 1, ID_SIZE = 16, TIME_SIZE = 8, NUMBER_SIZE = 8, FUTURE_MAX_S = 24 * 3600 };
 
 static const char *const kinds[TOKEN_KINDS] = {"livetea cookie", "livetea session", "livetea csrf"};
 enum token_kind { TOKEN_COOKIE, TOKEN_SESSION, TOKEN_CSRF };
@@ -39,6 +39,25 @@ void session_derive(struct session *session)
     if (is_login) memcpy(session->csrf, login_mark, sizeof login_mark);
     session->principal.kind = is_login ? PRINCIPAL_PERSON : PRINCIPAL_VISITOR;
     sender_id_of_session(&session->principal.id, person);
+}
+
+void session_of_account(struct session *session, const struct credential_ref *ref)
+{
+    uint8_t sum[SHA256_SIZE];
+    struct slice parts[] = {SLICE("livetea account csrf id"),
+                            slice_make(&ref->account, sizeof ref->account)};
+    crypto_sha256(sum, parts, 2);
+    memcpy(session->csrf, sum, sizeof session->csrf);
+    memcpy(session->id, ref->digest, sizeof session->id);
+    session->number = ref->number;
+    session->principal = (struct principal){.kind = PRINCIPAL_ACCOUNT, .id = ref->account};
+}
+
+struct credential_ref session_ref(const struct session *session)
+{
+    struct credential_ref ref = {.account = session->principal.id, .number = session->number};
+    memcpy(ref.digest, session->id, sizeof ref.digest);
+    return ref;
 }
 
 void session_of_login(struct session *session, struct slice name)
@@ -103,8 +122,13 @@ static void add_session(struct buf *out, enum token_kind kind, const struct toke
     buf_append(&payload, session->id, sizeof session->id);
     little_store(issued, (uint64_t)session->issued_s, sizeof issued);
     buf_append(&payload, issued, sizeof issued);
-    add_text(&payload, session->principal.name, session->principal.name_len);
+    add_text(&payload, session->principal.name,
+             session->number == 0 ? session->principal.name_len : 0);
     add_text(&payload, session->node, kind == TOKEN_SESSION ? session->node_len : 0);
+    if (session->number != 0) {
+        buf_append(&payload, &session->principal.id, ID_SIZE);
+        little_store(buf_extend(&payload, NUMBER_SIZE), session->number, NUMBER_SIZE);
+    }
     add_token(out, kind, keys, &payload);
     buf_close(&payload);
 }
@@ -185,9 +209,17 @@ static bool read_payload(struct session *session, struct slice rest)
                    sizeof made.principal.name))
         return false;
     if (!take_text(&rest, made.node, &made.node_len, sizeof made.node)) return false;
-    if (rest.len > 0) return false;
-    renew_name(&made);
-    session_derive(&made);
+    if (rest.len == 0) {
+        renew_name(&made);
+        session_derive(&made);
+    } else if (rest.len == ID_SIZE + NUMBER_SIZE) {
+        struct credential_ref ref = session_ref(&made);
+        memcpy(&ref.account, rest.at, ID_SIZE);
+        ref.number = little_load(rest.at + ID_SIZE, NUMBER_SIZE);
+        session_of_account(&made, &ref);
+    } else {
+        return false;
+    }
     *session = made;
     return true;
 }

@@ -10,7 +10,8 @@
  * then its bytes, and numbers are little-endian:
  *
  *   cookie, session   version u8 = 1 | session id 16, random | issued u64, s since 1970
- *                     | name text | node text, empty in a cookie | code 32
+ *                     | name text | node text, empty in a cookie
+ *                     | for an account: its id 16, the session's number u64 | code 32
  *   csrf              version u8 = 1 | csrf id 16 | code 32
  *
  * The code is an HMAC-SHA-256 over everything before it. Its key is HMAC-SHA-256(secret, "livetea
@@ -22,17 +23,23 @@
  * which begins with "a login:". The csrf id and the sender id are then derived from the name
  * instead. So all devices of a person share them, and they survive a new secret. Such a csrf id
  * begins with "a login:", too. No cookie has such a session.
+ *
+ * With accounts, cookie and page token only name a session, and the node looks it up each time. The
+ * session id is the start of its digest. The csrf id is derived from the account, so the drafts
+ * that a browser stores under it outlive a session.
  */
 #pragma once
 #include "base/buf.h"
 #include "base/crypto.h"
 #include "base/limits.h"
+#include "chat/credentials.h"
 #include "chat/permissions.h"
 
 struct session {                /* a browser and its user */
     uint8_t id[16];             /* random; a visitor keeps it, a login gets one for each page */
     uint8_t csrf[16];           /* derived from session, or from a login's name */
     struct principal principal; /* a visitor or a person; the id is derived in the same way */
+    uint64_t number;            /* of the account's session_began; 0 = it has no account */
     int64_t issued_s;           /* wall clock */
     uint8_t node_len;
     char node[NODE_NAME_MAX]; /* the node that rendered the page; only in session tokens */
@@ -55,6 +62,10 @@ void token_codes_make(struct token_codes *codes, const struct token_keys *keys);
 void session_derive(struct session *session);
 /* Makes the session of a person who has logged in. `name` has passed text_name. */
 void session_of_login(struct session *session, struct slice name);
+/* Makes the session of an account. Its principal has only the id, until the account is looked
+ * up. */
+void session_of_account(struct session *session, const struct credential_ref *ref);
+struct credential_ref session_ref(const struct session *session);
 /* Does this session or csrf id belong to a login? */
 bool session_is_login(const uint8_t id[16]);
 static inline struct slice session_name(const struct session *session)

@@ -13,7 +13,6 @@ void report_unref(struct report *report)
     if (report == NULL) return;
     if (atomic_fetch_sub_explicit(&report->references, 1, memory_order_acq_rel) != 1) return;
     shared_unref(report->overview);
-    shared_unref(report->accounts);
     mem_free(report);
 }
 

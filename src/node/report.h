@@ -12,7 +12,7 @@
 #include "web/conn.h"
 #include "webhooks/delivery.h"
 
-enum { HTTP_COUNTS_MAX = 160, HTTP_ROUTES_MAX = 40 };
+enum { HTTP_COUNTS_MAX = 256, HTTP_ROUTES_MAX = 72 };
 
 struct http_count {
     uint8_t route, method; /* api/routes.h, enum http_method */
@@ -68,7 +68,6 @@ struct report {
     size_t happened_count;
     struct webhook_status webhooks[ENDPOINTS_MAX];
     size_t webhooks_count;
-    struct shared *accounts; /* chat/accounts.h; the report holds a reference */
     struct shared *overview; /* made at the same moment; the report holds a reference */
     atomic_uint references;
 };

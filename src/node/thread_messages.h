@@ -24,6 +24,8 @@ enum msg_kind {
     MSG_CHANGE,         /* web -> domain: change the cluster; returns with the result */
     MSG_BARRIER,      /* web -> domain: returns when all accepted events are on this node's disk */
     MSG_EVENTS,       /* domain -> web: committed events of shown rooms, and mentions, in order */
+    MSG_ACCOUNTS,     /* domain -> web: the new table of accounts, before any later event */
+    MSG_JOB,          /* web -> job thread: returns when the job has run */
     MSG_REPORT,       /* domain -> web: the node's state */
     MSG_COUNTERS,     /* web -> domain: the thread's counters, once a second */
     MSG_PRESENCE,     /* web -> domain: a person entered or left a room, or is typing */
@@ -138,6 +140,21 @@ struct events_msg { /* MSG_EVENTS, MSG_APPEND */
     uint64_t number;       /* EVENTS: the newest event that this node has applied */
     size_t count;
     struct shared *events[]; /* one reference each */
+};
+
+struct accounts_msg { /* MSG_ACCOUNTS */
+    struct msg msg;
+    struct accounts *accounts; /* one reference */
+    bool is_of_one;            /* only the account `changed` needs attention */
+    struct sender_id changed;
+};
+
+struct job_msg { /* MSG_JOB */
+    struct msg msg;
+    struct web_thread *thread;
+    void (*run)(void *owner);
+    void (*done)(void *owner);
+    void *owner;
 };
 
 struct report_msg { /* MSG_REPORT */

@@ -134,6 +134,14 @@ static void tell_command(FILE *out, const char *data_dir, const char *node)
     fprintf(out, "livetea serve --node-name %s --node-data-dir %s\n", node, data_dir);
 }
 
+void data_tell_access(const struct cli *cli, bool has_accounts)
+{
+    if (!has_accounts) return;
+    fprintf(cli->out,
+            "Everybody must sign in again, and old links no longer work. Later deactivations,\n"
+            "new passwords and revoked tokens are lost: check `livetea accounts list`.\n");
+}
+
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)
 {
     fprintf(cli->out, "It is a new cluster of one node, %s. Start that node:\n", node);

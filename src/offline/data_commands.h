@@ -34,5 +34,7 @@ int data_failed(const struct cli *cli, const struct cli_command *command, int co
 int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg);
 /* Reports that restore or import has switched to a newer data format than the file's, if so. */
 void data_tell_format(const struct cli *cli, uint32_t file_format);
+/* Warns what an older state means for access, if the cluster has accounts. */
+void data_tell_access(const struct cli *cli, bool has_accounts);
 /* Explains how to start a node with the directory that restore, import or recover has made. */
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node);

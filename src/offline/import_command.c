@@ -245,7 +245,8 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
     }
     const struct chat *chat = fresh_dir_chat(import->dir);
     uint64_t number = chat->number;
-    size_t bots = accounts_count_active(chat->accounts);
+    size_t bots = accounts_count_bots(chat->accounts);
+    bool has_accounts = accounts_enabled(chat->accounts);
     buf_init(&text, 64);
     buf_add_hex(&text, chat->digest.bytes, sizeof chat->digest.bytes);
     rv = fresh_dir_finish(import->dir, &import->errmsg);
@@ -263,6 +264,10 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
                 "An export has no tokens, so the tokens of %zu %s gone. Give each bot a new one: "
                 "livetea bots add NAME\n",
                 bots, bots == 1 ? "bot are" : "bots are");
+    }
+    if (rv == 0 && has_accounts) {
+        fprintf(cli->out, "An export has no passwords. Give each person a link to choose one: "
+                          "livetea accounts reset LOGIN\n");
     }
     buf_close(&text);
     return rv;

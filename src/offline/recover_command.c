@@ -367,6 +367,7 @@ static int recover_dir(struct recover *recover, bool yes)
     fprintf(cli->out, "Recovered %s events", progress_grouped(count, recover->chat.number));
     fprintf(cli->out, ", %s of them from the raft log", progress_grouped(count, recover->taken));
     fprintf(cli->out, aside[0] == '\0' ? ".%s\n" : "; the log is kept in %s.\n", aside);
+    data_tell_access(cli, accounts_enabled(recover->chat.accounts));
     data_tell_start(cli, recover->dir.path, recover->dir.node);
     return cli_finish(cli, CLI_DONE);
 }

@@ -26,6 +26,7 @@ struct restore {
     FILE *file;
     struct backup_head head;
     struct fresh_dir *dir;
+    bool has_accounts;
     struct progress progress;
     struct errmsg errmsg;
 };
@@ -136,6 +137,7 @@ static int fill(struct restore *restore, const struct data_options *options, con
     progress_begin(&restore->progress, restore->cli, "restoring");
     rv = read_events(restore);
     progress_end(&restore->progress);
+    restore->has_accounts = accounts_enabled(fresh_dir_chat(restore->dir)->accounts);
     if (rv == 0) return fresh_dir_finish(restore->dir, &restore->errmsg);
     fresh_dir_abandon(restore->dir);
     return rv;
@@ -155,6 +157,7 @@ static void tell(const struct restore *restore, const struct data_options *optio
             progress_grouped(count, restore->head.number), options->data_dir, restore->head.node,
             restore->head.cluster_name, (int)text.len, text.at);
     buf_close(&text);
+    data_tell_access(restore->cli, restore->has_accounts);
     data_tell_format(restore->cli, restore->head.version);
     data_tell_start(restore->cli, options->data_dir, node);
 }

@@ -47,7 +47,7 @@ static void add_preview(struct buf *out, struct slice text)
     buf_close(&preview);
 }
 
-static void add_quoted(struct buf *out, const struct event *quoted)
+static void add_quoted(struct buf *out, const struct event *quoted, const struct bodies *bodies)
 {
     struct changes changes;
     if (quoted == NULL || quoted->is_erased || !changes_read(&changes, quoted->changes) ||
@@ -56,7 +56,7 @@ static void add_quoted(struct buf *out, const struct event *quoted)
         return;
     }
     add(out, "<b>");
-    buf_add_html(out, quoted->sender);
+    buf_add_html(out, accounts_author(bodies_accounts(bodies), quoted).name);
     add(out, "</b> ");
     add_preview(out, changes_text(&changes, quoted));
 }
@@ -81,7 +81,7 @@ void additions_add_quote(struct buf *out, const struct event *event, const struc
     const struct event *quoted = bodies == NULL ? NULL : find_in_memory(bodies, event->about);
     bool is_stored = quoted == NULL && bodies != NULL && bodies->find != NULL &&
                      bodies->find(bodies->owner, event->about, &stored);
-    add_quoted(out, is_stored ? &stored.event : quoted);
+    add_quoted(out, is_stored ? &stored.event : quoted, bodies);
     if (is_stored) message_drop(&stored);
     add(out, "</a>");
 }

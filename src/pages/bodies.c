@@ -25,6 +25,11 @@ static bool is_long(struct slice text)
 
 /* ---- names ---- */
 
+const struct accounts *bodies_accounts(const struct bodies *bodies)
+{
+    return bodies == NULL || bodies->accounts == NULL ? NULL : *bodies->accounts;
+}
+
 /* Adds the people in the room first, because the set may be too small for all. */
 static void add_people(struct name_set *set, const struct overview *overview, struct slice room)
 {
@@ -41,10 +46,12 @@ static void find_names(struct names *names, const struct bodies *bodies, struct 
 {
     memset(names, 0, sizeof *names);
     if (bodies == NULL) return;
+    const struct accounts *accounts = bodies_accounts(bodies);
     for (size_t i = 0; bodies->recent != NULL && i < bodies->recent->count; i++)
-        name_set_add(&names->people, recent_at(bodies->recent, i)->event.sender);
+        name_set_add(&names->people,
+                     accounts_author(accounts, &recent_at(bodies->recent, i)->event).name);
     for (size_t i = 0; bodies->older != NULL && i < bodies->older_count; i++)
-        name_set_add(&names->people, bodies->older[i].event.sender);
+        name_set_add(&names->people, accounts_author(accounts, &bodies->older[i].event).name);
     if (bodies->overview == NULL) return;
     add_people(&names->people, bodies->overview, room);
     for (size_t i = 0; i < bodies->overview->rooms_count; i++) {
@@ -89,7 +96,7 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
     struct changes changes;
     if (!has_head) {
         add(out, "<b class=sr>"); /* short, as in line.c: add_time */
-        buf_add_html(out, event->sender);
+        buf_add_html(out, accounts_author(bodies_accounts(bodies), event).name);
         add(out, ": </b>");
     }
     if (!changes_read(&changes, event->changes) || changes.is_removed || event->is_erased) {

@@ -6,6 +6,7 @@
 #pragma once
 #include "base/buf.h"
 #include "base/shared.h"
+#include "chat/accounts.h"
 #include "chat/read_model.h"
 #include "pages/overview.h"
 
@@ -26,7 +27,11 @@ struct bodies {
      * NULL = such messages count as removed. */
     bool (*find)(void *owner, uint64_t number, struct message *message);
     void *owner;
+    struct accounts *const *accounts; /* where the thread keeps its newest table, or NULL */
 };
+
+/* `bodies` may be NULL. */
+const struct accounts *bodies_accounts(const struct bodies *bodies);
 
 /* Returns a new reference to the HTML of a message: its text, the quoted line and the reactions.
  * `has_head`: the line shows the sender's name. If it does not, the HTML names the sender for

@@ -315,6 +315,7 @@ static enum live_reply cluster_handle_event(struct live *live, void *page, struc
 
 struct cluster_page {
     struct html style;
+    struct visitor_view v;
     struct slice strip, strip_class;
 };
 
@@ -333,6 +334,7 @@ static void cluster_view_render(struct render *r, const void *page, const void *
     buf_init(&style, STYLE_MAX);
     visitor_add_style(&style, &model->visitor, &shared->sidebar, slice_of(""));
     view.style.text = buf_slice(&style);
+    visitor_fill(&view.v, &model->visitor);
     cluster_render(r, &view, shared);
     buf_close(&style);
 }

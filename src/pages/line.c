@@ -25,13 +25,15 @@ static void add_time(struct buf *out, int64_t at_ms, struct zone zone)
     add(out, "</time>");
 }
 
-static void add_head(struct buf *out, const struct event *event, struct zone zone)
+static void add_head(struct buf *out, const struct event *event, const struct accounts *accounts,
+                     struct zone zone)
 {
+    struct author author = accounts_author(accounts, event);
     struct slice id = slice_make(event->sender_id.bytes, sizeof event->sender_id.bytes);
     buf_printf(out, "<span class=\"ava h%u\" aria-hidden=\"true\">",
                (unsigned)(hash_fnv1a(id) % HUES));
     size_t start = out->len;
-    text_initials(out, event->sender);
+    text_initials(out, author.name);
     /* The sender chose the initials, so they must be escaped. */
     char initial[64];
     size_t len = out->len - start;
@@ -40,14 +42,19 @@ static void add_head(struct buf *out, const struct event *event, struct zone zon
     buf_truncate(out, start);
     buf_add_html(out, slice_make(initial, len));
     add(out, "</span><div class=\"meta\"><span class=\"who\"");
-    if (text_code_points(event->sender) > LONG_NAME) {
+    if (text_code_points(author.name) > LONG_NAME) {
         add(out, " title=\"");
-        buf_add_html(out, event->sender);
+        buf_add_html(out, author.name);
         buf_add_char(out, '"');
     }
     buf_add_char(out, '>');
-    buf_add_html(out, event->sender);
+    buf_add_html(out, author.name);
     add(out, "</span>");
+    if (author.login.len > 0 && accounts_has_twin(accounts, &event->sender_id)) {
+        add(out, "<small>@");
+        buf_add_html(out, author.login);
+        add(out, "</small>");
+    }
     add_time(out, event->at_ms, zone);
     add(out, "</div>");
 }
@@ -99,7 +106,7 @@ void line_make(struct line *line, const struct event *event, struct bodies *bodi
     buf_add_hex(scratch, event->id.bytes + sizeof event->id.bytes - 4, 4);
     size_t classes_end = scratch->len;
     if (is_first)
-        add_head(scratch, event, zone);
+        add_head(scratch, event, bodies_accounts(bodies), zone);
     else
         add_time(scratch, event->at_ms, zone);
     line->bytes = mem_copy(scratch->at, scratch->len);

@@ -62,6 +62,12 @@ static void add_head(struct buf *out, const struct frame *frame)
     add(out, "\" type=\"image/svg+xml\">\n<link rel=\"stylesheet\" phx-track-static href=\"");
     add_asset(out, frame, "livetea.css");
     add(out, "\">\n");
+    if (frame->is_about_accounts) {
+        add(out, "<link rel=\"stylesheet\" href=\"");
+        add_asset(out, frame, "account.css");
+        add(out, "\">\n");
+        add_script(out, frame, "account.js", false);
+    }
     if (frame->session.len > 0) {
         add_script(out, frame, "phoenix.min.js", true);
         add_script(out, frame, "phoenix_live_view.min.js", true);
@@ -166,7 +172,7 @@ static void add_forms(struct buf *out, struct slice nodes)
     }
 }
 
-void pages_csp(struct buf *out, struct slice nodes, const char *nonce)
+void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool forms_leave)
 {
     add(out, "default-src 'none'; script-src 'self'; style-src 'self'");
     if (nonce != NULL) {
@@ -178,6 +184,7 @@ void pages_csp(struct buf *out, struct slice nodes, const char *nonce)
     add_sockets(out, nodes);
     add(out, "; font-src 'none'; base-uri 'none'; form-action 'self'");
     add_forms(out, nodes);
+    if (forms_leave) add(out, " https: http:");
     add(out, "; frame-ancestors 'none'");
 }
 

@@ -23,8 +23,9 @@ struct frame {
     struct slice title;         /* without suffix */
     struct slice ui_title;      /* the setting [ui] title, "Live Tea" */
     struct slice csrf, session; /* tokens; a page without a session is not live */
-    struct slice nodes;   /* the nodes' public URLs, separated by blanks; none behind a proxy */
-    struct slice content; /* the HTML inside the root element */
+    struct slice nodes;     /* the nodes' public URLs, separated by blanks; none behind a proxy */
+    bool is_about_accounts; /* the page needs account.css and account.js */
+    struct slice content;   /* the HTML inside the root element */
     /* Appends "/assets/app.js?v=HASH" for "app.js" (web/assets.h). NULL = no hash. */
     void (*add_asset)(struct buf *out, const char *name);
 };
@@ -41,8 +42,9 @@ void pages_add_unread(struct buf *out, uint64_t unread);
 enum { PAGES_NONCE = 23 }; /* including the final NUL */
 void pages_style_nonce(char out[PAGES_NONCE], const struct session *session);
 
-/* Adds the value of Content-Security-Policy. `nodes`: as in struct frame. `nonce` may be NULL. */
-void pages_csp(struct buf *out, struct slice nodes, const char *nonce);
+/* Adds the value of Content-Security-Policy. `nodes`: as in struct frame. `nonce` may be NULL.
+ * `forms_leave`: a form may be redirected to any site, as to an OpenID provider. */
+void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool forms_leave);
 
 /* These add the content of pages that are not live: the 404, and the 503 while this node starts,
  * catches up or stops. The 503 links to the same path on other nodes, unless `overview` is NULL. */

@@ -303,6 +303,7 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
 struct room_page { /* the template's fields, for a single rendering */
     struct html style;
     struct slice room, path, placeholder, nonce, draft, enter_hint;
+    const char *readers;
     struct slice back; /* the page's own address */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
@@ -416,6 +417,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
                        (int)shared->room.len, shared->room.at);
     view->placeholder = slice_make(view->placeholder_text, (size_t)(len < 0 ? 0 : len));
     visitor_fill(&view->v, &model->visitor);
+    view->readers = view->v.is_account ? "has an account here" : "opens this address";
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, shared);
     fill_back(view, model->visitor.live->address.number);

@@ -180,6 +180,7 @@ static struct bodies bodies_of(const struct room_shared *shared, const struct me
         older.recent = shared->bodies->recent;
         older.find = shared->bodies->find;
         older.owner = shared->bodies->owner;
+        older.accounts = shared->bodies->accounts;
     }
     return older;
 }

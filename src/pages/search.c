@@ -64,7 +64,7 @@ void results_add(struct buf *out, const struct search *search, const struct even
     buf_add_char(out, '/');
     buf_add_u64(out, event->number);
     add(out, "\"><b class=\"name\"><bdi>");
-    buf_add_html(out, event->sender);
+    buf_add_html(out, accounts_author(search->accounts, event).name);
     add(out, "</bdi></b><span class=\"when\"># <bdi>");
     buf_add_html(out, event->room);
     add(out, "</bdi>, ");

@@ -13,7 +13,8 @@ void visitor_mount(struct visitor *visitor, struct live *live)
     visitor->csrf = mem_string(token.at, token.len);
     visitor->csrf_len = (uint16_t)token.len;
     buf_close(&token);
-    name_ways(visitor->ways, session_name(live->session));
+    name_ways(visitor->ways, session_name(live->session),
+              slice_from(live->session->principal.login));
     if (live_hint(live) == CHAT_NAME_INVALID) visitor->name_state = NAME_INVALID;
     if (live_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
 }
@@ -43,13 +44,16 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor)
 {
     struct slice name = session_name(visitor->live->session);
     bool is_login = session_is_login(visitor->live->session->id);
+    const struct principal *principal = &visitor->live->session->principal;
     *view = (struct visitor_view){
         .csrf = slice_make(visitor->csrf, visitor->csrf_len),
         .name = name,
         .name_given = visitor->name == NULL ? name : slice_make(visitor->name, visitor->name_len),
         .has_name = name.len > 0,
-        .may_rename = name.len > 0 && !is_login,
+        .may_rename = name.len > 0 && principal->kind == PRINCIPAL_VISITOR,
         .is_login = is_login,
+        .is_account = principal->kind == PRINCIPAL_ACCOUNT,
+        .is_admin = principal->is_admin,
     };
     if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
     if (visitor->name_state == NAME_INVALID)

@@ -29,6 +29,7 @@ struct visitor {
 struct visitor_view {
     struct slice csrf, name, name_given, name_hint, trigger;
     bool has_name, may_rename, is_login; /* a login has a fixed name */
+    bool is_account, is_admin;
 };
 
 void visitor_mount(struct visitor *visitor, struct live *live);

@@ -1,2 +1,4 @@
-livetea_layer(site SOURCES forms.c search.c site.c upgrade.c
-    BELOW api auth node pages live web chat base)
+livetea_layer(site
+    SOURCES admin.c form_page.c forms.c oidc.c search.c settings.c sign_in.c site.c upgrade.c
+    BELOW api auth node pages live web store chat base)
+livetea_template(livetea_site admin.heex settings.heex sign_in.heex)

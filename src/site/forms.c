@@ -6,15 +6,6 @@
 #include "pages/pages.h"
 #include "site/site_internal.h"
 
-static void respond_see_other(struct site *site, struct request_context *ctx, struct slice to)
-{
-    buf_add(&site->headers, slice_of("Location: "));
-    buf_add(&site->headers, to);
-    buf_add(&site->headers, slice_of("\r\nCache-Control: no-store\r\n"));
-    struct http_response response = {.status = 303, .headers = buf_slice(&site->headers)};
-    context_respond(ctx, &response);
-}
-
 static enum chat_rejection take_name(struct site *site, struct slice name, struct cookie *cookie)
 {
     buf_reset(&site->text);
@@ -34,7 +25,8 @@ static void post_session(struct site *site, struct request_context *ctx,
     struct slice back = params_get(params, "back");
     enum chat_rejection rejection = CHAT_ACCEPTED;
     if (params_get(params, "forget").len > 0)
-        cookie_forget(&site->headers, &site->thread->keys, cookie, site_is_secure(site));
+        cookie_forget(&site->headers, &site->thread->keys, cookie,
+                      config_is_secure(site->thread->config));
     else
         rejection = take_name(site, params_get(params, "name"), cookie);
     /* Redirect only to one of our own paths. pages_find ignores a query or fragment, which could
@@ -47,7 +39,7 @@ static void post_session(struct site *site, struct request_context *ctx,
     buf_add(&site->text, back);
     if (rejection != CHAT_ACCEPTED)
         buf_printf(&site->text, "?e=%s", chat_rejection_code(rejection));
-    respond_see_other(site, ctx, buf_slice(&site->text));
+    site_redirect(ctx, buf_slice(&site->text));
 }
 
 /* Appends the room's path, or the home page's if the room is empty. */
@@ -66,7 +58,7 @@ static void post_rooms(struct site *site, struct request_context *ctx, const str
     else
         buf_add(&site->text, slice_of("/?e=invalid_room"));
     room_access_unref(room);
-    respond_see_other(site, ctx, buf_slice(&site->text));
+    site_redirect(ctx, buf_slice(&site->text));
 }
 
 static void on_posted(void *owner, struct command_msg *msg)
@@ -80,7 +72,7 @@ static void on_posted(void *owner, struct command_msg *msg)
         buf_printf(&site->text, "?e=%s", chat_rejection_code(msg->response.rejection));
     else if (msg->response.kind == RESPONSE_UNKNOWN)
         buf_add(&site->text, slice_of("?e=unknown"));
-    respond_see_other(site, ctx, buf_slice(&site->text));
+    site_redirect(ctx, buf_slice(&site->text));
 }
 
 /* Converts line ends from CR LF, which browsers use in forms, to LF. */
@@ -119,15 +111,27 @@ static void post_message(struct site *site, struct request_context *ctx,
     submit(site->thread, &ctx->caller.principal, ctx->conn, &submission);
 }
 
-/* Is the form's token valid, and was it made for this browser? */
-static bool form_is_allowed(struct site *site, const struct http_request *request,
-                            const struct params *params, const struct session *session)
+bool site_is_own_origin(const struct site *site, const struct http_request *request)
+{
+    struct slice origin = http_header_get(request, "Origin");
+    return origin.len == 0 || access_allows(site->api, request, origin);
+}
+
+bool site_has_csrf(const struct site *site, const struct params *params,
+                   const struct session *session)
 {
     uint8_t csrf[16];
-    struct slice origin = http_header_get(request, "Origin");
-    if (origin.len > 0 && !access_allows(site->api, request, origin)) return false;
     return token_read_csrf(csrf, &site->thread->keys, params_get(params, "_csrf_token")) &&
            crypto_equal(csrf, session->csrf, sizeof csrf);
+}
+
+/* With accounts, this form only brings a page's session to a node with another host name. The next
+ * page checks whether the session is still valid. */
+static void post_handover(struct site *site, struct request_context *ctx,
+                          const struct params *params, const struct cookie *cookie)
+{
+    if (cookie->session.number != 0) site_add_cookie(site, cookie);
+    site_redirect(ctx, site_own_path(params_get(params, "back")));
 }
 
 /* Uses the session token of a page that moved here from a node with another host name, so that its
@@ -139,9 +143,11 @@ static void read_session(const struct site *site, const struct http_request *req
     struct session session;
     struct slice token = params_get(params, "session");
     if (token.len == 0 || http_header_get(request, "Origin").len == 0) return;
-    if (token_read_session(&session, &site->thread->keys, token, clock_wall_ms() / 1000) &&
-        session.principal.kind == PRINCIPAL_VISITOR &&
-        cookie->session.principal.kind == PRINCIPAL_VISITOR)
+    if (!token_read_session(&session, &site->thread->keys, token, clock_wall_ms() / 1000)) return;
+    if (accounts_enabled(site->thread->accounts)
+            ? session.number != 0
+            : session.principal.kind == PRINCIPAL_VISITOR &&
+                  cookie->session.principal.kind == PRINCIPAL_VISITOR)
         cookie->session = session;
 }
 
@@ -165,9 +171,12 @@ static void post_form(struct site *site, struct request_context *ctx,
 
     if (params.is_broken) {
         context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!form_is_allowed(site, request, &params, &cookie.session)) {
+    } else if (!site_is_own_origin(site, request) ||
+               !site_has_csrf(site, &params, &cookie.session)) {
         context_error(ctx, 403, "forbidden",
                       "This form does not belong to a current page of this site. Reload the page.");
+    } else if (ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts)) {
+        post_handover(site, ctx, &params, &cookie);
     } else if (ctx->route == ROUTE_SESSION && cookie.session.principal.kind == PRINCIPAL_PERSON) {
         site_reject_login(
             site, ctx, 403,

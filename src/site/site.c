@@ -14,7 +14,8 @@
 
 enum {
     MARKERS_WAIT_MS = 1500, /* a web thread gets new read markers within a second */
-    MARKERS_POLL_MS = 20
+    MARKERS_POLL_MS = 20,
+    OWN_PATH_MAX = 2000
 };
 
 struct visit { /* a page being prepared; its room may have to be loaded first */
@@ -54,21 +55,53 @@ void site_free(struct site *site)
 
 /* ---- the reader's session ---- */
 
-bool site_is_secure(const struct site *site)
-{
-    const struct config *config = site->thread->config;
-    return slice_starts(slice_from(config->http.public_url), slice_of("https:"));
-}
-
 void site_add_cookie(struct site *site, const struct cookie *cookie)
 {
-    cookie_add(&site->headers, &site->thread->keys, cookie, site_is_secure(site));
+    cookie_add(&site->headers, &site->thread->keys, cookie, config_is_secure(site->thread->config));
 }
 
 bool site_is_bot_name(const struct site *site, struct slice name)
 {
-    const struct report *report = site->thread->report;
-    return report != NULL && accounts_find_name(report->accounts, name) != NULL;
+    const struct accounts *accounts = site->thread->accounts;
+    return !accounts_enabled(accounts) && accounts_find_name(accounts, name) != NULL;
+}
+
+/* ---- redirects ---- */
+
+void site_redirect(struct request_context *ctx, struct slice to)
+{
+    struct buf *headers = &ctx->api->site->headers;
+    buf_add(headers, slice_of("Location: "));
+    buf_add(headers, to);
+    buf_add(headers, slice_of("\r\nCache-Control: no-store\r\n"));
+    context_respond(ctx, &(struct http_response){.status = 303, .headers = buf_slice(headers)});
+}
+
+struct slice site_own_path(struct slice path)
+{
+    bool is_own = path.len <= OWN_PATH_MAX && slice_starts(path, slice_of("/")) &&
+                  !slice_starts(path, slice_of("//"));
+    for (size_t i = 0; is_own && i < path.len; i++)
+        is_own = (unsigned char)path.at[i] > ' ' && (unsigned char)path.at[i] <= '~' &&
+                 path.at[i] != '\\';
+    return is_own ? path : slice_of("/");
+}
+
+void site_add_sign_in_path(struct buf *out, struct slice back)
+{
+    buf_add(out, slice_of("/-/sign-in"));
+    if (slice_is(back, "/")) return;
+    buf_add(out, slice_of("?back="));
+    text_escape_url(out, back);
+}
+
+void site_send_to_sign_in(struct request_context *ctx, const struct http_request *request)
+{
+    struct site *site = ctx->api->site;
+    buf_reset(&site->headers);
+    buf_reset(&site->text);
+    site_add_sign_in_path(&site->text, site_own_path(request->target));
+    site_redirect(ctx, buf_slice(&site->text));
 }
 
 /* ---- pages ---- */
@@ -106,7 +139,8 @@ static void respond_page(struct site *site, struct request_context *ctx, int sta
     buf_reset(&site->page);
     pages_frame(&site->page, frame);
     buf_add(&site->headers, slice_of("Content-Security-Policy: "));
-    pages_csp(&site->headers, frame->nodes, nonce);
+    pages_csp(&site->headers, frame->nodes, nonce,
+              frame->is_about_accounts && site->thread->config->accounts.oidc_issuer[0] != '\0');
     buf_add(&site->headers, slice_of("\r\nReferrer-Policy: same-origin\r\n"
                                      "X-Content-Type-Options: nosniff\r\n"
                                      "Cache-Control: no-store\r\n"));
@@ -138,6 +172,13 @@ static void respond_plain(struct site *site, struct request_context *ctx, int st
     respond_page(site, ctx, status, &frame, NULL);
 }
 
+void site_respond_forms(struct request_context *ctx, int status, const char *title)
+{
+    struct frame frame = frame_of(ctx->api->site, slice_from(title), slice_of(""));
+    frame.is_about_accounts = true;
+    respond_page(ctx->api->site, ctx, status, &frame, NULL);
+}
+
 /* Responds with 503. A page reloads itself later; a form cannot be sent again like that. */
 static void respond_unavailable(struct site *site, struct request_context *ctx, struct slice path,
                                 struct slice error_message)
@@ -157,7 +198,13 @@ static void respond_unavailable(struct site *site, struct request_context *ctx, 
     buf_close(&words);
 }
 
-/* Responds and returns true if this node is not ready for new visitors. */
+void site_respond_behind(struct request_context *ctx, const struct http_request *request)
+{
+    respond_unavailable(
+        ctx->api->site, ctx, request->path,
+        slice_of("This node cannot reach the others, and does not know your session yet."));
+}
+
 bool site_is_closed(struct site *site, struct request_context *ctx,
                     const struct http_request *request)
 {

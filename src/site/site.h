@@ -19,6 +19,11 @@ void site_not_found(struct site *site, struct request_context *ctx, struct slice
 void site_reject_login(struct site *site, struct request_context *ctx, int status,
                        const char *error_message);
 
+/* Redirects to the sign-in page, which leads back here. */
+void site_send_to_sign_in(struct request_context *ctx, const struct http_request *request);
+/* Responds with 503, because this node cannot tell whether the browser's session is valid. */
+void site_respond_behind(struct request_context *ctx, const struct http_request *request);
+
 /* Responds with a page that is not live. `html`: the content of its body. */
 void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,
                   struct slice html);

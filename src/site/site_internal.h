@@ -3,6 +3,7 @@
  *   site.c     the pages
  *   forms.c    the forms, for browsers without JavaScript
  *   search.c   the search page
+ *   form_page.c, sign_in.c, oidc.c, settings.c, admin.c    the pages about accounts
  *   upgrade.c  the upgrade to a WebSocket
  */
 #pragma once
@@ -17,8 +18,19 @@ struct site {
     struct buf html, title, page, text, headers; /* reused; valid within one call */
 };
 
-/* Do browsers reach this node with TLS? */
-bool site_is_secure(const struct site *site);
+struct params;
+
+/* Responds with 303, and with the lines in site->headers. */
+void site_redirect(struct request_context *ctx, struct slice to);
+/* Responds with site->html as a page about accounts, and with the lines in site->headers. */
+void site_respond_forms(struct request_context *ctx, int status, const char *title);
+/* Returns the path if it is one of this site and safe in a header, else "/". */
+struct slice site_own_path(struct slice path);
+void site_add_sign_in_path(struct buf *out, struct slice back);
+/* The two checks of a posted form. */
+bool site_is_own_origin(const struct site *site, const struct http_request *request);
+bool site_has_csrf(const struct site *site, const struct params *params,
+                   const struct session *session);
 /* Adds this browser's cookie to site->headers. */
 void site_add_cookie(struct site *site, const struct cookie *cookie);
 /* Does the name belong to a bot? */

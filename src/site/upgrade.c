@@ -59,7 +59,11 @@ int site_upgrade(struct site *site, const struct conn *conn, const struct http_r
     if (!http_query_get(request, "_csrf_token", &site->text) ||
         !token_read_csrf(csrf, &site->thread->keys, buf_slice(&site->text)))
         return 403;
-    int status = login_check_upgrade(csrf, site->thread->config, conn, request);
+    /* With accounts, the join decides: node/worker/sessions.h. A visitor's page joins in vain, and
+     * is then sent to the sign-in page. */
+    int status = accounts_enabled(site->thread->accounts)
+                     ? 0
+                     : login_check_upgrade(csrf, site->thread->config, conn, request);
     if (status != 0) return status;
     const struct overview *overview = site->thread->overview;
     if (site->thread->is_draining || overview == NULL) return 503;

@@ -1,6 +1,6 @@
 livetea_layer(store
     SOURCES
-        about.c
+        about.c audit.c
         backup.c
         create.c
         data_dir.c

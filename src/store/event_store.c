@@ -447,7 +447,6 @@ static int append_one(struct appending *appending, struct slice bytes, struct er
     marks->number = event.number;
     marks->at_ms = event.at_ms;
     marks->digest = event.digest;
-    if (appending->rows.last_erasure == event.number) marks->removed = event.number;
     return 0;
 }
 
@@ -467,6 +466,7 @@ static int append_all(struct appending *appending, const struct event_append *ap
         errmsg_set(errmsg, "event %" PRIu64 " has the command id of an earlier one", twice);
         return ERR_DATA;
     }
+    if (appending->rows.last_erasure != 0) appending->marks.removed = appending->rows.last_erasure;
     return rv == 0 ? 0 : fail_write(appending->store, errmsg, rv, "append to the tables");
 }
 

@@ -25,7 +25,6 @@
 enum {
     ROOM_VALUE = 48, /* seq 8, last number 8, at_ms 8, sender id 16, run 4, CRC 4; then its state */
     ROOM_VALUE_MAX = ROOM_VALUE + ROOM_STATE_MAX,
-    ACCOUNT_VALUE = ACCOUNT_STATE_SIZE + 4, /* with a CRC of id and state */
     LAST_VALUE = 52,    /* number 8, index 8, raft durable 8, at_ms 8, digest 16, CRC 4 */
     REMOVED_VALUE = 28, /* removed 8, its index 8, wiped 8, CRC 4 */
     STREAM_KEY_MAX = ROOM_MAX + 1 + 8
@@ -238,7 +237,7 @@ static inline int accounts_table_open(MDB_txn *txn, unsigned flags, MDB_dbi *tab
 }
 
 /* In rows.c. Reads all accounts into a table (chat/accounts.h). Returns 0 or an ERR_ code. */
-int accounts_table_read(MDB_txn *txn, struct shared **accounts);
+int accounts_table_read(MDB_txn *txn, struct accounts **accounts);
 
 /* ---- reading all events, verify.c ---- */
 

@@ -335,40 +335,65 @@ static int erase_replaced(const struct event_store *store, MDB_txn *txn,
 
 /* ---- accounts ---- */
 
-static uint32_t account_checksum(const MDB_val *key, const char *value)
+/* A value is the encoded account, and a CRC-32C of the id and that. */
+static uint32_t account_checksum(const MDB_val *key, struct slice encoded)
 {
-    return crc32c_more(crc32c(slice_of_val(key)), slice_make(value, ACCOUNT_STATE_SIZE));
+    return crc32c_more(crc32c(slice_of_val(key)), encoded);
 }
 
-static int take_account(struct account *account, const MDB_val *key, const MDB_val *data)
+static int take_account(struct shared **account, const MDB_val *key, const MDB_val *data)
 {
-    const char *value = data->mv_data;
-    if (key->mv_size != sizeof account->id || data->mv_size != ACCOUNT_VALUE) return MDB_CORRUPTED;
-    if (little_load_u32(value + ACCOUNT_STATE_SIZE) != account_checksum(key, value))
+    if (key->mv_size != sizeof(struct sender_id) || data->mv_size < 4) return MDB_CORRUPTED;
+    struct slice encoded = slice_make(data->mv_data, data->mv_size - 4);
+    if (little_load_u32(encoded.at + encoded.len) != account_checksum(key, encoded))
         return MDB_CORRUPTED;
-    account_decode(account, key->mv_data, value);
-    return 0;
+    *account = account_decode(key->mv_data, encoded);
+    return *account == NULL ? MDB_CORRUPTED : 0;
 }
 
-static int put_account(MDB_txn *txn, const struct event *event)
+static int change_account(MDB_txn *txn, MDB_dbi table, const struct sender_id *id,
+                          const struct event *event, struct account_erasures *erasures)
 {
-    char value[ACCOUNT_VALUE];
-    struct account account = {.is_active = false};
-    MDB_dbi table;
-    MDB_val key = val_of(&event->account, sizeof event->account);
+    struct shared *before = NULL;
+    struct buf value;
+    char checksum[4];
+    MDB_val key = val_of(id, sizeof *id);
     MDB_val data;
-    int rv = accounts_table_open(txn, MDB_CREATE, &table);
-    if (rv == 0) rv = mdb_get(txn, table, &key, &data);
-    if (rv == 0) rv = take_account(&account, &key, &data);
+    int rv = mdb_get(txn, table, &key, &data);
+    if (rv == 0) rv = take_account(&before, &key, &data);
     if (rv != 0 && rv != MDB_NOTFOUND) return rv;
-    account_apply(&account, event);
-    account_encode(value, &account);
-    little_store(value + ACCOUNT_STATE_SIZE, account_checksum(&key, value), 4);
-    data = val_of(value, sizeof value);
-    return mdb_put(txn, table, &key, &data, 0);
+    struct shared *after = account_apply(account_of(before), id, event, erasures);
+    shared_unref(before);
+    if (after == NULL) return 0;
+    buf_init(&value, SIZE_MAX / 2);
+    account_encode(&value, account_of(after));
+    little_store(checksum, account_checksum(&key, buf_slice(&value)), sizeof checksum);
+    buf_append(&value, checksum, sizeof checksum);
+    data = val_of(value.at, value.len);
+    rv = mdb_put(txn, table, &key, &data, 0);
+    buf_close(&value);
+    shared_unref(after);
+    return rv;
 }
 
-int accounts_table_read(MDB_txn *txn, struct shared **accounts)
+static int put_account(struct rows *rows, const struct event_store *store, MDB_txn *txn,
+                       const struct event *event)
+{
+    struct account_erasures erasures = {.needs_wipe = false};
+    struct sender_id ids[2];
+    MDB_dbi table;
+    int rv = accounts_table_open(txn, MDB_CREATE, &table);
+    for (size_t i = 0, count = account_subjects(ids, event); rv == 0 && i < count; i++)
+        rv = change_account(txn, table, &ids[i], event, &erasures);
+    if (rv == 0 && erasures.login != 0) rv = erase(store, txn, erasures.login);
+    if (rv == 0 && erasures.name != 0) rv = erase(store, txn, erasures.name);
+    if (rv == 0 && erasures.proof != 0) rv = erase(store, txn, erasures.proof);
+    if (erasures.needs_wipe && event->number > rows->last_erasure)
+        rows->last_erasure = event->number;
+    return rv;
+}
+
+int accounts_table_read(MDB_txn *txn, struct accounts **accounts)
 {
     MDB_cursor *cursor = NULL;
     MDB_dbi table;
@@ -377,9 +402,9 @@ int accounts_table_read(MDB_txn *txn, struct shared **accounts)
     int rv = accounts_table_open(txn, 0, &table);
     if (rv == 0) rv = mdb_cursor_open(txn, table, &cursor);
     while (rv == 0 && (rv = mdb_cursor_get(cursor, &key, &data, MDB_NEXT)) == 0) {
-        struct account account;
+        struct shared *account = NULL;
         rv = take_account(&account, &key, &data);
-        if (rv == 0) accounts_put(accounts, &account);
+        if (rv == 0) accounts_put(accounts, account);
     }
     mdb_cursor_close(cursor);
     return rv == MDB_NOTFOUND ? 0 : code_of(rv);
@@ -387,19 +412,19 @@ int accounts_table_read(MDB_txn *txn, struct shared **accounts)
 
 /* ---- all rows ---- */
 
-static int put_change(const struct event_store *store, MDB_txn *txn,
+static int put_change(struct rows *rows, const struct event_store *store, MDB_txn *txn,
                       const struct rows_change *change)
 {
     if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
     return is_room_change(&change->event) ? erase_replaced(store, txn, change)
-                                          : put_account(txn, &change->event);
+                                          : put_account(rows, store, txn, &change->event);
 }
 
 int rows_put(struct rows *rows, const struct event_store *store, MDB_txn *txn, uint64_t *twice)
 {
     int rv = put_rooms(rows, store, txn);
     for (size_t i = 0; rv == 0 && i < rows->changes_count; i++)
-        rv = put_change(store, txn, &rows->changes[i]);
+        rv = put_change(rows, store, txn, &rows->changes[i]);
     return rv == 0 ? put_commands(rows, store, txn, twice)
                    : rv; /* last, because it sorts the rows */
 }

@@ -42,7 +42,8 @@ struct rows {
     size_t count, max;
     struct rows_change *changes; /* in order */
     size_t changes_count, changes_size;
-    uint64_t last_erasure; /* number of the last event that erases a text; 0 = none */
+    uint64_t
+        last_erasure; /* number of the last event that erases a text, after rows_put; 0 = none */
     struct rows_room *rooms;
     size_t rooms_count, rooms_size;
     uint32_t *places;   /* a hash table by name: index in `rooms` + 1; 0 = free */

@@ -265,25 +265,30 @@ static int check_rooms(struct verify *verify)
     return bad_row(verify, 0, "has %" PRIu64 " rows", verify->rows);
 }
 
-static bool has_account(const struct shared *accounts, const struct account *account)
+static bool has_account(const struct accounts *accounts, const struct account *account)
 {
-    char wanted[ACCOUNT_STATE_SIZE], stored[ACCOUNT_STATE_SIZE];
+    struct buf wanted, stored;
     const struct account *found = accounts_find(accounts, &account->id);
     if (found == NULL) return false;
-    account_encode(wanted, account);
-    account_encode(stored, found);
-    return memcmp(wanted, stored, sizeof stored) == 0;
+    buf_init(&wanted, SIZE_MAX / 2);
+    buf_init(&stored, SIZE_MAX / 2);
+    account_encode(&wanted, account);
+    account_encode(&stored, found);
+    bool is_same = slice_equal(buf_slice(&wanted), buf_slice(&stored));
+    buf_close(&wanted);
+    buf_close(&stored);
+    return is_same;
 }
 
 static int check_accounts(struct verify *verify)
 {
-    const struct shared *accounts = verify->walk.chat->accounts;
-    struct shared *stored = NULL;
+    const struct accounts *accounts = verify->walk.chat->accounts;
+    struct accounts *stored = NULL;
     bool is_same = accounts_table_read(verify->walk.txn, &stored) == 0 &&
                    accounts_count(stored) == accounts_count(accounts);
     for (size_t i = 0; is_same && i < accounts_count(accounts); i++)
         is_same = has_account(stored, accounts_at(accounts, i));
-    shared_unref(stored);
+    accounts_unref(stored);
     verify->name = "accounts";
     return is_same ? 0 : bad_row(verify, 0, "does not follow from the events");
 }

@@ -7,6 +7,8 @@ set(ASSET_FILES
     phoenix_live_view.min.js=${phoenix_live_view_js}
     app.js=${APP_JS}
     livetea.css=${CMAKE_SOURCE_DIR}/assets/livetea.css
+    account.css=${CMAKE_SOURCE_DIR}/assets/account.css
+    account.js=${CMAKE_SOURCE_DIR}/assets/account.js
     favicon.svg=${CMAKE_SOURCE_DIR}/assets/favicon.svg
     robots.txt=${CMAKE_SOURCE_DIR}/assets/robots.txt)
 set(ASSET_INPUTS)

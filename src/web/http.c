@@ -646,3 +646,36 @@ void http_add_head(struct buf *out, const struct http_response *response,
     buf_add(out, response->headers);
     buf_add(out, slice_of("\r\n"));
 }
+
+/* ---- copying a request ---- */
+
+static void move_text(struct slice *text, char **to)
+{
+    if (text->len > 0) memcpy(*to, text->at, text->len);
+    text->at = *to;
+    *to += text->len;
+}
+
+struct http_request *http_request_copy(const struct http_request *request)
+{
+    size_t count = request->headers_count;
+    size_t len = request->method_name.len + request->target.len + request->path.len +
+                 request->query.len + request->body.len + request->host.len;
+    for (size_t i = 0; i < count; i++)
+        len += request->headers[i].name.len + request->headers[i].value.len;
+    struct http_request *copy = mem_new(sizeof *copy + count * sizeof(struct http_header) + len);
+    struct http_header *headers = (void *)(copy + 1);
+    char *to = (char *)(headers + count);
+    *copy = *request;
+    copy->headers = headers;
+    struct slice *texts[] = {&copy->method_name, &copy->target, &copy->path,
+                             &copy->query,       &copy->body,   &copy->host};
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
+        move_text(texts[i], &to);
+    for (size_t i = 0; i < count; i++) {
+        headers[i] = request->headers[i];
+        move_text(&headers[i].name, &to);
+        move_text(&headers[i].value, &to);
+    }
+    return copy;
+}

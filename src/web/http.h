@@ -47,6 +47,8 @@ struct http_request { /* borrowed: valid until the handler returns */
     bool is_too_large; /* the body exceeds the limit from http_body_max_fn, and is missing */
 };
 
+/* Returns a copy in one allocation, for a request that is handled later. Free it with mem_free. */
+struct http_request *http_request_copy(const struct http_request *request);
 /* The value of the first header with that name in any case, or an empty slice. */
 struct slice http_header_get(const struct http_request *request, const char *name);
 /* The value of one cookie, or an empty slice. */

@@ -42,6 +42,7 @@ struct webhooks {
     pthread_mutex_t mutex; /* never held during I/O */
     bool is_leader, is_stopping;
     uint64_t stored;
+    struct accounts *accounts;
 
     size_t count;
     struct delivery all[];
@@ -157,7 +158,9 @@ static void send_event(struct delivery *delivery, const struct event *event)
     struct buf headers;
     buf_init(&headers, HEADERS_MAX);
     buf_reset(&webhooks->body);
-    event_json_add_line(&webhooks->body, event);
+    pthread_mutex_lock(&webhooks->mutex);
+    event_json_add_line(&webhooks->body, event, webhooks->accounts);
+    pthread_mutex_unlock(&webhooks->mutex);
     add_headers(&headers, &delivery->endpoint, event, buf_slice(&webhooks->body));
     delivery->sending = event->number;
     outgoing_post(webhooks->outgoing, &(struct outgoing_post){.url = delivery->endpoint.url,
@@ -238,6 +241,7 @@ static void webhooks_free(struct webhooks *webhooks)
     if (webhooks->outgoing != NULL) outgoing_free(webhooks->outgoing);
     if (webhooks->reader != NULL) event_reader_close(webhooks->reader);
     buf_close(&webhooks->body);
+    accounts_unref(webhooks->accounts);
     pthread_mutex_destroy(&webhooks->mutex);
     crypto_forget(webhooks->all, webhooks->count * sizeof *webhooks->all);
     mem_free(webhooks);
@@ -284,6 +288,16 @@ void webhooks_stop(struct webhooks *webhooks)
 }
 
 /* ---- for the domain thread ---- */
+
+void webhooks_set_accounts(struct webhooks *webhooks, struct accounts *accounts)
+{
+    if (webhooks == NULL) return;
+    pthread_mutex_lock(&webhooks->mutex);
+    struct accounts *before = webhooks->accounts;
+    webhooks->accounts = accounts_ref(accounts);
+    pthread_mutex_unlock(&webhooks->mutex);
+    accounts_unref(before);
+}
 
 void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored)
 {

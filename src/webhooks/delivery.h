@@ -32,6 +32,7 @@ enum {
     WEBHOOK_STUCK_MS = 20 * 1000 /* events wait this long without progress: the endpoint is stuck */
 };
 
+struct accounts;
 struct webhooks;
 
 struct webhook_status {
@@ -51,6 +52,8 @@ void webhooks_stop(struct webhooks *webhooks);
 
 /* `stored` is the number of the newest event in the event store. */
 void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored);
+/* Keeps a reference to the accounts, for the names of senders. */
+void webhooks_set_accounts(struct webhooks *webhooks, struct accounts *accounts);
 /* Merges the cursors with those of the log and of other nodes, and adds those to `unsaved` that are
  * ahead of the log. Call it once a second. */
 void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers,

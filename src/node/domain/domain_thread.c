@@ -73,7 +73,9 @@ struct domain_thread {
     struct disk_space disk;
 
     bool in_entry;
-    bool has_new_accounts; /* the current raft entry has changed one */
+    struct accounts *accounts;     /* the table that the other threads have; one reference */
+    size_t account_events;         /* applied since they got it */
+    struct sender_id last_account; /* the subject of the last one */
     struct outgoing to_store, to_web[STATS_THREADS_MAX];
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
@@ -112,7 +114,8 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     if (is_message(event)) markers_keeper_wrote(&domain->markers, event);
     outgoing_add(&domain->to_store, bytes);
     if (is_account_kind(event->kind)) {
-        domain->has_new_accounts = true;
+        domain->account_events++;
+        domain->last_account = event->account;
         return;
     }
     if (domain->node != NULL)
@@ -142,6 +145,26 @@ static void settle_event_waits(struct domain_thread *domain)
         mailbox_send(web_thread_mailbox(msg->view.thread), &msg->msg);
 }
 
+/* The table is shared, so a change has copied it. */
+static void send_accounts(struct domain_thread *domain)
+{
+    struct accounts *accounts = chat_accounts(&domain->chat);
+    if (accounts == domain->accounts) return;
+    bool is_of_one = domain->account_events == 1 && accounts_enabled(domain->accounts);
+    for (int i = 0; i < domain->web_count; i++) {
+        struct accounts_msg *msg = mem_new(sizeof *msg);
+        *msg = (struct accounts_msg){.msg.kind = MSG_ACCOUNTS,
+                                     .accounts = accounts_ref(accounts),
+                                     .is_of_one = is_of_one,
+                                     .changed = domain->last_account};
+        mailbox_send(domain->web[i], &msg->msg);
+    }
+    webhooks_set_accounts(domain->webhooks, accounts);
+    accounts_unref(domain->accounts);
+    domain->accounts = accounts_ref(accounts);
+    domain->account_events = 0;
+}
+
 static void show_presence(struct domain_thread *domain);
 static void tell_report(struct domain_thread *domain);
 
@@ -150,6 +173,7 @@ static void on_entry(void *owner, uint64_t index)
     struct domain_thread *domain = owner;
     uint64_t now_ns = clock_ns();
 
+    send_accounts(domain); /* first, so that no event reaches somebody who has lost access */
     /* Web threads get the events before the store does. So they can rely on this: any event in the
      * store was already sent to the threads that show its room. */
     for (int i = 0; i < domain->web_count; i++) {
@@ -166,10 +190,6 @@ static void on_entry(void *owner, uint64_t index)
         mailbox_send(domain->store, &append->msg);
         node_lag(domain->node, message_cache_kept_bytes(domain->cache));
     }
-
-    /* A token must work, or no longer work, when its command gets the response. */
-    if (domain->has_new_accounts) tell_report(domain);
-    domain->has_new_accounts = false;
 
     struct command_msg *response = domain->responses;
     domain->responses = NULL;
@@ -326,6 +346,7 @@ static void sync_webhooks(struct domain_thread *domain)
 static void send_report(struct domain_thread *domain, bool is_second)
 {
     if (domain->web_count == 0 || domain->node == NULL) return;
+    send_accounts(domain); /* the list of bots in data format 2 changes without an event */
 
     struct report_input input = {.config = domain->config,
                                  .is_open = domain->is_open,
@@ -744,8 +765,11 @@ void domain_thread_web(struct domain_thread *domain, struct web_thread *const *t
                        size_t threads_count)
 {
     assert(threads_count <= STATS_THREADS_MAX);
-    for (size_t i = 0; i < threads_count; i++)
+    for (size_t i = 0; i < threads_count; i++) {
         domain->web[i] = web_thread_mailbox(threads[i]);
+        /* No request may find a cluster with accounts open, not even the first one. */
+        threads[i]->accounts = accounts_ref(chat_accounts(&domain->chat));
+    }
     domain->web_count = (int)threads_count;
 }
 
@@ -784,6 +808,7 @@ void domain_thread_join(struct domain_thread *domain)
     message_cache_free(domain->cache);
     markers_keeper_close(&domain->markers);
     chat_close(&domain->chat);
+    accounts_unref(domain->accounts);
     event_waits_close(&domain->event_waits);
     mem_free(domain->to_store.events);
     for (size_t i = 0; i < STATS_THREADS_MAX; i++)

@@ -32,7 +32,7 @@ static bool is_public(struct slice room)
 }
 
 static void fill_room(struct overview_room *out, const struct chat_room *room,
-                      const struct presence *presence)
+                      const struct presence *presence, const struct accounts *accounts)
 {
     struct event last;
     struct buf preview;
@@ -45,7 +45,8 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
                                   .here = (uint32_t)presence_count(presence, chat_room_name(room))};
     memcpy(out->name, room->name, room->name_len);
     if (room->last == NULL || event_decode(&last, shared_slice(room->last), NULL) != 0) return;
-    out->sender_len = excerpt(out->sender, sizeof out->sender, last.sender);
+    out->sender_len =
+        excerpt(out->sender, sizeof out->sender, accounts_author(accounts, &last).name);
     if (room->last_changes != NULL) last.changes = shared_slice(room->last_changes);
     if (!changes_read(&changes, last.changes)) return;
     struct slice text = changes_text(&changes, &last);
@@ -178,7 +179,8 @@ struct shared *overview_make(const struct overview_input *input)
     const struct chat_room *room = input->chat->newest;
     for (; room != NULL && overview->rooms_count < LIST_ROOMS_MAX; room = room->older)
         if (room->seq > 0 && is_public(chat_room_name(room)))
-            fill_room(&overview->rooms[overview->rooms_count++], room, input->presence);
+            fill_room(&overview->rooms[overview->rooms_count++], room, input->presence,
+                      input->chat->accounts);
     overview->nodes_count = cluster->members_count;
     memcpy(overview->nodes, cluster->members, cluster->members_count * sizeof *overview->nodes);
     for (size_t i = 0; input->hides_addresses && i < overview->nodes_count; i++)

@@ -114,8 +114,6 @@ struct report *report_make(const struct report_input *input)
     report->webhooks_count = webhooks_status(input->webhooks, report->webhooks);
     report->happened_count = stats->events_count;
     memcpy(report->happened, stats->events, stats->events_count * sizeof *stats->events);
-    report->accounts = chat_accounts(input->chat);
-    if (report->accounts != NULL) shared_ref(report->accounts);
     fill_quantiles(input, report);
     report_complete(report);
     report->ready = readiness_write(NULL, report, false);

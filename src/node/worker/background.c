@@ -216,7 +216,9 @@ static void on_read(uv_work_t *work, int status)
     asker_leave(read->quota, read->asker);
     mem_free(read);
     run_next(background);
-    done(owner);
+    /* The thread first takes its messages: the reader may have lost access before the store got
+     * what was read. */
+    background_later(background, 0, done, owner);
 }
 
 static int start(struct background *background, struct quota *quota, struct slice address,

@@ -23,12 +23,12 @@ static void add_notice(struct buf *out, uint64_t number, struct slice room, stru
     buf_close(&path);
 }
 
-void notices_add_mention(struct buf *out, const struct event *event)
+void notices_add_mention(struct buf *out, const struct event *event, struct slice sender)
 {
     struct buf preview;
     buf_init(&preview, PREVIEW_MAX);
     markup_preview(&preview, message_text(event));
-    add_notice(out, event->number, event->room, event->sender, buf_slice(&preview));
+    add_notice(out, event->number, event->room, sender, buf_slice(&preview));
     buf_close(&preview);
 }
 

@@ -10,7 +10,7 @@
 #include "node/worker/page_markers.h"
 #include "pages/overview.h"
 
-void notices_add_mention(struct buf *out, const struct event *event);
+void notices_add_mention(struct buf *out, const struct event *event, struct slice sender);
 /* Notifies a page of the newest message in each followed room, unless its reader has seen or sent
  * it. Each message is reported once. */
 void notices_tell_followed(const struct page_markers *markers, const struct live *live,

@@ -472,6 +472,7 @@ static struct room *new_room(struct rooms *rooms, struct room_access *access)
     room->bodies.recent = &room->recent;
     room->bodies.find = room_find_quoted;
     room->bodies.owner = room;
+    room->bodies.accounts = &rooms->thread->accounts;
     HASH_ADD_KEYPTR(hh, rooms->rooms, name.at, name.len, room);
     send_room_msg(rooms, room, MSG_ROOM_OPEN);
     return room;
@@ -664,6 +665,40 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
     room->applied_ns = applied_ns;
     room->fresh_count++;
     mark(rooms, room);
+}
+
+static bool is_renamed(const struct rooms *rooms, const struct accounts *before,
+                       const struct event *event)
+{
+    return !slice_equal(accounts_author(before, event).name,
+                        accounts_author(rooms->thread->accounts, event).name);
+}
+
+static bool quotes_renamed(struct rooms *rooms, const struct room *room,
+                           const struct accounts *before, const struct event *event)
+{
+    struct message quoted;
+    if (event->about == 0 || !rooms_read(rooms, room->access, event->about, &quoted)) return false;
+    bool result = is_renamed(rooms, before, &quoted.event);
+    message_drop(&quoted);
+    return result;
+}
+
+void rooms_rename(struct rooms *rooms, const struct accounts *before)
+{
+    for (struct room *room = rooms->rooms; room != NULL; room = room->hh.next) {
+        size_t shown = room->fresh_count < room->recent.count
+                           ? room->recent.count - (size_t)room->fresh_count
+                           : 0;
+        for (size_t i = shown > PAGE_MESSAGES ? shown - PAGE_MESSAGES : 0; i < shown; i++) {
+            const struct message *message = recent_at(&room->recent, i);
+            if (!is_renamed(rooms, before, &message->event) &&
+                !quotes_renamed(rooms, room, before, &message->event))
+                continue;
+            bodies_forget(&room->bodies, &message->event);
+            send_changed(rooms, room, message);
+        }
+    }
 }
 
 void rooms_flush(struct rooms *rooms)

@@ -59,6 +59,8 @@ void rooms_loaded(struct rooms *rooms, struct room_msg *msg);
 /* Adds a new event to its room, if the thread shows it. `applied_ns`: see struct events_msg. */
 void rooms_add(struct rooms *rooms, const struct event *event, struct shared *bytes,
                uint64_t applied_ns);
+/* Shows the newest messages again whose sender's name differs from that in `before`. */
+void rooms_rename(struct rooms *rooms, const struct accounts *before);
 /* Sends new messages to their readers. Call it at the end of each turn of the loop. */
 void rooms_flush(struct rooms *rooms);
 /* Does the room hold back messages, because it pauses after a flood? Call it after rooms_flush. */

@@ -54,11 +54,6 @@ static bool has_format(const struct web_thread *thread, uint32_t format)
     return report != NULL && report->cluster.format >= format;
 }
 
-static bool is_equal(const struct sender_id *a, const struct sender_id *b)
-{
-    return memcmp(a, b, sizeof *a) == 0;
-}
-
 /* An API client's name has one sender id with a token and another without. Sets `other` to the one
  * that the command does not use. Returns false for a command from a page. */
 static bool find_other_sender(struct sender_id *other, const struct command *command)
@@ -66,9 +61,9 @@ static bool find_other_sender(struct sender_id *other, const struct command *com
     struct sender_id with_token, without;
     sender_id_of_bot(&with_token, command->sender);
     sender_id_of_api(&without, command->sender);
-    bool has_token = is_equal(&command->sender_id, &with_token);
+    bool has_token = sender_id_equal(&command->sender_id, &with_token);
     *other = has_token ? without : with_token;
-    return has_token || is_equal(&command->sender_id, &without);
+    return has_token || sender_id_equal(&command->sender_id, &without);
 }
 
 /* about_check may have changed the kind and the text of the first copy. */
@@ -85,13 +80,13 @@ static bool is_same_message(const struct event *event, const struct command *com
     struct sender_id other;
     if (event->about != command->about || !slice_equal(event->room, command->room)) return false;
     if (!has_same_content(event, command)) return false;
-    return is_equal(&event->sender_id, &command->sender_id) ||
-           (find_other_sender(&other, command) && is_equal(&event->sender_id, &other));
+    return sender_id_equal(&event->sender_id, &command->sender_id) ||
+           (find_other_sender(&other, command) && sender_id_equal(&event->sender_id, &other));
 }
 
 static bool is_of_another(const struct event *event, const struct command *command)
 {
-    return (!is_equal(&event->sender_id, &command->sender_id) ||
+    return (!sender_id_equal(&event->sender_id, &command->sender_id) ||
             !slice_equal(event->room, command->room)) &&
            !is_same_message(event, command);
 }
@@ -271,7 +266,8 @@ static struct command complete(const struct principal *principal, const struct r
     struct command command = submission->command;
     uint8_t random[10];
     command.room = room == NULL ? slice_make(NULL, 0) : room_access_name(room);
-    command.sender = principal_name(principal);
+    command.sender =
+        principal->kind == PRINCIPAL_ACCOUNT ? slice_make(NULL, 0) : principal_name(principal);
     command.sender_id = principal->id;
     if (command.kind == EVENT_MESSAGE_REMOVED) command.text.len = 0; /* not the client's */
     if (submission->has_id) return command;
@@ -283,7 +279,7 @@ static struct command complete(const struct principal *principal, const struct r
 static enum chat_rejection admit(const struct principal *principal, const struct command *command)
 {
     if (command->room.len == 0 && !is_account_kind(command->kind)) return CHAT_ROOM_INVALID;
-    if (principal->name_len == 0) return CHAT_NAME_INVALID;
+    if (principal->name_len == 0 && principal->kind != PRINCIPAL_ACCOUNT) return CHAT_NAME_INVALID;
     enum chat_rejection rejection = may_send(principal, command);
     return rejection == CHAT_ACCEPTED ? check(*command) : rejection;
 }
@@ -303,7 +299,7 @@ void submit(struct web_thread *thread, const struct principal *principal, const 
     msg->owner = submission->owner;
 
     uint32_t wait_ms = 0;
-    bool shares_limit = principal->kind != PRINCIPAL_BOT && principal->kind != PRINCIPAL_OPERATOR;
+    bool shares_limit = principal->kind < PRINCIPAL_ACCOUNT;
     if (rejection == CHAT_ACCEPTED && shares_limit)
         wait_ms = web_thread_rate_ip(thread, conn_ip(from));
     if (wait_ms > 0) rejection = CHAT_TOO_FAST;

@@ -40,7 +40,8 @@ struct submission {
 
 /* Checks the room, the principal's permission, the command and the rate limit, and sends a copy of
  * the command. on_response follows in a later turn of the loop. `from` is the client's connection.
- * It may be NULL for bots and operators, who do not share the rate limit of their IP address. */
+ * It may be NULL for accounts, bots and operators, who do not share the rate limit of their IP
+ * address. */
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
             const struct submission *submission);
 

@@ -12,6 +12,7 @@
 #include "node/worker/notices.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
+#include "node/worker/sessions.h"
 #include "node/worker/submit.h"
 #include "pages/markup/markup.h"
 #include "pages/pages.h"
@@ -224,7 +225,8 @@ static void host_open(void *owner, struct live *live, uint64_t seen)
     HASH_ADD(hh, viewers->by_id, id, sizeof viewer->id, viewer);
     DL_APPEND(viewers->all, viewer);
     page_markers_add(&viewers->markers, &viewer->reading, live);
-    name_ways(viewer->ways, session_name(live->session));
+    name_ways(viewer->ways, session_name(live->session),
+              slice_from(live->session->principal.login));
 
     next_turn(viewers);
     if (viewers->queued == NULL && viewers->joins_in_turn < JOINS_PER_TURN_MAX) {
@@ -475,6 +477,18 @@ static enum live_find host_find(void *owner, struct slice path, struct live_rout
     return pages_find(path, address, to);
 }
 
+static bool host_admit(void *owner, struct channel *channel, struct session *session)
+{
+    const struct viewers *viewers = owner;
+    return sessions_admit(viewers->thread, channel, session);
+}
+
+static void host_release(void *owner, struct channel *channel)
+{
+    const struct viewers *viewers = owner;
+    sessions_release(viewers->thread, channel);
+}
+
 static int64_t host_wall_ms(void *owner)
 {
     (void)owner;
@@ -529,6 +543,8 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .send_frame = host_send_frame,
                                        .send = host_send,
                                        .find = host_find,
+                                       .admit = host_admit,
+                                       .release = host_release,
                                        .open = host_open,
                                        .close = host_close,
                                        .dispatch = host_dispatch,
@@ -600,7 +616,9 @@ void viewers_mention(struct viewers *viewers, const struct event *event)
             memcmp(&session->principal.id, &event->sender_id, sizeof session->principal.id) == 0)
             continue;
         page_markers_mentioned(&viewers->markers, session, event);
-        if (notice.len == 0) notices_add_mention(&notice, event);
+        if (notice.len == 0)
+            notices_add_mention(&notice, event,
+                                accounts_author(viewers->thread->accounts, event).name);
         say_notice(viewer->live->channel, buf_slice(&notice));
     }
     buf_close(&notice);

@@ -5,14 +5,16 @@
 #include "base/mem.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
+#include "node/worker/sessions.h"
 #include "node/worker/submit.h"
 #include "node/worker/viewers.h"
 #include "web/listener.h"
 
 enum {
     BACKLOG = 1024,
-    IP_RATE = 10,       /* an address may send as much as this many senders */
-    LISTS_PAUSE_MS = 10 /* between the steps in which thousands of rooms get new lists */
+    EXPIRY_EVERY_S = 60, /* between checks for sessions that have expired */
+    IP_RATE = 10,        /* an address may send as much as this many senders */
+    LISTS_PAUSE_MS = 10  /* between the steps in which thousands of rooms get new lists */
 };
 
 /* ---- thread messages and timers ---- */
@@ -54,6 +56,20 @@ static void take_report(struct web_thread *thread, struct report *report)
     rooms_overview(thread->rooms, report->overview);
     send_lists(thread);
     report_unref(before);
+}
+
+static void take_accounts(struct web_thread *thread, const struct accounts_msg *msg)
+{
+    struct accounts *before = thread->accounts;
+    thread->accounts = msg->accounts;
+    sessions_check(thread, msg->is_of_one ? &msg->changed : NULL);
+    const struct account *was = accounts_find(before, &msg->changed),
+                         *is = accounts_find(thread->accounts, &msg->changed);
+    bool has_same_name =
+        was == NULL || is == NULL || slice_equal(account_name(was), account_name(is));
+    if (accounts_enabled(before) && !(msg->is_of_one && has_same_name))
+        rooms_rename(thread->rooms, before);
+    accounts_unref(before);
 }
 
 static void take_events(struct web_thread *thread, struct events_msg *msg)
@@ -144,6 +160,14 @@ static void on_msg(void *owner, struct msg *msg)
         if (thread->is_stopping) close_if_done(thread);
         return;
     }
+    case MSG_JOB: {
+        const struct job_msg *job = (const struct job_msg *)msg;
+        thread->msgs_pending--;
+        job->done(job->owner);
+        if (thread->is_stopping) close_if_done(thread);
+        break;
+    }
+    case MSG_ACCOUNTS: take_accounts(thread, (const struct accounts_msg *)msg); break;
     case MSG_EVENTS: take_events(thread, (struct events_msg *)msg); return;
     case MSG_ROOM_LOADED: take_tail(thread, (struct room_msg *)msg); return;
     case MSG_EVENT_WAIT: viewers_reached(thread->viewers, (struct event_wait *)msg); break;
@@ -208,6 +232,7 @@ static void on_second(uv_timer_t *timer)
     mailbox_send(thread->domain, &msg->msg);
     page_markers_tell(viewers_markers(thread->viewers));
     rooms_sweep(thread->rooms);
+    if (++thread->seconds % EXPIRY_EVERY_S == 0) sessions_check(thread, NULL);
 }
 
 /* ---- starting and stopping ---- */
@@ -334,10 +359,25 @@ void web_thread_free(struct web_thread *thread)
     event_reader_close(thread->reader);
     rate_close(&thread->ip_rate);
     report_unref(thread->report);
+    accounts_unref(thread->accounts);
     mem_free(thread);
 }
 
 /* ---- for the thread's parts ---- */
+
+struct directory web_thread_directory(const struct web_thread *thread)
+{
+    struct directory directory = {.accounts = thread->accounts, .now_ms = clock_wall_ms()};
+    if (thread->report != NULL)
+        memcpy(directory.cluster, thread->report->cluster.id, sizeof directory.cluster);
+    return directory;
+}
+
+void web_thread_request(struct web_thread *thread, struct mailbox *to, struct msg *msg)
+{
+    thread->msgs_pending++;
+    mailbox_send(to, msg);
+}
 
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
 {
@@ -350,8 +390,7 @@ void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
 void web_thread_send_response(struct web_thread *thread, struct msg *msg)
 {
     msg->kind = MSG_RESPONSE;
-    thread->msgs_pending++;
-    mailbox_send(&thread->mailbox, msg);
+    web_thread_request(thread, &thread->mailbox, msg);
 }
 
 void web_thread_barrier(struct web_thread *thread, void (*on_response)(void *owner, int status),

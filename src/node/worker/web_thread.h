@@ -7,6 +7,7 @@
  *     rooms         shown rooms and their topics
  *     commands      commands to the domain thread, and their responses
  *     viewers       what the LiveView engine needs from its thread
+ *     sessions      closes the sockets of people who have lost access
  *     background    reads on libuv's pool, timers
  *     src/api       answers to HTTP requests
  *
@@ -15,6 +16,7 @@
 #pragma once
 #include <uv.h>
 
+#include "chat/credentials.h"
 #include "chat/rate.h"
 #include "config/config.h"
 #include "config/secret.h"
@@ -49,6 +51,9 @@ struct web_thread {
     /* The newest ones, or NULL if there are none yet. Valid for one turn of the loop. */
     struct report *report;
     const struct overview *overview;
+    struct accounts *accounts; /* the newest table; take a reference to keep it */
+    struct channel *channels;  /* sessions.h */
+    bool is_renewing;          /* a session's renewal waits for its response */
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
     bool is_draining;
     size_t hooks_held; /* bytes of text that incoming webhooks are sending: api/slack_webhook.c */
@@ -67,6 +72,7 @@ struct web_thread {
     bool is_stopping, is_drained, is_closed;
     uv_check_t turn_end;
     uv_timer_t second;
+    unsigned seconds;
     uv_timer_t lists; /* while rooms are getting new lists */
     bool has_news;    /* viewers_lists is due when all rooms have their lists */
     struct loop_delay delay;
@@ -98,6 +104,9 @@ void web_thread_free(struct web_thread *thread);
 
 /* ---- for the thread's parts, in its loop ---- */
 
+struct directory web_thread_directory(const struct web_thread *thread);
+/* Sends a thread message that comes back. The thread does not end before that. */
+void web_thread_request(struct web_thread *thread, struct mailbox *to, struct msg *msg);
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg);
 /* Sends the thread message of a command whose answer is already known. Like the domain thread's
  * answers, it arrives after all events that were sent to this thread before. */

@@ -140,13 +140,14 @@ static size_t word_len(struct slice text, const char *joiners)
     return text.len - rest.len;
 }
 
-void name_ways(uint64_t ways[NAME_WAYS], struct slice name)
+void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
 {
     uint64_t joined = no_hash;
     struct slice first = slice_first(name, word_len(name, in_people));
     memset(ways, 0, NAME_WAYS * sizeof *ways);
     if (name.len == 0) return;
     ways[0] = name_hash(name);
+    if (login.len > 0) ways[3] = name_hash(login);
     if (slice_find(name, ' ') == name.len) return;
     if (first.len > 0) ways[1] = name_hash(first);
     while (name.len > 0) {

@@ -32,9 +32,10 @@ size_t names_room(const struct names *names, struct slice text);
 
 uint64_t name_hash(struct slice name);
 
-/* The hashes of a name in all its forms: Ola Nordmann, Ola, OlaNordmann. Unused ones are 0. */
-enum { NAME_WAYS = 3 };
-void name_ways(uint64_t ways[NAME_WAYS], struct slice name);
+/* The hashes of a name in all its forms: Ola Nordmann, Ola, OlaNordmann, and the login. Unused ones
+ * are 0. */
+enum { NAME_WAYS = 4 };
+void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login);
 
 bool name_set_has(const struct name_set *set, const uint64_t ways[NAME_WAYS]);
 

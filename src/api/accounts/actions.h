@@ -1,0 +1,30 @@
+/* Everything that can be done with accounts. Forms and the API use the same actions (task.h). */
+#pragma once
+#include "api/accounts/task.h"
+
+/* entering.c: the ways in. Each of these ends with a new session. */
+extern const struct action action_sign_in, action_join, action_reset, action_let_in;
+/* own.c: a person's own account */
+extern const struct action action_rename, action_change_password, action_check_password,
+    action_end_session, action_make_token, action_end_token;
+/* managing.c: for administrators */
+extern const struct action action_enable, action_add, action_set_role, action_deactivate,
+    action_activate, action_erase, action_make_reset_link, action_invite, action_revoke,
+    action_add_bot, action_remove_bot;
+
+/* Finds the invitation or reset link of a token, and the account that has it. Returns NULL if it is
+ * not valid. An invitation may have no uses left. */
+const struct credential *link_find(const struct directory *directory, struct slice token,
+                                   enum credential_kind kind, const struct account **account);
+/* Returns the unfinished account that this browser has begun with the invitation, or NULL. */
+const struct account *link_begun(const struct request_context *ctx,
+                                 const struct credential *invitation);
+/* May this browser take its visitor's messages into a new account? */
+bool visitor_may_be_adopted(const struct request_context *ctx);
+
+/* ---- shared by the actions; each fails the task if it returns false ---- */
+
+bool plan_needs_accounts(struct task *task);
+/* Checks the fields "login" and "name", and keeps them in the task. The name may be empty. */
+bool plan_take_names(struct task *task);
+bool plan_take_name(struct task *task, struct slice typed);

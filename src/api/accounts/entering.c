@@ -1,0 +1,286 @@
+/* The ways in: a password, an invitation, a reset link, a provider and a proxy.
+ *
+ * Joining takes several commands. If it breaks off, the account is unfinished: nobody can sign in
+ * to it, and the same browser goes on with it when it tries again.
+ */
+#include <stdio.h>
+
+#include "api/accounts/actions.h"
+#include "base/text.h"
+#include "chat/account_rules.h"
+
+enum { LOGIN_TRIES = 20, SUFFIX_MAX = 7 };
+
+static void act_as(struct task *task, const struct sender_id *id)
+{
+    task->account = *id;
+    task->actor = (struct principal){.kind = PRINCIPAL_ACCOUNT, .id = *id};
+}
+
+bool plan_needs_accounts(struct task *task)
+{
+    return accounts_enabled(task->ctx->accounts) || task_reject(task, CHAT_ACCOUNTS_OFF);
+}
+
+/* ---- names ---- */
+
+/* Keeps the name in the task if it is accepted. */
+static enum chat_rejection take_name(struct task *task, struct slice typed)
+{
+    struct buf name;
+    buf_init(&name, NAME_MAX_BYTES);
+    enum chat_rejection rejection = CHAT_NAME_INVALID;
+    if (text_name(&name, typed))
+        rejection = accounts_judge_name(task->ctx->accounts, &task->account, EVENT_NAME_SET,
+                                        buf_slice(&name));
+    if (rejection == CHAT_ACCEPTED) memcpy(task->name, name.at, name.len);
+    buf_close(&name);
+    return rejection;
+}
+
+bool plan_take_name(struct task *task, struct slice typed)
+{
+    enum chat_rejection rejection = take_name(task, typed);
+    return rejection == CHAT_ACCEPTED || task_reject(task, rejection);
+}
+
+static bool is_login_free(const struct task *task)
+{
+    return accounts_judge_name(task->ctx->accounts, &task->account, EVENT_LOGIN_SET,
+                               slice_from(task->login)) == CHAT_ACCEPTED;
+}
+
+bool plan_take_names(struct task *task)
+{
+    struct slice name = slice_trim(task_field(task, "name"));
+    if (!task_take_login(task, task_field(task, "login")))
+        return task_reject(task, CHAT_LOGIN_INVALID);
+    if (!is_login_free(task)) return task_reject(task, CHAT_LOGIN_TAKEN);
+    return name.len == 0 || plan_take_name(task, name);
+}
+
+/* Makes "kari-nordmann" of "Kari Nordmann", and "kari" of "kari@example.com". Leaves room for a
+ * suffix. */
+static void make_stem(char out[LOGIN_MAX + 1], struct slice suggestion)
+{
+    struct buf folded;
+    size_t len = 0;
+    buf_init(&folded, 32 * PROVIDER_NAME_MAX);
+    text_fold_bare(&folded, slice_cut(&suggestion, '@'));
+    for (size_t i = 0; i < folded.len && len < LOGIN_MAX - SUFFIX_MAX; i++) {
+        char c = folded.at[i];
+        if (text_is_alnum(c))
+            out[len++] = c;
+        else if (len > 0 && text_is_alnum(out[len - 1]) && (unsigned char)c < 0x80)
+            out[len++] = (char)(c == '.' || c == '_' ? c : '-');
+    }
+    buf_close(&folded);
+    if (len > 0 && !text_is_alnum(out[len - 1])) len--;
+    out[len] = '\0';
+    if (len == 0) snprintf(out, LOGIN_MAX + 1, "member");
+}
+
+static void find_free_login(struct task *task, struct slice suggestion)
+{
+    char stem[LOGIN_MAX + 1], login[2 * LOGIN_MAX];
+    make_stem(stem, suggestion);
+    task_take_login(task, slice_from(stem));
+    for (unsigned i = 2; i <= LOGIN_TRIES && !is_login_free(task); i++) {
+        uint32_t suffix = i;
+        if (i == LOGIN_TRIES) crypto_random(&suffix, sizeof suffix);
+        snprintf(login, sizeof login, "%s-%u", stem, (unsigned)(suffix % 1000000));
+        task_take_login(task, slice_from(login));
+    }
+}
+
+/* ---- links ---- */
+
+const struct credential *link_find(const struct directory *directory, struct slice token,
+                                   enum credential_kind kind, const struct account **account)
+{
+    struct credential_ref ref;
+    *account = NULL;
+    if (!credential_token_read(&ref, token)) return NULL;
+    const struct credential *link = directory_find(directory, &ref, account);
+    return link != NULL && link->kind == kind ? link : NULL;
+}
+
+/* The id of a new account that does not adopt the browser's own. */
+static struct sender_id derived_id(const struct request_context *ctx)
+{
+    struct sender_id id;
+    sender_id_of_session(&id, slice_make(&ctx->caller.cookie.visitor, sizeof id));
+    return id;
+}
+
+const struct account *link_begun(const struct request_context *ctx,
+                                 const struct credential *invitation)
+{
+    const struct sender_id ids[] = {ctx->caller.cookie.visitor, derived_id(ctx)};
+    for (size_t i = 0; i < 2; i++) {
+        const struct account *account = accounts_find(ctx->accounts, &ids[i]);
+        if (account != NULL && account->is_active && account_is_unfinished(account) &&
+            account->invitation == invitation->number)
+            return account;
+    }
+    return NULL;
+}
+
+bool visitor_may_be_adopted(const struct request_context *ctx)
+{
+    const struct principal *visitor = &ctx->caller.cookie.session.principal;
+    return visitor->kind == PRINCIPAL_VISITOR && visitor->name_len > 0 &&
+           accounts_find(ctx->accounts, &visitor->id) == NULL;
+}
+
+/* Chooses the account for somebody with an invitation, and plans to create it if necessary. The id
+ * is `wanted` unless that is taken. */
+static bool plan_invited(struct task *task, struct sender_id wanted, bool may_adopt)
+{
+    const struct request_context *ctx = task->ctx;
+    struct directory directory = web_thread_directory(ctx->thread);
+    const struct account *inviter;
+    const struct credential *invitation =
+        link_find(&directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
+    if (invitation == NULL) return task_reject(task, CHAT_LINK_INVALID);
+    const struct account *begun = may_adopt ? link_begun(ctx, invitation) : NULL;
+    if (begun != NULL) {
+        act_as(task, &begun->id);
+        return true;
+    }
+    if (invitation->uses_left == 0) return task_reject(task, CHAT_LINK_USED);
+    if (may_adopt && task_field(task, "keep").len > 0 && visitor_may_be_adopted(ctx))
+        wanted = ctx->caller.cookie.visitor;
+    if (accounts_find(ctx->accounts, &wanted) != NULL) crypto_random(&wanted, sizeof wanted);
+    act_as(task, &wanted);
+    task_add(task, EVENT_ACCOUNT_CREATED)->body = (struct account_body){
+        .role = invitation->role, .inviter = inviter->id, .number = invitation->number};
+    return true;
+}
+
+static void add_names(struct task *task)
+{
+    task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
+    if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
+}
+
+/* ---- with a password ---- */
+
+static void plan_sign_in(struct task *task)
+{
+    if (!plan_needs_accounts(task)) return;
+    const struct account *account = NULL;
+    if (task_take_login(task, task_field(task, "login")))
+        account = accounts_find_login(task->ctx->accounts, slice_from(task->login));
+    if (account != NULL) act_as(task, &account->id);
+    task_check_password(task, account);
+    task_add_session(task, WAY_PASSWORD);
+}
+
+static void plan_join(struct task *task)
+{
+    if (!plan_invited(task, derived_id(task->ctx), true) || !plan_take_names(task)) return;
+    add_names(task);
+    if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
+}
+
+static void plan_reset(struct task *task)
+{
+    struct directory directory = web_thread_directory(task->ctx->thread);
+    const struct account *account;
+    const struct credential *link =
+        link_find(&directory, task_field(task, "link"), CREDENTIAL_RESET_LINK, &account);
+    if (link == NULL) {
+        task_reject(task, CHAT_LINK_INVALID);
+        return;
+    }
+    act_as(task, &account->id);
+    task->proof = link->number;
+    memcpy(task->login, account->login, sizeof task->login);
+    if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
+}
+
+/* ---- through a provider or a proxy ---- */
+
+static bool refuse(struct task *task, const char *message)
+{
+    return task_fail(task, 403, "forbidden", NULL, message);
+}
+
+static void add_identity(struct task *task)
+{
+    task_add(task, EVENT_IDENTITY_LINKED)->body.text = slice_from(task->outsider.person.identity);
+}
+
+static bool plan_linking(struct task *task, const struct account *known)
+{
+    if (task->actor.kind != PRINCIPAL_ACCOUNT) return task_reject(task, CHAT_SIGNED_OUT);
+    if (known != NULL) return refuse(task, "Another account here is linked to that one already.");
+    task->proof = task->outsider.proof;
+    add_identity(task);
+    return true;
+}
+
+static bool plan_returning(struct task *task, const struct account *account)
+{
+    if (!account->is_active) return task_reject(task, CHAT_DEACTIVATED);
+    if (task->outsider.way == WAY_PROXY && account->proof_number != 0)
+        return refuse(task, "Your account has a sign-in of its own. Please use that.");
+    if (account->is_admitted && !task->outsider.person.is_allowed)
+        return refuse(task, "Your account at the provider no longer gives access to this chat.");
+    act_as(task, &account->id);
+    task->proof = account->proof_number;
+    return true;
+}
+
+static bool plan_newcomer(struct task *task)
+{
+    const struct outsider *outsider = &task->outsider;
+    const struct account *earlier = accounts_find(task->ctx->accounts, &outsider->id);
+    if (earlier != NULL && earlier->is_active && account_is_unfinished(earlier)) {
+        act_as(task, &earlier->id);
+    } else if (task_field(task, "link").len > 0) {
+        if (!plan_invited(task, outsider->id, outsider->way == WAY_PROVIDER)) return false;
+    } else if (earlier != NULL && earlier->is_active) {
+        return refuse(task, "Your account has a password now. Please sign in with that.");
+    } else if (earlier != NULL) {
+        return task_reject(task, CHAT_DEACTIVATED);
+    } else if (!outsider->person.is_allowed) {
+        return refuse(task,
+                      "You have no account here yet. Ask an administrator for an invitation. "
+                      "If you have a password, sign in with it and link it in your settings.");
+    } else {
+        act_as(task, &outsider->id);
+        task_add(task, EVENT_ACCOUNT_CREATED)->body.role = ROLE_MEMBER;
+    }
+    find_free_login(task, slice_from(outsider->person.login));
+    (void)take_name(task, slice_from(outsider->person.name)); /* else the login is shown */
+    add_names(task);
+    if (outsider->way == WAY_PROVIDER) add_identity(task);
+    return true;
+}
+
+static void plan_let_in(struct task *task)
+{
+    const struct outsider *outsider = &task->outsider;
+    const struct accounts *accounts = task->ctx->accounts;
+    const struct account *known =
+        outsider->way == WAY_PROXY
+            ? accounts_find(accounts, &outsider->id)
+            : accounts_find_identity(accounts, slice_from(outsider->person.identity));
+    bool is_planned;
+    if (outsider->proof != 0)
+        is_planned = plan_linking(task, known);
+    else if (known != NULL && !(known->is_active && account_is_unfinished(known)))
+        is_planned = plan_returning(task, known);
+    else
+        is_planned = plan_newcomer(task);
+    if (is_planned) task_add_session(task, outsider->way);
+}
+
+const struct action action_sign_in = {"sign-in", "login password", ACTION_GUEST, true,
+                                      plan_sign_in};
+const struct action action_join = {"join", "link login name new_password keep", ACTION_GUEST, true,
+                                   plan_join};
+const struct action action_reset = {"reset", "link new_password", ACTION_GUEST, true, plan_reset};
+const struct action action_let_in = {"let-in", "link keep", ACTION_GUEST, false, plan_let_in};

@@ -1,0 +1,184 @@
+#include "api/accounts/lists.h"
+
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "node/worker/web_thread.h"
+
+enum { AUDIT_SLICE_MS = 100, AUDIT_SLICES_MAX = 50 };
+
+static void add(struct list *list, const struct account *account, const struct credential *link)
+{
+    if ((list->count & (list->count - 1)) == 0)
+        list->items = mem_grow(list->items, (2 * list->count + 1) * sizeof *list->items);
+    list->items[list->count++] = (struct listed){account, link};
+}
+
+static struct list sorted(struct list list, int (*compare)(const void *, const void *))
+{
+    if (list.count > 0) qsort(list.items, list.count, sizeof *list.items, compare);
+    return list;
+}
+
+static int by_login(const void *left, const void *right)
+{
+    const struct listed *a = left, *b = right;
+    return strcmp(a->account->login, b->account->login);
+}
+
+static int by_creation(const void *left, const void *right)
+{
+    int64_t a = ((const struct listed *)left)->account->created_ms;
+    int64_t b = ((const struct listed *)right)->account->created_ms;
+    return a == b ? by_login(left, right) : (a > b) - (a < b);
+}
+
+static int by_newest(const void *left, const void *right)
+{
+    const struct listed *a = left, *b = right;
+    return a->invitation->number < b->invitation->number ? 1 : -1;
+}
+
+struct list list_people(const struct accounts *accounts)
+{
+    struct list list = {.count = 0};
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        if (account_is_person(account) && account->login[0] != '\0') add(&list, account, NULL);
+    }
+    return sorted(list, by_login);
+}
+
+struct list list_bots(const struct accounts *accounts)
+{
+    struct list list = {.count = 0};
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        if (account->role == ROLE_BOT && account->is_active) add(&list, account, NULL);
+    }
+    return sorted(list, by_creation);
+}
+
+struct list list_invitations(const struct directory *directory)
+{
+    struct list list = {.count = 0};
+    for (size_t i = 0; i < accounts_count(directory->accounts); i++) {
+        const struct account *account = accounts_at(directory->accounts, i);
+        for (size_t k = 0; k < account->credentials_count; k++) {
+            const struct credential *link = &account->credentials[k];
+            if (link->uses_left > 0 && directory_accepts(directory, account, link))
+                add(&list, account, link);
+        }
+    }
+    return sorted(list, by_newest);
+}
+
+enum sign_in_way list_way(const struct account *account)
+{
+    if (account->has_identity) return WAY_PROVIDER;
+    return account->proof_number == 0 && account->signed_in_ms != 0 ? WAY_PROXY : WAY_PASSWORD;
+}
+
+struct slice list_login(const struct accounts *accounts, const struct sender_id *id)
+{
+    const struct account *account = accounts_find(accounts, id);
+    if (account == NULL || account->role == ROLE_OPERATOR) return slice_of("the command line");
+    if (account->is_erased) return slice_of("a former member");
+    return account->login[0] == '\0' ? slice_of("a newcomer") : slice_from(account->login);
+}
+
+/* ---- the audit log ---- */
+
+struct reading {
+    struct request_context *ctx;
+    struct audit audit;
+    int status;
+    unsigned slices;
+    void (*on_read)(void *owner, const struct audit *audit);
+    void *owner;
+};
+
+static void read_slice(void *owner, struct event_reader *reader, int status)
+{
+    struct reading *reading = owner;
+    uint64_t deadline_ns = clock_ns() + (uint64_t)AUDIT_SLICE_MS * 1000000;
+    if (status == 0)
+        status = audit_read(&reading->audit, reader, &reading->ctx->caller.principal, deadline_ns);
+    reading->status = status;
+    reading->slices++;
+}
+
+static void go_on(void *owner)
+{
+    struct reading *reading = owner;
+    struct request_context *ctx = reading->ctx;
+    bool is_over = reading->status != 0 || reading->audit.count == AUDIT_PAGE ||
+                   (reading->slices > 0 && reading->audit.next == 0) ||
+                   reading->slices == AUDIT_SLICES_MAX || ctx->conn == NULL;
+    if (!is_over) {
+        reading->status =
+            background_search(ctx->thread->background, context_ip(ctx), read_slice, go_on, reading);
+        if (reading->status == 0) return;
+    }
+    context_update(ctx);
+    reading->on_read(reading->owner, reading->status == 0 ? &reading->audit : NULL);
+    mem_free(reading);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    (void)status; /* without a majority, the log is shown as far as this node has it */
+    go_on(owner);
+}
+
+void list_audit(struct request_context *ctx, uint64_t before,
+                void (*on_read)(void *owner, const struct audit *audit), void *owner)
+{
+    struct reading *reading = mem_new(sizeof *reading);
+    reading->ctx = ctx;
+    reading->audit.next = before;
+    reading->on_read = on_read;
+    reading->owner = owner;
+    web_thread_barrier(ctx->thread, on_barrier, reading);
+}
+
+/* The words before and after the subject. A NULL end: the sentence has no subject. */
+static void find_words(const struct audit_entry *entry, bool is_bot, const char *words[2])
+{
+    static const char *const table[EVENT_KINDS][2] = {
+        [EVENT_ACCOUNTS_ENABLED] = {"switched accounts on", NULL},
+        [EVENT_ACCOUNT_CREATED] = {"added ", ""},
+        [EVENT_ACCOUNT_DEACTIVATED] = {"deactivated ", ""},
+        [EVENT_ACCOUNT_ACTIVATED] = {"activated ", ""},
+        [EVENT_ACCOUNT_ERASED] = {"erased the name of ", ""},
+        [EVENT_ROLE_SET] = {"made ", " a member"},
+        [EVENT_INVITATION_MADE] = {"made an invitation", NULL},
+        [EVENT_RESET_LINK_MADE] = {"made a reset link for ", ""},
+        [EVENT_CREDENTIAL_ENDED] = {"revoked an invitation of ", ""}};
+    bool is_admin = entry->role == ROLE_ADMIN, is_new = entry->kind == EVENT_ACCOUNT_CREATED;
+    words[0] = table[entry->kind][0];
+    words[1] = table[entry->kind][1];
+    if (is_admin && entry->kind == EVENT_ROLE_SET) words[1] = " an administrator";
+    if (is_admin && entry->kind == EVENT_INVITATION_MADE)
+        words[0] = "made an invitation for an administrator";
+    if (is_admin && is_new) words[1] = " as an administrator";
+    if (is_bot) words[0] = is_new ? "added the bot " : "removed the bot ";
+    if (is_new && sender_id_equal(&entry->by, &entry->account)) {
+        words[0] = is_admin ? "joined as an administrator" : "joined";
+        words[1] = NULL;
+    }
+}
+
+void list_add_sentence(struct buf *out, const struct accounts *accounts,
+                       const struct audit_entry *entry)
+{
+    const struct account *account = accounts_find(accounts, &entry->account);
+    const char *words[2];
+    find_words(entry, account != NULL && account->role == ROLE_BOT, words);
+    buf_add(out, list_login(accounts, &entry->by));
+    buf_add_char(out, ' ');
+    buf_add(out, slice_from(words[0]));
+    if (words[1] != NULL) buf_add(out, list_login(accounts, &entry->account));
+    buf_add(out, slice_from(words[1]));
+}

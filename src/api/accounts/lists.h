@@ -1,0 +1,35 @@
+/* The lists that the API and the administrator's pages both show: people, bots, invitations and
+ * the audit log. For one web thread.
+ */
+#pragma once
+#include "api/context.h"
+#include "store/audit.h"
+
+struct listed {
+    const struct account *account;
+    const struct credential *invitation; /* only in that list; `account` has made it */
+};
+
+struct list {
+    struct listed *items; /* the caller frees them */
+    size_t count;
+};
+
+/* People by login, without erased ones. Active bots, oldest first. Usable invitations, newest
+ * first. The items point into the table. */
+struct list list_people(const struct accounts *accounts);
+struct list list_bots(const struct accounts *accounts);
+struct list list_invitations(const struct directory *directory);
+
+/* How the person signs in. */
+enum sign_in_way list_way(const struct account *account);
+/* The login or bot's name of an account, or words for one that has none. */
+struct slice list_login(const struct accounts *accounts, const struct sender_id *id);
+
+/* Reads a page of the audit log below the number `before`, or the newest one for 0. Calls on_read
+ * later, with NULL if the history is busy or cannot be read. */
+void list_audit(struct request_context *ctx, uint64_t before,
+                void (*on_read)(void *owner, const struct audit *audit), void *owner);
+/* Appends what happened as a sentence: "kari deactivated ola." */
+void list_add_sentence(struct buf *out, const struct accounts *accounts,
+                       const struct audit_entry *entry);

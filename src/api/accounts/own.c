@@ -1,0 +1,67 @@
+/* What people do with their own account. */
+#include "api/accounts/actions.h"
+
+static const struct account *own_account(const struct task *task)
+{
+    return accounts_find(task->ctx->accounts, &task->account);
+}
+
+static void plan_rename(struct task *task)
+{
+    if (slice_equal(task_field(task, "name"), account_name(own_account(task)))) return;
+    if (plan_take_name(task, task_field(task, "name")))
+        task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
+}
+
+static void plan_check_password(struct task *task)
+{
+    task_check_password(task, own_account(task));
+}
+
+/* The new password ends all sessions, so the caller gets a new one. */
+static void plan_change_password(struct task *task)
+{
+    memcpy(task->login, task->actor.login, sizeof task->login);
+    plan_check_password(task);
+    if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
+}
+
+static void add_end(struct task *task, const struct credential *credential,
+                    enum credential_kind kind)
+{
+    if (credential == NULL || credential->kind != kind)
+        task_reject(task, CHAT_NO_CREDENTIAL);
+    else
+        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = credential->number;
+}
+
+static void plan_end_session(struct task *task)
+{
+    struct slice id = task_target(task, "id");
+    uint64_t number = 0;
+    if (slice_is(id, "current"))
+        number = task->ctx->caller.credential.number;
+    else
+        (void)slice_to_u64(id, &number);
+    add_end(task, account_credential(own_account(task), number), CREDENTIAL_SESSION);
+}
+
+static void plan_make_token(struct task *task)
+{
+    task_add_credential(task, EVENT_TOKEN_SET);
+}
+
+static void plan_end_token(struct task *task)
+{
+    add_end(task, account_first(own_account(task), CREDENTIAL_TOKEN), CREDENTIAL_TOKEN);
+}
+
+const struct action action_rename = {"rename", "name", ACTION_PERSON, false, plan_rename};
+const struct action action_change_password = {"password", "password new_password", ACTION_PERSON,
+                                              true, plan_change_password};
+const struct action action_check_password = {"link", "password", ACTION_PERSON, true,
+                                             plan_check_password};
+const struct action action_end_session = {"end-session", "", ACTION_PERSON, false,
+                                          plan_end_session};
+const struct action action_make_token = {"token", "", ACTION_PERSON, false, plan_make_token};
+const struct action action_end_token = {"end-token", "", ACTION_PERSON, false, plan_end_token};

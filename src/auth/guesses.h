@@ -1,0 +1,45 @@
+/* Slows down the guessing of passwords, without locking their owners out. Each node counts alone.
+ *
+ *   failures                            at once   then one every
+ *   of an address                       60        second
+ *   of an address at one login          10        30 seconds
+ *   of all addresses at one login       30        30 seconds
+ *
+ * When the last allowance is used up, every address still has two tries in 15 minutes. A browser
+ * that has signed in under the login before is not counted with strangers: it has the second
+ * allowance to itself. A login that does not exist is counted like any other.
+ *
+ * Memory is bounded, because only attempts that get a place on the job thread are counted.
+ * Any thread.
+ */
+#pragma once
+#include <uv.h>
+
+#include "chat/rate.h"
+
+enum guess_limit { GUESS_ADDRESS, GUESS_PAIR, GUESS_LOGIN, GUESS_LAST_TRIES, GUESS_LIMITS };
+
+struct guesses {
+    uv_mutex_t mutex;
+    struct rate rates[GUESS_LIMITS];
+};
+
+struct guess { /* one attempt */
+    struct sender_id keys[GUESS_LIMITS];
+    bool is_counted[GUESS_LIMITS];
+};
+
+struct guesser {
+    struct slice address;
+    struct slice login; /* empty: the attempt is to use a link */
+    bool is_known;      /* has signed in under this login before */
+};
+
+void guesses_init(struct guesses *guesses);
+void guesses_close(struct guesses *guesses);
+
+/* Counts an attempt as a failure and returns 0, or returns the time to wait in ms. */
+uint32_t guesses_count(struct guesses *guesses, struct guess *guess, const struct guesser *guesser,
+                       uint64_t now_ms);
+/* The attempt was no failure. */
+void guesses_refund(struct guesses *guesses, struct guess *guess);

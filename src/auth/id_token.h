@@ -1,0 +1,14 @@
+/* Validates an ID token of OpenID Connect (Core 1.0, section 3.1.3.7). Uses cjose. Pure. */
+#pragma once
+#include "base/json.h"
+
+struct id_token_wanted {
+    const struct json *keys; /* the provider's JWK set */
+    struct slice issuer, client_id, nonce;
+    int64_t now_s;
+};
+
+/* Accepts only RS256 and ES256. Returns 0 and the claims, which the caller frees, or ERR_DENIED
+ * with the reason. */
+int id_token_read(struct json **claims, struct slice token, const struct id_token_wanted *wanted,
+                  struct errmsg *errmsg);

@@ -1,0 +1,13 @@
+/* Hashes and checks passwords with Argon2id (19 MiB, two passes). Uses libsodium.
+ *
+ * Each call takes some tens of milliseconds, so it belongs on a job thread (node/job_thread.h).
+ * Passwords are compared in NFC, because keyboards differ in how they write accents.
+ */
+#pragma once
+#include "chat/account.h"
+
+enum { PASSWORD_CODE_POINTS_MIN = 8, PASSWORD_CODE_POINTS_MAX = 256 };
+
+void password_hash(char out[PASSWORD_HASH_MAX + 1], struct slice password);
+/* An empty hash matches nothing, but takes as long as any other. */
+bool password_matches(const char *hash, struct slice password);

@@ -1,0 +1,336 @@
+#include "auth/provider.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+#include "auth/id_token.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "client/outgoing.h"
+
+enum {
+    TIMEOUT_MS = 4000,
+    METADATA_KEPT_MS = 5 * 60 * 1000,
+    DOCUMENT_MAX = 512 * 1024,
+    REQUEST_MAX = 64 * 1024,
+    CLIENT_SECRET_MAX = 1024
+};
+
+static struct slice text_of(const struct json *object, const char *key)
+{
+    return json_slice(json_get(object, key));
+}
+
+static bool has_text(const struct json *list, struct slice text)
+{
+    for (size_t i = 0; json_type(list) == JSON_T_ARRAY && i < json_count(list); i++)
+        if (slice_equal(json_slice(json_at(list, i)), text)) return true;
+    return slice_equal(json_slice(list), text);
+}
+
+/* May it stand in a header? */
+static bool is_visible(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++)
+        if ((unsigned char)text.at[i] <= ' ' || (unsigned char)text.at[i] > '~') return false;
+    return text.len > 0;
+}
+
+static void add_field(struct buf *out, const char *name, struct slice value)
+{
+    if (out->len > 0 && out->at[out->len - 1] != '?') buf_add_char(out, '&');
+    buf_printf(out, "%s=", name);
+    text_escape_url(out, value);
+}
+
+/* ---- requests ---- */
+
+/* Requests a JSON object. The caller frees it. */
+static int fetch(struct json **out, struct slice url, struct slice headers, struct slice form,
+                 struct errmsg *errmsg)
+{
+    struct outgoing_response response;
+    struct buf body;
+    char *address = mem_string(url.at, url.len);
+    buf_init(&body, DOCUMENT_MAX);
+    outgoing_fetch(
+        &(struct outgoing_post){
+            .url = address, .headers = headers, .body = form, .timeout_ms = TIMEOUT_MS},
+        &response, &body);
+    if (json_parse(out, buf_slice(&body), NULL) != 0) *out = NULL;
+    struct slice error = text_of(*out, "error");
+    bool is_good = response.status == 200 && json_type(*out) == JSON_T_OBJECT;
+    if (response.status == 0)
+        errmsg_set(errmsg, "%s cannot be reached: %s", address, response.error.text);
+    else if (!is_good && is_visible(error))
+        errmsg_set(errmsg, "%s answers %.*s", address, (int)slice_first(error, 64).len, error.at);
+    else if (!is_good)
+        errmsg_set(errmsg, "%s answers with status %d and no JSON object", address,
+                   response.status);
+    buf_close(&body);
+    mem_free(address);
+    if (is_good) return 0;
+    json_free(*out);
+    *out = NULL;
+    return ERR_IO;
+}
+
+static int get(struct json **out, struct slice url, struct errmsg *errmsg)
+{
+    return fetch(out, url, slice_of("Accept: application/json\n"), slice_of(""), errmsg);
+}
+
+/* Only an issuer on this machine may have endpoints without TLS. */
+static bool is_endpoint(const struct provider *provider, struct slice url)
+{
+    bool is_local =
+        slice_starts(slice_from(provider->config->accounts.oidc_issuer), slice_of("http://"));
+    return is_visible(url) && (slice_starts(url, slice_of("https://")) ||
+                               (is_local && slice_starts(url, slice_of("http://"))));
+}
+
+static int check_metadata(const struct provider *provider, struct errmsg *errmsg)
+{
+    static const char *const needed[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
+    struct slice issuer = slice_first(text_of(provider->metadata, "issuer"), URL_MAX + 1);
+    if (!slice_is(issuer, provider->config->accounts.oidc_issuer)) {
+        errmsg_set(errmsg, "it calls itself \"%.*s\", which differs from accounts.oidc_issuer",
+                   (int)issuer.len, is_visible(issuer) ? issuer.at : "");
+        return ERR_CONFIG;
+    }
+    for (size_t i = 0; i < sizeof needed / sizeof *needed; i++) {
+        if (is_endpoint(provider, text_of(provider->metadata, needed[i]))) continue;
+        errmsg_set(errmsg, "its %s is missing or does not use https", needed[i]);
+        return ERR_CONFIG;
+    }
+    return 0;
+}
+
+void provider_close(struct provider *provider)
+{
+    json_free(provider->metadata);
+    provider->metadata = NULL;
+}
+
+static int discover(struct provider *provider, struct errmsg *errmsg)
+{
+    struct slice issuer = slice_from(provider->config->accounts.oidc_issuer);
+    struct buf url;
+    if (provider->metadata != NULL && clock_ms() - provider->metadata_ms < METADATA_KEPT_MS)
+        return 0;
+    provider_close(provider);
+    if (issuer.at[issuer.len - 1] == '/') issuer.len--;
+    buf_init(&url, REQUEST_MAX);
+    buf_add(&url, issuer);
+    buf_add(&url, slice_of("/.well-known/openid-configuration"));
+    int rv = get(&provider->metadata, buf_slice(&url), errmsg);
+    buf_close(&url);
+    if (rv == 0) rv = check_metadata(provider, errmsg);
+    if (rv != 0) provider_close(provider);
+    provider->metadata_ms = clock_ms();
+    return rv;
+}
+
+/* ---- the way there ---- */
+
+static void add_scopes(struct buf *url, struct slice scopes)
+{
+    add_field(url, "scope",
+              scopes.len == 0 ? slice_of("openid profile email") : slice_of("openid"));
+    while (scopes.len > 0) {
+        struct slice scope = slice_cut(&scopes, ' ');
+        if (slice_is(scope, "openid")) continue;
+        buf_add(url, slice_of("%20"));
+        text_escape_url(url, scope);
+    }
+}
+
+int provider_begin(struct provider *provider, const struct provider_flow *flow, struct buf *url,
+                   struct errmsg *errmsg)
+{
+    uint8_t challenge[SHA256_SIZE];
+    int rv = discover(provider, errmsg);
+    if (rv != 0) return rv;
+    struct slice endpoint = text_of(provider->metadata, "authorization_endpoint");
+    buf_add(url, endpoint);
+    if (slice_find(endpoint, '?') == endpoint.len) buf_add_char(url, '?');
+    add_field(url, "response_type", slice_of("code"));
+    add_field(url, "client_id", slice_from(provider->config->accounts.oidc_client_id));
+    add_field(url, "redirect_uri", flow->redirect_uri);
+    add_scopes(url, slice_from(provider->config->accounts.oidc_scopes));
+    add_field(url, "state", flow->state);
+    add_field(url, "nonce", flow->nonce);
+    crypto_sha256(challenge, &flow->verifier, 1);
+    buf_add(url, slice_of("&code_challenge_method=S256&code_challenge="));
+    crypto_add_base64url(url, challenge, sizeof challenge);
+    if (!url->overflowed) return 0;
+    errmsg_set(errmsg, "its authorization_endpoint is too long");
+    return ERR_TOO_LARGE;
+}
+
+/* ---- the way back ---- */
+
+/* The file is read each time, so a new secret needs no restart. */
+static int read_secret(char out[CLIENT_SECRET_MAX], const char *path, struct errmsg *errmsg)
+{
+    out[0] = '\0';
+    if (path[0] == '\0') return 0;
+    FILE *file = fopen(path, "re");
+    if (file != NULL && fgets(out, CLIENT_SECRET_MAX, file) == NULL) out[0] = '\0';
+    if (file != NULL) (void)fclose(file);
+    out[strcspn(out, "\r\n")] = '\0';
+    if (out[0] != '\0') return 0;
+    errmsg_set(errmsg, "accounts.oidc_secret_file is empty or cannot be read");
+    return ERR_CONFIG;
+}
+
+static void add_client(const struct provider *provider, struct slice secret, struct buf *headers,
+                       struct buf *form)
+{
+    struct slice id = slice_from(provider->config->accounts.oidc_client_id);
+    const struct json *methods =
+        json_get(provider->metadata, "token_endpoint_auth_methods_supported");
+    struct buf pair;
+    add_field(form, "client_id", id);
+    if (secret.len == 0) return;
+    if (methods != NULL && !has_text(methods, slice_of("client_secret_basic"))) {
+        add_field(form, "client_secret", secret);
+        return;
+    }
+    buf_init(&pair, REQUEST_MAX);
+    text_escape_url(&pair, id); /* RFC 6749, section 2.3.1 */
+    buf_add_char(&pair, ':');
+    text_escape_url(&pair, secret);
+    buf_add(headers, slice_of("Authorization: Basic "));
+    crypto_add_base64(headers, pair.at, pair.len);
+    buf_add_char(headers, '\n');
+    buf_close(&pair);
+}
+
+static int exchange(const struct provider *provider, const struct provider_flow *flow,
+                    struct json **tokens, struct errmsg *errmsg)
+{
+    char secret[CLIENT_SECRET_MAX];
+    struct buf headers, form;
+    int rv = read_secret(secret, provider->config->accounts.oidc_secret_file, errmsg);
+    if (rv != 0) return rv;
+    buf_init(&headers, REQUEST_MAX);
+    buf_init(&form, REQUEST_MAX);
+    buf_add(&headers, slice_of("Accept: application/json\n"));
+    add_field(&form, "grant_type", slice_of("authorization_code"));
+    add_field(&form, "code", flow->code);
+    add_field(&form, "redirect_uri", flow->redirect_uri);
+    add_field(&form, "code_verifier", flow->verifier);
+    add_client(provider, slice_from(secret), &headers, &form);
+    rv = fetch(tokens, text_of(provider->metadata, "token_endpoint"), buf_slice(&headers),
+               buf_slice(&form), errmsg);
+    buf_close(&headers);
+    buf_close(&form);
+    return rv;
+}
+
+/* The keys are fetched each time, so a provider can change them. */
+static int read_claims(const struct provider *provider, const struct provider_flow *flow,
+                       const struct json *tokens, struct json **claims, struct errmsg *errmsg)
+{
+    struct json *keys = NULL;
+    int rv = get(&keys, text_of(provider->metadata, "jwks_uri"), errmsg);
+    struct id_token_wanted wanted = {.keys = keys,
+                                     .issuer = slice_from(provider->config->accounts.oidc_issuer),
+                                     .client_id =
+                                         slice_from(provider->config->accounts.oidc_client_id),
+                                     .nonce = flow->nonce,
+                                     .now_s = clock_wall_ms() / 1000};
+    if (rv == 0) rv = id_token_read(claims, text_of(tokens, "id_token"), &wanted, errmsg);
+    json_free(keys);
+    return rv;
+}
+
+/* Many providers give names and groups only here. Returns NULL if there are none. */
+static struct json *read_userinfo(const struct provider *provider, const struct json *tokens,
+                                  struct slice subject)
+{
+    struct slice url = text_of(provider->metadata, "userinfo_endpoint");
+    struct slice token = text_of(tokens, "access_token");
+    struct json *userinfo = NULL;
+    struct buf headers;
+    if (!is_endpoint(provider, url) || !is_visible(token)) return NULL;
+    buf_init(&headers, DOCUMENT_MAX);
+    buf_printf(&headers, "Accept: application/json\nAuthorization: Bearer %.*s\n", (int)token.len,
+               token.at);
+    (void)fetch(&userinfo, url, buf_slice(&headers), slice_of(""), NULL);
+    buf_close(&headers);
+    if (slice_equal(text_of(userinfo, "sub"), subject)) return userinfo;
+    json_free(userinfo);
+    return NULL;
+}
+
+static bool has_domain(const struct json *claims, struct slice domain)
+{
+    struct slice email = text_of(claims, "email");
+    const struct json *verified = json_get(claims, "email_verified");
+    if (!json_to_bool(verified, false) && !slice_is(json_slice(verified), "true")) return false;
+    slice_cut(&email, '@');
+    return email.len == domain.len && strncasecmp(email.at, domain.at, domain.len) == 0;
+}
+
+static bool is_allowed(struct slice rules, const struct json *claims)
+{
+    if (slice_is(rules, "everybody")) return true;
+    while (rules.len > 0) {
+        struct slice value = slice_cut(&rules, ' '), kind = slice_cut(&value, ':');
+        if (slice_is(kind, "domain") && has_domain(claims, value)) return true;
+        if (slice_is(kind, "group") && has_text(json_get(claims, "groups"), value)) return true;
+    }
+    return false;
+}
+
+static void suggest(char out[PROVIDER_NAME_MAX + 1], struct slice text)
+{
+    if (out[0] == '\0' && text.len > 0 && text.len <= PROVIDER_NAME_MAX)
+        memcpy(out, text.at, text.len);
+}
+
+static void describe(const struct provider *provider, struct provider_person *person,
+                     const struct json *claims, const struct json *userinfo)
+{
+    const struct config *config = provider->config;
+    struct slice rules = slice_from(config->accounts.oidc_allow);
+    struct slice parts[] = {slice_from(config->accounts.oidc_issuer), SLICE("\n"),
+                            text_of(claims, "sub")};
+    uint8_t digest[SHA256_SIZE];
+    *person = (struct provider_person){.is_allowed = is_allowed(rules, claims) ||
+                                                     is_allowed(rules, userinfo)};
+    crypto_sha256(digest, parts, 3);
+    for (size_t i = 0; i < sizeof digest; i++)
+        snprintf(person->identity + 2 * i, 3, "%02x", digest[i]);
+    suggest(person->name, text_of(claims, "name"));
+    suggest(person->name, text_of(userinfo, "name"));
+    suggest(person->login, text_of(claims, "preferred_username"));
+    suggest(person->login, text_of(userinfo, "preferred_username"));
+    suggest(person->login, text_of(claims, "email"));
+    suggest(person->login, text_of(userinfo, "email"));
+    suggest(person->login, slice_from(person->name));
+}
+
+int provider_finish(struct provider *provider, const struct provider_flow *flow,
+                    struct provider_person *person, struct errmsg *errmsg)
+{
+    struct json *tokens = NULL, *claims = NULL;
+    if (flow->issuer.len > 0 && !slice_is(flow->issuer, provider->config->accounts.oidc_issuer)) {
+        errmsg_set(errmsg, "the response is from another issuer"); /* RFC 9207 */
+        return ERR_DENIED;
+    }
+    int rv = discover(provider, errmsg);
+    if (rv == 0) rv = exchange(provider, flow, &tokens, errmsg);
+    if (rv == 0) rv = read_claims(provider, flow, tokens, &claims, errmsg);
+    if (rv == 0) {
+        struct json *userinfo = read_userinfo(provider, tokens, text_of(claims, "sub"));
+        describe(provider, person, claims, userinfo);
+        json_free(userinfo);
+    }
+    json_free(claims);
+    json_free(tokens);
+    return rv;
+}

@@ -1,0 +1,212 @@
+#include "chat/account.h"
+
+#include "chat/permissions.h"
+
+struct slice account_name(const struct account *account)
+{
+    if (account->role == ROLE_OPERATOR) return slice_of(OPERATOR_NAME);
+    if (account->name[0] != '\0') return slice_from(account->name);
+    return account->login[0] != '\0' ? slice_from(account->login) : slice_of("Former member");
+}
+
+const struct credential *account_credential(const struct account *account, uint64_t number)
+{
+    for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
+        if (account->credentials[i].number == number) return &account->credentials[i];
+    return NULL;
+}
+
+const struct credential *account_first(const struct account *account, enum credential_kind kind)
+{
+    for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
+        if (account->credentials[i].kind == kind) return &account->credentials[i];
+    return NULL;
+}
+
+/* ---- credentials ---- */
+
+enum { /* sets of kinds */
+       TOKEN = 1 << CREDENTIAL_TOKEN,
+       SESSIONS = 1 << CREDENTIAL_SESSION,
+       INVITATIONS = 1 << CREDENTIAL_INVITATION,
+       RESET_LINK = 1 << CREDENTIAL_RESET_LINK,
+       EVERYTHING = TOKEN | SESSIONS | INVITATIONS | RESET_LINK
+};
+
+static const unsigned ended_by[EVENT_KINDS] = {[EVENT_TOKEN_SET] = TOKEN,
+                                               [EVENT_PASSWORD_SET] = SESSIONS | RESET_LINK,
+                                               [EVENT_IDENTITY_LINKED] = SESSIONS | RESET_LINK,
+                                               [EVENT_RESET_LINK_MADE] =
+                                                   TOKEN | SESSIONS | RESET_LINK,
+                                               [EVENT_ACCOUNT_DEACTIVATED] = EVERYTHING,
+                                               [EVENT_ACCOUNT_ERASED] = EVERYTHING};
+
+/* Returns the number of the session that must end to make room for another one, or 0. A script that
+ * signs in again and again ends its own sessions first. */
+static uint64_t session_to_evict(const struct account *account, const char *client, int64_t now_ms)
+{
+    const struct credential *oldest = NULL, *alike = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < account->credentials_count; i++) {
+        const struct credential *session = &account->credentials[i];
+        if (session->kind != CREDENTIAL_SESSION || session->ends_ms <= now_ms) continue;
+        count++;
+        if (oldest == NULL || session->ends_ms < oldest->ends_ms) oldest = session;
+        if (strcmp(session->client, client) != 0) continue;
+        if (alike == NULL || session->ends_ms < alike->ends_ms) alike = session;
+    }
+    if (count < SESSIONS_MAX) return 0;
+    return alike != NULL ? alike->number : oldest->number;
+}
+
+/* Copies the credentials that outlive the event. */
+static void keep_credentials(struct account *after, const struct account *before,
+                             const struct event *event, const struct account_body *body)
+{
+    unsigned ended = ended_by[event->kind];
+    uint64_t number = event->kind == EVENT_CREDENTIAL_ENDED ? body->number : 0;
+    if (event->kind == EVENT_ROLE_SET && body->role != ROLE_ADMIN) ended = INVITATIONS;
+    if (event->kind == EVENT_SESSION_BEGAN)
+        number = session_to_evict(before, body->credential.client, event->at_ms);
+    after->credentials_count = 0;
+    for (size_t i = 0; i < before->credentials_count; i++) {
+        struct credential credential = before->credentials[i];
+        bool is_named = credential.number == body->number;
+        if ((ended & 1u << credential.kind) != 0 || credential.number == number) continue;
+        if (event->kind == EVENT_SESSION_RENEWED && is_named)
+            credential.ends_ms = event->at_ms + SESSION_MS;
+        if (event->kind == EVENT_ACCOUNT_CREATED && is_named && credential.uses_left > 0)
+            credential.uses_left--;
+        if (credential.ends_ms > event->at_ms)
+            after->credentials[after->credentials_count++] = credential;
+    }
+}
+
+static void add_credential(struct account *account, const struct event *event,
+                           struct credential credential)
+{
+    if (event->is_erased) return;
+    credential.number = event->number;
+    credential.made_ms = event->at_ms;
+    if (credential.kind == CREDENTIAL_TOKEN) credential.ends_ms = AT_MS_MAX;
+    if (credential.kind == CREDENTIAL_SESSION)
+        credential.ends_ms =
+            event->at_ms + (credential.way == WAY_PASSWORD ? SESSION_MS : SESSION_EXTERNAL_MS);
+    account->credentials[account->credentials_count++] = credential;
+}
+
+/* ---- the other members ---- */
+
+static void set_text(char *out, size_t size, struct slice text)
+{
+    memset(out, 0, size);
+    if (text.len > 0) memcpy(out, text.at, text.len);
+}
+
+/* Returns the number that it replaces. */
+static uint64_t replace(uint64_t *number, uint64_t by)
+{
+    uint64_t before = *number;
+    *number = by;
+    return before;
+}
+
+static void create(struct account *account, const struct event *event,
+                   const struct account_body *body)
+{
+    bool is_own = sender_id_equal(&event->sender_id, &event->account);
+    *account = (struct account){.id = event->account,
+                                .role = body->role,
+                                .is_active = true,
+                                .is_admitted = is_own && body->number == 0,
+                                .created_ms = event->at_ms,
+                                .invitation = body->number};
+    if (event->kind == EVENT_ACCOUNTS_ENABLED) account->role = ROLE_OPERATOR;
+    if (body->role != ROLE_BOT) return;
+    account->created_ms = body->created_ms;
+    set_text(account->login, sizeof account->login, body->text);
+}
+
+static void erase(struct account *account, struct account_erasures *erasures)
+{
+    *erasures = (struct account_erasures){.login = account->login_number,
+                                          .name = account->name_number,
+                                          .proof = account->proof_number,
+                                          .needs_wipe = true};
+    *account = (struct account){.id = account->id,
+                                .role = ROLE_MEMBER,
+                                .is_erased = true,
+                                .created_ms = account->created_ms};
+}
+
+static void change(struct account *account, const struct event *event,
+                   const struct account_body *body, struct account_erasures *erasures)
+{
+    switch ((int)event->kind) {
+    case EVENT_ACCOUNTS_ENABLED:
+    case EVENT_ACCOUNT_CREATED: create(account, event, body); break;
+    case EVENT_LOGIN_SET:
+        erasures->login = replace(&account->login_number, event->number);
+        set_text(account->login, sizeof account->login, body->text);
+        break;
+    case EVENT_NAME_SET:
+        erasures->name = replace(&account->name_number, event->number);
+        set_text(account->name, sizeof account->name, body->text);
+        break;
+    case EVENT_PASSWORD_SET:
+    case EVENT_IDENTITY_LINKED:
+        erasures->proof = replace(&account->proof_number, event->number);
+        erasures->needs_wipe = erasures->proof != 0;
+        set_text(account->proof, sizeof account->proof, body->text);
+        account->has_identity = event->kind == EVENT_IDENTITY_LINKED;
+        if (erasures->proof != 0 || !account->has_identity) account->is_admitted = false;
+        break;
+    case EVENT_ROLE_SET: account->role = body->role; break;
+    case EVENT_ACCOUNT_DEACTIVATED: account->is_active = false; break;
+    case EVENT_ACCOUNT_ACTIVATED: account->is_active = true; break;
+    case EVENT_ACCOUNT_ERASED: erase(account, erasures); break;
+    case EVENT_SESSION_BEGAN: account->signed_in_ms = event->at_ms; break;
+    case EVENT_RESET_LINK_MADE:
+        account->reset_ms = event->at_ms;
+        account->reset_by = event->sender_id;
+        break;
+    default: break;
+    }
+    if (is_secret_kind(event->kind) && event->kind != EVENT_PASSWORD_SET)
+        add_credential(account, event, body->credential);
+}
+
+static struct account_body body_of(const struct event *event)
+{
+    struct account_body body;
+    if (event->is_erased || !account_body_read(&body, event->kind, event->body))
+        return (struct account_body){.role = ROLE_MEMBER};
+    return body;
+}
+
+size_t account_subjects(struct sender_id ids[2], const struct event *event)
+{
+    struct account_body body = body_of(event);
+    ids[0] = event->account;
+    ids[1] = body.inviter;
+    return event->kind == EVENT_ACCOUNT_CREATED && body.number != 0 ? 2 : 1;
+}
+
+struct shared *account_apply(const struct account *before, const struct sender_id *id,
+                             const struct event *event, struct account_erasures *erasures)
+{
+    struct account_body body = body_of(event);
+    bool is_subject = sender_id_equal(id, &event->account);
+    bool creates = event->kind == EVENT_ACCOUNT_CREATED || event->kind == EVENT_ACCOUNTS_ENABLED;
+    if (before == NULL && !(creates && is_subject)) return NULL;
+    size_t count = before == NULL ? 0 : before->credentials_count;
+    struct shared *bytes =
+        shared_new(sizeof(struct account) + (count + 1) * sizeof(struct credential));
+    struct account *after = (void *)bytes->bytes;
+    if (before != NULL) {
+        *after = *before;
+        keep_credentials(after, before, event, &body);
+    }
+    if (is_subject) change(after, event, &body, erasures);
+    return bytes;
+}

@@ -1,0 +1,163 @@
+/* One account, and how its events change it.
+ *
+ * An account is a person, a bot, or the operator. Its id is its sender id. A bot's id follows from
+ * its name, so a bot that is removed and added again still owns its messages. The operator's
+ * account exists once accounts are enabled, and holds the invitations of the command line.
+ *
+ *   kind                  body
+ *   accounts_enabled      empty
+ *   account_created       "bot CREATED_MS NAME", "ROLE", or "ROLE INVITER NUMBER" for an invitation
+ *   login_set             the login
+ *   name_set              the display name
+ *   role_set              "admin" or "member"
+ *   account_deactivated, account_activated, account_erased     empty
+ *   password_set          "PROOF HASH", with Argon2id's encoded hash
+ *   identity_linked       "PROOF DIGEST", with the SHA-256 of an OpenID issuer and subject
+ *   token_set             "DIGEST"
+ *   session_began         "DIGEST CLUSTER WAY PROOF CLIENT"
+ *   invitation_made       "DIGEST CLUSTER ENDS_MS USES ROLE"
+ *   reset_link_made       "DIGEST CLUSTER ENDS_MS"
+ *   session_renewed, credential_ended      the number of the event that made the credential
+ *
+ * DIGEST is the SHA-256 of a token's secret, and CLUSTER the start of the cluster's id; both in
+ * hex. PROOF is the number of the password, identity or reset link that the node has checked.
+ *
+ * A login, a name, a password and an identity are erased from the history when they are replaced,
+ * and an export lacks the secret bodies. So the state must be the same whether or not a replaced
+ * body is still there: what an event ends depends on its kind alone.
+ *
+ * An account is immutable and counted. Pure.
+ */
+#pragma once
+#include "chat/bots.h"
+#include "chat/event.h"
+
+enum {
+    LOGIN_MAX = 32,          /* bytes */
+    PASSWORD_HASH_MAX = 127, /* bytes */
+    CLIENT_MAX = 31,         /* bytes of a session's label */
+    CLUSTER_TAG_SIZE = 8,
+    SESSIONS_MAX = 64,     /* of one account; another one ends the session unused longest */
+    INVITATIONS_MAX = 200, /* of one account, until they expire */
+    INVITATION_USES_MAX = 10000,
+    ACCOUNT_BODY_MAX = 192 /* bytes in the body of an event about an account */
+};
+
+#define DAY_IN_MS           INT64_C(86400000)
+#define SESSION_MS          (30 * DAY_IN_MS) /* from the last renewal, after a password */
+#define SESSION_EXTERNAL_MS DAY_IN_MS        /* after a provider or a proxy; it is not renewed */
+
+enum role { ROLE_MEMBER, ROLE_ADMIN, ROLE_BOT, ROLE_OPERATOR, ROLES };
+extern const char *const role_names[ROLES];
+/* Reads a person's role. */
+bool role_read(enum role *role, struct slice name);
+
+enum sign_in_way { WAY_PASSWORD, WAY_PROVIDER, WAY_PROXY, WAYS };
+extern const char *const way_names[WAYS];
+
+enum credential_kind {
+    CREDENTIAL_TOKEN, /* for scripts and bots; an account has at most one */
+    CREDENTIAL_SESSION,
+    CREDENTIAL_INVITATION, /* belongs to the account that made it */
+    CREDENTIAL_RESET_LINK  /* belongs to the account that it opens; at most one */
+};
+
+struct credential {
+    enum credential_kind kind;
+    uint64_t number; /* of the event that made it */
+    uint8_t digest[SHA256_SIZE];
+    uint8_t cluster[CLUSTER_TAG_SIZE]; /* a restored cluster has another id; not set for a token */
+    int64_t made_ms, ends_ms;
+    enum sign_in_way way;        /* of a session */
+    char client[CLIENT_MAX + 1]; /* of a session: "Firefox on Linux" */
+    enum role role;              /* that an invitation gives */
+    uint32_t uses_left;          /* of an invitation */
+};
+
+struct account {
+    struct sender_id id;
+    enum role role;
+    bool is_active, is_erased;
+    bool is_admitted; /* a provider or a proxy let the person in, without an invitation */
+    int64_t created_ms;
+    int64_t signed_in_ms; /* when the last session began; 0 = never */
+    uint64_t invitation;  /* number of the invitation that created it, or 0 */
+
+    /* The numbers of the events that set the following texts; 0 = none. */
+    uint64_t login_number, name_number, proof_number;
+    char login[LOGIN_MAX + 1]; /* a bot's name; empty for the operator */
+    char name[NAME_MAX_BYTES + 1];
+    char proof[PASSWORD_HASH_MAX + 1]; /* a password's hash or an identity; empty after an import */
+    bool has_identity;                 /* `proof` is an identity */
+
+    int64_t reset_ms; /* when the last reset link was made; 0 = never */
+    struct sender_id reset_by;
+
+    size_t credentials_count;
+    struct credential credentials[]; /* oldest first; some may have expired */
+};
+
+static inline const struct account *account_of(const struct shared *bytes)
+{
+    return bytes == NULL ? NULL : (const struct account *)(const void *)bytes->bytes;
+}
+
+static inline bool account_is_person(const struct account *account)
+{
+    return account != NULL && account->role <= ROLE_ADMIN;
+}
+
+/* Has its owner yet to finish joining? Joining takes several commands, and can be repeated. */
+static inline bool account_is_unfinished(const struct account *account)
+{
+    return account->proof_number == 0 && account->signed_in_ms == 0;
+}
+
+static inline bool account_has_password(const struct account *account)
+{
+    return account->proof_number != 0 && !account->has_identity;
+}
+
+/* The name that readers see. Never empty. */
+struct slice account_name(const struct account *account);
+/* These return NULL if there is no such credential. */
+const struct credential *account_credential(const struct account *account, uint64_t number);
+const struct credential *account_first(const struct account *account, enum credential_kind kind);
+
+/* A login has 1 to LOGIN_MAX of a-z 0-9 . _ -, and begins and ends with a letter or digit. */
+bool login_is_valid(struct slice login);
+
+/* ---- bodies ---- */
+
+struct account_body { /* which members are set depends on the kind */
+    enum role role;
+    struct slice text; /* a bot's name, a login, a display name, a hash or an identity */
+    uint64_t number;   /* of an invitation, a proof or a credential */
+    struct sender_id inviter;
+    int64_t created_ms;
+    struct credential credential;
+};
+
+/* Returns false if the body is invalid. The rules never change. */
+bool account_body_read(struct account_body *body, enum event_kind kind, struct slice text);
+void account_body_add(struct buf *out, enum event_kind kind, const struct account_body *body);
+
+/* ---- events ---- */
+
+struct account_erasures { /* events whose bodies the store must erase; 0 = none */
+    uint64_t login, name, proof;
+    bool needs_wipe; /* the old bytes must also be overwritten on disk */
+};
+
+/* Lists the accounts that an event changes: its subject, and perhaps an inviter. */
+size_t account_subjects(struct sender_id ids[2], const struct event *event);
+/* Returns the account `id` after the event, or NULL if there is still none. `before` may be NULL.
+ * Adds to `erasures`. */
+struct shared *account_apply(const struct account *before, const struct sender_id *id,
+                             const struct event *event, struct account_erasures *erasures);
+
+/* ---- the stored form, in account_codec.c ---- */
+
+void account_encode(struct buf *out, const struct account *account);
+/* Returns NULL if the value is damaged. */
+struct shared *account_decode(const struct sender_id *id, struct slice value);

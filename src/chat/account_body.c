@@ -1,0 +1,165 @@
+/* Reads and writes the bodies of events about accounts. account.h lists their forms. */
+#include <inttypes.h>
+
+#include "base/text.h"
+#include "chat/account.h"
+
+const char *const role_names[ROLES] = {"member", "admin", "bot", "operator"};
+const char *const way_names[WAYS] = {"password", "provider", "proxy"};
+
+bool role_read(enum role *role, struct slice name)
+{
+    *role = slice_is(name, role_names[ROLE_ADMIN]) ? ROLE_ADMIN : ROLE_MEMBER;
+    return slice_is(name, role_names[*role]);
+}
+
+bool login_is_valid(struct slice login)
+{
+    for (size_t i = 0; i < login.len; i++) {
+        char c = login.at[i];
+        bool is_inner = i > 0 && i + 1 < login.len && (c == '.' || c == '_' || c == '-');
+        if (!is_inner && !(c >= 'a' && c <= 'z') && !(c >= '0' && c <= '9')) return false;
+    }
+    return login.len > 0 && login.len <= LOGIN_MAX;
+}
+
+/* ---- reading ---- */
+
+static bool take_number(struct slice *rest, uint64_t *number)
+{
+    return slice_to_u64(slice_cut(rest, ' '), number);
+}
+
+static bool take_time(struct slice *rest, int64_t *ms)
+{
+    uint64_t number = 0;
+    if (!take_number(rest, &number) || number > AT_MS_MAX) return false;
+    *ms = (int64_t)number;
+    return true;
+}
+
+static bool take_hex(struct slice *rest, void *bytes, size_t size)
+{
+    return slice_to_bytes(slice_cut(rest, ' '), bytes, size);
+}
+
+static bool take_line(struct account_body *body, struct slice rest, size_t max)
+{
+    body->text = rest;
+    return rest.len > 0 && rest.len <= max && text_valid(rest) && !text_has_controls(rest) &&
+           slice_find(rest, '\n') == rest.len;
+}
+
+static bool read_created(struct account_body *body, struct slice rest)
+{
+    struct slice role = slice_cut(&rest, ' ');
+    if (slice_is(role, role_names[ROLE_BOT])) {
+        body->role = ROLE_BOT;
+        return take_time(&rest, &body->created_ms) && take_line(body, rest, BOT_NAME_MAX);
+    }
+    if (!role_read(&body->role, role)) return false;
+    return rest.len == 0 || (take_hex(&rest, &body->inviter, sizeof body->inviter) &&
+                             slice_to_u64(rest, &body->number) && body->number != 0);
+}
+
+static bool read_session(struct account_body *body, struct slice rest)
+{
+    struct credential *session = &body->credential;
+    struct slice way = slice_cut(&rest, ' ');
+    while (session->way < WAYS && !slice_is(way, way_names[session->way]))
+        session->way++;
+    if (session->way == WAYS || !take_number(&rest, &body->number)) return false;
+    if (!take_line(body, rest, CLIENT_MAX)) return false;
+    memcpy(session->client, rest.at, rest.len);
+    return true;
+}
+
+static bool read_credential(struct account_body *body, enum credential_kind kind, struct slice rest)
+{
+    struct credential *credential = &body->credential;
+    uint64_t uses = 0;
+    credential->kind = kind;
+    if (!take_hex(&rest, credential->digest, sizeof credential->digest)) return false;
+    if (kind == CREDENTIAL_TOKEN) return rest.len == 0;
+    if (!take_hex(&rest, credential->cluster, sizeof credential->cluster)) return false;
+    if (kind == CREDENTIAL_SESSION) return read_session(body, rest);
+    if (!take_time(&rest, &credential->ends_ms)) return false;
+    if (kind == CREDENTIAL_RESET_LINK) return rest.len == 0;
+    if (!take_number(&rest, &uses) || uses == 0 || uses > INVITATION_USES_MAX) return false;
+    credential->uses_left = (uint32_t)uses;
+    return role_read(&credential->role, rest);
+}
+
+bool account_body_read(struct account_body *body, enum event_kind kind, struct slice text)
+{
+    *body = (struct account_body){.role = ROLE_MEMBER};
+    switch ((int)kind) {
+    case EVENT_ACCOUNT_CREATED: return read_created(body, text);
+    case EVENT_LOGIN_SET: return take_line(body, text, LOGIN_MAX) && login_is_valid(text);
+    case EVENT_NAME_SET: return take_line(body, text, NAME_MAX_BYTES) && !text_blank(text);
+    case EVENT_ROLE_SET: return role_read(&body->role, text);
+    case EVENT_PASSWORD_SET:
+    case EVENT_IDENTITY_LINKED:
+        return take_number(&text, &body->number) && take_line(body, text, PASSWORD_HASH_MAX);
+    case EVENT_TOKEN_SET: return read_credential(body, CREDENTIAL_TOKEN, text);
+    case EVENT_SESSION_BEGAN: return read_credential(body, CREDENTIAL_SESSION, text);
+    case EVENT_INVITATION_MADE: return read_credential(body, CREDENTIAL_INVITATION, text);
+    case EVENT_RESET_LINK_MADE: return read_credential(body, CREDENTIAL_RESET_LINK, text);
+    case EVENT_SESSION_RENEWED:
+    case EVENT_CREDENTIAL_ENDED: return slice_to_u64(text, &body->number);
+    default: return text.len == 0;
+    }
+}
+
+/* ---- writing ---- */
+
+static void add_created(struct buf *out, const struct account_body *body)
+{
+    buf_add(out, slice_from(role_names[body->role]));
+    if (body->role == ROLE_BOT) {
+        buf_printf(out, " %" PRId64 " ", body->created_ms);
+        buf_add(out, body->text);
+    } else if (body->number != 0) {
+        buf_add_char(out, ' ');
+        buf_add_hex(out, &body->inviter, sizeof body->inviter);
+        buf_printf(out, " %" PRIu64, body->number);
+    }
+}
+
+static void add_credential(struct buf *out, enum event_kind kind, const struct account_body *body)
+{
+    const struct credential *credential = &body->credential;
+    buf_add_hex(out, credential->digest, sizeof credential->digest);
+    if (kind == EVENT_TOKEN_SET) return;
+    buf_add_char(out, ' ');
+    buf_add_hex(out, credential->cluster, sizeof credential->cluster);
+    if (kind == EVENT_SESSION_BEGAN)
+        buf_printf(out, " %s %" PRIu64 " %s", way_names[credential->way], body->number,
+                   credential->client);
+    else
+        buf_printf(out, " %" PRId64, credential->ends_ms);
+    if (kind == EVENT_INVITATION_MADE)
+        buf_printf(out, " %" PRIu32 " %s", credential->uses_left, role_names[credential->role]);
+}
+
+void account_body_add(struct buf *out, enum event_kind kind, const struct account_body *body)
+{
+    switch ((int)kind) {
+    case EVENT_ACCOUNT_CREATED: add_created(out, body); break;
+    case EVENT_LOGIN_SET:
+    case EVENT_NAME_SET: buf_add(out, body->text); break;
+    case EVENT_ROLE_SET: buf_add(out, slice_from(role_names[body->role])); break;
+    case EVENT_PASSWORD_SET:
+    case EVENT_IDENTITY_LINKED:
+        buf_printf(out, "%" PRIu64 " ", body->number);
+        buf_add(out, body->text);
+        break;
+    case EVENT_TOKEN_SET:
+    case EVENT_SESSION_BEGAN:
+    case EVENT_INVITATION_MADE:
+    case EVENT_RESET_LINK_MADE: add_credential(out, kind, body); break;
+    case EVENT_SESSION_RENEWED:
+    case EVENT_CREDENTIAL_ENDED: buf_add_u64(out, body->number); break;
+    default: break;
+    }
+}

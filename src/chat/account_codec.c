@@ -1,0 +1,112 @@
+/* The stored form of an account: the members in the order of walk_account, then those of each
+ * credential. Numbers are little-endian, and texts are padded with zeros. One function describes
+ * the layout for both directions. */
+#include "base/little_endian.h"
+#include "chat/account.h"
+
+enum { CREDENTIAL_SIZE = 103 }; /* bytes */
+
+struct codec {
+    struct buf *out; /* NULL: it reads from `rest` */
+    struct slice rest;
+    bool is_damaged;
+};
+
+static void bytes(struct codec *codec, void *at, size_t size)
+{
+    if (codec->out != NULL) {
+        buf_append(codec->out, at, size);
+    } else if (codec->rest.len < size) {
+        codec->is_damaged = true;
+    } else {
+        memcpy(at, codec->rest.at, size);
+        codec->rest = slice_skip(codec->rest, size);
+    }
+}
+
+/* Writes `value` and returns it, or returns what it reads. */
+static uint64_t number(struct codec *codec, uint64_t value, size_t size)
+{
+    char little[8];
+    little_store(little, value, size);
+    bytes(codec, little, size);
+    return little_load(little, size);
+}
+
+static unsigned choice(struct codec *codec, unsigned value, unsigned count)
+{
+    value = (unsigned)number(codec, value, 1);
+    codec->is_damaged |= value >= count;
+    return value < count ? value : 0;
+}
+
+static int64_t moment(struct codec *codec, int64_t ms)
+{
+    return (int64_t)number(codec, (uint64_t)ms, 8);
+}
+
+static void walk_credential(struct codec *codec, struct credential *credential)
+{
+    credential->kind = choice(codec, credential->kind, CREDENTIAL_RESET_LINK + 1);
+    credential->number = number(codec, credential->number, 8);
+    bytes(codec, credential->digest, sizeof credential->digest);
+    bytes(codec, credential->cluster, sizeof credential->cluster);
+    credential->made_ms = moment(codec, credential->made_ms);
+    credential->ends_ms = moment(codec, credential->ends_ms);
+    credential->way = choice(codec, credential->way, WAYS);
+    bytes(codec, credential->client, sizeof credential->client);
+    credential->client[CLIENT_MAX] = '\0';
+    credential->role = choice(codec, credential->role, ROLES);
+    credential->uses_left = (uint32_t)number(codec, credential->uses_left, 4);
+}
+
+static void walk_account(struct codec *codec, struct account *account)
+{
+    account->role = choice(codec, account->role, ROLES);
+    account->is_active = choice(codec, account->is_active, 2);
+    account->is_erased = choice(codec, account->is_erased, 2);
+    account->is_admitted = choice(codec, account->is_admitted, 2);
+    account->has_identity = choice(codec, account->has_identity, 2);
+    account->created_ms = moment(codec, account->created_ms);
+    account->signed_in_ms = moment(codec, account->signed_in_ms);
+    account->invitation = number(codec, account->invitation, 8);
+    account->login_number = number(codec, account->login_number, 8);
+    account->name_number = number(codec, account->name_number, 8);
+    account->proof_number = number(codec, account->proof_number, 8);
+    bytes(codec, account->login, LOGIN_MAX);
+    bytes(codec, account->name, NAME_MAX_BYTES);
+    bytes(codec, account->proof, PASSWORD_HASH_MAX);
+    account->reset_ms = moment(codec, account->reset_ms);
+    bytes(codec, &account->reset_by, sizeof account->reset_by);
+}
+
+void account_encode(struct buf *out, const struct account *account)
+{
+    struct codec codec = {.out = out};
+    struct account copy = *account;
+    walk_account(&codec, &copy);
+    for (size_t i = 0; i < account->credentials_count; i++) {
+        struct credential credential = account->credentials[i];
+        walk_credential(&codec, &credential);
+    }
+}
+
+struct shared *account_decode(const struct sender_id *id, struct slice value)
+{
+    struct codec codec = {.rest = value};
+    struct account head = {.id = *id};
+    walk_account(&codec, &head);
+    if (codec.is_damaged || codec.rest.len % CREDENTIAL_SIZE != 0) return NULL;
+    head.credentials_count = codec.rest.len / CREDENTIAL_SIZE;
+    struct shared *shared =
+        shared_new(sizeof head + head.credentials_count * sizeof(struct credential));
+    struct account *account = (void *)shared->bytes;
+    *account = head;
+    for (size_t i = 0; i < head.credentials_count; i++) {
+        account->credentials[i] = (struct credential){.number = 0};
+        walk_credential(&codec, &account->credentials[i]);
+    }
+    if (!codec.is_damaged) return shared;
+    shared_unref(shared);
+    return NULL;
+}

@@ -1,0 +1,195 @@
+#include "chat/account_rules.h"
+
+#include "chat/permissions.h"
+
+struct judging {
+    const struct accounts *accounts;
+    const struct command *command;
+    const struct account *account; /* the subject, or NULL */
+    struct account_body body;
+    bool is_own; /* the account itself has sent the command */
+};
+
+static enum chat_rejection unless(bool is_right, enum chat_rejection rejection)
+{
+    return is_right ? CHAT_ACCEPTED : rejection;
+}
+
+bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *id)
+{
+    const struct account *account = accounts_find(accounts, id);
+    return account != NULL && account->is_active &&
+           (account->role == ROLE_ADMIN || account->role == ROLE_OPERATOR);
+}
+
+/* ---- the sender ---- */
+
+static enum chat_rejection judge_sender(const struct accounts *accounts,
+                                        const struct command *command)
+{
+    const struct account *sender = accounts_find(accounts, &command->sender_id);
+    bool is_named = command->sender.len > 0;
+    if (sender != NULL && !sender->is_active) return CHAT_DEACTIVATED;
+    if (sender != NULL) return unless(is_named != account_is_person(sender), CHAT_SIGNED_OUT);
+    if (!accounts_enabled(accounts)) return unless(is_named, CHAT_NAME_INVALID);
+    if (command->kind == EVENT_ACCOUNT_CREATED) return unless(!is_named, CHAT_FORBIDDEN);
+    return unless(is_named && command_is_by_operator(command), CHAT_SIGNED_OUT);
+}
+
+/* ---- the subject ---- */
+
+/* Finds a credential that has not expired. */
+static const struct credential *find_live(const struct judging *judging,
+                                          const struct account *account, enum credential_kind kind)
+{
+    const struct credential *credential = account_credential(account, judging->body.number);
+    if (credential == NULL || credential->kind != kind) return NULL;
+    return credential->ends_ms > judging->command->at_ms ? credential : NULL;
+}
+
+static enum chat_rejection judge_new_bot(const struct judging *judging)
+{
+    const struct account *bot = judging->account;
+    if (judging->is_own) return CHAT_FORBIDDEN;
+    if (bot != NULL && bot->role != ROLE_BOT) return CHAT_BOT_EXISTS;
+    /* A bot from an import has no token, and gets one by being added again. */
+    if (bot != NULL && bot->is_active) return unless(bot->credentials_count == 0, CHAT_BOT_EXISTS);
+    return unless(accounts_count_bots(judging->accounts) < BOTS_MAX, CHAT_BOTS_FULL);
+}
+
+static enum chat_rejection judge_new_person(const struct judging *judging)
+{
+    const struct account_body *body = &judging->body;
+    if (!accounts_enabled(judging->accounts)) return CHAT_ACCOUNTS_OFF;
+    if (judging->account != NULL) return CHAT_ACCOUNT_EXISTS;
+    if (accounts_count(judging->accounts) >= ACCOUNTS_MAX) return CHAT_ACCOUNTS_FULL;
+    /* Without an invitation, the node vouches for a member whom a provider or a proxy has named. */
+    if (body->number == 0)
+        return unless(!judging->is_own || body->role == ROLE_MEMBER, CHAT_FORBIDDEN);
+    const struct credential *invitation =
+        find_live(judging, accounts_find(judging->accounts, &body->inviter), CREDENTIAL_INVITATION);
+    if (invitation == NULL || invitation->role != body->role) return CHAT_LINK_INVALID;
+    return unless(invitation->uses_left > 0, CHAT_LINK_USED);
+}
+
+static bool is_last_admin(const struct judging *judging)
+{
+    if (judging->account->role != ROLE_ADMIN || !judging->account->is_active) return false;
+    for (size_t i = 0; i < accounts_count(judging->accounts); i++) {
+        const struct account *other = accounts_at(judging->accounts, i);
+        if (other != judging->account && other->role == ROLE_ADMIN && other->is_active &&
+            !account_is_unfinished(other))
+            return false;
+    }
+    return !account_is_unfinished(judging->account);
+}
+
+/* An administrator sets only the first password. Later ones need a reset link. */
+static enum chat_rejection judge_proof(const struct judging *judging)
+{
+    const struct account *account = judging->account;
+    if (!judging->is_own) return unless(account_is_unfinished(account), CHAT_FORBIDDEN);
+    if (judging->body.number == account->proof_number) return CHAT_ACCEPTED;
+    const struct credential *link = find_live(judging, account, CREDENTIAL_RESET_LINK);
+    return unless(link != NULL && accounts_is_admin(judging->accounts, &account->reset_by),
+                  CHAT_PROOF_REPLACED);
+}
+
+static enum chat_rejection judge_invitation(const struct judging *judging)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < judging->account->credentials_count; i++) {
+        const struct credential *credential = &judging->account->credentials[i];
+        count += credential->kind == CREDENTIAL_INVITATION &&
+                 credential->ends_ms > judging->command->at_ms;
+    }
+    if (!judging->is_own) return CHAT_FORBIDDEN;
+    return unless(count < INVITATIONS_MAX, CHAT_INVITATIONS_FULL);
+}
+
+static enum chat_rejection judge_person(const struct judging *judging)
+{
+    const struct account *account = judging->account;
+    const struct credential *session = find_live(judging, account, CREDENTIAL_SESSION);
+    enum event_kind kind = judging->command->kind;
+    if (kind == EVENT_ACCOUNT_ACTIVATED) return CHAT_ACCEPTED;
+    if (kind == EVENT_ROLE_SET && judging->body.role == ROLE_ADMIN) return CHAT_ACCEPTED;
+    if (kind == EVENT_ROLE_SET || kind == EVENT_ACCOUNT_DEACTIVATED || kind == EVENT_ACCOUNT_ERASED)
+        return unless(!is_last_admin(judging), CHAT_LAST_ADMIN);
+    if (!account->is_active) return CHAT_DEACTIVATED;
+    switch ((int)kind) {
+    case EVENT_LOGIN_SET: return unless(account_is_unfinished(account), CHAT_ACCOUNT_EXISTS);
+    case EVENT_PASSWORD_SET:
+    case EVENT_IDENTITY_LINKED: return judge_proof(judging);
+    case EVENT_TOKEN_SET: return unless(judging->is_own, CHAT_FORBIDDEN);
+    case EVENT_SESSION_BEGAN:
+        if (!judging->is_own) return CHAT_FORBIDDEN;
+        return unless(judging->body.number == account->proof_number, CHAT_PROOF_REPLACED);
+    case EVENT_SESSION_RENEWED:
+        return unless(session != NULL && session->way == WAY_PASSWORD, CHAT_NO_CREDENTIAL);
+    default: return CHAT_ACCEPTED;
+    }
+}
+
+static enum chat_rejection judge_bot(const struct judging *judging)
+{
+    const struct account *bot = judging->account;
+    if (!bot->is_active) return CHAT_NO_BOT;
+    if (judging->is_own) return CHAT_FORBIDDEN;
+    if (judging->command->kind == EVENT_TOKEN_SET)
+        return unless(bot->credentials_count == 0, CHAT_BOT_EXISTS);
+    return unless(judging->command->kind == EVENT_ACCOUNT_DEACTIVATED, CHAT_NO_ACCOUNT);
+}
+
+static enum chat_rejection judge_subject(const struct judging *judging)
+{
+    const struct account *account = judging->account;
+    enum event_kind kind = judging->command->kind;
+    if (kind == EVENT_ACCOUNTS_ENABLED)
+        return unless(account == NULL && judging->is_own, CHAT_ACCOUNT_EXISTS);
+    if (kind == EVENT_ACCOUNT_CREATED)
+        return judging->body.role == ROLE_BOT ? judge_new_bot(judging) : judge_new_person(judging);
+    if (account == NULL) return CHAT_NO_BOT; /* people are looked up before their commands */
+    if (account->role == ROLE_BOT) return judge_bot(judging);
+    if (kind == EVENT_INVITATION_MADE) return judge_invitation(judging);
+    if (kind == EVENT_CREDENTIAL_ENDED)
+        return unless(account_credential(account, judging->body.number) != NULL,
+                      CHAT_NO_CREDENTIAL);
+    if (account->role == ROLE_OPERATOR || account->is_erased) return CHAT_NO_ACCOUNT;
+    return judge_person(judging);
+}
+
+enum chat_rejection accounts_judge(const struct accounts *accounts, const struct command *command)
+{
+    enum chat_rejection rejection = judge_sender(accounts, command);
+    if (rejection != CHAT_ACCEPTED || !is_account_kind(command->kind)) return rejection;
+    struct judging judging = {.accounts = accounts,
+                              .command = command,
+                              .account = accounts_find(accounts, &command->account),
+                              .is_own = sender_id_equal(&command->sender_id, &command->account)};
+    if (!account_body_read(&judging.body, command->kind, command->text)) return CHAT_TEXT_INVALID;
+    /* In an open cluster, may_send lets only the operator's commands about accounts pass. */
+    bool may = !accounts_enabled(accounts) || accounts_is_admin(accounts, &command->sender_id) ||
+               (judging.is_own && event_kinds[command->kind].author == BY_OWNER);
+    return may ? judge_subject(&judging) : CHAT_FORBIDDEN;
+}
+
+/* ---- names ---- */
+
+/* These words mention everybody in other chats. */
+static bool is_reserved(struct slice login)
+{
+    return slice_is(login, "all") || slice_is(login, "here") || slice_is(login, "channel") ||
+           slice_is(login, "everyone");
+}
+
+enum chat_rejection accounts_judge_name(const struct accounts *accounts, const struct sender_id *id,
+                                        enum event_kind kind, struct slice name)
+{
+    const struct account *alike = accounts_find_name(accounts, name);
+    bool is_free = alike == NULL || sender_id_equal(&alike->id, id);
+    if (kind == EVENT_LOGIN_SET) return unless(is_free && !is_reserved(name), CHAT_LOGIN_TAKEN);
+    if (kind == EVENT_NAME_SET) return unless(is_free, CHAT_NAME_IMITATES);
+    if (is_free) return CHAT_ACCEPTED;
+    return alike->role == ROLE_BOT ? CHAT_BOT_EXISTS : CHAT_LOGIN_TAKEN;
+}

@@ -1,0 +1,19 @@
+/* The rules for commands that depend on accounts: who may send, and how an account may change.
+ *
+ * The leader ends a batch after a command about an account, so it judges each command by exactly
+ * the state before it in the log. Pure.
+ */
+#pragma once
+#include "chat/accounts.h"
+#include "chat/rejections.h"
+
+/* For every command. chat_apply uses it, too, so it never depends on Unicode's tables or on a body
+ * that may be erased. Links and sessions expire by command->at_ms, unless that is 0. */
+enum chat_rejection accounts_judge(const struct accounts *accounts, const struct command *command);
+
+/* May the account `id` take this login, bot's name or display name? Only for the leader. */
+enum chat_rejection accounts_judge_name(const struct accounts *accounts, const struct sender_id *id,
+                                        enum event_kind kind, struct slice name);
+
+/* Is it the operator, or an active administrator? */
+bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *id);

@@ -1,0 +1,73 @@
+#include "chat/credentials.h"
+
+#include "base/little_endian.h"
+#include "chat/account_rules.h"
+
+enum { AT_NUMBER = 16, AT_SECRET = 24, TOKEN_BYTES = AT_SECRET + CREDENTIAL_SECRET_SIZE };
+
+static const struct slice prefix = SLICE("lvt_");
+
+void credential_token_add(struct buf *out, const struct credential_ref *ref,
+                          const uint8_t secret[CREDENTIAL_SECRET_SIZE])
+{
+    char bytes[TOKEN_BYTES];
+    memcpy(bytes, &ref->account, sizeof ref->account);
+    little_store(bytes + AT_NUMBER, ref->number, 8);
+    memcpy(bytes + AT_SECRET, secret, CREDENTIAL_SECRET_SIZE);
+    buf_add(out, prefix);
+    crypto_add_base64url(out, bytes, sizeof bytes);
+    crypto_forget(bytes, sizeof bytes);
+}
+
+bool credential_token_read(struct credential_ref *ref, struct slice token)
+{
+    uint8_t digest[SHA256_SIZE];
+    struct buf bytes;
+    if (token.len != CREDENTIAL_TOKEN_LEN || !slice_starts(token, prefix)) return false;
+    buf_init(&bytes, CREDENTIAL_TOKEN_LEN);
+    bool is_token =
+        crypto_base64url_decode(&bytes, slice_skip(token, prefix.len)) && bytes.len == TOKEN_BYTES;
+    if (is_token) {
+        struct slice secret = slice_skip(buf_slice(&bytes), AT_SECRET);
+        crypto_sha256(digest, &secret, 1);
+        memcpy(&ref->account, bytes.at, sizeof ref->account);
+        ref->number = little_load(bytes.at + AT_NUMBER, 8);
+        memcpy(ref->digest, digest, sizeof ref->digest);
+    }
+    buf_close(&bytes);
+    return is_token;
+}
+
+struct credential_ref credential_ref_of(const struct account *account,
+                                        const struct credential *credential)
+{
+    struct credential_ref ref = {.account = account->id, .number = credential->number};
+    memcpy(ref.digest, credential->digest, sizeof ref.digest);
+    return ref;
+}
+
+bool directory_accepts(const struct directory *directory, const struct account *account,
+                       const struct credential *credential)
+{
+    if (!account->is_active || credential->ends_ms <= directory->now_ms) return false;
+    if (credential->kind == CREDENTIAL_TOKEN)
+        return account->role == ROLE_BOT || account_has_password(account) ||
+               directory->now_ms - account->signed_in_ms < EXTERNAL_TOKEN_MS;
+    if (credential->kind == CREDENTIAL_RESET_LINK &&
+        !accounts_is_admin(directory->accounts, &account->reset_by))
+        return false;
+    return memcmp(credential->cluster, directory->cluster, sizeof credential->cluster) == 0;
+}
+
+const struct credential *directory_find(const struct directory *directory,
+                                        const struct credential_ref *ref,
+                                        const struct account **account)
+{
+    const struct account *owner = *account = accounts_find(directory->accounts, &ref->account);
+    for (size_t i = 0; owner != NULL && i < owner->credentials_count; i++) {
+        const struct credential *credential = &owner->credentials[i];
+        if (crypto_equal(credential->digest, ref->digest, sizeof ref->digest))
+            return directory_accepts(directory, owner, credential) ? credential : NULL;
+    }
+    return NULL;
+}

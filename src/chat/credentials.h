@@ -1,0 +1,41 @@
+/* The tokens of people and links, and whether the credential that one names is still valid.
+ *
+ * A token is "lvt_" and, in base64url: account id 16 | number of the credential's event u64
+ * | secret 24. The cluster keeps only the secret's SHA-256. The number lets a node see that it does
+ * not have the event yet. Sessions of the API, tokens for scripts, invitations and reset links all
+ * have this form. A bot's token is shorter (bots.h).
+ */
+#pragma once
+#include "chat/accounts.h"
+
+enum { CREDENTIAL_SECRET_SIZE = 24, CREDENTIAL_TOKEN_LEN = 68 };
+
+struct credential_ref {
+    struct sender_id account;
+    uint64_t number;
+    uint8_t digest[16]; /* the start of the credential's digest */
+};
+
+struct directory { /* all that decides whether a credential is valid */
+    const struct accounts *accounts;
+    uint8_t cluster[CLUSTER_TAG_SIZE];
+    int64_t now_ms; /* wall clock */
+};
+
+/* A person who signs in elsewhere may have lost access there. So their token works only for this
+ * long after a sign-in. */
+#define EXTERNAL_TOKEN_MS (7 * DAY_IN_MS)
+
+void credential_token_add(struct buf *out, const struct credential_ref *ref,
+                          const uint8_t secret[CREDENTIAL_SECRET_SIZE]);
+/* Returns false if the text is not such a token. */
+bool credential_token_read(struct credential_ref *ref, struct slice token);
+struct credential_ref credential_ref_of(const struct account *account,
+                                        const struct credential *credential);
+
+bool directory_accepts(const struct directory *directory, const struct account *account,
+                       const struct credential *credential);
+/* Returns the credential if it is valid, or NULL. Sets `account` in both cases, perhaps to NULL. */
+const struct credential *directory_find(const struct directory *directory,
+                                        const struct credential_ref *ref,
+                                        const struct account **account);

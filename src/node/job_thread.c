@@ -1,0 +1,85 @@
+#include "node/job_thread.h"
+
+#include <sys/resource.h>
+
+#include "base/mem.h"
+
+enum { JOB_NICE = 10 }; /* about a tenth of a core that messages keep busy */
+
+struct job_thread {
+    uv_thread_t thread;
+    uv_loop_t loop;
+    struct mailbox mailbox;
+    atomic_uint reserved;
+    atomic_bool is_cancelled;
+};
+
+static void on_msg(void *owner, struct msg *msg)
+{
+    struct job_thread *jobs = owner;
+    if (msg->kind == MSG_STOP) {
+        mem_free(msg);
+        uv_stop(&jobs->loop);
+        return;
+    }
+    struct job_msg *job = (struct job_msg *)msg;
+    if (!atomic_load(&jobs->is_cancelled)) job->run(job->owner);
+    mailbox_send(web_thread_mailbox(job->thread), msg);
+}
+
+static void run_loop(void *argument)
+{
+    struct job_thread *jobs = argument;
+    (void)setpriority(PRIO_PROCESS, 0, JOB_NICE); /* on Linux, of this thread */
+    uv_run(&jobs->loop, UV_RUN_DEFAULT);
+}
+
+int job_thread_start(struct job_thread **out, struct errmsg *errmsg)
+{
+    struct job_thread *jobs = *out = mem_new(sizeof *jobs);
+    uv_loop_init(&jobs->loop);
+    mailbox_init(&jobs->mailbox, &jobs->loop, on_msg, jobs);
+    int rv = uv_thread_create(&jobs->thread, run_loop, jobs);
+    if (rv == 0) return 0;
+    errmsg_set(errmsg, "job thread: %s", uv_strerror(rv));
+    return ERR_IO;
+}
+
+void job_thread_cancel(struct job_thread *jobs)
+{
+    atomic_store(&jobs->is_cancelled, true);
+}
+
+void job_thread_stop(struct job_thread *jobs)
+{
+    struct msg *msg = mem_new(sizeof *msg);
+    msg->kind = MSG_STOP;
+    mailbox_send(&jobs->mailbox, msg);
+    uv_thread_join(&jobs->thread);
+    mailbox_close(&jobs->mailbox);
+    uv_run(&jobs->loop, UV_RUN_DEFAULT);
+    uv_loop_close(&jobs->loop);
+    mem_free(jobs);
+}
+
+bool job_thread_reserve(struct job_thread *jobs, bool is_known)
+{
+    if (atomic_fetch_add(&jobs->reserved, 1) < (is_known ? JOBS_MAX + JOBS_SPARE : JOBS_MAX))
+        return true;
+    job_thread_release(jobs);
+    return false;
+}
+
+void job_thread_release(struct job_thread *jobs)
+{
+    atomic_fetch_sub(&jobs->reserved, 1);
+}
+
+void job_thread_run(struct job_thread *jobs, struct web_thread *thread, void (*run)(void *owner),
+                    void (*done)(void *owner), void *owner)
+{
+    struct job_msg *job = mem_new(sizeof *job);
+    *job = (struct job_msg){
+        .msg.kind = MSG_JOB, .thread = thread, .run = run, .done = done, .owner = owner};
+    web_thread_request(thread, &jobs->mailbox, &job->msg);
+}

@@ -1,0 +1,111 @@
+#include "node/worker/sessions.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include <utlist.h>
+
+#include "node/worker/submit.h"
+
+enum { CLOSE_COME_BACK = 1012, FRESH_PAGE_S = 10 };
+
+/* ---- renewal ---- */
+
+static void on_renewed(void *owner, struct command_msg *msg)
+{
+    (void)owner;
+    msg->thread->is_renewing = false;
+}
+
+/* One at a time, so that a morning's renewals never queue up in front of messages. */
+void sessions_use(struct web_thread *thread, const struct credential_ref *ref)
+{
+    char number[24];
+    const struct account *account;
+    struct directory directory = web_thread_directory(thread);
+    const struct credential *session = directory_find(&directory, ref, &account);
+    if (session == NULL || session->kind != CREDENTIAL_SESSION || session->way != WAY_PASSWORD)
+        return;
+    if (session->ends_ms - directory.now_ms > SESSION_MS - DAY_IN_MS) return;
+    if (thread->is_renewing || thread->is_draining) return;
+    thread->is_renewing = true;
+    snprintf(number, sizeof number, "%" PRIu64, session->number);
+    struct principal principal = principal_of(account);
+    submit(thread, &principal, NULL,
+           &(struct submission){.command = {.kind = EVENT_SESSION_RENEWED,
+                                            .account = account->id,
+                                            .text = slice_from(number)},
+                                .on_response = on_renewed});
+}
+
+/* ---- sockets ---- */
+
+/* Returns the session's account, or NULL if the session has ended. */
+static const struct account *account_for(const struct directory *directory,
+                                         const struct channel *channel,
+                                         const struct session *session)
+{
+    const struct account *account;
+    struct credential_ref ref = session_ref(session);
+    const struct credential *credential = directory_find(directory, &ref, &account);
+    if (credential == NULL || credential->kind != CREDENTIAL_SESSION) return NULL;
+    bool is_another = credential->way == WAY_PROXY && channel->has_proxy_user &&
+                      !sender_id_equal(&channel->proxy_user, &account->id);
+    return is_another ? NULL : account;
+}
+
+/* After a restore, a session's number can be ahead of the whole cluster. */
+static bool may_be_behind(const struct web_thread *thread, const struct session *session,
+                          int64_t now_ms)
+{
+    const struct overview *overview = thread->overview;
+    return session->number > thread->applied &&
+           (overview->behind > 0 || overview->health >= HEALTH_ELECTING ||
+            now_ms / 1000 - session->issued_s < FRESH_PAGE_S);
+}
+
+bool sessions_admit(struct web_thread *thread, struct channel *channel, struct session *session)
+{
+    struct directory directory = web_thread_directory(thread);
+    if (session->number != 0 || accounts_enabled(thread->accounts)) {
+        const struct account *account = account_for(&directory, channel, session);
+        /* This node may not know the session yet. The page tries again, without a reload. */
+        if (account == NULL && may_be_behind(thread, session, directory.now_ms))
+            conn_close(channel->connection, CLOSE_COME_BACK, CONN_END_IDLE);
+        if (account == NULL) return false;
+        session->principal = principal_of(account);
+        struct credential_ref ref = session_ref(session);
+        sessions_use(thread, &ref);
+    }
+    if (channel->prev == NULL) DL_APPEND(thread->channels, channel);
+    return true;
+}
+
+void sessions_release(struct web_thread *thread, struct channel *channel)
+{
+    if (channel->prev != NULL) DL_DELETE(thread->channels, channel);
+    channel->prev = channel->next = NULL;
+}
+
+static bool is_current(const struct directory *directory, const struct channel *channel)
+{
+    const struct principal *had = &channel->session.principal;
+    const struct account *account = account_for(directory, channel, &channel->session);
+    return account != NULL && had->is_admin == (account->role == ROLE_ADMIN) &&
+           slice_equal(principal_name(had), account_name(account));
+}
+
+void sessions_check(struct web_thread *thread, const struct sender_id *id)
+{
+    struct directory directory = web_thread_directory(thread);
+    struct channel *channel, *next;
+    if (!accounts_enabled(thread->accounts)) return;
+    DL_FOREACH_SAFE(thread->channels, channel, next) {
+        if (id != NULL && !sender_id_equal(id, &channel->session.principal.id)) continue;
+        struct credential_ref ref = session_ref(&channel->session);
+        if (!is_current(&directory, channel))
+            conn_close(channel->connection, CLOSE_COME_BACK, CONN_END_IDLE);
+        else if (id == NULL)
+            sessions_use(thread, &ref);
+    }
+}

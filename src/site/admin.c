@@ -1,0 +1,293 @@
+/* The administrator's pages: /-/admin?show=people, invitations, bots and log. */
+#include <inttypes.h>
+
+#include "api/accounts/lists.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "chat/account_rules.h"
+#include "site/form_page.h"
+
+enum { ROWS_MAX = 200, PERIODS = 4, FOLDED_MAX = 32 * NAME_MAX_BYTES };
+enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_LOG, TABS };
+
+struct admin_tab {
+    const char *name, *title, *path, *current;
+};
+
+struct admin_period {
+    const char *value, *title;
+    bool is_chosen;
+};
+
+struct admin_row {
+    struct slice key, title, detail; /* key: the value that its form posts */
+    const char *badge, *badge_class, *other_role, *role_button;
+    bool is_active, may_reset;
+};
+
+struct admin_page {
+    struct form_view f;
+    struct admin_tab tabs[TABS];
+    struct admin_period periods[PERIODS];
+    struct admin_row *rows;
+    size_t tabs_count, periods_count, rows_count;
+    struct slice words, uses, bot, older;
+    const char *remark;
+    bool on_people, on_invitations, on_bots, on_log, invites_admins, bot_reads;
+};
+
+struct admin_shared;
+#include "admin.heex.h"
+
+static const struct admin_tab tabs[TABS] = {
+    {"people", "People", "/-/admin", NULL},
+    {"invitations", "Invitations", "/-/admin?show=invitations", NULL},
+    {"bots", "Bots", "/-/admin?show=bots", NULL},
+    {"log", "Log", "/-/admin?show=log", NULL}};
+
+static enum tab tab_of(const struct form_page *page)
+{
+    for (enum tab tab = 0; tab < TABS; tab++)
+        if (slice_is(params_get(&page->query, "show"), tabs[tab].name)) return tab;
+    return TAB_PEOPLE;
+}
+
+/* The site's buffer, emptied. form_page_when uses it, too. */
+static struct buf *scratch(const struct form_page *page)
+{
+    struct buf *text = &page->ctx->api->site->text;
+    buf_reset(text);
+    return text;
+}
+
+static struct slice join(struct form_page *page, const char *words, struct slice more)
+{
+    struct buf *text = scratch(page);
+    buf_add(text, slice_from(words));
+    buf_add(text, more);
+    return form_page_keep(page, text);
+}
+
+/* ---- people ---- */
+
+static bool has_words(const struct account *account, struct slice words, struct buf *folded)
+{
+    if (words.len == 0) return true;
+    buf_reset(folded);
+    buf_printf(folded, "@%s ", account->login);
+    text_fold_bare(folded, account_name(account));
+    return memmem(folded->at, folded->len, words.at, words.len) != NULL;
+}
+
+static struct admin_row person_row(struct form_page *page, const struct account *account)
+{
+    static const char *const ways[WAYS] = {"", " through the provider", " through the proxy"};
+    bool is_admin = account->role == ROLE_ADMIN;
+    struct slice when = form_page_when(page, account->signed_in_ms);
+    struct buf *text = scratch(page);
+    buf_printf(text, "@%s · ", account->login);
+    if (account->signed_in_ms == 0)
+        buf_add(text, slice_of("Has not signed in yet"));
+    else
+        buf_printf(text, "Last signed in%s: %.*s", ways[list_way(account)], (int)when.len, when.at);
+    struct admin_row row = {.key = slice_from(account->login),
+                            .title = account_name(account),
+                            .detail = form_page_keep(page, text),
+                            .badge = is_admin ? "administrator" : NULL,
+                            .badge_class = account->is_active ? "role" : "role off",
+                            .other_role = role_names[is_admin ? ROLE_MEMBER : ROLE_ADMIN],
+                            .role_button = is_admin ? "Make member" : "Make admin",
+                            .is_active = account->is_active,
+                            .may_reset =
+                                account->is_active &&
+                                !sender_id_equal(&account->id, &page->ctx->caller.principal.id)};
+    if (!account->is_active) row.badge = "deactivated";
+    return row;
+}
+
+static void fill_people(struct form_page *page, struct admin_page *view)
+{
+    struct list list = list_people(page->ctx->accounts);
+    struct buf words, folded;
+    buf_init(&words, FOLDED_MAX);
+    buf_init(&folded, 2 * FOLDED_MAX);
+    view->words = params_get(&page->query, "q");
+    text_fold_bare(&words, slice_trim(view->words));
+    for (size_t i = 0; i < list.count && view->remark == NULL; i++) {
+        if (!has_words(list.items[i].account, buf_slice(&words), &folded)) continue;
+        if (view->rows_count == ROWS_MAX)
+            view->remark = "These are the first 200. Search to find the others.";
+        else
+            view->rows[view->rows_count++] = person_row(page, list.items[i].account);
+    }
+    if (view->rows_count == 0) view->remark = "Nobody has such a name or login.";
+    buf_close(&words);
+    buf_close(&folded);
+    mem_free(list.items);
+}
+
+/* ---- invitations and bots ---- */
+
+static struct admin_row invitation_row(struct form_page *page, const struct listed *item)
+{
+    const struct credential *invitation = item->invitation;
+    struct slice until = form_page_when(page, invitation->ends_ms);
+    struct slice by = list_login(page->ctx->accounts, &item->account->id);
+    struct admin_row row = {.badge = invitation->role == ROLE_ADMIN ? "administrator" : NULL};
+    struct buf *text = scratch(page);
+    buf_add_u64(text, invitation->number);
+    row.key = form_page_keep(page, text);
+    buf_printf(text, "For %" PRIu32 " more %s", invitation->uses_left,
+               invitation->uses_left == 1 ? "person" : "people");
+    row.title = form_page_keep(page, text);
+    buf_printf(text, "Made by %.*s · Expires: %.*s", (int)by.len, by.at, (int)until.len, until.at);
+    row.detail = form_page_keep(page, text);
+    return row;
+}
+
+static void fill_invitations(struct form_page *page, struct admin_page *view)
+{
+    static const struct admin_period periods[PERIODS] = {{"3600", "an hour", false},
+                                                         {"86400", "a day", false},
+                                                         {"604800", "a week", false},
+                                                         {"2592000", "30 days", false}};
+    struct directory directory = web_thread_directory(page->ctx->thread);
+    struct list list = list_invitations(&directory);
+    struct slice period = form_page_typed(page, &action_invite, "expires_in");
+    for (; view->periods_count < PERIODS; view->periods_count++) {
+        struct admin_period *one = &view->periods[view->periods_count];
+        *one = periods[view->periods_count];
+        one->is_chosen = slice_is(period.len > 0 ? period : slice_of("604800"), one->value);
+    }
+    view->uses = form_page_typed(page, &action_invite, "uses");
+    if (view->uses.len == 0) view->uses = slice_of("1");
+    view->invites_admins = slice_is(form_page_typed(page, &action_invite, "role"), "admin");
+    for (; view->rows_count < list.count && view->rows_count < ROWS_MAX; view->rows_count++)
+        view->rows[view->rows_count] = invitation_row(page, &list.items[view->rows_count]);
+    if (list.count == 0) view->remark = "No invitation is open.";
+    if (list.count > ROWS_MAX) view->remark = "These are the newest 200.";
+    mem_free(list.items);
+}
+
+static void fill_bots(struct form_page *page, struct admin_page *view)
+{
+    struct list list = list_bots(page->ctx->accounts);
+    view->bot = form_page_typed(page, &action_add_bot, "name");
+    view->bot_reads = form_page_typed(page, &action_add_bot, "read").len > 0;
+    for (; view->rows_count < list.count; view->rows_count++) {
+        const struct account *bot = list.items[view->rows_count].account;
+        view->rows[view->rows_count] = (struct admin_row){
+            .key = slice_from(bot->login),
+            .title = slice_from(bot->login),
+            .detail = join(page, "Added: ", form_page_when(page, bot->created_ms)),
+            .badge = bot->credentials_count == 0 ? "no token: add it again" : NULL};
+    }
+    view->remark = "A bot sends its token as a bearer token to the API, or posts to the webhook "
+                   "/api/hooks/ROOM/TOKEN.";
+    mem_free(list.items);
+}
+
+/* ---- the log ---- */
+
+static void fill_log(struct form_page *page, struct admin_page *view, const struct audit *audit)
+{
+    if (audit == NULL) {
+        view->remark = "The history cannot be read now. Try again in a moment.";
+        return;
+    }
+    for (; view->rows_count < audit->count; view->rows_count++) {
+        struct admin_row *row = &view->rows[view->rows_count];
+        row->detail = form_page_when(page, audit->entries[view->rows_count].at_ms);
+        struct buf *text = scratch(page);
+        list_add_sentence(text, page->ctx->accounts, &audit->entries[view->rows_count]);
+        row->title = form_page_keep(page, text);
+    }
+    if (audit->next == 0) return;
+    struct buf *path = scratch(page);
+    buf_printf(path, "%s&before=%" PRIu64, tabs[TAB_LOG].path, audit->next);
+    view->older = form_page_keep(page, path);
+}
+
+/* ---- the page ---- */
+
+static void respond(void *owner, const struct audit *audit)
+{
+    struct form_page *page = owner;
+    enum tab tab = tab_of(page);
+    struct admin_page view = {.f = page->view,
+                              .tabs_count = TABS,
+                              .on_people = tab == TAB_PEOPLE,
+                              .on_invitations = tab == TAB_INVITATIONS,
+                              .on_bots = tab == TAB_BOTS,
+                              .on_log = tab == TAB_LOG};
+    struct render render;
+    memcpy(view.tabs, tabs, sizeof tabs);
+    view.tabs[tab].current = "page";
+    view.rows = arena_take(&page->arena, ROWS_MAX * sizeof *view.rows);
+    if (view.on_people) fill_people(page, &view);
+    if (view.on_invitations) fill_invitations(page, &view);
+    if (view.on_bots) fill_bots(page, &view);
+    if (view.on_log) fill_log(page, &view, audit);
+    form_page_render(page, &render);
+    admin_render(&render, &view, NULL);
+    form_page_respond(page, "Administration");
+}
+
+static void show(struct form_page *page)
+{
+    struct request_context *ctx = page->ctx;
+    uint64_t before = 0;
+    (void)slice_to_u64(params_get(&page->query, "before"), &before);
+    if (!accounts_is_admin(ctx->accounts, &ctx->caller.principal.id)) {
+        /* They have just given up their role, or their account. */
+        buf_reset(&ctx->api->site->headers);
+        form_page_redirect(page, slice_of("/"));
+    } else if (tab_of(page) == TAB_LOG && page->task == NULL) {
+        list_audit(ctx, before, respond, page);
+    } else {
+        respond(page, NULL);
+    }
+}
+
+static bool on_success(struct form_page *page)
+{
+    const struct task *task = page->task;
+    struct buf *text = scratch(page);
+    if (task->action == &action_add_bot) {
+        page->view.secret = buf_slice(&task->token);
+        page->view.secret_label = join(page, "The token of ", slice_from(task->name));
+    } else if (task->credential.number != 0) {
+        task_add_link(text, task);
+        page->view.secret = form_page_keep(page, text);
+        page->view.secret_label = task->action == &action_invite
+                                      ? slice_of("Send this link to those whom you invite")
+                                      : join(page, "Send this link to ", slice_from(task->login));
+    } else {
+        page->view.notice = slice_of("Done.");
+    }
+    return false;
+}
+
+void handle_admin(struct request_context *ctx, const struct http_request *request,
+                  const struct route_match *match)
+{
+    static const struct action *const actions[] = {&action_invite,     &action_revoke,
+                                                   &action_set_role,   &action_deactivate,
+                                                   &action_activate,   &action_make_reset_link,
+                                                   &action_erase,      &action_add_bot,
+                                                   &action_remove_bot, NULL};
+    (void)match;
+    if (accounts_enabled(ctx->accounts) && !ctx->caller.principal.is_admin) {
+        site_reject_login(ctx->api->site, ctx, 403, "Only administrators can open this page.");
+        return;
+    }
+    struct form_page *page = form_page_new(ctx, request, show);
+    if (page == NULL) return;
+    if (context_is_read(ctx)) {
+        show(page);
+        return;
+    }
+    page->on_success = on_success;
+    struct task *task = form_page_read(page);
+    if (task != NULL) form_page_start(task, actions);
+}

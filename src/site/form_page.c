@@ -1,0 +1,194 @@
+#include "site/form_page.h"
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "pages/when.h"
+
+enum { TEXT_MAX = 2 * TOKEN_MAX };
+
+struct slice form_page_keep(struct form_page *page, struct buf *buf)
+{
+    struct slice text = arena_keep(&page->arena, buf_slice(buf));
+    buf_reset(buf);
+    return text;
+}
+
+struct form_page *form_page_new(struct request_context *ctx, const struct http_request *request,
+                                void (*show)(struct form_page *page))
+{
+    struct site *site = ctx->api->site;
+    const struct config *config = ctx->thread->config;
+    if (site_is_closed(site, ctx, request)) return NULL;
+    /* A link may come from a node that has just enabled accounts. */
+    if (!accounts_enabled(ctx->accounts) && ctx->route != ROUTE_JOIN) {
+        site_reject_login(site, ctx, 404,
+                          "This chat has no accounts: everybody chooses a name. An administrator "
+                          "can change that with <code>livetea accounts enable</code>.");
+        return NULL;
+    }
+    struct form_page *page = mem_new(sizeof *page);
+    *page = (struct form_page){.ctx = ctx,
+                               .request = http_request_copy(request),
+                               .status = 200,
+                               .show = show,
+                               .view.ui_title = slice_from(config->ui.title)};
+    params_init(&page->query);
+    params_read_form(&page->query, request->query);
+    page->back = site_own_path(params_get(&page->query, "back"));
+    buf_reset(&site->text);
+    token_add_csrf(&site->text, &ctx->thread->keys, ctx->caller.cookie.session.csrf);
+    page->view.csrf = form_page_keep(page, &site->text);
+    if (config->accounts.oidc_issuer[0] != '\0')
+        page->view.provider = slice_from(config->accounts.oidc_name);
+    if (!task_takes_passwords(ctx, request)) page->view.needs_tls = slice_from(task_needs_tls);
+    return page;
+}
+
+static void form_page_free(struct form_page *page)
+{
+    struct slice body = page->request->body;
+    size_t offset = (size_t)(body.at - (const char *)page->request);
+    crypto_forget((char *)page->request + offset, body.len); /* it may have a password */
+    mem_free(page->request);
+    params_close(&page->query);
+    arena_drop(&page->arena);
+    mem_free(page);
+}
+
+/* ---- responses ---- */
+
+void form_page_render(struct form_page *page, struct render *render)
+{
+    struct site *site = page->ctx->api->site;
+    buf_reset(&site->html);
+    buf_reset(&site->headers);
+    if (page->ctx->caller.cookie.needs_cookie) site_add_cookie(site, &page->ctx->caller.cookie);
+    if (page->status == 429 || page->status == 503)
+        buf_printf(&site->headers, "Retry-After: %u\r\n",
+                   page->task == NULL ? 1 : 1 + (unsigned)page->task->failure.wait_ms / 1000);
+    render_init(render, RENDER_HTML, RENDER_ALL, &site->html);
+}
+
+void form_page_respond(struct form_page *page, const char *title)
+{
+    site_respond_forms(page->ctx, page->status, title);
+    form_page_free(page);
+}
+
+void form_page_redirect(struct form_page *page, struct slice to)
+{
+    site_redirect(page->ctx, to);
+    form_page_free(page);
+}
+
+void form_page_fail(struct form_page *page, int status, const char *message)
+{
+    page->status = status;
+    page->view.error = arena_keep(&page->arena, slice_from(message));
+    page->show(page);
+}
+
+/* ---- tasks ---- */
+
+static void enter(struct form_page *page)
+{
+    struct request_context *ctx = page->ctx;
+    struct site *site = ctx->api->site;
+    const struct account *account = accounts_find(ctx->accounts, &page->task->account);
+    struct credential_ref ref = credential_ref_of(account, &page->task->credential);
+    struct cookie cookie = ctx->caller.cookie;
+    cookie_renew(&cookie, clock_wall_ms() / 1000);
+    session_of_account(&cookie.session, &ref);
+    site_add_cookie(site, &cookie);
+    cookie_add_known(&site->headers, &ctx->thread->keys, slice_from(account->login),
+                     config_is_secure(ctx->thread->config));
+    form_page_redirect(page, page->back);
+}
+
+static void on_done(struct task *task)
+{
+    struct form_page *page = task->owner;
+    page->task = task;
+    buf_reset(&page->ctx->api->site->headers);
+    if (task->failure.status != 0) {
+        /* A 401 needs a challenge, which a form does not have. */
+        form_page_fail(page, task->failure.status == 401 ? 403 : task->failure.status,
+                       task->failure.message.text);
+    } else if (task->credential.number != 0 && task->credential.kind == CREDENTIAL_SESSION) {
+        enter(page);
+    } else if (page->on_success == NULL || !page->on_success(page)) {
+        page->show(page);
+    }
+}
+
+struct task *form_page_task(struct form_page *page)
+{
+    struct task *task = task_new(page->ctx, page->request);
+    task->on_done = on_done;
+    task->owner = page;
+    return task;
+}
+
+struct task *form_page_read(struct form_page *page)
+{
+    struct request_context *ctx = page->ctx;
+    struct site *site = ctx->api->site;
+    struct buf form;
+    /* Another site's form comes without our cookie, and must not get a new one in its place. */
+    if (!site_is_own_origin(site, page->request)) {
+        context_error(ctx, 403, "foreign_origin", "Pages of other sites may not do that.");
+        form_page_free(page);
+        return NULL;
+    }
+    struct task *task = form_page_task(page);
+    buf_init(&form, HTTP_BODY_MAX + TEXT_MAX);
+    if (page->link.len > 0) buf_printf(&form, "link=%.*s&", (int)page->link.len, page->link.at);
+    buf_add(&form, page->request->body);
+    params_read_form(&task->params, buf_slice(&form));
+    if (form.len > 0) crypto_forget(form.at, form.len);
+    buf_close(&form);
+    if (!task->params.is_broken && !site_has_csrf(site, &task->params, &ctx->caller.cookie.session))
+        task_fail(task, 403, "forbidden", NULL,
+                  "This page was out of date, so nothing was done. Please try again. If that does "
+                  "not help, allow cookies for this site.");
+    return task;
+}
+
+void form_page_start(struct task *task, const struct action *const actions[])
+{
+    task->action = actions[0];
+    for (size_t i = 0; actions[i] != NULL; i++)
+        if (slice_is(task_field(task, "do"), actions[i]->name)) task->action = actions[i];
+    if (!task->params.is_broken && !slice_is(task_field(task, "do"), task->action->name))
+        task_fail(task, 400, "invalid_form", NULL, "This page has no such form.");
+    task_start(task);
+}
+
+/* ---- for views ---- */
+
+static bool has_failed(const struct form_page *page, const struct action *action)
+{
+    return page->task != NULL && page->task->action == action && page->task->failure.status != 0;
+}
+
+struct slice form_page_typed(const struct form_page *page, const struct action *action,
+                             const char *field)
+{
+    return has_failed(page, action) ? task_field(page->task, field) : slice_of("");
+}
+
+bool form_page_blames(const struct form_page *page, const struct action *action, const char *field)
+{
+    return has_failed(page, action) && slice_is(slice_from(page->task->failure.field), field);
+}
+
+struct slice form_page_when(struct form_page *page, int64_t ms)
+{
+    struct site *site = page->ctx->api->site;
+    struct zone zone = site_zone(site, page->request);
+    buf_reset(&site->text);
+    when_add_day(&site->text, ms, clock_wall_ms(), zone);
+    buf_add(&site->text, slice_of(", "));
+    when_add_time(&site->text, ms, zone);
+    return form_page_keep(page, &site->text);
+}

@@ -1,0 +1,77 @@
+/* What the pages about accounts share. They are not live: each is plain HTML with forms, which
+ * password managers understand and which work without JavaScript.
+ *
+ * A form posts to its own page, and names an action (api/accounts/actions.h) in the field "do". The
+ * page is then shown again with the result, and with what was typed if that was rejected.
+ */
+#pragma once
+#include "api/accounts/actions.h"
+#include "live/render.h"
+#include "pages/arena.h"
+#include "site/site_internal.h"
+
+struct form_view {                         /* the fields that every template has */
+    struct slice csrf, ui_title, provider; /* provider: its name; empty if there is none */
+    struct slice error, notice;
+    struct slice secret, secret_label; /* a link or token that is shown once */
+    struct slice needs_tls;            /* why passwords are not accepted, or empty */
+};
+
+struct form_page {
+    struct request_context *ctx;
+    struct http_request *request; /* a copy */
+    struct params query;
+    struct slice link;       /* the token in the path, or empty */
+    struct slice back;       /* a path of this site, for after signing in */
+    const struct task *task; /* the one that has just ended, or NULL */
+    struct arena arena;      /* for the texts of the view */
+    struct form_view view;
+    int status;
+    void (*show)(struct form_page *page); /* must end with form_page_respond, perhaps later */
+    /* Called instead of `show` after a task has succeeded. Returns false to have it shown. */
+    bool (*on_success)(struct form_page *page);
+};
+
+/* Returns NULL if it has responded, because the node is not ready or the cluster is open. */
+struct form_page *form_page_new(struct request_context *ctx, const struct http_request *request,
+                                void (*show)(struct form_page *page));
+
+/* Reads the posted form into a new task, without an action. Returns NULL if it has responded. If
+ * the form is outdated, the task has failed already. */
+struct task *form_page_read(struct form_page *page);
+/* Makes a task without a form. */
+struct task *form_page_task(struct form_page *page);
+/* Starts the task with the action that its form names. `actions` ends with NULL. */
+void form_page_start(struct task *task, const struct action *const actions[]);
+
+/* These respond and free the page. site->html has the content; site->headers may have lines. */
+void form_page_respond(struct form_page *page, const char *title);
+void form_page_redirect(struct form_page *page, struct slice to);
+void form_page_fail(struct form_page *page, int status, const char *message); /* calls `show` */
+
+/* Prepares to render the page's template into site->html. */
+void form_page_render(struct form_page *page, struct render *render);
+/* What was typed into a field, if the task with this action has failed; else empty. */
+struct slice form_page_typed(const struct form_page *page, const struct action *action,
+                             const char *field);
+/* Is this the field to correct? */
+bool form_page_blames(const struct form_page *page, const struct action *action, const char *field);
+/* "Today 14:05", in the reader's time zone. */
+struct slice form_page_when(struct form_page *page, int64_t ms);
+/* Moves the text of `buf` into the page, and empties it. */
+struct slice form_page_keep(struct form_page *page, struct buf *buf);
+
+/* ---- oidc.c ---- */
+
+struct oidc_wish {
+    struct slice link; /* an invitation, or empty */
+    bool keeps;        /* the browser's visitor is to be adopted */
+    uint64_t proof;    /* see struct outsider */
+};
+
+/* Sends the browser to the provider. */
+void oidc_begin(struct form_page *page, const struct oidc_wish *wish);
+
+/* ---- sign_in.c ---- */
+
+void sign_in_show(struct form_page *page);

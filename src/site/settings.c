@@ -1,0 +1,149 @@
+/* A person's own settings: /-/settings. */
+#include "api/accounts/lists.h"
+#include "base/clock.h"
+#include "site/form_page.h"
+
+struct settings_session {
+    uint64_t number;
+    struct slice client, began;
+    const char *button, *form_class;
+    bool is_current, may_end;
+};
+
+struct settings_page {
+    struct form_view f;
+    struct slice login, name, password, new_password;
+    struct slice reset_when, reset_by, token_when;
+    const char *token_note;
+    struct settings_session *sessions;
+    size_t sessions_count;
+    bool is_admin, has_password, may_link, by_proxy;
+};
+
+struct settings_shared;
+#include "settings.heex.h"
+
+/* Newest first. */
+static void fill_sessions(struct form_page *page, struct settings_page *view,
+                          const struct account *account)
+{
+    struct directory directory = web_thread_directory(page->ctx->thread);
+    view->sessions =
+        arena_take(&page->arena, (account->credentials_count + 1) * sizeof *view->sessions);
+    for (size_t i = account->credentials_count; i > 0; i--) {
+        const struct credential *session = &account->credentials[i - 1];
+        bool is_current = session->number == page->ctx->caller.credential.number;
+        if (session->kind != CREDENTIAL_SESSION || !directory_accepts(&directory, account, session))
+            continue;
+        view->by_proxy |= is_current && session->way == WAY_PROXY;
+        view->sessions[view->sessions_count++] =
+            (struct settings_session){.number = session->number,
+                                      .client = slice_from(session->client),
+                                      .began = form_page_when(page, session->made_ms),
+                                      .button = is_current ? "Sign out" : "End",
+                                      .form_class = is_current ? "sign-out" : NULL,
+                                      .is_current = is_current,
+                                      .may_end = !is_current || session->way != WAY_PROXY};
+    }
+}
+
+static void fill_typed(const struct form_page *page, struct settings_page *view)
+{
+    const struct action *action = &action_change_password;
+    struct slice name = form_page_typed(page, &action_rename, "name");
+    if (name.len > 0) view->name = name;
+    if (!form_page_blames(page, action, "password"))
+        view->password = form_page_typed(page, action, "password");
+    view->new_password = form_page_typed(page, action, "new_password");
+}
+
+static bool is_signing_out(const struct form_page *page)
+{
+    uint64_t number = 0;
+    return page->task != NULL && page->task->action == &action_end_session &&
+           slice_to_u64(task_field(page->task, "id"), &number) &&
+           number == page->ctx->caller.credential.number &&
+           (page->task->failure.status == 0 || page->task->failure.status >= 500);
+}
+
+/* The cookie goes even if the cluster is down: the next person at this computer must not get in. */
+static void sign_out(struct form_page *page)
+{
+    struct request_context *ctx = page->ctx;
+    buf_reset(&ctx->api->site->headers);
+    cookie_forget(&ctx->api->site->headers, &ctx->thread->keys, &ctx->caller.cookie,
+                  config_is_secure(ctx->thread->config));
+    form_page_redirect(page, page->task->failure.status == 0 ? slice_of("/-/sign-in?done=out")
+                                                             : slice_of("/-/sign-in?done=here"));
+}
+
+static void show(struct form_page *page)
+{
+    const struct request_context *ctx = page->ctx;
+    const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
+    const struct credential *token = account_first(account, CREDENTIAL_TOKEN);
+    struct slice done = page->task == NULL ? params_get(&page->query, "done") : slice_of("");
+    struct render render;
+    if (is_signing_out(page)) {
+        sign_out(page);
+        return;
+    }
+    struct settings_page view = {.f = page->view,
+                                 .login = slice_from(account->login),
+                                 .name = account_name(account),
+                                 .is_admin = account->role == ROLE_ADMIN,
+                                 .has_password = account_has_password(account)};
+    view.may_link = view.has_password && view.f.provider.len > 0;
+    if (slice_is(done, "password")) view.f.notice = slice_of("Your password is changed.");
+    if (slice_is(done, "link")) view.f.notice = slice_of("Your account is linked.");
+    if (account->reset_ms != 0 && clock_wall_ms() - account->reset_ms < SESSION_MS) {
+        view.reset_when = form_page_when(page, account->reset_ms);
+        view.reset_by = list_login(ctx->accounts, &account->reset_by);
+    }
+    if (token != NULL) view.token_when = form_page_when(page, token->made_ms);
+    if (!view.has_password) view.token_note = " It works for 7 days after each time you sign in.";
+    fill_sessions(page, &view, account);
+    fill_typed(page, &view);
+    form_page_render(page, &render);
+    settings_render(&render, &view, NULL);
+    form_page_respond(page, "Settings");
+}
+
+static bool on_success(struct form_page *page)
+{
+    const struct action *action = page->task->action;
+    if (action == &action_check_password) {
+        page->back = slice_of("/-/settings?done=link");
+        oidc_begin(page, &(struct oidc_wish){.proof = page->task->proof});
+        return true;
+    }
+    if (action == &action_rename) page->view.notice = slice_of("Your name is saved.");
+    if (action == &action_end_session) page->view.notice = slice_of("That session has ended.");
+    if (action == &action_end_token) page->view.notice = slice_of("Your token is revoked.");
+    page->view.secret = buf_slice(&page->task->token);
+    page->view.secret_label = slice_of("Your new token");
+    return false;
+}
+
+void handle_settings(struct request_context *ctx, const struct http_request *request,
+                     const struct route_match *match)
+{
+    static const struct action *const actions[] = {&action_rename,
+                                                   &action_change_password,
+                                                   &action_check_password,
+                                                   &action_end_session,
+                                                   &action_make_token,
+                                                   &action_end_token,
+                                                   NULL};
+    struct form_page *page = form_page_new(ctx, request, show);
+    (void)match;
+    if (page == NULL) return;
+    if (context_is_read(ctx)) {
+        show(page);
+        return;
+    }
+    page->on_success = on_success;
+    page->back = slice_of("/-/settings?done=password");
+    struct task *task = form_page_read(page);
+    if (task != NULL) form_page_start(task, actions);
+}

@@ -1,0 +1,231 @@
+/* The pages for people who are not signed in: /-/sign-in, /-/join/TOKEN and /-/reset/TOKEN. */
+#include "base/text.h"
+#include "node/worker/web_thread.h"
+#include "site/form_page.h"
+
+struct sign_in_page {
+    struct form_view f;
+    const char *heading, *outside_class;
+    struct slice intro, warning, signed_in_as;
+    struct slice action;       /* of the forms; empty: the page's own URL */
+    struct slice outside_name; /* "with Example ID", "as kari"; empty: only passwords */
+    struct slice visitor;      /* the name that this browser had in the open cluster */
+    struct slice login, name, password;
+    bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
+    bool at_login, at_name, at_password; /* the field that has the focus */
+};
+
+struct sign_in_shared;
+#include "sign_in.heex.h"
+
+/* ---- the proxy's header ---- */
+
+static bool read_proxy(const struct form_page *page, struct outsider *outsider)
+{
+    struct session named;
+    if (page->ctx->conn == NULL || login_read(&named, page->ctx->thread->config, page->ctx->conn,
+                                              page->request) != LOGIN_KNOWN)
+        return false;
+    *outsider =
+        (struct outsider){.way = WAY_PROXY, .id = named.principal.id, .person.is_allowed = true};
+    memcpy(outsider->person.login, named.principal.name, named.principal.name_len);
+    memcpy(outsider->person.name, named.principal.name, named.principal.name_len);
+    return true;
+}
+
+/* ---- the view ---- */
+
+static void offer_outside(struct form_page *page, struct sign_in_page *view)
+{
+    struct buf *text = &page->ctx->api->site->text;
+    struct outsider named;
+    bool by_proxy = view->joins && read_proxy(page, &named);
+    buf_reset(text);
+    if (by_proxy)
+        buf_printf(text, "as %s", named.person.name);
+    else if (view->f.provider.len > 0)
+        buf_printf(text, "with %.*s", (int)view->f.provider.len, view->f.provider.at);
+    view->outside_name = form_page_keep(page, text);
+    view->outside_keeps = !by_proxy && view->visitor.len > 0;
+    view->has_both = view->outside_name.len > 0;
+    view->outside_class = "quiet";
+}
+
+/* A password that was not the problem is sent back, so that nothing typed is lost. */
+static struct slice typed_password(const struct form_page *page, const struct action *action,
+                                   const char *field)
+{
+    return form_page_blames(page, action, field) ? slice_of("")
+                                                 : form_page_typed(page, action, field);
+}
+
+static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
+{
+    struct slice done = params_get(&page->query, "done");
+    view->heading = "Sign in";
+    view->signs_in = true;
+    view->login = form_page_typed(page, &action_sign_in, "login");
+    view->password = typed_password(page, &action_sign_in, "password");
+    view->at_password = view->login.len > 0;
+    view->at_login = !view->at_password;
+    if (page->ctx->route == ROUTE_OIDC) {
+        struct buf *text = &page->ctx->api->site->text;
+        buf_reset(text);
+        site_add_sign_in_path(text, page->back);
+        view->action = form_page_keep(page, text);
+    }
+    if (page->task == NULL && slice_is(done, "out"))
+        view->f.notice = slice_of("You are signed out.");
+    if (page->task == NULL && slice_is(done, "here"))
+        view->f.notice =
+            slice_of("This browser is signed out. The cluster could not be reached, so "
+                     "end the session in your settings when you are back.");
+    offer_outside(page, view);
+}
+
+static void fill_join(struct form_page *page, struct sign_in_page *view, enum role role)
+{
+    const struct request_context *ctx = page->ctx;
+    view->heading = "You are invited";
+    view->intro = role == ROLE_ADMIN
+                      ? slice_of("Create your account. You will be an administrator.")
+                      : slice_of("Create your account to join the chat.");
+    view->joins = true;
+    if (visitor_may_be_adopted(ctx)) view->visitor = session_name(&ctx->caller.cookie.session);
+    view->keeps = page->task == NULL || task_field(page->task, "keep").len > 0;
+    view->name = page->task == NULL ? view->visitor : form_page_typed(page, &action_join, "name");
+    view->login = form_page_typed(page, &action_join, "login");
+    view->password = form_page_typed(page, &action_join, "new_password");
+    view->at_login = form_page_blames(page, &action_join, "login");
+    view->at_password = form_page_blames(page, &action_join, "new_password");
+    view->at_name = !view->at_login && !view->at_password;
+    offer_outside(page, view);
+}
+
+static void fill_link(struct form_page *page, struct sign_in_page *view)
+{
+    struct directory directory = web_thread_directory(page->ctx->thread);
+    bool is_reset = page->ctx->route == ROUTE_RESET;
+    const struct account *account;
+    const struct credential *link = link_find(
+        &directory, page->link, is_reset ? CREDENTIAL_RESET_LINK : CREDENTIAL_INVITATION, &account);
+    if (link != NULL && is_reset) {
+        view->heading = "Choose a new password";
+        view->resets = true;
+        view->login = slice_from(account->login);
+        view->password = form_page_typed(page, &action_reset, "new_password");
+    } else if (link != NULL && (link->uses_left > 0 || link_begun(page->ctx, link) != NULL)) {
+        fill_join(page, view, link->role);
+    } else {
+        view->heading = "This link no longer works";
+        view->f.error =
+            slice_from(chat_rejection_message(link == NULL ? CHAT_LINK_INVALID : CHAT_LINK_USED));
+        view->is_dead_end = view->signed_in_as.len == 0;
+        page->status = 410;
+    }
+}
+
+void sign_in_show(struct form_page *page)
+{
+    const struct principal *principal = &page->ctx->caller.principal;
+    struct sign_in_page view = {.f = page->view};
+    struct render render;
+    if (principal->kind == PRINCIPAL_ACCOUNT) view.signed_in_as = principal_name(principal);
+    if (page->ctx->route == ROUTE_JOIN || page->ctx->route == ROUTE_RESET)
+        fill_link(page, &view);
+    else
+        fill_sign_in(page, &view);
+    if (page->status != 410 && !slice_equal(view.f.error, view.f.needs_tls))
+        view.warning = view.f.needs_tls;
+    form_page_render(page, &render);
+    sign_in_render(&render, &view, NULL);
+    form_page_respond(page, view.heading);
+}
+
+/* ---- requests ---- */
+
+static void post(struct form_page *page)
+{
+    static const struct action *const actions[] = {&action_sign_in, &action_join, &action_reset,
+                                                   &action_let_in, NULL};
+    struct task *task = form_page_read(page);
+    if (task == NULL) return;
+    bool is_outside = slice_is(task_field(task, "do"), action_let_in.name);
+    if (!is_outside || task->failure.status != 0 ||
+        (page->ctx->route == ROUTE_JOIN && read_proxy(page, &task->outsider))) {
+        form_page_start(task, actions);
+        return;
+    }
+    oidc_begin(page,
+               &(struct oidc_wish){.link = page->link, .keeps = task_field(task, "keep").len > 0});
+    task_free(task);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    struct form_page *page = owner;
+    (void)status;
+    context_update(page->ctx);
+    sign_in_show(page);
+}
+
+static void get_link(struct form_page *page)
+{
+    struct credential_ref ref;
+    if (credential_token_read(&ref, page->link) && ref.number > page->ctx->thread->applied)
+        web_thread_barrier(page->ctx->thread, on_barrier, page); /* made at another node just now */
+    else
+        sign_in_show(page);
+}
+
+/* Somebody whom the proxy names needs no form, unless they ask for it with ?password. */
+static void get_sign_in(struct form_page *page)
+{
+    struct outsider named;
+    if (page->ctx->caller.principal.kind == PRINCIPAL_ACCOUNT &&
+        !params_has(&page->query, "password")) {
+        buf_reset(&page->ctx->api->site->headers);
+        form_page_redirect(page, page->back);
+    } else if (params_has(&page->query, "password") || params_has(&page->query, "done") ||
+               !read_proxy(page, &named)) {
+        sign_in_show(page);
+    } else {
+        struct task *task = form_page_task(page);
+        task->action = &action_let_in;
+        task->outsider = named;
+        task_start(task);
+    }
+}
+
+/* Newcomers begin in the lobby, or in the room that was last written in. */
+static struct slice first_room(struct form_page *page)
+{
+    const struct overview *overview = page->ctx->thread->overview;
+    struct buf *path = &page->ctx->api->site->text;
+    struct slice room = slice_of("lobby");
+    for (size_t i = 0; i < overview->rooms_count; i++) {
+        struct slice name = slice_make(overview->rooms[i].name, overview->rooms[i].name_len);
+        if (i == 0 || slice_is(name, "lobby")) room = name;
+    }
+    buf_reset(path);
+    buf_add_char(path, '/');
+    text_escape_url(path, room);
+    return form_page_keep(page, path);
+}
+
+void handle_sign_in(struct request_context *ctx, const struct http_request *request,
+                    const struct route_match *match)
+{
+    struct credential_ref ref;
+    struct form_page *page = form_page_new(ctx, request, sign_in_show);
+    if (page == NULL) return;
+    if (credential_token_read(&ref, match->values[0]))
+        page->link = arena_keep(&page->arena, match->values[0]);
+    if (ctx->route == ROUTE_JOIN) page->back = first_room(page);
+    if (ctx->method == HTTP_METHOD_POST)
+        post(page);
+    else if (ctx->route == ROUTE_SIGN_IN_PAGE)
+        get_sign_in(page);
+    else
+        get_link(page);
+}
