@@ -9,6 +9,9 @@ export const growths = {
             from: events => ({ events }), change: events => ({ events, searches: true }), ids: ['F6', 'F7'] },
   rooms: { says: () => '10,000 rooms, each open in a browser', change: () => ({ rooms: 10_000 }), ids: ['F6', 'F7'] },
   nodes: { says: () => '5 nodes instead of 3', change: () => ({ nodes: 5 }), ids: ['F6', 'F7'] },
+  accounts: { says: () => '10,000 people with accounts and sessions, instead of an open cluster', change: () => ({ accounts: 10_000 }), ids: ['F1', 'F4', 'F5', 'F6', 'F7'] },
+  guesses: { says: () => '200 wrong passwords a second, with 10,000 accounts',
+             from: () => ({ accounts: 10_000 }), change: () => ({ accounts: 10_000, guesses: 200 }), ids: ['F7'] },
   text: { says: () => 'texts of 15,900 bytes instead of 100', change: () => ({ text: 15_900 }), ids: ['F1', 'F6', 'F7'] },
 };
 

@@ -31,7 +31,9 @@ static const char usage[] =
     "    --seconds S (2)     measured time, after a warm-up of --warm S (0.4)\n"
     "    --people N          different visitors (one per browser)\n"
     "    --text N (100)      bytes of a message's text\n"
-    "    --connections N (128) of the API\n";
+    "    --connections N (128) of the API\n"
+    "    --cookies FILE      with accounts: the cookie of each person, one a line\n"
+    "    --token TOKEN       with accounts: for the API\n";
 
 enum wish {
     OPTION_NODE = 1,
@@ -50,7 +52,9 @@ enum wish {
     OPTION_SECONDS,
     OPTION_WARM,
     OPTION_P99_LIMIT,
-    OPTION_SATURATE
+    OPTION_SATURATE,
+    OPTION_COOKIES,
+    OPTION_TOKEN
 };
 
 static const struct option options[] = {
@@ -71,6 +75,8 @@ static const struct option options[] = {
     {"warm", required_argument, NULL, OPTION_WARM},
     {"p99-limit", required_argument, NULL, OPTION_P99_LIMIT},
     {"saturate", no_argument, NULL, OPTION_SATURATE},
+    {"cookies", required_argument, NULL, OPTION_COOKIES},
+    {"token", required_argument, NULL, OPTION_TOKEN},
     {NULL, 0, NULL, 0}};
 
 struct browsers_plan load_plan(struct load *load, struct browser_calls calls, void *owner)
@@ -158,6 +164,8 @@ static void take_option(struct load *load, int option)
     case OPTION_WARM: load->warm_seconds = number_from(optarg); break;
     case OPTION_P99_LIMIT: load->p99_limit_ms = number_from(optarg); break;
     case OPTION_SATURATE: load->saturate = true; break;
+    case OPTION_COOKIES: load->cookies = optarg; break;
+    case OPTION_TOKEN: load->token = optarg; break;
     default: fputs(usage, stderr); exit(2);
     }
 }
@@ -220,7 +228,7 @@ int main(int argc, char **argv)
 
     loop_open(&load.loop);
     if (run == load_write) load.people = 0; /* no pages */
-    load.visitors = visitors_new(&load.nodes[0], load.people);
+    load.visitors = visitors_new(&load.nodes[0], load.people, load.cookies);
     run(&load);
     visitors_free(load.visitors, load.people);
     loop_close(&load.loop);

@@ -23,6 +23,7 @@ struct load {
     size_t in_flight_count;
     double rate, ramp, seconds, warm_seconds, p99_limit_ms;
     bool saturate;
+    const char *cookies, *token; /* for a cluster with accounts; else NULL */
     struct visitor *visitors;
 };
 

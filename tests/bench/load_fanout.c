@@ -253,6 +253,7 @@ void load_fanout(struct load *load)
     browsers_init(&fanout.browsers, &plan);
     sender_init(&fanout.sender, &load->loop, load->posts, load->posts_count, load->connections,
                 load->rooms, load->text_size);
+    fanout.sender.token = load->token;
 
     if (load->rate > 0) run_at(&fanout, &run, load->rate);
     if (load->ramp > 0) climb(&fanout, &run);

@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { fillOptions, keepGuessing, makeTeam, teamOptions } from './team.mjs';
 
 const here = path.dirname(fileURLToPath(import.meta.url));
 export const top = path.resolve(here, '../..');
@@ -23,10 +24,13 @@ export const isPinned = os.cpus().length >= 2;
 export const nodeCore = '0', loadCore = '1';
 export const say = text => process.stderr.write(`${text}\n`);
 
+/* The arguments with which the load signs in to the cluster that is being measured. */
+let signedIn = [];
+
 /* Runs a program. Resolves to its output, a line of JSON. */
 export function measure(program, args, { core } = {}) {
   const isOnCore = core !== undefined && isPinned;
-  const sized = program === loadProgram ? [...args, '--text', String(size.text)] : args;
+  const sized = program === loadProgram ? [...args, '--text', String(size.text), ...signedIn] : args;
   const command = isOnCore ? ['taskset', '-c', core, program, ...sized] : [program, ...sized];
   return new Promise((resolve, reject) => {
     const child = spawn(command[0], command.slice(1), { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -47,8 +51,9 @@ const nodeOptions = ['--http-max-per-address', '0', '--http-max-connections', '2
   '--chat-rate', '0', '--log-level', 'warn'];
 
 /* What scripts/bench growth changes: events that the nodes have when they start, rooms in use,
- * nodes of a cluster, bytes of a text, and whether somebody searches meanwhile. */
-export const usual = { events: 0, rooms: 1, nodes: 3, text: 100, searches: false };
+ * nodes of a cluster, bytes of a text, whether somebody searches meanwhile, people with accounts,
+ * and wrong passwords a second. */
+export const usual = { events: 0, rooms: 1, nodes: 3, text: 100, searches: false, accounts: 0, guesses: 0 };
 export const size = { ...usual };
 
 /* Clusters with a long history, by their number of nodes and events. Filling one takes minutes, so
@@ -75,6 +80,33 @@ async function filledCluster(count, events) {
   return filled.get(key);
 }
 
+/* A cluster with accounts is made once. Each run starts with a copy of its data, so that the
+ * messages of earlier runs do not slow it down. */
+async function teamCluster(count, accounts) {
+  const key = `team ${count} ${accounts}`;
+  if (!filled.has(key)) {
+    say(`  signing in ${accounts.toLocaleString('en-US')} people on ${count === 1 ? 'a node' : `${count} nodes`}`);
+    const from = performance.now();
+    const cluster = await Cluster.start({ nodes: count, options: [...nodeOptions, ...fillOptions] });
+    filled.set(key, { cluster, filling: {} });
+    filled.get(key).team = await makeTeam(cluster, accounts);
+    await stopAll(cluster);
+    for (const node of cluster.nodes) fs.renameSync(node.dataDir, `${node.dataDir}.kept`);
+    say(`  ${Math.round((performance.now() - from) / 1000)} s`);
+  }
+  for (const node of filled.get(key).cluster.nodes) {
+    fs.rmSync(node.dataDir, { recursive: true, force: true });
+    execFileSync('cp', ['-a', `${node.dataDir}.kept`, node.dataDir]);
+  }
+  execFileSync('sync', ['-f', filled.get(key).cluster.dir]);
+  return filled.get(key);
+}
+
+async function clusterFor(count, events) {
+  if (size.accounts > 0) return teamCluster(count, size.accounts);
+  return events > 0 ? filledCluster(count, events) : { cluster: await Cluster.prepare({ nodes: count }) };
+}
+
 /* Searches for a missing word, again and again, until the returned function is called. */
 function keepSearching(cluster) {
   let isDone = false;
@@ -96,8 +128,10 @@ async function stopAll(cluster) {
 /* Starts nodes, calls `use` to measure them, and always stops them. `core` pins the process of a
  * single node. */
 export async function withNodes(count, { core, events = size.events, options = [] }, use) {
-  const { cluster, filling } = events > 0 ? await filledCluster(count, events) : { cluster: await Cluster.prepare({ nodes: count }) };
-  cluster.options = [...nodeOptions, ...options];
+  const { cluster, filling, team } = await clusterFor(count, events);
+  cluster.options = [...nodeOptions, ...(team ? teamOptions : []), ...options];
+  signedIn = team ?? [];
+  let stopGuessing = null;
   try {
     for (const node of cluster.nodes) node.start();
     await cluster.ready(120_000);
@@ -105,10 +139,12 @@ export async function withNodes(count, { core, events = size.events, options = [
       for (const node of cluster.nodes) execFileSync('taskset', ['-a', '-c', '-p', core, String(node.pid)], { stdio: 'ignore' });
     }
     const stopSearching = size.searches ? keepSearching(cluster) : null;
+    if (size.guesses > 0) stopGuessing = keepGuessing(cluster, size.guesses);
     const result = await use(cluster, filling);
     await stopSearching?.();
     return result;
   } finally {
+    if (stopGuessing) say(`  responses to wrong passwords: ${JSON.stringify(await stopGuessing())}`);
     if (filling) await stopAll(cluster);
     else await cluster.down();
   }

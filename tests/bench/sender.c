@@ -97,8 +97,10 @@ static void post(struct sender *sender, struct call *call, uint64_t due_us)
     buf_add(&body, slice_of("\"}"));
     buf_printf(out,
                "POST /api/rooms/bench-%llu/messages HTTP/1.1\r\nHost: %.*s\r\n"
-               "Content-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
+               "Content-Type: application/json\r\nContent-Length: %zu\r\n",
                (unsigned long long)(sequence % sender->rooms), (int)host.len, host.at, body.len);
+    if (sender->token != NULL) buf_printf(out, "Authorization: Bearer %s\r\n", sender->token);
+    buf_add(out, slice_of("\r\n"));
     buf_add(out, buf_slice(&body));
     buf_close(&body);
     sender->sent++;

@@ -13,6 +13,7 @@ struct sender {
     size_t calls_count;
     size_t rooms;       /* message k goes to room k % rooms */
     size_t text_size;   /* bytes */
+    const char *token;  /* with accounts; else NULL */
     char run[17];       /* part of the messages' ids, new for each sender */
     uint64_t next;      /* sequence of the next message, which continues in later runs */
     uint64_t *accepted; /* per room, in this run */

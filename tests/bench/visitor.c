@@ -2,6 +2,8 @@
  * again. */
 #include "bench/visitor.h"
 
+#include <stdio.h>
+
 #include "base/clock.h"
 #include "base/mem.h"
 #include "bench/call.h"
@@ -13,6 +15,7 @@ enum step { STEP_PAGE, STEP_NAME, STEP_TOKENS };
 struct visits { /* all visitors, and how many are done */
     struct visitor *visitors;
     size_t count, next, done;
+    FILE *cookies; /* or NULL */
 };
 
 struct connection {
@@ -51,6 +54,12 @@ static bool next_visitor(struct connection *connection)
     connection->number = connection->visits->next++;
     connection->step = STEP_PAGE;
     buf_reset(&connection->cookie);
+    if (connection->visits->cookies != NULL) {
+        char line[COOKIE_MAX];
+        if (fgets(line, sizeof line, connection->visits->cookies) == NULL) die("too few cookies");
+        buf_append(&connection->cookie, line, strcspn(line, "\n"));
+        connection->step = STEP_TOKENS;
+    }
     ask(connection);
     return true;
 }
@@ -128,7 +137,7 @@ static void door_close(struct connection *connection)
     buf_close(&connection->form);
 }
 
-struct visitor *visitors_new(const struct place *place, size_t count)
+struct visitor *visitors_new(const struct place *place, size_t count, const char *cookies)
 {
     struct visits visits = {.visitors = mem_new_array(count, sizeof(struct visitor)),
                             .count = count};
@@ -136,6 +145,8 @@ struct visitor *visitors_new(const struct place *place, size_t count)
     struct loop loop;
     uint64_t deadline = clock_ns() + PATIENCE_S * UINT64_C(1000000000);
 
+    if (cookies != NULL) visits.cookies = fopen(cookies, "re");
+    if (cookies != NULL && visits.cookies == NULL) die("%s cannot be read", cookies);
     loop_open(&loop);
     for (size_t i = 0; i < CONNECTIONS; i++) {
         door_open(&connections[i], &visits, &loop, place);
@@ -148,6 +159,7 @@ struct visitor *visitors_new(const struct place *place, size_t count)
     }
     for (size_t i = 0; i < CONNECTIONS; i++)
         door_close(&connections[i]);
+    if (visits.cookies != NULL) (void)fclose(visits.cookies);
     mem_free(connections);
     loop_close(&loop);
     return visits.visitors;

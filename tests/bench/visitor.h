@@ -8,6 +8,7 @@ struct visitor {
     char *session;
 };
 
-/* Makes `count` visitors at the node, some dozens at a time. Names have 12 characters. */
-struct visitor *visitors_new(const struct place *place, size_t count);
+/* Makes `count` visitors at the node, some dozens at a time. Names have 12 characters.
+ * `cookies` is NULL, or a file with a line for each person who is signed in already. */
+struct visitor *visitors_new(const struct place *place, size_t count, const char *cookies);
 void visitors_free(struct visitor *visitors, size_t count);
