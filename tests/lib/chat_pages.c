@@ -31,7 +31,7 @@ void chat_pages_init(struct chat_pages *site)
 void chat_pages_close(struct chat_pages *site)
 {
     void *chat = site->chat.shared, *home = site->home.shared, *cluster = site->cluster.shared;
-    channel_close(&site->channel);
+    if (site->channel.host != NULL) channel_close(&site->channel);
     topic_close(&site->chat);
     topic_close(&site->home);
     topic_close(&site->cluster);
@@ -50,7 +50,7 @@ struct topic *chat_pages_topic(struct chat_pages *site, const struct view *view)
 
 void chat_pages_connect(struct chat_pages *site, const struct session *who)
 {
-    channel_close(&site->channel);
+    if (site->channel.host != NULL) channel_close(&site->channel);
     channel_init(&site->channel, &site->fake.host, NULL, who->csrf);
 }
 

@@ -81,7 +81,7 @@ static void assert_converted(unsigned bots, uint64_t messages)
         for (unsigned bot = 1; bot <= bots; bot++) {
             uint8_t digest[SHA256_SIZE];
             memset(digest, (int)bot, sizeof digest);
-            assert_non_null(accounts_find_token(chat_accounts(chat), digest));
+            assert_non_null(accounts_find_bot(chat_accounts(chat), digest));
         }
     }
 }

@@ -57,8 +57,8 @@ static const char *owner_of(const struct chat *chat, const char *token)
 {
     uint8_t digest[SHA256_SIZE];
     bot_token_digest(digest, slice_from(token));
-    const struct account *account = accounts_find_token(chat_accounts(chat), digest);
-    return account == NULL ? "nobody" : account->name;
+    const struct account *account = accounts_find_bot(chat_accounts(chat), digest);
+    return account == NULL ? "nobody" : account->login;
 }
 
 static enum chat_rejection judge_message(const struct chat *chat, enum principal_kind kind,
@@ -151,7 +151,7 @@ static void check_accounts(struct fixture *fixture, const struct chat *restored)
 {
     (void)fixture;
     assert_int_equal(accounts_count(restored->accounts), 3);
-    assert_int_equal(accounts_count_active(restored->accounts), 2);
+    assert_int_equal(accounts_count_bots(restored->accounts), 2);
     assert_string_equal(owner_of(restored, "one"), "nobody");
     assert_string_equal(owner_of(restored, "two"), "nobody");
     assert_string_equal(owner_of(restored, "three"), "alarm");
@@ -180,7 +180,7 @@ static void verify_finds_a_wrong_row_and_rebuild_repairs_it(void **state)
 {
     struct fixture *fixture = *state;
     const struct sender_id id = id_of_bot("alarm");
-    char zeros[ACCOUNT_STATE_SIZE + 4] = {0};
+    char zeros[sizeof(struct account)] = {0};
     MDB_val damaged = val_of(zeros, sizeof zeros), *values[] = {&damaged, NULL};
     add(fixture, "alarm", "one");
     append(fixture, 1, 2);
@@ -207,7 +207,7 @@ static void export_to(struct fixture *copy, const struct shared *bytes, struct s
     bool has_more;
     buf_init(&line, 4096);
     assert_int_equal(event_decode(&event, shared_slice(bytes), NULL), 0);
-    event_json_add_line(&line, &event);
+    event_json_add_line(&line, &event, NULL);
     assert_null(memmem(line.at, line.len, secret.at, secret.len));
     assert_int_equal(json_parse(&json, buf_slice(&line), NULL), 0);
     assert_null(event_json_read(&event, &has_more, json));

@@ -124,7 +124,7 @@ static void a_line_of_the_history_has_all_fields_of_the_digest(void **state)
     struct buf out;
     (void)state;
     buf_init(&out, 4096);
-    event_json_add_line(&out, &event);
+    event_json_add_line(&out, &event, NULL);
     event_json_add_more(&out);
     buf_add_char(&out, '\0');
     assert_string_equal(out.at,

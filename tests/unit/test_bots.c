@@ -29,11 +29,11 @@ static void make_two(struct buf *list)
     add(list, "alarm", "two");
 }
 
-static const struct account *find_token(const struct shared *accounts, const char *token)
+static const struct account *find_token(const struct accounts *accounts, const char *token)
 {
     uint8_t digest[SHA256_SIZE];
     bot_token_digest(digest, slice_from(token));
-    return accounts_find_token(accounts, digest);
+    return accounts_find_bot(accounts, digest);
 }
 
 static void programs_are_added_and_removed(void **state)
@@ -46,11 +46,11 @@ static void programs_are_added_and_removed(void **state)
     assert_int_equal(bots_count(buf_slice(&list)), 2);
     bot = bots_at(buf_slice(&list), 0);
     assert_true(slice_is(bot.name, "backup") && bot.created_ms == 1700000000123);
-    struct shared *accounts = accounts_of_list(buf_slice(&list));
-    assert_string_equal(find_token(accounts, "two")->name, "alarm");
+    struct accounts *accounts = accounts_of_list(buf_slice(&list));
+    assert_string_equal(find_token(accounts, "two")->login, "alarm");
     assert_null(find_token(accounts, "three"));
     assert_null(find_token(NULL, "one"));
-    shared_unref(accounts);
+    accounts_unref(accounts);
 
     buf_init(&next, BOTS_SIZE_MAX);
     bots_remove(&next, buf_slice(&list), slice_of("backup"));
@@ -126,7 +126,7 @@ static void only_the_program_can_use_its_name(void **state)
 {
     (void)state;
     struct buf list, rest;
-    struct shared *bots = NULL;
+    struct accounts *bots = NULL;
     struct sender_id bot, other, stranger;
     make_two(&list);
     sender_id_of_bot(&bot, slice_of("backup"));
@@ -142,11 +142,11 @@ static void only_the_program_can_use_its_name(void **state)
 
     buf_init(&rest, BOTS_SIZE_MAX);
     bots_remove(&rest, buf_slice(&list), slice_of("backup"));
-    shared_unref(bots);
+    accounts_unref(bots);
     bots = accounts_of_list(buf_slice(&rest));
     assert_false(accounts_allow(bots, slice_of("backup"), &bot)); /* revoked */
     assert_true(accounts_allow(bots, slice_of("backup"), &stranger));
-    shared_unref(bots);
+    accounts_unref(bots);
     buf_close(&rest);
     buf_close(&list);
 }
@@ -158,7 +158,7 @@ static void a_name_that_looks_like_a_programs_is_taken(void **state)
                                        "аlarm", "ａlarm", "αlαrm", "al\u00adarm"};
     static const char *const others[] = {"alarm 2", "alarms", "alàrm", "larm", "Kari", "警報"};
     struct buf list;
-    struct shared *bots = NULL;
+    struct accounts *bots = NULL;
     make_two(&list);
     bots = accounts_of_list(buf_slice(&list));
     for (size_t i = 0; i < sizeof same / sizeof *same; i++)
@@ -166,7 +166,7 @@ static void a_name_that_looks_like_a_programs_is_taken(void **state)
     for (size_t i = 0; i < sizeof others / sizeof *others; i++)
         if (accounts_find_name(bots, slice_from(others[i])) != NULL)
             fail_msg("%s is taken", others[i]);
-    shared_unref(bots);
+    accounts_unref(bots);
     buf_close(&list);
 }
 

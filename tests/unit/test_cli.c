@@ -252,10 +252,10 @@ static void a_table_is_as_wide_as_its_cells(void **state)
     (void)state;
     buf_init(&out, 4096);
     table_init(&table, columns, 3);
-    assert_true(table_row(&table));
+    table_row(&table);
     table_set(&table, 0, slice_of("tea-1"));
     table_set(&table, 1, slice_of("12345"));
-    assert_true(table_row(&table));
+    table_row(&table);
     table_set(&table, 0, slice_of("bl\xc3\xa5"));
     table_set(&table, 1, slice_of("7"));
     table_set(&table, 2, slice_of("lobby"));

@@ -43,7 +43,7 @@ static void add_events(struct buf *out, bool has_marks)
         }
         event_digest(&digest, &digest, &event);
         event.digest = digest;
-        event_json_add_line(out, &event);
+        event_json_add_line(out, &event, NULL);
         if (has_marks && i < EVENTS) event_json_add_more(out);
     }
 }
@@ -258,7 +258,7 @@ static void add_line(struct buf *out, struct event *event, struct digest *digest
     struct shared *bytes = is_removed ? event_erase(event) : event_encode(event);
     struct event stored;
     assert_int_equal(event_decode(&stored, shared_slice(bytes), NULL), 0);
-    event_json_add_line(out, &stored);
+    event_json_add_line(out, &stored, NULL);
     shared_unref(bytes);
 }
 

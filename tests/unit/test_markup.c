@@ -380,14 +380,14 @@ static void a_name_has_one_class_however_it_is_written(void **state)
     (void)state;
     uint64_t ways[NAME_WAYS];
     char of_kari[] = "w-0000", class[8];
-    name_ways(ways, slice_of("Kari"));
+    name_ways(ways, slice_of("Kari"), slice_of(""));
     snprintf(of_kari, sizeof of_kari, "w-%04x", (unsigned)(ways[0] >> 48));
     assert_string_equal(of_kari, "w-33e5");
-    assert_true(ways[1] == 0 && ways[2] == 0);
+    assert_true(ways[1] == 0 && ways[2] == 0 && ways[3] == 0);
     assert_non_null(strstr(html_of(slice_of("@KARI")), of_kari));
 
-    static const char *const mentions[] = {"@ola nordmann", "@Ola", "@OlaNordmann"};
-    name_ways(ways, slice_of("Ola Nordmann"));
+    static const char *const mentions[] = {"@ola nordmann", "@Ola", "@OlaNordmann", "@ola.n"};
+    name_ways(ways, slice_of("Ola Nordmann"), slice_of("ola.n"));
     for (size_t i = 0; i < NAME_WAYS; i++) {
         snprintf(class, sizeof class, "w-%04x", (unsigned)(ways[i] >> 48));
         assert_non_null(strstr(html_of(slice_from(mentions[i])), class));
@@ -402,7 +402,7 @@ static bool is_mentioned(const char *text, const char *person)
     struct name_set mentioned = {.count = 0};
     struct names known = names;
     uint64_t ways[NAME_WAYS];
-    name_ways(ways, slice_from(person));
+    name_ways(ways, slice_from(person), slice_of(""));
     name_filter_add(&possible, slice_from(text));
     name_set_add(&known.people, slice_from(person));
     markup_mentions(&mentioned, slice_from(text), &known);

@@ -134,7 +134,7 @@ static void the_policy_allows_the_nodes_sockets_and_nothing_else(void **state)
     (void)state;
     struct buf out;
     buf_init(&out, 4 * 1024);
-    pages_csp(&out, slice_of("http://a:1 https://b ftp://c http://x;script-src"), "N");
+    pages_csp(&out, slice_of("http://a:1 https://b ftp://c http://x;script-src"), "N", false);
     assert_string_equal(text_of(&out),
                         "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-N'; "
                         "img-src 'self' data:; connect-src 'self' ws://a:1 wss://b; "
@@ -145,7 +145,7 @@ static void the_policy_allows_the_nodes_sockets_and_nothing_else(void **state)
     buf_reset(&out);
     pages_csp(&out,
               slice_of("http://[::1]:4000 https://tea_1 http://tea..x http://tea.:4 http://b.c"),
-              NULL);
+              NULL, false);
     assert_non_null(strstr(text_of(&out), "connect-src 'self' ws: wss: ws: ws: ws://b.c; "));
     assert_non_null(strstr(text_of(&out), "form-action 'self' http://b.c; "));
     buf_close(&out);

@@ -8,34 +8,57 @@
 
 #include "chat/room_access.h"
 
+/* The operator may send everything. */
 static void each_kind_has_its_senders(void **state)
 {
     (void)state;
+    enum least { ANYBODY, KNOWN, MEMBER, ADMIN, OPERATOR };
+    static const struct {
+        struct principal principal;
+        enum least rank;
+    } senders[] = {{{.kind = PRINCIPAL_ANONYMOUS}, ANYBODY},
+                   {{.kind = PRINCIPAL_VISITOR}, KNOWN},
+                   {{.kind = PRINCIPAL_PERSON}, KNOWN},
+                   {{.kind = PRINCIPAL_BOT}, KNOWN},
+                   {{.kind = PRINCIPAL_ACCOUNT}, MEMBER},
+                   {{.kind = PRINCIPAL_ACCOUNT, .is_admin = true}, ADMIN},
+                   {{.kind = PRINCIPAL_OPERATOR}, OPERATOR}};
     static const struct {
         enum event_kind kind;
+        enum least least;
         const char *text;
-        enum chat_rejection anonymous, known; /* an operator may send everything */
-    } cases[] = {{EVENT_MESSAGE_SENT, "-1", CHAT_ACCEPTED, CHAT_ACCEPTED},
-                 {EVENT_MESSAGE_EDITED, "", CHAT_NEEDS_TOKEN, CHAT_ACCEPTED},
-                 {EVENT_MESSAGE_REMOVED, "", CHAT_NEEDS_TOKEN, CHAT_ACCEPTED},
-                 {EVENT_REACTION_CHANGED, "+\u2764", CHAT_ACCEPTED, CHAT_ACCEPTED},
-                 {EVENT_REACTION_CHANGED, "-\u2764", CHAT_NEEDS_TOKEN, CHAT_ACCEPTED},
-                 {EVENT_ROOM_DESCRIBED, "", CHAT_ACCEPTED, CHAT_ACCEPTED},
-                 {EVENT_REACTION_REMOVED, "", CHAT_FORBIDDEN, CHAT_FORBIDDEN},
-                 {EVENT_DESCRIPTION_REMOVED, "", CHAT_FORBIDDEN, CHAT_FORBIDDEN},
-                 {EVENT_ACCOUNT_CREATED, "", CHAT_FORBIDDEN, CHAT_FORBIDDEN},
-                 {EVENT_TOKEN_SET, "", CHAT_FORBIDDEN, CHAT_FORBIDDEN},
-                 {EVENT_ACCOUNT_DEACTIVATED, "", CHAT_FORBIDDEN, CHAT_FORBIDDEN}};
+    } cases[] = {{EVENT_MESSAGE_SENT, ANYBODY, "-1"},
+                 {EVENT_MESSAGE_EDITED, KNOWN, ""},
+                 {EVENT_MESSAGE_REMOVED, KNOWN, ""},
+                 {EVENT_REACTION_CHANGED, ANYBODY, "+\u2764"},
+                 {EVENT_REACTION_CHANGED, KNOWN, "-\u2764"},
+                 {EVENT_ROOM_DESCRIBED, ANYBODY, ""},
+                 {EVENT_REACTION_REMOVED, OPERATOR, ""},
+                 {EVENT_DESCRIPTION_REMOVED, OPERATOR, ""},
+                 {EVENT_ACCOUNTS_ENABLED, OPERATOR, ""},
+                 {EVENT_ACCOUNT_DEACTIVATED, ADMIN, ""},
+                 {EVENT_ACCOUNT_ACTIVATED, ADMIN, ""},
+                 {EVENT_ACCOUNT_ERASED, ADMIN, ""},
+                 {EVENT_ROLE_SET, ADMIN, ""},
+                 {EVENT_INVITATION_MADE, ADMIN, ""},
+                 {EVENT_RESET_LINK_MADE, ADMIN, ""},
+                 {EVENT_ACCOUNT_CREATED, MEMBER, ""},
+                 {EVENT_TOKEN_SET, MEMBER, ""},
+                 {EVENT_LOGIN_SET, MEMBER, ""},
+                 {EVENT_NAME_SET, MEMBER, ""},
+                 {EVENT_PASSWORD_SET, MEMBER, ""},
+                 {EVENT_IDENTITY_LINKED, MEMBER, ""},
+                 {EVENT_SESSION_BEGAN, MEMBER, ""},
+                 {EVENT_SESSION_RENEWED, MEMBER, ""},
+                 {EVENT_CREDENTIAL_ENDED, MEMBER, ""}};
     bool is_covered[EVENT_KINDS] = {false};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         const struct command command = {.kind = cases[i].kind, .text = slice_from(cases[i].text)};
+        enum chat_rejection rejection = cases[i].least == KNOWN ? CHAT_NEEDS_TOKEN : CHAT_FORBIDDEN;
         is_covered[command.kind] = true;
-        for (enum principal_kind kind = PRINCIPAL_ANONYMOUS; kind <= PRINCIPAL_OPERATOR; kind++) {
-            enum chat_rejection expected = cases[i].known;
-            if (kind == PRINCIPAL_ANONYMOUS) expected = cases[i].anonymous;
-            if (kind == PRINCIPAL_OPERATOR) expected = CHAT_ACCEPTED;
-            assert_int_equal(may_send(&(struct principal){.kind = kind}, &command), expected);
-        }
+        for (size_t k = 0; k < sizeof senders / sizeof *senders; k++)
+            assert_int_equal(may_send(&senders[k].principal, &command),
+                             senders[k].rank >= cases[i].least ? CHAT_ACCEPTED : rejection);
     }
     for (size_t kind = 0; kind < EVENT_KINDS; kind++)
         assert_true(is_covered[kind]);

@@ -134,7 +134,7 @@ static void of_two_bots_that_look_alike_only_the_first_is_added(void **state)
         struct command made = command(i + 1, bodies[i]);
         made.kind = EVENT_ACCOUNT_CREATED;
         made.room = slice_of("");
-        made.account = made.sender_id;
+        made.account.bytes[15] = (uint8_t)(i + 1);
         propose_add(log->propose, &made, 5, 0);
     }
     propose_pump(log->propose, 0, 1000);

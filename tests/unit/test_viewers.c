@@ -12,6 +12,7 @@
 #include "node/worker/background.h"
 #include "node/worker/history_page.h"
 #include "node/worker/rooms.h"
+#include "node/worker/sessions.h"
 #include "node/worker/submit.h"
 #include "node/worker/viewers.h"
 #include "pages/pages.h"
@@ -83,6 +84,20 @@ void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct room_acc
     (void)rooms;
     (void)waiter;
     (void)access;
+    fail();
+}
+
+bool sessions_admit(struct web_thread *thread, struct channel *channel, struct session *session)
+{
+    (void)session;
+    sessions_release(thread, channel);
+    return false;
+}
+
+void sessions_release(struct web_thread *thread, struct channel *channel)
+{
+    (void)thread;
+    (void)channel;
     fail();
 }
 
