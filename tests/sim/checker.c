@@ -6,6 +6,7 @@
 #include <uthash.h>
 
 #include "base/mem.h"
+#include "checker_accounts.h"
 #include "checker_changes.h"
 
 enum { CHECKER_NODES = 16 };
@@ -366,6 +367,20 @@ static void check_changes(struct checker *checker)
                         checker->finals[i].count);
 }
 
+static void check_accounts(struct checker *checker)
+{
+    uint64_t *states = people_replay(checker, checker->reference->lines, checker->reference->count);
+    for (unsigned node = 0; node < CHECKER_NODES; node++) {
+        for (size_t i = 0; i < checker->finals[node].count; i++) {
+            const struct checker_line *line = &checker->finals[node].lines[i];
+            if (is_about_person(line->kind) && line->state != states[i])
+                checker_found(checker, CHECKER_WRONG_ACCOUNT,
+                              "node %u has another state of %" PRIu64, node, line->number);
+        }
+    }
+    mem_free(states);
+}
+
 /* ---- answers ---- */
 
 static void check_answers(struct checker *checker)
@@ -557,6 +572,7 @@ bool checker_run(struct checker *checker, struct checker_report *report)
     compare_logs(checker);
     scan_reference(checker);
     check_changes(checker);
+    check_accounts(checker);
     check_answers(checker);
     link_rooms(checker);
     check_seen(checker);

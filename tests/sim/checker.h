@@ -14,6 +14,11 @@
  *               TOO_MANY: a message has too many kinds of reactions. WRONG_STATE: a node has
  *               something else than follows from R, such as a reaction that counts twice.
  *               WRONG_REFUSAL: R does not have the reason of a refusal
+ *   accounts    DEACTIVATED: the sender's account is deactivated or erased. FORBIDDEN: the sender
+ *               has no account, lacks the role, or signs in with a replaced password.
+ *               LINK_OVERUSED: somebody joins by an invitation that is used up, has ended, or gives
+ *               another role. WRONG_ACCOUNT: a node has another account than follows from R, or
+ *               its store still has a replaced name or password
  *   answers     LOST: an acknowledged message is not in R. ACK_NUMBER: R has it under another
  *               number. ACK_CHANGED: two answers had different numbers
  *   mounts      MOUNT_GAP: a page mounts with a hole. STALE_MOUNT: it lacks messages that it showed
@@ -47,6 +52,10 @@
     X(TOO_MANY)          \
     X(WRONG_STATE)       \
     X(WRONG_REFUSAL)     \
+    X(DEACTIVATED)       \
+    X(FORBIDDEN)         \
+    X(LINK_OVERUSED)     \
+    X(WRONG_ACCOUNT)     \
     X(LOST)              \
     X(ACK_NUMBER)        \
     X(ACK_CHANGED)       \
@@ -67,7 +76,41 @@ enum checker_error { CHECKER_TABLE(CHECKER_ENUM) CHECKER_ERRORS };
 
 const char *checker_name(enum checker_error error);
 
-enum checker_kind { SAYS, EDITS, REMOVES, REACTS, TAKES_BACK, DESCRIBES, ADDS_BOT };
+enum checker_kind {
+    SAYS,
+    EDITS,
+    REMOVES,
+    REACTS,
+    TAKES_BACK,
+    DESCRIBES,
+    ADDS_BOT,
+    /* about a person */
+    ENABLES,
+    JOINS,
+    SETS_LOGIN,
+    SETS_NAME,
+    SETS_PASSWORD,
+    SIGNS_IN,
+    REVOKES,
+    /* about a person, and only by an administrator */
+    INVITES,
+    SETS_ROLE,
+    DEACTIVATES,
+    ACTIVATES,
+    ERASES,
+    CHECKER_KINDS
+};
+
+static inline bool is_about_person(enum checker_kind kind)
+{
+    return kind >= ENABLES;
+}
+
+static inline bool sets_text(enum checker_kind kind)
+{
+    return kind == SETS_LOGIN || kind == SETS_NAME || kind == SETS_PASSWORD;
+}
+
 enum { CHECKER_EMOJIS = 32, CHECKER_EMOJIS_MAX = 20 }; /* there are; on a message */
 
 struct checker_line { /* of a log */
@@ -78,9 +121,15 @@ struct checker_line { /* of a log */
     enum checker_kind kind;
     uint64_t about; /* number of the message that it changes or answers */
     unsigned client, emoji;
+    unsigned account; /* the client whose account it changes */
+    uint64_t link;    /* number of the invitation or the password that it names */
+    unsigned uses;    /* of a new invitation */
+    bool is_admin;    /* the role that it gives */
     /* What the node has now, only for checker_final. A message has checker_removed, or the hash of
      * its text plus checker_reaction of each reaction. A description has the hash of the room's
-     * current one. */
+     * current one. A login, a name or a password has the hash of the account's current one, or
+     * checker_removed if the store has erased it. An invitation has checker_invitation, a session
+     * 1, and both have 0 after their end. Other lines about a person have checker_person. */
     uint64_t state;
 };
 
@@ -89,6 +138,16 @@ static const uint64_t checker_removed = 1;
 static inline uint64_t checker_reaction(unsigned emoji, unsigned client)
 {
     return ((uint64_t)client * CHECKER_EMOJIS + emoji + 1) * UINT64_C(0x9e3779b97f4a7c15);
+}
+
+static inline uint64_t checker_invitation(unsigned uses_left)
+{
+    return 1 + (uint64_t)uses_left;
+}
+
+static inline uint64_t checker_person(bool is_active, bool is_erased, bool is_admin)
+{
+    return 8u | (is_active ? 1u : 0) | (is_erased ? 2u : 0) | (is_admin ? 4u : 0);
 }
 
 struct checker_report {

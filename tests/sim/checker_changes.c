@@ -119,7 +119,7 @@ void changes_compare(struct checker *checker, const struct message *messages, un
                      const struct checker_line *lines, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (lines[i].state != messages[i + 1].state)
+        if (!is_about_person(lines[i].kind) && lines[i].state != messages[i + 1].state)
             checker_found(checker, CHECKER_WRONG_STATE, "node %u has another state of %" PRIu64,
                           node, lines[i].number);
 }

@@ -97,6 +97,7 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     computer->is_in_entry = true;
     if (event->number != computer->applied + 1) process_exit(99, "an event is missing");
     add_line(computer, event);
+    computer->simulation->fetched_erased += event->is_erased && is_account_kind(event->kind);
     if (computer->unstored_count == computer->unstored_size) {
         computer->unstored_size = 2 * computer->unstored_size + 64;
         computer->unstored =

@@ -20,15 +20,69 @@ static unsigned emoji_of(struct slice emoji)
     return emoji.len == 0 ? 0 : (unsigned char)emoji.at[emoji.len - 1] % CHECKER_EMOJIS;
 }
 
+const enum event_kind deed_kinds[CHECKER_KINDS] = {
+    [SAYS] = EVENT_MESSAGE_SENT,
+    [EDITS] = EVENT_MESSAGE_EDITED,
+    [REMOVES] = EVENT_MESSAGE_REMOVED,
+    [REACTS] = EVENT_REACTION_CHANGED,
+    [TAKES_BACK] = EVENT_REACTION_CHANGED,
+    [DESCRIBES] = EVENT_ROOM_DESCRIBED,
+    [ADDS_BOT] = EVENT_ACCOUNT_CREATED,
+    [ENABLES] = EVENT_ACCOUNTS_ENABLED,
+    [JOINS] = EVENT_ACCOUNT_CREATED,
+    [SETS_LOGIN] = EVENT_LOGIN_SET,
+    [SETS_NAME] = EVENT_NAME_SET,
+    [SETS_PASSWORD] = EVENT_PASSWORD_SET,
+    [SIGNS_IN] = EVENT_SESSION_BEGAN,
+    [REVOKES] = EVENT_CREDENTIAL_ENDED,
+    [INVITES] = EVENT_INVITATION_MADE,
+    [SETS_ROLE] = EVENT_ROLE_SET,
+    [DEACTIVATES] = EVENT_ACCOUNT_DEACTIVATED,
+    [ACTIVATES] = EVENT_ACCOUNT_ACTIVATED,
+    [ERASES] = EVENT_ACCOUNT_ERASED,
+};
+
+static enum checker_kind kind_of(const struct event *event)
+{
+    if (event->kind == EVENT_ACCOUNT_CREATED && !slice_starts(event->body, slice_of("bot ")))
+        return JOINS;
+    for (int kind = 0; kind < CHECKER_KINDS; kind++)
+        if (deed_kinds[kind] == event->kind) return (enum checker_kind)kind;
+    return ADDS_BOT; /* its token */
+}
+
+static struct slice word_at(struct slice body, unsigned place)
+{
+    for (; place > 0; place--)
+        slice_cut(&body, ' ');
+    return slice_cut(&body, ' ');
+}
+
+static uint64_t number_at(struct slice body, unsigned place)
+{
+    uint64_t number = 0;
+    return slice_to_u64(word_at(body, place), &number) ? number : 0;
+}
+
+/* Reads the body without account_body_read, which the checker must not trust. */
+static void read_body(struct checker_line *line, const struct event *event)
+{
+    struct slice body = event->body;
+    memcpy(&line->account, event->account.bytes, sizeof line->account);
+    line->is_admin = slice_is(word_at(body, line->kind == INVITES ? 4 : 0), "admin");
+    if (line->kind == INVITES) line->uses = (unsigned)number_at(body, 3);
+    if (line->kind == JOINS) line->link = number_at(body, 2);
+    if (line->kind == SIGNS_IN) line->link = number_at(body, 3);
+    if (line->kind == REVOKES) line->link = number_at(body, 0);
+    if (sets_text(line->kind) && !event->is_erased)
+        line->text = hash_text(word_at(body, line->kind == SETS_PASSWORD));
+}
+
 struct checker_line users_line(const struct event *event)
 {
-    static const enum checker_kind kinds[EVENT_KINDS] = {
-        [EVENT_MESSAGE_SENT] = SAYS,        [EVENT_MESSAGE_EDITED] = EDITS,
-        [EVENT_MESSAGE_REMOVED] = REMOVES,  [EVENT_REACTION_CHANGED] = REACTS,
-        [EVENT_ROOM_DESCRIBED] = DESCRIBES, [EVENT_ACCOUNT_CREATED] = ADDS_BOT,
-    };
     struct checker_line line = {
-        .number = event->number, .kind = kinds[event->kind], .about = event->about};
+        .number = event->number, .kind = kind_of(event), .about = event->about};
+    if (is_about_person(line.kind)) read_body(&line, event);
     bool has_text = line.kind == SAYS || line.kind == EDITS || line.kind == DESCRIBES;
     if (has_text && !event->is_erased) line.text = hash_text(event->body);
     if (line.kind == REACTS) line.emoji = emoji_of(event->body);
@@ -69,6 +123,24 @@ static bool is_same_in_chat(const struct chat_room *room, const struct event *me
     return slice_equal(kept, message->changes);
 }
 
+static uint64_t account_state(const struct chat *chat, const struct event *event)
+{
+    const struct account *account = accounts_find(chat->accounts, &event->account);
+    const struct credential *credential = account_credential(account, event->number);
+    if (account == NULL) return 0;
+    if (event->is_erased) return checker_removed;
+    switch ((int)event->kind) {
+    case EVENT_LOGIN_SET: return hash_text(slice_from(account->login));
+    case EVENT_NAME_SET: return hash_text(slice_from(account->name));
+    case EVENT_PASSWORD_SET: return hash_text(slice_from(account->proof));
+    case EVENT_SESSION_BEGAN: return credential != NULL;
+    case EVENT_INVITATION_MADE:
+        return credential == NULL ? 0 : checker_invitation(credential->uses_left);
+    default:
+        return checker_person(account->is_active, account->is_erased, account->role != ROLE_MEMBER);
+    }
+}
+
 void users_add_states(const struct chat *chat, struct event_reader *reader,
                       struct checker_line *lines, size_t count)
 {
@@ -80,6 +152,7 @@ void users_add_states(const struct chat *chat, struct event_reader *reader,
             lines[i].state = hash_text(room_state_read(shared_slice(room->state)).description);
         if (lines[i].kind == ADDS_BOT)
             lines[i].state = accounts_find(chat->accounts, &event.account) != NULL;
+        if (is_about_person(lines[i].kind)) lines[i].state = account_state(chat, &event);
         if (lines[i].kind != SAYS) continue;
         if (event_reader_message(reader, lines[i].number, &event, NULL) == 0 &&
             is_same_in_chat(room, &event))

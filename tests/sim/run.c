@@ -19,7 +19,8 @@ enum {
     FINISH_MS = 120 * 1000,
     STEP_MS = 50,
     OUTLOOK_PERCENT = 25,
-    LOST_PERCENT = 12
+    LOST_PERCENT = 12,
+    ACCOUNTS_PERCENT = 35
 };
 
 static void run_and_start(struct simulation *simulation, uint64_t for_ms)
@@ -164,6 +165,8 @@ static void begin(struct simulation *simulation, const struct run_options *optio
     simulation->is_blind = draw_chance(&chance, 30);
     simulation->keeps_format_1 = draw_chance(&chance, 15);
     simulation->is_lost = draw_chance(&chance, LOST_PERCENT) && !simulation->keeps_format_1;
+    simulation->has_accounts =
+        draw_chance(&chance, ACCOUNTS_PERCENT) && !simulation->keeps_format_1;
     for (unsigned i = 0; i < simulation->count; i++)
         simulation->computers[i].disk.latency_ms = simulation->disk_ms;
 }

@@ -32,6 +32,7 @@ struct simulation {
     bool is_blind;       /* leaders do not look for ids before they append a command */
     bool keeps_format_1; /* until the operator runs finish-upgrade */
     bool is_lost;        /* at some time all data is lost, and a backup is restored */
+    bool has_accounts;   /* the operator enables accounts after some commands */
     uint64_t format_ms;  /* when the operator may ask again for the newest data format */
     /* Settings, which may be changed before the first start */
     unsigned window;   /* ids that the chat remembers */
@@ -44,8 +45,11 @@ struct simulation {
     char complaint[1100]; /* a node that exited for no good reason; empty: none */
     uint64_t kills, exits, elections, gaps, searched_again, found, changes, rejoined, outlooks,
         backups, restored;
-    uint64_t acknowledged; /* the highest number that anybody was told */
-    uint64_t wait_max_ms;  /* for an answer */
+    uint64_t links_used_up;  /* clients who came too late for an invitation */
+    uint64_t locked_out;     /* messages of deactivated accounts that were rejected */
+    uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
+    uint64_t acknowledged;   /* the highest number that anybody was told */
+    uint64_t wait_max_ms;    /* for an answer */
 };
 
 /* Makes the founders' computers, and starts nothing. */

@@ -26,6 +26,7 @@ struct totals {
     uint64_t rejoined, outlooks, backups, restored, faults, kinds[FAULTS], level_ms, level_max_ms,
         proof_ms, proof_max_ms;
     uint64_t wait_max_ms;
+    uint64_t teams, teams_restored, links_used_up, locked_out, fetched_erased;
 };
 
 static void read_arguments(struct settings *settings, int argc, char **argv)
@@ -88,6 +89,11 @@ static void add(struct totals *totals, const struct run_result *result)
     totals->outlooks += counts->outlooks;
     totals->backups += counts->backups;
     totals->restored += counts->restored;
+    totals->teams += counts->has_accounts;
+    totals->teams_restored += counts->has_accounts && counts->restored > 0;
+    totals->links_used_up += counts->links_used_up;
+    totals->locked_out += counts->locked_out;
+    totals->fetched_erased += counts->fetched_erased;
     totals->faults += result->faults;
     for (int i = 0; i < FAULTS; i++)
         totals->kinds[i] += result->kinds[i];
@@ -118,6 +124,10 @@ static void report(const struct totals *t, double seconds)
     printf("ids: %" PRIu64 " found in a store, %" PRIu64 " searched again; \"any one may fail\" "
            "tried %" PRIu64 " times; %" PRIu64 " backups, and after %" PRIu64 " one was restored\n",
            t->found, t->searched_again, t->outlooks, t->backups, t->restored);
+    printf("accounts: %" PRIu64 " clusters, %" PRIu64 " restored; %" PRIu64
+           " came too late for a link, %" PRIu64 " messages after a deactivation, %" PRIu64
+           " events fetched without a body\n",
+           t->teams, t->teams_restored, t->links_used_up, t->locked_out, t->fetched_erased);
     printf("after the last fault: nodes up to date after %.1f s on average, %.1f s at most; then "
            "every client accepted after %.1f and %.1f s. Longest wait for an answer: %.1f s\n",
            (double)t->level_ms / 1000 / seeds, (double)t->level_max_ms / 1000,
@@ -130,7 +140,8 @@ static bool is_telling(const struct totals *t)
 {
     if (t->seeds < TELLING_SEEDS) return true;
     bool is_rich = t->found > 0 && t->searched_again > 0 && t->gaps > 0 && t->changes > 0 &&
-                   t->exits > 0 && t->restored > 0;
+                   t->exits > 0 && t->restored > 0 && t->links_used_up > 0 && t->locked_out > 0 &&
+                   t->fetched_erased > 0;
     for (int i = 0; i < FAULTS; i++)
         is_rich = is_rich && t->kinds[i] > 0;
     if (!is_rich) printf("too little happened: one of these figures must not be 0\n");

@@ -310,6 +310,42 @@ static void refusals_have_a_reason(void **state)
     deny(about(3, EDITS, CLIENT), CHECKER_NO_MESSAGE, CHECKER_WRONG_REFUSAL);
 }
 
+/* ---- accounts: 4 enables them, 5 is an invitation for one, and OTHER joins in 6 ---- */
+
+enum { OPERATOR = 9, THIRD = 3 };
+
+static struct checker_line by(unsigned client, enum checker_kind kind, unsigned account)
+{
+    return (struct checker_line){.kind = kind, .client = client, .account = account, .link = 5};
+}
+
+/* The node's accounts are those after line 6. */
+static void expect_accounts(struct checker_line first, struct checker_line second,
+                            enum checker_error error)
+{
+    struct checker_line lines[] = {by(OPERATOR, ENABLES, OPERATOR), by(OPERATOR, INVITES, OPERATOR),
+                                   by(OTHER, JOINS, OTHER), first, second};
+    lines[0].state = checker_person(true, false, true);
+    lines[1].uses = 1;
+    lines[1].state = checker_invitation(0);
+    lines[2].state = checker_person(true, false, false);
+    expect_changes(lines, 5, NULL, error);
+}
+
+static void accounts_against_the_rules(void **state)
+{
+    struct checker_line says = by(OTHER, SAYS, 0), deactivates = by(OPERATOR, DEACTIVATES, OTHER);
+    expect_accounts(says, says, CHECKER_ERRORS);
+    expect_accounts(deactivates, says, CHECKER_DEACTIVATED);
+    expect_accounts(by(OPERATOR, ERASES, OTHER), says, CHECKER_DEACTIVATED);
+    expect_accounts(says, deactivates, CHECKER_WRONG_ACCOUNT);
+    expect_accounts(says, by(THIRD, JOINS, THIRD), CHECKER_LINK_OVERUSED);
+    expect_accounts(says, by(THIRD, SAYS, 0), CHECKER_FORBIDDEN);
+    expect_accounts(says, by(OTHER, SETS_ROLE, OTHER), CHECKER_FORBIDDEN);
+    expect_accounts(says, by(OTHER, SETS_NAME, OPERATOR), CHECKER_FORBIDDEN);
+    expect_accounts(says, by(OTHER, SIGNS_IN, OTHER), CHECKER_FORBIDDEN);
+}
+
 static void no_recovery(void **state)
 {
     struct checker *checker = begin();
@@ -344,6 +380,7 @@ int main(void)
         cmocka_unit_test(changes_follow_the_rules),
         cmocka_unit_test(changes_against_the_rules),
         cmocka_unit_test(refusals_have_a_reason),
+        cmocka_unit_test(accounts_against_the_rules),
         PROMISE("P10", no_recovery),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -107,12 +107,6 @@ static void write_text(const struct deed *deed, char *out, size_t size)
 
 static void on_arrived(struct process_event *event, bool is_dropped)
 {
-    static const enum event_kind kinds[] = {
-        [SAYS] = EVENT_MESSAGE_SENT,           [EDITS] = EVENT_MESSAGE_EDITED,
-        [REMOVES] = EVENT_MESSAGE_REMOVED,     [REACTS] = EVENT_REACTION_CHANGED,
-        [TAKES_BACK] = EVENT_REACTION_CHANGED, [DESCRIBES] = EVENT_ROOM_DESCRIBED,
-        [ADDS_BOT] = EVENT_ACCOUNT_CREATED,
-    };
     struct arriving arriving = *(struct arriving *)event;
     const struct deed *deed = &arriving.deed;
     char room[8], sender[16], text[32];
@@ -127,7 +121,7 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     snprintf(room, sizeof room, "tea%u", deed->room);
     snprintf(sender, sizeof sender, "c%u", name_of(id));
     write_text(deed, text, sizeof text);
-    struct command command = {.kind = kinds[deed->kind],
+    struct command command = {.kind = deed_kinds[deed->kind],
                               .room = slice_from(room),
                               .sender = slice_from(sender),
                               .text = slice_from(text),
@@ -138,7 +132,11 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     }
     memcpy(command.sender_id.bytes, &client, sizeof client);
     memcpy(command.id.bytes, &id, sizeof id);
+    struct buf body;
+    buf_init(&body, ACCOUNT_BODY_MAX);
+    team_command(deed, &command, &body);
     computer_take((struct computer *)arriving.event.process, &command, arriving.attempt);
+    buf_close(&body);
 }
 
 /* Returns the attempt. */
@@ -192,6 +190,7 @@ static void new_name(struct client *client)
 {
     client->name = ++client->users->names;
     client->sequence = 0;
+    client->member = (struct member){.has_joined = false};
 }
 
 static void pause_then_next(struct client *client)
@@ -257,6 +256,7 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
     struct schedule *schedule = &users->simulation->schedule;
     struct deed deed = {.id = id, .room = client->room};
     unsigned dice = (unsigned)draw(schedule, 100), place = 0;
+    if (team_choose(client, &deed)) return deed;
     if (client->needs_proof || users->heard[client->room].count == 0) return deed;
     deed.emoji = (unsigned)draw(schedule, CHECKER_EMOJIS);
     if (users->is_crowd && dice >= 20) {
@@ -359,6 +359,11 @@ static enum checker_error reason_of(enum chat_rejection rejection)
     }
 }
 
+static bool is_about_access(enum chat_rejection rejection)
+{
+    return rejection >= CHAT_SIGNED_OUT || rejection == CHAT_FORBIDDEN || rejection == CHAT_NO_BOT;
+}
+
 static void denied(const struct users *users, const struct deed *deed, enum checker_error reason)
 {
     const struct checker_line line = {.id = deed->id,
@@ -415,11 +420,16 @@ static void answer_arrives(struct users *users, const struct soon *soon)
     struct client *client = &users->clients[attempt->client];
     if (client->deed.id != deed->id || !client->is_waiting) return;
     if (is_accepted) {
+        team_accepted(client, attempt->number);
         accepted(client, soon->a);
     } else if (is_rejected) {
         /* After these, further tries are pointless. */
-        bool is_final = soon->response.rejection == CHAT_ID_USED || reason != CHECKER_ERRORS;
+        enum chat_rejection rejection = soon->response.rejection;
+        bool is_final =
+            rejection == CHAT_ID_USED || reason != CHECKER_ERRORS || is_about_access(rejection);
+        bool gives_up = team_rejected(client, rejection);
         rejected(client, is_final, client->attempt == soon->a);
+        if (gives_up) new_name(client);
     } else if (client->attempt == soon->a) {
         try_again(client);
     }

@@ -1,4 +1,4 @@
-/* What users.c (clients) and pages.c share. */
+/* What users.c (clients), team.c and pages.c share. */
 #pragma once
 #include "users.h"
 
@@ -12,6 +12,24 @@ struct deed { /* what a command does */
     enum checker_kind kind;
     unsigned room, emoji;
     uint64_t about;
+    bool has_account;                /* the client sends it without a name */
+    bool is_by_operator;             /* the client sends it with the operator's id */
+    unsigned account, inviter, uses; /* see struct checker_line for these */
+    uint64_t link;
+    bool is_admin;
+};
+
+struct member { /* what a client knows about its account */
+    bool has_joined, has_login;
+    uint64_t password, newest_password; /* numbers of the one that it uses, and of the valid one */
+};
+
+struct team { /* what all clients know about accounts */
+    bool is_enabled;
+    uint64_t invitation; /* number of the newest one; 0: none */
+    unsigned inviter;
+    bool gives_admin, is_used_up;
+    unsigned deactivated; /* the last client that was; 0: none */
 };
 
 struct client {
@@ -19,6 +37,7 @@ struct client {
     unsigned index, name, room, place;
     uint64_t sequence;
     struct deed deed;
+    struct member member;
     unsigned tries, unsettled; /* tries of this id, and those that were not refused */
     uint64_t attempt;          /* the one that it waits for; 0: none */
     bool is_waiting, needs_proof;
@@ -50,6 +69,7 @@ struct heard { /* the newest acknowledged messages of a room, and their authors 
 struct users {
     struct simulation *simulation;
     struct heard heard[ROOMS];
+    struct team team;
     bool is_crowd; /* they react to one message of each room most of the time */
     struct users_options options;
     struct attempt *attempts;
@@ -75,6 +95,17 @@ struct soon *users_later(struct users *users, uint64_t in_ms,
 /* Another member than this one. */
 unsigned users_another(struct users *users, unsigned place);
 void users_check_waits(struct users *users);
+
+/* The kind of event for each kind of deed. In lines.c. */
+extern const enum event_kind deed_kinds[CHECKER_KINDS];
+
+/* Returns false if the client is to do something in its room instead. Then too, sets has_account. */
+bool team_choose(const struct client *client, struct deed *deed);
+/* Sets the sender of a command, and the rest of one about a person, whose body goes into `text`. */
+void team_command(const struct deed *deed, struct command *command, struct buf *text);
+void team_accepted(struct client *client, uint64_t number);
+/* Returns true if the client gives up its account. */
+bool team_rejected(struct client *client, enum chat_rejection rejection);
 
 void pages_start(struct users *users);
 /* A client's own page knows what the client was acknowledged. */
