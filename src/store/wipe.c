@@ -14,6 +14,7 @@ enum {
     PAGES_AT_ONCE = 256,
     ROWS_AT_ONCE = 16 * 1024,
     BUFFERS_MAX = 120 * 1000, /* LMDB allows 131,071 in one transaction */
+    ACCOUNTS = 0x7fff,        /* stands for the table of accounts, which has no lasting handle */
     FREE_PAGES = 0            /* the handle of LMDB's table of free pages */
 };
 
@@ -235,7 +236,8 @@ static int clear_table(struct wipe *wipe, const struct event_store *store, struc
     MDB_stat stat;
     int rv = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn);
     if (rv != 0) return rv;
-    rv = mdb_stat(txn, table, &stat);
+    if (table == ACCOUNTS) rv = accounts_table_open(txn, 0, &table);
+    if (rv == 0) rv = mdb_stat(txn, table, &stat);
     if (rv == 0 && stat.ms_overflow_pages == 0) rv = MDB_NOTFOUND;
     if (rv == 0) rv = mdb_cursor_open(txn, table, &cursor);
     if (rv == 0) rv = clear_tails_from(wipe, file, cursor);
@@ -247,8 +249,8 @@ static int clear_table(struct wipe *wipe, const struct event_store *store, struc
 /* Returns MDB_NOTFOUND after the last table. Any table's tails may have texts from the buffers. */
 static int clear_tails(struct wipe *wipe, const struct event_store *store, struct file *file)
 {
-    const MDB_dbi tables[] = {store->streams, store->events, store->commands,
-                              store->rooms,   store->meta,   FREE_PAGES};
+    const MDB_dbi tables[] = {store->streams, store->events, store->commands, store->rooms,
+                              store->meta,    ACCOUNTS,      FREE_PAGES};
     int rv = MDB_NOTFOUND;
     while (wipe->table < sizeof tables / sizeof *tables) {
         rv = clear_table(wipe, store, file, tables[wipe->table]);
