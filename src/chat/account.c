@@ -59,6 +59,20 @@ static uint64_t session_to_evict(const struct account *account, const char *clie
     return alike != NULL ? alike->number : oldest->number;
 }
 
+/* Returns the number of the oldest used-up invitation if a new one needs its place, or 0. */
+static uint64_t invitation_to_evict(const struct account *account, int64_t now_ms)
+{
+    uint64_t used_up = 0;
+    size_t count = 0;
+    for (size_t i = 0; i < account->credentials_count; i++) {
+        const struct credential *invitation = &account->credentials[i];
+        if (invitation->kind != CREDENTIAL_INVITATION || invitation->ends_ms <= now_ms) continue;
+        count++;
+        if (used_up == 0 && invitation->uses_left == 0) used_up = invitation->number;
+    }
+    return count < INVITATIONS_MAX ? 0 : used_up;
+}
+
 /* Copies the credentials that outlive the event. */
 static void keep_credentials(struct account *after, const struct account *before,
                              const struct event *event, const struct account_body *body)
@@ -68,6 +82,7 @@ static void keep_credentials(struct account *after, const struct account *before
     if (event->kind == EVENT_ROLE_SET && body->role != ROLE_ADMIN) ended = INVITATIONS;
     if (event->kind == EVENT_SESSION_BEGAN)
         number = session_to_evict(before, body->credential.client, event->at_ms);
+    if (event->kind == EVENT_INVITATION_MADE) number = invitation_to_evict(before, event->at_ms);
     after->credentials_count = 0;
     for (size_t i = 0; i < before->credentials_count; i++) {
         struct credential credential = before->credentials[i];

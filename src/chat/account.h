@@ -38,7 +38,7 @@ enum {
     CLIENT_MAX = 31,         /* bytes of a session's label */
     CLUSTER_TAG_SIZE = 8,
     SESSIONS_MAX = 64,     /* of one account; another one ends the session unused longest */
-    INVITATIONS_MAX = 200, /* of one account, until they expire */
+    INVITATIONS_MAX = 200, /* of one account, until they expire or are used up */
     INVITATION_USES_MAX = 10000,
     ACCOUNT_BODY_MAX = 192 /* bytes in the body of an event about an account */
 };

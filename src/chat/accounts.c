@@ -138,6 +138,7 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
                             .account = bytes,
                             .is_active_bot = account->role == ROLE_BOT && account->is_active};
     table->is_enabled |= account->role == ROLE_OPERATOR;
+    if (account->role == ROLE_OPERATOR) entry->login_look = look_of(account_name(account));
     if (account->login[0] == '\0' || !(account_is_person(account) || account->is_active)) return;
     entry->login_look = look_of(slice_from(account->login));
     entry->name_look = look_of(account_name(account));

@@ -36,8 +36,8 @@ const struct account *accounts_find_identity(const struct accounts *accounts,
 /* Finds the active bot with this token digest. Compares in constant time. */
 const struct account *accounts_find_bot(const struct accounts *accounts,
                                         const uint8_t digest[SHA256_SIZE]);
-/* Finds the person whose login, or the active bot whose name, looks like `name`. Ignores case and
- * width, and takes similar letters for the same, such as l and I. */
+/* Finds the person whose login, or the active bot or operator whose name, looks like `name`.
+ * Ignores case and width, and takes similar letters for the same, such as l and I. */
 const struct account *accounts_find_name(const struct accounts *accounts, struct slice name);
 
 /* May this sender use this name? Only an active bot may use its name, or one that looks like it. */
