@@ -40,7 +40,7 @@ add_library(livetea_cli_run STATIC cli_run.c)
 target_link_libraries(livetea_cli_run PUBLIC livetea_fake_node livetea_cli PkgConfig::CMOCKA)
 target_link_libraries(livetea_cli_run PRIVATE livetea_compiler)
 
-add_library(livetea_store_fixture STATIC store_fixture.c)
+add_library(livetea_store_fixture STATIC account_fixture.c store_fixture.c)
 target_link_libraries(livetea_store_fixture PUBLIC livetea_store PkgConfig::CMOCKA)
 target_link_libraries(livetea_store_fixture PRIVATE livetea_compiler)
 

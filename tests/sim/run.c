@@ -165,8 +165,8 @@ static void begin(struct simulation *simulation, const struct run_options *optio
     simulation->is_blind = draw_chance(&chance, 30);
     simulation->keeps_format_1 = draw_chance(&chance, 15);
     simulation->is_lost = draw_chance(&chance, LOST_PERCENT) && !simulation->keeps_format_1;
-    simulation->has_accounts =
-        draw_chance(&chance, ACCOUNTS_PERCENT) && !simulation->keeps_format_1;
+    simulation->has_accounts = draw_chance(&chance, ACCOUNTS_PERCENT) && !options->stays_open &&
+                               !simulation->keeps_format_1;
     for (unsigned i = 0; i < simulation->count; i++)
         simulation->computers[i].disk.latency_ms = simulation->disk_ms;
 }

@@ -9,10 +9,10 @@
 #include "run.h"
 
 /* Everything that happens draws from the same random numbers. */
-static uint64_t end_of(uint64_t seed, struct checker_report *report)
+static uint64_t end_of(struct run_options options, struct checker_report *report)
 {
     static struct run_result result;
-    run_seed(&(struct run_options){.seed = seed}, &result);
+    run_seed(&options, &result);
     assert_true(result.is_good);
     *report = result.report;
     return result.counts.schedule.random;
@@ -21,10 +21,10 @@ static uint64_t end_of(uint64_t seed, struct checker_report *report)
 static void a_seed_repeats_its_run(void **state)
 {
     struct checker_report first, again, other;
-    uint64_t end = end_of(1, &first);
-    assert_int_equal(end_of(1, &again), end);
+    uint64_t end = end_of((struct run_options){.seed = 1}, &first);
+    assert_int_equal(end_of((struct run_options){.seed = 1}, &again), end);
     assert_memory_equal(&first, &again, sizeof first);
-    assert_int_not_equal(end_of(2, &other), end);
+    assert_int_not_equal(end_of((struct run_options){.seed = 2}, &other), end);
 }
 
 /* In the first one, founders joined the new cluster with empty logs, so nobody could be elected. In
@@ -32,8 +32,8 @@ static void a_seed_repeats_its_run(void **state)
 static void seeds_that_once_failed_are_good(void **state)
 {
     struct checker_report report;
-    end_of(3545274, &report);
-    end_of(3500439, &report);
+    end_of((struct run_options){.seed = 3545274, .stays_open = true}, &report);
+    end_of((struct run_options){.seed = 3500439, .stays_open = true}, &report);
 }
 
 int main(void)

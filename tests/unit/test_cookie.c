@@ -150,6 +150,24 @@ static void an_identity_survives_a_change_of_the_secret(void **state)
     buf_close(&jar);
 }
 
+static void a_browser_is_known_for_one_login_in_one_cluster(void **state)
+{
+    const struct token_keys changed = {.secrets = {theirs.secrets[0], ours.secrets[0]}};
+    struct buf header;
+    (void)state;
+    buf_init(&header, 1024);
+    cookie_add_known(&header, &ours, slice_of("kari"), false);
+    struct slice rest = buf_slice(&header);
+    slice_cut(&rest, '=');
+    struct slice value = slice_cut(&rest, ';');
+    assert_true(cookie_is_known(&ours, value, slice_of("kari")));
+    assert_true(cookie_is_known(&changed, value, slice_of("kari")));
+    assert_false(cookie_is_known(&theirs, value, slice_of("kari")));
+    assert_false(cookie_is_known(&ours, value, slice_of("ola")));
+    assert_false(cookie_is_known(&ours, slice_of(""), slice_of("kari")));
+    buf_close(&header);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -157,6 +175,7 @@ int main(void)
         cmocka_unit_test(an_identity_survives_a_change_of_the_secret),
         cmocka_unit_test(a_cookie_ends_a_year_after_the_first_one),
         cmocka_unit_test(signing_out_removes_all_our_cookies),
+        cmocka_unit_test(a_browser_is_known_for_one_login_in_one_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

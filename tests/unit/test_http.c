@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
+#include "base/mem.h"
 #include "web/http.h"
 
 #define HOST "Host: tea.example\r\n"
@@ -423,6 +424,23 @@ static void an_answer_has_its_length_and_says_if_the_connection_stays_open(void 
     buf_close(&out);
 }
 
+static void a_copy_of_a_request_outlives_its_reader(void **state)
+{
+    struct reading reading =
+        read_in_steps(slice_of("POST /in?to=a HTTP/1.1\r\n" HOST
+                               "X-Empty:\r\nContent-Length: 3\r\nCookie: a=1\r\n\r\ntea"),
+                      9);
+    struct http_request *copy = http_request_copy(http_reader_request(reading.reader));
+    (void)state;
+    http_reader_free(reading.reader);
+    assert_true(copy->method == HTTP_METHOD_POST && slice_is(copy->method_name, "POST"));
+    assert_true(slice_is(copy->target, "/in?to=a") && slice_is(copy->host, "tea.example"));
+    assert_true(slice_is(copy->path, "/in") && slice_is(copy->query, "to=a"));
+    assert_true(slice_is(copy->body, "tea") && slice_is(http_cookie_get(copy, "a"), "1"));
+    assert_int_equal(copy->headers_count, 4);
+    mem_free(copy);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -435,6 +453,7 @@ int main(void)
         cmocka_unit_test(the_owner_can_set_the_limit_of_a_body),
         cmocka_unit_test(an_upgrade_needs_both_words_in_any_case),
         cmocka_unit_test(an_answer_has_its_length_and_says_if_the_connection_stays_open),
+        cmocka_unit_test(a_copy_of_a_request_outlives_its_reader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -252,6 +252,34 @@ static void pages_of_a_login_share_all_ids_but_the_sessions(void **state)
     assert_memory_equal(read.principal.id.bytes, one.principal.id.bytes, 16);
 }
 
+static void tokens_of_an_account_only_name_its_session(void **state)
+{
+    const struct credential_ref ref = {
+        .account = {{[15] = 1}}, .number = UINT64_C(1) << 40, .digest = {[15] = 2}};
+    struct session who = ann(), read[2], other = ann();
+    (void)state;
+    session_of_account(&who, &ref);
+    who.principal.is_admin = true;
+    who.principal.name_len = 1;
+    make_session(&who, &keys);
+    assert_true(token_read_session(&read[0], &keys, buf_slice(&token), NOW_S));
+    buf_reset(&token);
+    token_add_cookie(&token, &keys, &who);
+    assert_true(token_read_cookie(&read[1], &keys, buf_slice(&token), NOW_S));
+    for (size_t i = 0; i < 2; i++) {
+        struct credential_ref named = session_ref(&read[i]);
+        assert_memory_equal(&named, &ref, sizeof ref);
+        assert_int_equal(read[i].principal.kind, PRINCIPAL_ACCOUNT);
+        assert_true(read[i].principal.name_len == 0 && !read[i].principal.is_admin);
+        assert_memory_equal(read[i].csrf, who.csrf, 16);
+    }
+    /* Browsers keep drafts under the csrf id. */
+    session_of_account(&other, &(struct credential_ref){.account = ref.account, .number = 7});
+    assert_memory_equal(other.csrf, who.csrf, 16);
+    session_of_account(&other, &(struct credential_ref){.number = 7});
+    assert_memory_not_equal(other.csrf, who.csrf, 16);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -268,6 +296,7 @@ int main(void)
         cmocka_unit_test(tokens_expire),
         cmocka_unit_test(pages_of_a_login_share_all_ids_but_the_sessions),
         cmocka_unit_test(ids_are_derived_from_the_session_and_do_not_reveal_it),
+        cmocka_unit_test(tokens_of_an_account_only_name_its_session),
     };
     buf_init(&token, 4096);
     return cmocka_run_group_tests(tests, NULL, close_token);

@@ -11,7 +11,9 @@
 #include "store/lmdb_file.h"
 #include "store/read_all.h"
 #include "store/wipe.h"
-#include "store_fixture.h"
+
+/* Last, because cmocka defines `fail`. */
+#include "account_fixture.h"
 
 enum { LONG_TEXT = 2500 }; /* has a page of its own */
 
@@ -485,6 +487,44 @@ static void no_history_leaves_a_removed_text(void **state)
     }
 }
 
+/* ---- accounts ---- */
+
+static void a_replaced_password_leaves_the_file(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    append_rest(fixture, 1);
+    assert_false(wipe_is_needed(fixture->store));
+    must_act(fixture, OLA, EVENT_PASSWORD_SET, OLA, body_of("%zu another hash", fixture->count));
+    append_rest(fixture, 1);
+    assert_int_equal(fixture->chat.last_erasure, fixture->count); /* so raft's log is compacted */
+    assert_true(wipe_is_needed(fixture->store) && count_in_file(fixture, "hash of ola") > 0);
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, "hash of ola"), 0);
+    check_store_and_file(fixture);
+}
+
+/* An account with many sessions has a page of its own, whose end keeps what LMDB's buffer had. */
+static void an_erased_person_leaves_the_file(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    add_person(fixture, PER, "member", "forgotten.login");
+    for (unsigned person = 10; person < 20; person++) {
+        add_person(fixture, person, "member", (char[]){'p', (char)('j' + person - 10), '\0'});
+        for (unsigned i = 0; i < 18; i++)
+            sign_in(fixture, person, "Firefox");
+        must_act(fixture, PER, EVENT_NAME_SET, PER, body_of("Forgotten Name %u", person));
+        append_rest(fixture, 1);
+    }
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, PER, "");
+    append_rest(fixture, 1);
+    assert_true(wipe_is_needed(fixture->store) && count_in_file(fixture, "orgotten") > 0);
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, "orgotten"), 0);
+    check_store_and_file(fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -498,6 +538,8 @@ int main(void)
         STORE_TEST(a_wipe_of_an_older_release_is_repeated),
         STORE_TEST(an_erased_edit_removes_its_message),
         STORE_TEST(no_history_leaves_a_removed_text),
+        STORE_TEST(a_replaced_password_leaves_the_file),
+        STORE_TEST(an_erased_person_leaves_the_file),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,157 @@
+#include "account_fixture.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "chat/permissions.h"
+
+#define CLUSTER "0102030405060708"
+
+int64_t team_ms;
+
+struct sender_id id_of_person(unsigned person)
+{
+    if (person == OPERATOR) return principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME)).id;
+    return (struct sender_id){
+        {(uint8_t)(person * 97), [14] = (uint8_t)(person >> 8), (uint8_t)person}};
+}
+
+const struct account *account_of_person(const struct chat *chat, unsigned person)
+{
+    struct sender_id id = id_of_person(person);
+    return accounts_find(chat->accounts, &id);
+}
+
+/* Names and identities may be erased, so only the leader compares them. */
+static bool is_only_for_the_leader(enum event_kind kind, enum chat_rejection rejection)
+{
+    return rejection == CHAT_LOGIN_TAKEN || rejection == CHAT_NAME_IMITATES ||
+           rejection == CHAT_NAME_INVALID ||
+           (kind == EVENT_IDENTITY_LINKED && rejection == CHAT_ACCOUNT_EXISTS);
+}
+
+enum chat_rejection act(struct fixture *fixture, unsigned by, enum event_kind kind,
+                        unsigned subject, const char *body)
+{
+    struct event event;
+    struct command command = {.kind = kind,
+                              .room = slice_from(is_account_kind(kind) ? "" : "tea"),
+                              .sender = slice_from(by == OPERATOR ? OPERATOR_NAME : ""),
+                              .sender_id = id_of_person(by),
+                              .text = slice_from(body),
+                              .id = id_of(fixture->count + 1),
+                              .unseen_up_to = fixture->count,
+                              .at_ms = team_ms,
+                              .salt = {.is_set = true, .bytes = {5}},
+                              .is_v3 = true};
+    if (is_account_kind(kind)) command.account = id_of_person(subject);
+    enum chat_rejection rejection = chat_judge(&fixture->chat, &command);
+    if (rejection == CHAT_ACCEPTED)
+        apply(fixture, &command, fixture->count / 2 + 1);
+    else if (!is_only_for_the_leader(kind, rejection))
+        assert_int_not_equal(chat_apply(&fixture->chat, &command, 0, &event), CHAT_APPLIED);
+    return rejection;
+}
+
+uint64_t must_act(struct fixture *fixture, unsigned by, enum event_kind kind, unsigned subject,
+                  const char *body)
+{
+    assert_string_equal(chat_rejection_code(act(fixture, by, kind, subject, body)), "accepted");
+    return fixture->count;
+}
+
+/* ---- bodies ---- */
+
+const char *body_of(const char *format, ...)
+{
+    static char body[2 * ACCOUNT_BODY_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(body, sizeof body, format, arguments);
+    va_end(arguments);
+    return body;
+}
+
+static const char *hex_of(const uint8_t *bytes, size_t size)
+{
+    static char hex[2 * SHA256_SIZE + 1];
+    for (size_t i = 0; i < size; i++)
+        snprintf(hex + 2 * i, 3, "%02x", bytes[i]);
+    return hex;
+}
+
+static void make_secret(uint8_t secret[CREDENTIAL_SECRET_SIZE], uint64_t number)
+{
+    memset(secret, 's', CREDENTIAL_SECRET_SIZE);
+    memcpy(secret, &number, sizeof number);
+}
+
+const char *token_body(const struct fixture *fixture)
+{
+    uint8_t secret[CREDENTIAL_SECRET_SIZE], digest[SHA256_SIZE];
+    make_secret(secret, fixture->count + 1);
+    struct slice part = slice_make(secret, sizeof secret);
+    crypto_sha256(digest, &part, 1);
+    return hex_of(digest, sizeof digest);
+}
+
+const char *session_body(const struct fixture *fixture, const char *way, uint64_t proof,
+                         const char *client)
+{
+    return body_of("%s " CLUSTER " %s %" PRIu64 " %s", token_body(fixture), way, proof, client);
+}
+
+const char *invitation_body(const struct fixture *fixture, int64_t ends_ms, unsigned uses,
+                            const char *role)
+{
+    return body_of("%s " CLUSTER " %" PRId64 " %u %s", token_body(fixture), ends_ms, uses, role);
+}
+
+const char *reset_body(const struct fixture *fixture, int64_t ends_ms)
+{
+    return body_of("%s " CLUSTER " %" PRId64, token_body(fixture), ends_ms);
+}
+
+const char *joining_body(const char *role, unsigned inviter, uint64_t invitation)
+{
+    struct sender_id id = id_of_person(inviter);
+    return body_of("%s %s %" PRIu64, role, hex_of(id.bytes, sizeof id), invitation);
+}
+
+/* ---- several steps ---- */
+
+void add_person(struct fixture *fixture, unsigned person, const char *role, const char *login)
+{
+    must_act(fixture, OPERATOR, EVENT_ACCOUNT_CREATED, person, role);
+    must_act(fixture, OPERATOR, EVENT_LOGIN_SET, person, login);
+    must_act(fixture, OPERATOR, EVENT_PASSWORD_SET, person, body_of("0 hash of %s", login));
+}
+
+void begin_team(struct fixture *fixture)
+{
+    team_ms = 1000000;
+    must_act(fixture, OPERATOR, EVENT_ACCOUNTS_ENABLED, OPERATOR, "");
+    add_person(fixture, KARI, "admin", "kari");
+    add_person(fixture, OLA, "member", "ola");
+}
+
+uint64_t sign_in(struct fixture *fixture, unsigned person, const char *client)
+{
+    uint64_t proof = account_of_person(&fixture->chat, person)->proof_number;
+    return must_act(fixture, person, EVENT_SESSION_BEGAN, person,
+                    session_body(fixture, "password", proof, client));
+}
+
+void add_token_of(struct buf *out, unsigned person, uint64_t number)
+{
+    uint8_t secret[CREDENTIAL_SECRET_SIZE];
+    make_secret(secret, number);
+    credential_token_add(
+        out, &(struct credential_ref){.account = id_of_person(person), .number = number}, secret);
+}
+
+struct directory directory_of(const struct chat *chat)
+{
+    return (struct directory){
+        .accounts = chat->accounts, .cluster = {1, 2, 3, 4, 5, 6, 7, 8}, .now_ms = team_ms};
+}

@@ -1,0 +1,378 @@
+/* People's accounts in the history: erased bodies, the store's table, exports and the audit log. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "account_fixture.h"
+#include "base/json.h"
+#include "chat/event_json.h"
+#include "store/audit.h"
+#include "store/read_all.h"
+
+enum { PEOPLE = 6, STEPS = 1200, SEEDS = 6 };
+
+/* ---- random histories ---- */
+
+static uint64_t random_state;
+
+static unsigned draw(unsigned below)
+{
+    random_state = random_state * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+    return (unsigned)(random_state >> 33) % below;
+}
+
+static uint64_t some_credential(const struct account *account)
+{
+    if (account == NULL || account->credentials_count == 0) return 1;
+    return account->credentials[draw((unsigned)account->credentials_count)].number;
+}
+
+static const char *some_body(const struct fixture *fixture, enum event_kind kind,
+                             const struct account *account)
+{
+    const char *role = draw(2) == 0 ? "admin" : "member";
+    uint64_t proof = account == NULL ? 0 : account->proof_number;
+    unsigned inviter = draw(PEOPLE);
+    switch ((int)kind) {
+    case EVENT_ACCOUNT_CREATED:
+        if (draw(8) == 0) return role;
+        return joining_body(role, inviter,
+                            some_credential(account_of_person(&fixture->chat, inviter)));
+    case EVENT_ROLE_SET: return role;
+    case EVENT_MESSAGE_SENT:
+    case EVENT_LOGIN_SET:
+    case EVENT_NAME_SET: return body_of("text%zu", fixture->count);
+    case EVENT_PASSWORD_SET:
+    case EVENT_IDENTITY_LINKED:
+        return body_of("%" PRIu64 " %s-%zu", draw(4) == 0 ? some_credential(account) : proof,
+                       kind == EVENT_PASSWORD_SET ? "$argon2id" : "identity", fixture->count);
+    case EVENT_TOKEN_SET: return token_body(fixture);
+    case EVENT_SESSION_BEGAN: return session_body(fixture, way_names[draw(WAYS)], proof, role);
+    case EVENT_INVITATION_MADE: return invitation_body(fixture, team_ms + 3 * DAY_IN_MS, 2, role);
+    case EVENT_RESET_LINK_MADE: return reset_body(fixture, team_ms + DAY_IN_MS);
+    case EVENT_SESSION_RENEWED:
+    case EVENT_CREDENTIAL_ENDED: return body_of("%" PRIu64, some_credential(account));
+    default: return "";
+    }
+}
+
+static void store_the_rest(struct fixture *fixture)
+{
+    uint64_t last = last_number(fixture);
+    if (last < fixture->count) append(fixture, last + 1, fixture->count - last);
+}
+
+/* Sends random commands, of which the rules reject many. Adds the others to `counts`. */
+static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
+{
+    begin_team(fixture);
+    for (unsigned i = 0; i < STEPS; i++) {
+        enum event_kind kind = (enum event_kind)draw(EVENT_KINDS);
+        unsigned subject = draw(PEOPLE + i / 200), by = draw(3) == 0 ? OPERATOR : subject;
+        if (!is_account_kind(kind))
+            kind = draw(4) == 0 ? EVENT_MESSAGE_SENT : EVENT_ACCOUNT_CREATED;
+        if (kind == EVENT_ACCOUNT_ERASED && draw(8) > 0) kind = EVENT_ACCOUNT_ACTIVATED;
+        team_ms += draw(4 * 3600 * 1000);
+        const char *body = some_body(fixture, kind, account_of_person(&fixture->chat, subject));
+        counts[kind] += act(fixture, by, kind, subject, body) == CHAT_ACCEPTED;
+        if (draw(100) == 0) store_the_rest(fixture);
+    }
+    store_the_rest(fixture);
+}
+
+/* ---- comparing ---- */
+
+static void assert_same_bytes(const struct account *one, const struct account *other)
+{
+    struct buf bytes[2];
+    for (size_t i = 0; i < 2; i++) {
+        buf_init(&bytes[i], 1 << 20);
+        account_encode(&bytes[i], i == 0 ? one : other);
+    }
+    assert_true(sender_id_equal(&one->id, &other->id));
+    assert_true(slice_equal(buf_slice(&bytes[0]), buf_slice(&bytes[1])));
+    buf_close(&bytes[0]);
+    buf_close(&bytes[1]);
+}
+
+static void has_same_accounts(struct fixture *fixture, const struct chat *other)
+{
+    const struct accounts *accounts = fixture->chat.accounts;
+    assert_int_equal(accounts_count(other->accounts), accounts_count(accounts));
+    for (size_t i = 0; i < accounts_count(accounts); i++)
+        assert_same_bytes(accounts_at(accounts, i), accounts_at(other->accounts, i));
+}
+
+static void has_same_accounts_without_secrets(const struct chat *chat, const struct chat *imported)
+{
+    assert_int_equal(accounts_count(imported->accounts), accounts_count(chat->accounts));
+    for (size_t i = 0; i < accounts_count(chat->accounts); i++) {
+        struct account expected = *accounts_at(chat->accounts, i);
+        expected.credentials_count = 0;
+        if (!expected.has_identity) memset(expected.proof, 0, sizeof expected.proof);
+        assert_same_bytes(&expected, accounts_at(imported->accounts, i));
+    }
+}
+
+/* ---- copying a store ---- */
+
+struct copies {
+    const struct chat *original;
+    struct fixture *fetched, *imported;
+};
+
+static void take(struct fixture *copy, const struct event *event)
+{
+    assert_int_equal(chat_take(&copy->chat, event, NULL), 0);
+    copy->events[copy->count++] = event_encode(event);
+}
+
+static bool is_replaced(const struct chat *chat, const struct event *event)
+{
+    const struct account *account = accounts_find(chat->accounts, &event->account);
+    switch ((int)event->kind) {
+    case EVENT_LOGIN_SET: return account->login_number != event->number;
+    case EVENT_NAME_SET: return account->name_number != event->number;
+    case EVENT_PASSWORD_SET:
+    case EVENT_IDENTITY_LINKED: return account->proof_number != event->number;
+    default: return false;
+    }
+}
+
+static bool copy_event(void *owner, const struct event *event, struct slice bytes)
+{
+    struct copies *copies = owner;
+    struct event read;
+    struct buf line;
+    struct json *json;
+    bool has_more;
+    (void)bytes;
+    assert_int_equal(event->is_erased, is_replaced(copies->original, event));
+    take(copies->fetched, event);
+    buf_init(&line, 4096);
+    event_json_add_line(&line, event, NULL);
+    assert_null(memmem(line.at, line.len, "$argon2id", 9));
+    assert_int_equal(json_parse(&json, buf_slice(&line), NULL), 0);
+    assert_null(event_json_read(&read, &has_more, json));
+    chat_place(&copies->imported->chat, &read);
+    take(copies->imported, &read);
+    json_free(json);
+    buf_close(&line);
+    return true;
+}
+
+static void check_copies(struct fixture *fixture)
+{
+    struct copies copies = {.original = &fixture->chat};
+    assert_int_equal(store_setup((void **)&copies.fetched), 0);
+    assert_int_equal(store_setup((void **)&copies.imported), 0);
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(event_reader_from(reader, 1, SIZE_MAX, copy_event, &copies), 0);
+    event_reader_close(reader);
+    has_same_accounts(fixture, &copies.fetched->chat);
+    has_same_accounts_without_secrets(&fixture->chat, &copies.imported->chat);
+    struct fixture *both[] = {copies.fetched, copies.imported};
+    for (size_t i = 0; i < 2; i++) {
+        assert_memory_equal(&both[i]->chat.digest, &fixture->chat.digest, sizeof(struct digest));
+        store_the_rest(both[i]);
+        check_sound(both[i]);
+        store_teardown((void **)&both[i]);
+    }
+}
+
+static void erased_bodies_change_no_account(void **state)
+{
+    unsigned counts[EVENT_KINDS] = {[EVENT_ACCOUNTS_ENABLED] = SEEDS};
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        store_teardown(state);
+        assert_int_equal(store_setup(state), 0);
+        random_state = seed;
+        play(*state, counts);
+        check_through_restarts(*state, has_same_accounts);
+        check_copies(*state);
+    }
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+        if (is_account_kind(kind) && counts[kind] < SEEDS)
+            fail_msg("only %u of %s", counts[kind], event_kinds[kind].type.at);
+}
+
+/* ---- the stored form ---- */
+
+static void the_stored_form_has_every_member(void **state)
+{
+    enum { HEAD = 5 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 };
+    struct shared *bytes = shared_new(sizeof(struct account) + sizeof(struct credential));
+    struct account *account = (void *)bytes->bytes;
+    struct credential *credential = account->credentials;
+    struct buf value;
+    (void)state;
+    memset(account, 0, bytes->len);
+    account->id.bytes[15] = account->reset_by.bytes[15] = 1;
+    account->role = credential->role = ROLE_ADMIN;
+    account->is_active = account->is_erased = account->is_admitted = account->has_identity = true;
+    account->created_ms = account->signed_in_ms = account->reset_ms = AT_MS_MAX;
+    account->invitation = account->login_number = account->name_number = UINT64_MAX;
+    account->proof_number = credential->number = UINT64_MAX;
+    memset(account->login, 'l', LOGIN_MAX);
+    memset(account->name, 'n', NAME_MAX_BYTES);
+    memset(account->proof, 'p', PASSWORD_HASH_MAX);
+    account->credentials_count = 1;
+    credential->kind = CREDENTIAL_RESET_LINK;
+    credential->digest[SHA256_SIZE - 1] = credential->cluster[CLUSTER_TAG_SIZE - 1] = 2;
+    credential->made_ms = credential->ends_ms = AT_MS_MAX;
+    credential->way = WAY_PROXY;
+    memset(credential->client, 'c', CLIENT_MAX);
+    credential->uses_left = UINT32_MAX;
+
+    buf_init(&value, 4096);
+    account_encode(&value, account);
+    for (size_t len = 0; len <= value.len; len++) {
+        struct shared *read = account_decode(&account->id, slice_make(value.at, len));
+        assert_int_equal(read != NULL, len == HEAD || len == value.len);
+        if (len == value.len) assert_memory_equal(read->bytes, bytes->bytes, bytes->len);
+        shared_unref(read);
+    }
+    value.at[HEAD] = CREDENTIAL_RESET_LINK + 1;
+    assert_null(account_decode(&account->id, buf_slice(&value)));
+    buf_close(&value);
+    shared_unref(bytes);
+}
+
+/* ---- the audit log ---- */
+
+static int read_audit(struct fixture *fixture, struct audit *audit, unsigned person,
+                      uint64_t deadline_ns)
+{
+    struct principal principal = principal_of(account_of_person(&fixture->chat, person));
+    store_the_rest(fixture);
+    struct event_reader *reader = begin_reading(fixture);
+    audit->count = 0;
+    int rv = audit_read(audit, reader, &principal, deadline_ns);
+    event_reader_close(reader);
+    return rv;
+}
+
+static void the_audit_log_has_what_administrators_did(void **state)
+{
+    static const struct {
+        enum event_kind kind;
+        unsigned by, account;
+        enum role role;
+    } expected[] = {{EVENT_ACCOUNT_ERASED, KARI, OLA, ROLE_MEMBER},
+                    {EVENT_CREDENTIAL_ENDED, OPERATOR, KARI, ROLE_MEMBER},
+                    {EVENT_ACCOUNT_CREATED, PER, PER, ROLE_ADMIN},
+                    {EVENT_INVITATION_MADE, KARI, KARI, ROLE_ADMIN},
+                    {EVENT_ACCOUNT_CREATED, OPERATOR, OLA, ROLE_MEMBER},
+                    {EVENT_ACCOUNT_CREATED, OPERATOR, KARI, ROLE_ADMIN},
+                    {EVENT_ACCOUNTS_ENABLED, OPERATOR, OPERATOR, ROLE_MEMBER}};
+    struct fixture *fixture = *state;
+    struct audit audit = {.next = 0};
+    begin_team(fixture);
+    assert_int_equal(read_audit(fixture, &audit, OLA, UINT64_MAX), ERR_DENIED);
+    uint64_t link = must_act(fixture, KARI, EVENT_INVITATION_MADE, KARI,
+                             invitation_body(fixture, LATER_MS, 2, "admin"));
+    must_act(fixture, PER, EVENT_ACCOUNT_CREATED, PER, joining_body("admin", KARI, link));
+    must_act(fixture, OPERATOR, EVENT_CREDENTIAL_ENDED, KARI, body_of("%" PRIu64, link));
+    uint64_t session = sign_in(fixture, OLA, "x");
+    must_act(fixture, OLA, EVENT_MESSAGE_SENT, OLA, "bye");
+    must_act(fixture, OLA, EVENT_CREDENTIAL_ENDED, OLA, body_of("%" PRIu64, session));
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, OLA, "");
+    assert_int_equal(read_audit(fixture, &audit, KARI, UINT64_MAX), 0);
+    assert_int_equal(audit.count, sizeof expected / sizeof *expected);
+    assert_int_equal(audit.next, 0);
+    for (size_t i = 0; i < audit.count; i++) {
+        struct sender_id by = id_of_person(expected[i].by),
+                         about = id_of_person(expected[i].account);
+        assert_int_equal(audit.entries[i].kind, expected[i].kind);
+        assert_int_equal(audit.entries[i].role, expected[i].role);
+        assert_true(sender_id_equal(&audit.entries[i].by, &by));
+        assert_true(sender_id_equal(&audit.entries[i].account, &about));
+    }
+}
+
+static void the_audit_log_goes_on_after_a_full_page_and_a_deadline(void **state)
+{
+    struct fixture *fixture = *state;
+    struct audit audit = {.next = 0};
+    begin_team(fixture);
+    for (unsigned i = 0; i < AUDIT_PAGE; i++)
+        must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
+    while (fixture->count < 1100)
+        must_act(fixture, OLA, EVENT_MESSAGE_SENT, OLA, "hello");
+    const size_t counts[] = {0, AUDIT_PAGE, 3};
+    for (size_t page = 0; page < 3; page++) {
+        assert_int_equal(read_audit(fixture, &audit, KARI, 0), 0);
+        assert_int_equal(audit.count, counts[page]);
+        assert_int_equal(audit.next == 0, page == 2);
+    }
+}
+
+/* ---- a store of data format 3 ---- */
+
+static void add_every_kind(struct fixture *fixture)
+{
+    begin_team(fixture);
+    uint64_t link = must_act(fixture, KARI, EVENT_INVITATION_MADE, KARI,
+                             invitation_body(fixture, LATER_MS, 2, "member"));
+    must_act(fixture, PER, EVENT_ACCOUNT_CREATED, PER, joining_body("member", KARI, link));
+    must_act(fixture, PER, EVENT_LOGIN_SET, PER, "per");
+    must_act(fixture, PER, EVENT_IDENTITY_LINKED, PER, "0 an identity");
+    must_act(fixture, PER, EVENT_NAME_SET, PER, "Per Olsen");
+    must_act(fixture, PER, EVENT_MESSAGE_SENT, PER, "hello");
+    must_act(fixture, KARI, EVENT_ROLE_SET, PER, "admin");
+    must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
+    must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
+    must_act(fixture, KARI, EVENT_RESET_LINK_MADE, OLA, reset_body(fixture, LATER_MS));
+    add_person(fixture, LISA, "member", "lisa");
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, LISA, "");
+    must_act(fixture, KARI, EVENT_TOKEN_SET, KARI, token_body(fixture));
+    uint64_t ended = sign_in(fixture, KARI, "curl"), renewed = sign_in(fixture, KARI, "Firefox");
+    team_ms += DAY_IN_MS;
+    must_act(fixture, KARI, EVENT_SESSION_RENEWED, KARI, body_of("%" PRIu64, renewed));
+    must_act(fixture, KARI, EVENT_CREDENTIAL_ENDED, KARI, body_of("%" PRIu64, ended));
+}
+
+static void copy_file(const char *from, const char *to)
+{
+    static char bytes[256 * 1024];
+    FILE *in = fopen(from, "r");
+    assert_non_null(in);
+    size_t len = fread(bytes, 1, sizeof bytes, in);
+    FILE *out = fopen(to, "w");
+    assert_true(feof(in) && out != NULL && fwrite(bytes, 1, len, out) == len);
+    fclose(in);
+    assert_int_equal(fclose(out), 0);
+}
+
+/* LIVETEA_MAKE_FIXTURE=1 writes the file anew. After the format's release it must not change. */
+static void a_kept_store_with_every_kind_has_the_same_accounts(void **state)
+{
+    struct fixture *fixture = *state;
+    bool is_covered[EVENT_KINDS] = {false};
+    add_every_kind(fixture);
+    store_the_rest(fixture);
+    event_store_close(fixture->store);
+    if (getenv("LIVETEA_MAKE_FIXTURE") != NULL) copy_file(fixture->file, FIXTURE);
+    copy_file(FIXTURE, fixture->file);
+    open_store(fixture);
+    check_through_restarts(fixture, has_same_accounts);
+    struct event_reader *reader = begin_reading(fixture);
+    struct event event;
+    for (uint64_t number = 1; event_reader_get(reader, number, &event, NULL) == 0; number++)
+        is_covered[event.kind] = true;
+    event_reader_close(reader);
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+        assert_true(is_covered[kind] || !is_account_kind(kind) || event_kinds[kind].format > 3);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        STORE_TEST(erased_bodies_change_no_account),
+        cmocka_unit_test(the_stored_form_has_every_member),
+        STORE_TEST(the_audit_log_has_what_administrators_did),
+        STORE_TEST(the_audit_log_goes_on_after_a_full_page_and_a_deadline),
+        STORE_TEST(a_kept_store_with_every_kind_has_the_same_accounts),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
