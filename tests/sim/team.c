@@ -1,7 +1,7 @@
 /* What clients do in a cluster that switches to accounts.
  *
- * After some commands the operator enables accounts. Clients then join, and race for the few uses of
- * the newest invitation. Between their messages they change their own accounts and, with or without
+ * After some commands the operator enables accounts. Clients then race for the few uses of the
+ * newest invitation. Between their messages they change their own accounts and, with or without
  * the right to, those of the others. They know only what the answers have told them, so they go on
  * for a while after they are deactivated. A client's name is the id of its account.
  */

@@ -99,7 +99,7 @@ void users_check_waits(struct users *users);
 /* The kind of event for each kind of deed. In lines.c. */
 extern const enum event_kind deed_kinds[CHECKER_KINDS];
 
-/* Returns false if the client is to do something in its room instead. Then too, sets has_account. */
+/* Sets has_account. Returns false if the client is to do something in its room instead. */
 bool team_choose(const struct client *client, struct deed *deed);
 /* Sets the sender of a command, and the rest of one about a person, whose body goes into `text`. */
 void team_command(const struct deed *deed, struct command *command, struct buf *text);
