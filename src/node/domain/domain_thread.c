@@ -57,6 +57,7 @@ struct domain_thread {
     bool was_ready;         /* the state that was logged last */
     uint64_t told_ms;       /* when the newest report was made */
     uint64_t told_presence; /* the version of presence in it */
+    uint32_t told_format;   /* the data format in it */
 
     const struct config *config;
     struct data_dir *dir;
@@ -266,6 +267,8 @@ static void on_all_applied(struct barrier_request *request, int status)
         respond_barrier(msg, status);
         return;
     }
+    /* The caller may go on with a command that needs the new format. */
+    if (domain->dir->format != domain->told_format) tell_report(domain);
     msg->number = domain->chat.number;
     msg->deadline_ms = uv_now(&domain->loop) + ON_DISK_MAX_MS;
     DL_APPEND(domain->barriers, msg);
@@ -360,6 +363,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
                                  .wall_ms = clock_wall_ms()};
     struct report *report = report_make(&input);
     domain->told_ms = input.now_ms;
+    domain->told_format = domain->dir->format;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
     if (is_second) sync_webhooks(domain);

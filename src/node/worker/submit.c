@@ -15,6 +15,8 @@ enum { RETRY_MAX_MS = FORWARD_DEADLINE_MS, RETRY_EVERY_MS = 100 };
 /* A command may be about a message that this node's store does not have yet. After this time the
  * leader is asked. */
 enum { ABOUT_MAX_MS = 500 };
+/* A new cluster switches to the newest format by itself, but may be ready a moment earlier. */
+enum { FORMAT_MAX_MS = 3000 };
 
 static struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)
 {
@@ -149,8 +151,12 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
         rv =
             about_check(msg->thread->reader, &msg->principal, command, &msg->about_text, rejection);
     }
-    if (!has_format(msg->thread, 2) || !has_format(msg->thread, event_kinds[command->kind].format))
-        *rejection = CHAT_NOT_YET;
+    if (has_format(msg->thread, 2) && has_format(msg->thread, event_kinds[command->kind].format))
+        return rv;
+    if (command->kind == EVENT_ACCOUNTS_ENABLED && msg->applied == 0 &&
+        clock_ms() + RETRY_MAX_MS < msg->deadline_ms + FORMAT_MAX_MS)
+        return ERR_BUSY;
+    *rejection = CHAT_NOT_YET;
     return rv;
 }
 
