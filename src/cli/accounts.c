@@ -264,14 +264,17 @@ static int make_body(struct wishes *wishes)
 {
     const struct cli *cli = wishes->admin.cli;
     const char *uses = wishes->values[OPTION_USES], *expires = wishes->values[OPTION_EXPIRES];
-    const char *name = wishes->values[OPTION_NAME];
+    const char *name = wishes->values[OPTION_NAME], *role = wishes->words[2];
     struct buf *body = &wishes->body;
     uint64_t number = 0;
     buf_add_char(body, '{');
     if ((wishes->given & WITH(OPTION_ADMIN)) != 0) json_add_text(body, "role", slice_of("admin"));
-    if (wishes->words[2] != NULL) json_add_text(body, "role", slice_from(wishes->words[2]));
+    if (role != NULL && strcmp(role, "admin") != 0 && strcmp(role, "member") != 0)
+        return cli_usage_error(cli, "accounts", "role '%s': must be admin or member", role);
+    if (role != NULL) json_add_text(body, "role", slice_from(role));
     if (name != NULL) json_add_text(body, "name", slice_from(name));
-    if (uses != NULL && (!slice_to_u64(slice_from(uses), &number) || number > INVITATION_USES_MAX))
+    if (uses != NULL &&
+        (!slice_to_u64(slice_from(uses), &number) || number < 1 || number > INVITATION_USES_MAX))
         return cli_usage_error(cli, "accounts", "--uses '%s': must be 1 to 10000", uses);
     if (uses != NULL) json_add_u64(body, "uses", number);
     if (expires != NULL && !read_period(slice_from(expires), &number))
