@@ -210,7 +210,7 @@ describe('one node', () => {
       [['add', 'x', '--password-stdin'], 1, /8 to 256/, ''], [['add', 'a b', '--password-stdin'], 1, /A login has/],
       [['add', 'OLA', '--password-stdin'], 1, /taken/], [['deactivate', 'nobody'], 1, /Nobody has this login/],
       [['reset', 'a b'], 1, /Nobody has this login/], [['erase', 'ola'], 1, /Deactivate this account first/],
-      [['erase', 'enable'], 1, /Nobody has this login/], [['revoke', 'x'], 1, /no such session, token or invitation/]]) {
+      [['erase', 'enable'], 1, /Nobody has this login/], [['revoke', '99999'], 1, /no such session, token or invitation/]]) {
       const result = await cluster.cli(['accounts', ...args], { input });
       assert.match(result.err, cause, args.join(' '));
       assert.deepEqual([result.code, result.out], [code, ''], args.join(' '));

@@ -3,7 +3,7 @@
 //   const cluster = await startTeam({ nodes: 1 });
 //   const kari = await addPerson(cluster, 'kari', { role: 'admin' });   // resolves to a token
 //   await must(node, 'POST /api/invitations', kari);
-//   const ola = await new Guest(node).signIn('ola');                    // a browser without scripts
+//   const ola = await new Guest(node).signIn('ola');   // a browser without scripts
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.mjs';
 import { attribute, element, tags, textOf } from './html.mjs';
