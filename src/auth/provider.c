@@ -10,10 +10,11 @@
 #include "client/outgoing.h"
 
 enum {
-    TIMEOUT_MS = 4000,
+    TIMEOUT_MS = 5000, /* of one request */
     METADATA_KEPT_MS = 5 * 60 * 1000,
     DOCUMENT_MAX = 512 * 1024,
     REQUEST_MAX = 64 * 1024,
+    ENDPOINT_MAX = 1024,
     CLIENT_SECRET_MAX = 1024
 };
 
@@ -46,39 +47,60 @@ static void add_field(struct buf *out, const char *name, struct slice value)
 
 /* ---- requests ---- */
 
-/* Requests a JSON object. The caller frees it. */
-static int fetch(struct json **out, struct slice url, struct slice headers, struct slice form,
-                 struct errmsg *errmsg)
+/* Explains why a response is not the JSON object that was requested. */
+static int explain(const char *url, const struct outgoing_response *response, struct slice error,
+                   struct errmsg *errmsg)
 {
-    struct outgoing_response response;
-    struct buf body;
-    char *address = mem_string(url.at, url.len);
-    buf_init(&body, DOCUMENT_MAX);
-    outgoing_fetch(
-        &(struct outgoing_post){
-            .url = address, .headers = headers, .body = form, .timeout_ms = TIMEOUT_MS},
-        &response, &body);
-    if (json_parse(out, buf_slice(&body), NULL) != 0) *out = NULL;
-    struct slice error = text_of(*out, "error");
-    bool is_good = response.status == 200 && json_type(*out) == JSON_T_OBJECT;
-    if (response.status == 0)
-        errmsg_set(errmsg, "%s cannot be reached: %s", address, response.error.text);
-    else if (!is_good && is_visible(error))
-        errmsg_set(errmsg, "%s answers %.*s", address, (int)slice_first(error, 64).len, error.at);
-    else if (!is_good)
-        errmsg_set(errmsg, "%s answers with status %d and no JSON object", address,
-                   response.status);
-    buf_close(&body);
-    mem_free(address);
-    if (is_good) return 0;
-    json_free(*out);
-    *out = NULL;
-    return ERR_IO;
+    int status = response->status;
+    if (response->is_late)
+        errmsg_set(errmsg, "%s did not answer in time", url);
+    else if (status == 0)
+        errmsg_set(errmsg, "%s cannot be reached: %s", url, response->error.text);
+    else if (status == 200)
+        errmsg_set(errmsg, "%s answers with no JSON object", url);
+    else if (is_visible(error))
+        errmsg_set(errmsg, "%s answers %.*s", url, (int)slice_first(error, 64).len, error.at);
+    else
+        errmsg_set(errmsg, "%s answers with status %d", url, status);
+    if (status == 401 || slice_is(error, "invalid_client") ||
+        slice_is(error, "unauthorized_client"))
+        return ERR_CONFIG;
+    return status == 0 || status == 429 || status >= 500 ? ERR_IO : ERR_DENIED;
 }
 
-static int get(struct json **out, struct slice url, struct errmsg *errmsg)
+/* Requests a JSON object, which the caller frees. Returns 0, ERR_IO if a later try may work,
+ * ERR_CONFIG if our credentials are refused, and else ERR_DENIED. */
+static int fetch(struct json **out, const struct provider_flow *flow, struct slice url,
+                 struct slice headers, struct slice form, struct errmsg *errmsg)
 {
-    return fetch(out, url, slice_of("Accept: application/json\n"), slice_of(""), errmsg);
+    struct outgoing_response response = {.is_late = true};
+    struct buf body;
+    char *address = mem_string(url.at, url.len);
+    uint64_t now_ms = clock_ms(), left_ms = flow->until_ms > now_ms ? flow->until_ms - now_ms : 0;
+    struct outgoing_post request = {.url = address,
+                                    .headers = headers,
+                                    .body = form,
+                                    .timeout_ms =
+                                        left_ms < TIMEOUT_MS ? (uint32_t)left_ms : TIMEOUT_MS};
+    int rv = 0;
+    buf_init(&body, DOCUMENT_MAX);
+    if (left_ms > 0) outgoing_fetch(&request, &response, &body);
+    if (json_parse(out, buf_slice(&body), NULL) != 0) *out = NULL;
+    if (response.status != 200 || json_type(*out) != JSON_T_OBJECT) {
+        rv = explain(address, &response, text_of(*out, "error"), errmsg);
+        json_free(*out);
+        *out = NULL;
+    }
+    if (body.overflowed) errmsg_set(errmsg, "the response of %s is too large", address);
+    buf_close(&body);
+    mem_free(address);
+    return rv;
+}
+
+static int get(struct json **out, const struct provider_flow *flow, struct slice url,
+               struct errmsg *errmsg)
+{
+    return fetch(out, flow, url, slice_of("Accept: application/json\n"), slice_of(""), errmsg);
 }
 
 /* Only an issuer on this machine may have endpoints without TLS. */
@@ -104,6 +126,10 @@ static int check_metadata(const struct provider *provider, struct errmsg *errmsg
         errmsg_set(errmsg, "its %s is missing or does not use https", needed[i]);
         return ERR_CONFIG;
     }
+    if (text_of(provider->metadata, "authorization_endpoint").len > ENDPOINT_MAX) {
+        errmsg_set(errmsg, "its authorization_endpoint is too long");
+        return ERR_CONFIG;
+    }
     return 0;
 }
 
@@ -113,7 +139,8 @@ void provider_close(struct provider *provider)
     provider->metadata = NULL;
 }
 
-static int discover(struct provider *provider, struct errmsg *errmsg)
+static int discover(struct provider *provider, const struct provider_flow *flow,
+                    struct errmsg *errmsg)
 {
     struct slice issuer = slice_from(provider->config->accounts.oidc_issuer);
     struct buf url;
@@ -124,7 +151,7 @@ static int discover(struct provider *provider, struct errmsg *errmsg)
     buf_init(&url, REQUEST_MAX);
     buf_add(&url, issuer);
     buf_add(&url, slice_of("/.well-known/openid-configuration"));
-    int rv = get(&provider->metadata, buf_slice(&url), errmsg);
+    int rv = get(&provider->metadata, flow, buf_slice(&url), errmsg);
     buf_close(&url);
     if (rv == 0) rv = check_metadata(provider, errmsg);
     if (rv != 0) provider_close(provider);
@@ -150,7 +177,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
                    struct errmsg *errmsg)
 {
     uint8_t challenge[SHA256_SIZE];
-    int rv = discover(provider, errmsg);
+    int rv = discover(provider, flow, errmsg);
     if (rv != 0) return rv;
     struct slice endpoint = text_of(provider->metadata, "authorization_endpoint");
     buf_add(url, endpoint);
@@ -164,9 +191,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
     crypto_sha256(challenge, &flow->verifier, 1);
     buf_add(url, slice_of("&code_challenge_method=S256&code_challenge="));
     crypto_add_base64url(url, challenge, sizeof challenge);
-    if (!url->overflowed) return 0;
-    errmsg_set(errmsg, "its authorization_endpoint is too long");
-    return ERR_TOO_LARGE;
+    return 0;
 }
 
 /* ---- the way back ---- */
@@ -185,19 +210,9 @@ static int read_secret(char out[CLIENT_SECRET_MAX], const char *path, struct err
     return ERR_CONFIG;
 }
 
-static void add_client(const struct provider *provider, struct slice secret, struct buf *headers,
-                       struct buf *form)
+static void add_basic(struct buf *headers, struct slice id, struct slice secret)
 {
-    struct slice id = slice_from(provider->config->accounts.oidc_client_id);
-    const struct json *methods =
-        json_get(provider->metadata, "token_endpoint_auth_methods_supported");
     struct buf pair;
-    add_field(form, "client_id", id);
-    if (secret.len == 0) return;
-    if (methods != NULL && !has_text(methods, slice_of("client_secret_basic"))) {
-        add_field(form, "client_secret", secret);
-        return;
-    }
     buf_init(&pair, REQUEST_MAX);
     text_escape_url(&pair, id); /* RFC 6749, section 2.3.1 */
     buf_add_char(&pair, ':');
@@ -208,13 +223,12 @@ static void add_client(const struct provider *provider, struct slice secret, str
     buf_close(&pair);
 }
 
-static int exchange(const struct provider *provider, const struct provider_flow *flow,
-                    struct json **tokens, struct errmsg *errmsg)
+static int request_tokens(const struct provider *provider, const struct provider_flow *flow,
+                          struct slice secret, bool is_basic, struct json **tokens,
+                          struct errmsg *errmsg)
 {
-    char secret[CLIENT_SECRET_MAX];
+    struct slice id = slice_from(provider->config->accounts.oidc_client_id);
     struct buf headers, form;
-    int rv = read_secret(secret, provider->config->accounts.oidc_secret_file, errmsg);
-    if (rv != 0) return rv;
     buf_init(&headers, REQUEST_MAX);
     buf_init(&form, REQUEST_MAX);
     buf_add(&headers, slice_of("Accept: application/json\n"));
@@ -222,11 +236,34 @@ static int exchange(const struct provider *provider, const struct provider_flow 
     add_field(&form, "code", flow->code);
     add_field(&form, "redirect_uri", flow->redirect_uri);
     add_field(&form, "code_verifier", flow->verifier);
-    add_client(provider, slice_from(secret), &headers, &form);
-    rv = fetch(tokens, text_of(provider->metadata, "token_endpoint"), buf_slice(&headers),
-               buf_slice(&form), errmsg);
+    if (is_basic) {
+        add_basic(&headers, id, secret);
+    } else {
+        add_field(&form, "client_id", id);
+        if (secret.len > 0) add_field(&form, "client_secret", secret);
+    }
+    int rv = fetch(tokens, flow, text_of(provider->metadata, "token_endpoint"), buf_slice(&headers),
+                   buf_slice(&form), errmsg);
     buf_close(&headers);
     buf_close(&form);
+    return rv;
+}
+
+/* Sends the secret in a header, and if that is refused, in the form. A client may be registered for
+ * only one of the two, and some providers do not decode the header. */
+static int exchange(const struct provider *provider, const struct provider_flow *flow,
+                    struct json **tokens, struct errmsg *errmsg)
+{
+    char secret[CLIENT_SECRET_MAX];
+    const struct json *methods =
+        json_get(provider->metadata, "token_endpoint_auth_methods_supported");
+    int rv = read_secret(secret, provider->config->accounts.oidc_secret_file, errmsg);
+    if (rv != 0) return rv;
+    bool is_basic = secret[0] != '\0' &&
+                    (methods == NULL || has_text(methods, slice_of("client_secret_basic")));
+    rv = request_tokens(provider, flow, slice_from(secret), is_basic, tokens, errmsg);
+    if (rv == ERR_CONFIG && is_basic)
+        rv = request_tokens(provider, flow, slice_from(secret), false, tokens, errmsg);
     return rv;
 }
 
@@ -235,7 +272,7 @@ static int read_claims(const struct provider *provider, const struct provider_fl
                        const struct json *tokens, struct json **claims, struct errmsg *errmsg)
 {
     struct json *keys = NULL;
-    int rv = get(&keys, text_of(provider->metadata, "jwks_uri"), errmsg);
+    int rv = get(&keys, flow, text_of(provider->metadata, "jwks_uri"), errmsg);
     struct id_token_wanted wanted = {.keys = keys,
                                      .issuer = slice_from(provider->config->accounts.oidc_issuer),
                                      .client_id =
@@ -247,23 +284,26 @@ static int read_claims(const struct provider *provider, const struct provider_fl
     return rv;
 }
 
-/* Many providers give names and groups only here. Returns NULL if there are none. */
-static struct json *read_userinfo(const struct provider *provider, const struct json *tokens,
-                                  struct slice subject)
+/* Many providers give names and groups only here. If that is down, the sign-in fails, or it would
+ * seem that the person has no groups. Any other response without them leaves *userinfo NULL. */
+static int read_userinfo(const struct provider *provider, const struct provider_flow *flow,
+                         const struct json *tokens, struct slice subject, struct json **userinfo,
+                         struct errmsg *errmsg)
 {
     struct slice url = text_of(provider->metadata, "userinfo_endpoint");
     struct slice token = text_of(tokens, "access_token");
-    struct json *userinfo = NULL;
     struct buf headers;
-    if (!is_endpoint(provider, url) || !is_visible(token)) return NULL;
+    if (!is_endpoint(provider, url) || !is_visible(token)) return 0;
     buf_init(&headers, DOCUMENT_MAX);
     buf_printf(&headers, "Accept: application/json\nAuthorization: Bearer %.*s\n", (int)token.len,
                token.at);
-    (void)fetch(&userinfo, url, buf_slice(&headers), slice_of(""), NULL);
+    int rv = fetch(userinfo, flow, url, buf_slice(&headers), slice_of(""), errmsg);
     buf_close(&headers);
-    if (slice_equal(text_of(userinfo, "sub"), subject)) return userinfo;
-    json_free(userinfo);
-    return NULL;
+    if (!slice_equal(text_of(*userinfo, "sub"), subject)) {
+        json_free(*userinfo);
+        *userinfo = NULL;
+    }
+    return rv == ERR_IO ? rv : 0;
 }
 
 static bool has_domain(const struct json *claims, struct slice domain)
@@ -317,19 +357,18 @@ static void describe(const struct provider *provider, struct provider_person *pe
 int provider_finish(struct provider *provider, const struct provider_flow *flow,
                     struct provider_person *person, struct errmsg *errmsg)
 {
-    struct json *tokens = NULL, *claims = NULL;
+    struct json *tokens = NULL, *claims = NULL, *userinfo = NULL;
     if (flow->issuer.len > 0 && !slice_is(flow->issuer, provider->config->accounts.oidc_issuer)) {
         errmsg_set(errmsg, "the response is from another issuer"); /* RFC 9207 */
         return ERR_DENIED;
     }
-    int rv = discover(provider, errmsg);
+    int rv = discover(provider, flow, errmsg);
     if (rv == 0) rv = exchange(provider, flow, &tokens, errmsg);
     if (rv == 0) rv = read_claims(provider, flow, tokens, &claims, errmsg);
-    if (rv == 0) {
-        struct json *userinfo = read_userinfo(provider, tokens, text_of(claims, "sub"));
-        describe(provider, person, claims, userinfo);
-        json_free(userinfo);
-    }
+    if (rv == 0)
+        rv = read_userinfo(provider, flow, tokens, text_of(claims, "sub"), &userinfo, errmsg);
+    if (rv == 0) describe(provider, person, claims, userinfo);
+    json_free(userinfo);
     json_free(claims);
     json_free(tokens);
     return rv;

@@ -169,9 +169,9 @@ void outgoing_fetch(const struct outgoing_post *request, struct outgoing_respons
     curl_easy_setopt(transfer->easy, CURLOPT_WRITEFUNCTION, keep_body);
     curl_easy_setopt(transfer->easy, CURLOPT_WRITEDATA, body);
     CURLcode result = curl_easy_perform(transfer->easy);
-    *response = (struct outgoing_response){.status = result == CURLE_OK ? status_of(transfer) : 0};
+    *response = (struct outgoing_response){.status = result == CURLE_OK ? status_of(transfer) : 0,
+                                           .is_late = result == CURLE_OPERATION_TIMEDOUT};
     if (response->status == 0) explain(&response->error, transfer, result);
-    if (body->overflowed) errmsg_set(&response->error, "the response is too large");
     transfer_free(transfer);
 }
 

@@ -15,6 +15,7 @@ struct outgoing_response {
     int status;             /* 0 = no response arrived */
     uint64_t retry_after_s; /* from the header Retry-After; 0 = it is missing or in the past */
     struct errmsg error;    /* the cause, if no response arrived */
+    bool is_late;           /* timeout_ms has passed; only outgoing_fetch sets this */
 };
 
 struct outgoing_post {

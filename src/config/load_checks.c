@@ -12,8 +12,6 @@
 
 enum { HOST_NAME_SIZE = 256 };
 
-#define HOOKS_SHARED_FILE "/etc/livetea/hooks"
-
 /* The host's name up to the first dot, in lower case. */
 static const char *host_name(char host[HOST_NAME_SIZE])
 {
@@ -64,12 +62,14 @@ static void derive_secret(struct load *load, const char *credentials, bool makes
     }
 }
 
-/* The shared hooks file belongs to root too, and systemd provides a copy in the same way. */
-static void derive_hooks(struct config *config, const char *credentials)
+/* Other shared files belong to root too, and systemd provides copies in the same way. */
+static void derive_copy(char file[CONFIG_FILE_PATH_MAX + 1], const char *credentials,
+                        const char *name)
 {
-    char *file = config->node.hooks_file, copy[CONFIG_FILE_PATH_MAX + 1];
-    if (strcmp(file, HOOKS_SHARED_FILE) == 0 && access(file, R_OK) != 0 &&
-        secret_credential(copy, sizeof copy, credentials, "hooks"))
+    char copy[CONFIG_FILE_PATH_MAX + 1];
+    snprintf(copy, sizeof copy, "/etc/livetea/%s", name);
+    if (strcmp(file, copy) == 0 && access(file, R_OK) != 0 &&
+        secret_credential(copy, sizeof copy, credentials, name))
         memcpy(file, copy, sizeof copy);
 }
 
@@ -87,7 +87,8 @@ void load_derive_paths(struct load *load, bool makes_own)
         if (problem != NULL) buf_printf(load->errors, "STATE_DIRECTORY: %s\n", problem);
     }
     derive_secret(load, credentials, makes_own);
-    derive_hooks(config, credentials);
+    derive_copy(config->node.hooks_file, credentials, "hooks");
+    derive_copy(config->accounts.oidc_secret_file, credentials, "oidc-secret");
 }
 
 static bool is_lone(const struct config *config)

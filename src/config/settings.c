@@ -353,12 +353,13 @@ const struct setting settings[] = {
     {"cluster", "advertise", "HOST:PORT", TEXT_AT(cluster.advertise),
      .check = whole_address_problem, .derived = "this node's own address in peers, else `listen`",
      .help = "The address at which the other nodes reach this one."},
-    {"cluster", "peers", "LIST", TEXT_AT(cluster.peers_line), .is_list = true,
+    {"cluster", "peers", "LIST", TEXT_AT(cluster.peers_line), .is_list = true, .is_verbatim = true,
      .derived = "a single node",
      .help = "All founding members, including this one: tea-1=10.0.0.11:7000, "
              "tea-2=10.0.0.12:7000. The same on all of them. Read only at the first start; the "
              "cluster forms once all of them run."},
-    {"cluster", "join", "LIST", TEXT_AT(cluster.join), .is_list = true, .derived = "off",
+    {"cluster", "join", "LIST", TEXT_AT(cluster.join), .is_list = true, .is_verbatim = true,
+     .derived = "off",
      .help = "Some members, written as in peers. This new node asks them to join, until `livetea "
              "members add` admits it. Read only at the first start."},
     {"cluster", "heartbeat", "TIME", DURATION_AT(cluster.heartbeat_ms, 10, 10000),
@@ -387,13 +388,14 @@ const struct setting settings[] = {
          "Accept passwords over plain HTTP from other machines, where the network can read them."},
     {"accounts", "oidc_issuer", "URL", TEXT_AT(accounts.oidc_issuer), .check = issuer_problem,
      .derived = "none",
-     .help = "The OpenID Connect provider at which people can sign in. Register http.public_url "
-             "with /-/oidc there as the redirect URI."},
+     .help = "The OpenID Connect provider at which people can sign in. As redirect URIs, "
+             "register each URL at which people open the chat, with the path /-/oidc."},
     {"accounts", "oidc_client_id", "ID", TEXT_AT(accounts.oidc_client_id), .derived = "none",
      .help = "Live Tea's client id at that provider."},
     {"accounts", "oidc_secret_file", "FILE", TEXT_AT(accounts.oidc_secret_file),
      .derived = "none: a public client",
-     .help = "The file whose first line is the client's secret."},
+     .help = "The file whose first line is the client's secret. Under systemd, use "
+             "/etc/livetea/oidc-secret, which may belong to root."},
     {"accounts", "oidc_name", "TEXT", TEXT_AT(accounts.oidc_name), .is_prose = true,
      .fallback = "single sign-on", .help = "What the sign-in page calls the provider."},
     {"accounts", "oidc_scopes", "LIST", TEXT_AT(accounts.oidc_scopes), .is_list = true,
@@ -602,10 +604,8 @@ const char *setting_set(struct config *config, const struct setting *setting, st
 
     switch (setting->kind) {
     case SETTING_TEXT:
-        return setting->check == origins_problem || setting->check == inside_problem ||
-                       setting->check == proxies_problem
-                   ? set_words(place, setting, text)
-                   : set_text(place, setting, text);
+        return setting->is_list && !setting->is_verbatim ? set_words(place, setting, text)
+                                                         : set_text(place, setting, text);
     case SETTING_COUNT:
     case SETTING_DURATION:
     case SETTING_SIZE: return set_number(place, setting, text);

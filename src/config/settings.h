@@ -29,8 +29,9 @@ struct setting {
     size_t place, size;                      /* in struct config */
     uint64_t min, max;                       /* for numbers */
     enum setting_kind kind;
-    bool is_list;
-    bool is_prose; /* text for people, which may contain quotes, and '#' after a blank */
+    bool is_list;     /* its parts are separated by commas or blanks, and stored with one blank */
+    bool is_verbatim; /* a list that is stored as it is written, for a parser of its own */
+    bool is_prose;    /* text for people, which may contain quotes, and '#' after a blank */
 };
 
 extern const struct setting settings[];

@@ -2,6 +2,8 @@
  *
  * No node remembers a sign-in that has begun. A signed cookie has its state, so the browser may
  * come back to any node. The nonce and PKCE's verifier are derived from the state and the secret.
+ *
+ * A provider's failure never gives 502 or 503, because a proxy would then stop using this node.
  */
 #include <inttypes.h>
 
@@ -11,16 +13,24 @@
 #include "base/text.h"
 #include "site/form_page.h"
 
-enum { STATE_AGE_S = 30 * 60, STATE_SIZE = 16, COOKIE_MAX = 3800, BACK_MAX = 800 };
+enum {
+    STATE_AGE_S = 30 * 60,
+    STATE_SIZE = 16,
+    COOKIE_MAX = 3800,
+    BACK_MAX = 800,
+    WAIT_MS = 10000 /* for the provider, with the time in the queue; far below proxies' timeouts */
+};
 
 static const char cookie_name[] = "livetea-oidc";
 
 struct trip {
     struct form_page *page;
+    struct sign_in_services *services;
     struct params state; /* the cookie's fields: state, at, uri, back, link, keep, proof */
     struct buf cookie, url;
     struct provider_flow flow;
     struct provider_person person;
+    struct guess guess;
     int rv;
     struct errmsg errmsg;
 };
@@ -29,8 +39,10 @@ static struct trip *trip_new(struct form_page *page)
 {
     struct trip *trip = mem_new(sizeof *trip);
     trip->page = page;
+    trip->services = page->ctx->api->services;
     trip->rv = ERR_CLOSED;
     errmsg_set(&trip->errmsg, "this node is stopping");
+    trip->flow.until_ms = clock_ms() + WAIT_MS;
     params_init(&trip->state);
     buf_init(&trip->cookie, COOKIE_MAX);
     buf_init(&trip->url, HTTP_LINE_MAX);
@@ -39,6 +51,7 @@ static struct trip *trip_new(struct form_page *page)
 
 static void trip_free(struct trip *trip)
 {
+    if (trip->rv != ERR_DENIED) guesses_refund(&trip->services->guesses, &trip->guess);
     params_close(&trip->state);
     buf_close(&trip->cookie);
     buf_close(&trip->url);
@@ -122,11 +135,11 @@ static bool read_cookie(struct trip *trip)
 static void ask(struct trip *trip, void (*run)(void *owner), void (*done)(void *owner))
 {
     struct request_context *ctx = trip->page->ctx;
-    struct job_thread *network = ctx->api->services->network;
+    struct job_thread *network = trip->services->network;
     if (trip->page->view.provider.len == 0)
         fail(trip, 404, "No provider is set up on this node.");
     else if (!job_thread_reserve(network, false))
-        fail(trip, 503, "Too many people are waiting for the provider. Try again in a moment.");
+        fail(trip, 429, "Too many people are waiting for the provider. Try again in a moment.");
     else
         job_thread_run(network, ctx->thread, run, done, trip);
 }
@@ -135,7 +148,7 @@ static void ask(struct trip *trip, void (*run)(void *owner), void (*done)(void *
 static bool has_worked(struct trip *trip)
 {
     struct errmsg message;
-    job_thread_release(trip->page->ctx->api->services->network);
+    job_thread_release(trip->services->network);
     context_update(trip->page->ctx);
     if (trip->rv == 0) return true;
     char quoted[2 * ERRMSG_MAX];
@@ -143,7 +156,6 @@ static bool has_worked(struct trip *trip)
              log_quote(quoted, sizeof quoted, slice_from(trip->errmsg.text)));
     errmsg_set(&message, "The provider failed: %s.",
                text_valid(slice_from(trip->errmsg.text)) ? trip->errmsg.text : "see the log");
-    /* Not 502, for which a proxy would take this node out of service. */
     fail(trip, 424, message.text);
     return false;
 }
@@ -151,8 +163,7 @@ static bool has_worked(struct trip *trip)
 static void run_begin(void *owner)
 {
     struct trip *trip = owner;
-    trip->rv = provider_begin(&trip->page->ctx->api->services->provider, &trip->flow, &trip->url,
-                              &trip->errmsg);
+    trip->rv = provider_begin(&trip->services->provider, &trip->flow, &trip->url, &trip->errmsg);
 }
 
 static void on_begun(void *owner)
@@ -177,14 +188,18 @@ void oidc_begin(struct form_page *page, const struct oidc_wish *wish)
 static void run_finish(void *owner)
 {
     struct trip *trip = owner;
-    trip->rv = provider_finish(&trip->page->ctx->api->services->provider, &trip->flow,
-                               &trip->person, &trip->errmsg);
+    trip->rv =
+        provider_finish(&trip->services->provider, &trip->flow, &trip->person, &trip->errmsg);
 }
 
 static void on_finished(void *owner)
 {
     struct trip *trip = owner;
     if (!has_worked(trip)) return;
+    if (trip->page->ctx->conn == NULL) { /* nobody would get the session's cookie */
+        fail(trip, 400, "The browser has left.");
+        return;
+    }
     struct task *task = form_page_task(trip->page);
     struct slice fields = http_cookie_get(trip->page->request, cookie_name);
     task->action = &action_let_in;
@@ -214,6 +229,8 @@ void handle_oidc(struct request_context *ctx, const struct http_request *request
     (void)match;
     if (page == NULL) return;
     struct trip *trip = trip_new(page);
+    /* An invalid code counts like an invalid link, or one stranger could keep the queue full. */
+    struct guesser guesser = {.address = context_ip(ctx)};
     trip->flow.code = params_get(&page->query, "code");
     trip->flow.issuer = params_get(&page->query, "iss");
     if (!read_cookie(trip))
@@ -222,6 +239,8 @@ void handle_oidc(struct request_context *ctx, const struct http_request *request
             "This sign-in took too long, or it began in another browser or tab. Please try again.");
     else if (trip->flow.code.len == 0)
         fail_as_told(trip, params_get(&page->query, "error"));
+    else if (guesses_count(&trip->services->guesses, &trip->guess, &guesser, clock_ms()) > 0)
+        fail(trip, 429, "There were too many failed attempts. Try again in a moment.");
     else
         ask(trip, run_finish, on_finished);
 }
