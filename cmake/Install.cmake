@@ -57,7 +57,7 @@ The package does not start a node. First list the nodes in
 /etc/livetea/livetea.conf.")
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 # Libraries and their versions are added by dpkg-shlibdeps. Time zones come from tzdata, and
-# webhooks check their servers against ca-certificates.
+# the servers of webhooks and OpenID providers are checked against ca-certificates.
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, tzdata, systemd-standalone-sysusers | systemd-sysusers")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_SOURCE_DIR}/cmake/NeedShlibdeps.cmake)
