@@ -173,6 +173,7 @@ static void change(struct account *account, const struct event *event,
         erasures->proof = replace(&account->proof_number, event->number);
         erasures->needs_wipe = erasures->proof != 0;
         set_text(account->proof, sizeof account->proof, body->text);
+        account->is_locked = false;
         account->has_identity = event->kind == EVENT_IDENTITY_LINKED;
         if (erasures->proof != 0 || !account->has_identity) account->is_admitted = false;
         break;
@@ -182,6 +183,7 @@ static void change(struct account *account, const struct event *event,
     case EVENT_ACCOUNT_ERASED: erase(account, erasures); break;
     case EVENT_SESSION_BEGAN: account->signed_in_ms = event->at_ms; break;
     case EVENT_RESET_LINK_MADE:
+        account->is_locked = true;
         account->reset_ms = event->at_ms;
         account->reset_by = event->sender_id;
         break;

@@ -92,6 +92,7 @@ struct account {
 
     int64_t reset_ms; /* when the last reset link was made; 0 = never */
     struct sender_id reset_by;
+    bool is_locked; /* a reset link was made after `proof` was set: no password signs in */
 
     size_t credentials_count;
     struct credential credentials[]; /* oldest first; some may have expired */

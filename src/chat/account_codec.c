@@ -66,6 +66,7 @@ static void walk_account(struct codec *codec, struct account *account)
     account->is_active = choice(codec, account->is_active, 2);
     account->is_erased = choice(codec, account->is_erased, 2);
     account->is_admitted = choice(codec, account->is_admitted, 2);
+    account->is_locked = choice(codec, account->is_locked, 2);
     account->has_identity = choice(codec, account->has_identity, 2);
     account->created_ms = moment(codec, account->created_ms);
     account->signed_in_ms = moment(codec, account->signed_in_ms);

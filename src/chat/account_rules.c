@@ -124,6 +124,8 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_TOKEN_SET: return unless(judging->is_own, CHAT_FORBIDDEN);
     case EVENT_SESSION_BEGAN:
         if (!judging->is_own) return CHAT_FORBIDDEN;
+        if (account->is_locked && judging->body.credential.way == WAY_PASSWORD)
+            return CHAT_PROOF_REPLACED;
         return unless(judging->body.number == account->proof_number, CHAT_PROOF_REPLACED);
     case EVENT_SESSION_RENEWED:
         return unless(session != NULL && session->way == WAY_PASSWORD, CHAT_NO_CREDENTIAL);

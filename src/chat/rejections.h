@@ -43,7 +43,8 @@
       "There are as many accounts as a cluster can have.")                                         \
     X(CHAT_LOGIN_INVALID, "invalid_login",                                                         \
       "A login has 1 to 32 of the letters a to z and digits, with . _ or - between them.")         \
-    X(CHAT_LOGIN_TAKEN, "login_taken", "That login is taken, or looks like one that is.")          \
+    X(CHAT_LOGIN_TAKEN, "login_taken",                                                             \
+      "That login is taken or reserved, or looks like a taken one. Try adding your surname.")      \
     X(CHAT_NAME_IMITATES, "name_imitates",                                                         \
       "That name looks like another person's login or a bot's name. Add your surname or an "       \
       "initial.")                                                                                  \

@@ -219,8 +219,10 @@ void handle_sign_in(struct request_context *ctx, const struct http_request *requ
     struct credential_ref ref;
     struct form_page *page = form_page_new(ctx, request, sign_in_show);
     if (page == NULL) return;
-    if (credential_token_read(&ref, match->values[0]))
-        page->link = arena_keep(&page->arena, match->values[0]);
+    struct slice link = match->values[0];
+    /* Punctuation may have been copied with it. */
+    if (link.len > CREDENTIAL_TOKEN_LEN) link.len = CREDENTIAL_TOKEN_LEN;
+    if (credential_token_read(&ref, link)) page->link = arena_keep(&page->arena, link);
     if (ctx->route == ROUTE_JOIN) page->back = first_room(page);
     if (ctx->method == HTTP_METHOD_POST)
         post(page);

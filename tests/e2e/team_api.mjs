@@ -157,6 +157,8 @@ describe('one node', () => {
   test('a reset link signs the owner out, works once, and is shown to them', limit, async () => {
     const token = await addPerson(cluster, 'forgetful');
     const { url } = await must(node, 'POST /api/accounts/forgetful/reset', kari);
+    assertError(await ask(node, 'POST /api/sessions', null, { login: 'forgetful', password }), 401);
+    assert.equal((await request(`${url}).`)).status, 200);
     await isRefused(node, token);
     const guest = new Guest(node);
     await guest.open(url);

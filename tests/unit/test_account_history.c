@@ -200,7 +200,7 @@ static void erased_bodies_change_no_account(void **state)
 
 static void the_stored_form_has_every_member(void **state)
 {
-    enum { HEAD = 5 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 };
+    enum { HEAD = 6 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 };
     struct shared *bytes = shared_new(sizeof(struct account) + sizeof(struct credential));
     struct account *account = (void *)bytes->bytes;
     struct credential *credential = account->credentials;
@@ -209,6 +209,7 @@ static void the_stored_form_has_every_member(void **state)
     memset(account, 0, bytes->len);
     account->id.bytes[15] = account->reset_by.bytes[15] = 1;
     account->role = credential->role = ROLE_ADMIN;
+    account->is_locked = true;
     account->is_active = account->is_erased = account->is_admitted = account->has_identity = true;
     account->created_ms = account->signed_in_ms = account->reset_ms = AT_MS_MAX;
     account->invitation = account->login_number = account->name_number = UINT64_MAX;

@@ -290,19 +290,26 @@ static void a_replaced_password_proves_nothing(void **state)
     }
 }
 
+static void a_reset_link_locks_the_password_until_it_is_used(void **state)
+{
+    struct fixture *fixture = *state;
+    uint64_t link = make_reset_link(fixture, KARI, OLA);
+    EXPECT(CHAT_PROOF_REPLACED, OLA, EVENT_SESSION_BEGAN, OLA,
+           session_body(fixture, "password", proof_of(fixture, OLA), "x"));
+    must_act(fixture, OLA, EVENT_PASSWORD_SET, OLA, proved_by(link));
+    assert_true(is_valid(fixture, OLA, sign_in(fixture, OLA, "x")));
+}
+
 static void each_event_ends_its_credentials(void **state)
 {
     static const struct {
         enum event_kind kind;
         bool is_own;
         const char *left; /* of token, session and invitation */
-    } cases[] = {{EVENT_NAME_SET, true, "tsi"},
-                 {EVENT_TOKEN_SET, true, "-si"},
-                 {EVENT_PASSWORD_SET, true, "t-i"},
-                 {EVENT_IDENTITY_LINKED, true, "t-i"},
-                 {EVENT_CREDENTIAL_ENDED, true, "t-i"},
-                 {EVENT_RESET_LINK_MADE, false, "--i"},
-                 {EVENT_ACCOUNT_DEACTIVATED, false, "---"}};
+    } cases[] = {{EVENT_NAME_SET, true, "tsi"},         {EVENT_TOKEN_SET, true, "-si"},
+                 {EVENT_PASSWORD_SET, true, "t-i"},     {EVENT_IDENTITY_LINKED, true, "t-i"},
+                 {EVENT_CREDENTIAL_ENDED, true, "t-i"}, {EVENT_ACCOUNT_DEACTIVATED, false, "---"},
+                 {EVENT_RESET_LINK_MADE, false, "--i"}};
     struct fixture *fixture = *state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         uint64_t made[3];
@@ -372,15 +379,15 @@ static void a_script_that_signs_in_often_ends_its_own_sessions(void **state)
 static void after_a_restore_only_tokens_are_valid(void **state)
 {
     struct fixture *fixture = *state;
-    uint64_t link = make_reset_link(fixture, OPERATOR, KARI), invitation = invite(fixture, KARI, 1);
+    uint64_t link = make_reset_link(fixture, OPERATOR, OLA), invitation = invite(fixture, KARI, 1);
     uint64_t session = sign_in(fixture, KARI, "x");
     uint64_t token = must_act(fixture, KARI, EVENT_TOKEN_SET, KARI, token_body(fixture));
     struct directory restored = directory_of(&fixture->chat);
     restored.cluster[CLUSTER_TAG_SIZE - 1]++;
     const uint64_t numbers[] = {link, invitation, session, token};
     for (size_t i = 0; i < 4; i++) {
-        assert_true(is_valid(fixture, KARI, numbers[i]));
-        assert_int_equal(accepts(&restored, KARI, numbers[i]), numbers[i] == token);
+        assert_true(is_valid(fixture, i == 0 ? OLA : KARI, numbers[i]));
+        assert_int_equal(accepts(&restored, i == 0 ? OLA : KARI, numbers[i]), numbers[i] == token);
     }
 }
 
@@ -495,6 +502,7 @@ int main(void)
         TEAM_TEST(only_invitations_that_can_be_used_count_towards_the_limit),
         TEAM_TEST(a_reset_link_works_once_and_expires),
         TEAM_TEST(a_replaced_password_proves_nothing),
+        TEAM_TEST(a_reset_link_locks_the_password_until_it_is_used),
         TEAM_TEST(each_event_ends_its_credentials),
         TEAM_TEST(a_session_lasts_30_days_from_its_renewal),
         TEAM_TEST(access_through_a_provider_needs_a_recent_sign_in),

@@ -50,7 +50,7 @@ bool task_takes_passwords(const struct request_context *ctx, const struct http_r
     if (config->http.behind_proxy && scheme.len > 0) return slice_starts(scheme, slice_of("https"));
     if (config->http.behind_proxy && http_header_is_there(request, "X-Forwarded-For"))
         return config_is_secure(ctx->thread->config);
-    return conn_ends(ctx->conn, &there, &here) &&
+    return ctx->conn != NULL && conn_ends(ctx->conn, &there, &here) &&
            (ip_is_loopback((struct sockaddr *)&there) ||
             ip_equal((struct sockaddr *)&there, (struct sockaddr *)&here));
 }
@@ -176,7 +176,7 @@ bool task_add_password(struct task *task, const char *field)
 void task_check_password(struct task *task, const struct account *account)
 {
     task->must_check = true;
-    if (account == NULL || !account_has_password(account)) return;
+    if (account == NULL || !account_has_password(account) || account->is_locked) return;
     memcpy(task->old_hash, account->proof, sizeof task->old_hash);
     task->proof = account->proof_number;
 }

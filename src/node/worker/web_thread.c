@@ -132,6 +132,7 @@ static void stop(struct web_thread *thread)
 {
     thread->is_draining = true;
     thread->is_stopping = true;
+    uv_timer_stop(&thread->second); /* it reads the servers, which free themselves */
     if (thread->listener != NULL) listener_stop(thread->listener, NULL, NULL);
     if (thread->admin_listener != NULL) listener_stop(thread->admin_listener, NULL, NULL);
     conn_server_stop(thread->server, on_server_stopped, thread);
@@ -199,8 +200,7 @@ static void on_turn_end(uv_check_t *check)
     rooms_flush(thread->rooms);
     tell_responses(thread);
     rooms_trim(thread->rooms);
-    if (thread->is_closed) return;
-    if (!thread->is_draining || thread->is_drained) return;
+    if (!thread->is_draining || thread->is_drained || thread->is_stopping) return;
     if (conn_server_counters(thread->server)->connections > 0) return;
     thread->is_drained = true;
     uv_sem_post(thread->drained);
