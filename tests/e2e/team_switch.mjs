@@ -106,6 +106,16 @@ describe('switching accounts on', () => {
     await must(node, 'POST /api/accounts/kari-2/deactivate', kari);
     assert.equal((await namesake.open('/lobby')).status, 403);
     assertError(await ask(node, `GET ${messages}`, null, undefined, as('kari')), 401);
+
+    const invited = new Guest(node, as('mona'));
+    await invited.open('/lobby');
+    await invited.open((await must(node, 'POST /api/invitations', kari, { role: 'admin' })).url);
+    await invited.post({ do: 'let-in' });
+    assert.match(invited.error, /an invitation does not change it/);
+
+    await addPerson(cluster, 'dismissed');
+    await must(node, 'POST /api/accounts/dismissed/deactivate', kari);
+    assert.equal((await new Guest(node, as('dismissed')).open('/lobby')).status, 403);
   });
 
   test('the demo is open, and `up --team` prints an invitation', limit, async t => {

@@ -221,16 +221,37 @@ static bool plan_linking(struct task *task, const struct account *known)
     return true;
 }
 
+static bool invites_admin(struct task *task)
+{
+    struct directory directory = web_thread_directory(task->ctx->thread);
+    const struct account *inviter;
+    const struct credential *invitation =
+        link_find(&directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
+    return invitation != NULL && invitation->role == ROLE_ADMIN;
+}
+
 static bool plan_returning(struct task *task, const struct account *account)
 {
     if (!account->is_active) return task_reject(task, CHAT_DEACTIVATED);
     if (task->outsider.way == WAY_PROXY && account->proof_number != 0)
         return refuse(task, "Your account has a sign-in of its own. Please use that.");
+    if (invites_admin(task) && account->role != ROLE_ADMIN)
+        return refuse(task, "You have an account already, and an invitation does not change it. "
+                            "An administrator, or `livetea accounts role LOGIN admin`, can.");
     if (account->is_admitted && !task->outsider.person.is_allowed)
         return refuse(task, "Your account at the provider no longer gives access to this chat.");
     act_as(task, &account->id);
     task->proof = account->proof_number;
     return true;
+}
+
+/* The proxy's newcomer may be somebody who signed in another way until they were deactivated. */
+static bool has_deactivated_namesake(const struct task *task)
+{
+    char stem[LOGIN_MAX + 1];
+    make_stem(stem, slice_from(task->outsider.person.login));
+    const struct account *namesake = accounts_find_login(task->ctx->accounts, slice_from(stem));
+    return task->outsider.way == WAY_PROXY && namesake != NULL && !namesake->is_active;
 }
 
 static bool plan_newcomer(struct task *task)
@@ -243,7 +264,7 @@ static bool plan_newcomer(struct task *task)
         if (!plan_invited(task, outsider->id, outsider->way == WAY_PROVIDER)) return false;
     } else if (earlier != NULL && earlier->is_active) {
         return refuse(task, "Your account has a password now. Please sign in with that.");
-    } else if (earlier != NULL) {
+    } else if (earlier != NULL || has_deactivated_namesake(task)) {
         return task_reject(task, CHAT_DEACTIVATED);
     } else if (!outsider->person.is_allowed) {
         return refuse(task,
