@@ -12,18 +12,25 @@ info:
 
     Any request with a wrong or revoked token gets 401. Through a proxy's login, a read with a token
     that may only write gets 403 `write_only`.
+
+    With accounts, each request of the chat needs a person's or a bot's token, or gets 401.
 externalDocs: {url: http-api.md}
 servers:
   - url: http://127.0.0.1:4000
-security: [{}]
+security: [{}, {person: []}, {program: []}]
 tags:
   - {name: Chat}
+  - name: Accounts
+    description: |
+      accounts.md has the rules. `/api/sessions` and `/api/me` need a person. The others need a person
+      with the role `admin`, or the cluster's secret.
   - {name: Health}
   - name: Administration
     description: |
       If `http.admin_listen` is set, these addresses exist only there. Any node accepts a change of
       the cluster and passes it to the leader, which makes one change at a time.
   - {name: Pages, description: 'For browsers; liveview.md describes them.'}
+  - {name: Account pages, description: Plain forms for browsers.}
 
 paths:
   /api/rooms:
@@ -271,7 +278,8 @@ paths:
             `all`, or some of `message_sent`, `message_edited`, `message_removed`,
             `reaction_changed`, `reaction_removed`, `room_described`, `description_removed`,
             `account_created`, `token_set` and `account_deactivated`, separated by commas.
-            With `all` and without `room`, no number is missing
+            With `all` and without `room`, no number is missing. But with accounts, the events about
+            accounts are left out
           schema: {type: string, default: message_sent}
         - {name: room, in: query, description: Only events of this room, schema: {type: string}}
       responses:
@@ -584,6 +592,265 @@ paths:
         '503': {$ref: '#/components/responses/NotNow'}
         default: {$ref: '#/components/responses/Error'}
 
+  /api/sessions:
+    post:
+      tags: [Accounts]
+      operationId: signIn
+      summary: Sign in with a password
+      security: [{}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [login, password]
+              properties: {login: {type: string}, password: {type: string}}
+      responses: &secret
+        '201':
+          description: Its `token` or `url` is shown only now
+          content: {application/json: {schema: {$ref: '#/components/schemas/Credential'}}}
+        default: {$ref: '#/components/responses/Error'}
+    get:
+      tags: [Accounts]
+      operationId: listSessions
+      summary: Your sessions
+      security: &person [{person: []}]
+      responses:
+        '200':
+          description: The oldest first
+          content: {application/json: {schema: {$ref: '#/components/schemas/Sessions'}}}
+        default: {$ref: '#/components/responses/Error'}
+  /api/sessions/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: integer}, example: 1}]
+    delete:
+      tags: [Accounts]
+      operationId: endSession
+      summary: End one of your sessions
+      security: *person
+      responses: &gone
+        '200':
+          description: It is done
+          content: {application/json: {schema: {$ref: '#/components/schemas/Gone'}}}
+        default: {$ref: '#/components/responses/Error'}
+  /api/me:
+    get:
+      tags: [Accounts]
+      operationId: getMe
+      summary: Your account
+      security: *person
+      responses: &account
+        '200':
+          description: The account as it is now
+          content: {application/json: {schema: {$ref: '#/components/schemas/Person'}}}
+        default: {$ref: '#/components/responses/Error'}
+    patch:
+      tags: [Accounts]
+      operationId: renameMe
+      summary: Change your display name
+      security: *person
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties: {name: {type: string}}
+      responses: *account
+  /api/me/password:
+    post:
+      tags: [Accounts]
+      operationId: changePassword
+      summary: Change your password, which ends your sessions and begins a new one
+      security: *person
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [password, new_password]
+              properties: {password: {type: string}, new_password: {type: string}}
+      responses: *secret
+  /api/me/token:
+    post:
+      tags: [Accounts]
+      operationId: makeToken
+      summary: Make your token, or replace it
+      security: *person
+      responses: *secret
+    delete:
+      tags: [Accounts]
+      operationId: revokeToken
+      summary: Revoke your token
+      security: *person
+      responses: *gone
+  /api/accounts:
+    get:
+      tags: [Accounts]
+      operationId: listAccounts
+      summary: The people, by login
+      security: &managers [{person: []}, {administrator: []}]
+      parameters: [{name: after, in: query, description: '`next` of the last answer', schema: {type: string}}]
+      responses:
+        '200':
+          description: Up to 1,000
+          content: {application/json: {schema: {$ref: '#/components/schemas/People'}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Accounts]
+      operationId: addAccount
+      summary: Add a person
+      security: *managers
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [login, password]
+              properties:
+                login: {type: string}
+                name: {type: string}
+                password: {type: string}
+                role: {type: string, enum: [member, admin], default: member}
+      responses:
+        '201':
+          description: The new account
+          content: {application/json: {schema: {$ref: '#/components/schemas/Person'}}}
+        default: {$ref: '#/components/responses/Error'}
+  /api/accounts/enable:
+    post:
+      tags: [Accounts]
+      operationId: enableAccounts
+      summary: Enable accounts, and invite an administrator
+      security: *managers
+      responses: *secret
+  /api/accounts/{login}:
+    parameters: &login [{name: login, in: path, required: true, schema: {type: string}, example: kari}]
+    delete:
+      tags: [Accounts]
+      operationId: eraseAccount
+      summary: Erase the name of a deactivated person
+      security: *managers
+      responses: *gone
+  /api/accounts/{login}/role:
+    parameters: *login
+    post:
+      tags: [Accounts]
+      operationId: setRole
+      summary: Change a role
+      security: *managers
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [role]
+              properties: {role: {type: string, enum: [member, admin]}}
+      responses: *account
+  /api/accounts/{login}/deactivate:
+    parameters: *login
+    post:
+      tags: [Accounts]
+      operationId: deactivateAccount
+      summary: End a person's access
+      security: *managers
+      responses: *account
+  /api/accounts/{login}/activate:
+    parameters: *login
+    post:
+      tags: [Accounts]
+      operationId: activateAccount
+      summary: Let a person sign in again
+      security: *managers
+      responses: *account
+  /api/accounts/{login}/reset:
+    parameters: *login
+    post:
+      tags: [Accounts]
+      operationId: makeResetLink
+      summary: Sign a person out, and make a link for a new password
+      security: *managers
+      responses: *secret
+  /api/invitations:
+    get:
+      tags: [Accounts]
+      operationId: listInvitations
+      summary: The invitations that still work
+      security: *managers
+      responses:
+        '200':
+          description: Without their links
+          content: {application/json: {schema: {$ref: '#/components/schemas/Invitations'}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Accounts]
+      operationId: invite
+      summary: Make an invitation
+      security: *managers
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                role: {type: string, enum: [member, admin], default: member}
+                uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
+                expires_in: {type: integer, maximum: 7776000, default: 604800, description: Seconds}
+      responses: *secret
+  /api/invitations/{number}:
+    parameters: [{name: number, in: path, required: true, schema: {type: integer}, example: 1}]
+    delete:
+      tags: [Accounts]
+      operationId: revokeInvitation
+      summary: Revoke the invitation with this `id`
+      security: *managers
+      responses: *gone
+  /api/bots:
+    get:
+      tags: [Accounts]
+      operationId: listBots
+      summary: The bots
+      security: *managers
+      responses:
+        '200':
+          description: Without their tokens
+          content: {application/json: {schema: {$ref: '#/components/schemas/Bots'}}}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Accounts]
+      operationId: addBot
+      summary: Add a bot
+      security: *managers
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+                read: {type: boolean, default: false, description: It may also read the rooms}
+      responses: *secret
+  /api/bots/{name}:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}, example: alerts}]
+    delete:
+      tags: [Accounts]
+      operationId: removeBot
+      summary: Remove a bot
+      security: *managers
+      responses: *gone
+  /api/audit:
+    get:
+      tags: [Accounts]
+      operationId: readAudit
+      summary: What administrators did
+      security: *managers
+      parameters: [{name: before, in: query, description: '`next` of the last answer', schema: {type: integer}}]
+      responses:
+        '200':
+          description: The newest first
+          content: {application/json: {schema: {$ref: '#/components/schemas/Audit'}}}
+        default: {$ref: '#/components/responses/Error'}
+
   /:
     get: {tags: [Pages], summary: All rooms, responses: &page {'200': {$ref: '#/components/responses/Page'}}}
   /cluster:
@@ -592,6 +859,43 @@ paths:
     parameters:
       - {name: page, in: path, required: true, schema: {type: string}, example: cluster}
     get: {tags: [Pages], summary: 'A page without a room, such as `home` or `cluster`', responses: *page}
+  /-/sign-in:
+    get:
+      tags: [Account pages]
+      summary: The form to sign in
+      responses: &door {default: {description: 'A page, or a redirect to one'}}
+    post: {tags: [Account pages], summary: Sign in, responses: *door}
+  /-/join/{token}:
+    parameters: &link [{name: token, in: path, required: true, schema: {type: string}}]
+    get:
+      tags: [Account pages]
+      summary: An invitation
+      responses: *door
+    post: {tags: [Account pages], summary: Join, responses: *door}
+  /-/reset/{token}:
+    parameters: *link
+    get:
+      tags: [Account pages]
+      summary: A reset link
+      responses: *door
+    post: {tags: [Account pages], summary: Set a new password, responses: *door}
+  /-/oidc:
+    get:
+      tags: [Account pages]
+      summary: The redirect URI for OpenID Connect
+      responses: *door
+  /-/settings:
+    get:
+      tags: [Account pages]
+      summary: Your settings
+      responses: *door
+    post: {tags: [Account pages], summary: Change them, responses: *door}
+  /-/admin:
+    get:
+      tags: [Account pages]
+      summary: The administrator's pages
+      responses: *door
+    post: {tags: [Account pages], summary: Manage people and bots, responses: *door}
   /{room}:
     parameters:
       - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
@@ -636,6 +940,7 @@ paths:
 
 components:
   securitySchemes:
+    person: {type: http, scheme: bearer, description: "A person's own token, or that of a session"}
     program: {type: http, scheme: bearer, description: 'The token that `livetea bots add` prints. Others, such as those for a proxy, are ignored.'}
     administrator:
       type: http
@@ -788,6 +1093,7 @@ components:
         id: {type: string, format: uuid}
         sender_id: {type: string, pattern: '^[0-9a-f]{32}$'}
         sender: *text
+        login: &author {type: string, description: Only of a person with an account}
         text: *text
         at: &time {type: string, format: date-time}
         reply_to: &reply_to {type: integer, format: int64, minimum: 1, description: Number of the message that it quotes}
@@ -816,6 +1122,7 @@ components:
         id: {type: string, format: uuid}
         sender_id: {type: string, pattern: '^[0-9a-f]{32}$'}
         sender: *text
+        login: *author
         text:
           type: string
           description: |
@@ -895,16 +1202,84 @@ components:
       properties:
         programs:
           type: array
-          items:
+          items: &bot
             type: object
             required: [name, created_at]
             properties:
               name: *text
               created_at: *time
+              read: {type: boolean, description: It may read in a cluster with accounts}
               needs_token:
                 type: boolean
                 enum: [true]
                 description: It has no token, as after `livetea import`. Add it again to give it one
+    Bots:
+      type: object
+      required: [bots]
+      properties: {bots: {type: array, items: *bot}}
+    Gone:
+      type: object
+      required: [done]
+      properties: {done: {type: boolean, enum: [true]}}
+    Person:
+      type: object
+      required: [id, login, name, role, active, signs_in_by, created_at]
+      properties:
+        id: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of their messages}
+        login: *text
+        name: *text
+        role: &role {type: string, enum: [member, admin]}
+        active: {type: boolean}
+        signs_in_by: {type: string, enum: [password, provider, proxy]}
+        created_at: *time
+        signed_in_at: {type: string, format: date-time, description: When the last session began}
+        reset_at: {type: string, format: date-time, description: When the last reset link was made}
+    People:
+      type: object
+      required: [accounts, next]
+      properties:
+        accounts: {type: array, items: {$ref: '#/components/schemas/Person'}}
+        next: {type: string, nullable: true}
+    Credential:
+      type: object
+      description: A session, a token, an invitation or a reset link
+      required: [id, created_at]
+      properties:
+        id: *count
+        created_at: *time
+        expires_at: {type: string, format: date-time, description: A token has none}
+        token: {type: string, description: Of a new session or token}
+        url: {type: string, description: Of a new invitation or reset link}
+        role: *role
+        uses_left: {type: integer, description: Of an invitation}
+        by: {type: string, description: Who made a listed invitation}
+        client: {type: string, description: The browser or program of a listed session}
+        current: {type: boolean, description: This request came with the listed session}
+    Sessions:
+      type: object
+      required: [sessions]
+      properties: {sessions: &credentials {type: array, items: {$ref: '#/components/schemas/Credential'}}}
+    Invitations:
+      type: object
+      required: [invitations]
+      properties: {invitations: *credentials}
+    Audit:
+      type: object
+      required: [entries, next]
+      properties:
+        entries:
+          type: array
+          items:
+            type: object
+            required: [number, at, type, by, account, text]
+            properties:
+              number: *count
+              at: *time
+              type: {type: string, description: The kind of event (formats.md)}
+              by: *text
+              account: *text
+              text: {type: string, description: The same as a sentence}
+        next: *count_or_null
     Status:
       type: object
       description: |

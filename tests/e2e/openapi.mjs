@@ -10,6 +10,7 @@ import { Cluster, top } from '../lib/cluster.mjs';
 import { transferTo } from '../lib/members.mjs';
 import { Description } from '../lib/openapi.mjs';
 import { Page } from '../lib/phoenix.mjs';
+import { password } from '../lib/team.mjs';
 import { deadline, until, within } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -25,7 +26,7 @@ test('it has exactly the routes of the program', () => {
   const table = fs.readFileSync(path.join(top, 'src/api/routes.h'), 'utf8').matchAll(/X\(ROUTE_\w+, "([^"]+)",[\s\\]+([^,]+), (FOR_\w+)/g);
   const methods = { ROUTE_READS: 'GET', ROUTE_WRITES: 'POST', ROUTE_PUTS: 'PUT', ROUTE_PATCHES: 'PATCH', ROUTE_DELETES: 'DELETE' };
   const routes = [...table].flatMap(([, pattern, flags, access]) =>
-    flags.split(' | ').map(flag => `${methods[flag]} ${pattern.replace(/:(\w+)/g, '{$1}')} ${/MONITORS|TRUSTED|ADMINS/.test(access)}`));
+    flags.split(' | ').map(flag => `${methods[flag]} ${pattern.replace(/:(\w+)/g, '{$1}')} ${/MONITORS|TRUSTED|FEED|ADMINS/.test(access)}`));
   assert.ok(routes.length > 20);
   assert.deepEqual(operations.map(([name, { tags }]) => `${name} ${tags[0] === 'Administration'}`).sort(), routes.sort());
 });
@@ -275,6 +276,37 @@ describe('a cluster answers as described', () => {
     node.expectedEnd = true;
     await api.ask(node, 'POST /api/cluster/drain', 202, { headers: admin, body: { timeout_ms: 0 } });
     assert.equal(await node.end(), 0);
+  });
+
+  test('accounts', limit, async t => {
+    const team = await Cluster.start({ nodes: 1 }), [one] = team.nodes;
+    t.after(() => team.down());
+    const as = token => async (name, status, more) =>
+      JSON.parse((await api.ask(one, name, status, { headers: token ? { authorization: `Bearer ${token}` } : {}, ...more })).text);
+    const operator = as(team.token());
+    const { id } = await until('accounts are enabled', () => operator('POST /api/accounts/enable', 201), 30_000, 100);
+    await operator('POST /api/accounts', 201, { body: { login: 'kari', name: 'Kari', password } });
+    const session = await as()('POST /api/sessions', 201, { body: { login: 'kari', password } }), kari = as(session.token);
+    await as()('GET /api/me', 401);
+    await kari('GET /api/accounts', 403);
+    await kari('PATCH /api/me', 200, { body: { name: 'Kari N.' } });
+    await kari('POST /api/me/token', 201);
+    await kari('DELETE /api/me/token', 200);
+    const { number } = await kari(`POST ${messages}`, 201, { body: { text: 'hello' } });
+    assert.equal((await kari(`GET ${messages}`, 200)).messages.at(-1).login, 'kari');
+    assert.equal((await operator('GET /api/events', 200, { query: `after=${number - 1}&wait=20s` })).login, 'kari');
+    for (const name of ['GET /api/me', 'GET /api/sessions']) await kari(name, 200);
+    const next = await kari('POST /api/me/password', 201, { body: { password, new_password: 'another password' } });
+    await as(next.token)('DELETE /api/sessions/{id}', 200, { params: { id: next.id } });
+
+    await operator('POST /api/invitations', 201, { body: { role: 'member', uses: 2, expires_in: 7_776_000 } });
+    await operator('POST /api/bots', 201, { body: { name: 'alerts', read: true } });
+    await operator('POST /api/accounts/{login}/role', 200, { body: { role: 'member' } });
+    await operator('POST /api/accounts/{login}/reset', 201);
+    for (const list of ['accounts', 'invitations', 'bots', 'audit']) await operator(`GET /api/${list}`, 200);
+    for (const step of ['deactivate', 'activate', 'deactivate']) await operator(`POST /api/accounts/{login}/${step}`, 200);
+    await operator('DELETE /api/invitations/{number}', 200, { params: { number: id } });
+    for (const name of ['DELETE /api/bots/{name}', 'DELETE /api/accounts/{login}']) await operator(name, 200);
   });
 
   test('each described status was tested', () => {
