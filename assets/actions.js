@@ -46,7 +46,8 @@ class Actions {
   }
 
   /** @param {string} text @param {(line: HTMLElement) => void} act
-   * @param {{name?: string, for?: "named" | "wide" | "own" | "removable" | "touch" | "all"}} [options] */
+   * @param {{name?: string,
+   *   for?: "named" | "wide" | "own" | "removable" | "touch" | "all"}} [options] */
   add(text, act, options = {}) {
     const button = document.createElement("button");
     button.type = "button";

@@ -41,5 +41,5 @@ void guesses_close(struct guesses *guesses);
 /* Counts an attempt as a failure and returns 0, or returns the time to wait in ms. */
 uint32_t guesses_count(struct guesses *guesses, struct guess *guess, const struct guesser *guesser,
                        uint64_t now_ms);
-/* The attempt was no failure. */
+/* The attempt did not fail. */
 void guesses_refund(struct guesses *guesses, struct guess *guess);

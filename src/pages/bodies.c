@@ -25,11 +25,6 @@ static bool is_long(struct slice text)
 
 /* ---- names ---- */
 
-const struct accounts *bodies_accounts(const struct bodies *bodies)
-{
-    return bodies == NULL || bodies->accounts == NULL ? NULL : *bodies->accounts;
-}
-
 /* Adds the people in the room first, because the set may be too small for all. */
 static void add_people(struct name_set *set, const struct overview *overview, struct slice room)
 {

@@ -31,7 +31,10 @@ struct bodies {
 };
 
 /* `bodies` may be NULL. */
-const struct accounts *bodies_accounts(const struct bodies *bodies);
+static inline const struct accounts *bodies_accounts(const struct bodies *bodies)
+{
+    return bodies == NULL || bodies->accounts == NULL ? NULL : *bodies->accounts;
+}
 
 /* Returns a new reference to the HTML of a message: its text, the quoted line and the reactions.
  * `has_head`: the line shows the sender's name. If it does not, the HTML names the sender for

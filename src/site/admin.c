@@ -249,6 +249,15 @@ static void show(struct form_page *page)
     }
 }
 
+static const char *notice_of(const struct action *action)
+{
+    if (action == &action_set_role) return "The role is changed.";
+    if (action == &action_deactivate) return "The person is deactivated and signed out.";
+    if (action == &action_activate) return "The person can sign in again.";
+    if (action == &action_erase) return "The name is erased.";
+    return action == &action_revoke ? "The invitation is revoked." : "The bot is removed.";
+}
+
 static bool on_success(struct form_page *page)
 {
     const struct task *task = page->task;
@@ -263,7 +272,7 @@ static bool on_success(struct form_page *page)
                                       ? slice_of("Send this link to those whom you invite")
                                       : join(page, "Send this link to ", slice_from(task->login));
     } else {
-        page->view.notice = slice_of("Done.");
+        page->view.notice = slice_from(notice_of(task->action));
     }
     return false;
 }

@@ -51,7 +51,7 @@ void form_page_fail(struct form_page *page, int status, const char *message); /*
 
 /* Prepares to render the page's template into site->html. */
 void form_page_render(struct form_page *page, struct render *render);
-/* What was typed into a field, if the task with this action has failed; else empty. */
+/* The text that was typed into a field, if the task with this action has failed; else empty. */
 struct slice form_page_typed(const struct form_page *page, const struct action *action,
                              const char *field);
 /* Is this the field to correct? */

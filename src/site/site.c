@@ -98,6 +98,7 @@ void site_add_sign_in_path(struct buf *out, struct slice back)
 void site_send_to_sign_in(struct request_context *ctx, const struct http_request *request)
 {
     struct site *site = ctx->api->site;
+    if (site_is_closed(site, ctx, request)) return;
     buf_reset(&site->headers);
     buf_reset(&site->text);
     site_add_sign_in_path(&site->text, site_own_path(request->target));
@@ -263,10 +264,10 @@ void site_reject_login(struct site *site, struct request_context *ctx, int statu
     buf_reset(&site->headers);
     buf_printf(&site->html,
                "<div class=\"app on-home\"><main class=\"main\"><div class=\"page\">"
-               "<div class=\"narrow notice\"><h1>Your login</h1><p>%s</p>"
+               "<div class=\"narrow notice\"><h1>No access</h1><p>%s</p>"
                "<p><a class=\"btn\" href=\"/\">All rooms</a></p></div></div></main></div>",
                error_message);
-    respond_plain(site, ctx, status, slice_of("Your login"));
+    respond_plain(site, ctx, status, slice_of("No access"));
 }
 
 /* `place`: the topic with the messages around visit->address.number, or NULL for the newest. */

@@ -41,8 +41,8 @@ export async function makeTeam(cluster, count) {
   return ['--cookies', file, '--token', JSON.parse(session.text).token];
 }
 
-/* Sends `rate` wrong passwords a second to the nodes in turn, until the returned function is called.
- * Each has another address and login, so no limit on guessing spares the nodes any work. */
+/* Sends `rate` wrong passwords a second to the nodes in turn, until the returned function is
+ * called. Each has another address and login, so no limit on guessing saves the nodes work. */
 export function keepGuessing(cluster, rate) {
   const statuses = {}, open = new Set();
   let isDone = false;
