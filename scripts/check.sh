@@ -56,7 +56,7 @@ check_shell() {
 
 check_spelling() {
     tracked '*.c' '*.h' '*.md' '*.mjs' '*.heex' '*.html' '*.txt' 'scripts/*' |
-        xargs -r codespell --ignore-words-list=ons,te,fo,crate,clen,statics,nin,ines,upto,befor
+        xargs -r codespell --ignore-words-list=ons,te,fo,crate,clen,statics,nin,ines,upto,befor,cros
 }
 
 # Suppressed: members that only templates use, scopes that could be narrower, variables named like a

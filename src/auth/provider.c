@@ -312,7 +312,8 @@ static bool has_domain(const struct json *claims, struct slice domain)
     const struct json *verified = json_get(claims, "email_verified");
     if (!json_to_bool(verified, false) && !slice_is(json_slice(verified), "true")) return false;
     slice_cut(&email, '@');
-    return email.len == domain.len && strncasecmp(email.at, domain.at, domain.len) == 0;
+    return email.len > 0 && email.len == domain.len &&
+           strncasecmp(email.at, domain.at, domain.len) == 0;
 }
 
 static bool is_allowed(struct slice rules, const struct json *claims)

@@ -14,7 +14,7 @@ struct accounts *accounts_ref(struct accounts *accounts);
 void accounts_unref(struct accounts *accounts);
 
 /* Adds or replaces an account, and takes over the reference to it. */
-void accounts_put(struct accounts **accounts, struct shared *account);
+void accounts_put(struct accounts **accounts, struct shared *bytes);
 /* Applies an event about an account. Returns what it erases. */
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event);
 /* Makes the table from a list of data format 2 (bots.h). */

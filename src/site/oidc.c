@@ -234,9 +234,7 @@ void handle_oidc(struct request_context *ctx, const struct http_request *request
     trip->flow.code = params_get(&page->query, "code");
     trip->flow.issuer = params_get(&page->query, "iss");
     if (!read_cookie(trip))
-        fail(
-            trip, 400,
-            "This sign-in took too long, or it began in another browser or tab. Please try again.");
+        fail(trip, 400, "This sign-in took too long, or began in another browser or tab.");
     else if (trip->flow.code.len == 0)
         fail_as_told(trip, params_get(&page->query, "error"));
     else if (guesses_count(&trip->services->guesses, &trip->guess, &guesser, clock_ms()) > 0)

@@ -35,7 +35,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
             return false;
         }
         (void)account_body_read(&body, event.kind, event.body); /* it may be erased */
-        if (is_listed(scan, &event, &body))
+        if (is_listed(scan, &event, &body)) {
             audit->entries[audit->count++] = (struct audit_entry){
                 .number = number,
                 .at_ms = event.at_ms,
@@ -43,6 +43,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
                 .by = event.sender_id,
                 .account = event.account,
                 .role = event.kind == EVENT_INVITATION_MADE ? body.credential.role : body.role};
+        }
     }
     return audit->count < AUDIT_PAGE &&
            (number % CLOCK_EVERY != 0 || clock_ns() < scan->deadline_ns);
