@@ -98,7 +98,7 @@ test('a page cannot send the commands of an operator', limit, async () => {
   const send = async command => (await socket.ask(socket.sayRef, socket.nextRef(), 'say', 'say', { id: randomUUID(), room: '/lobby', ...command }))[4].response;
   for (const [kind, about, text] of [['reaction_removed', 1, '👍'], ['description_removed', described, ''],
     ['account_created', 0, 'bot 1 mallory'], ['token_set', 0, 'a'.repeat(64)], ['account_deactivated', 0, '']])
-    assert.match((await send({ kind, about, text })).refused, /Only an administrator/, kind);
+    assert.match((await send({ kind, about, text })).refused, about === 0 ? /does not know that command/ : /Only an administrator/, kind);
   assert.match((await send({ kind: 'message_removed', about: described })).refused, /no such message/);
   await view.close();
   assert.equal(await node.barrier(), number + 1);
