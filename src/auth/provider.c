@@ -200,7 +200,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
 static int read_secret(char out[CLIENT_SECRET_MAX], const char *path, struct errmsg *errmsg)
 {
     out[0] = '\0';
-    if (path[0] == '\0') return 0;
+    if (slice_from(path).len == 0) return 0;
     FILE *file = fopen(path, "re");
     if (file != NULL && fgets(out, CLIENT_SECRET_MAX, file) == NULL) out[0] = '\0';
     if (file != NULL) (void)fclose(file);
@@ -364,6 +364,12 @@ int provider_finish(struct provider *provider, const struct provider_flow *flow,
         return ERR_DENIED;
     }
     int rv = discover(provider, flow, errmsg);
+    if (rv == 0 && flow->issuer.len == 0 &&
+        json_to_bool(json_get(provider->metadata, "authorization_response_iss_parameter_supported"),
+                     false)) {
+        errmsg_set(errmsg, "the response does not name its issuer");
+        rv = ERR_DENIED;
+    }
     if (rv == 0) rv = exchange(provider, flow, &tokens, errmsg);
     if (rv == 0) rv = read_claims(provider, flow, tokens, &claims, errmsg);
     if (rv == 0)
