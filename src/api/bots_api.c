@@ -107,11 +107,12 @@ static void change_account(struct bot_change *change)
     struct buf body;
     bool is_added = change->request.kind == CHANGE_BOT_ADD;
     buf_init(&body, ACCOUNT_BODY_MAX);
-    if (is_added)
+    if (is_added) {
         account_body_add(&body, EVENT_ACCOUNT_CREATED,
                          &(struct account_body){.role = ROLE_BOT,
                                                 .created_ms = clock_wall_ms(),
                                                 .text = slice_from(change->request.name)});
+    }
     send_command(change, is_added ? EVENT_ACCOUNT_CREATED : EVENT_ACCOUNT_DEACTIVATED,
                  buf_slice(&body));
     buf_close(&body);

@@ -330,6 +330,12 @@ static int check_arguments(struct wishes *wishes)
         return cli_usage_error(cli, "accounts", "unexpected argument '%s'", wishes->words[count]);
     if (wishes->words_count > 0 && wishes->words_count < count)
         return cli_usage_error(cli, "accounts", "'%s' needs %s", name, arguments);
+    uint64_t id;
+    if (strcmp(arguments, "ID") == 0 && !slice_to_u64(slice_from(wishes->words[1]), &id))
+        return cli_usage_error(cli, "accounts", "'%s': must be an ID of 'accounts invitations'",
+                               wishes->words[1]);
+    if (count > 1 && (wishes->words[1][0] == '.' || strchr(wishes->words[1], '/') != NULL))
+        return cli_usage_error(cli, "accounts", "'%s': must be a login", wishes->words[1]);
     for (unsigned i = ADMIN_OPTIONS; i < OPTIONS; i++) {
         if ((wishes->given & ~wishes->verb->options & WITH(i)) != 0)
             return cli_usage_error(cli, "accounts", "'%s' has no --%s", name,

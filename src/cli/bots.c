@@ -21,7 +21,8 @@ static const struct option_spec bots_options[] = {
                        .argument = "table|json",
                        .help = "Format of the list. Default: table on a terminal, else JSON."},
     [OPTION_READ] = {.name = "read",
-                     .help = "With add: the token may also read through a proxy's login."}};
+                     .help =
+                         "With add: the token may also read with accounts or a proxy's login."}};
 
 enum { NAME, CREATED, COLUMNS };
 static const struct table_column columns[COLUMNS] = {

@@ -122,9 +122,10 @@ static int run_edit(const struct cli *cli, int argc, char *const *argv)
 const struct cli_command edit_command = {
     .name = "edit",
     .arguments = "ROOM NUMBER [TEXT] [--token-file FILE]",
-    .summary = "changes a bot's message to TEXT, or standard input",
-    .help = "NUMBER is what 'livetea send' printed. Only the bot that sent a message can edit\n"
-            "it, with its token.\n" EXIT_WORDS,
+    .summary = "changes your message to TEXT, or standard input",
+    .help =
+        "NUMBER is what 'livetea send' printed. Only the bot or person that sent a message can\n"
+        "edit it, with their token.\n" EXIT_WORDS,
     .options = edit_options,
     .options_count = sizeof edit_options / sizeof *edit_options,
     .run = run_edit};
@@ -184,7 +185,7 @@ const struct cli_command remove_command = {
     .name = "remove",
     .arguments = "ROOM NUMBER [--token-file FILE | --reaction EMOJI]",
     .summary = "removes a message and its text",
-    .help = "With a bot's token, it removes a message of that bot. Without one, it needs\n"
+    .help = "With a bot's or a person's token, it removes their message. Without one, it needs\n"
             "the cluster's secret and removes any message. NUMBER may then also be that of a\n"
             "description: see GET /api/events?kinds=room_described.\n" EXIT_WORDS,
     .options = remove_options,

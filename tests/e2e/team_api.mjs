@@ -208,6 +208,7 @@ describe('one node', () => {
       [['dance'], 2, /unknown action 'dance'/], [['reset'], 2, /needs LOGIN/], [['list', 'x'], 2, /unexpected argument/],
       [['list', '--admin'], 2, /has no --admin/], [['list', '-o', 'xml'], 2, /table or json/], [['add', 'x'], 2, /--password-stdin/],
       [['invite', '--uses', '0'], 2, /1 to 10000/], [['invite', '--expires', '91d'], 2, /up to 90d/],
+      [['revoke', 'x'], 2, /must be an ID/], [['reset', '../x'], 2, /must be a login/],
       [['role', 'ola', 'boss'], 2, /admin or member/], [['add', 'x', '--password-stdin'], 2, /one line/, 'one\ntwo\n'],
       [['add', 'x', '--password-stdin'], 1, /8 to 256/, ''], [['add', 'a b', '--password-stdin'], 1, /A login has/],
       [['add', 'OLA', '--password-stdin'], 1, /taken/], [['deactivate', 'nobody'], 1, /Nobody has this login/],
