@@ -295,7 +295,7 @@ describe('a provider that misbehaves', { skip }, () => {
       assert.match(errorOf(await who.send(url)), /began in another browser/);
       await who.isOutside();
     }
-    assert.match(errorOf(await kari.send(`${back}&iss=another`)), /from another issuer/);
+    assert.match(errorOf(await kari.send(back.replace(/&iss=[^&]+/, '&iss=another'))), /from another issuer/);
     assert.match(errorOf(await kari.send(back.replace(/&iss=[^&]+/, ''))), /does not name its issuer/);
     assert.match(errorOf(await kari.send(back.replace(/code=[\w-]+/, 'error=invalid_scope'))), /did not sign you in: invalid_scope\.$/);
     assert.equal((await kari.send(back)).status, 303);

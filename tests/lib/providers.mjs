@@ -213,7 +213,8 @@ export class StandIn extends Served {
     const { issuer, faults } = this;
     if (name === 'metadata') {
       return { issuer, authorization_endpoint: `${issuer}/authorize?tenant=1`, token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys`,
-        userinfo_endpoint: `${issuer}/userinfo`, token_endpoint_auth_methods_supported: ['client_secret_basic', 'client_secret_post'] };
+        userinfo_endpoint: `${issuer}/userinfo`, token_endpoint_auth_methods_supported: ['client_secret_basic', 'client_secret_post'],
+        authorization_response_iss_parameter_supported: true };
     }
     if (name === 'keys') return { keys: Object.values(keys).map(key => key.public) };
     if (name === 'userinfo') return { sub: this.#codes.get(incoming.headers.authorization.slice('Bearer '.length)).sub };
@@ -226,6 +227,6 @@ export class StandIn extends Served {
   signIn(url, login) {
     const asked = new URL(url).searchParams, code = crypto.randomUUID();
     this.#codes.set(code, { sub: login, preferred_username: login, aud: asked.get('client_id'), nonce: asked.get('nonce') });
-    return `${asked.get('redirect_uri')}?${new URLSearchParams({ code, state: asked.get('state') })}`;
+    return `${asked.get('redirect_uri')}?${new URLSearchParams({ code, state: asked.get('state'), iss: this.issuer })}`;
   }
 }
