@@ -5,7 +5,8 @@ import { request } from '../lib/http.mjs';
 import { pause } from '../lib/wait.mjs';
 
 /* People come in through a proxy's header, because hashing their passwords would take minutes. */
-export const fillOptions = ['--http-behind-proxy', 'true', '--http-user-header', 'X-Remote-User'];
+export const fillOptions = ['--http-behind-proxy', 'true', '--http-public-url', 'http://127.0.0.1:1',
+  '--http-user-header', 'X-Remote-User'];
 export const teamOptions = ['--http-inside', '127.0.0.1'];
 
 const loginOf = number => `person${String(number).padStart(6, '0')}`; // as long as a visitor's name
