@@ -1,4 +1,4 @@
-/* What the pages about accounts share. They are not live: each is plain HTML with forms, which
+/* Shared code of the account pages. They are not live: each is plain HTML with forms, which
  * password managers understand and which work without JavaScript.
  *
  * A form posts to its own page, and names an action (api/accounts/actions.h) in the field "do". The

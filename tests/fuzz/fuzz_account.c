@@ -4,7 +4,7 @@
 
 enum { COPY_MAX = 2 * 1024 * 1024 };
 
-/* What a reader accepts can be written, read again, and applied. */
+/* Input that a reader accepts can be written, read again, and applied. */
 static void read_body(struct buf *out, enum event_kind kind, struct slice text)
 {
     struct account_body body, again;

@@ -1,4 +1,4 @@
-/* What the history makes of accounts, and who may send what. A second, simple implementation of
+/* A model of the accounts and their permissions. A second, simple implementation of
  * those rules, for the checker. Nothing expires here, because a run is too short for that. */
 #pragma once
 #include "checker.h"

@@ -1,4 +1,4 @@
-/* What clients do in a cluster that switches to accounts.
+/* The clients of a cluster that switches to accounts.
  *
  * After some commands the operator enables accounts. Clients then race for the few uses of the
  * newest invitation. Between their messages they change their own accounts and, with or without

@@ -1,4 +1,4 @@
-/* What users.c (clients), team.c and pages.c share. */
+/* Shared by users.c (clients), team.c and pages.c. */
 #pragma once
 #include "users.h"
 

@@ -1,4 +1,4 @@
-/* What administrators do with accounts, invitations and bots. */
+/* The actions of administrators on accounts, invitations and bots. */
 #include "api/accounts/actions.h"
 #include "chat/account_rules.h"
 

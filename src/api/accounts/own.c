@@ -1,4 +1,4 @@
-/* What people do with their own account. */
+/* The actions of people on their own account. */
 #include "api/accounts/actions.h"
 
 static const struct account *own_account(const struct task *task)

@@ -1,4 +1,4 @@
-/* What all web threads share for signing people in. */
+/* The state for sign-ins that all web threads share. */
 #pragma once
 #include "auth/guesses.h"
 #include "auth/provider.h"
