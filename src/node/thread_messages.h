@@ -145,6 +145,7 @@ struct events_msg { /* MSG_EVENTS, MSG_APPEND */
 struct accounts_msg { /* MSG_ACCOUNTS */
     struct msg msg;
     struct accounts *accounts; /* one reference */
+    uint64_t number;           /* the newest event that this node has applied */
     bool is_of_one;            /* only the account `changed` needs attention */
     struct sender_id changed;
 };

@@ -475,7 +475,8 @@ static void a_program_keeps_messages_under_a_replaced_id(void **state)
     assert_int_equal(last.number, 2);
 }
 
-/* A command that is repeated at once may find that the store lags behind the applied events. */
+/* A command that is repeated at once may find that the store lags behind the applied events. A
+ * thread that shows no room knows of them only by the table that has the new bot. */
 static void a_replaced_id_waits_for_the_store(void **state)
 {
     struct sender_id without;
@@ -485,7 +486,7 @@ static void a_replaced_id_waits_for_the_store(void **state)
     sender_id_of_api(&without, slice_of("backup"));
     sender_id_of_bot(&with_token, slice_of("backup"));
     command_id_own(&own, &known, &without, slice_of("ops"));
-    thread.applied = chat.number + 1;
+    thread.accounts_number = chat.number + 1;
     send_from(&with_token, known, true, "done");
     assert_null(asked);
     keep_from(&without, own);
@@ -493,7 +494,7 @@ static void a_replaced_id_waits_for_the_store(void **state)
     tell_mailed();
     assert_int_equal(last.kind, RESPONSE_ACCEPTED);
     assert_int_equal(last.number, 2);
-    thread.applied = 0;
+    thread.accounts_number = 0;
 }
 
 /* The leader sees another sender, and knows the message before this node's store has it. */

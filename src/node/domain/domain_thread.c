@@ -156,6 +156,7 @@ static void send_accounts(struct domain_thread *domain)
         struct accounts_msg *msg = mem_new(sizeof *msg);
         *msg = (struct accounts_msg){.msg.kind = MSG_ACCOUNTS,
                                      .accounts = accounts_ref(accounts),
+                                     .number = domain->chat.number,
                                      .is_of_one = is_of_one,
                                      .changed = domain->last_account};
         mailbox_send(domain->web[i], &msg->msg);

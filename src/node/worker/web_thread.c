@@ -62,6 +62,7 @@ static void take_accounts(struct web_thread *thread, const struct accounts_msg *
 {
     struct accounts *before = thread->accounts;
     thread->accounts = msg->accounts;
+    thread->accounts_number = msg->number;
     sessions_check(thread, msg->is_of_one ? &msg->changed : NULL);
     const struct account *was = accounts_find(before, &msg->changed),
                          *is = accounts_find(thread->accounts, &msg->changed);

@@ -52,6 +52,7 @@ struct web_thread {
     struct report *report;
     const struct overview *overview;
     struct accounts *accounts; /* the newest table; take a reference to keep it */
+    uint64_t accounts_number;  /* the newest event when it was sent; may be above `applied` */
     struct channel *channels;  /* sessions.h */
     bool is_renewing;          /* a session's renewal waits for its response */
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
