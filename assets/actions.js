@@ -14,9 +14,10 @@ class Actions {
   static PRESS_PX = 10; // a finger that moves further scrolls
   static NOTE_MS = 6000;
 
-  /** @param {{box: Box, outbox: Outbox, source: (number: number) => Promise<string | undefined>}} world
+  /** @param {{box: Box, outbox: Outbox, markUnread: (id: string) => void,
+   *   source: (number: number) => Promise<string | undefined>}} world
    * `source` resolves to the text of a message as it was typed. */
-  constructor({ box, outbox, source }) {
+  constructor({ box, outbox, markUnread, source }) {
     this.box = box;
     this.outbox = outbox;
     this.source = source;
@@ -40,6 +41,7 @@ class Actions {
     this.add("Reply", line => this.reply(line));
     this.add("Edit", line => this.edit(line), { for: "own" });
     this.add("Remove", line => this.remove(line), { for: "removable" });
+    this.add("Mark unread", line => markUnread(line.id), { for: "account" });
     this.add("Copy text", line => this.copy(line, Lines.text(line), "Text copied."), { for: "touch" });
     this.add("Copy link", line => this.copy(line, `${location.origin}${box.room}/${Lines.number(line)}`, "Link copied."), { for: "all" });
     this.listen();
@@ -47,7 +49,7 @@ class Actions {
 
   /** @param {string} text @param {(line: HTMLElement) => void} act
    * @param {{name?: string,
-   *   for?: "named" | "wide" | "own" | "removable" | "touch" | "all"}} [options] */
+   *   for?: "named" | "wide" | "own" | "removable" | "account" | "touch" | "all"}} [options] */
   add(text, act, options = {}) {
     const button = document.createElement("button");
     button.type = "button";
@@ -136,7 +138,7 @@ class Actions {
     this.line = line;
     const isTouched = Box.isTouched(), isNamed = !!this.box.area;
     /** @type {Record<string, boolean>} */
-    const has = { all: true, touch: isTouched, named: isNamed, own: isNamed && Lines.isOwn(line),
+    const has = { all: true, account: People.haveAccounts, touch: isTouched, named: isNamed, own: isNamed && Lines.isOwn(line),
       removable: isNamed && (Lines.isOwn(line) || !!document.querySelector("[data-admin]")),
       wide: isNamed && (isTouched || innerWidth > Actions.NARROW_PX) };
     for (const button of this.bar.querySelectorAll("button")) button.hidden = !has[button.dataset.for ?? ""];

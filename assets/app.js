@@ -154,7 +154,14 @@ const reading = new Reading(state => { if (outbox.ask) say.push("look", state); 
 const missed = new Missed();
 const days = new Days();
 const links = new Links({ nodes: nodes.length ? nodes : [location.origin], serving });
-const actions = new Actions({ box, outbox, source: number => new Promise(resolve => {
+new People({
+  findLogin: text => new Promise(resolve => {
+    if (!outbox.ask) return resolve({});
+    say.push("complete", { text }).receive("ok", resolve).receive("timeout", () => resolve({}));
+  }),
+  openDirect: person => push("direct", person, () => {}),
+});
+const actions = new Actions({ box, outbox, markUnread: id => push("mark_unread", { id }, () => {}), source: number => new Promise(resolve => {
   if (!outbox.ask) return resolve(undefined);
   say.push("source", { room: box.room, number }).receive("ok", ({ text }) => resolve(text)).receive("timeout", () => resolve(undefined));
 }) });

@@ -25,7 +25,7 @@ class Describe {
   /** @param {string} value @param {string} [refused] why the last try failed */
   async ask(value, refused) {
     const room = this.box.room ?? "";
-    const text = await Ask.show({ title: `What is #${decodeURIComponent(room.slice(1))} about?`, yes: "Save", refused,
+    const text = await Ask.show({ title: People.haveAccounts ? "What is this room about?" : `What is #${decodeURIComponent(room.slice(1))} about?`, yes: "Save", refused,
       field: { label: "Description", value, max: Describe.MAX } });
     if (text !== null && (text !== value || refused)) this.outbox.add(room, text, { kind: "room_described" });
   }

@@ -3,7 +3,8 @@
 // text without formatting.
 /* exported Notices */
 
-/** @typedef {{number: number, room: string, sender: string, text: string}} Notice  room: a path */
+/** @typedef {{number: number, room: string, sender: string, text: string, title?: string}} Notice
+ * room: a path. title: of the room, with accounts; empty for a direct conversation */
 
 class Notices {
   static WAIT_MS = 300; // for another tab to report that it is visible
@@ -56,7 +57,7 @@ class Notices {
 
   /** Call this after each change of the page. */
   show() {
-    const place = document.querySelector("#notify"), room = `/${location.pathname.split("/")[1]}`, isSame = this.room === room;
+    const place = document.querySelector("#notify"), room = document.querySelector("#compose-form")?.getAttribute("action") ?? "", isSame = this.room === room;
     this.room = room;
     if (place && !(isSame && this.place === place)) this.draw(place);
     this.place = place;
@@ -76,7 +77,7 @@ class Notices {
   }
 
   /** @param {Notice} notice */
-  async tell({ number, room, sender, text }) {
+  async tell({ number, room, sender, text, title = `#${decodeURIComponent(room.slice(1))}` }) {
     if (this.told.has(number)) return;
     this.told.add(number);
     if (!document.hidden) this.tabs.postMessage(number);
@@ -86,7 +87,7 @@ class Notices {
     await new Promise(done => { setTimeout(done, Notices.WAIT_MS); });
     if (this.seen.has(number)) this.forget(number);
     if (!this.shown.has(number)) return;
-    const notification = new Notification(`${sender} in #${decodeURIComponent(room.slice(1))}`, { body: text, tag: `livetea ${number}` });
+    const notification = new Notification(title ? `${sender} in ${title}` : sender, { body: text, tag: `livetea ${number}` });
     this.shown.set(number, { room, notification });
     notification.onclose = () => this.shown.delete(number);
     notification.onclick = () => {

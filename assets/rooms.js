@@ -17,8 +17,9 @@
 
   const show = () => {
     const text = /** @type {HTMLInputElement | null} */ (field())?.value ?? "";
-    const words = encodeURIComponent(text.trim().toLowerCase().replace(/\s+/g, "-"));
-    found.replaceSync(words && `.list li:not([id*="${words}"]) { display: none; }`);
+    const plain = (/** @type {string} */ name) => name.trim().toLowerCase().replace(/\s+/g, "-");
+    const others = [...document.querySelectorAll(".list li[id]")].filter(room => !plain(room.querySelector("bdi")?.textContent ?? "").includes(plain(text)));
+    found.replaceSync(others.map(({ id }) => `.list #${CSS.escape(id)} { display: none; }`).join(""));
   };
   document.addEventListener("input", show);
   addEventListener("phx:page-loading-stop", show);

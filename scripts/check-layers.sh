@@ -49,7 +49,7 @@ uv.h            src/base/* src/web/* cluster/* src/config/* src/offline/* src/no
 uthash.h        src/base/hash_table.h tests/*
 utlist.h        *
 store/*_internal.h src/store/*
-store/read_all.h src/store/* cluster/* src/node/domain/message_cache.c src/node/worker/submit.c src/api/backup_api.c src/offline/*
+store/read_all.h src/store/* cluster/* src/node/domain/message_cache.c src/node/domain/mention_scan.c src/node/worker/submit.c src/api/backup_api.c src/offline/*
 '
 
 wrong=0

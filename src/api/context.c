@@ -20,6 +20,7 @@ struct request_context *context_new(struct api *api, struct conn *conn,
                                     .route = ROUTE_NONE,
                                     .method = request->method,
                                     .accounts = accounts_ref(api->thread->accounts),
+                                    .catalog = catalog_ref(api->thread->catalog),
                                     .started_ns = clock_ns()};
     conn_set_user(conn, ctx);
     return ctx;
@@ -49,6 +50,8 @@ struct conn *context_finish(struct request_context *ctx, int status)
     count(&ctx->thread->counters, ctx, status);
     if (conn != NULL) conn_set_user(conn, NULL);
     accounts_unref(ctx->accounts);
+    catalog_unref(ctx->catalog);
+    room_access_unref(ctx->room);
     mem_free(ctx);
     return conn;
 }
@@ -66,13 +69,21 @@ bool context_is_read(const struct request_context *ctx)
 void context_update(struct request_context *ctx)
 {
     accounts_unref(ctx->accounts);
+    catalog_unref(ctx->catalog);
     ctx->accounts = accounts_ref(ctx->thread->accounts);
+    ctx->catalog = catalog_ref(ctx->thread->catalog);
 }
 
 bool context_is_revoked(const struct request_context *ctx)
 {
     struct directory directory = web_thread_directory(ctx->thread);
     return auth_is_revoked(&ctx->caller, &directory);
+}
+
+bool context_has_lost_room(const struct request_context *ctx)
+{
+    return ctx->room != NULL && !may_read_room(ctx->thread->accounts, &ctx->caller.principal,
+                                               room_access_name(ctx->room));
 }
 
 static void send_response(struct request_context *ctx, const struct http_response *response)
@@ -86,9 +97,14 @@ static void send_response(struct request_context *ctx, const struct http_respons
 
 void context_respond(struct request_context *ctx, const struct http_response *response)
 {
-    if (response->status == 200 && context_is_read(ctx) && context_is_revoked(ctx)) {
+    bool has_content = response->status == 200 && context_is_read(ctx);
+    if (has_content && context_is_revoked(ctx)) {
         shared_unref(response->body_shared);
         context_reject_token(ctx);
+    } else if (has_content && context_has_lost_room(ctx)) {
+        shared_unref(response->body_shared);
+        context_error(ctx, 404, chat_rejection_code(CHAT_NO_ROOM),
+                      chat_rejection_message(CHAT_NO_ROOM));
     } else {
         send_response(ctx, response);
     }

@@ -42,6 +42,8 @@ struct request_context {
     uint64_t started_ns;
     struct caller caller;
     struct accounts *accounts; /* a reference, so that reads on other threads can use the table */
+    struct catalog *catalog;   /* the same */
+    struct room_access *room;  /* the route's ":room", if the caller may read it; else NULL */
     bool has_waited;           /* for all events that any node had accepted */
     void *data;                /* the owner's */
 };
@@ -54,12 +56,14 @@ struct request_context *context_new(struct api *api, struct conn *conn,
 bool context_is_read(const struct request_context *ctx);
 /* The client's address (conn_ip). Empty if the client has closed the connection. */
 struct slice context_ip(const struct request_context *ctx);
-/* Takes the thread's newest accounts. Not while another thread reads for the request. */
+/* Takes the thread's newest tables. Not while another thread reads for the request. */
 void context_update(struct request_context *ctx);
 /* Has the caller lost access since the request arrived? */
 bool context_is_revoked(const struct request_context *ctx);
-/* Sends the response, counts it, and frees the context. If the token of a read has been revoked
- * meanwhile, sends 401 in place of what was read. */
+/* Has the caller been removed from ctx->room since then? */
+bool context_has_lost_room(const struct request_context *ctx);
+/* Sends the response, counts it, and frees the context. If a reader has lost access meanwhile,
+ * sends 401 or 404 in place of what was read. */
 void context_respond(struct request_context *ctx, const struct http_response *response);
 void context_error(struct request_context *ctx, int status, const char *error_code,
                    const char *error_message);

@@ -34,7 +34,7 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
 {
     struct history *history = owner;
     const struct api_query *query = &history->query;
-    bool is_wanted = (query->kinds & 1u << event->kind) != 0 &&
+    bool is_wanted = (query->kinds >> event->kind & 1) != 0 &&
                      (query->room_len == 0 ||
                       slice_equal(event->room, slice_make(query->room, query->room_len)));
     const struct request_context *ctx = history->ctx;
@@ -43,7 +43,7 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
         !accounts_enabled(ctx->accounts) ||
         (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && query->kinds == ALL_KINDS);
     (void)bytes;
-    if (!is_export && is_account_kind(event->kind)) return true;
+    if (!is_export && !is_conversation_kind(event->kind)) return true;
     history->has_more = is_wanted && is_full(history);
     if (history->has_more) return false;
     if (is_wanted) {
@@ -56,7 +56,8 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
 static void read_history(void *owner, struct event_reader *reader, int status)
 {
     struct history *history = owner;
-    struct feed feed = {.next = history->seen + 1,
+    struct feed feed = {.accounts = history->ctx->accounts,
+                        .next = history->seen + 1,
                         .limit = EVENTS_STEP,
                         .on_event = on_history_event,
                         .owner = history};
@@ -124,7 +125,14 @@ static void wait_for_history(void *owner)
 static void on_history_read(void *owner)
 {
     struct history *history = owner;
+    const struct request_context *ctx = history->ctx;
     bool is_at_end = history->step < EVENTS_STEP;
+    if (has_lost_a_room(ctx->accounts, ctx->thread->accounts, &ctx->caller.principal)) {
+        buf_reset(&history->body); /* and begins again */
+        history->seen = history->query.after;
+        history->count = 0;
+        history->has_more = is_at_end = false;
+    }
     if (history->status != 0 || history->has_more || history->ctx->conn == NULL)
         respond(history);
     else if (!is_at_end)
@@ -141,6 +149,12 @@ void handle_events(struct request_context *ctx, const struct http_request *reque
     struct api_query query;
     (void)match;
     if (!api_query_read(ctx, request, &query)) return;
+    const struct room_card *card =
+        catalog_find(ctx->catalog, slice_make(query.room, query.room_len));
+    if (card != NULL) {
+        memcpy(query.room, card->key.at, card->key.len);
+        query.room_len = card->key.len;
+    }
     struct history *history = mem_new(sizeof *history);
     *history = (struct history){
         .ctx = ctx, .query = query, .seen = query.after, .deadline_ms = clock_ms() + query.wait_ms};

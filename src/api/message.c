@@ -24,12 +24,11 @@ static bool take_number(struct request_context *ctx, const struct route_match *m
 struct look { /* at a message that this node may lack */
     struct request_context *ctx;
     uint64_t number;
-    struct room_access *room;
 };
 
-static void respond_with(struct request_context *ctx, struct room_access *room, uint64_t number)
+static void respond_with(struct request_context *ctx, uint64_t number)
 {
-    messages_respond(ctx, room,
+    messages_respond(ctx, ctx->room,
                      &(struct api_query){.is_single = true,
                                          .has_after = true,
                                          .after = number - 1,
@@ -42,10 +41,9 @@ static void on_barrier(void *owner, int status)
 {
     struct look *look = owner;
     if (status == 0 || status == ERR_BUSY) /* ERR_BUSY: it has all, but not on disk yet */
-        respond_with(look->ctx, look->room, look->number);
+        respond_with(look->ctx, look->number);
     else
         rejection_outdated(look->ctx, status);
-    room_access_unref(look->room);
     mem_free(look);
 }
 
@@ -59,17 +57,16 @@ static void read_message(struct request_context *ctx, const struct http_request 
         return;
     }
     if (access_is_old(ctx)) return;
-    struct room_access *room = room_access_new(&ctx->caller.principal, name);
-    if (room == NULL) {
-        rejection_respond(ctx, CHAT_NO_MESSAGE, 0);
+    if (ctx->room == NULL) {
+        bool is_private = room_access_refusal(ctx->accounts, name) == CHAT_NO_ROOM;
+        rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE, 0);
     } else if (number <= ctx->thread->applied) {
-        respond_with(ctx, room, number);
+        respond_with(ctx, number);
     } else {
         struct look *look = mem_new(sizeof *look);
-        *look = (struct look){.ctx = ctx, .number = number, .room = room_access_ref(room)};
+        *look = (struct look){.ctx = ctx, .number = number};
         web_thread_barrier(ctx->thread, on_barrier, look);
     }
-    room_access_unref(room);
 }
 
 /* ---- the routes ---- */
@@ -113,11 +110,4 @@ void handle_reaction(struct request_context *ctx, const struct http_request *req
     target.reaction = buf_slice(&body);
     api_send(ctx, request, &target);
     buf_close(&body);
-}
-
-void handle_description(struct request_context *ctx, const struct http_request *request,
-                        const struct route_match *match)
-{
-    api_send(ctx, request,
-             &(struct api_target){.kind = EVENT_ROOM_DESCRIBED, .room = match->values[0]});
 }

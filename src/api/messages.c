@@ -290,7 +290,8 @@ static void wait_on(struct reading *reading)
 static bool may_wait(const struct reading *reading)
 {
     return clock_ms() < reading->deadline_ms && reading->ctx->conn != NULL &&
-           !reading->ctx->thread->is_draining && !context_is_revoked(reading->ctx);
+           !reading->ctx->thread->is_draining && !context_is_revoked(reading->ctx) &&
+           !context_has_lost_room(reading->ctx);
 }
 
 static void on_wait_step(void *owner)

@@ -3,6 +3,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "chat/event.h"
+#include "chat/room.h"
 #include "node/worker/web_thread.h"
 
 static bool parse_wait(struct slice text, uint32_t *wait_ms)
@@ -21,7 +22,7 @@ static bool parse_wait(struct slice text, uint32_t *wait_ms)
 }
 
 /* "all", or types with commas between them. */
-static bool parse_kinds(struct slice text, uint32_t *kinds)
+static bool parse_kinds(struct slice text, uint64_t *kinds)
 {
     struct buf plain;
     enum event_kind kind;
@@ -35,7 +36,7 @@ static bool parse_kinds(struct slice text, uint32_t *kinds)
     }
     while (is_good && rest.len > 0) {
         is_good = event_find_kind(slice_cut(&rest, ','), &kind);
-        if (is_good) *kinds |= 1u << kind;
+        if (is_good) *kinds |= UINT64_C(1) << kind;
     }
     buf_close(&plain);
     return is_good;
@@ -46,7 +47,8 @@ static bool parse_room(struct slice text, struct api_query *query)
     struct buf typed, name;
     buf_init(&typed, 4 * ROOM_MAX);
     buf_init(&name, ROOM_MAX);
-    bool is_good = text_unescape_url(&typed, text, false) && text_room(&name, buf_slice(&typed));
+    bool is_good = text_unescape_url(&typed, text, false) &&
+                   (text_room(&name, buf_slice(&typed)) || room_key_add(&name, buf_slice(&typed)));
     if (is_good) memcpy(query->room, name.at, name.len);
     query->room_len = is_good ? name.len : 0;
     buf_close(&name);

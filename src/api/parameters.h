@@ -13,10 +13,10 @@ struct api_query {  /* of a GET under /api */
     uint32_t wait_ms;
     char room[ROOM_MAX]; /* only events of this room; room_len 0 = of all */
     size_t room_len;
-    uint32_t kinds; /* bits 1u << enum event_kind; only messages unless the client wants others */
+    uint64_t kinds; /* bits 1 << enum event_kind; only messages unless the client wants others */
 };
 
-enum { ALL_KINDS = (1 << EVENT_KINDS) - 1 };
+#define ALL_KINDS ((UINT64_C(1) << EVENT_KINDS) - 1)
 enum { API_EVENTS_MAX = 10000, API_EVENTS_DEFAULT = 1000, API_MESSAGES_DEFAULT = 50 };
 
 /* Parses a query string. Returns 0, or ERR_FORMAT with an error message for the client. */

@@ -22,7 +22,11 @@ int rejection_status(enum chat_rejection rejection)
         [CHAT_NO_CREDENTIAL] = 404,  [CHAT_ACCOUNTS_OFF] = 409, [CHAT_ACCOUNT_EXISTS] = 409,
         [CHAT_ACCOUNTS_FULL] = 409,  [CHAT_BOT_EXISTS] = 409,   [CHAT_BOTS_FULL] = 409,
         [CHAT_LOGIN_TAKEN] = 409,    [CHAT_LAST_ADMIN] = 409,   [CHAT_INVITATIONS_FULL] = 409,
-        [CHAT_LINK_INVALID] = 410,   [CHAT_LINK_USED] = 410};
+        [CHAT_LINK_INVALID] = 410,   [CHAT_LINK_USED] = 410,    [CHAT_NO_ROOM] = 404,
+        [CHAT_NOT_MEMBER] = 404,     [CHAT_ROOM_EXISTS] = 409,  [CHAT_ROOMS_FULL] = 409,
+        [CHAT_RENAMES_FULL] = 409,   [CHAT_ARCHIVED] = 409,     [CHAT_MEMBERSHIPS_FULL] = 409,
+        [CHAT_IS_DIRECT] = 409,      [CHAT_NO_DEFAULT] = 409,   [CHAT_NOT_MANAGER] = 403,
+        [CHAT_NEEDS_PERSON] = 403};
     return statuses[rejection] == 0 ? 422 : statuses[rejection];
 }
 

@@ -1,51 +1,225 @@
-/* GET /api/rooms, and GET and POST /api/rooms/:room/messages. */
+/* The routes of rooms: /api/rooms, a room's messages and members, and /api/direct. */
 #include "api/access.h"
+#include "api/accounts/actions.h"
+#include "api/accounts/lists.h"
 #include "api/messages.h"
+#include "api/rejection.h"
 #include "api/send.h"
 #include "base/json.h"
-#include "chat/chat.h"
-#include "node/worker/web_thread.h"
+#include "base/mem.h"
 
-enum { BODY_MAX = 1024 * 1024 };
+enum { CARDS_MAX = 1000, MEMBERS_PAGE = 1000 };
 
-static void add_room(struct buf *out, const struct overview_room *room)
+static void respond(struct request_context *ctx, int status, struct buf *body)
+{
+    buf_add(body, slice_of("}\n"));
+    context_json(ctx, status, buf_slice(body));
+    buf_close(body);
+}
+
+static void begin_item(struct buf *out)
 {
     json_add_key(out, NULL);
     buf_add_char(out, '{');
-    json_add_text(out, "room", slice_make(room->name, room->name_len));
-    json_add_u64(out, "messages", room->messages);
+}
+
+/* ---- the list of rooms ---- */
+
+static void add_last(struct buf *out, uint64_t number, struct slice sender, struct slice text,
+                     int64_t at_ms)
+{
     json_add_key(out, "last");
     buf_add_char(out, '{');
-    json_add_u64(out, "number", room->last_number);
-    json_add_text(out, "sender", slice_make(room->sender, room->sender_len));
-    json_add_text(out, "text", slice_make(room->text, room->text_len));
-    json_add_time(out, "at", room->last_at_ms);
-    buf_add_char(out, '}');
-    json_add_u64(out, "here", room->here);
+    json_add_u64(out, "number", number);
+    json_add_text(out, "sender", sender);
+    json_add_text(out, "text", text);
+    json_add_time(out, "at", at_ms);
     buf_add_char(out, '}');
 }
 
-void handle_rooms(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+static size_t add_listed(struct buf *out, const struct overview *overview)
 {
-    (void)match;
+    for (size_t i = 0; i < overview->rooms_count; i++) {
+        const struct overview_room *room = &overview->rooms[i];
+        begin_item(out);
+        json_add_text(out, "room", slice_make(room->name, room->name_len));
+        json_add_u64(out, "messages", room->messages);
+        add_last(out, room->last_number, slice_make(room->sender, room->sender_len),
+                 slice_make(room->text, room->text_len), room->last_at_ms);
+        json_add_u64(out, "here", room->here);
+        buf_add_char(out, '}');
+    }
+    return overview->rooms_total;
+}
+
+static uint32_t count_here(const struct overview *overview, struct slice key)
+{
+    for (size_t i = 0; i < overview->rooms_count; i++)
+        if (slice_equal(slice_make(overview->rooms[i].name, overview->rooms[i].name_len), key))
+            return overview->rooms[i].here;
+    for (size_t i = 0; i < overview->people_count; i++)
+        if (slice_equal(slice_make(overview->people[i].room, overview->people[i].room_len), key))
+            return overview->people[i].here;
+    return 0;
+}
+
+static void add_card(struct buf *out, const struct request_context *ctx,
+                     const struct room_card *card)
+{
+    const struct membership *membership =
+        account_membership(accounts_find(ctx->accounts, &ctx->caller.principal.id), &card->id);
+    unsigned flags = membership == NULL ? 0 : membership->flags;
+    begin_item(out);
+    json_add_text(out, "room", card->key);
+    json_add_u64(out, "messages", card->messages);
+    if (card->messages == 0)
+        json_add_null(out, "last");
+    else
+        add_last(out, card->last_number, card_last_author(card, ctx->accounts), card->last_text,
+                 card->last_at_ms);
+    json_add_u64(out, "here", count_here(ctx->thread->overview, card->key));
+    json_add_text(out, "name", card->name);
+    json_add_bool(out, "private", room_is_private(card->key));
+    json_add_bool(out, "direct", card_is_direct(card));
+    json_add_bool(out, "archived", card->state.is_archived);
+    json_add_bool(out, "default", card->state.is_default);
+    json_add_bool(out, "member", membership != NULL);
+    json_add_bool(out, "starred", (flags & MEMBERSHIP_STARRED) != 0);
+    json_add_bool(out, "muted", (flags & MEMBERSHIP_MUTED) != 0);
+    buf_add_char(out, '}');
+}
+
+static size_t add_cards(struct buf *out, const struct request_context *ctx)
+{
+    struct cards cards = list_rooms(ctx, slice_of(""));
+    for (size_t i = 0; i < cards.count && i < CARDS_MAX; i++)
+        add_card(out, ctx, cards.items[i]);
+    mem_free(cards.items);
+    return cards.count;
+}
+
+static void respond_rooms(struct request_context *ctx, const struct http_request *request)
+{
     struct buf body;
     if (request->query.len > 0) {
         context_error(ctx, 400, "bad_parameter", "There are no parameters here.");
         return;
     }
     if (access_is_old(ctx)) return;
-    const struct overview *overview = ctx->thread->overview;
-    buf_init(&body, BODY_MAX);
+    buf_init(&body, RESPONSE_MAX);
     buf_add(&body, slice_of("{\"rooms\":["));
-    for (size_t i = 0; i < overview->rooms_count; i++)
-        add_room(&body, &overview->rooms[i]);
-    buf_add(&body, slice_of("]"));
-    json_add_u64(&body, "total", overview->rooms_total);
-    buf_add(&body, slice_of("}\n"));
-    context_json(ctx, 200, buf_slice(&body));
-    buf_close(&body);
+    size_t total = accounts_enabled(ctx->accounts) ? add_cards(&body, ctx)
+                                                   : add_listed(&body, ctx->thread->overview);
+    buf_add_char(&body, ']');
+    json_add_u64(&body, "total", total);
+    respond(ctx, 200, &body);
 }
+
+/* ---- managing rooms ---- */
+
+static void on_done(struct task *task)
+{
+    struct buf body;
+    if (task->failure.status != 0) {
+        task_respond_failure(task);
+        return;
+    }
+    buf_init(&body, HTTP_LINE_MAX);
+    buf_add_char(&body, '{');
+    json_add_text(&body, "room", task->room);
+    respond(task->ctx, task->action == &action_create_room ? 201 : 200, &body);
+}
+
+/* Responds and returns true in an open cluster, or if the route names a room that the caller cannot
+ * see. That comes before any other check, so that no error tells more. */
+static bool is_refused(struct request_context *ctx, bool has_room)
+{
+    if (!accounts_enabled(ctx->accounts))
+        rejection_respond(ctx, CHAT_ACCOUNTS_OFF, 0);
+    else if (has_room &&
+             (ctx->room == NULL || catalog_find(ctx->catalog, room_access_name(ctx->room)) == NULL))
+        rejection_respond(ctx, CHAT_NO_ROOM, 0);
+    else
+        return false;
+    return true;
+}
+
+void handle_rooms(struct request_context *ctx, const struct http_request *request,
+                  const struct route_match *match)
+{
+    (void)match;
+    if (context_is_read(ctx))
+        respond_rooms(ctx, request);
+    else if (!is_refused(ctx, false))
+        task_start_json(ctx, request, &action_create_room, slice_of(""), on_done);
+}
+
+void handle_direct(struct request_context *ctx, const struct http_request *request,
+                   const struct route_match *match)
+{
+    (void)match;
+    if (!is_refused(ctx, false))
+        task_start_json(ctx, request, &action_open_direct, slice_of(""), on_done);
+}
+
+/* A description is part of the conversation, so it has a sender and an id like a message. */
+void handle_room_change(struct request_context *ctx, const struct http_request *request,
+                        const struct route_match *match)
+{
+    struct json *body = NULL;
+    struct errmsg errmsg;
+    bool manages = accounts_enabled(ctx->accounts) &&
+                   json_parse(&body, request->body, &errmsg) == 0 && json_count(body) > 0 &&
+                   json_get(body, "description") == NULL;
+    json_free(body);
+    if (!manages)
+        api_send(ctx, request,
+                 &(struct api_target){.kind = EVENT_ROOM_DESCRIBED, .room = match->values[0]});
+    else if (!is_refused(ctx, true))
+        task_start_json(ctx, request, &action_change_room, slice_of(""), on_done);
+}
+
+static void respond_members(struct request_context *ctx, struct slice query)
+{
+    struct room_id room;
+    struct buf body;
+    if (query.len > 0 && !slice_is(slice_cut(&query, '='), "after")) {
+        context_error(ctx, 400, "bad_parameter", "This list does not have that parameter.");
+        return;
+    }
+    room_id_of(&room, room_access_name(ctx->room));
+    struct list list = list_members(ctx->accounts, &room);
+    size_t place = list_after(&list, query);
+    buf_init(&body, RESPONSE_MAX);
+    buf_add(&body, slice_of("{\"members\":["));
+    for (size_t end = place + MEMBERS_PAGE; place < list.count && place < end; place++) {
+        const struct account *account = list.items[place].account;
+        begin_item(&body);
+        json_add_text(&body, "login", slice_from(account->login));
+        json_add_text(&body, "name", account_name(account));
+        json_add_text(&body, "role", slice_from(role_names[account->role]));
+        json_add_bool(&body, "active", account->is_active);
+        buf_add_char(&body, '}');
+    }
+    list_add_next(&body, &list, place);
+    mem_free(list.items);
+    respond(ctx, 200, &body);
+}
+
+void handle_members(struct request_context *ctx, const struct http_request *request,
+                    const struct route_match *match)
+{
+    if (access_is_old(ctx) || is_refused(ctx, true)) return;
+    if (context_is_read(ctx))
+        respond_members(ctx, request->query);
+    else
+        task_start_json(ctx, request,
+                        ctx->method == HTTP_METHOD_PUT ? &action_add_members
+                                                       : &action_remove_member,
+                        match->values[1], on_done);
+}
+
+/* ---- messages ---- */
 
 void handle_messages(struct request_context *ctx, const struct http_request *request,
                      const struct route_match *match)
@@ -57,11 +231,9 @@ void handle_messages(struct request_context *ctx, const struct http_request *req
         return;
     }
     if (!api_query_read(ctx, request, &query) || access_is_old(ctx)) return;
-    struct room_access *access = room_access_new(&ctx->caller.principal, room);
-    if (access == NULL) {
-        context_error(ctx, 404, "no_room", chat_rejection_message(CHAT_ROOM_INVALID));
-    } else {
-        messages_respond(ctx, access, &query);
-    }
-    room_access_unref(access);
+    if (ctx->room == NULL)
+        context_error(ctx, 404, "no_room",
+                      chat_rejection_message(room_access_refusal(ctx->accounts, room)));
+    else
+        messages_respond(ctx, ctx->room, &query);
 }

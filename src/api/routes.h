@@ -28,7 +28,7 @@
     X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, handle_readyz)                             \
     X(ROUTE_STATUS, "/status", ROUTE_READS, FOR_MONITORS, handle_status)                           \
     X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_TRUSTED, handle_metrics)                         \
-    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_API, handle_rooms)                           \
+    X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS | ROUTE_WRITES, FOR_API, handle_rooms)            \
     X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_API, handle_search)                        \
     X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS | ROUTE_WRITES, FOR_API,        \
       handle_messages)                                                                             \
@@ -37,7 +37,11 @@
       ROUTE_READS | ROUTE_PATCHES | ROUTE_DELETES, FOR_API, handle_message)                        \
     X(ROUTE_API_REACTION, "/api/rooms/:room/messages/:number/reactions/:emoji",                    \
       ROUTE_PUTS | ROUTE_DELETES, FOR_API, handle_reaction)                                        \
-    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_API, handle_description)              \
+    X(ROUTE_API_ROOM, "/api/rooms/:room", ROUTE_PATCHES, FOR_API, handle_room_change)              \
+    X(ROUTE_ROOM_MEMBERS, "/api/rooms/:room/members", ROUTE_READS, FOR_API, handle_members)        \
+    X(ROUTE_ROOM_MEMBER, "/api/rooms/:room/members/:login", ROUTE_PUTS | ROUTE_DELETES, FOR_API,   \
+      handle_members)                                                                              \
+    X(ROUTE_DIRECT, "/api/direct", ROUTE_WRITES, FOR_API, handle_direct)                           \
     X(ROUTE_SIGN_IN, "/api/sessions", ROUTE_WRITES, FOR_ALL, handle_accounts)                      \
     X(ROUTE_SESSIONS, "/api/sessions", ROUTE_READS, FOR_ACCOUNTS, handle_accounts)                 \
     X(ROUTE_END_SESSION, "/api/sessions/:id", ROUTE_DELETES, FOR_ACCOUNTS, handle_accounts)        \
@@ -83,6 +87,10 @@
     X(ROUTE_OIDC, "/-/oidc", ROUTE_READS, FOR_GUESTS, handle_oidc)                                 \
     X(ROUTE_SETTINGS, "/-/settings", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_settings)    \
     X(ROUTE_ADMIN, "/-/admin", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_admin)             \
+    X(ROUTE_BROWSE, "/-/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_browse)           \
+    X(ROUTE_PEOPLE_PAGE, "/-/people", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_browse)     \
+    X(ROUTE_ROOM_SETTINGS, "/-/rooms/:room", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS,             \
+      handle_room_settings)                                                                        \
     X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_page)                              \
     X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_BROWSERS, handle_page)                       \
     X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_room)

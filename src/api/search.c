@@ -66,7 +66,10 @@ static void respond_json(struct searching *searching)
 
 static void respond(struct searching *searching)
 {
-    if (searching->status != 0)
+    struct request_context *ctx = searching->ctx;
+    if (has_lost_a_room(ctx->accounts, ctx->thread->accounts, &ctx->caller.principal))
+        context_retry_after(ctx, 503, "busy", "Your rooms have just changed. Search again.", 0);
+    else if (searching->status != 0)
         context_error(searching->ctx, 500, "unreadable", "The history could not be read.");
     else
         searching->respond(searching);
@@ -127,7 +130,12 @@ const char *searching_read(struct searching *searching, const struct http_reques
         return "The parameter 'wait_ms' must be 0 to 5000.";
     if (!read_number(request, "before", 1, UINT64_MAX, &before))
         return "The parameter 'before' must be a number.";
-    searching->search.accounts = searching->ctx->accounts;
+    const struct request_context *ctx = searching->ctx;
+    const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
+    const struct room_card *card =
+        catalog_find_typed(ctx->catalog, account, searching->search.room);
+    if (card != NULL) searching->search.room = card->key;
+    searching->search.accounts = ctx->accounts;
     searching->finding = (struct finding){.principal = &searching->ctx->caller.principal,
                                           .search = &searching->search,
                                           .before = before,

@@ -112,7 +112,8 @@ static bool on_known(void *owner, const struct event *event, struct slice bytes)
 static bool read_known(struct known *known)
 {
     struct event_reader *reader = known->ctx->thread->reader;
-    struct feed feed = {.next = known->response.number,
+    struct feed feed = {.accounts = known->ctx->thread->accounts,
+                        .next = known->response.number,
                         .limit = 1,
                         .on_event = on_known,
                         .owner = &known->response};

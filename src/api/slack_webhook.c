@@ -186,7 +186,7 @@ static struct webhook *hook_new(struct request_context *ctx, struct slice room)
     buf_init(&webhook->text, JSON_TEXT_MAX);
     /* A URL with room and token swapped must not put the token into the log. */
     bool is_swapped = webhook->bot.name_len == 0 && bot_token_is(room);
-    if (!is_swapped) (void)room_name_add(&webhook->room, room);
+    if (!is_swapped) (void)room_key_add(&webhook->room, room);
     return webhook;
 }
 

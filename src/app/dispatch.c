@@ -177,6 +177,22 @@ static bool take_token_prefix(struct http_request *request)
     return true;
 }
 
+/* Sets ctx->room. Returns false if another node may have created that room a moment ago, or added
+ * the caller to it. Missing and forbidden rooms take the same way. */
+static bool find_room(struct request_context *ctx, const struct route *route,
+                      const struct route_match *match)
+{
+    const struct principal *principal = &ctx->caller.principal;
+    struct slice typed = match->values[0];
+    if (strstr(route->pattern, ":room") == NULL) return true;
+    room_access_unref(ctx->room);
+    ctx->room = web_thread_room(ctx->thread, principal, typed);
+    if (ctx->has_waited || !accounts_enabled(ctx->accounts)) return true;
+    if (ctx->room == NULL) return !ctx->caller.has_credential || !room_is_private(typed);
+    return principal->kind != PRINCIPAL_ACCOUNT ||
+           catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL;
+}
+
 static void wait_for_events(struct request_context *ctx, const struct http_request *request);
 
 static void dispatch(struct request_context *ctx, const struct http_request *received)
@@ -221,7 +237,10 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
             site_not_found(api->site, ctx, request->path);
         return;
     }
-    handlers[route->id].handler(ctx, request, &match);
+    if (find_room(ctx, route, &match))
+        handlers[route->id].handler(ctx, request, &match);
+    else
+        wait_for_events(ctx, received);
 }
 
 static void on_events(void *owner, int status)
@@ -240,7 +259,7 @@ static void on_events(void *owner, int status)
     mem_free(request);
 }
 
-/* Somebody has just signed in at another node. */
+/* Somebody has just signed in at another node, or got into a room there. */
 static void wait_for_events(struct request_context *ctx, const struct http_request *request)
 {
     ctx->data = http_request_copy(request);

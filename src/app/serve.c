@@ -392,6 +392,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                          .store = server->event_store,
                                          .secret = &server->secret,
                                          .zones = server->zones,
+                                         .mentions = domain_thread_mentions(server->domain),
                                          .drained = &server->drained};
         rv = web_thread_start(&server->web[i], &web, errmsg);
         if (rv != 0) return rv;

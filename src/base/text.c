@@ -335,6 +335,14 @@ static bool add_room(struct buf *out, struct slice composed)
     return true;
 }
 
+struct slice text_beginning(struct slice text, size_t max)
+{
+    size_t len = text.len < max ? text.len : max;
+    while (len > 0 && len < text.len && ((unsigned char)text.at[len] & 0xc0) == 0x80)
+        len--;
+    return slice_first(text, len);
+}
+
 bool text_room_lawful(struct slice name)
 {
     if (name.len == 0 || name.len > ROOM_MAX || !text_valid(name)) return false;

@@ -39,6 +39,9 @@ bool text_name(struct buf *out, struct slice raw);
  * ROOM_CODE_POINTS_MAX or ROOM_MAX. Does not know reserved words; the router does. */
 bool text_room(struct buf *out, struct slice raw);
 
+/* The longest beginning of at most `max` bytes that ends between two code points. */
+struct slice text_beginning(struct slice text, size_t max);
+
 /* Does the text contain invisible characters? text_room accepts some, because 0.1.0 made rooms
  * with such names. New rooms may not have them. */
 bool text_has_unseen(struct slice text);

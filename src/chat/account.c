@@ -1,5 +1,7 @@
 #include "chat/account.h"
 
+#include <stdlib.h>
+
 #include "chat/permissions.h"
 
 struct slice account_name(const struct account *account)
@@ -21,6 +23,23 @@ const struct credential *account_first(const struct account *account, enum crede
     for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
         if (account->credentials[i].kind == kind) return &account->credentials[i];
     return NULL;
+}
+
+const struct membership *account_membership(const struct account *account,
+                                            const struct room_id *room)
+{
+    if (account == NULL || account->memberships_count == 0) return NULL;
+    return bsearch(room, account->memberships, account->memberships_count,
+                   sizeof *account->memberships, id_compare);
+}
+
+struct shared *account_new(size_t credentials, size_t memberships)
+{
+    size_t offset = sizeof(struct account) + credentials * sizeof(struct credential);
+    struct shared *bytes = shared_new(offset + memberships * sizeof(struct membership));
+    *(struct account *)(void *)bytes->bytes =
+        (struct account){.memberships = (void *)(bytes->bytes + offset)};
+    return bytes;
 }
 
 /* ---- credentials ---- */
@@ -201,29 +220,45 @@ static struct account_body body_of(const struct event *event)
     return body;
 }
 
-size_t account_subjects(struct sender_id ids[2], const struct event *event)
+void account_subjects(struct id_list *ids, const struct event *event)
 {
+    if (!is_account_kind(event->kind)) {
+        membership_subjects(ids, event);
+        return;
+    }
     struct account_body body = body_of(event);
-    ids[0] = event->account;
-    ids[1] = body.inviter;
-    return event->kind == EVENT_ACCOUNT_CREATED && body.number != 0 ? 2 : 1;
+    ids->count = 0;
+    id_list_put(ids, &event->account);
+    if (event->kind == EVENT_ACCOUNT_CREATED && body.number != 0) id_list_put(ids, &body.inviter);
+}
+
+/* An administrator can give a bot a new token, and must not get into private rooms that way. */
+static bool ends_memberships(const struct account *account, enum event_kind kind)
+{
+    bool ends_token = kind == EVENT_TOKEN_SET || kind == EVENT_ACCOUNT_DEACTIVATED;
+    return account->role == ROLE_OPERATOR || (account->role == ROLE_BOT && ends_token);
 }
 
 struct shared *account_apply(const struct account *before, const struct sender_id *id,
                              const struct event *event, struct account_erasures *erasures)
 {
+    static const struct account nobody;
     struct account_body body = body_of(event);
-    bool is_subject = sender_id_equal(id, &event->account);
+    bool is_subject = is_account_kind(event->kind) && sender_id_equal(id, &event->account);
     bool creates = event->kind == EVENT_ACCOUNT_CREATED || event->kind == EVENT_ACCOUNTS_ENABLED;
     if (before == NULL && !(creates && is_subject)) return NULL;
-    size_t count = before == NULL ? 0 : before->credentials_count;
-    struct shared *bytes =
-        shared_new(sizeof(struct account) + (count + 1) * sizeof(struct credential));
+    if (before == NULL) before = &nobody;
+    size_t count = before->memberships_count;
+    struct shared *bytes = account_new(before->credentials_count + 1, count + 1);
     struct account *after = (void *)bytes->bytes;
-    if (before != NULL) {
-        *after = *before;
-        keep_credentials(after, before, event, &body);
-    }
+    struct membership *memberships = after->memberships;
+    *after = *before;
+    keep_credentials(after, before, event, &body);
+    if (count > 0) memcpy(memberships, before->memberships, count * sizeof *memberships);
+    if (!is_account_kind(event->kind))
+        after->memberships_count = memberships_apply(memberships, count, id, event);
     if (is_subject) change(after, event, &body, erasures);
+    if (ends_memberships(after, event->kind)) after->memberships_count = 0;
+    after->memberships = memberships;
     return bytes;
 }

@@ -30,7 +30,7 @@
  */
 #pragma once
 #include "chat/bots.h"
-#include "chat/event.h"
+#include "chat/membership.h"
 
 enum {
     LOGIN_MAX = 32,          /* bytes */
@@ -94,6 +94,9 @@ struct account {
     struct sender_id reset_by;
     bool is_locked; /* a reset link was made after `proof` was set: no password signs in */
 
+    struct membership *memberships; /* sorted by room; they follow the credentials in memory */
+    size_t memberships_count;
+
     size_t credentials_count;
     struct credential credentials[]; /* oldest first; some may have expired */
 };
@@ -125,6 +128,12 @@ struct slice account_name(const struct account *account);
 const struct credential *account_credential(const struct account *account, uint64_t number);
 const struct credential *account_first(const struct account *account, enum credential_kind kind);
 
+/* Returns NULL if the account is NULL, or not in that room. */
+const struct membership *account_membership(const struct account *account,
+                                            const struct room_id *room);
+/* Makes an account without contents, with space for this many credentials and memberships. */
+struct shared *account_new(size_t credentials, size_t memberships);
+
 /* A login has 1 to LOGIN_MAX of a-z 0-9 . _ -, and begins and ends with a letter or digit. */
 bool login_is_valid(struct slice login);
 
@@ -150,8 +159,8 @@ struct account_erasures { /* events whose bodies the store must erase; 0 = none 
     bool needs_wipe; /* the old bytes must also be overwritten on disk */
 };
 
-/* Lists the accounts that an event changes: its subject, and perhaps an inviter. */
-size_t account_subjects(struct sender_id ids[2], const struct event *event);
+/* Lists the accounts that an event changes: its subject and perhaps an inviter, or members. */
+void account_subjects(struct id_list *ids, const struct event *event);
 /* Returns the account `id` after the event, or NULL if there is still none. `before` may be NULL.
  * Adds to `erasures`. */
 struct shared *account_apply(const struct account *before, const struct sender_id *id,

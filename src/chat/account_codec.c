@@ -1,10 +1,10 @@
 /* The stored form of an account: the members in the order of walk_account, then those of each
- * credential. Numbers are little-endian, and texts are padded with zeros. One function describes
- * the layout for both directions. */
+ * membership and each credential. Numbers are little-endian, and texts are padded with zeros. One
+ * function describes the layout for both directions. */
 #include "base/little_endian.h"
 #include "chat/account.h"
 
-enum { CREDENTIAL_SIZE = 103 }; /* bytes */
+enum { MEMBERSHIP_SIZE = 33, CREDENTIAL_SIZE = 103 }; /* bytes */
 
 struct codec {
     struct buf *out; /* NULL: it reads from `rest` */
@@ -60,6 +60,14 @@ static void walk_credential(struct codec *codec, struct credential *credential)
     credential->uses_left = (uint32_t)number(codec, credential->uses_left, 4);
 }
 
+static void walk_membership(struct codec *codec, struct membership *membership)
+{
+    bytes(codec, &membership->room, sizeof membership->room);
+    membership->joined_at = number(codec, membership->joined_at, 8);
+    membership->hidden_at = number(codec, membership->hidden_at, 8);
+    membership->flags = choice(codec, membership->flags, 2 * MEMBERSHIP_DIRECT);
+}
+
 static void walk_account(struct codec *codec, struct account *account)
 {
     account->role = choice(codec, account->role, ROLES);
@@ -79,6 +87,7 @@ static void walk_account(struct codec *codec, struct account *account)
     bytes(codec, account->proof, PASSWORD_HASH_MAX);
     account->reset_ms = moment(codec, account->reset_ms);
     bytes(codec, &account->reset_by, sizeof account->reset_by);
+    account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 
 void account_encode(struct buf *out, const struct account *account)
@@ -86,6 +95,10 @@ void account_encode(struct buf *out, const struct account *account)
     struct codec codec = {.out = out};
     struct account copy = *account;
     walk_account(&codec, &copy);
+    for (size_t i = 0; i < account->memberships_count; i++) {
+        struct membership membership = account->memberships[i];
+        walk_membership(&codec, &membership);
+    }
     for (size_t i = 0; i < account->credentials_count; i++) {
         struct credential credential = account->credentials[i];
         walk_credential(&codec, &credential);
@@ -97,12 +110,18 @@ struct shared *account_decode(const struct sender_id *id, struct slice value)
     struct codec codec = {.rest = value};
     struct account head = {.id = *id};
     walk_account(&codec, &head);
-    if (codec.is_damaged || codec.rest.len % CREDENTIAL_SIZE != 0) return NULL;
-    head.credentials_count = codec.rest.len / CREDENTIAL_SIZE;
-    struct shared *shared =
-        shared_new(sizeof head + head.credentials_count * sizeof(struct credential));
+    size_t size = head.memberships_count * MEMBERSHIP_SIZE;
+    if (codec.is_damaged || size > codec.rest.len || (codec.rest.len - size) % CREDENTIAL_SIZE != 0)
+        return NULL;
+    head.credentials_count = (codec.rest.len - size) / CREDENTIAL_SIZE;
+    struct shared *shared = account_new(head.credentials_count, head.memberships_count);
     struct account *account = (void *)shared->bytes;
+    head.memberships = account->memberships;
     *account = head;
+    for (size_t i = 0; i < head.memberships_count; i++) {
+        account->memberships[i] = (struct membership){.flags = 0};
+        walk_membership(&codec, &account->memberships[i]);
+    }
     for (size_t i = 0; i < head.credentials_count; i++) {
         account->credentials[i] = (struct credential){.number = 0};
         walk_credential(&codec, &account->credentials[i]);

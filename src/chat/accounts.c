@@ -1,5 +1,7 @@
 #include "chat/accounts.h"
 
+#include <strings.h>
+
 #include "base/checksum.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -147,10 +149,11 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event)
 {
     struct account_erasures erasures = {.needs_wipe = false};
-    struct sender_id ids[2];
-    for (size_t i = 0, count = account_subjects(ids, event); i < count; i++) {
-        struct shared *after =
-            account_apply(accounts_find(*accounts, &ids[i]), &ids[i], event, &erasures);
+    struct id_list subjects;
+    account_subjects(&subjects, event);
+    for (size_t i = 0; i < subjects.count; i++) {
+        const struct sender_id *id = &subjects.ids[i];
+        struct shared *after = account_apply(accounts_find(*accounts, id), id, event, &erasures);
         if (after != NULL) accounts_put(accounts, after);
     }
     return erasures;
@@ -203,6 +206,21 @@ size_t accounts_count_bots(const struct accounts *accounts)
     return count;
 }
 
+bool accounts_changed(struct id_list *ids, const struct accounts *before,
+                      const struct accounts *after)
+{
+    size_t place = 0, count = accounts_count(before);
+    ids->count = 0;
+    for (size_t i = 0; i < accounts_count(after); i++) {
+        const struct entry *entry = &after->entries[i];
+        const struct entry *old = place < count ? &before->entries[place] : NULL;
+        if (old != NULL && sender_id_equal(&old->id, &entry->id)) place++;
+        if ((old == NULL || old->account != entry->account) && !id_list_put(ids, &entry->id))
+            return false;
+    }
+    return place == count;
+}
+
 const struct account *accounts_find(const struct accounts *accounts, const struct sender_id *id)
 {
     const struct entry *entry = find_entry(accounts, id);
@@ -245,6 +263,33 @@ const struct account *accounts_find_name(const struct accounts *accounts, struct
     for (size_t i = 0; i < accounts->count; i++)
         if (accounts->entries[i].login_look == look) return accounts_at(accounts, i);
     return NULL;
+}
+
+static bool has_word(const char *words, struct slice beginning)
+{
+    for (; words != NULL; words = strchr(words, ' ')) {
+        words += *words == ' ';
+        if (strncasecmp(words, beginning.at, beginning.len) == 0) return true;
+    }
+    return false;
+}
+
+const struct account *accounts_complete(const struct accounts *accounts, struct slice typed,
+                                        const struct room_id *room)
+{
+    const struct account *best = NULL;
+    int best_rank = 0;
+    for (size_t i = 0; typed.len > 0 && i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        if (!account_is_person(account) || !account->is_active) continue;
+        int rank = has_word(account->login, typed) ? 2 : has_word(account->name, typed);
+        if (rank > 0 && account_membership(account, room) != NULL) rank += 2;
+        bool is_shorter = best != NULL && strcmp(account->login, best->login) < 0;
+        if (rank < best_rank || (rank == best_rank && !is_shorter)) continue;
+        best = account;
+        best_rank = rank;
+    }
+    return best;
 }
 
 bool accounts_allow(const struct accounts *accounts, struct slice name,

@@ -15,7 +15,7 @@ void accounts_unref(struct accounts *accounts);
 
 /* Adds or replaces an account, and takes over the reference to it. */
 void accounts_put(struct accounts **accounts, struct shared *bytes);
-/* Applies an event about an account. Returns what it erases. */
+/* Applies an event that changes accounts. Returns what it erases. */
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event);
 /* Makes the table from a list of data format 2 (bots.h). */
 struct accounts *accounts_of_list(struct slice list);
@@ -25,6 +25,10 @@ bool accounts_enabled(const struct accounts *accounts);
 size_t accounts_count(const struct accounts *accounts); /* including those that are not active */
 const struct account *accounts_at(const struct accounts *accounts, size_t place);
 size_t accounts_count_bots(const struct accounts *accounts); /* active ones */
+
+/* Lists the accounts that differ in a later table. Returns false if it cannot list them all. */
+bool accounts_changed(struct id_list *ids, const struct accounts *before,
+                      const struct accounts *after);
 
 /* ---- these return NULL if there is no such account ---- */
 
@@ -39,6 +43,11 @@ const struct account *accounts_find_bot(const struct accounts *accounts,
 /* Finds the person whose login, or the active bot or operator whose name, looks like `name`.
  * Ignores case and width, and takes similar letters for the same, such as l and I. */
 const struct account *accounts_find_name(const struct accounts *accounts, struct slice name);
+
+/* Finds an active person whose login, or a word of whose name, begins with `typed`. Ignores the
+ * case of ASCII letters. Prefers the members of `room`, and then a matching login. */
+const struct account *accounts_complete(const struct accounts *accounts, struct slice typed,
+                                        const struct room_id *room);
 
 /* May this sender use this name? Only an active bot may use its name, or one that looks like it. */
 bool accounts_allow(const struct accounts *accounts, struct slice name,

@@ -10,7 +10,7 @@
 #include "chat/account_rules.h"
 #include "chat/changes.h"
 #include "chat/permissions.h"
-#include "chat/room.h"
+#include "chat/room_rules.h"
 
 static_assert(sizeof(((struct chat_room *)NULL)->name) == ROOM_MAX, "a room's name fits");
 
@@ -78,6 +78,7 @@ void chat_close(struct chat *chat)
     rate_close(&chat->account_rate);
     chat_set_bot_list(chat, slice_make(NULL, 0));
     accounts_unref(chat->accounts);
+    catalog_unref(chat->catalog);
     *chat = (struct chat){.limits = chat->limits};
 }
 
@@ -102,7 +103,7 @@ static enum chat_rejection check_names(enum event_kind kind, struct slice sender
         return CHAT_NAME_INVALID;
     if (text_code_points(sender) > NAME_CODE_POINTS_MAX) return CHAT_NAME_INVALID;
 
-    bool is_right = is_account_kind(kind) ? room.len == 0 : text_room_lawful(room);
+    bool is_right = is_account_kind(kind) ? room.len == 0 : room_key_lawful(room);
     return is_right ? CHAT_ACCEPTED : CHAT_ROOM_INVALID;
 }
 
@@ -164,7 +165,7 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
         return CHAT_NAME_INVALID;
     if (command->kind == EVENT_NAME_SET && !is_normal(command->text, text_name))
         return CHAT_NAME_INVALID;
-    if (is_account_kind(command->kind)) return CHAT_ACCEPTED;
+    if (is_account_kind(command->kind) || room_is_private(command->room)) return CHAT_ACCEPTED;
     if (!is_plain_word(command->room) && !is_normal(command->room, text_room))
         return CHAT_ROOM_INVALID;
     return CHAT_ACCEPTED;
@@ -180,11 +181,18 @@ static bool is_removed(const struct chat *chat, const struct command *command)
     return removed != NULL && removed->number >= chat->window.first;
 }
 
-/* Only a message can create a room. */
+/* In an open cluster only a message can create a room. With accounts, room_judge decides. */
 static bool has_room(const struct chat *chat, const struct command *command)
 {
-    return command->kind == EVENT_MESSAGE_SENT || is_account_kind(command->kind) ||
-           chat_find_room(chat, command->room) != NULL;
+    return command->kind == EVENT_MESSAGE_SENT || !is_conversation_kind(command->kind) ||
+           accounts_enabled(chat->accounts) || chat_find_room(chat, command->room) != NULL;
+}
+
+static enum chat_rejection judge_state(const struct chat *chat, const struct command *command)
+{
+    enum chat_rejection rejection = accounts_judge(chat->accounts, command);
+    if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
+    return room_judge(chat, command);
 }
 
 static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)
@@ -219,7 +227,7 @@ enum chat_rejection chat_judge(const struct chat *chat, const struct command *co
     if (is_account_kind(command->kind)) return judge_account(chat, command);
     /* Checked last, because a message that is in the log may be older than the bot. */
     bool is_allowed = accounts_allow(chat_accounts(chat), command->sender, &command->sender_id);
-    return is_allowed ? accounts_judge(chat->accounts, command) : CHAT_NAME_TAKEN;
+    return is_allowed ? judge_state(chat, command) : CHAT_NAME_TAKEN;
 }
 
 /* The sender that the rate limit counts: the same name at another address is another sender. */
@@ -260,7 +268,7 @@ static uint32_t pay_for(struct chat *chat, const struct command *command, uint64
     const struct account *sender = accounts_find(accounts, &command->sender_id);
     struct sender_id payer = payer_of(command);
     if (command_is_by_operator(command)) return 0;
-    if (is_account_kind(command->kind)) {
+    if (!is_conversation_kind(command->kind)) {
         bool is_free = command->sender.len > 0 || accounts_is_admin(accounts, &command->sender_id);
         return is_free ? 0 : pay(&chat->account_rate, &payer, command, now_ms);
     }
@@ -286,6 +294,29 @@ struct chat_room *chat_find_room(const struct chat *chat, struct slice name)
     return room;
 }
 
+static void mark_stale(struct chat *chat, struct chat_room *room)
+{
+    if (room->is_stale) return;
+    room->is_stale = true;
+    room->next_stale = chat->stale;
+    chat->stale = room;
+}
+
+void chat_update_catalog(struct chat *chat)
+{
+    if (chat->stale == NULL || !accounts_enabled(chat->accounts)) return;
+    catalog_update(&chat->catalog, chat->stale);
+    for (; chat->stale != NULL; chat->stale = chat->stale->next_stale)
+        chat->stale->is_stale = false;
+}
+
+static void make_newest(struct chat *chat, struct chat_room *room)
+{
+    if (room == chat->newest) return;
+    DL_DELETE2(chat->newest, room, newer, older);
+    DL_PREPEND2(chat->newest, room, newer, older);
+}
+
 static struct chat_room *room_new(struct chat *chat, struct slice name)
 {
     assert(name.len > 0 && name.len <= ROOM_MAX);
@@ -293,8 +324,10 @@ static struct chat_room *room_new(struct chat *chat, struct slice name)
     memcpy(room->name, name.at, name.len);
     room->name_len = (uint8_t)name.len;
     HASH_ADD(hh, chat->rooms, name, name.len, room);
-    DL_PREPEND2(chat->newest, room, newer, older);
+    DL_APPEND2(chat->newest, room, newer, older);
     chat->rooms_count++;
+    chat->private_count += room_is_private(name);
+    mark_stale(chat, room);
     return room;
 }
 
@@ -352,7 +385,8 @@ static void update_room(struct chat *chat, const struct event *event)
 {
     struct chat_room *room = chat_find_room(chat, event->room);
     uint64_t replaced = 0;
-    if (room == NULL) room = room_new(chat, event->room);
+    bool is_new = room == NULL;
+    if (is_new) room = room_new(chat, event->room);
     if (is_message(event)) {
         room->seq = event->seq;
         room->last_number = event->number;
@@ -360,25 +394,24 @@ static void update_room(struct chat *chat, const struct event *event)
         room->last_sender_id = event->sender_id;
         room->run = event->run;
         removals_set(&room->removals, event->seq, event->seq, event->is_erased);
-        if (room != chat->newest) {
-            DL_DELETE2(chat->newest, room, newer, older);
-            DL_PREPEND2(chat->newest, room, newer, older);
-        }
+        make_newest(chat, room);
     }
     remember_change(chat, event);
     if (event->kind == EVENT_MESSAGE_REMOVED)
         removals_set(&room->removals, room->seq, event->seq, true);
     if (is_room_change(event)) room->state = room_state_apply(room->state, event, &replaced);
     if (replaced != 0 || is_removal(event)) chat->last_erasure = event->number;
+    mark_stale(chat, room);
+    if (is_new || is_room_change(event)) chat_update_catalog(chat);
 }
 
 /* Updates the state after an event, which this node or another one has made. */
 static void take_up(struct chat *chat, const struct event *event)
 {
-    if (!is_account_kind(event->kind))
-        update_room(chat, event);
-    else if (accounts_apply(&chat->accounts, event).needs_wipe)
+    if (!is_account_kind(event->kind)) update_room(chat, event);
+    if (changes_accounts(event->kind) && accounts_apply(&chat->accounts, event).needs_wipe)
         chat->last_erasure = event->number;
+    if (event->kind == EVENT_ACCOUNTS_ENABLED) chat_update_catalog(chat);
     chat->number = event->number;
     chat->at_ms = event->at_ms;
     chat->digest = event->digest;
@@ -440,7 +473,9 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (command->at_ms < 0 || command->at_ms > AT_MS_MAX) return CHAT_INVALID;
     /* Events without a salt are of version 1, which has only messages. */
     if (!command->salt.is_set && !command_is_plain(command)) return CHAT_INVALID;
-    if (!command->is_v3 && event_kinds[command->kind].format >= 3) return CHAT_INVALID;
+    if (!command->is_v3 &&
+        (event_kinds[command->kind].format >= 3 || room_is_private(command->room)))
+        return CHAT_INVALID;
 
     uint64_t content = command_content(command);
     const struct known_command *known = dedup_find(&chat->window, &command->id);
@@ -454,7 +489,7 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (is_removed(chat, command)) return CHAT_GONE;
     if (is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
     /* The leader has judged by another state, or a link has just expired. It judges again. */
-    if (accounts_judge(chat->accounts, command) != CHAT_ACCEPTED) return CHAT_SEARCH_AGAIN;
+    if (judge_state(chat, command) != CHAT_ACCEPTED) return CHAT_SEARCH_AGAIN;
 
     make_event(chat, command, index, event);
     dedup_add(&chat->window, event->number, &event->id, content);
@@ -534,6 +569,7 @@ void chat_remember(struct chat *chat, const struct event *event, struct shared *
     }
     if (!is_message(event)) return;
     assert(room->last_number == event->number);
+    mark_stale(chat, room);
     if (room->last == NULL) forget_unlisted(chat);
     shared_unref(room->last);
     shared_unref(room->last_changes);
@@ -545,8 +581,9 @@ void chat_remember(struct chat *chat, const struct event *event, struct shared *
 
 struct chat_room *chat_restore_room(struct chat *chat, const struct chat_room *room)
 {
-    assert(chat->newest == NULL || chat->newest->last_number < room->last_number);
+    assert(chat->newest == NULL || chat->newest->last_number <= room->last_number);
     struct chat_room *restored = room_new(chat, chat_room_name(room));
+    make_newest(chat, restored);
     restored->seq = room->seq;
     restored->last_number = room->last_number;
     restored->last_at_ms = room->last_at_ms;

@@ -24,7 +24,7 @@
  *
  * The rate limit is a token bucket for each sender. An anonymous API client can use any name, so
  * its name counts separately for each IP address. A bot has a higher limit for each room. An
- * operator's removals and administrators' commands about accounts have no limit.
+ * operator's removals and administrators' commands about accounts and rooms have no limit.
  *
  * For the domain thread.
  */
@@ -32,6 +32,7 @@
 
 #include "base/hash_table.h"
 #include "chat/accounts.h"
+#include "chat/catalog.h"
 #include "chat/dedup.h"
 #include "chat/event.h"
 #include "chat/rate.h"
@@ -64,6 +65,8 @@ struct chat_room {
     struct shared *last_changes;     /* that message's changes (changes.h), or NULL */
     struct shared *state;            /* see room.h */
     struct chat_room *newer, *older; /* by last_number, newest first: chat.newest */
+    bool is_stale;                   /* its card in the catalog is missing or old */
+    struct chat_room *next_stale;
     UT_hash_handle hh;
 };
 
@@ -112,9 +115,11 @@ struct chat {
     struct chat_removed *removed;     /* by `about`; also some that are older than the window */
     struct chat_change latest_changes[CHAT_LATEST_CHANGES]; /* a ring */
     size_t changes_count;                                   /* all that were put into the ring */
-    struct chat_room *rooms;  /* a uthash by name; use chat_find_room */
-    struct chat_room *newest; /* first in the list by last_number */
-    size_t rooms_count;
+    struct chat_room *rooms;           /* a uthash by name; use chat_find_room */
+    struct chat_room *newest;          /* first in the list by last_number */
+    size_t rooms_count, private_count; /* the second counts some of the first */
+    struct catalog *catalog;           /* NULL in an open cluster */
+    struct chat_room *stale;           /* linked by next_stale */
 };
 
 void chat_init(struct chat *chat, const struct chat_limits *limits);
@@ -166,6 +171,9 @@ struct chat_room *chat_restore_room(struct chat *chat, const struct chat_room *r
 void chat_restore_event(struct chat *chat, const struct event *event);
 void chat_restore(struct chat *chat, uint64_t number, uint64_t index, int64_t at_ms,
                   const struct digest *digest);
+
+/* Brings the counts and last messages in the catalog up to date. Call it after the start, too. */
+void chat_update_catalog(struct chat *chat);
 
 /* Replaces the list of bots of data format 2. It counts until the first event about an account. */
 void chat_set_bot_list(struct chat *chat, struct slice list);

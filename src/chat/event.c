@@ -155,7 +155,9 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
     take_sixteen(cursor, event->id.bytes, take_key(cursor, "id"));
     take_sixteen(cursor, event->digest.bytes, take_key(cursor, "digest"));
 
-    if (event->number == 0 || (event->seq == 0) != has_account || event->seq > event->number)
+    bool may_be_first = event->is_v3 && (is_room_change(event) || is_management_kind(event->kind));
+    bool is_right_seq = (event->seq == 0) == has_account || may_be_first;
+    if (event->number == 0 || !is_right_seq || event->seq > event->number)
         fail(cursor, "number or seq is impossible");
     if (event->about >= event->number) fail(cursor, "about");
     if ((event->room.len == 0) != has_account) fail(cursor, "room");
@@ -217,6 +219,12 @@ struct slice event_peek_room(struct slice bytes)
     return take_string(&cursor, ROOM_MAX, take_key(&cursor, "room"));
 }
 
+struct slice event_peek_sender(struct slice bytes)
+{
+    struct cursor cursor = skip_members(bytes, 7);
+    return take_string(&cursor, NAME_MAX_BYTES, take_key(&cursor, "sender"));
+}
+
 struct slice event_peek_body(struct slice bytes)
 {
     struct cursor cursor = skip_members(bytes, 8);
@@ -226,6 +234,12 @@ struct slice event_peek_body(struct slice bytes)
     if (has_key(&cursor, "body"))
         return take_salted(&cursor, CHAT_TEXT_MAX, &salt, take_key(&cursor, "body"));
     return slice_make(NULL, 0);
+}
+
+bool event_peek_has_subject(struct slice bytes)
+{
+    struct cursor cursor = cursor_make(bytes);
+    return take_map(&cursor) > EVENT_MEMBERS;
 }
 
 /* ---- digests ---- */

@@ -15,7 +15,8 @@
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
  *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account
- *   seq              uint     position in its room: 1, 2, 3...; 0 without a room
+ *   seq              uint     position in its room: 1, 2, 3...; 0 without a room, or before its
+ *                             first message
  *   sender_id        bin 16
  *   sender           str      up to NAME_MAX_BYTES; empty if the sender has a person's account
  *   text             str      in version 1: up to CHAT_TEXT_MAX bytes
@@ -55,7 +56,7 @@ struct event {
     enum event_kind kind;
     uint64_t number;
     uint64_t index;
-    uint64_t seq;   /* of a change: that of the message. room_described: of the last message */
+    uint64_t seq;   /* of a change: that of the message. About a room: of its last message */
     uint64_t about; /* number of another message (kinds.h), or 0 */
     struct sender_id account; /* the subject, if that is an account */
     struct slice room, sender;
@@ -97,7 +98,7 @@ static inline bool is_removal(const struct event *event)
 /* The other kinds follow the same rules in data formats 2 and 3. */
 static inline bool may_be_v3(enum event_kind kind)
 {
-    return event_kinds[kind].subject == SUBJECT_ROOM || is_account_kind(kind) ||
+    return event_kinds[kind].subject == SUBJECT_ROOM || changes_accounts(kind) ||
            kind == EVENT_REACTION_CHANGED;
 }
 
@@ -126,7 +127,10 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
 /* These find a member of an encoded event quickly, without checking the event. An erased body is
  * empty. */
 struct slice event_peek_room(struct slice bytes);
+struct slice event_peek_sender(struct slice bytes);
 struct slice event_peek_body(struct slice bytes);
+/* Has it a value for `about` or `account`? */
+bool event_peek_has_subject(struct slice bytes);
 
 /* hash(salt, body), also if the body was erased. */
 void event_body_hash(struct digest *out, const struct event *event);

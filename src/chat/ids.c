@@ -114,11 +114,27 @@ void sender_id_of_webhook(struct sender_id *id, struct slice name)
     short_hash(id->bytes, slice_of("livetea hook\n"), name);
 }
 
+void room_id_of(struct room_id *id, struct slice room)
+{
+    if (!slice_starts(room, slice_of("~")) || !slice_to_bytes(slice_skip(room, 1), id, sizeof *id))
+        short_hash(id->bytes, slice_of("livetea room\n"), room);
+}
+
+void room_id_of_direct(struct room_id *id, const struct sender_id *people, size_t count)
+{
+    short_hash(id->bytes, slice_of("livetea direct\n"), slice_make(people, count * sizeof *people));
+}
+
 void room_key_of(struct room_key *key, struct slice room)
 {
-    uint8_t hash[16];
-    short_hash(hash, slice_of("livetea room\n"), room);
-    memcpy(key->bytes, hash, sizeof key->bytes);
+    struct room_id id;
+    room_id_of(&id, room);
+    *key = room_key_of_id(&id);
+}
+
+int id_compare(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct sender_id));
 }
 
 uint64_t ip_number(struct slice address)

@@ -16,7 +16,10 @@
  *   sender with a login        hash("livetea session\n", SHA-256("livetea login\n", name))
  *   bot                        hash("livetea program\n", name)
  *   anonymous API client       hash("livetea api sender\n", name)
- *   room in a read marker      hash("livetea room\n", room), the first 8 bytes
+ *   public room                hash("livetea room\n", its key)
+ *   private room               the 16 bytes that its key spells (room.h)
+ *   direct conversation        hash("livetea direct\n", its people's ids in rising order)
+ *   room in a read marker      the first 8 bytes of its id
  *
  * All functions are pure.
  */
@@ -31,7 +34,11 @@ struct sender_id {
     uint8_t bytes[16];
 };
 
-struct room_key { /* stands for a room's name in records of a fixed size */
+struct room_id { /* stands for a room where access depends on it */
+    uint8_t bytes[16];
+};
+
+struct room_key { /* stands for a room in read markers and mentions */
     uint8_t bytes[8];
 };
 
@@ -84,7 +91,24 @@ void sender_id_of_api(struct sender_id *id, struct slice name);
 /* For an outgoing webhook, whose cursor is kept among the read markers. */
 void sender_id_of_webhook(struct sender_id *id, struct slice name);
 
+void room_id_of(struct room_id *id, struct slice room);
+void room_id_of_direct(struct room_id *id, const struct sender_id *people, size_t count);
 void room_key_of(struct room_key *key, struct slice room);
+
+static inline struct room_key room_key_of_id(const struct room_id *id)
+{
+    struct room_key key;
+    memcpy(&key, id, sizeof key);
+    return key;
+}
+
+static inline bool room_key_equal(const struct room_key *a, const struct room_key *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+/* Compares two sender ids or two room ids, for qsort and bsearch. */
+int id_compare(const void *a, const void *b);
 
 /* A number below 2^47 for a client's address. */
 uint64_t ip_number(struct slice address);

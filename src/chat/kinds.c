@@ -62,6 +62,29 @@ static enum chat_rejection valid_if(bool is_valid)
     return is_valid ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
 }
 
+static enum chat_rejection check_title(struct slice text)
+{
+    bool is_lawful = text.len > 0 && text.len <= ROOM_TITLE_MAX &&
+                     check_description(text) == CHAT_ACCEPTED &&
+                     text_code_points(text) <= ROOM_CODE_POINTS_MAX;
+    return is_lawful ? CHAT_ACCEPTED : CHAT_TITLE_INVALID;
+}
+
+static enum chat_rejection check_management(enum event_kind kind, struct slice body)
+{
+    struct id_list people;
+    unsigned mark;
+    bool is_list = id_list_read(&people, body);
+    switch ((int)kind) {
+    case EVENT_ROOM_CREATED: return valid_if(is_list && people.count <= DIRECT_PEOPLE_MAX);
+    case EVENT_ROOM_RENAMED: return check_title(body);
+    case EVENT_MEMBERS_ADDED: return valid_if(is_list && people.count > 0);
+    case EVENT_MEMBER_REMOVED: return valid_if(is_list && people.count == 1);
+    case EVENT_ROOM_MARKED: return valid_if(membership_mark_read(&mark, body));
+    default: return valid_if(slice_is(body, "yes") || slice_is(body, "no"));
+    }
+}
+
 static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about_seq)
 {
     if (event_kinds[kind].subject == SUBJECT_TALK) return true;
@@ -77,6 +100,7 @@ enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uin
     if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
     if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
     if (is_account_kind(kind)) return valid_if(account_body_read(&account, kind, body));
+    if (is_management_kind(kind)) return check_management(kind, body);
     switch ((int)kind) {
     case EVENT_MESSAGE_SENT:
     case EVENT_MESSAGE_EDITED: return check_text(body);

@@ -9,14 +9,22 @@
  *   reaction_removed      the emoji; everybody's reaction goes   the message
  *   room_described        the description; may be empty          0
  *   description_removed   DESCRIPTION_SHOWN (room.h), or empty   the room_described
+ *   room_created          empty, or a direct conversation's IDS  0
+ *   room_renamed          a public name, or a private title      0
+ *   room_archived         "yes" or "no"                          0
+ *   room_default_set      "yes" or "no": newcomers join it       0
+ *   members_added         IDS                                    0
+ *   member_removed        one id                                 0
+ *   room_marked           "+" or "-", and a mark (membership.h)  0
  *   those about accounts  see account.h                          0
  *
- * `about` is the number of an earlier event in the same room.
+ * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
+ * order and without blanks.
  *
  * To add a kind, append a row to the table, check its body in kinds.c, and apply it to its subject
- * in changes.c, room.c or account.c. Then give it a route in src/api, and show it in src/pages.
- * The store and the cluster pass it on unread. But every node must know it, so it belongs to a data
- * format that has not been released (cluster/formats.h).
+ * in changes.c, room.c, membership.c or account.c. Then give it a route in src/api, and show it in
+ * src/pages. The store and the cluster pass it on unread. But every node must know it, so it
+ * belongs to a data format that has not been released (cluster/formats.h).
  */
 #pragma once
 #include "base/slice.h"
@@ -25,14 +33,17 @@ enum kind_subject {
     SUBJECT_TALK,    /* a new message */
     SUBJECT_MESSAGE, /* changes the message `about`: changes.h */
     SUBJECT_ROOM,    /* changes the room's state: room.h */
+    SUBJECT_MEMBERS, /* changes who is in the room, or how: membership.h */
     SUBJECT_ACCOUNT  /* changes an account, and has no room: account.h */
 };
 
 enum kind_author { /* see permissions.h */
                    BY_ANYBODY,
-                   BY_AUTHOR, /* of the message. An administrator can remove any message */
-                   BY_OWNER,  /* the account itself, or an administrator: account_rules.c */
-                   BY_ADMIN,  /* an administrator, or the operator */
+                   BY_AUTHOR,  /* of the message. An administrator can remove any message */
+                   BY_MEMBER,  /* a person, who is in the room unless it is public: room_rules.c */
+                   BY_MANAGER, /* such a person who has created the room, or is an administrator */
+                   BY_OWNER,   /* the account itself, or an administrator: account_rules.c */
+                   BY_ADMIN,   /* an administrator, or the operator */
                    BY_OPERATOR
 };
 
@@ -60,7 +71,14 @@ enum kind_author { /* see permissions.h */
     X(EVENT_SESSION_RENEWED, "session_renewed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
     X(EVENT_INVITATION_MADE, "invitation_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)         \
     X(EVENT_RESET_LINK_MADE, "reset_link_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)         \
-    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)
+    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)       \
+    X(EVENT_ROOM_CREATED, "room_created", 3, SUBJECT_ROOM, BY_MEMBER, NULL)                 \
+    X(EVENT_ROOM_RENAMED, "room_renamed", 3, SUBJECT_ROOM, BY_MANAGER, NULL)                \
+    X(EVENT_ROOM_ARCHIVED, "room_archived", 3, SUBJECT_ROOM, BY_MANAGER, NULL)              \
+    X(EVENT_ROOM_DEFAULT_SET, "room_default_set", 3, SUBJECT_ROOM, BY_MANAGER, NULL)        \
+    X(EVENT_MEMBERS_ADDED, "members_added", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)            \
+    X(EVENT_MEMBER_REMOVED, "member_removed", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)          \
+    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)
 
 #define EVENT_KIND_ENUM(name, type, format, subject, author, member) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -81,6 +99,25 @@ static inline bool is_account_kind(enum event_kind kind)
     return event_kinds[kind].subject == SUBJECT_ACCOUNT;
 }
 
+/* Does it manage a room? That needs accounts. */
+static inline bool is_management_kind(enum event_kind kind)
+{
+    return event_kinds[kind].author == BY_MEMBER || event_kinds[kind].author == BY_MANAGER;
+}
+
+/* Is it part of the conversation? Pages send only these kinds, and webhooks get only these. */
+static inline bool is_conversation_kind(enum event_kind kind)
+{
+    return !is_account_kind(kind) && !is_management_kind(kind);
+}
+
+/* An account includes its memberships, so some events in a room change accounts, too. */
+static inline bool changes_accounts(enum event_kind kind)
+{
+    return is_account_kind(kind) || event_kinds[kind].subject == SUBJECT_MEMBERS ||
+           kind == EVENT_ROOM_CREATED;
+}
+
 /* Is its body a credential? Backups contain such a body, but exports and the event feed do not. */
 static inline bool is_secret_kind(enum event_kind kind)
 {
@@ -91,8 +128,8 @@ static inline bool is_secret_kind(enum event_kind kind)
 /* May an event of this kind lack its body? */
 static inline bool is_erasable_kind(enum event_kind kind)
 {
-    return !is_account_kind(kind) || is_secret_kind(kind) || kind == EVENT_LOGIN_SET ||
-           kind == EVENT_NAME_SET || kind == EVENT_IDENTITY_LINKED;
+    return is_conversation_kind(kind) || is_secret_kind(kind) || kind == EVENT_LOGIN_SET ||
+           kind == EVENT_NAME_SET || kind == EVENT_IDENTITY_LINKED || kind == EVENT_ROOM_RENAMED;
 }
 
 /* Returns false for an unknown type. */

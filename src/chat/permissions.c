@@ -31,12 +31,31 @@ struct principal principal_of(const struct account *account)
     return principal;
 }
 
-/* Every room is public. */
-bool may_read_room(const struct principal *principal, struct slice room)
+/* The operator has the cluster's secret, and with it every backup. */
+bool may_read_room(const struct accounts *accounts, const struct principal *principal,
+                   struct slice room)
 {
-    (void)principal;
-    (void)room;
-    return true;
+    struct room_id id;
+    if (!room_is_private(room) || principal->kind == PRINCIPAL_OPERATOR) return true;
+    if (principal->kind != PRINCIPAL_ACCOUNT && principal->kind != PRINCIPAL_BOT) return false;
+    room_id_of(&id, room);
+    const struct membership *membership =
+        account_membership(accounts_find(accounts, &principal->id), &id);
+    return membership != NULL && (membership->flags & MEMBERSHIP_PRIVATE) != 0;
+}
+
+bool has_lost_a_room(const struct accounts *before, const struct accounts *after,
+                     const struct principal *principal)
+{
+    const struct account *was = accounts_find(before, &principal->id);
+    const struct account *is = accounts_find(after, &principal->id);
+    for (size_t i = 0; was != is && was != NULL && i < was->memberships_count; i++) {
+        const struct membership *membership = &was->memberships[i];
+        if ((membership->flags & MEMBERSHIP_PRIVATE) != 0 &&
+            account_membership(is, &membership->room) == NULL)
+            return true;
+    }
+    return false;
 }
 
 enum chat_rejection may_send(const struct principal *principal, const struct command *command)
@@ -47,6 +66,9 @@ enum chat_rejection may_send(const struct principal *principal, const struct com
     if (author == BY_OWNER && principal->kind != PRINCIPAL_ACCOUNT &&
         !principal_is_admin(principal))
         return CHAT_FORBIDDEN;
+    if (is_management_kind(command->kind) && principal->kind != PRINCIPAL_ACCOUNT &&
+        principal->kind != PRINCIPAL_OPERATOR)
+        return CHAT_NEEDS_PERSON;
     /* An anonymous client cannot prove that a name is its own. So it can add something, but not
      * change or take back what was sent under that name. */
     bool takes_back =

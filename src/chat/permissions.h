@@ -1,5 +1,5 @@
 /* Authorization: who may read a room, and who may send which command. Rules that depend on the
- * state of accounts are in account_rules.h, and all others here.
+ * state of accounts are in account_rules.h and room_rules.h, and all others here.
  *
  * src/auth finds the principal once for each request or socket. Writes go through submit
  * (node/worker/submit.h), and reads need a struct room_access (room_access.h). Pure.
@@ -43,8 +43,13 @@ static inline bool principal_is_admin(const struct principal *principal)
     return principal->is_admin || principal->kind == PRINCIPAL_OPERATOR;
 }
 
-/* May the principal see anything of this room: messages, description, people, or that it exists? */
-bool may_read_room(const struct principal *principal, struct slice room);
+/* May the principal see anything of this room: messages, description, people, or that it exists?
+ * `room` is its key. */
+bool may_read_room(const struct accounts *accounts, const struct principal *principal,
+                   struct slice room);
+/* Was the principal in a private room in the first table, and is not in the later one? */
+bool has_lost_a_room(const struct accounts *before, const struct accounts *after,
+                     const struct principal *principal);
 /* Checks a command without its subject's state. */
 enum chat_rejection may_send(const struct principal *principal, const struct command *command);
 /* Can only the operator have sent this command? */

@@ -60,7 +60,23 @@
     X(CHAT_PROOF_REPLACED, "credential_replaced",                                                  \
       "The password or link that you used is no longer valid.")                                    \
     X(CHAT_NO_CREDENTIAL, "no_credential",                                                         \
-      "There is no such session, token or invitation. It may have ended already.")
+      "There is no such session, token or invitation. It may have ended already.")                 \
+    X(CHAT_NO_ROOM, "no_room", "There is no such room, or you are not in it.")                     \
+    X(CHAT_ROOM_EXISTS, "room_exists", "A public room has this name, or had it before.")           \
+    X(CHAT_ROOMS_FULL, "too_many_rooms", "There are as many rooms as a cluster can have.")         \
+    X(CHAT_TITLE_INVALID, "invalid_title", "A room's name has 1 to 64 characters, on one line.")   \
+    X(CHAT_RENAMES_FULL, "too_many_names", "This room was renamed as often as possible.")          \
+    X(CHAT_ARCHIVED, "archived", "This room is archived, so it can only be read.")                 \
+    X(CHAT_NOT_MANAGER, "not_manager",                                                             \
+      "Only the room's creator can do that, or an administrator who is in it.")                    \
+    X(CHAT_NOT_MEMBER, "not_member", "That account is not in this room.")                          \
+    X(CHAT_MEMBERSHIPS_FULL, "too_many_memberships",                                               \
+      "One of these accounts is in as many rooms as possible.")                                    \
+    X(CHAT_IS_DIRECT, "direct_conversation",                                                       \
+      "A direct conversation keeps its people, and has no name. You can hide it.")                 \
+    X(CHAT_NO_DEFAULT, "no_default", "Newcomers can join up to 10 rooms, and only public ones.")   \
+    X(CHAT_NEEDS_PERSON, "needs_person", "This needs a person's session or token.")                \
+    X(CHAT_LEFT_ROOM, "left_room", "You are no longer a member of that room, so it was closed.")
 
 #define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

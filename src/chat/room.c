@@ -2,8 +2,19 @@
 
 #include "base/little_endian.h"
 #include "base/text.h"
+#include "chat/membership.h"
 
-enum { HEAD = 1 + 8 }; /* bytes before the description, in the second form */
+enum { HEAD = 2 + 16 + 8 + 8, ARCHIVED = 1, DEFAULT = 2 }; /* see the second form in room.h */
+
+bool room_key_lawful(struct slice key)
+{
+    if (!room_is_private(key)) return text_room_lawful(key);
+    for (size_t i = 1; i < key.len; i++) {
+        char c = key.at[i];
+        if (!(c >= '0' && c <= '9') && !(c >= 'a' && c <= 'f')) return false;
+    }
+    return key.len == 1 + 2 * sizeof(struct room_id);
+}
 
 static bool is_reserved(struct slice name)
 {
@@ -24,24 +35,97 @@ bool room_name_add(struct buf *out, struct slice typed)
     return false;
 }
 
+bool room_key_add(struct buf *out, struct slice typed)
+{
+    if (!room_is_private(typed) || !room_key_lawful(typed)) return room_name_add(out, typed);
+    buf_add(out, typed);
+    return true;
+}
+
+void room_key_add_private(struct buf *out, const struct room_id *id)
+{
+    buf_add_char(out, '~');
+    buf_add_hex(out, id, sizeof *id);
+}
+
+/* ---- the state ---- */
+
+static struct slice take_part(struct slice *rest)
+{
+    if (rest->len < 2) return slice_make(NULL, 0);
+    struct slice part = slice_first(slice_skip(*rest, 2), (size_t)little_load(rest->at, 2));
+    *rest = slice_skip(*rest, 2 + part.len);
+    return part;
+}
+
 /* A description contains no zero byte, so that byte tells the two forms apart. */
 struct room_state room_state_read(struct slice value)
 {
     if (value.len < HEAD || value.at[0] != '\0') return (struct room_state){.description = value};
-    return (struct room_state){.description = slice_skip(value, HEAD),
-                               .description_number = little_load(value.at + 1, 8)};
+    struct slice rest = slice_skip(value, HEAD);
+    struct room_state state = {.is_archived = (value.at[1] & ARCHIVED) != 0,
+                               .is_default = (value.at[1] & DEFAULT) != 0,
+                               .description_number = little_load(value.at + 18, 8),
+                               .title_number = little_load(value.at + 26, 8)};
+    memcpy(&state.creator, value.at + 2, sizeof state.creator);
+    state.description = take_part(&rest);
+    state.names = take_part(&rest);
+    state.people = take_part(&rest);
+    return state;
+}
+
+struct slice room_state_name(const struct room_state *state, struct slice key)
+{
+    struct slice names = state->names;
+    if (room_is_private(key))
+        return names.len > 0 || state->people.len > 0 ? names : slice_of("Unnamed room");
+    while (names.len > 0)
+        key = slice_cut(&names, ' ');
+    return key;
+}
+
+static void add_part(struct buf *out, struct slice part)
+{
+    char len[2];
+    little_store(len, part.len, sizeof len);
+    buf_append(out, len, sizeof len);
+    buf_add(out, part);
 }
 
 /* Release 0.2.0 can read the first form, so that is used whenever it is enough. */
 static struct shared *encode(const struct room_state *state)
 {
-    if (state->description.len == 0) return NULL;
-    if (state->description_number == 0) return shared_copy(state->description);
-    struct shared *value = shared_new(HEAD + state->description.len);
-    value->bytes[0] = '\0';
-    little_store(value->bytes + 1, state->description_number, 8);
-    memcpy(value->bytes + HEAD, state->description.at, state->description.len);
+    static const char zeros[HEAD];
+    char head[HEAD] = {
+        '\0', (char)((state->is_archived ? ARCHIVED : 0) | (state->is_default ? DEFAULT : 0))};
+    struct buf out;
+    memcpy(head + 2, &state->creator, sizeof state->creator);
+    if (state->description.len > 0) little_store(head + 18, state->description_number, 8);
+    little_store(head + 26, state->title_number, 8);
+    if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0)
+        return state->description.len == 0 ? NULL : shared_copy(state->description);
+    buf_init(&out, ROOM_STATE_MAX);
+    buf_append(&out, head, HEAD);
+    add_part(&out, state->description);
+    add_part(&out, state->names);
+    add_part(&out, state->people);
+    struct shared *value = shared_copy(buf_slice(&out));
+    buf_close(&out);
     return value;
+}
+
+/* Moves the name to the end of the list. */
+static struct slice with_alias(struct buf *out, struct slice names, struct slice name)
+{
+    for (size_t count = 0; names.len > 0 && count < ROOM_NAMES_MAX - 1;) {
+        struct slice earlier = slice_cut(&names, ' ');
+        if (slice_equal(earlier, name)) continue;
+        buf_add(out, earlier);
+        buf_add_char(out, ' ');
+        count++;
+    }
+    buf_add(out, name);
+    return buf_slice(out);
 }
 
 static bool ends_description(const struct room_state *state, const struct event *event)
@@ -56,7 +140,25 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
                                 uint64_t *replaced)
 {
     struct room_state state = room_state_read(shared_slice_or_empty(before));
+    struct id_list people;
+    struct buf names;
+    bool is_yes = slice_is(event->body, "yes");
+    buf_init(&names, ROOM_STATE_MAX);
     *replaced = 0;
+    if (event->kind == EVENT_ROOM_CREATED && id_list_read(&people, event->body)) {
+        state.creator = event->sender_id;
+        state.people = slice_make(people.ids, people.count * sizeof *people.ids);
+    }
+    if (event->kind == EVENT_ROOM_RENAMED && room_is_private(event->room)) {
+        *replaced = state.title_number;
+        state.title_number = event->number;
+        state.names = event->body;
+    } else if (event->kind == EVENT_ROOM_RENAMED && text_room_lawful(event->body)) {
+        state.names = with_alias(&names, state.names, event->body);
+    }
+    if (event->kind == EVENT_ROOM_ARCHIVED) state.is_archived = is_yes;
+    if (event->kind == EVENT_ROOM_DEFAULT_SET) state.is_default = is_yes;
+    if (state.is_archived) state.is_default = false;
     if (ends_description(&state, event)) {
         bool is_new = event->kind == EVENT_ROOM_DESCRIBED;
         if (event->is_v3 && state.description.len > 0)
@@ -66,6 +168,7 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
         state.description_number = is_new && event->is_v3 ? event->number : 0;
     }
     struct shared *after = encode(&state);
+    buf_close(&names);
     shared_unref(before);
     return after;
 }

@@ -1,11 +1,18 @@
-/* A room's name, and its state apart from its messages.
+/* A room's key and names, and its state apart from its messages.
+ *
+ * Events and addresses name a room by its key, which never changes. A public room's key is its
+ * first name. Later names are aliases (catalog.h). A private room's key is "~" and its id in hex,
+ * and its title is erased when it is replaced. A direct conversation is a private room whose id
+ * follows from its people (ids.h), so the same people always get the same one.
  *
  * The state is one encoded value that follows from the room's events (SUBJECT_ROOM in kinds.h). The
  * store, the threads and the pages pass it on, and only this module opens it. NULL or an empty
  * value is the state of a new room. The event store keeps it in one of two forms:
  *
  *   after an event of version 2   the description
- *   after one of version 3        0 u8 | number of the description's event u64 | the description
+ *   after one of version 3        0 u8 | flags u8: 1 archived, 2 default | creator 16 | numbers of
+ *                                 the description's and the title's events u64 each | description,
+ *                                 names and people, each after its length u16
  *
  * Pure.
  */
@@ -13,18 +20,41 @@
 #include "base/buf.h"
 #include "chat/event.h"
 
-/* Appends the normalised name (text_room). Returns false if the name is invalid, or is reserved
- * because a route begins with it. */
+enum {
+    ROOM_TITLE_MAX = 4 * ROOM_CODE_POINTS_MAX, /* bytes */
+    ROOM_NAMES_MAX = 16,                       /* that a public room gets by renaming */
+    DIRECT_PEOPLE_MAX = 8,
+    ROOM_STATE_MAX = 64 + 4 * DESCRIPTION_CODE_POINTS_MAX + (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
+};
+
+static inline bool room_is_private(struct slice key)
+{
+    return key.len > 0 && key.at[0] == '~';
+}
+
+/* Can an event have this room? The answer never changes. */
+bool room_key_lawful(struct slice key);
+/* Appends the normalised name of a public room (text_room). Returns false if the name is invalid,
+ * or is reserved because a route begins with it. */
 bool room_name_add(struct buf *out, struct slice typed);
+/* The same, but also accepts the key of a private room. */
+bool room_key_add(struct buf *out, struct slice typed);
+void room_key_add_private(struct buf *out, const struct room_id *id);
 
-enum { ROOM_STATE_MAX = 16 + 4 * DESCRIPTION_CODE_POINTS_MAX }; /* bytes */
-
-struct room_state {
-    struct slice description;    /* points into the value; may be empty */
+struct room_state { /* the slices point into the value, and may be empty */
+    struct slice description;
     uint64_t description_number; /* of its event; 0 = it has version 2, or there is none */
+    struct slice names;    /* a private room's title, or aliases with blanks between, newest last */
+    uint64_t title_number; /* of the event that set a private room's title, or 0 */
+    struct slice people;   /* the sender ids of a direct conversation */
+    struct sender_id creator; /* zeros if a message has created the room */
+    bool is_archived;
+    bool is_default; /* newcomers join it */
 };
 
 struct room_state room_state_read(struct slice value);
+/* The name or title that the room has now. Empty for a direct conversation. */
+struct slice room_state_name(const struct room_state *state, struct slice key);
 
 /* Applies an event about the room. Takes over the reference to `before`, and returns one to the new
  * value or NULL. Sets `replaced` to the number of the event whose body must be erased now, to 0 if

@@ -3,15 +3,23 @@
 
 #include "chat/room.h"
 
-struct room_access *room_access_new(const struct principal *principal, struct slice typed)
+struct room_access *room_access_new(const struct accounts *accounts, const struct catalog *catalog,
+                                    const struct principal *principal, struct slice typed)
 {
-    struct shared *name = NULL;
+    struct shared *key = NULL;
     struct buf room;
     buf_init(&room, ROOM_MAX);
-    if (room_name_add(&room, typed) && may_read_room(principal, buf_slice(&room)))
-        name = shared_copy(buf_slice(&room));
+    if (room_key_add(&room, typed) && may_read_room(accounts, principal, buf_slice(&room))) {
+        const struct room_card *card = catalog_find(catalog, buf_slice(&room));
+        key = shared_copy(card == NULL ? buf_slice(&room) : card->key);
+    }
     buf_close(&room);
-    return (void *)name;
+    return (void *)key;
+}
+
+enum chat_rejection room_access_refusal(const struct accounts *accounts, struct slice typed)
+{
+    return accounts_enabled(accounts) && room_is_private(typed) ? CHAT_NO_ROOM : CHAT_ROOM_INVALID;
 }
 
 struct room_access *room_access_ref(struct room_access *access)

@@ -9,11 +9,14 @@
 
 struct room_access;
 
-/* Normalises a room's name as a client typed it, and checks may_read_room. Returns NULL if the name
- * is invalid or the room is forbidden. Callers cannot tell these apart, and neither can clients. */
-struct room_access *room_access_new(const struct principal *principal, struct slice typed);
+/* Finds the key of a room that a client has named, and checks may_read_room. Returns NULL if the
+ * name is invalid, or if a private room is forbidden or missing. A public room need not exist. */
+struct room_access *room_access_new(const struct accounts *accounts, const struct catalog *catalog,
+                                    const struct principal *principal, struct slice typed);
+/* Why room_access_new has returned NULL. It depends on the typed name alone. */
+enum chat_rejection room_access_refusal(const struct accounts *accounts, struct slice typed);
 struct room_access *room_access_ref(struct room_access *access);
 void room_access_unref(struct room_access *access); /* accepts NULL */
 
-/* The room's normalised name. */
+/* The room's key. */
 struct slice room_access_name(const struct room_access *access);

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "chat/chat.h"
+#include "chat/room.h"
 
 enum {
     DAY_MS = 24 * 60 * 60 * 1000,
@@ -147,8 +148,8 @@ static const char *set_filter(struct search *search, enum filter filter, struct 
         return NULL;
     case FILTER_IN:
         buf_init(&room, ROOM_MAX);
-        is_room =
-            text_room(&room, slice_starts(value, slice_of("#")) ? slice_skip(value, 1) : value);
+        if (slice_starts(value, slice_of("#"))) value = slice_skip(value, 1);
+        is_room = text_room(&room, value) || room_key_add(&room, value);
         search->room = keep(search, buf_slice(&room));
         buf_close(&room);
         return is_room ? NULL : chat_rejection_message(CHAT_ROOM_INVALID);

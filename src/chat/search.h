@@ -31,7 +31,7 @@ struct search {
     struct slice room;
     int64_t since_ms, until_ms; /* since_ms <= time < until_ms, on the wall clock of `zone` */
     struct zone zone; /* of the reader. search_parse sets UTC, and the caller may change it */
-    const struct accounts *accounts; /* have the names for `from`; the caller sets them */
+    const struct accounts *accounts; /* for `from` and the read check; the caller sets them */
     char bytes[4 * SEARCH_BYTES_MAX];
     size_t used;
 };

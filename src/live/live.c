@@ -341,6 +341,17 @@ void live_rejected(struct live *live, const char *reason)
     live_close(live);
 }
 
+void live_send_away(struct live *live, struct slice to)
+{
+    if (live->state == LIVE_OPENING) {
+        live_rejected(live, "stale");
+        return;
+    }
+    live_navigate(live, to);
+    send_redirect(live, NULL, "ok");
+    live_close(live);
+}
+
 void live_inform(struct live *live, const struct live_ref *ref, const struct live_info *info)
 {
     if (live->state != LIVE_MOUNTED) return;
@@ -443,6 +454,13 @@ void live_dispatch(struct live *live, struct slice text, const struct command_id
     live->host->dispatch(live->host->owner, live, waiting(live), &command);
 }
 
+void live_command(struct live *live, enum event_kind kind, struct slice room, struct slice body)
+{
+    struct command command = {.kind = kind, .room = room, .text = body};
+    live_new_id(live, &command.id);
+    live->host->dispatch(live->host->owner, live, waiting(live), &command);
+}
+
 void live_history(struct live *live, uint64_t number, unsigned ahead)
 {
     if (live->state == LIVE_DEAD) return;
@@ -461,10 +479,22 @@ void live_typing(struct live *live)
     live->host->typing(live->host->owner, live);
 }
 
-void live_read(struct live *live, uint64_t seq)
+void live_read(struct live *live, uint64_t position)
 {
     if (live->state == LIVE_DEAD) return;
-    live->host->read(live->host->owner, live, seq);
+    live->host->read(live->host->owner, live, position);
+}
+
+void live_mark(const struct live *live, const struct room_key *room, uint64_t position)
+{
+    live->host->mark(live->host->owner, live, room, position);
+}
+
+const struct account *live_account(const struct live *live)
+{
+    const struct principal *principal = &live->session->principal;
+    if (principal->kind != PRINCIPAL_ACCOUNT) return NULL;
+    return accounts_find(live_accounts(live->host), &principal->id);
 }
 
 uint64_t live_read_up_to(const struct live *live, const struct room_key *room)

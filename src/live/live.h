@@ -24,6 +24,7 @@
 #include "live/token.h"
 
 struct channel;
+struct mentions;
 struct saying;
 
 struct live_ref { /* the client's reference for a request */
@@ -37,7 +38,7 @@ enum { LIVE_HINT_UNKNOWN = -1 };
 struct live_route { /* the page at a path */
     const struct view *view;
     size_t page;         /* its place in the host's table of pages, unless it shows a room */
-    char room[ROOM_MAX]; /* canonical; only for a room's page */
+    char room[ROOM_MAX]; /* its key; only for a room's page */
     uint8_t room_len;
     uint64_t number; /* of the message that the page opens at; 0 = the newest ones */
     int hint;        /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
@@ -48,6 +49,12 @@ static inline struct slice live_route_room(const struct live_route *route)
     return slice_make(route->room, route->room_len);
 }
 
+static inline void live_route_set_room(struct live_route *route, struct slice room)
+{
+    memcpy(route->room, room.at, room.len);
+    route->room_len = (uint8_t)room.len;
+}
+
 enum live_find { LIVE_FOUND, LIVE_NOWHERE, LIVE_ELSEWHERE /* the browser must load `to` */ };
 
 struct live_host {
@@ -56,7 +63,11 @@ struct live_host {
     const char *node;          /* this node's name */
     const struct zones *zones; /* the known time zones, or NULL */
     struct buf *scratch;       /* the thread's buffer for output; the engine resets it */
-    struct buf *words;         /* a second, small buffer for titles and addresses */
+    /* Where the thread keeps its newest tables, and the index of mentions. All may be NULL. */
+    struct accounts *const *accounts;
+    struct catalog *const *catalog;
+    struct mentions *mentions;
+    struct buf *words; /* a second, small buffer for titles and addresses */
 
     /* Sends a text frame whose payload comes in pieces. Takes its own reference to each piece. Must
      * not call the engine: a connection that cannot keep up is closed later, from the loop. */
@@ -93,8 +104,10 @@ struct live_host {
     /* Sends LIVE_WOKEN after `ms`. Each live has one such timer; a new call replaces it. */
     void (*wake)(void *owner, struct live *live, uint32_t ms);
     void (*typing)(void *owner, struct live *live);
-    /* See live_read and live_read_up_to. */
-    void (*read)(void *owner, struct live *live, uint64_t seq);
+    /* See live_read, live_mark and live_read_up_to. */
+    void (*read)(void *owner, struct live *live, uint64_t position);
+    void (*mark)(void *owner, const struct live *live, const struct room_key *room,
+                 uint64_t position);
     uint64_t (*read_up_to)(void *owner, const struct live *live, const struct room_key *room);
     /* Sends a command for the user of `channel`, whichever page is open there. Calls
      * say_responded later. */
@@ -103,6 +116,9 @@ struct live_host {
 
     /* Adds the newest text of a message as it was typed. Returns false if there is none. */
     bool (*source)(void *owner, const struct room_access *room, uint64_t number, struct buf *out);
+    /* Finds a message in any room that the principal may read. The caller drops it. */
+    bool (*message)(void *owner, const struct principal *principal, uint64_t number,
+                    struct message *message);
 
     int64_t (*wall_ms)(void *owner);
     uint64_t (*now_ms)(void *owner); /* monotonic */
@@ -158,17 +174,22 @@ struct live {
 /* Sends a message to the live's room, from its reader. Like live_history, live_wake, live_typing
  * and live_read, does nothing if the live is LIVE_DEAD. */
 void live_dispatch(struct live *live, struct slice text, const struct command_id *id);
+/* Sends another command under a new id. LIVE_RESPONDED follows for both. */
+void live_command(struct live *live, enum event_kind kind, struct slice room, struct slice body);
 /* Requests the PAGE_MESSAGES messages before message `number` of the live's room. `ahead`: the page
  * ends that many messages later. */
 void live_history(struct live *live, uint64_t number, unsigned ahead);
 void live_wake(struct live *live, uint32_t ms); /* LIVE_WOKEN comes once; a new call replaces it */
 void live_typing(struct live *live);
 
-/* All pages of a person share their read markers, on every node. The positions survive reloads
- * and restarts. live_read reports that the person has seen all messages of this live's room before
- * `seq`. It can be called for every message: other pages are informed about once a second. */
-void live_read(struct live *live, uint64_t seq);
-/* Returns the seq of the first message in a room that the person has not seen. 0 = unknown: they
+/* All pages of a person share their read markers, on every node. The positions survive reloads and
+ * restarts. live_read reports that the person has seen this live's room up to `position`
+ * (store/read_markers.h). It can be called for every message: other pages are informed about once a
+ * second. */
+void live_read(struct live *live, uint64_t position);
+/* Raises any of the person's markers, also if the live is LIVE_DEAD. */
+void live_mark(const struct live *live, const struct room_key *room, uint64_t position);
+/* Returns the person's position in a room. 0 = unknown: they
  * have never been there, or the position was dropped or lost. When another of their pages raises
  * it, this one gets LIVE_LISTS. */
 uint64_t live_read_up_to(const struct live *live, const struct room_key *room);
@@ -177,6 +198,19 @@ uint64_t live_read_up_to(const struct live *live, const struct room_key *room);
 int live_hint(const struct live *live);
 void live_new_id(struct live *live, struct command_id *id);
 int64_t live_wall_ms(struct live *live);
+
+static inline const struct accounts *live_accounts(const struct live_host *host)
+{
+    return host->accounts == NULL ? NULL : *host->accounts;
+}
+
+static inline const struct catalog *live_catalog(const struct live_host *host)
+{
+    return host->catalog == NULL ? NULL : *host->catalog;
+}
+
+/* The reader's account, or NULL in an open cluster. */
+const struct account *live_account(const struct live *live);
 
 /* A running mount, handle_event or handle_info calls one of these to send the browser elsewhere
  * instead of sending a diff. */
@@ -195,6 +229,8 @@ void live_opened(struct live *live, struct topic *topic, bool behind);
  * under "Joins"; after "stale" or "reload" the browser reloads the page. If it was a patch, the
  * client joins the new address instead. Frees the live. */
 void live_rejected(struct live *live, const char *reason);
+/* Frees the live at once, and sends the browser to a path. */
+void live_send_away(struct live *live, struct slice to);
 /* Passes `info` to the page, then sends the reply to `ref`. If `ref` is NULL or was answered
  * already, sends a diff if anything private changed. Does nothing while the live is OPENING. The
  * live may be freed. */

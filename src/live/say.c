@@ -40,6 +40,11 @@ void say_responded(struct saying *saying, const struct say_response *result)
         drop(saying);
         /* The page first: it may have to remove its "New" line. */
         struct live_info info = {.kind = LIVE_SAID, .number = result->number};
+        if (result->command != NULL) {
+            info.command = result->command->kind;
+            info.room = result->command->room;
+            info.text = result->command->text;
+        }
         if (result->number != 0 && channel->live != NULL) live_inform(channel->live, NULL, &info);
         reply(channel, &saying->join_ref, &saying->ref, result);
     }
@@ -84,7 +89,7 @@ static bool read_kind(struct command *command, const struct json *payload)
     if (json_to_i64(json_get(payload, "about"), &about) && about > 0)
         command->about = (uint64_t)about;
     return name.len == 0 ||
-           (event_find_kind(name, &command->kind) && !is_account_kind(command->kind));
+           (event_find_kind(name, &command->kind) && is_conversation_kind(command->kind));
 }
 
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
@@ -135,7 +140,8 @@ static void on_source(struct channel *channel, const struct request *request, ui
     if (wait_ms == 0 && json_to_i64(json_get(request->payload, "number"), &number) && number > 0 &&
         channel_find(channel, json_slice(json_get(request->payload, "room")), &address) ==
             LIVE_FOUND)
-        room = room_access_new(&channel->session.principal, live_route_room(&address));
+        room = room_access_new(live_accounts(channel->host), live_catalog(channel->host),
+                               &channel->session.principal, live_route_room(&address));
     if (room != NULL && channel->host->source(channel->host->owner, room, (uint64_t)number, &text))
         json_add_text(&response, "text", buf_slice(&text));
     room_access_unref(room);
@@ -143,6 +149,27 @@ static void on_source(struct channel *channel, const struct request *request, ui
     channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
     buf_close(&response);
     buf_close(&text);
+}
+
+/* {"text":"ka"} */
+static void on_complete(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct slice typed = json_slice(json_get(request->payload, "text"));
+    const struct account *found = NULL;
+    struct room_id room = {{0}};
+    struct buf response;
+    if (channel->live != NULL && channel->live->state == LIVE_MOUNTED)
+        room_id_of(&room, live_route_room(&channel->live->address));
+    if (wait_ms == 0) found = accounts_complete(live_accounts(channel->host), typed, &room);
+    buf_init(&response, REPLY_MAX);
+    buf_add_char(&response, '{');
+    if (found != NULL) {
+        json_add_text(&response, "login", slice_from(found->login));
+        json_add_text(&response, "name", account_name(found));
+    }
+    buf_add_char(&response, '}');
+    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
+    buf_close(&response);
 }
 
 static void on_typing(struct channel *channel)
@@ -173,7 +200,7 @@ static void on_follow(struct channel *channel, const struct request *request)
     followed->count = 0;
     for (size_t i = 0; i < json_count(rooms) && followed->count < FOLLOWED_MAX; i++) {
         if (channel_find(channel, json_slice(json_at(rooms, i)), &address) == LIVE_FOUND)
-            room_key_of(&followed->rooms[followed->count++], live_route_room(&address));
+            room_id_of(&followed->rooms[followed->count++], live_route_room(&address));
     }
 }
 
@@ -205,6 +232,8 @@ void say_receive(struct channel *channel, const struct request *request)
         on_say(channel, request, wait_ms);
     } else if (slice_is(request->event, "source")) {
         on_source(channel, request, wait_ms);
+    } else if (slice_is(request->event, "complete")) {
+        on_complete(channel, request, wait_ms);
     } else {
         if (slice_is(request->event, "typing") && wait_ms == 0) on_typing(channel);
         if (slice_is(request->event, "look") && wait_ms == 0) on_look(channel, request);

@@ -21,7 +21,7 @@ struct saying {              /* a message that waits for its reply */
 struct followed {    /* rooms that the page gets notices of, whichever room it shows */
     uint64_t number; /* of the last message that was checked for notices; kept by the host */
     size_t count;
-    struct room_key rooms[FOLLOWED_MAX];
+    struct room_id rooms[FOLLOWED_MAX];
 };
 
 struct say_response {
@@ -29,6 +29,7 @@ struct say_response {
     const char
         *rejected; /* with number 0: the reason, for the user; NULL = try again after wait_ms */
     uint32_t wait_ms;
+    const struct command *command; /* with a number: what was accepted; may be NULL */
 };
 
 /* Handles a frame of this topic, except phx_leave. */

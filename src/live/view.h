@@ -24,7 +24,7 @@ enum live_reply {
 };
 
 enum live_info_kind {
-    LIVE_RESPONDED,    /* result of live_dispatch */
+    LIVE_RESPONDED,    /* result of live_dispatch or live_command */
     LIVE_HISTORY,      /* result of live_history */
     LIVE_STREAM_RESET, /* the page's stream now has the messages that a join shows */
     LIVE_SAID,         /* the reader's message, sent over the topic "say", is in the history */
@@ -37,8 +37,9 @@ enum live_outcome { LIVE_ACCEPTED, LIVE_REJECTED, LIVE_UNKNOWN };
 
 struct live_info {
     enum live_info_kind kind;
+    enum event_kind command;        /* RESPONDED, SAID */
     struct command_id id;           /* RESPONDED */
-    struct slice text;              /* RESPONDED: the message; borrowed */
+    struct slice room, text;        /* RESPONDED, SAID: of the command; borrowed */
     enum live_outcome outcome;      /* RESPONDED */
     enum chat_rejection rejection;  /* REJECTED */
     struct slice error_message;     /* REJECTED: the reason, for the reader; borrowed */

@@ -2,8 +2,9 @@ livetea_layer(node
     SOURCES
         fatal.c health.c job_thread.c loop_delay.c readiness.c report.c store_thread.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
-        domain/message_cache.c domain/overview_make.c domain/report_make.c domain/stats.c
+        domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
+        domain/stats.c
         worker/background.c worker/history_page.c worker/newest_stored.c worker/notices.c
-        worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c
-        worker/viewers.c worker/web_thread.c
+        worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/viewers.c
+        worker/web_thread.c
     BELOW config webhooks pages live web cluster store chat base)

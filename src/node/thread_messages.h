@@ -6,6 +6,8 @@
 #pragma once
 #include "base/hash_table.h"
 #include "base/mailbox.h"
+#include "base/mem.h"
+#include "chat/mentions.h"
 #include "live/live.h"
 #include "node/report.h"
 #include "store/about.h"
@@ -23,8 +25,9 @@ enum msg_kind {
     MSG_EVENT_WAIT_END, /* web -> domain: the page has gone, so drop its MSG_EVENT_WAIT */
     MSG_CHANGE,         /* web -> domain: change the cluster; returns with the result */
     MSG_BARRIER,      /* web -> domain: returns when all accepted events are on this node's disk */
-    MSG_EVENTS,       /* domain -> web: committed events of shown rooms, and mentions, in order */
-    MSG_ACCOUNTS,     /* domain -> web: the new table of accounts, before any later event */
+    MSG_EVENTS,       /* domain -> web: committed events of shown rooms, in order */
+    MSG_MENTIONS,     /* domain -> web: the index of mentions has changed */
+    MSG_ACCOUNTS,     /* domain -> web: new tables of accounts and rooms, before any later event */
     MSG_JOB,          /* web -> job thread: returns when the job has run */
     MSG_REPORT,       /* domain -> web: the node's state */
     MSG_COUNTERS,     /* web -> domain: the thread's counters, once a second */
@@ -146,9 +149,31 @@ struct accounts_msg { /* MSG_ACCOUNTS */
     struct msg msg;
     struct accounts *accounts; /* one reference */
     uint64_t number;           /* the newest event that this node has applied */
-    bool is_of_one;            /* only the account `changed` needs attention */
-    struct sender_id changed;
+    struct catalog *catalog;   /* one reference */
+    bool has_new_rooms;        /* names or states have changed, not only counts */
 };
+
+struct mention_news { /* a mention that was made a moment ago */
+    struct mention mention;
+    struct shared *event;   /* the message or the edit; one reference */
+    struct shared *targets; /* those that it adds, uint64_t each; one reference */
+};
+
+struct mentions_msg { /* MSG_MENTIONS */
+    struct msg msg;
+    bool has_others; /* older mentions have come or gone, too */
+    size_t count;
+    struct mention_news news[];
+};
+
+static inline void mentions_msg_free(struct mentions_msg *msg)
+{
+    for (size_t i = 0; i < msg->count; i++) {
+        shared_unref(msg->news[i].event);
+        shared_unref(msg->news[i].targets);
+    }
+    mem_free(msg);
+}
 
 struct job_msg { /* MSG_JOB */
     struct msg msg;

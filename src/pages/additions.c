@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "base/limits.h"
+#include "base/text.h"
 #include "pages/markup/markup.h"
 #include "pages/sidebar.h"
 
@@ -26,22 +27,13 @@ void additions_add_address(struct buf *out, struct slice room, uint64_t number)
 
 /* ---- the quoted line ---- */
 
-/* Cuts the text between two characters. */
-static struct slice beginning(struct slice text)
-{
-    size_t len = text.len < QUOTE_MAX ? text.len : QUOTE_MAX;
-    while (len > 0 && len < text.len && ((unsigned char)text.at[len] & 0xc0) == 0x80)
-        len--;
-    return slice_first(text, len);
-}
-
 static void add_preview(struct buf *out, struct slice text)
 {
     struct buf preview;
     buf_init(&preview, PREVIEW_MAX);
     markup_preview(&preview, text);
     struct slice all = buf_slice(&preview);
-    struct slice shown = beginning(all);
+    struct slice shown = text_beginning(all, QUOTE_MAX);
     buf_add_html(out, shown);
     if (shown.len < all.len) add(out, "…");
     buf_close(&preview);

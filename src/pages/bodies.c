@@ -37,19 +37,22 @@ static void add_people(struct name_set *set, const struct overview *overview, st
     }
 }
 
+static void find_people(struct name_set *set, const struct bodies *bodies, struct slice room)
+{
+    for (size_t i = 0; bodies->recent != NULL && i < bodies->recent->count; i++)
+        name_set_add(set, recent_at(bodies->recent, i)->event.sender);
+    for (size_t i = 0; bodies->older != NULL && i < bodies->older_count; i++)
+        name_set_add(set, bodies->older[i].event.sender);
+    if (bodies->overview != NULL) add_people(set, bodies->overview, room);
+}
+
 static void find_names(struct names *names, const struct bodies *bodies, struct slice room)
 {
     memset(names, 0, sizeof *names);
     if (bodies == NULL) return;
-    const struct accounts *accounts = bodies_accounts(bodies);
-    for (size_t i = 0; bodies->recent != NULL && i < bodies->recent->count; i++)
-        name_set_add(&names->people,
-                     accounts_author(accounts, &recent_at(bodies->recent, i)->event).name);
-    for (size_t i = 0; bodies->older != NULL && i < bodies->older_count; i++)
-        name_set_add(&names->people, accounts_author(accounts, &bodies->older[i].event).name);
-    if (bodies->overview == NULL) return;
-    add_people(&names->people, bodies->overview, room);
-    for (size_t i = 0; i < bodies->overview->rooms_count; i++) {
+    names->has_logins = accounts_enabled(bodies_accounts(bodies));
+    if (!names->has_logins) find_people(&names->people, bodies, room);
+    for (size_t i = 0; bodies->overview != NULL && i < bodies->overview->rooms_count; i++) {
         const struct overview_room *other = &bodies->overview->rooms[i];
         name_set_add(&names->rooms, slice_make(other->name, other->name_len));
     }

@@ -9,7 +9,6 @@
 #include "pages/when.h"
 
 enum {
-    STYLE_MAX = 64 * 1024,
     SCRATCH_MAX = 16 * 1024,
     TILES = 4,
     CURVE_WIDTH = 200,
@@ -291,7 +290,8 @@ static bool cluster_shared_lists(void *shared_at, struct lists *lists)
 static void cluster_mount(struct live *live, void *page)
 {
     struct cluster_model *model = page;
-    visitor_mount(&model->visitor, live);
+    const struct cluster_shared *shared = live->topic->shared;
+    visitor_mount(&model->visitor, live, &shared->sidebar);
 }
 
 static void cluster_unmount(struct live *live, void *page)
@@ -314,7 +314,6 @@ static enum live_reply cluster_handle_event(struct live *live, void *page, struc
 /* ---- view ---- */
 
 struct cluster_page {
-    struct html style;
     struct visitor_view v;
     struct slice strip, strip_class;
 };
@@ -330,20 +329,16 @@ static void cluster_view_render(struct render *r, const void *page, const void *
         return;
     }
     struct cluster_page view = {.strip_class = slice_of("strip")};
-    struct buf style;
-    buf_init(&style, STYLE_MAX);
-    visitor_add_style(&style, &model->visitor, &shared->sidebar, slice_of(""));
-    view.style.text = buf_slice(&style);
-    visitor_fill(&view.v, &model->visitor);
+    visitor_fill(&view.v, &model->visitor, &shared->sidebar, slice_of(""));
     cluster_render(r, &view, shared);
-    buf_close(&style);
+    visitor_view_close(&view.v);
 }
 
 static void cluster_title(struct buf *out, const void *page, const void *at)
 {
     const struct cluster_model *model = page;
-    const struct cluster_shared *shared = at;
-    pages_add_unread(out, reader_unread_total(model->visitor.live, &shared->sidebar));
+    (void)at;
+    visitor_add_count(out, &model->visitor);
     buf_add(out, slice_of("Cluster"));
 }
 

@@ -4,17 +4,25 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/room.h"
+#include "pages/markup/markup.h"
 #include "pages/pages.h"
 #include "pages/sidebar.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
 
-enum { STYLE_MAX = 64 * 1024, WORDS_MAX = 64 };
+enum { WORDS_MAX = 64 };
 
 /* ---- model ---- */
 
 struct home_room {
     struct slice name, path, mark, when, sender, last, here;
+    const char *sign, *kind; /* only with accounts: see struct my_room */
+};
+
+struct home_section {
+    struct my_section of;
+    struct home_room *rooms;
+    size_t rooms_count;
 };
 
 struct home_shared {
@@ -51,9 +59,9 @@ static void home_shared_free(void *shared_at)
 }
 
 static void make_room(struct home_shared *shared, struct home_room *room,
-                      const struct sidebar_room *sidebar_room, const struct overview_room *from,
-                      struct buf *scratch)
+                      const struct sidebar_room *sidebar_room, struct buf *scratch)
 {
+    const struct overview_room *from = sidebar_room->listed;
     *room = (struct home_room){
         .name = sidebar_room->name, .path = sidebar_room->path, .mark = sidebar_room->mark};
     when_add_short(scratch, from->last_at_ms, shared->sidebar.overview->made_at_ms, shared->zone);
@@ -78,8 +86,7 @@ static bool home_shared_lists(void *shared_at, struct lists *lists)
     shared->rooms =
         arena_take(&shared->sidebar.arena, (shared->rooms_count + 1) * sizeof *shared->rooms);
     for (size_t i = 0; i < shared->rooms_count; i++) {
-        make_room(shared, &shared->rooms[i], &shared->sidebar.rooms[i], &lists->overview->rooms[i],
-                  &scratch);
+        make_room(shared, &shared->rooms[i], &shared->sidebar.rooms[i], &scratch);
     }
     buf_close(&scratch);
     return true;
@@ -90,7 +97,8 @@ static bool home_shared_lists(void *shared_at, struct lists *lists)
 static void home_mount(struct live *live, void *page)
 {
     struct home_model *model = page;
-    visitor_mount(&model->visitor, live);
+    const struct home_shared *shared = live->topic->shared;
+    visitor_mount(&model->visitor, live, &shared->sidebar);
     int hint = live_hint(live);
     if (hint > CHAT_ACCEPTED && hint != CHAT_NAME_INVALID) {
         model->room_state = ROOM_INVALID;
@@ -103,6 +111,22 @@ static void home_unmount(struct live *live, void *page)
     struct home_model *model = page;
     (void)live;
     visitor_unmount(&model->visitor);
+}
+
+/* With accounts, a name that no room has leads to the list of rooms, where it can be created. */
+static void find_room(struct live *live, const struct account *account, struct slice typed)
+{
+    const struct room_card *card = catalog_find_typed(live_catalog(live->host), account, typed);
+    struct buf path;
+    if (card != NULL) {
+        live_navigate(live, card->path);
+        return;
+    }
+    buf_init(&path, HTTP_LINE_MAX);
+    buf_add(&path, slice_of("/-/rooms?q="));
+    text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
+    live_redirect(live, buf_slice(&path));
+    buf_close(&path);
 }
 
 static void open_room(struct live *live, struct home_model *model, const struct params *params)
@@ -127,19 +151,60 @@ static enum live_reply home_handle_event(struct live *live, void *page, struct s
 {
     struct home_model *model = page;
     if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
-    if (slice_is(event, "open_room")) open_room(live, model, params);
+    const struct account *account = live_account(live);
+    bool opens = slice_is(event, "open_room");
+    if (opens && account != NULL) find_room(live, account, params_get(params, "room"));
+    if (opens && account == NULL) open_room(live, model, params);
     return LIVE_REPLY;
 }
 
 /* ---- view ---- */
 
 struct home_page {
-    struct html style;
     struct visitor_view v;
+    struct home_section *sections; /* only with accounts */
+    size_t sections_count;
     struct slice room_hint, strip, strip_class;
 };
 
 #include "home.heex.h"
+
+static struct home_room own_room(const struct my_room *from, const struct live *live,
+                                 struct arena *arena)
+{
+    const struct room_card *card = from->card;
+    struct home_room room = {.name = from->name,
+                             .path = from->path,
+                             .mark = from->classes,
+                             .sign = from->sign,
+                             .kind = from->kind};
+    struct buf text;
+    if (card->messages == 0) return room;
+    buf_init(&text, PREVIEW_MAX);
+    when_add_short(&text, card->last_at_ms, live->host->wall_ms(live->host->owner), live->zone);
+    room.when = arena_keep(arena, buf_slice(&text));
+    buf_reset(&text);
+    markup_preview(&text, card->last_text);
+    room.last = arena_keep(arena, buf_slice(&text));
+    room.sender = card_last_author(card, live_accounts(live->host));
+    buf_close(&text);
+    return room;
+}
+
+static void fill_sections(struct home_page *view, const struct live *live)
+{
+    struct my_rooms *mine = &view->v.mine;
+    view->sections = arena_take(&mine->arena, sizeof *view->sections * 3);
+    for (; view->sections_count < mine->sections_count; view->sections_count++) {
+        struct home_section *section = &view->sections[view->sections_count];
+        section->of = mine->sections[view->sections_count];
+        section->rooms_count = section->of.rooms_count;
+        section->rooms =
+            arena_take(&mine->arena, (section->rooms_count + 1) * sizeof *section->rooms);
+        for (size_t i = 0; i < section->rooms_count; i++)
+            section->rooms[i] = own_room(&section->of.rooms[i], live, &mine->arena);
+    }
+}
 
 static void home_view_render(struct render *r, const void *page, const void *at)
 {
@@ -151,23 +216,20 @@ static void home_view_render(struct render *r, const void *page, const void *at)
         return;
     }
     struct home_page view = {.strip_class = slice_of("strip")};
-    struct buf style;
-    buf_init(&style, STYLE_MAX);
-    visitor_add_style(&style, &model->visitor, &shared->sidebar, slice_of(""));
-    view.style.text = buf_slice(&style);
-    visitor_fill(&view.v, &model->visitor);
+    visitor_fill(&view.v, &model->visitor, &shared->sidebar, slice_of(""));
+    fill_sections(&view, model->visitor.live);
     if (model->room_state == ROOM_INVALID) {
         view.room_hint = slice_from(chat_rejection_message((enum chat_rejection)model->rejection));
     }
     home_render(r, &view, shared);
-    buf_close(&style);
+    visitor_view_close(&view.v);
 }
 
 static void home_title(struct buf *out, const void *page, const void *at)
 {
     const struct home_model *model = page;
-    const struct home_shared *shared = at;
-    pages_add_unread(out, reader_unread_total(model->visitor.live, &shared->sidebar));
+    (void)at;
+    visitor_add_count(out, &model->visitor);
     buf_add(out, slice_of("Rooms"));
 }
 

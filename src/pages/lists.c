@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <strings.h>
 
 #include "base/hash_table.h"
 #include "base/mem.h"
@@ -9,6 +10,7 @@
 #include "pages/when.h"
 
 enum { SCRATCH_MAX = 16 * 1024 };
+static_assert(LIST_ROOMS_MAX <= UINT8_MAX + 1, "by_name has a byte for each room");
 
 static struct slice keep(struct lists *lists, struct buf *scratch)
 {
@@ -34,19 +36,34 @@ void sidebar_room_name(struct sidebar_room *room, struct slice name, struct slic
     room->mark = slice_make(mark, (size_t)len);
 }
 
+int room_names_compare(struct slice a, struct slice b)
+{
+    size_t len = a.len < b.len ? a.len : b.len;
+    int order = len == 0 ? 0 : strncasecmp(a.at, b.at, len);
+    return order != 0 ? order : (a.len > b.len) - (a.len < b.len);
+}
+
 static void make_rooms(struct lists *lists, struct buf *scratch)
 {
     const struct overview *overview = lists->overview;
-    for (size_t i = 0; i < overview->rooms_count; i++) {
+    lists->rooms_count = overview->has_accounts ? 0 : overview->rooms_count;
+    for (size_t i = 0; i < lists->rooms_count; i++) {
         const struct overview_room *from = &overview->rooms[i];
         struct slice name = slice_make(from->name, from->name_len);
         side_add_path(scratch, name);
         sidebar_room_name(&lists->rooms[i], name, keep(lists, scratch),
                           arena_take(&lists->arena, ROOM_MARK + 1));
         lists->rooms[i].messages = from->messages;
+        lists->rooms[i].last_number = from->last_number;
         lists->rooms[i].removals = from->removals;
+        lists->rooms[i].listed = from;
+        size_t place = i;
+        for (; place > 0 &&
+               room_names_compare(lists->rooms[lists->by_name[place - 1]].name, name) > 0;
+             place--)
+            lists->by_name[place] = lists->by_name[place - 1];
+        lists->by_name[place] = (uint8_t)i;
     }
-    lists->rooms_count = overview->rooms_count;
 }
 
 /* ---- people ---- */
@@ -198,11 +215,12 @@ static void add_hash(struct lists *lists, struct slice text)
 static void make_hash(struct lists *lists, struct buf *scratch)
 {
     const struct overview *overview = lists->overview;
-    size_t shown = lists->rooms_count < SIDEBAR_ROOMS_MAX ? lists->rooms_count : SIDEBAR_ROOMS_MAX;
     /* cppcheck-suppress knownConditionTrueFalse; make_rooms has counted them */
-    for (size_t i = 0; i < shown; i++)
-        add_hash(lists, lists->rooms[i].name);
-    add_hash(lists, overview->rooms_total > shown ? slice_of("more") : slice_of(""));
+    for (size_t i = 0; i < lists->rooms_count; i++)
+        if (lists->by_name[i] < SIDEBAR_ROOMS_MAX)
+            add_hash(lists, lists->rooms[lists->by_name[i]].name);
+    add_hash(lists, overview->has_accounts ? slice_of("accounts") : slice_of(""));
+    add_hash(lists, overview->rooms_total > SIDEBAR_ROOMS_MAX ? slice_of("more") : slice_of(""));
     add_hash(lists, slice_from(overview->self));
     add_hash(lists, lists->dot);
     add_hash(lists, lists->nodes_up);

@@ -19,7 +19,9 @@ struct sidebar_room {
     struct slice mark;    /* a class for readers' private styles: "r-" and 8 hex digits */
     struct room_key key;  /* for read markers */
     uint64_t messages;    /* number of messages in the room */
+    uint64_t last_number;
     struct removals removals;
+    const struct overview_room *listed; /* NULL if it is not in the overview */
 };
 
 struct lists {
@@ -28,11 +30,12 @@ struct lists {
     const struct overview *overview;
     struct arena arena;
     struct sidebar_room rooms[LIST_ROOMS_MAX]; /* newest activity first */
-    size_t rooms_count;
-    struct slice dot;                   /* class: "dot", "dot warn", "dot down" */
-    struct slice nodes_up;              /* "3 of 3 nodes" */
-    struct slice leader;                /* "leader is tea-3" */
-    struct slice reading_only, lagging; /* texts of two strips, or empty */
+    uint8_t by_name[LIST_ROOMS_MAX];           /* their places, in the order of the names */
+    size_t rooms_count;                        /* 0 in a cluster with accounts */
+    struct slice dot;                          /* class: "dot", "dot warn", "dot down" */
+    struct slice nodes_up;                     /* "3 of 3 nodes" */
+    struct slice leader;                       /* "leader is tea-3" */
+    struct slice reading_only, lagging;        /* texts of two strips, or empty */
     uint64_t hash; /* of what a page beside a room shows, except people; see lists_alike */
     uint16_t people[LISTS_PEOPLE_SLOTS]; /* hash table: 1 + index of a room's first person */
 };
@@ -51,6 +54,9 @@ struct people lists_people(const struct lists *lists, struct slice room);
 bool lists_people_alike(const struct lists *some, const struct lists *others, struct slice room);
 /* Would a page show the same of both beside this room? `before` may be NULL. */
 bool lists_alike(const struct lists *before, const struct lists *now, struct slice room);
+
+/* The order of rooms in all lists, so that no message moves one. Like strcasecmp. */
+int room_names_compare(struct slice a, struct slice b);
 
 /* Sets name, path, mark and key. `mark` must have room for ROOM_MARK characters and a 0. */
 void sidebar_room_name(struct sidebar_room *room, struct slice name, struct slice path, char *mark);

@@ -23,6 +23,9 @@ struct missed {
 
 /* Call this when the room is opened. */
 void missed_begin(struct missed *missed, struct live *live, const struct room_shared *shared);
+/* Marks the room as unread from this message on, and moves the line there. */
+void missed_mark_unread(struct missed *missed, struct live *live, const struct room_shared *shared,
+                        const struct event *message);
 /* Call this when the page's script reports which message is in sight. */
 void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
                    const struct live_info *info);

@@ -20,7 +20,7 @@ enum {
 };
 enum { OVERVIEW_SHOWN_MAX = 4096 }; /* rooms of a node whose people are collected */
 
-struct overview_room { /* sorted by activity, newest first */
+struct overview_room { /* a public one; sorted by activity, newest first */
     uint8_t name_len, sender_len, text_len, preview_len;
     char name[ROOM_MAX];
     char sender[NAME_MAX_BYTES];     /* of the last message */
@@ -32,7 +32,9 @@ struct overview_room { /* sorted by activity, newest first */
     uint32_t here; /* people in the room */
 };
 
-/* Sorted by room, then by name. If there are more than OVERVIEW_PEOPLE_MAX, each room still lists
+/* Includes private rooms, so a page may show only the people of its own room.
+ *
+ * Sorted by room, then by name. If there are more than OVERVIEW_PEOPLE_MAX, each room still lists
  * at least one if possible. */
 struct overview_person {
     uint32_t here; /* people in this room, including those that are not listed */
@@ -68,6 +70,7 @@ struct overview {
     uint64_t number;    /* of the newest event applied here */
     uint64_t behind;    /* events that are missing while this node is catching up; else 0 */
     enum overview_door door;
+    bool has_accounts; /* then each reader has their own list of rooms: my_rooms.h */
     uint64_t goal;     /* with OVERVIEW_GAP: number of the last event that is missing */
     bool is_disk_full; /* stores nothing new until there is room again */
     enum health health;

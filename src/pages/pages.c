@@ -217,14 +217,27 @@ void pages_not_found(struct buf *out, struct slice path)
     end_notice(out);
 }
 
+void pages_no_room(struct buf *out, struct slice room)
+{
+    begin_notice(out, "No such room");
+    if (room_is_private(room)) {
+        add(out, chat_rejection_message(CHAT_NO_ROOM));
+    } else {
+        add(out, "There is no room with this name. <a href=\"/-/rooms?q=");
+        text_escape_url(out, room);
+        add(out, "\">Find a room, or create it</a>");
+    }
+    end_notice(out);
+}
+
 void pages_no_message(struct buf *out, struct slice room, uint64_t number)
 {
     begin_notice(out, "No such message");
     buf_printf(out, "There is no message %" PRIu64 " in this room. ", number);
     add(out, "<a href=\"");
     side_add_path(out, room);
-    add(out, "\">Open #");
-    buf_add_html(out, room);
+    add(out, room_is_private(room) ? "\">Open the room" : "\">Open #");
+    if (!room_is_private(room)) buf_add_html(out, room);
     add(out, "</a>");
     end_notice(out);
 }

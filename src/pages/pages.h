@@ -12,7 +12,7 @@
 
 /* The pages that show no room: name, and a second path or NULL. Each is at /-/NAME, because no room
  * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c. */
-#define PAGE_TABLE(X) X(home, "/") X(cluster, "/cluster")
+#define PAGE_TABLE(X) X(home, "/") X(cluster, "/cluster") X(mentions, NULL)
 
 /* Finds the view for a path ("/lobby?e=too_fast", still encoded). Returns LIVE_ELSEWHERE and sets
  * `to` if the room's name is not in its canonical form ("/Lobby"). Returns LIVE_NOWHERE for
@@ -49,6 +49,9 @@ void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool form
 /* These add the content of pages that are not live: the 404, and the 503 while this node starts,
  * catches up or stops. The 503 links to the same path on other nodes, unless `overview` is NULL. */
 void pages_not_found(struct buf *out, struct slice path);
+/* For a cluster with accounts. It looks the same for all private rooms, whether they exist or
+ * not. */
+void pages_no_room(struct buf *out, struct slice room);
 void pages_no_message(struct buf *out, struct slice room, uint64_t number);
 void pages_unavailable(struct buf *out, struct slice error_message, const struct overview *overview,
                        struct slice path);

@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/additions.h"
+#include "pages/belonging.h"
 #include "pages/missed.h"
 #include "pages/room_shared.h"
 #include "pages/visitor.h"
@@ -25,7 +26,6 @@ enum {
     QUIET_MS = 1000,
     SOON_MS = 20,            /* a wake may come this much too early */
     WAIT_MAX_MS = 10 * 1000, /* longer than any time that is set here */
-    STYLE_MAX = 64 * 1024,
     STYLE_MORE_MAX = 512
 };
 
@@ -35,6 +35,7 @@ struct chat_model {
     struct visitor visitor;
     struct command_id id; /* of the form's next message */
     struct missed missed;
+    struct belonging belonging;
     uint64_t awaited;       /* newest message that the page showed before, if this node lacked it */
     int64_t moved_until_ms; /* wall clock; until then the page says that it moved; 0 = never */
     int64_t loud_at_ms;     /* wall clock; then screen readers announce messages again; 0 = never */
@@ -123,7 +124,7 @@ static void chat_mount(struct live *live, void *page)
     struct chat_model *model = page;
     const struct room_shared *shared = shared_of(live);
 
-    visitor_mount(&model->visitor, live);
+    visitor_mount(&model->visitor, live, &shared->sidebar);
     live_new_id(live, &model->id);
     model->at_start = is_at_start(shared);
     missed_begin(&model->missed, live, shared);
@@ -142,6 +143,7 @@ static void chat_unmount(struct live *live, void *page)
     struct chat_model *model = page;
     (void)live;
     visitor_unmount(&model->visitor);
+    belonging_close(&model->belonging);
     mem_free(model->hint);
     mem_free(model->draft);
     room_shared_free(model->history);
@@ -203,6 +205,7 @@ static void on_responded(struct chat_model *model, const struct live_info *info)
     if (info->outcome == LIVE_ACCEPTED) {
         fill_box(model, NULL, slice_of(""));
         missed_end(&model->missed);
+        belonging_sent(&model->belonging, model->visitor.live, info);
     } else if (info->outcome == LIVE_UNKNOWN || info->rejection == CHAT_NO_LEADER) {
         set_hint(model,
                  slice_of("It is not known whether this was sent. Send it again: it will not "
@@ -218,16 +221,31 @@ static void on_responded(struct chat_model *model, const struct live_info *info)
 
 /* ---- update: events ---- */
 
-/* Loads the messages before the one in `id`, "m-36", or those from it on. */
+/* Reads the field `id`: "m-36". */
+static bool read_number(const struct params *params, uint64_t *number)
+{
+    struct slice id = params_get(params, "id");
+    return slice_starts(id, slice_of("m-")) && slice_to_u64(slice_skip(id, 2), number);
+}
+
+static void mark_unread(struct live *live, struct chat_model *model, const struct params *params)
+{
+    struct message message;
+    uint64_t number;
+    if (live_account(live) == NULL || !read_number(params, &number) ||
+        !live->host->message(live->host->owner, &live->session->principal, number, &message))
+        return;
+    if (slice_equal(message.event.room, live_route_room(&live->address)))
+        missed_mark_unread(&model->missed, live, shared_of(live), &message.event);
+    message_drop(&message);
+}
+
+/* Loads the messages before the one in `id`, or those from it on. */
 static enum live_reply older(struct live *live, struct chat_model *model,
                              const struct params *params, unsigned ahead)
 {
-    struct slice id = params_get(params, "id");
     uint64_t number;
-    if (!slice_starts(id, slice_of("m-")) || !slice_to_u64(slice_skip(id, 2), &number) ||
-        number + ahead <= 1) {
-        return LIVE_REPLY;
-    }
+    if (!read_number(params, &number) || number + ahead <= 1) return LIVE_REPLY;
     if (model->older_asked < UINT16_MAX) model->older_asked++;
     live_history(live, number, ahead);
     return LIVE_LATER;
@@ -241,10 +259,21 @@ static enum live_reply chat_handle_event(struct live *live, void *page, struct s
     if (slice_is(event, "older")) return older(live, model, params, 0);
     if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
     if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
-    return LIVE_REPLY;
+    if (slice_is(event, "mark_unread")) mark_unread(live, model, params);
+    return belonging_handle_event(&model->belonging, live, event, params) ? LIVE_LATER : LIVE_REPLY;
 }
 
 /* ---- update: results ---- */
+
+static void on_managed(struct live *live, struct chat_model *model, const struct live_info *info)
+{
+    bool is_rejected = info->outcome == LIVE_REJECTED && info->rejection != CHAT_ROOM_EXISTS;
+    set_hint(model, is_rejected ? info->error_message : slice_of(""));
+    if (info->outcome == LIVE_UNKNOWN)
+        set_hint(model, slice_of("It is not known whether that was done. Try again in a moment."));
+    else if (!is_rejected)
+        belonging_sent(&model->belonging, live, info);
+}
 
 static void on_history(struct live *live, struct chat_model *model, const struct live_info *info)
 {
@@ -284,8 +313,16 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
 {
     struct chat_model *model = page;
     switch (info->kind) {
-    case LIVE_RESPONDED: on_responded(model, info); break;
-    case LIVE_SAID: missed_end(&model->missed); break;
+    case LIVE_RESPONDED:
+        if (is_management_kind(info->command))
+            on_managed(live, model, info);
+        else
+            on_responded(model, info);
+        break;
+    case LIVE_SAID:
+        missed_end(&model->missed);
+        belonging_sent(&model->belonging, live, info);
+        break;
     case LIVE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
     case LIVE_HISTORY: on_history(live, model, info); break;
     case LIVE_STREAM_RESET:
@@ -301,18 +338,17 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
 /* ---- view ---- */
 
 struct room_page { /* the template's fields, for a single rendering */
-    struct html style;
-    struct slice room, path, placeholder, nonce, draft, enter_hint;
-    const char *readers;
+    struct belonging_view room;
+    struct slice path, nonce, draft, enter_hint;
     struct slice back; /* the page's own address */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
     struct visitor_view v;
     uint64_t line, missed;
-    bool at_start;
-    char nonce_text[COMMAND_ID_TEXT], placeholder_text[ROOM_MAX + 16];
+    bool at_start, may_write;
+    char nonce_text[COMMAND_ID_TEXT];
     char strip_text[2 * NODE_NAME_MAX + 96];
-    struct buf style_text, me_text;
+    struct buf me_text;
     struct slice earlier, later; /* for browsers without JavaScript: links to the next pages */
     struct buf earlier_text, later_text, back_text;
 };
@@ -350,8 +386,8 @@ static void fill_strip(struct room_page *view, const struct chat_model *model)
     }
 }
 
-static void fill_style(struct room_page *view, const struct chat_model *model,
-                       const struct sidebar *sidebar)
+static void fill_visitor(struct room_page *view, const struct chat_model *model,
+                         const struct sidebar *sidebar)
 {
     uint64_t place = model->visitor.live->address.number;
     struct buf more;
@@ -367,9 +403,8 @@ static void fill_style(struct room_page *view, const struct chat_model *model,
         buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
                    place);
     }
-    visitor_add_style(&view->style_text, &model->visitor, sidebar, buf_slice(&more));
+    visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
     buf_close(&more);
-    view->style.text = buf_slice(&view->style_text);
 }
 
 static void fill_steps(struct room_page *view, const struct room_shared *shared)
@@ -384,10 +419,10 @@ static void fill_steps(struct room_page *view, const struct room_shared *shared)
     view->later = buf_slice(&view->later_text);
 }
 
-static void fill_back(struct room_page *view, uint64_t number)
+static void fill_back(struct room_page *view, struct slice room, uint64_t number)
 {
     buf_init(&view->back_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
-    if (number != 0) additions_add_address(&view->back_text, view->room, number);
+    if (number != 0) additions_add_address(&view->back_text, room, number);
     view->back = number == 0 ? view->path : buf_slice(&view->back_text);
 }
 
@@ -397,7 +432,6 @@ static void fill(struct room_page *view, const struct chat_model *model,
 {
     const struct room_shared *topic = shared_of(model->visitor.live);
     *view = (struct room_page){
-        .room = shared->room,
         .path = shared->sidebar.path,
         .draft = kept(model->draft, model->draft_len),
         .hint = kept(model->hint, model->hint_len),
@@ -407,22 +441,18 @@ static void fill(struct room_page *view, const struct chat_model *model,
         .line = model->missed.at,
         .missed = model->missed.count,
     };
-    buf_init(&view->style_text, STYLE_MAX);
     buf_init(&view->me_text, PERSON_MARK + 8);
     side_add_mark(&view->me_text, &model->visitor.live->session->principal.id);
     view->me = buf_slice(&view->me_text);
     command_id_text(view->nonce_text, &model->id);
     view->nonce = slice_make(view->nonce_text, COMMAND_ID_TEXT);
-    int len = snprintf(view->placeholder_text, sizeof view->placeholder_text, "Message #%.*s",
-                       (int)shared->room.len, shared->room.at);
-    view->placeholder = slice_make(view->placeholder_text, (size_t)(len < 0 ? 0 : len));
-    visitor_fill(&view->v, &model->visitor);
-    view->readers = view->v.is_account ? "has an account here" : "opens this address";
+    fill_visitor(view, model, &topic->sidebar);
+    belonging_fill(&view->room, &model->belonging, model->visitor.live, &view->v.mine.arena);
+    view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, shared);
-    fill_back(view, model->visitor.live->address.number);
+    fill_back(view, shared->room, model->visitor.live->address.number);
     fill_strip(view, model);
-    fill_style(view, model, &topic->sidebar);
 }
 
 static void chat_view_render(struct render *r, const void *page, const void *shared)
@@ -434,7 +464,7 @@ static void chat_view_render(struct render *r, const void *page, const void *sha
     struct room_page view;
     fill(&view, page, shared);
     room_render(r, &view, shared);
-    buf_close(&view.style_text);
+    visitor_view_close(&view.v);
     buf_close(&view.me_text);
     buf_close(&view.earlier_text);
     buf_close(&view.later_text);
@@ -445,10 +475,9 @@ static void chat_view_render(struct render *r, const void *page, const void *sha
 static void chat_title(struct buf *out, const void *page, const void *at)
 {
     const struct chat_model *model = page;
-    const struct room_shared *shared = at;
-    pages_add_unread(out, reader_unread_total(model->visitor.live, &shared->sidebar));
-    buf_add_char(out, '#');
-    buf_add(out, shared->room);
+    (void)at;
+    visitor_add_count(out, &model->visitor);
+    belonging_add_title(out, model->visitor.live);
 }
 
 const struct view room_view = {

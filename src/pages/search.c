@@ -1,6 +1,7 @@
 #include "pages/search.h"
 
 #include "base/text.h"
+#include "chat/room.h"
 #include "pages/sidebar.h"
 #include "pages/when.h"
 
@@ -57,7 +58,7 @@ static void add_excerpt(struct buf *out, const struct search *search, struct sli
 }
 
 void results_add(struct buf *out, const struct search *search, const struct event *event,
-                 struct slice text, int64_t now_ms)
+                 struct slice text, struct slice room, int64_t now_ms)
 {
     add(out, "<li><a href=\"");
     side_add_path(out, event->room);
@@ -65,8 +66,10 @@ void results_add(struct buf *out, const struct search *search, const struct even
     buf_add_u64(out, event->number);
     add(out, "\"><b class=\"name\"><bdi>");
     buf_add_html(out, accounts_author(search->accounts, event).name);
-    add(out, "</bdi></b><span class=\"when\"># <bdi>");
-    buf_add_html(out, event->room);
+    add(out, "</bdi></b><span class=\"when\">");
+    if (!room_is_private(event->room)) add(out, "# ");
+    add(out, "<bdi>");
+    buf_add_html(out, room);
     add(out, "</bdi>, ");
     when_add_short(out, event->at_ms, now_ms, search->zone);
     add(out, "</span><span class=\"last\" dir=\"auto\">");

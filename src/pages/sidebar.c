@@ -29,6 +29,7 @@ void sidebar_init(struct sidebar *sidebar, struct slice path, struct slice room)
 {
     *sidebar = (struct sidebar){.path = path, .room = room, .dot = slice_of("dot down")};
     if (room.len > 0) sidebar_room_name(&sidebar->own, room, path, sidebar->own_mark);
+    sidebar->own.current = slice_of("page");
 }
 
 void sidebar_close(struct sidebar *sidebar)
@@ -40,27 +41,28 @@ void sidebar_close(struct sidebar *sidebar)
 
 /* ---- rooms ---- */
 
-/* Lists the open room first if it is not among the others, as when it is new. */
+/* Lists the most active rooms by name, and the open one also if it is not among them. */
 static void make_rooms(struct sidebar *sidebar, const struct lists *lists, size_t rooms_max)
 {
-    size_t count = lists->rooms_count < rooms_max ? lists->rooms_count : rooms_max;
-    size_t own = 0;
-    while (own < count && !slice_equal(lists->rooms[own].name, sidebar->room))
-        own++;
-    size_t first = sidebar->room.len > 0 && own == count ? 1 : 0;
-    if (first + count > sidebar->rooms_size) {
+    size_t most = lists->rooms_count < rooms_max ? lists->rooms_count : rooms_max, count = 0;
+    sidebar->has_rooms = !lists->overview->has_accounts;
+    bool lacks_own = sidebar->has_rooms && sidebar->room.len > 0;
+    if (most + 1 > sidebar->rooms_size) {
         mem_free(sidebar->rooms);
-        sidebar->rooms_size = first + count;
+        sidebar->rooms_size = most + 1;
         sidebar->rooms = mem_new_array(sidebar->rooms_size, sizeof *sidebar->rooms);
     }
-    if (count > 0) memcpy(sidebar->rooms + first, lists->rooms, count * sizeof *sidebar->rooms);
-    if (first > 0) {
-        sidebar->rooms[0] = sidebar->own;
-        own = 0;
+    for (size_t i = 0; i < lists->rooms_count; i++) {
+        const struct sidebar_room *room = &lists->rooms[lists->by_name[i]];
+        int order = lacks_own ? room_names_compare(room->name, sidebar->room) : -1;
+        if (order > 0) sidebar->rooms[count++] = sidebar->own;
+        if (order == 0 || lists->by_name[i] < most) sidebar->rooms[count++] = *room;
+        if (order == 0) sidebar->rooms[count - 1].current = sidebar->own.current;
+        lacks_own &= order < 0;
     }
-    sidebar->rooms_count = first + count;
-    if (own < sidebar->rooms_count) sidebar->rooms[own].current = slice_of("page");
-    sidebar->has_more_rooms = lists->overview->rooms_total > count;
+    if (lacks_own) sidebar->rooms[count++] = sidebar->own;
+    sidebar->rooms_count = count;
+    sidebar->has_more_rooms = sidebar->has_rooms && lists->overview->rooms_total > most;
 }
 
 const struct sidebar_room *sidebar_open_room(const struct sidebar *sidebar)

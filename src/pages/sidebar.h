@@ -1,5 +1,5 @@
-/* The sidebar, which is on every page and the same for all readers: rooms, people, the nodes'
- * state, and the strips that warn when something is wrong.
+/* The part of the sidebar that is the same for all readers: an open cluster's rooms, people, the
+ * nodes' state, and the strips that warn when something is wrong.
  *
  * It is made from the lists of each new overview (pages/lists.h) and keeps them until the next ones
  * come. Its texts point into them or into `arena`. Part of each page's shared model; sidebar.heex
@@ -31,8 +31,9 @@ struct sidebar {
     struct slice room;       /* the open room, or empty */
     struct sidebar_room own; /* the same, as an entry for `rooms` */
     char own_mark[ROOM_MARK + 1];
-    struct sidebar_room *rooms; /* newest activity first */
+    struct sidebar_room *rooms; /* by name */
     size_t rooms_count, rooms_size;
+    bool has_rooms; /* false with accounts: see my_rooms.h */
     bool has_more_rooms;
     struct sidebar_person *people; /* in the room */
     size_t people_count;

@@ -42,11 +42,10 @@ static enum live_find find_room(struct slice segment, struct live_route *address
     buf_init(&raw, 4 * 1024);
     buf_init(&room, ROOM_MAX);
     if (text_unescape_url(&raw, segment, false) && !raw.overflowed && text_valid(buf_slice(&raw)) &&
-        room_name_add(&room, buf_slice(&raw)) && !room.overflowed) {
+        room_key_add(&room, buf_slice(&raw)) && !room.overflowed) {
         if (slice_equal(buf_slice(&raw), buf_slice(&room))) {
             address->view = &room_view;
-            memcpy(address->room, room.at, room.len);
-            address->room_len = (uint8_t)room.len;
+            live_route_set_room(address, buf_slice(&room));
             found = LIVE_FOUND;
         } else {
             buf_add_char(to, '/');

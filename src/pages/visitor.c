@@ -4,7 +4,9 @@
 #include "base/text.h"
 #include "pages/pages.h"
 
-void visitor_mount(struct visitor *visitor, struct live *live)
+enum { STYLE_MAX = 64 * 1024 };
+
+void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar)
 {
     struct buf token;
     *visitor = (struct visitor){.live = live};
@@ -15,6 +17,7 @@ void visitor_mount(struct visitor *visitor, struct live *live)
     buf_close(&token);
     name_ways(visitor->ways, session_name(live->session),
               slice_from(live->session->principal.login));
+    if (sidebar->overview != NULL) inbox_begin(live, sidebar->overview->number + 1);
     if (live_hint(live) == CHAT_NAME_INVALID) visitor->name_state = NAME_INVALID;
     if (live_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
 }
@@ -40,30 +43,8 @@ void visitor_set_name(struct visitor *visitor, const struct params *params)
     buf_close(&name);
 }
 
-void visitor_fill(struct visitor_view *view, const struct visitor *visitor)
-{
-    struct slice name = session_name(visitor->live->session);
-    bool is_login = session_is_login(visitor->live->session->id);
-    const struct principal *principal = &visitor->live->session->principal;
-    *view = (struct visitor_view){
-        .csrf = slice_make(visitor->csrf, visitor->csrf_len),
-        .name = name,
-        .name_given = visitor->name == NULL ? name : slice_make(visitor->name, visitor->name_len),
-        .has_name = name.len > 0,
-        .may_rename = name.len > 0 && principal->kind == PRINCIPAL_VISITOR,
-        .is_login = is_login,
-        .is_account = principal->kind == PRINCIPAL_ACCOUNT,
-        .is_admin = principal->is_admin,
-    };
-    if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
-    if (visitor->name_state == NAME_INVALID)
-        view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_INVALID));
-    if (visitor->name_state == NAME_TAKEN)
-        view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_TAKEN));
-}
-
-void visitor_add_style(struct buf *out, const struct visitor *visitor,
-                       const struct sidebar *sidebar, struct slice more)
+static void add_style(struct buf *out, const struct visitor *visitor, struct slice counts,
+                      struct slice more)
 {
     static const struct slice own[] = {
         SLICE(" .who{color:var(--leaf)}"), SLICE(" .here>*{display:none}"),
@@ -86,7 +67,45 @@ void visitor_add_style(struct buf *out, const struct visitor *visitor,
         name_add_class(out, visitor->ways[i]);
         buf_add(out, slice_of("{background:var(--leaf);color:var(--on-leaf)}"));
     }
-    reader_add_css(out, live, sidebar);
+    buf_add(out, counts);
     buf_add(out, more);
     buf_add(out, slice_of("</style>"));
+}
+
+void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
+                  const struct sidebar *sidebar, struct slice css)
+{
+    struct slice name = session_name(visitor->live->session);
+    bool is_login = session_is_login(visitor->live->session->id);
+    const struct principal *principal = &visitor->live->session->principal;
+    *view = (struct visitor_view){
+        .csrf = slice_make(visitor->csrf, visitor->csrf_len),
+        .name = name,
+        .name_given = visitor->name == NULL ? name : slice_make(visitor->name, visitor->name_len),
+        .has_name = name.len > 0,
+        .may_rename = name.len > 0 && principal->kind == PRINCIPAL_VISITOR,
+        .is_login = is_login,
+        .is_account = principal->kind == PRINCIPAL_ACCOUNT,
+        .is_admin = principal->is_admin,
+    };
+    my_rooms_make(&view->mine, visitor->live, sidebar);
+    buf_init(&view->style_text, STYLE_MAX);
+    add_style(&view->style_text, visitor, buf_slice(&view->mine.css), css);
+    view->style.text = buf_slice(&view->style_text);
+    if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
+    if (visitor->name_state == NAME_INVALID)
+        view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_INVALID));
+    if (visitor->name_state == NAME_TAKEN)
+        view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_TAKEN));
+}
+
+void visitor_view_close(struct visitor_view *view)
+{
+    my_rooms_close(&view->mine);
+    buf_close(&view->style_text);
+}
+
+void visitor_add_count(struct buf *title, const struct visitor *visitor)
+{
+    pages_add_unread(title, reader_title_count(visitor->live));
 }

@@ -7,6 +7,7 @@
 #pragma once
 #include "live/live.h"
 #include "pages/markup/names.h"
+#include "pages/my_rooms.h"
 #include "pages/unread.h"
 
 enum name_state {
@@ -30,14 +31,19 @@ struct visitor_view {
     struct slice csrf, name, name_given, name_hint, trigger;
     bool has_name, may_rename, is_login; /* a login has a fixed name */
     bool is_account, is_admin;
+    struct my_rooms mine;
+    struct html style; /* the <style> element */
+    struct buf style_text;
 };
 
-void visitor_mount(struct visitor *visitor, struct live *live);
+void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar);
 void visitor_unmount(struct visitor *visitor);
 /* Handles the event "set_name". */
 void visitor_set_name(struct visitor *visitor, const struct params *params);
 
-void visitor_fill(struct visitor_view *view, const struct visitor *visitor);
-/* Adds the <style> element. `more`: the page's own rules. */
-void visitor_add_style(struct buf *out, const struct visitor *visitor,
-                       const struct sidebar *sidebar, struct slice more);
+/* `css`: the page's own rules for the private style. Call visitor_view_close afterwards. */
+void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
+                  const struct sidebar *sidebar, struct slice css);
+void visitor_view_close(struct visitor_view *view);
+/* Adds "(3) " with the number of unread messages in the last view, or nothing. */
+void visitor_add_count(struct buf *title, const struct visitor *visitor);

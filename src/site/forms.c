@@ -51,7 +51,11 @@ static void add_room_path(struct buf *out, struct slice room)
 
 static void post_rooms(struct site *site, struct request_context *ctx, const struct params *params)
 {
-    struct room_access *room = room_access_new(&ctx->caller.principal, params_get(params, "room"));
+    struct slice typed = params_get(params, "room");
+    const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
+    const struct room_card *card = catalog_find_typed(ctx->catalog, account, typed);
+    struct room_access *room =
+        web_thread_room(ctx->thread, &ctx->caller.principal, card == NULL ? typed : card->key);
     buf_reset(&site->text);
     if (room != NULL)
         add_room_path(&site->text, room_access_name(room));

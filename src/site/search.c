@@ -8,10 +8,19 @@
 
 static void add_html(struct searching *searching, const struct event *message)
 {
+    const struct request_context *ctx = searching->ctx;
+    const struct room_card *card = catalog_find(ctx->catalog, message->room);
     struct changes changes;
-    if (changes_read(&changes, message->changes))
-        results_add(&searching->body, &searching->search, message, changes_text(&changes, message),
-                    clock_wall_ms());
+    struct buf room;
+    if (!changes_read(&changes, message->changes)) return;
+    buf_init(&room, HTTP_LINE_MAX);
+    if (card != NULL && card_is_direct(card))
+        card_add_title(&room, card, ctx->accounts, &ctx->caller.principal.id);
+    else
+        buf_add(&room, card == NULL ? message->room : card->name);
+    results_add(&searching->body, &searching->search, message, changes_text(&changes, message),
+                buf_slice(&room), clock_wall_ms());
+    buf_close(&room);
 }
 
 static void respond_html(struct searching *searching)

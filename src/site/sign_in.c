@@ -197,20 +197,15 @@ static void get_sign_in(struct form_page *page)
     }
 }
 
-/* Newcomers begin in the lobby, or in the room that was last written in. */
+/* Newcomers begin in that of their rooms that was last written in. */
 static struct slice first_room(struct form_page *page)
 {
-    const struct overview *overview = page->ctx->thread->overview;
-    struct buf *path = &page->ctx->api->site->text;
-    struct slice room = slice_of("lobby");
-    for (size_t i = 0; i < overview->rooms_count; i++) {
-        struct slice name = slice_make(overview->rooms[i].name, overview->rooms[i].name_len);
-        if (i == 0 || slice_is(name, "lobby")) room = name;
+    const struct room_card *card, *first = NULL;
+    for (size_t place = 0; (card = catalog_next(page->ctx->catalog, &place)) != NULL;) {
+        if (card->state.is_default && (first == NULL || card->last_number > first->last_number))
+            first = card;
     }
-    buf_reset(path);
-    buf_add_char(path, '/');
-    text_escape_url(path, room);
-    return form_page_keep(page, path);
+    return first == NULL ? slice_of("/") : arena_keep(&page->arena, first->path);
 }
 
 void handle_sign_in(struct request_context *ctx, const struct http_request *request,

@@ -203,7 +203,8 @@ void site_respond_behind(struct request_context *ctx, const struct http_request 
 {
     respond_unavailable(
         ctx->api->site, ctx, request->path,
-        slice_of("This node cannot reach the others, and does not know your session yet."));
+        slice_of(
+            "This node cannot reach the others, and may not know your session or this room yet."));
 }
 
 bool site_is_closed(struct site *site, struct request_context *ctx,
@@ -235,6 +236,23 @@ void site_not_found(struct site *site, struct request_context *ctx, struct slice
     buf_reset(&site->headers);
     pages_not_found(&site->html, path);
     respond_plain(site, ctx, 404, slice_of("Not found"));
+}
+
+bool site_lacks_room(struct request_context *ctx, struct slice typed)
+{
+    struct site *site = ctx->api->site;
+    bool has_accounts = accounts_enabled(ctx->accounts);
+    if (ctx->room != NULL &&
+        (!has_accounts || catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL))
+        return false;
+    buf_reset(&site->html);
+    buf_reset(&site->headers);
+    if (has_accounts)
+        pages_no_room(&site->html, text_valid(typed) ? typed : slice_of(""));
+    else
+        pages_not_found(&site->html, slice_of(""));
+    respond_plain(site, ctx, 404, slice_of("Not found"));
+    return true;
 }
 
 void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,
@@ -475,11 +493,9 @@ void handle_page(struct request_context *ctx, const struct http_request *request
     }
     if (site_is_closed(site, ctx, request)) return;
 
-    struct room_access *room = room_access_new(&ctx->caller.principal, live_route_room(&address));
-    if (room == NULL && address.room_len > 0) {
-        site_not_found(site, ctx, slice_of(""));
-        return;
-    }
+    if (address.room_len > 0 && site_lacks_room(ctx, live_route_room(&address))) return;
+    struct room_access *room = address.room_len == 0 ? NULL : room_access_ref(ctx->room);
+    if (room != NULL) live_route_set_room(&address, room_access_name(room));
     struct sockaddr_storage there, here;
     struct visit *visit = mem_new(sizeof *visit);
     *visit = (struct visit){.site = site,

@@ -4,6 +4,7 @@
  *   forms.c    the forms, for browsers without JavaScript
  *   search.c   the search page
  *   form_page.c, sign_in.c, oidc.c, settings.c, admin.c    the pages about accounts
+ *   rooms.c, room_settings.c    the pages that manage rooms
  *   upgrade.c  the upgrade to a WebSocket
  */
 #pragma once
@@ -24,6 +25,8 @@ struct params;
 void site_redirect(struct request_context *ctx, struct slice to);
 /* Responds with site->html as a page about accounts, and with the lines in site->headers. */
 void site_respond_forms(struct request_context *ctx, int status, const char *title);
+/* Responds with 404 and returns true, unless ctx->room can be shown. */
+bool site_lacks_room(struct request_context *ctx, struct slice typed);
 /* Returns the path if it is one of this site and safe in a header, else "/". */
 struct slice site_own_path(struct slice path);
 void site_add_sign_in_path(struct buf *out, struct slice back);

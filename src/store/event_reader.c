@@ -137,12 +137,11 @@ static int read_from(struct event_reader *reader, uint64_t number, size_t limit,
     return rv == MDB_NOTFOUND ? 0 : code_of(rv);
 }
 
-int event_reader_back(struct event_reader *reader, uint64_t before,
-                      bool (*on_row)(void *owner, uint64_t number, struct slice bytes), void *owner)
+static int read_rows(struct event_reader *reader, size_t number, MDB_cursor_op step,
+                     bool (*on_row)(void *owner, uint64_t number, struct slice bytes), void *owner)
 {
     assert(reader->open);
     MDB_cursor *cursor = NULL;
-    size_t number = before == 0 || before > reader->number ? reader->number : before - 1;
     MDB_val key = val_of(&number, sizeof number);
     MDB_val data;
     if (number == 0) return 0;
@@ -150,12 +149,25 @@ int event_reader_back(struct event_reader *reader, uint64_t before,
     if (rv != 0) return code_of(rv);
     rv = mdb_cursor_get(cursor, &key, &data, MDB_SET);
     while (rv == 0 && on_row(owner, number, slice_of_val(&data))) {
-        number--;
-        rv = mdb_cursor_get(cursor, &key, &data, MDB_PREV);
+        number = step == MDB_NEXT ? number + 1 : number - 1;
+        rv = mdb_cursor_get(cursor, &key, &data, step);
     }
     mdb_cursor_close(cursor);
-    if (rv == MDB_NOTFOUND) return number == 0 ? 0 : ERR_DATA;
+    if (rv == MDB_NOTFOUND) return number == 0 || number > reader->number ? 0 : ERR_DATA;
     return code_of(rv);
+}
+
+int event_reader_back(struct event_reader *reader, uint64_t before,
+                      bool (*on_row)(void *owner, uint64_t number, struct slice bytes), void *owner)
+{
+    size_t number = before == 0 || before > reader->number ? reader->number : before - 1;
+    return read_rows(reader, number, MDB_PREV, on_row, owner);
+}
+
+int event_reader_rows(struct event_reader *reader, uint64_t number,
+                      bool (*on_row)(void *owner, uint64_t number, struct slice bytes), void *owner)
+{
+    return read_rows(reader, number, MDB_NEXT, on_row, owner);
 }
 
 /* Does this key of `streams` belong to the room? */
@@ -453,8 +465,7 @@ static bool on_feed_event(void *owner, const struct event *event, struct slice b
     const struct feed_reading *reading = owner;
     struct feed *feed = reading->feed;
     feed->next = event->number + 1;
-    if (!is_account_kind(event->kind) && !may_read_room(reading->principal, event->room))
-        return true;
+    if (!may_read_room(feed->accounts, reading->principal, event->room)) return true;
     return feed->on_event(feed->owner, event, bytes);
 }
 

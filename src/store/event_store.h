@@ -151,6 +151,7 @@ int event_reader_one(struct event_reader *reader, const struct room_access *room
                      struct event *event, struct slice *bytes);
 
 struct feed {
+    const struct accounts *accounts; /* decide which rooms the principal may read */
     uint64_t next; /* number of the first event to read; afterwards, of the first that is unread */
     size_t limit;  /* events to read, including those that are skipped */
     event_fn on_event;

@@ -45,7 +45,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     struct event event, message;
     scan->next = number;
     scan->unchecked += bytes.len;
-    if (may_read_room(finding->principal, event_peek_room(bytes)) &&
+    if (may_read_room(finding->search->accounts, finding->principal, event_peek_room(bytes)) &&
         search_has_words(finding->search, event_peek_body(bytes), &scan->scratch)) {
         if (event_decode(&event, bytes, NULL) != 0) scan->rv = ERR_DATA;
         if (scan->rv == 0 && shows(scan->reader, &event, &message, &bytes) &&

@@ -38,7 +38,7 @@ static int restore_rooms(struct event_reader *reader, struct chat *chat, uint64_
     uint64_t before = 0;
     for (size_t i = 0; rv == 0 && i < list.count; i++) {
         const struct chat_room *room = &list.rooms[i];
-        if (room->last_number <= before || room->last_number > number) {
+        if ((room->last_number <= before && room->seq > 0) || room->last_number > number) {
             rv = ERR_DATA;
             break;
         }
@@ -57,7 +57,7 @@ static int restore_last_messages(struct event_reader *reader, struct chat *chat)
 {
     size_t count = 0;
     struct chat_room *room = chat->newest;
-    for (; room != NULL && count < LIST_ROOMS_MAX; room = room->older, count++) {
+    for (; room != NULL && room->seq > 0 && count < LIST_ROOMS_MAX; room = room->older, count++) {
         struct event event = {.number = 0};
         struct slice bytes = {NULL, 0};
         int rv = event_reader_removals(reader, room);
@@ -118,6 +118,7 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     event_reader_end(reader);
     event_reader_close(reader);
     if (rv == 0) rv = restore_accounts(store, chat);
+    if (rv == 0) chat_update_catalog(chat);
     if (rv != 0) errmsg_set(errmsg, "event store: cannot load the chat: %s", err_words(rv));
     return rv;
 }

@@ -2,8 +2,8 @@
  *
  * Nothing that is read here may reach a client, except in an operator's backup. So
  * scripts/check-layers.sh lists the files that may include this header: replication, the message
- * cache, deduplication, backups and the offline commands. All others use the checked readers of
- * event_store.h, whose rules for transactions and errors also hold here.
+ * cache, the scan for mentions, deduplication, backups and the offline commands. All others use the
+ * checked readers of event_store.h, whose rules for transactions and errors also hold here.
  */
 #pragma once
 #include "store/event_store.h"
@@ -24,6 +24,11 @@ int event_reader_from(struct event_reader *reader, uint64_t number, size_t limit
 /* Reads encoded events below the number `before`, newest first, without checking them, until on_row
  * returns false. 0 = from the newest on. */
 int event_reader_back(struct event_reader *reader, uint64_t before,
+                      bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
+                      void *owner);
+
+/* The same from `number` on, oldest first. */
+int event_reader_rows(struct event_reader *reader, uint64_t number,
                       bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
                       void *owner);
 

@@ -264,8 +264,8 @@ void markers_raise(struct read_markers *markers, const struct sender_id *sender_
 void markers_wrote(struct read_markers *markers, const struct sender_id *sender_id,
                    const struct room_key *room, uint64_t seq)
 {
-    if (markers_position(markers, sender_id, room) == seq)
-        markers_raise(markers, sender_id, true, room, seq + 1);
+    uint64_t position = markers_position(markers, sender_id, room);
+    if (marker_seq(position) == seq) markers_raise(markers, sender_id, true, room, position + 1);
 }
 
 size_t markers_merge(struct read_markers *markers, struct slice records)
@@ -312,7 +312,7 @@ void markers_shorten(struct read_markers *markers,
             memcpy(record, markers->buckets[i].at + at, sizeof record);
             memcpy(&room, record + PERSON_SIZE, sizeof room);
             uint64_t highest = end(owner, &room);
-            if (seq_of(record) <= highest) continue;
+            if (marker_seq(seq_of(record)) <= highest) continue;
             set_values(record, highest, last_day_of(record));
             replace(markers, i, at, record);
         }

@@ -380,11 +380,12 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
                        const struct event *event)
 {
     struct account_erasures erasures = {.needs_wipe = false};
-    struct sender_id ids[2];
+    struct id_list subjects;
     MDB_dbi table;
+    account_subjects(&subjects, event);
     int rv = accounts_table_open(txn, MDB_CREATE, &table);
-    for (size_t i = 0, count = account_subjects(ids, event); rv == 0 && i < count; i++)
-        rv = change_account(txn, table, &ids[i], event, &erasures);
+    for (size_t i = 0; rv == 0 && i < subjects.count; i++)
+        rv = change_account(txn, table, &subjects.ids[i], event, &erasures);
     if (rv == 0 && erasures.login != 0) rv = erase(store, txn, erasures.login);
     if (rv == 0 && erasures.name != 0) rv = erase(store, txn, erasures.name);
     if (rv == 0 && erasures.proof != 0) rv = erase(store, txn, erasures.proof);
@@ -416,8 +417,8 @@ static int put_change(struct rows *rows, const struct event_store *store, MDB_tx
                       const struct rows_change *change)
 {
     if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
-    return is_room_change(&change->event) ? erase_replaced(store, txn, change)
-                                          : put_account(rows, store, txn, &change->event);
+    return changes_accounts(change->event.kind) ? put_account(rows, store, txn, &change->event)
+                                                : erase_replaced(store, txn, change);
 }
 
 int rows_put(struct rows *rows, const struct event_store *store, MDB_txn *txn, uint64_t *twice)

@@ -184,7 +184,7 @@ static bool on_event(void *owner, const struct event *event, struct slice bytes)
     struct scan *scan = owner;
     (void)bytes;
     bool is_wanted =
-        !is_account_kind(event->kind) && endpoint_wants(&scan->delivery->endpoint, event->room);
+        is_conversation_kind(event->kind) && endpoint_wants(&scan->delivery->endpoint, event->room);
     scan->next = is_wanted ? event->number : event->number + 1;
     if (is_wanted) send_event(scan->delivery, event);
     return !is_wanted;
@@ -205,9 +205,16 @@ static bool take_turn(struct delivery *delivery)
 
     struct scan scan = {.delivery = delivery, .next = from};
     struct principal bot = principal_named(PRINCIPAL_BOT, slice_from(delivery->endpoint.name));
-    struct feed feed = {
-        .next = from, .limit = SCAN_EVENTS_MAX, .on_event = on_event, .owner = &scan};
+    pthread_mutex_lock(&webhooks->mutex);
+    struct accounts *accounts = accounts_ref(webhooks->accounts); /* newer than what is read */
+    pthread_mutex_unlock(&webhooks->mutex);
+    struct feed feed = {.accounts = accounts,
+                        .next = from,
+                        .limit = SCAN_EVENTS_MAX,
+                        .on_event = on_event,
+                        .owner = &scan};
     (void)event_reader_feed(webhooks->reader, &bot, &feed);
+    accounts_unref(accounts);
     if (delivery->sending == 0) scan.next = feed.next; /* past the events that it may not read */
     event_reader_end(webhooks->reader);
     pthread_mutex_lock(&webhooks->mutex);
@@ -319,7 +326,6 @@ void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored)
 void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers,
                    const struct webhook_cursors *saved, struct webhook_cursors *unsaved)
 {
-    static const struct room_key all_rooms = {{0}};
     if (webhooks == NULL) return;
     pthread_mutex_lock(&webhooks->mutex);
     for (size_t i = 0; i < webhooks->count; i++) {
@@ -327,11 +333,11 @@ void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers,
         struct sender_id id;
         const char *name = delivery->endpoint.name;
         sender_id_of_webhook(&id, slice_from(name));
-        advance(delivery, markers_position(markers, &id, &all_rooms));
+        advance(delivery, markers_position(markers, &id, &marker_of_all));
         advance(delivery, webhook_cursor(saved, name));
         if (delivery->next > webhook_cursor(saved, name))
             webhook_cursors_raise(unsaved, name, delivery->next);
-        markers_raise(markers, &id, true, &all_rooms, delivery->next);
+        markers_raise(markers, &id, true, &marker_of_all, delivery->next);
     }
     pthread_mutex_unlock(&webhooks->mutex);
 }

@@ -10,6 +10,7 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/room.h"
 #include "client/address.h"
 
 enum { FILE_MAX = ENDPOINTS_MAX * ENDPOINT_LINE_MAX };
@@ -78,7 +79,7 @@ static const char *take_rooms(struct endpoint *endpoint, struct slice names)
             endpoint->has_all_rooms = true;
         else if (slice_is(name, "id=number"))
             endpoint->has_number_ids = true;
-        else if (!text_room(&rooms, name))
+        else if (!text_room(&rooms, name) && !room_key_add(&rooms, name))
             problem = "has an invalid name of a room";
         else
             buf_add_char(&rooms, ' ');
@@ -108,7 +109,7 @@ static const char *take_line(struct endpoint *endpoint, struct slice line, struc
 bool endpoint_wants(const struct endpoint *endpoint, struct slice room)
 {
     struct slice rooms = slice_make(endpoint->rooms, endpoint->rooms_len);
-    if (endpoint->has_all_rooms) return true;
+    if (endpoint->has_all_rooms && !room_is_private(room)) return true;
     while (rooms.len > 0)
         if (slice_equal(slice_cut(&rooms, ' '), room)) return true;
     return false;

@@ -4,8 +4,9 @@
  *     NAME   URL                            KEY         ROOM...
  *     build  https://ci.example/livetea     whsec_...   ops deploys
  *
- * KEY signs the requests: "whsec_" and 24 to 64 bytes in base64. "*" means all rooms. The option
- * "id=number" may follow the key. The file contains keys, so it must not be world-readable.
+ * KEY signs the requests: "whsec_" and 24 to 64 bytes in base64. "*" means all public rooms. A
+ * private room needs its key here, and a bot named NAME among its members. The option "id=number"
+ * may follow the key. The file contains keys, so it must not be world-readable.
  */
 #pragma once
 #include "base/err.h"

@@ -93,10 +93,4 @@ set_tests_properties(e2e.heartbeat PROPERTIES LABELS long)
 
 # bad_clients.mjs compares times, so it needs a release build and no other load. Run it by hand:
 #   LIVETEA_BIN=build/release/src/app/livetea node --test tests/e2e/bad_clients.mjs
-
-# The program once more, with a permission check that refuses one room.
-add_executable(livetea_hiding ${CMAKE_SOURCE_DIR}/src/app/main.c ${CMAKE_SOURCE_DIR}/src/app/program.c hide_room.c)
-target_link_libraries(livetea_hiding PRIVATE livetea_app livetea_compiler)
-target_link_options(livetea_hiding PRIVATE -Wl,--wrap=may_read_room)
 livetea_e2e(hidden_room)
-set_property(TEST e2e.hidden_room APPEND PROPERTY ENVIRONMENT "LIVETEA_HIDING_BIN=$<TARGET_FILE:livetea_hiding>")

@@ -4,6 +4,7 @@
 #include "api/slack_body.h"
 #include "base/json.h"
 #include "base/text.h"
+#include "chat/mentions.h"
 #include "chat/search.h"
 #include "chat/split.h"
 #include "costs.h"
@@ -103,12 +104,15 @@ static void render_message(struct slice input)
     markup_preview(output(), input);
 }
 
+static void take_name(void *owner, struct slice name)
+{
+    mention_targets_add(owner, name_hash(name));
+}
+
 static void find_mentions(struct slice input)
 {
-    struct name_filter filter = {{0}};
-    struct name_set mentioned = {.count = 0};
-    name_filter_add(&filter, input);
-    markup_mentions(&mentioned, input, known_names());
+    struct mention_targets targets = {.count = 0};
+    markup_mentions(input, known_names(), take_name, &targets);
 }
 
 /* Runs of backticks of every length that can begin code. */

@@ -30,12 +30,12 @@ static bool is_only_for_the_leader(enum event_kind kind, enum chat_rejection rej
            (kind == EVENT_IDENTITY_LINKED && rejection == CHAT_ACCOUNT_EXISTS);
 }
 
-enum chat_rejection act(struct fixture *fixture, unsigned by, enum event_kind kind,
-                        unsigned subject, const char *body)
+static enum chat_rejection send_command(struct fixture *fixture, const char *room, unsigned by,
+                                        enum event_kind kind, unsigned subject, const char *body)
 {
     struct event event;
     struct command command = {.kind = kind,
-                              .room = slice_from(is_account_kind(kind) ? "" : "tea"),
+                              .room = slice_from(room),
                               .sender = slice_from(by == OPERATOR ? OPERATOR_NAME : ""),
                               .sender_id = id_of_person(by),
                               .text = slice_from(body),
@@ -51,6 +51,25 @@ enum chat_rejection act(struct fixture *fixture, unsigned by, enum event_kind ki
     else if (!is_only_for_the_leader(kind, rejection))
         assert_int_not_equal(chat_apply(&fixture->chat, &command, 0, &event), CHAT_APPLIED);
     return rejection;
+}
+
+enum chat_rejection act(struct fixture *fixture, unsigned by, enum event_kind kind,
+                        unsigned subject, const char *body)
+{
+    return send_command(fixture, is_account_kind(kind) ? "" : "tea", by, kind, subject, body);
+}
+
+enum chat_rejection act_in(struct fixture *fixture, const char *room, unsigned by,
+                           enum event_kind kind, const char *body)
+{
+    return send_command(fixture, room, by, kind, by, body);
+}
+
+uint64_t must_act_in(struct fixture *fixture, const char *room, unsigned by, enum event_kind kind,
+                     const char *body)
+{
+    assert_string_equal(chat_rejection_code(act_in(fixture, room, by, kind, body)), "accepted");
+    return fixture->count;
 }
 
 uint64_t must_act(struct fixture *fixture, unsigned by, enum event_kind kind, unsigned subject,
@@ -78,6 +97,38 @@ static const char *hex_of(const uint8_t *bytes, size_t size)
     for (size_t i = 0; i < size; i++)
         snprintf(hex + 2 * i, 3, "%02x", bytes[i]);
     return hex;
+}
+
+static struct id_list list_of(unsigned people)
+{
+    struct id_list list = {.count = 0};
+    for (unsigned person = 0; person < 32; person++) {
+        struct sender_id id = id_of_person(person);
+        if ((people >> person & 1) != 0) id_list_put(&list, &id);
+    }
+    return list;
+}
+
+const char *people_body(unsigned people)
+{
+    static char body[32 * 2 * sizeof(struct sender_id) + 1];
+    struct id_list list = list_of(people);
+    size_t len = 0;
+    body[0] = '\0';
+    for (size_t i = 0; i < list.count; i++)
+        len += (size_t)snprintf(body + len, sizeof body - len, "%s",
+                                hex_of(list.ids[i].bytes, sizeof *list.ids));
+    return body;
+}
+
+const char *direct_key(unsigned people)
+{
+    static char key[2 * SHA256_SIZE + 2];
+    struct id_list list = list_of(people);
+    struct room_id id;
+    room_id_of_direct(&id, list.ids, list.count);
+    snprintf(key, sizeof key, "~%s", hex_of(id.bytes, sizeof id));
+    return key;
 }
 
 static void make_secret(uint8_t secret[CREDENTIAL_SECRET_SIZE], uint64_t number)
@@ -131,6 +182,7 @@ void begin_team(struct fixture *fixture)
 {
     team_ms = 1000000;
     must_act(fixture, OPERATOR, EVENT_ACCOUNTS_ENABLED, OPERATOR, "");
+    must_act(fixture, OPERATOR, EVENT_ROOM_CREATED, OPERATOR, "");
     add_person(fixture, KARI, "admin", "kari");
     add_person(fixture, OLA, "member", "ola");
 }

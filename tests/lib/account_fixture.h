@@ -9,7 +9,8 @@
 
 enum { OPERATOR, KARI, OLA, PER, LISA };
 
-#define LATER_MS (100 * DAY_IN_MS)
+#define PRIVATE_KEY "~00112233445566778899aabbccddeeff"
+#define LATER_MS    (100 * DAY_IN_MS)
 
 extern int64_t team_ms; /* the time of the next commands; begin_team sets it */
 
@@ -24,9 +25,19 @@ enum chat_rejection act(struct fixture *fixture, unsigned by, enum event_kind ki
 uint64_t must_act(struct fixture *fixture, unsigned by, enum event_kind kind, unsigned subject,
                   const char *body);
 
+/* The same for a command in a room. Those of `act` are in "tea", which begin_team creates. */
+enum chat_rejection act_in(struct fixture *fixture, const char *room, unsigned by,
+                           enum event_kind kind, const char *body);
+uint64_t must_act_in(struct fixture *fixture, const char *room, unsigned by, enum event_kind kind,
+                     const char *body);
+
 /* ---- bodies; each is valid until the next call ---- */
 
 __attribute__((format(printf, 1, 2))) const char *body_of(const char *format, ...);
+/* The ids of a set of people: 1u << KARI | 1u << OLA. */
+const char *people_body(unsigned people);
+/* The key of their direct conversation. */
+const char *direct_key(unsigned people);
 /* These are for the next event. Its secret follows from its number. */
 const char *token_body(const struct fixture *fixture);
 const char *session_body(const struct fixture *fixture, const char *way, uint64_t proof,

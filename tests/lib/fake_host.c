@@ -149,6 +149,15 @@ static void host_read(void *owner, struct live *live, uint64_t seq)
     fake_host_read(owner, slice_make(live->address.room, live->address.room_len), seq);
 }
 
+static void host_mark(void *owner, const struct live *live, const struct room_key *room,
+                      uint64_t position)
+{
+    (void)owner;
+    (void)live;
+    (void)room;
+    (void)position;
+}
+
 static uint64_t host_read_up_to(void *owner, const struct live *live, const struct room_key *room)
 {
     const struct fake_host *fake = owner;
@@ -201,6 +210,7 @@ void fake_host_init(struct fake_host *fake)
         .wake = host_wake,
         .typing = host_typing,
         .read = host_read,
+        .mark = host_mark,
         .read_up_to = host_read_up_to,
         .say = host_say,
         .wall_ms = host_wall_ms,

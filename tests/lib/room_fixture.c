@@ -54,7 +54,8 @@ static void on_messages(struct room_waiter *waiter)
 
 void wait_for_room(struct room_waiter *waiter, const char *name)
 {
-    struct room_access *access = room_access_new(&fixture.kari.principal, slice_from(name));
+    struct room_access *access =
+        room_access_new(NULL, NULL, &fixture.kari.principal, slice_from(name));
     assert_non_null(access);
     rooms_open(fixture.thread.rooms, waiter, access);
     room_access_unref(access);

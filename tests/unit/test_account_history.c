@@ -9,7 +9,7 @@
 #include "store/audit.h"
 #include "store/read_all.h"
 
-enum { PEOPLE = 6, STEPS = 1200, SEEDS = 6 };
+enum { PEOPLE = 6, STEPS = 1800, SEEDS = 6 };
 
 /* ---- random histories ---- */
 
@@ -62,6 +62,22 @@ static void store_the_rest(struct fixture *fixture)
     if (last < fixture->count) append(fixture, last + 1, fixture->count - last);
 }
 
+static enum chat_rejection manage_room(struct fixture *fixture, enum event_kind kind, unsigned by)
+{
+    static const char *const marks[] = {"+starred", "-starred", "+muted", "+hidden"};
+    unsigned people = 1u << (1 + draw(PEOPLE));
+    const char *room = draw(2) == 0 ? PRIVATE_KEY : "tea", *body = people_body(people);
+    if (kind == EVENT_ROOM_CREATED && draw(2) == 0)
+        return act_in(fixture, direct_key(people | 1u << by), by, kind,
+                      people_body(people | 1u << by));
+    if (kind == EVENT_ROOM_CREATED) body = "";
+    if (kind == EVENT_ROOM_RENAMED) body = body_of("name%u", draw(20));
+    if (kind == EVENT_ROOM_MARKED) body = marks[draw(4)];
+    if (kind == EVENT_ROOM_ARCHIVED || kind == EVENT_ROOM_DEFAULT_SET)
+        body = draw(4) == 0 ? "yes" : "no";
+    return act_in(fixture, room, by, kind, body);
+}
+
 /* Sends random commands, of which the rules reject many. Adds the others to `counts`. */
 static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
 {
@@ -69,6 +85,10 @@ static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
     for (unsigned i = 0; i < STEPS; i++) {
         enum event_kind kind = (enum event_kind)draw(EVENT_KINDS);
         unsigned subject = draw(PEOPLE + i / 200), by = draw(3) == 0 ? OPERATOR : subject;
+        if (is_management_kind(kind)) {
+            counts[kind] += manage_room(fixture, kind, by) == CHAT_ACCEPTED;
+            continue;
+        }
         if (!is_account_kind(kind))
             kind = draw(4) == 0 ? EVENT_MESSAGE_SENT : EVENT_ACCOUNT_CREATED;
         if (kind == EVENT_ACCOUNT_ERASED && draw(8) > 0) kind = EVENT_ACCOUNT_ACTIVATED;
@@ -101,6 +121,13 @@ static void has_same_accounts(struct fixture *fixture, const struct chat *other)
     assert_int_equal(accounts_count(other->accounts), accounts_count(accounts));
     for (size_t i = 0; i < accounts_count(accounts); i++)
         assert_same_bytes(accounts_at(accounts, i), accounts_at(other->accounts, i));
+    for (const struct chat_room *room = fixture->chat.rooms; room != NULL; room = room->hh.next) {
+        const struct room_card *card = catalog_find(fixture->chat.catalog, chat_room_name(room));
+        const struct room_card *same = catalog_find(other->catalog, slice_skip(card->path, 1));
+        assert_true(same != NULL && slice_equal(same->name, card->name));
+        assert_true(slice_equal(shared_slice_or_empty(chat_find_room(other, same->key)->state),
+                                shared_slice_or_empty(room->state)));
+    }
 }
 
 static void has_same_accounts_without_secrets(const struct chat *chat, const struct chat *imported)
@@ -132,6 +159,9 @@ static bool is_replaced(const struct chat *chat, const struct event *event)
     const struct account *account = accounts_find(chat->accounts, &event->account);
     switch ((int)event->kind) {
     case EVENT_LOGIN_SET: return account->login_number != event->number;
+    case EVENT_ROOM_RENAMED:
+        return room_is_private(event->room) &&
+               catalog_find(chat->catalog, event->room)->state.title_number != event->number;
     case EVENT_NAME_SET: return account->name_number != event->number;
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED: return account->proof_number != event->number;
@@ -192,7 +222,7 @@ static void erased_bodies_change_no_account(void **state)
         check_copies(*state);
     }
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-        if (is_account_kind(kind) && counts[kind] < SEEDS)
+        if (!is_conversation_kind(kind) && counts[kind] < SEEDS)
             fail_msg("only %u of %s", counts[kind], event_kinds[kind].type.at);
 }
 
@@ -200,13 +230,19 @@ static void erased_bodies_change_no_account(void **state)
 
 static void the_stored_form_has_every_member(void **state)
 {
-    enum { HEAD = 6 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 };
-    struct shared *bytes = shared_new(sizeof(struct account) + sizeof(struct credential));
+    enum { HEAD = 6 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 + 4 + 33 };
+    struct shared *bytes = account_new(1, 1);
     struct account *account = (void *)bytes->bytes;
     struct credential *credential = account->credentials;
     struct buf value;
     (void)state;
+    struct membership *membership = account->memberships;
     memset(account, 0, bytes->len);
+    account->memberships = membership;
+    account->memberships_count = 1;
+    membership->room.bytes[15] = 3;
+    membership->joined_at = membership->hidden_at = UINT64_MAX;
+    membership->flags = 2 * MEMBERSHIP_DIRECT - 1;
     account->id.bytes[15] = account->reset_by.bytes[15] = 1;
     account->role = credential->role = ROLE_ADMIN;
     account->is_locked = true;
@@ -230,7 +266,16 @@ static void the_stored_form_has_every_member(void **state)
     for (size_t len = 0; len <= value.len; len++) {
         struct shared *read = account_decode(&account->id, slice_make(value.at, len));
         assert_int_equal(read != NULL, len == HEAD || len == value.len);
-        if (len == value.len) assert_memory_equal(read->bytes, bytes->bytes, bytes->len);
+        if (read != NULL && len == value.len) {
+            struct account *copy = (void *)read->bytes;
+            assert_memory_equal(&copy->memberships->room, &membership->room,
+                                sizeof membership->room);
+            assert_true(copy->memberships->joined_at == UINT64_MAX &&
+                        copy->memberships->hidden_at == UINT64_MAX);
+            assert_int_equal(copy->memberships->flags, membership->flags);
+            copy->memberships = membership;
+            assert_memory_equal(copy, account, sizeof *account + sizeof *credential);
+        }
         shared_unref(read);
     }
     value.at[HEAD] = CREDENTIAL_RESET_LINK + 1;
@@ -320,6 +365,19 @@ static void add_every_kind(struct fixture *fixture)
     must_act(fixture, PER, EVENT_IDENTITY_LINKED, PER, "0 an identity");
     must_act(fixture, PER, EVENT_NAME_SET, PER, "Per Olsen");
     must_act(fixture, PER, EVENT_MESSAGE_SENT, PER, "hello");
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_ROOM_RENAMED, "A replaced title");
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_ROOM_RENAMED, "The board");
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_MEMBERS_ADDED,
+                people_body(1u << KARI | 1u << OLA));
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MESSAGE_SENT, "for members");
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_MEMBER_REMOVED, people_body(1u << OLA));
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_ROOM_MARKED, "+starred");
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_ROOM_ARCHIVED, "yes");
+    must_act_in(fixture, direct_key(1u << KARI | 1u << PER), PER, EVENT_ROOM_CREATED,
+                people_body(1u << KARI | 1u << PER));
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_RENAMED, "green-tea");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_DEFAULT_SET, "yes");
     must_act(fixture, KARI, EVENT_ROLE_SET, PER, "admin");
     must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
     must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
@@ -363,7 +421,7 @@ static void a_kept_store_with_every_kind_has_the_same_accounts(void **state)
         is_covered[event.kind] = true;
     event_reader_close(reader);
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-        assert_true(is_covered[kind] || !is_account_kind(kind) || event_kinds[kind].format > 3);
+        assert_true(is_covered[kind] || is_conversation_kind(kind) || event_kinds[kind].format > 3);
 }
 
 int main(void)

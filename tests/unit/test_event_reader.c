@@ -151,7 +151,7 @@ static void a_checked_reader_stays_in_its_room(void **state)
 {
     struct fixture *fixture = *state;
     const struct principal public = {.kind = PRINCIPAL_ANONYMOUS};
-    struct room_access *cake = room_access_new(&public, slice_of("Cake"));
+    struct room_access *cake = room_access_new(NULL, NULL, &public, slice_of("Cake"));
     struct page before = {.count = 0}, after = {.count = 0}, all = {.count = 0};
     struct feed feed = {.next = 3, .limit = 4, .on_event = collect, .owner = &all};
     struct event event;

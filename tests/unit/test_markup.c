@@ -383,11 +383,11 @@ static void a_name_has_one_class_however_it_is_written(void **state)
     name_ways(ways, slice_of("Kari"), slice_of(""));
     snprintf(of_kari, sizeof of_kari, "w-%04x", (unsigned)(ways[0] >> 48));
     assert_string_equal(of_kari, "w-33e5");
-    assert_true(ways[1] == 0 && ways[2] == 0 && ways[3] == 0);
+    assert_true(ways[1] == 0 && ways[2] == 0);
     assert_non_null(strstr(html_of(slice_of("@KARI")), of_kari));
 
-    static const char *const mentions[] = {"@ola nordmann", "@Ola", "@OlaNordmann", "@ola.n"};
-    name_ways(ways, slice_of("Ola Nordmann"), slice_of("ola.n"));
+    static const char *const mentions[] = {"@ola nordmann", "@Ola", "@OlaNordmann"};
+    name_ways(ways, slice_of("Ola Nordmann"), slice_of(""));
     for (size_t i = 0; i < NAME_WAYS; i++) {
         snprintf(class, sizeof class, "w-%04x", (unsigned)(ways[i] >> 48));
         assert_non_null(strstr(html_of(slice_from(mentions[i])), class));
@@ -395,18 +395,49 @@ static void a_name_has_one_class_however_it_is_written(void **state)
     buf_close(&html);
 }
 
-/* Checks a mention like mentions.c, for the page of this person. */
+struct asked {
+    uint64_t ways[NAME_WAYS];
+    bool is_mentioned;
+};
+
+static void take_name(void *owner, struct slice name)
+{
+    struct asked *asked = owner;
+    for (size_t i = 0; i < NAME_WAYS; i++)
+        asked->is_mentioned |= asked->ways[i] == name_hash(name);
+}
+
 static bool is_mentioned(const char *text, const char *person)
 {
-    struct name_filter possible = {{0}};
-    struct name_set mentioned = {.count = 0};
     struct names known = names;
-    uint64_t ways[NAME_WAYS];
-    name_ways(ways, slice_from(person), slice_of(""));
-    name_filter_add(&possible, slice_from(text));
+    struct asked asked = {.is_mentioned = false};
+    name_ways(asked.ways, slice_from(person), slice_of(""));
     name_set_add(&known.people, slice_from(person));
-    markup_mentions(&mentioned, slice_from(text), &known);
-    return name_filter_has(&possible, ways) && name_set_has(&mentioned, ways);
+    markup_mentions(slice_from(text), &known, take_name, &asked);
+    return asked.is_mentioned;
+}
+
+static void with_accounts_only_the_login_mentions(void **state)
+{
+    (void)state;
+    static const struct names logins = {.has_logins = true};
+    static const struct {
+        const char *text, *login;
+        bool is_mentioned;
+    } examples[] = {{"hi @Kari.", "kari", true},      {"@kari's tea", "kari", true},
+                    {"@kariさん", "kari", true},      {"@kari.n, hi", "kari.n", true},
+                    {"@kari.n, hi", "kari", false},   {"@a--b", "a", false},
+                    {"@3dprint", "3dprint", true},    {"@007", "007", true},
+                    {"at @5 pm", "5", false},         {"@Tomás", "tom", false},
+                    {"@Nordmann", "kari", false},     {"`@kari`", "kari", false},
+                    {"x@kari.example", "kari", false}};
+    for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++) {
+        struct asked asked = {.is_mentioned = false};
+        name_ways(asked.ways, slice_of("Nordmann"), slice_from(examples[i].login));
+        markup_mentions(slice_from(examples[i].text), &logins, take_name, &asked);
+        if (asked.is_mentioned != examples[i].is_mentioned)
+            fail_msg("'%s', '%s'", examples[i].text, examples[i].login);
+    }
 }
 
 static void the_mentions_of_a_text_are_returned(void **state)
@@ -628,10 +659,8 @@ static void any_bytes_are_handled(void **state)
         for (size_t i = 0; i < len; i++)
             text[i] = (char)next_random(&seed);
         (void)html_of(slice_make(text, len));
-        struct name_set mentioned = {.count = 0};
-        struct name_filter possible = {{0}};
-        markup_mentions(&mentioned, slice_make(text, len), &names);
-        name_filter_add(&possible, slice_make(text, len));
+        markup_mentions(slice_make(text, len), &names, take_name,
+                        &(struct asked){.is_mentioned = false});
     }
     buf_close(&html);
 }
@@ -680,6 +709,7 @@ int main(void)
         cmocka_unit_test(no_text_becomes_a_tag),
         cmocka_unit_test(people_are_mentioned_by_their_names),
         cmocka_unit_test(a_name_has_one_class_however_it_is_written),
+        cmocka_unit_test(with_accounts_only_the_login_mentions),
         cmocka_unit_test(the_mentions_of_a_text_are_returned),
         cmocka_unit_test(the_last_of_many_is_mentioned_too),
         cmocka_unit_test(rooms_are_links),

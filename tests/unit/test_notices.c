@@ -12,7 +12,8 @@
 #include "node/worker/notices.h"
 
 static struct {
-    struct page_markers markers;
+    struct live_host host;
+    uint64_t bar_position;
     struct session kari;
     struct followed followed;
     struct channel channel;
@@ -47,8 +48,15 @@ static void add_room(const char *name, uint64_t number, const char *sender)
 static const char *told(void)
 {
     fixture.told[0] = '\0';
-    notices_tell_followed(&fixture.markers, &fixture.live, fixture.overview);
+    notices_tell_followed(&fixture.live, fixture.overview);
     return fixture.told;
+}
+
+static uint64_t read_up_to(void *owner, const struct live *live, const struct room_key *room)
+{
+    (void)owner;
+    (void)live;
+    return memcmp(room, &fixture.followed.rooms[1], sizeof *room) == 0 ? fixture.bar_position : 0;
 }
 
 static int begin(void **state)
@@ -59,17 +67,18 @@ static int begin(void **state)
     fixture.overview = overview_fill(fixture.overview_bytes);
     memset(fixture.overview, 0, offsetof(struct overview, people));
     fixture.kari = (struct session){.principal = {.name = "Kari", .name_len = 4}};
+    fixture.host.read_up_to = read_up_to;
     fixture.channel.followed = &fixture.followed;
-    fixture.live = (struct live){.channel = &fixture.channel, .session = &fixture.kari};
-    room_key_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("ops"));
-    room_key_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("the bar"));
+    fixture.live =
+        (struct live){.host = &fixture.host, .channel = &fixture.channel, .session = &fixture.kari};
+    room_id_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("ops"));
+    room_id_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("the bar"));
     return 0;
 }
 
 static int end(void **state)
 {
     (void)state;
-    page_markers_close(&fixture.markers);
     shared_unref(fixture.overview_bytes);
     return 0;
 }
@@ -92,15 +101,10 @@ static void a_page_gets_one_notice_for_each_followed_room(void **state)
 static void nobody_gets_notices_of_messages_they_wrote_or_have_seen(void **state)
 {
     (void)state;
-    struct read_markers *markers = markers_new();
-    const struct sender_id *who = &fixture.kari.principal.id;
     add_room("ops", 7, "Kari");
     add_room("the bar", 8, "Ola");
-    markers_raise(markers, who, true, &fixture.followed.rooms[1], 11);
-    fixture.markers.view.buckets[markers_bucket(who)] =
-        shared_copy(buf_slice(&markers->buckets[markers_bucket(who)]));
+    fixture.bar_position = 11;
     assert_string_equal(told(), "");
-    markers_free(markers);
 }
 
 static void nobody_gets_a_notice_of_a_removed_message(void **state)

@@ -15,8 +15,9 @@ static void unread_messages_elsewhere_are_counted_in_style_and_title(void **stat
     add_person(overview, &kari, false);
     add_person(overview, &maja, true);
     show_overview(bytes);
-    assert_true(sent_has(".badge::before{content:\\\"3\\\"}"));
-    assert_true(sent_has(".back .badge::before{content:\\\"3\\\"}"));
+    assert_true(sent_has("{--w:700;--nd:inline;--n:\\\"3\\\"}"));
+    assert_true(sent_has(".back{--w:700;--nd:inline;--n:\\\"3\\\"}"));
+    assert_false(sent_has("--md:inline")); /* the badge is for mentions */
     assert_false(sent_has("99+"));
     assert_true(sent_has("\"t\":\"(3) #lobby\""));
 
@@ -90,6 +91,22 @@ static void a_new_room_is_in_its_own_list(void **state)
     assert_true(sent_has("aria-current=\\\"page\\\""));
     assert_true(strstr(sent_text(), "\"lobby\"") < strstr(sent_text(), "\"ops\""));
     assert_false(sent_has("here now"));
+}
+
+static void a_message_does_not_move_a_room(void **state)
+{
+    (void)state;
+    static const char *const newest_first[][3] = {{"zoo", "lobby", "ant"}, {"ant", "zoo", "lobby"}};
+    join();
+    for (size_t i = 0; i < 2; i++) {
+        struct shared *bytes;
+        struct overview *overview = new_overview(&bytes);
+        for (size_t k = 0; k < 3; k++)
+            add_room(overview, newest_first[i][k], 1, 900 - k);
+        show_overview(bytes);
+        if (i == 0) assert_true(strstr(sent_text(), "\"ant\"") < strstr(sent_text(), "\"zoo\""));
+        assert_int_equal(sent_has("\"ant\""), i == 0);
+    }
 }
 
 static void show_lobby(uint64_t messages)
@@ -300,6 +317,7 @@ int main(void)
         PAGE_TEST(all_readers_get_the_same_list_of_who_types),
         PAGE_TEST(typing_ends_with_the_message),
         PAGE_TEST(a_new_room_is_in_its_own_list),
+        PAGE_TEST(a_message_does_not_move_a_room),
         PAGE_TEST(the_new_line_is_above_the_first_unread_message),
         PAGE_TEST(a_new_line_further_up_appears_with_its_message),
         PAGE_TEST(messages_that_arrive_unseen_get_the_new_line),

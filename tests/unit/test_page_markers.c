@@ -178,22 +178,6 @@ static void other_pages_of_the_person_are_informed(void **state)
     assert_int_equal(desktop->informed, 2);
 }
 
-static void a_mention_counts_in_a_room_that_was_never_opened(void **state)
-{
-    (void)state;
-    struct page *page = open_page(1, "tea");
-    struct event event = {.room = slice_of("cake"), .seq = 7};
-    page_markers_mentioned(&fixture.markers, &page->session, &event);
-    news_come();
-    turn();
-    assert_int_equal(up_to(page, &cake), 7);
-    assert_int_equal(page->informed, 1);
-    event.seq = 9; /* so 7 and 8 stay unread */
-    page_markers_mentioned(&fixture.markers, &page->session, &event);
-    news_come();
-    assert_int_equal(up_to(page, &cake), 7);
-}
-
 static void a_person_takes_the_positions_of_a_visitor(void **state)
 {
     (void)state;
@@ -262,7 +246,6 @@ int main(void)
         TEST(a_page_can_report_a_position_for_every_message),
         TEST(the_last_position_is_reported_when_the_page_closes),
         TEST(other_pages_of_the_person_are_informed),
-        TEST(a_mention_counts_in_a_room_that_was_never_opened),
         TEST(a_person_takes_the_positions_of_a_visitor),
         TEST(a_closed_page_is_not_informed),
         TEST(many_pages_are_informed_in_several_turns),

@@ -50,11 +50,19 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_IDENTITY_LINKED, MEMBER, ""},
                  {EVENT_SESSION_BEGAN, MEMBER, ""},
                  {EVENT_SESSION_RENEWED, MEMBER, ""},
-                 {EVENT_CREDENTIAL_ENDED, MEMBER, ""}};
+                 {EVENT_CREDENTIAL_ENDED, MEMBER, ""},
+                 {EVENT_ROOM_CREATED, MEMBER, ""},
+                 {EVENT_ROOM_RENAMED, MEMBER, ""},
+                 {EVENT_ROOM_ARCHIVED, MEMBER, ""},
+                 {EVENT_ROOM_DEFAULT_SET, MEMBER, ""},
+                 {EVENT_MEMBERS_ADDED, MEMBER, ""},
+                 {EVENT_MEMBER_REMOVED, MEMBER, ""},
+                 {EVENT_ROOM_MARKED, MEMBER, ""}};
     bool is_covered[EVENT_KINDS] = {false};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         const struct command command = {.kind = cases[i].kind, .text = slice_from(cases[i].text)};
         enum chat_rejection rejection = cases[i].least == KNOWN ? CHAT_NEEDS_TOKEN : CHAT_FORBIDDEN;
+        if (is_management_kind(command.kind)) rejection = CHAT_NEEDS_PERSON;
         is_covered[command.kind] = true;
         for (size_t k = 0; k < sizeof senders / sizeof *senders; k++)
             assert_int_equal(may_send(&senders[k].principal, &command),
@@ -91,11 +99,11 @@ static void an_access_has_the_normalised_name_of_a_valid_room(void **state)
     (void)state;
     static const char *const invalid[] = {"", "-", "api", "API", "a/b", "\xff"};
     const struct principal public = {.kind = PRINCIPAL_ANONYMOUS};
-    struct room_access *access = room_access_new(&public, slice_of("Green Tea"));
+    struct room_access *access = room_access_new(NULL, NULL, &public, slice_of("Green Tea"));
     assert_true(slice_is(room_access_name(access), "green-tea"));
     room_access_unref(access);
     for (size_t i = 0; i < sizeof invalid / sizeof *invalid; i++)
-        assert_null(room_access_new(&public, slice_from(invalid[i])));
+        assert_null(room_access_new(NULL, NULL, &public, slice_from(invalid[i])));
 }
 
 int main(void)

@@ -11,6 +11,9 @@ extern const struct action action_rename, action_change_password, action_check_p
 extern const struct action action_enable, action_add, action_set_role, action_deactivate,
     action_activate, action_erase, action_make_reset_link, action_invite, action_revoke,
     action_add_bot, action_remove_bot;
+/* room_actions.c. The room is ctx->room. Afterwards task->room has its key. */
+extern const struct action action_create_room, action_open_direct, action_change_room,
+    action_add_members, action_remove_member;
 
 /* Finds the invitation or reset link of a token, and the account that has it. Returns NULL if it is
  * not valid. An invitation may have no uses left. */
@@ -28,3 +31,5 @@ bool plan_needs_accounts(struct task *task);
 /* Checks the fields "login" and "name", and keeps them in the task. The name may be empty. */
 bool plan_take_names(struct task *task);
 bool plan_take_name(struct task *task, struct slice typed);
+/* Plans that task->account joins the rooms for newcomers. */
+void plan_default_rooms(struct task *task);

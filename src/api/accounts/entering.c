@@ -162,6 +162,7 @@ static void add_names(struct task *task)
 {
     task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
     if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
+    plan_default_rooms(task);
 }
 
 /* ---- with a password ---- */

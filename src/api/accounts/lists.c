@@ -3,10 +3,12 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/json.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "node/worker/web_thread.h"
 
-enum { AUDIT_SLICE_MS = 100, AUDIT_SLICES_MAX = 50 };
+enum { AUDIT_SLICE_MS = 100, AUDIT_SLICES_MAX = 50, FOLDED_MAX = 32 * 1024 };
 
 static void add(struct list *list, const struct account *account, const struct credential *link)
 {
@@ -48,6 +50,73 @@ struct list list_people(const struct accounts *accounts)
         if (account_is_person(account) && account->login[0] != '\0') add(&list, account, NULL);
     }
     return sorted(list, by_login);
+}
+
+struct list list_members(const struct accounts *accounts, const struct room_id *room)
+{
+    struct list list = {.count = 0};
+    for (size_t i = 0; i < accounts_count(accounts); i++)
+        if (account_membership(accounts_at(accounts, i), room) != NULL)
+            add(&list, accounts_at(accounts, i), NULL);
+    return sorted(list, by_login);
+}
+
+size_t list_after(const struct list *list, struct slice login)
+{
+    char *last = mem_string(login.at, login.len);
+    size_t place = 0;
+    while (place < list->count && strcmp(list->items[place].account->login, last) <= 0)
+        place++;
+    mem_free(last);
+    return place;
+}
+
+void list_add_next(struct buf *json, const struct list *list, size_t place)
+{
+    buf_add_char(json, ']');
+    if (place < list->count)
+        json_add_text(json, "next", slice_from(list->items[place - 1].account->login));
+    else
+        json_add_null(json, "next");
+}
+
+bool list_matches(struct slice text, struct slice words)
+{
+    struct buf all, wanted;
+    if (words.len == 0) return true;
+    buf_init(&all, FOLDED_MAX);
+    buf_init(&wanted, FOLDED_MAX);
+    text_fold_bare(&all, text);
+    text_fold_bare(&wanted, text_beginning(words, ROOM_TITLE_MAX));
+    bool is_found =
+        wanted.len == 0 || (all.len > 0 && memmem(all.at, all.len, wanted.at, wanted.len) != NULL);
+    buf_close(&wanted);
+    buf_close(&all);
+    return is_found;
+}
+
+static int by_activity(const void *left, const void *right)
+{
+    const struct room_card *a = *(const struct room_card *const *)left;
+    const struct room_card *b = *(const struct room_card *const *)right;
+    if (a->last_number == b->last_number) return id_compare(&a->id, &b->id);
+    return a->last_number > b->last_number ? -1 : 1;
+}
+
+struct cards list_rooms(const struct request_context *ctx, struct slice words)
+{
+    struct cards cards = {.count = 0};
+    const struct room_card *card;
+    for (size_t place = 0; (card = catalog_next(ctx->catalog, &place)) != NULL;) {
+        if (!may_read_room(ctx->accounts, &ctx->caller.principal, card->key) ||
+            !(list_matches(card->name, words) || list_matches(card->state.description, words)))
+            continue;
+        if ((cards.count & (cards.count - 1)) == 0)
+            cards.items = mem_grow(cards.items, (2 * cards.count + 1) * sizeof(void *));
+        cards.items[cards.count++] = card;
+    }
+    if (cards.count > 0) qsort(cards.items, cards.count, sizeof(void *), by_activity);
+    return cards;
 }
 
 struct list list_bots(const struct accounts *accounts)

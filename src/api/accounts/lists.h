@@ -1,4 +1,4 @@
-/* The lists that the API and the administrator's pages both show: people, bots, invitations and
+/* The lists that the API and the pages both show: people, bots, invitations, rooms and
  * the audit log. For one web thread.
  */
 #pragma once
@@ -20,6 +20,23 @@ struct list {
 struct list list_people(const struct accounts *accounts);
 struct list list_bots(const struct accounts *accounts);
 struct list list_invitations(const struct directory *directory);
+/* The people and bots in a room, by login. */
+struct list list_members(const struct accounts *accounts, const struct room_id *room);
+/* For pages of a list by login: the place of the first item after this login, and the end of the
+ * JSON array with the member "next" if the page ends before `place`. */
+size_t list_after(const struct list *list, struct slice login);
+void list_add_next(struct buf *json, const struct list *list, size_t place);
+
+struct cards {
+    const struct room_card **items; /* the caller frees them */
+    size_t count;
+};
+
+/* The rooms that the caller may read and whose name or description has these words, the one with
+ * the newest message first. The items point into ctx->catalog. */
+struct cards list_rooms(const struct request_context *ctx, struct slice words);
+/* Does the text contain the words? Ignores case and accents. */
+bool list_matches(struct slice text, struct slice words);
 
 /* How the person signs in. */
 enum sign_in_way list_way(const struct account *account);

@@ -88,16 +88,23 @@ static bool has_rooms(const struct task *task)
     return has_message;
 }
 
+/* Newcomers join the lobby. If the cluster has rooms but no lobby, that is created empty. */
+static void add_lobby(struct task *task)
+{
+    struct slice lobby = slice_of("lobby");
+    task_add_in(task, EVENT_ROOM_CREATED, lobby, slice_of(""))->may_be_done = true;
+    task_add_in(task, EVENT_ROOM_DEFAULT_SET, lobby, slice_of("yes"));
+    if (!has_rooms(task))
+        task_add_in(task, EVENT_MESSAGE_SENT, lobby,
+                    slice_of("Welcome! This room is for everybody in the team."));
+}
+
 /* Can be repeated, and makes a new link each time. */
 static void plan_enable(struct task *task)
 {
     if (!accounts_enabled(task->ctx->accounts)) {
         task_add(task, EVENT_ACCOUNTS_ENABLED);
-        if (!has_rooms(task)) {
-            struct task_step *welcome = task_add(task, EVENT_MESSAGE_SENT);
-            welcome->room = slice_of("lobby");
-            welcome->body.text = slice_of("Welcome! This room is for everybody in the team.");
-        }
+        add_lobby(task);
     }
     add_invitation(task, ROLE_ADMIN, 1, INVITATION_DEFAULT_S);
 }
@@ -113,6 +120,7 @@ static void plan_add(struct task *task)
     task_add(task, EVENT_ACCOUNT_CREATED)->body.role = role;
     task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
     if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
+    plan_default_rooms(task);
     (void)task_add_password(task, "password");
 }
 

@@ -62,7 +62,7 @@ static void respond_body(struct request_context *ctx, struct buf *body)
 
 /* ---- actions ---- */
 
-static void respond_failure(const struct task *task)
+void task_respond_failure(const struct task *task)
 {
     const struct task_failure *failure = &task->failure;
     if (failure->status == 429 || failure->status == 503)
@@ -87,14 +87,14 @@ static void add_secret(struct buf *body, const struct task *task)
     buf_close(&link);
 }
 
-static void on_done(struct task *task)
+static void respond_done(struct task *task)
 {
     struct request_context *ctx = task->ctx;
     const struct account *account = accounts_find(ctx->accounts, &task->account);
     bool has_secret = task->credential.number != 0;
     struct buf headers;
     if (task->failure.status != 0) {
-        respond_failure(task);
+        task_respond_failure(task);
         return;
     }
     struct buf body = begin_body("{");
@@ -128,15 +128,28 @@ static bool has_word(struct slice words, struct slice word)
 
 static enum json_type type_of_field(struct slice name)
 {
-    if (slice_is(name, "read")) return JSON_T_BOOL;
+    if (has_word(slice_of("read private archived default starred muted hidden"), name))
+        return JSON_T_BOOL;
+    if (has_word(slice_of("members with"), name)) return JSON_T_ARRAY;
     return has_word(slice_of("uses expires_in"), name) ? JSON_T_NUMBER : JSON_T_STRING;
+}
+
+static bool take_list(struct task *task, const struct json *array)
+{
+    for (size_t i = 0; i < json_count(array); i++) {
+        if (json_slice(json_at(array, i)).len == 0) return false;
+        buf_add(&task->list, json_slice(json_at(array, i)));
+        buf_add_char(&task->list, ' ');
+    }
+    return true;
 }
 
 static void check_body(struct task *task, const struct json *body)
 {
     static const char *const types[] = {[JSON_T_BOOL] = "true or false",
                                         [JSON_T_NUMBER] = "a number",
-                                        [JSON_T_STRING] = "a string"};
+                                        [JSON_T_STRING] = "a string",
+                                        [JSON_T_ARRAY] = "an array of logins"};
     const char *fields = task->action->fields;
     struct errmsg message = {{0}};
     struct slice key;
@@ -144,7 +157,9 @@ static void check_body(struct task *task, const struct json *body)
     bool is_known = body == NULL || json_type(body) == JSON_T_OBJECT;
     for (const struct json *value; is_known && (value = json_member(body, &walk, &key)) != NULL;) {
         is_known = has_word(slice_from(fields), key);
-        if (is_known && json_type(value) != type_of_field(key))
+        bool is_right = json_type(value) == type_of_field(key) &&
+                        (json_type(value) != JSON_T_ARRAY || take_list(task, value));
+        if (is_known && !is_right)
             errmsg_set(&message, "The body's member '%.*s' must be %s.", (int)key.len, key.at,
                        types[type_of_field(key)]);
     }
@@ -154,8 +169,9 @@ static void check_body(struct task *task, const struct json *body)
     if (message.text[0] != '\0') task_fail(task, 400, "bad_body", NULL, message.text);
 }
 
-static void start(struct request_context *ctx, const struct http_request *request,
-                  const struct action *action, struct slice target)
+void task_start_json(struct request_context *ctx, const struct http_request *request,
+                     const struct action *action, struct slice target,
+                     void (*on_done)(struct task *task))
 {
     struct json *body;
     if (access_is_closed(ctx) || !admin_body_read(ctx, request, &body)) return;
@@ -224,21 +240,13 @@ static void respond_people(struct request_context *ctx, struct slice after)
 {
     struct list list = list_people(ctx->accounts);
     struct buf body = begin_body("{\"accounts\":[");
-    char *last = mem_string(after.at, after.len);
-    size_t place = 0;
-    while (place < list.count && strcmp(list.items[place].account->login, last) <= 0)
-        place++;
+    size_t place = list_after(&list, after);
     for (size_t end = place + PEOPLE_PAGE; place < list.count && place < end; place++) {
         begin_item(&body);
         add_person(&body, list.items[place].account);
         buf_add_char(&body, '}');
     }
-    buf_add_char(&body, ']');
-    if (place < list.count)
-        json_add_text(&body, "next", slice_from(list.items[place - 1].account->login));
-    else
-        json_add_null(&body, "next");
-    mem_free(last);
+    list_add_next(&body, &list, place);
     mem_free(list.items);
     respond_body(ctx, &body);
 }
@@ -337,5 +345,6 @@ void handle_accounts(struct request_context *ctx, const struct http_request *req
     if (context_is_read(ctx))
         respond_list(ctx, request);
     else
-        start(ctx, request, ends_token ? &action_end_token : actions[ctx->route], match->values[0]);
+        task_start_json(ctx, request, ends_token ? &action_end_token : actions[ctx->route],
+                        match->values[0], respond_done);
 }

@@ -64,6 +64,7 @@ struct task *task_new(struct request_context *ctx, const struct http_request *re
     task->is_secure = task_takes_passwords(ctx, request);
     params_init(&task->params);
     buf_init(&task->target, HTTP_LINE_MAX);
+    buf_init(&task->list, HTTP_BODY_MAX);
     buf_init(&task->token, TOKEN_MAX);
     buf_init(&task->known, TOKEN_MAX);
     buf_add(&task->known, http_cookie_get(request, COOKIE_KNOWN));
@@ -77,6 +78,8 @@ void task_free(struct task *task)
     if (task->token.len > 0) crypto_forget(task->token.at, task->token.len);
     params_close(&task->params);
     buf_close(&task->target);
+    buf_close(&task->list);
+    arena_drop(&task->texts);
     buf_close(&task->token);
     buf_close(&task->known);
     crypto_forget(task, sizeof *task);
@@ -138,6 +141,15 @@ struct task_step *task_add(struct task *task, enum event_kind kind)
     assert(task->steps_count < TASK_STEPS_MAX);
     struct task_step *step = &task->steps[task->steps_count++];
     step->kind = kind;
+    return step;
+}
+
+struct task_step *task_add_in(struct task *task, enum event_kind kind, struct slice room,
+                              struct slice body)
+{
+    struct task_step *step = task_add(task, kind);
+    step->room = arena_keep(&task->texts, room);
+    step->body.text = arena_keep(&task->texts, body);
     return step;
 }
 
@@ -220,13 +232,30 @@ static void take_result(struct task *task, const struct task_step *step, uint64_
 
 static void send_next(struct task *task);
 
+static void send_later(void *owner)
+{
+    send_next(owner);
+}
+
 static void on_response(void *owner, struct command_msg *msg)
 {
     struct task *task = owner;
     const struct command_response *response = &msg->response;
+    const struct task_step *step = &task->steps[task->steps_done];
+    bool is_rejected = response->kind == RESPONSE_REJECTED;
+    /* The rate limit must not leave a task half done. */
+    if (is_rejected && response->rejection == CHAT_TOO_FAST && task->steps_done > 0 &&
+        !msg->thread->is_draining) {
+        background_later(msg->thread->background, response->wait_ms, send_later, task);
+        return;
+    }
     if (response->kind == RESPONSE_ACCEPTED) {
-        take_result(task, &task->steps[task->steps_done++], response->number);
-    } else if (response->kind == RESPONSE_REJECTED) {
+        take_result(task, step, response->number);
+        task->steps_done++;
+    } else if (is_rejected && (step->is_optional ||
+                               (step->may_be_done && response->rejection == CHAT_ROOM_EXISTS))) {
+        task->steps_done++;
+    } else if (is_rejected) {
         task_reject(task, response->rejection);
         task->failure.wait_ms = response->wait_ms;
     } else {
@@ -322,7 +351,7 @@ static bool check_access(struct task *task)
     if (access == ACTION_ADMIN && !principal_is_admin(&task->actor))
         return task_reject(task, CHAT_FORBIDDEN);
     if (access == ACTION_PERSON && task->actor.kind != PRINCIPAL_ACCOUNT)
-        return task_fail(task, 403, "forbidden", NULL, "This needs a person's session or token.");
+        return task_fail(task, 403, "forbidden", NULL, chat_rejection_message(CHAT_NEEDS_PERSON));
     return !task->action->has_password || task->is_secure ||
            task_fail(task, 403, "needs_tls", NULL, task_needs_tls);
 }

@@ -1,4 +1,4 @@
-/* Carries out one action about accounts, for a form or for the API alike.
+/* Carries out one action about accounts or rooms, for a form or for the API alike.
  *
  *   1. checks who may do it, and counts an attempt at a password or link (auth/guesses.h)
  *   2. waits until this node has all events that any node had accepted
@@ -11,9 +11,11 @@
 #pragma once
 #include "api/accounts/services.h"
 #include "api/context.h"
+#include "chat/room_rules.h"
 #include "live/params.h"
+#include "pages/arena.h"
 
-enum { TASK_STEPS_MAX = 5 };
+enum { TASK_STEPS_MAX = 6 + DEFAULT_ROOMS_MAX };
 
 struct task;
 
@@ -30,7 +32,9 @@ struct action {
 struct task_step {
     enum event_kind kind;
     struct account_body body; /* the task fills in a proof's number, and a new password's hash */
-    struct slice room;        /* for a message, whose text is body.text */
+    struct slice room;        /* for a command in a room, whose body is body.text */
+    bool is_optional;         /* the task goes on if the chat rejects it */
+    bool may_be_done;         /* the task goes on if the room exists already */
 };
 
 struct outsider { /* somebody whom a provider or a proxy has named */
@@ -53,6 +57,7 @@ struct task {
     const struct action *action;
     struct params params;
     struct buf target; /* the login, name or number in a path; else a field has it */
+    struct buf list;   /* the members of a JSON array, with blanks between them */
     struct outsider outsider;
     void (*on_done)(struct task *task); /* must respond; the task is freed afterwards */
     void *owner;
@@ -63,12 +68,14 @@ struct task {
     struct credential credential; /* that was made; its number is 0 if none was */
     struct buf token;             /* its token */
     uint64_t proof;               /* number of the password, identity or link that was checked */
+    struct slice room;            /* the key of the room that it is about */
 
     /* ---- for actions ---- */
     struct request_context *ctx;
     struct principal actor;
     char login[LOGIN_MAX + 1], name[NAME_MAX_BYTES + 1]; /* cleaned, for the steps */
     char client[CLIENT_MAX + 1];
+    struct arena texts; /* of the steps */
 
     /* ---- private to task.c ---- */
     struct task_step steps[TASK_STEPS_MAX];
@@ -95,6 +102,15 @@ extern const char task_needs_tls[];
 /* Appends the URL of the invitation or reset link that the task has made. */
 void task_add_link(struct buf *out, const struct task *task);
 
+/* ---- the API's side, in routes.c ---- */
+
+/* Reads the JSON body into a task, and starts it. `target` may be empty. `on_done` must respond,
+ * with task_respond_failure if the task has failed. */
+void task_start_json(struct request_context *ctx, const struct http_request *request,
+                     const struct action *action, struct slice target,
+                     void (*on_done)(struct task *task));
+void task_respond_failure(const struct task *task);
+
 /* ---- for actions ---- */
 
 struct slice task_field(const struct task *task, const char *name);
@@ -111,6 +127,9 @@ bool task_reject(struct task *task, enum chat_rejection rejection);
 
 /* Plans a command about task->account. Returns its step. */
 struct task_step *task_add(struct task *task, enum event_kind kind);
+/* Plans a command in a room, with copies of the two texts. */
+struct task_step *task_add_in(struct task *task, enum event_kind kind, struct slice room,
+                              struct slice body);
 /* Plans a command that makes a credential with a new secret. A task makes at most one. */
 struct credential *task_add_credential(struct task *task, enum event_kind kind);
 void task_add_session(struct task *task, enum sign_in_way way);

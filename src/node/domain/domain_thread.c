@@ -19,6 +19,7 @@
 #include "node/domain/disk_space.h"
 #include "node/domain/event_waits.h"
 #include "node/domain/markers_keeper.h"
+#include "node/domain/mention_scan.h"
 #include "node/domain/report_make.h"
 #include "node/fatal.h"
 #include "node/health.h"
@@ -27,9 +28,8 @@
 #include "node/worker/web_thread.h"
 
 enum {
-    CHANGE_SOON_MS = 20,          /* from a change of the cluster to the next report */
-    ON_DISK_MAX_MS = 5000,        /* a barrier waits this long for the event store */
-    MENTION_FRESH_MS = 60 * 1000, /* mentions in older messages go only to threads with the room */
+    CHANGE_SOON_MS = 20,   /* from a change of the cluster to the next report */
+    ON_DISK_MAX_MS = 5000, /* a barrier waits this long for the event store */
     /* Changes of presence are sent at this interval, plus 1 ms for every PRESENCE_BROWSERS people
      * or browsers, whichever are more. */
     PRESENCE_SOON_MS = 100,
@@ -74,9 +74,9 @@ struct domain_thread {
     struct disk_space disk;
 
     bool in_entry;
-    struct accounts *accounts;     /* the table that the other threads have; one reference */
-    size_t account_events;         /* applied since they got it */
-    struct sender_id last_account; /* the subject of the last one */
+    struct accounts *accounts; /* the tables that the other threads have; one reference each */
+    struct catalog *catalog;
+    struct mention_scan *mentions;
     struct outgoing to_store, to_web[STATS_THREADS_MAX];
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
@@ -110,22 +110,13 @@ static struct events_msg *outgoing_take(struct outgoing *out, int kind)
 static void on_event(void *owner, const struct event *event, struct shared *bytes)
 {
     struct domain_thread *domain = owner;
-    struct slice text = message_text(event);
     domain->in_entry = true;
     if (is_message(event)) markers_keeper_wrote(&domain->markers, event);
     outgoing_add(&domain->to_store, bytes);
-    if (is_account_kind(event->kind)) {
-        domain->account_events++;
-        domain->last_account = event->account;
-        return;
-    }
-    if (domain->node != NULL)
+    if (is_account_kind(event->kind)) return;
+    if (domain->node != NULL && is_conversation_kind(event->kind))
         presence_said(node_presence(domain->node), event->room, &event->sender_id);
     uint32_t threads = message_cache_add(domain->cache, event, bytes);
-    /* A new message with a mention goes to all threads, because the person may be in another
-     * room. */
-    if (slice_find(text, '@') < text.len && clock_wall_ms() - event->at_ms < MENTION_FRESH_MS)
-        threads = UINT32_MAX;
     for (int i = 0; i < domain->web_count; i++)
         if (threads & (1u << i)) outgoing_add(&domain->to_web[i], bytes);
 }
@@ -146,25 +137,42 @@ static void settle_event_waits(struct domain_thread *domain)
         mailbox_send(web_thread_mailbox(msg->view.thread), &msg->msg);
 }
 
-/* The table is shared, so a change has copied it. */
-static void send_accounts(struct domain_thread *domain)
+/* The tables are shared, so a change has copied them. */
+static void send_tables(struct domain_thread *domain, bool is_after_events)
 {
     struct accounts *accounts = chat_accounts(&domain->chat);
-    if (accounts == domain->accounts) return;
-    bool is_of_one = domain->account_events == 1 && accounts_enabled(domain->accounts);
+    struct catalog *catalog = domain->chat.catalog;
+    if (accounts == domain->accounts && catalog == domain->catalog) return;
     for (int i = 0; i < domain->web_count; i++) {
         struct accounts_msg *msg = mem_new(sizeof *msg);
         *msg = (struct accounts_msg){.msg.kind = MSG_ACCOUNTS,
                                      .accounts = accounts_ref(accounts),
-                                     .number = domain->chat.number,
-                                     .is_of_one = is_of_one,
-                                     .changed = domain->last_account};
+                                     .catalog = catalog_ref(catalog),
+                                     .has_new_rooms = is_after_events && catalog != domain->catalog,
+                                     .number = domain->chat.number};
         mailbox_send(domain->web[i], &msg->msg);
     }
     webhooks_set_accounts(domain->webhooks, accounts);
     accounts_unref(domain->accounts);
+    catalog_unref(domain->catalog);
     domain->accounts = accounts_ref(accounts);
-    domain->account_events = 0;
+    domain->catalog = catalog_ref(catalog);
+}
+
+static void on_mentions(void *owner, struct mentions_msg *found)
+{
+    const struct domain_thread *domain = owner;
+    for (int i = 0; i < domain->web_count; i++) {
+        struct mentions_msg *msg =
+            mem_copy(found, sizeof *found + found->count * sizeof *found->news);
+        msg->msg.kind = MSG_MENTIONS;
+        for (size_t k = 0; k < msg->count; k++) {
+            shared_ref(msg->news[k].event);
+            shared_ref(msg->news[k].targets);
+        }
+        mailbox_send(domain->web[i], &msg->msg);
+    }
+    mentions_msg_free(found);
 }
 
 static void show_presence(struct domain_thread *domain);
@@ -175,7 +183,7 @@ static void on_entry(void *owner, uint64_t index)
     struct domain_thread *domain = owner;
     uint64_t now_ns = clock_ns();
 
-    send_accounts(domain); /* first, so that no event reaches somebody who has lost access */
+    send_tables(domain, true); /* first, so that no event reaches somebody who has lost access */
     /* Web threads get the events before the store does. So they can rely on this: any event in the
      * store was already sent to the threads that show its room. */
     for (int i = 0; i < domain->web_count; i++) {
@@ -350,7 +358,8 @@ static void sync_webhooks(struct domain_thread *domain)
 static void send_report(struct domain_thread *domain, bool is_second)
 {
     if (domain->web_count == 0 || domain->node == NULL) return;
-    send_accounts(domain); /* the list of bots in data format 2 changes without an event */
+    chat_update_catalog(&domain->chat);
+    send_tables(domain, false); /* also the bots of data format 2, which change without an event */
 
     struct report_input input = {.config = domain->config,
                                  .is_open = domain->is_open,
@@ -367,6 +376,8 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_format = domain->dir->format;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
+    mention_scan_meet(domain->mentions, report->overview);
+    mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
     if (is_second) sync_webhooks(domain);
     domain->leads = report->cluster.is_leader;
     webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
@@ -573,6 +584,7 @@ static void take_durable(struct domain_thread *domain, struct durable_msg *msg)
     domain->stats.durable = msg->number;
     domain->stats.store_fsync = msg->fsync;
     mem_free(msg);
+    mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
     settle_barriers(domain);
     webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
 }
@@ -662,6 +674,7 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_LOG_STATUS: log_status(domain); break;
     case MSG_QUIET:
         domain->is_quiet = true;
+        mention_scan_stop(domain->mentions);
         settle_barriers(domain);
         send_marks(domain);
         node_stop(domain->node, now_quiet, domain);
@@ -746,6 +759,8 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->stats.history_bytes = event_store_disk_bytes(options->store);
     domain->cache = message_cache_new(&domain->loop, options->store, domain->meta.number,
                                       on_room_loaded, domain);
+    domain->mentions =
+        mention_scan_new(&domain->loop, options->store, domain->meta.number, on_mentions, domain);
     mailbox_init(&domain->mailbox, &domain->loop, on_msg, domain);
     uv_timer_init(&domain->loop, &domain->second);
     uv_timer_init(&domain->loop, &domain->soon);
@@ -774,8 +789,14 @@ void domain_thread_web(struct domain_thread *domain, struct web_thread *const *t
         domain->web[i] = web_thread_mailbox(threads[i]);
         /* No request may find a cluster with accounts open, not even the first one. */
         threads[i]->accounts = accounts_ref(chat_accounts(&domain->chat));
+        threads[i]->catalog = catalog_ref(domain->chat.catalog);
     }
     domain->web_count = (int)threads_count;
+}
+
+struct mentions *domain_thread_mentions(const struct domain_thread *domain)
+{
+    return mention_scan_index(domain->mentions);
 }
 
 void domain_thread_store(struct domain_thread *domain, struct mailbox *store)
@@ -814,6 +835,8 @@ void domain_thread_join(struct domain_thread *domain)
     markers_keeper_close(&domain->markers);
     chat_close(&domain->chat);
     accounts_unref(domain->accounts);
+    catalog_unref(domain->catalog);
+    mention_scan_free(domain->mentions);
     event_waits_close(&domain->event_waits);
     mem_free(domain->to_store.events);
     for (size_t i = 0; i < STATS_THREADS_MAX; i++)

@@ -28,6 +28,8 @@ struct mailbox *domain_thread_mailbox(struct domain_thread *domain);
 /* Set the other threads. Call both before domain_thread_run. */
 void domain_thread_web(struct domain_thread *domain, struct web_thread *const *threads,
                        size_t threads_count);
+/* The index that the web threads read. It lives until domain_thread_join. */
+struct mentions *domain_thread_mentions(const struct domain_thread *domain);
 void domain_thread_store(struct domain_thread *domain, struct mailbox *store);
 /* Optional. `webhooks` must live until domain_thread_wait_quiet returns. */
 void domain_thread_webhooks(struct domain_thread *domain, struct webhooks *webhooks);

@@ -6,7 +6,6 @@
 
 #include "base/text.h"
 #include "chat/changes.h"
-#include "chat/permissions.h"
 #include "node/health.h"
 #include "pages/markup/markup.h"
 
@@ -14,21 +13,12 @@
  * length. */
 static uint8_t excerpt(char *out, size_t size, struct slice text)
 {
-    size_t len = text.len < size ? text.len : size;
-    while (len > 0 && len < text.len && ((unsigned char)text.at[len] & 0xC0) == 0x80)
-        len--;
+    size_t len = text_beginning(text, size).len;
     for (size_t i = 0; i < len; i++) {
         unsigned char c = (unsigned char)text.at[i];
         out[i] = c < 0x20 || c == 0x7f ? ' ' : text.at[i];
     }
     return (uint8_t)len;
-}
-
-/* All pages share one overview, so it has only the rooms that everybody may read. */
-static bool is_public(struct slice room)
-{
-    static const struct principal anybody;
-    return may_read_room(&anybody, room);
 }
 
 static void fill_room(struct overview_room *out, const struct chat_room *room,
@@ -118,7 +108,6 @@ static void fill_people(struct overview *overview, const struct overview_input *
     struct present here[PRESENT_MAX];
     for (size_t i = 0; i < input->shown_count; i++) {
         struct slice room = input->shown[i];
-        if (!is_public(room)) continue;
         size_t all = presence_list(input->presence, room, here, room_max);
         size_t count = all < room_max ? all : room_max;
         for (size_t k = 0; k < count && overview->people_count < max; k++) {
@@ -173,12 +162,13 @@ struct shared *overview_make(const struct overview_input *input)
     snprintf(overview->self, sizeof overview->self, "%s", input->self);
     overview->voters = (uint32_t)cluster->voters;
     overview->voters_up = (uint32_t)cluster->voters_up;
-    overview->rooms_total = (uint32_t)input->chat->rooms_count;
+    overview->rooms_total = (uint32_t)(input->chat->rooms_count - input->chat->private_count);
+    overview->has_accounts = accounts_enabled(input->chat->accounts);
     overview->people_total = (uint32_t)presence_total(input->presence);
 
     const struct chat_room *room = input->chat->newest;
     for (; room != NULL && overview->rooms_count < LIST_ROOMS_MAX; room = room->older)
-        if (room->seq > 0 && is_public(chat_room_name(room)))
+        if (room->seq > 0 && !room_is_private(chat_room_name(room)))
             fill_room(&overview->rooms[overview->rooms_count++], room, input->presence,
                       input->chat->accounts);
     overview->nodes_count = cluster->members_count;

@@ -1,71 +1,108 @@
 #include "node/worker/notices.h"
 
 #include "base/json.h"
+#include "chat/marker.h"
 #include "live/channel.h"
 #include "live/say.h"
 #include "pages/markup/markup.h"
 #include "pages/sidebar.h"
 
-enum { NOTICE_MAX = 6 * PREVIEW_MAX + HTTP_LINE_MAX };
+enum { NOTICE_MAX = 6 * PREVIEW_MAX + 2 * HTTP_LINE_MAX };
 
-static void add_notice(struct buf *out, uint64_t number, struct slice room, struct slice sender,
-                       struct slice text)
+struct notice {
+    uint64_t number;
+    struct slice room, sender, text;
+    bool is_preview; /* the text has no marks any more */
+};
+
+static void tell(const struct live *live, const struct notice *notice)
 {
-    struct buf path;
-    buf_init(&path, 3 * ROOM_MAX + 1);
-    side_add_path(&path, room);
-    buf_add_char(out, '{');
-    json_add_u64(out, "number", number);
-    json_add_text(out, "room", buf_slice(&path));
-    json_add_text(out, "sender", sender);
-    json_add_text(out, "text", text);
-    buf_add_char(out, '}');
-    buf_close(&path);
+    const struct accounts *accounts = live_accounts(live->host);
+    const struct room_card *card = catalog_find(live_catalog(live->host), notice->room);
+    struct buf json, part;
+    if (!may_read_room(accounts, &live->session->principal, notice->room)) return;
+    buf_init(&json, NOTICE_MAX);
+    buf_init(&part, PREVIEW_MAX);
+    buf_add_char(&json, '{');
+    json_add_u64(&json, "number", notice->number);
+    side_add_path(&part, notice->room);
+    json_add_text(&json, "room", buf_slice(&part));
+    json_add_text(&json, "sender", notice->sender);
+    buf_reset(&part);
+    if (!notice->is_preview) markup_preview(&part, notice->text);
+    json_add_text(&json, "text", notice->is_preview ? notice->text : buf_slice(&part));
+    buf_reset(&part);
+    if (card != NULL && !card_is_direct(card))
+        card_add_title(&part, card, accounts, &live->session->principal.id);
+    if (card != NULL) json_add_text(&json, "title", buf_slice(&part));
+    buf_add_char(&json, '}');
+    say_notice(live->channel, buf_slice(&json));
+    buf_close(&part);
+    buf_close(&json);
 }
 
-void notices_add_mention(struct buf *out, const struct event *event, struct slice sender)
+void notices_tell_mention(const struct live *live, const struct mention_news *news)
 {
-    struct buf preview;
-    buf_init(&preview, PREVIEW_MAX);
-    markup_preview(&preview, message_text(event));
-    add_notice(out, event->number, event->room, sender, buf_slice(&preview));
-    buf_close(&preview);
+    struct event event;
+    if (event_decode(&event, shared_slice(news->event), NULL) != 0) return;
+    tell(live, &(struct notice){.number = news->mention.number,
+                                .room = event.room,
+                                .sender = accounts_author(live_accounts(live->host), &event).name,
+                                .text = event.body});
 }
 
-static bool is_followed(const struct followed *followed, const struct room_key *room)
+/* ---- followed rooms ---- */
+
+static bool is_followed(const struct followed *followed, const struct room_id *room)
 {
     for (size_t i = 0; i < followed->count; i++)
-        if (memcmp(&followed->rooms[i], room, sizeof *room) == 0) return true;
+        if (id_compare(&followed->rooms[i], room) == 0) return true;
     return false;
 }
 
-static void tell_room(const struct page_markers *markers, const struct live *live,
-                      const struct overview_room *room)
+static bool is_unread(const struct live *live, const struct room_id *room, uint64_t messages,
+                      const struct removals *removals)
 {
-    struct slice name = slice_make(room->name, room->name_len);
-    struct slice sender = slice_make(room->sender, room->sender_len);
-    struct room_key key;
-    struct buf notice;
-    room_key_of(&key, name);
-    if (!is_followed(live->channel->followed, &key) ||
-        page_markers_up_to(markers, live->session, &key) > room->messages ||
-        removals_has(&room->removals, room->messages, room->messages) ||
-        slice_equal(sender, session_name(live->session)))
-        return;
-    buf_init(&notice, NOTICE_MAX);
-    add_notice(&notice, room->last_number, name, sender,
-               slice_make(room->preview, room->preview_len));
-    say_notice(live->channel, buf_slice(&notice));
-    buf_close(&notice);
+    struct room_key key = room_key_of_id(room);
+    return marker_seq(live_read_up_to(live, &key)) <= messages &&
+           !removals_has(removals, messages, messages);
 }
 
-void notices_tell_followed(const struct page_markers *markers, const struct live *live,
-                           const struct overview *overview)
+static void tell_listed(const struct live *live, const struct overview_room *room)
+{
+    struct notice notice = {.number = room->last_number,
+                            .room = slice_make(room->name, room->name_len),
+                            .sender = slice_make(room->sender, room->sender_len),
+                            .text = slice_make(room->preview, room->preview_len),
+                            .is_preview = true};
+    struct room_id id;
+    room_id_of(&id, notice.room);
+    if (is_followed(live->channel->followed, &id) &&
+        is_unread(live, &id, room->messages, &room->removals) &&
+        !slice_equal(notice.sender, session_name(live->session)))
+        tell(live, &notice);
+}
+
+static void tell_card(const struct live *live, const struct room_card *card)
+{
+    if (card == NULL || card->last_number <= live->channel->followed->number ||
+        !is_unread(live, &card->id, card->messages, &card->removals) ||
+        sender_id_equal(&card->last_sender_id, &live->session->principal.id))
+        return;
+    tell(live, &(struct notice){.number = card->last_number,
+                                .room = card->key,
+                                .sender = card_last_author(card, live_accounts(live->host)),
+                                .text = card->last_text});
+}
+
+void notices_tell_followed(const struct live *live, const struct overview *overview)
 {
     struct followed *followed = live->channel->followed;
     if (followed == NULL || overview == NULL) return;
-    for (size_t i = 0;
-         i < overview->rooms_count && overview->rooms[i].last_number > followed->number; i++)
-        tell_room(markers, live, &overview->rooms[i]);
+    size_t listed = overview->has_accounts ? 0 : overview->rooms_count;
+    for (size_t i = 0; i < listed && overview->rooms[i].last_number > followed->number; i++)
+        tell_listed(live, &overview->rooms[i]);
+    for (size_t i = 0; overview->has_accounts && i < followed->count; i++)
+        tell_card(live, catalog_find_id(live_catalog(live->host), &followed->rooms[i]));
     followed->number = overview->number;
 }

@@ -59,15 +59,11 @@ uint64_t page_markers_up_to(const struct page_markers *markers, const struct ses
     return markers_up_to(&markers->view, &session->principal.id, room);
 }
 
-void page_markers_mentioned(const struct page_markers *markers, const struct session *session,
-                            const struct event *event)
+void page_markers_raise(const struct page_markers *markers, const struct session *session,
+                        const struct room_key *room, uint64_t position)
 {
-    struct room_key room;
-    room_key_of(&room, event->room);
-    /* Stored like the position of a person without a name, so that a full bucket drops it before
-     * those of rooms that they have read. */
-    if (page_markers_up_to(markers, session, &room) == 0)
-        send_marker_msg(markers, &session->principal.id, false, &room, event->seq);
+    send_marker_msg(markers, &session->principal.id, session->principal.name_len > 0, room,
+                    position);
 }
 
 struct heir {
@@ -110,15 +106,19 @@ static void on_idle(uv_idle_t *idle)
     if (markers->due == NULL) uv_idle_stop(idle);
 }
 
-static void check_positions(struct page_markers *markers, struct reading *reading)
+void page_markers_refresh(struct page_markers *markers, struct reading *reading)
 {
-    uint64_t sum = known_sum(markers, reading);
-    if (sum == reading->sum) return;
-    reading->sum = sum;
     if (reading->is_due) return;
     reading->is_due = true;
     DL_APPEND2(markers->due, reading, prev_due, next_due);
     uv_idle_start(&markers->idle, on_idle);
+}
+
+static void check_positions(struct page_markers *markers, struct reading *reading)
+{
+    uint64_t sum = known_sum(markers, reading);
+    if (sum != reading->sum) page_markers_refresh(markers, reading);
+    reading->sum = sum;
 }
 
 void page_markers_take(struct page_markers *markers, struct markers_msg *msg)

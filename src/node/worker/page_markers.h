@@ -45,10 +45,11 @@ void page_markers_seen(struct page_markers *markers, struct reading *reading, ui
 uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *session,
                             const struct room_key *room);
 
-/* This message mentions the session's user. If they never opened its room, their unread messages
- * there begin with this one. */
-void page_markers_mentioned(const struct page_markers *markers, const struct session *session,
-                            const struct event *event);
+/* Raises one of the user's markers at once. */
+void page_markers_raise(const struct page_markers *markers, const struct session *session,
+                        const struct room_key *room, uint64_t position);
+/* Gives the page LIVE_LISTS in one of the next turns of the loop. */
+void page_markers_refresh(struct page_markers *markers, struct reading *reading);
 
 /* Gives `sender_id` the positions of `before`, where those are higher. Returns true if `sender_id`
  * has none yet and gets some: they arrive with the next MSG_MARKERS. */

@@ -95,17 +95,17 @@ static bool is_current(const struct directory *directory, const struct channel *
            slice_equal(principal_name(had), account_name(account));
 }
 
-void sessions_check(struct web_thread *thread, const struct sender_id *id)
+void sessions_check(struct web_thread *thread, const struct id_list *changed)
 {
     struct directory directory = web_thread_directory(thread);
     struct channel *channel, *next;
     if (!accounts_enabled(thread->accounts)) return;
     DL_FOREACH_SAFE(thread->channels, channel, next) {
-        if (id != NULL && !sender_id_equal(id, &channel->session.principal.id)) continue;
+        if (changed != NULL && !id_list_has(changed, &channel->session.principal.id)) continue;
         struct credential_ref ref = session_ref(&channel->session);
         if (!is_current(&directory, channel))
             conn_close(channel->connection, CLOSE_COME_BACK, CONN_END_IDLE);
-        else if (id == NULL)
+        else if (changed == NULL)
             sessions_use(thread, &ref);
     }
 }

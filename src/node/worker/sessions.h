@@ -12,8 +12,8 @@
 bool sessions_admit(struct web_thread *thread, struct channel *channel, struct session *session);
 void sessions_release(struct web_thread *thread, struct channel *channel);
 
-/* Checks the sockets of one account, or all if `id` is NULL. */
-void sessions_check(struct web_thread *thread, const struct sender_id *id);
+/* Checks the sockets of these accounts, or all if `changed` is NULL. */
+void sessions_check(struct web_thread *thread, const struct id_list *changed);
 
 /* Notes that a credential is in use. Renews a session at most once a day. */
 void sessions_use(struct web_thread *thread, const struct credential_ref *ref);

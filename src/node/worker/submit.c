@@ -272,11 +272,18 @@ static struct command complete(const struct principal *principal, const struct r
 {
     struct command command = submission->command;
     uint8_t random[10];
-    command.room = room == NULL ? slice_make(NULL, 0) : room_access_name(room);
+    /* Nobody is in a room before it is created. Only the node chooses the key for that. */
+    if (command.kind != EVENT_ROOM_CREATED)
+        command.room = room == NULL ? slice_make(NULL, 0) : room_access_name(room);
     command.sender =
         principal->kind == PRINCIPAL_ACCOUNT ? slice_make(NULL, 0) : principal_name(principal);
     command.sender_id = principal->id;
     if (command.kind == EVENT_MESSAGE_REMOVED) command.text.len = 0; /* not the client's */
+    /* Otherwise others could find out which texts were used as ids in private rooms. */
+    if (command.id_is_text && room_is_private(command.room)) {
+        command_id_own(&command.id, &submission->command.id, &command.sender_id, command.room);
+        command.id_is_text = false;
+    }
     if (submission->has_id) return command;
     crypto_random(random, sizeof random);
     command_id_make(&command.id, clock_wall_ms(), random);
@@ -285,7 +292,6 @@ static struct command complete(const struct principal *principal, const struct r
 
 static enum chat_rejection admit(const struct principal *principal, const struct command *command)
 {
-    if (command->room.len == 0 && !is_account_kind(command->kind)) return CHAT_ROOM_INVALID;
     if (principal->name_len == 0 && principal->kind != PRINCIPAL_ACCOUNT) return CHAT_NAME_INVALID;
     enum chat_rejection rejection = may_send(principal, command);
     return rejection == CHAT_ACCEPTED ? check(*command) : rejection;
@@ -294,10 +300,13 @@ static enum chat_rejection admit(const struct principal *principal, const struct
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
             const struct submission *submission)
 {
-    struct room_access *room = room_access_new(principal, submission->command.room);
+    struct room_access *room = web_thread_room(thread, principal, submission->command.room);
     struct command command = complete(principal, room, submission);
     if (principal->kind == PRINCIPAL_ANONYMOUS) command.address = ip_number(conn_ip(from));
-    enum chat_rejection rejection = admit(principal, &command);
+    bool lacks_room = command.room.len == 0 && !is_account_kind(command.kind);
+    enum chat_rejection rejection =
+        lacks_room ? room_access_refusal(thread->accounts, submission->command.room)
+                   : admit(principal, &command);
     struct command_msg *msg = command_msg_new(thread, &command);
     room_access_unref(room);
     msg->principal = *principal;

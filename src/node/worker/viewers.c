@@ -14,7 +14,8 @@
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
 #include "node/worker/submit.h"
-#include "pages/markup/markup.h"
+#include "pages/inbox.h"
+#include "pages/markup/names.h"
 #include "pages/pages.h"
 
 struct viewer {
@@ -130,7 +131,10 @@ static void open_room(struct viewer *viewer)
         opened(viewer);
         return;
     }
-    viewer->access = room_access_new(&viewer->live->session->principal, live_route_room(address));
+    const struct web_thread *thread = viewer->viewers->thread;
+    struct slice room = live_route_room(address);
+    if (!accounts_enabled(thread->accounts) || catalog_find(thread->catalog, room) != NULL)
+        viewer->access = web_thread_room(thread, &viewer->live->session->principal, room);
     if (viewer->access == NULL)
         live_rejected(viewer->live, "stale"); /* the browser loads the page, and gets 404 */
     else
@@ -196,7 +200,7 @@ static void send_lists(struct viewers *viewers)
         struct viewer *viewer = viewers->to_tell;
         viewers->to_tell = viewer->next; /* live_inform may free the viewer */
         if (viewer->live->state != LIVE_MOUNTED) continue;
-        notices_tell_followed(&viewers->markers, viewer->live, viewers->thread->overview);
+        notices_tell_followed(viewer->live, viewers->thread->overview);
         live_inform(viewer->live, NULL, &info);
     }
     if (viewers->to_tell != NULL || !viewers->tells_again) return;
@@ -316,8 +320,37 @@ struct dispatched { /* a view's command that waits for its response */
     struct live_ref ref;
 };
 
+static void on_joined(void *owner, struct command_msg *msg)
+{
+    (void)owner;
+    (void)msg; /* if it has failed, the page still offers to join */
+}
+
+/* Somebody who writes in a public room from a page wants it in their sidebar. */
+static void join_by_writing(const struct command_msg *msg)
+{
+    const struct command *sent = &msg->request.command;
+    struct room_id room;
+    struct buf body;
+    if (msg->response.kind != RESPONSE_ACCEPTED || sent->kind != EVENT_MESSAGE_SENT ||
+        msg->principal.kind != PRINCIPAL_ACCOUNT || msg->thread->is_draining ||
+        room_is_private(sent->room))
+        return;
+    room_id_of(&room, sent->room);
+    if (account_membership(accounts_find(msg->thread->accounts, &sent->sender_id), &room) != NULL)
+        return;
+    buf_init(&body, 2 * sizeof sent->sender_id);
+    buf_add_hex(&body, &sent->sender_id, sizeof sent->sender_id);
+    struct command join = {
+        .kind = EVENT_MEMBERS_ADDED, .room = sent->room, .text = buf_slice(&body)};
+    submit(msg->thread, &msg->principal, NULL,
+           &(struct submission){.command = join, .on_response = on_joined});
+    buf_close(&body);
+}
+
 static void on_response(void *owner, struct command_msg *msg)
 {
+    join_by_writing(msg);
     struct dispatched dispatched = *(struct dispatched *)owner;
     mem_free(owner);
     static const enum live_outcome of_response[] = {[RESPONSE_ACCEPTED] = LIVE_ACCEPTED,
@@ -328,7 +361,9 @@ static void on_response(void *owner, struct command_msg *msg)
     if (viewer == NULL) return; /* the page has gone */
     struct errmsg error_message;
     struct live_info info = {.kind = LIVE_RESPONDED,
+                             .command = msg->request.command.kind,
                              .id = msg->request.command.id,
+                             .room = msg->request.command.room,
                              .text = msg->request.command.text,
                              .outcome = of_response[msg->response.kind],
                              .rejection = msg->response.rejection,
@@ -357,7 +392,8 @@ static void on_said(void *owner, struct command_msg *msg)
 {
     const struct command_response *response = &msg->response;
     struct errmsg error_message;
-    struct say_response said = {.wait_ms = SAY_AGAIN_MS};
+    struct say_response said = {.wait_ms = SAY_AGAIN_MS, .command = &msg->request.command};
+    join_by_writing(msg);
     bool is_rejected = response->kind == RESPONSE_REJECTED;
     if (response->kind == RESPONSE_ACCEPTED) said.number = response->number;
     if (is_rejected && response->rejection == CHAT_TOO_FAST) said.wait_ms = response->wait_ms;
@@ -390,6 +426,39 @@ static bool host_source(void *owner, const struct room_access *room, uint64_t nu
     if (has_text) buf_add(out, changes_text(&changes, &message.event));
     message_drop(&message);
     return has_text;
+}
+
+struct room_of {
+    const struct web_thread *thread;
+    const struct principal *principal;
+    struct room_access *access;
+};
+
+static bool take_room_of(void *owner, const struct event *event, struct slice bytes)
+{
+    struct room_of *found = owner;
+    (void)bytes;
+    found->access = web_thread_room(found->thread, found->principal, event->room);
+    return false;
+}
+
+static bool host_message(void *owner, const struct principal *principal, uint64_t number,
+                         struct message *message)
+{
+    const struct web_thread *thread = ((const struct viewers *)owner)->thread;
+    struct room_of found = {.thread = thread, .principal = principal};
+    struct feed feed = {.accounts = thread->accounts,
+                        .next = number,
+                        .limit = 1,
+                        .on_event = take_room_of,
+                        .owner = &found};
+    if (event_reader_begin(thread->reader, NULL) != 0) return false;
+    (void)event_reader_feed(thread->reader, principal, &feed);
+    event_reader_end(thread->reader);
+    bool is_found =
+        found.access != NULL && rooms_read(thread->rooms, found.access, number, message);
+    room_access_unref(found.access);
+    return is_found;
 }
 
 /* ---- history ---- */
@@ -457,11 +526,18 @@ static void host_typing(void *owner, struct live *live)
     tell_presence(viewer, PRESENCE_TYPING);
 }
 
-static void host_read(void *owner, struct live *live, uint64_t seq)
+static void host_mark(void *owner, const struct live *live, const struct room_key *room,
+                      uint64_t position)
+{
+    const struct viewers *viewers = owner;
+    page_markers_raise(&viewers->markers, live->session, room, position);
+}
+
+static void host_read(void *owner, struct live *live, uint64_t position)
 {
     struct viewers *viewers = owner;
     struct viewer *viewer = live->host_data;
-    page_markers_seen(&viewers->markers, &viewer->reading, seq);
+    page_markers_seen(&viewers->markers, &viewer->reading, position);
 }
 
 static uint64_t host_read_up_to(void *owner, const struct live *live, const struct room_key *room)
@@ -473,8 +549,11 @@ static uint64_t host_read_up_to(void *owner, const struct live *live, const stru
 static enum live_find host_find(void *owner, struct slice path, struct live_route *address,
                                 struct buf *to)
 {
-    (void)owner;
-    return pages_find(path, address, to);
+    const struct viewers *viewers = owner;
+    enum live_find found = pages_find(path, address, to);
+    const struct room_card *card = catalog_find(viewers->thread->catalog, live_route_room(address));
+    if (found == LIVE_FOUND && card != NULL) live_route_set_room(address, card->key);
+    return found;
 }
 
 static bool host_admit(void *owner, struct channel *channel, struct session *session)
@@ -537,6 +616,9 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .keys = thread->keys,
                                        .node = thread->config->node.name,
                                        .zones = thread->zones,
+                                       .accounts = &thread->accounts,
+                                       .catalog = &thread->catalog,
+                                       .mentions = thread->mentions,
                                        .scratch = &viewers->scratch,
                                        .words = &viewers->words,
                                        .frame = host_frame,
@@ -552,9 +634,11 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .wake = host_wake,
                                        .typing = host_typing,
                                        .read = host_read,
+                                       .mark = host_mark,
                                        .read_up_to = host_read_up_to,
                                        .say = host_say,
                                        .source = host_source,
+                                       .message = host_message,
                                        .wall_ms = host_wall_ms,
                                        .now_ms = host_now_ms,
                                        .random = host_random};
@@ -591,35 +675,37 @@ const struct live_host *viewers_host(const struct viewers *viewers)
     return &viewers->host;
 }
 
-/* ---- mentions ---- */
+/* ---- changes of access, and mentions ---- */
 
-void viewers_mention(struct viewers *viewers, const struct event *event)
+void viewers_check(struct viewers *viewers, const struct id_list *changed)
 {
-    struct name_filter possible = {{0}};
-    struct names names = {.people.count = 0};
-    struct name_set mentioned = {.count = 0};
-    struct viewer *viewer;
-    struct buf notice;
-    struct slice text = message_text(event);
-    if (slice_find(text, '@') == text.len) return;
-    name_filter_add(&possible, text);
-    DL_FOREACH(viewers->all, viewer)
-        if (name_filter_has(&possible, viewer->ways))
-            name_set_add(&names.people, session_name(viewer->live->session));
-    if (names.people.count == 0) return;
-    markup_mentions(&mentioned, text, &names);
-    buf_init(&notice, 6 * PREVIEW_MAX + HTTP_LINE_MAX);
-    DL_FOREACH(viewers->all, viewer) {
-        const struct session *session = viewer->live->session;
-        if (!name_set_has(&mentioned, viewer->ways) ||
-            !may_read_room(&session->principal, event->room) ||
-            memcmp(&session->principal.id, &event->sender_id, sizeof session->principal.id) == 0)
-            continue;
-        page_markers_mentioned(&viewers->markers, session, event);
-        if (notice.len == 0)
-            notices_add_mention(&notice, event,
-                                accounts_author(viewers->thread->accounts, event).name);
-        say_notice(viewer->live->channel, buf_slice(&notice));
+    const struct accounts *accounts = viewers->thread->accounts;
+    struct viewer *viewer, *next;
+    DL_FOREACH_SAFE(viewers->all, viewer, next) {
+        const struct principal *principal = &viewer->live->session->principal;
+        if (changed != NULL && !id_list_has(changed, &principal->id)) continue;
+        if (viewer->access == NULL ||
+            may_read_room(accounts, principal, room_access_name(viewer->access)))
+            page_markers_refresh(&viewers->markers, &viewer->reading);
+        else
+            live_send_away(viewer->live, slice_of("/?e=left_room"));
     }
-    buf_close(&notice);
+}
+
+void viewers_mention(struct viewers *viewers, const struct mentions_msg *msg)
+{
+    struct viewer *viewer;
+    if (msg->has_others) viewers_lists(viewers);
+    if (msg->count == 0) return;
+    DL_FOREACH(viewers->all, viewer) {
+        for (size_t i = 0; i < msg->count; i++) {
+            const struct mention_news *news = &msg->news[i];
+            if (!inbox_takes(viewer->live, viewer->ways, &news->mention,
+                             (const void *)news->targets->bytes,
+                             news->targets->len / sizeof(uint64_t)))
+                continue;
+            notices_tell_mention(viewer->live, news);
+            page_markers_refresh(&viewers->markers, &viewer->reading);
+        }
+    }
 }

@@ -25,8 +25,11 @@ size_t viewers_count(const struct viewers *viewers);
 /* ---- for web_thread, rooms and commands ---- */
 /* Opens the view whose MSG_EVENT_WAIT has returned. Does not free the thread message. */
 void viewers_reached(struct viewers *viewers, struct event_wait *msg);
-/* Notifies the people whom a new message mentions, whichever room their pages show. */
-void viewers_mention(struct viewers *viewers, const struct event *event);
+/* Closes the views of private rooms that their readers have left, and updates the other views of
+ * these accounts. NULL = all accounts. */
+void viewers_check(struct viewers *viewers, const struct id_list *changed);
+/* Notifies the people who were mentioned, whichever room their pages show. */
+void viewers_mention(struct viewers *viewers, const struct mentions_msg *msg);
 /* Tells all views that the lists of rooms, people or nodes have changed. */
 void viewers_lists(struct viewers *viewers);
 struct page_markers *viewers_markers(struct viewers *viewers);

@@ -58,18 +58,37 @@ static void take_report(struct web_thread *thread, struct report *report)
     report_unref(before);
 }
 
+static bool has_new_name(const struct accounts *before, const struct accounts *after,
+                         const struct id_list *changed)
+{
+    for (size_t i = 0; i < changed->count; i++) {
+        const struct account *was = accounts_find(before, &changed->ids[i]);
+        if (was != NULL &&
+            !slice_equal(account_name(was), account_name(accounts_find(after, &changed->ids[i]))))
+            return true;
+    }
+    return false;
+}
+
 static void take_accounts(struct web_thread *thread, const struct accounts_msg *msg)
 {
     struct accounts *before = thread->accounts;
+    struct id_list ids = {.count = 0};
+    catalog_unref(thread->catalog);
+    thread->catalog = msg->catalog;
     thread->accounts = msg->accounts;
     thread->accounts_number = msg->number;
-    sessions_check(thread, msg->is_of_one ? &msg->changed : NULL);
-    const struct account *was = accounts_find(before, &msg->changed),
-                         *is = accounts_find(thread->accounts, &msg->changed);
-    bool has_same_name =
-        was == NULL || is == NULL || slice_equal(account_name(was), account_name(is));
-    if (accounts_enabled(before) && !(msg->is_of_one && has_same_name))
-        rooms_rename(thread->rooms, before);
+    bool has_all = before == msg->accounts ||
+                   (accounts_enabled(before) && accounts_changed(&ids, before, msg->accounts));
+    const struct id_list *changed = has_all ? &ids : NULL;
+    bool is_renamed =
+        accounts_enabled(before) && (!has_all || has_new_name(before, msg->accounts, &ids));
+    if (before != msg->accounts) {
+        sessions_check(thread, changed);
+        viewers_check(thread->viewers, changed);
+    }
+    if (is_renamed) rooms_rename(thread->rooms, before);
+    if (is_renamed || msg->has_new_rooms) viewers_lists(thread->viewers);
     accounts_unref(before);
 }
 
@@ -81,7 +100,6 @@ static void take_events(struct web_thread *thread, struct events_msg *msg)
         int rv = event_decode(&event, shared_slice(msg->events[i]), NULL);
         assert(rv == 0);
         rooms_add(thread->rooms, &event, msg->events[i], msg->applied_ns);
-        viewers_mention(thread->viewers, &event);
     }
     shared_unref_all(msg->events, msg->count);
     mem_free(msg);
@@ -170,6 +188,10 @@ static void on_msg(void *owner, struct msg *msg)
         break;
     }
     case MSG_ACCOUNTS: take_accounts(thread, (const struct accounts_msg *)msg); break;
+    case MSG_MENTIONS:
+        viewers_mention(thread->viewers, (const struct mentions_msg *)msg);
+        mentions_msg_free((struct mentions_msg *)msg);
+        return;
     case MSG_EVENTS: take_events(thread, (struct events_msg *)msg); return;
     case MSG_ROOM_LOADED: take_tail(thread, (struct room_msg *)msg); return;
     case MSG_EVENT_WAIT: viewers_reached(thread->viewers, (struct event_wait *)msg); break;
@@ -302,6 +324,7 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     thread->number = options->number;
     thread->config = config;
     thread->zones = options->zones;
+    thread->mentions = options->mentions;
     thread->domain = options->domain;
     thread->main = options->main;
     thread->drained = options->drained;
@@ -361,6 +384,7 @@ void web_thread_free(struct web_thread *thread)
     rate_close(&thread->ip_rate);
     report_unref(thread->report);
     accounts_unref(thread->accounts);
+    catalog_unref(thread->catalog);
     mem_free(thread);
 }
 

@@ -52,9 +52,11 @@ struct web_thread {
     struct report *report;
     const struct overview *overview;
     struct accounts *accounts; /* the newest table; take a reference to keep it */
-    uint64_t accounts_number;  /* the newest event when it was sent; may be above `applied` */
-    struct channel *channels;  /* sessions.h */
-    bool is_renewing;          /* a session's renewal waits for its response */
+    struct catalog *catalog;   /* the same */
+    struct mentions *mentions;
+    uint64_t accounts_number; /* the newest event when they were sent; may be above `applied` */
+    struct channel *channels; /* sessions.h */
+    bool is_renewing;         /* a session's renewal waits for its response */
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
     bool is_draining;
     size_t hooks_held; /* bytes of text that incoming webhooks are sending: api/slack_webhook.c */
@@ -87,6 +89,7 @@ struct web_thread_options {
     struct event_store *store;   /* each web thread opens readers of it */
     const struct secret *secret; /* of the cluster */
     const struct zones *zones;
+    struct mentions *mentions;
     uv_sem_t *drained; /* posted once, when the last browser has gone after MSG_DRAIN */
 };
 
@@ -106,6 +109,13 @@ void web_thread_free(struct web_thread *thread);
 /* ---- for the thread's parts, in its loop ---- */
 
 struct directory web_thread_directory(const struct web_thread *thread);
+/* Calls room_access_new with the thread's newest tables. */
+static inline struct room_access *web_thread_room(const struct web_thread *thread,
+                                                  const struct principal *principal,
+                                                  struct slice typed)
+{
+    return room_access_new(thread->accounts, thread->catalog, principal, typed);
+}
 /* Sends a thread message that comes back. The thread does not end before that. */
 void web_thread_request(struct web_thread *thread, struct mailbox *to, struct msg *msg);
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg);

@@ -43,7 +43,10 @@ static void add_address(struct buf *out, const struct part *part)
 static void add_person(struct buf *out, const struct part *part)
 {
     add(out, "<span class=\"mention ");
-    name_add_class(out, name_hash(slice_skip(part->text, 1)));
+    if (name_is_everybody(slice_skip(part->text, 1)))
+        add(out, "to-all");
+    else
+        name_add_class(out, name_hash(slice_skip(part->text, 1)));
     add(out, "\">");
     buf_add_html(out, part->text);
     add(out, "</span>");
@@ -133,23 +136,27 @@ static void add_preview(void *owner, const struct part *part)
 void markup_preview(struct buf *out, struct slice text)
 {
     struct buf made;
-    size_t len = text.len < PREVIEW_READ ? text.len : PREVIEW_READ;
-    while (len > 0 && len < text.len && ((unsigned char)text.at[len] & 0xc0) == 0x80)
-        len--;
     buf_init(&made, PREVIEW_MAX);
-    parts_read(slice_first(text, len), NULL, add_preview, &made);
+    parts_read(text_beginning(text, PREVIEW_READ), NULL, add_preview, &made);
     buf_add(out, slice_trim(buf_slice(&made)));
     buf_close(&made);
 }
 
 /* ---- mentions ---- */
 
-static void add_mention(void *owner, const struct part *part)
+struct taker {
+    void (*take)(void *owner, struct slice name);
+    void *owner;
+};
+
+static void take_mention(void *owner, const struct part *part)
 {
-    if (part->kind == PART_PERSON) name_set_add(owner, slice_skip(part->text, 1));
+    const struct taker *taker = owner;
+    if (part->kind == PART_PERSON) taker->take(taker->owner, slice_skip(part->text, 1));
 }
 
-void markup_mentions(struct name_set *mentioned, struct slice text, const struct names *names)
+void markup_mentions(struct slice text, const struct names *names,
+                     void (*take)(void *owner, struct slice name), void *owner)
 {
-    parts_read(text, names, add_mention, mentioned);
+    parts_read(text, names, take_mention, &(struct taker){take, owner});
 }

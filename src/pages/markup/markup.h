@@ -18,5 +18,6 @@ void markup_html(struct buf *out, struct slice text, const struct names *names);
 enum { PREVIEW_MAX = 1024 };
 void markup_preview(struct buf *out, struct slice text);
 
-/* Adds the names that the text mentions. */
-void markup_mentions(struct name_set *mentioned, struct slice text, const struct names *names);
+/* Calls `take` for each name that the text mentions, without its "@". */
+void markup_mentions(struct slice text, const struct names *names,
+                     void (*take)(void *owner, struct slice name), void *owner);

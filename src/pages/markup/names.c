@@ -1,6 +1,9 @@
 #include "pages/markup/names.h"
 
+#include <strings.h>
+
 #include "base/text.h"
+#include "chat/accounts.h"
 
 static_assert(NAMES_MAX >= RECENT_MAX + PAGE_MESSAGES + PRESENT_MAX,
               "recent senders and people online fit");
@@ -146,9 +149,8 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
     struct slice first = slice_first(name, word_len(name, in_people));
     memset(ways, 0, NAME_WAYS * sizeof *ways);
     if (name.len == 0) return;
-    ways[0] = name_hash(name);
-    if (login.len > 0) ways[3] = name_hash(login);
-    if (slice_find(name, ' ') == name.len) return;
+    ways[0] = name_hash(login.len > 0 ? login : name);
+    if (login.len > 0 || slice_find(name, ' ') == name.len) return;
     if (first.len > 0) ways[1] = name_hash(first);
     while (name.len > 0) {
         uint32_t point = text_next(&name);
@@ -157,43 +159,45 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
     ways[2] = joined;
 }
 
-void name_filter_add(struct name_filter *filter, struct slice text)
+bool name_is_everybody(struct slice name)
 {
-    while (text.len > 0) {
-        text = slice_skip(text, slice_find(text, '@') + 1);
-        struct slice rest = text;
-        uint64_t hash = no_hash;
-        size_t signs = 0;
-        for (size_t points = 0; points < NAME_CODE_POINTS_MAX && rest.len > 0; points++) {
-            uint32_t point = text_next(&rest);
-            if (point == '\n' || (point == '@' && ++signs > INNER_SIGNS_MAX)) break;
-            hash = hash_on(hash, point);
-            if (ends(point, rest, in_known_people))
-                filter->words[hash % NAME_FILTER_BITS / 64] |= UINT64_C(1) << hash % 64;
-        }
-    }
-}
-
-bool name_filter_has(const struct name_filter *filter, const uint64_t ways[NAME_WAYS])
-{
-    for (size_t i = 0; i < NAME_WAYS; i++) {
-        uint64_t word = filter->words[ways[i] % NAME_FILTER_BITS / 64];
-        if (ways[i] != 0 && (word >> ways[i] % 64 & 1) != 0) return true;
-    }
+    static const struct slice words[] = {SLICE("all"), SLICE("channel"), SLICE("everyone"),
+                                         SLICE("here")};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (name.len == words[i].len && strncasecmp(name.at, words[i].at, name.len) == 0)
+            return true;
     return false;
 }
 
-bool name_set_has(const struct name_set *set, const uint64_t ways[NAME_WAYS])
+const struct account *name_find_person(const struct accounts *accounts, struct slice name)
 {
-    for (size_t i = 0; i < NAME_WAYS; i++) {
-        if (ways[i] != 0 && set->slots[slot_of(set, ways[i])] == ways[i]) return true;
+    char login[LOGIN_MAX];
+    if (name.len > sizeof login) return NULL;
+    for (size_t i = 0; i < name.len; i++)
+        login[i] = (unsigned char)name.at[i] < 0x80 ? (char)simple((uint32_t)name.at[i]) : ' ';
+    const struct account *account = accounts_find_login(accounts, slice_make(login, name.len));
+    return account != NULL && account->is_active ? account : NULL;
+}
+
+/* Returns the length of what could be a login, or 0. One or two digits are a number: "@5 pm". */
+static size_t login_len(struct slice text)
+{
+    size_t len = 0;
+    uint64_t number;
+    for (size_t i = 0; i < text.len && i <= LOGIN_MAX; i++) {
+        if (text_is_alnum(text.at[i]))
+            len = i + 1;
+        else if (i == 0 || !joins((unsigned char)text.at[i], in_rooms))
+            break;
     }
-    return false;
+    if (len <= 2 && slice_to_u64(slice_first(text, len), &number)) return 0;
+    return text_kind(first_point(slice_skip(text, len))) == TEXT_LETTER ? 0 : len;
 }
 
 size_t names_person(const struct names *names, struct slice text)
 {
     size_t len = names == NULL ? 0 : longest_known(&names->people, '@', text, in_known_people);
+    if (names != NULL && names->has_logins) len = login_len(text);
     if (len > 0) return len;
     if (text.len > 0 && text.at[0] >= '0' && text.at[0] <= '9') return 0; /* "@5 pm" */
     len = word_len(text, in_people);

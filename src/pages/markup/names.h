@@ -21,6 +21,7 @@ struct name_set { /* all zero = empty */
 
 struct names { /* the names known in a room */
     struct name_set people, rooms;
+    bool has_logins; /* people are mentioned by their logins */
 };
 
 /* Does nothing if the set has NAMES_MAX names already. */
@@ -32,21 +33,18 @@ size_t names_room(const struct names *names, struct slice text);
 
 uint64_t name_hash(struct slice name);
 
-/* The hashes of a name in all its forms: Ola Nordmann, Ola, OlaNordmann, and the login. Unused ones
- * are 0. */
-enum { NAME_WAYS = 4 };
+/* The hashes of the ways to mention somebody: the login, or without one Ola Nordmann, Ola and
+ * OlaNordmann. Unused ones are 0. */
+enum { NAME_WAYS = 3 };
 void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login);
 
-bool name_set_has(const struct name_set *set, const uint64_t ways[NAME_WAYS]);
+/* Is it "all", "channel", "everyone" or "here"? */
+bool name_is_everybody(struct slice name);
 
-/* A fast filter for mentions. It has a bit for the hash of everything after an "@" that could be a
- * name. It finds everybody who is mentioned, but perhaps others too; markup_mentions is exact. */
-enum { NAME_FILTER_BITS = 1 << 16 };
-struct name_filter { /* all zero = empty */
-    uint64_t words[NAME_FILTER_BITS / 64];
-};
-void name_filter_add(struct name_filter *filter, struct slice text);
-bool name_filter_has(const struct name_filter *filter, const uint64_t ways[NAME_WAYS]);
+struct account;
+struct accounts;
+/* Finds the active person whom this name after an "@" means, or returns NULL. */
+const struct account *name_find_person(const struct accounts *accounts, struct slice name);
 
 /* Adds a mention's class, "w-" and 4 hex digits. A reader's private style highlights their own. */
 void name_add_class(struct buf *out, uint64_t hash);

@@ -1,0 +1,218 @@
+/* The actions on rooms and direct conversations. room_rules.c decides who may do what. */
+#include "api/accounts/actions.h"
+#include "base/text.h"
+
+enum { LOGIN_SHOWN_MAX = 64 };
+
+/* ---- people ---- */
+
+/* Finds a person by login, or a bot by name. */
+static const struct account *find_member(struct task *task, struct slice typed)
+{
+    const struct accounts *accounts = task->ctx->accounts;
+    struct errmsg message;
+    struct sender_id bot;
+    sender_id_of_bot(&bot, typed);
+    const struct account *account = accounts_find(accounts, &bot);
+    if ((account == NULL || !account->is_active) && task_take_login(task, typed))
+        account = accounts_find_login(accounts, slice_from(task->login));
+    if (account != NULL) return account;
+    typed = text_valid(typed) ? text_beginning(typed, LOGIN_SHOWN_MAX) : slice_of("");
+    errmsg_set(&message, "Nobody has the login '%.*s'.", (int)typed.len, typed.at);
+    task_fail(task, 404, chat_rejection_code(CHAT_NO_ACCOUNT), "members", message.text);
+    return NULL;
+}
+
+static bool take_member(struct task *task, struct id_list *people, struct slice typed,
+                        size_t *count)
+{
+    struct errmsg message;
+    if (typed.len == 0) return true;
+    if (++*count > ID_LIST_MAX)
+        return task_fail(task, 422, "too_many_members", "members",
+                         "Add at most 400 people at a time.");
+    const struct account *account = find_member(task, typed);
+    if (account == NULL) return false;
+    if (account->is_active) return id_list_put(people, &account->id);
+    errmsg_set(&message, "The account '%s' is deactivated.", account->login);
+    return task_fail(task, 422, "inactive_account", "members", message.text);
+}
+
+/* The logins are in the path, in a JSON array, in the field "members" with blanks or commas between
+ * them, or the names of check boxes: "@kari". */
+static bool take_people(struct task *task, struct id_list *people)
+{
+    const struct slice lists[] = {buf_slice(&task->list), task_target(task, "members")};
+    size_t count = 0;
+    people->count = 0;
+    for (size_t i = 0; i < 2; i++) {
+        for (struct slice rest = lists[i]; rest.len > 0;) {
+            for (struct slice word = slice_cut(&rest, ' '); word.len > 0;)
+                if (!take_member(task, people, slice_cut(&word, ','), &count)) return false;
+        }
+    }
+    for (size_t i = 0; i < task->params.count; i++) {
+        struct slice name = task->params.fields[i].name;
+        if (slice_starts(name, slice_of("@")) && !take_member(task, people, name, &count))
+            return false;
+    }
+    return true;
+}
+
+static struct task_step *add_people(struct task *task, enum event_kind kind, struct slice room,
+                                    const struct id_list *people)
+{
+    struct buf body;
+    buf_init(&body, CHAT_TEXT_MAX);
+    id_list_add(&body, people);
+    struct task_step *step = task_add_in(task, kind, room, buf_slice(&body));
+    buf_close(&body);
+    return step;
+}
+
+void plan_default_rooms(struct task *task)
+{
+    struct id_list person = {.count = 1, .ids = {task->account}};
+    const struct room_card *card;
+    size_t count = 0;
+    for (size_t place = 0; (card = catalog_next(task->ctx->catalog, &place)) != NULL;) {
+        if (card->state.is_default && count++ < DEFAULT_ROOMS_MAX)
+            add_people(task, EVENT_MEMBERS_ADDED, card->key, &person)->is_optional = true;
+    }
+}
+
+/* ---- new rooms ---- */
+
+/* Returns the field "name" as the room would have it, or fails the task. */
+static struct slice take_room_name(struct task *task, bool is_private)
+{
+    struct slice name = slice_trim(task_field(task, "name"));
+    enum chat_rejection rejection = CHAT_ROOM_INVALID;
+    struct buf normal;
+    buf_init(&normal, ROOM_MAX);
+    if (is_private) {
+        rejection = chat_check_body(EVENT_ROOM_RENAMED, name, 0, 0);
+    } else if (room_name_add(&normal, slice_skip(name, slice_starts(name, slice_of("#"))))) {
+        name = arena_keep(&task->texts, buf_slice(&normal));
+        if (!text_has_unseen(name)) rejection = CHAT_ACCEPTED;
+    }
+    buf_close(&normal);
+    if (rejection != CHAT_ACCEPTED) task_reject(task, rejection);
+    return name;
+}
+
+static struct slice private_key(struct task *task, const struct room_id *id)
+{
+    struct buf key;
+    buf_init(&key, ROOM_MAX);
+    room_key_add_private(&key, id);
+    struct slice kept = arena_keep(&task->texts, buf_slice(&key));
+    buf_close(&key);
+    return kept;
+}
+
+static bool is_true(const struct task *task, const char *field)
+{
+    return slice_is(task_field(task, field), "true");
+}
+
+/* The others are added last, so that they never see a room without its title. */
+static void plan_create(struct task *task)
+{
+    bool is_private = is_true(task, "private");
+    struct slice name = take_room_name(task, is_private);
+    struct id_list people;
+    struct room_id id;
+    if (task->failure.status != 0 || !take_people(task, &people)) return;
+    crypto_random(&id, sizeof id);
+    task->room = is_private ? private_key(task, &id) : name;
+    task_add_in(task, EVENT_ROOM_CREATED, task->room, slice_of(""));
+    if (is_private) task_add_in(task, EVENT_ROOM_RENAMED, task->room, name);
+    if (people.count > 0) add_people(task, EVENT_MEMBERS_ADDED, task->room, &people);
+}
+
+static void plan_direct(struct task *task)
+{
+    struct id_list people;
+    struct room_id id;
+    if (!take_people(task, &people)) return;
+    bool is_right = people.count > 0 && id_list_put(&people, &task->actor.id) &&
+                    people.count <= DIRECT_PEOPLE_MAX;
+    for (size_t i = 0; is_right && i < people.count; i++)
+        is_right = account_is_person(accounts_find(task->ctx->accounts, &people.ids[i]));
+    if (!is_right) {
+        task_fail(task, 422, "invalid_people", "members",
+                  "A direct conversation has 1 to 8 people, including you, and no bots.");
+        return;
+    }
+    room_id_of_direct(&id, people.ids, people.count);
+    task->room = private_key(task, &id);
+    if (catalog_find_id(task->ctx->catalog, &id) == NULL)
+        add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
+}
+
+/* ---- an existing room ---- */
+
+static const struct room_card *take_room(struct task *task)
+{
+    const struct request_context *ctx = task->ctx;
+    const struct room_card *card = NULL;
+    if (ctx->room != NULL && !context_has_lost_room(ctx))
+        card = catalog_find(ctx->catalog, room_access_name(ctx->room));
+    if (card == NULL)
+        task_reject(task, CHAT_NO_ROOM);
+    else
+        task->room = arena_keep(&task->texts, card->key);
+    return card;
+}
+
+static void add_switch(struct task *task, const char *field, enum event_kind kind, const char *on,
+                       const char *off)
+{
+    if (params_has(&task->params, field))
+        task_add_in(task, kind, task->room, slice_from(is_true(task, field) ? on : off));
+}
+
+static void plan_change(struct task *task)
+{
+    const struct room_card *card = take_room(task);
+    if (card == NULL) return;
+    /* An archived room takes no other change. */
+    if (card->state.is_archived) add_switch(task, "archived", EVENT_ROOM_ARCHIVED, "yes", "no");
+    if (params_has(&task->params, "name"))
+        task_add_in(task, EVENT_ROOM_RENAMED, task->room,
+                    take_room_name(task, room_is_private(card->key)));
+    add_switch(task, "default", EVENT_ROOM_DEFAULT_SET, "yes", "no");
+    add_switch(task, "starred", EVENT_ROOM_MARKED, "+starred", "-starred");
+    add_switch(task, "muted", EVENT_ROOM_MARKED, "+muted", "-muted");
+    add_switch(task, "hidden", EVENT_ROOM_MARKED, "+hidden", "-hidden");
+    if (!card->state.is_archived) add_switch(task, "archived", EVENT_ROOM_ARCHIVED, "yes", "no");
+}
+
+static void plan_add_members(struct task *task)
+{
+    struct id_list people;
+    if (take_room(task) == NULL || !take_people(task, &people)) return;
+    if (people.count > 0)
+        add_people(task, EVENT_MEMBERS_ADDED, task->room, &people);
+    else
+        task_fail(task, 422, "invalid_people", "members", "Type the login of somebody to add.");
+}
+
+static void plan_remove_member(struct task *task)
+{
+    if (take_room(task) == NULL) return;
+    const struct account *account = find_member(task, task_target(task, "login"));
+    if (account == NULL) return;
+    task->account = account->id;
+    add_people(task, EVENT_MEMBER_REMOVED, task->room,
+               &(struct id_list){.count = 1, .ids = {account->id}});
+}
+
+const struct action action_create_room = {"create", "name private members", ACTION_PERSON, false,
+                                          plan_create};
+const struct action action_open_direct = {"direct", "with", ACTION_PERSON, false, plan_direct};
+const struct action action_change_room = {"change", "name archived default starred muted hidden",
+                                          ACTION_PERSON, false, plan_change};
+const struct action action_add_members = {"add", "", ACTION_PERSON, false, plan_add_members};
+const struct action action_remove_member = {"remove", "", ACTION_PERSON, false, plan_remove_member};

@@ -1,0 +1,239 @@
+#include "chat/catalog.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "chat/changes.h"
+#include "chat/chat.h"
+
+enum { INSERTS_MAX = 16 }; /* more new entries are sorted in instead */
+
+struct entry {
+    struct room_id id; /* of the room's key, or of an alias */
+    struct shared *card;
+};
+
+struct catalog {
+    atomic_uint references;
+    size_t count, size;
+    struct entry *entries; /* sorted by id */
+};
+
+static const struct room_card *card_of(const struct shared *bytes)
+{
+    return (const struct room_card *)(const void *)bytes->bytes;
+}
+
+/* ---- cards ---- */
+
+static struct slice keep(char **at, struct slice text)
+{
+    struct slice kept = slice_make(*at, text.len);
+    if (text.len > 0) memcpy(*at, text.at, text.len);
+    *at += text.len;
+    return kept;
+}
+
+static struct slice last_text_of(const struct chat_room *room, struct event *last)
+{
+    struct changes changes;
+    if (room->last == NULL || event_decode(last, shared_slice(room->last), NULL) != 0 ||
+        !changes_read(&changes, shared_slice_or_empty(room->last_changes)))
+        return slice_make(NULL, 0);
+    return text_beginning(changes_text(&changes, last), CARD_TEXT_MAX);
+}
+
+static struct shared *card_new(const struct chat_room *room)
+{
+    struct event last = {.number = 0};
+    struct buf path;
+    struct slice key = chat_room_name(room), value = shared_slice_or_empty(room->state);
+    struct slice text = last_text_of(room, &last);
+    struct room_state state = room_state_read(value);
+    buf_init(&path, 3 * ROOM_MAX + 1);
+    buf_add_char(&path, '/');
+    text_escape_url(&path, room_is_private(key) ? key : room_state_name(&state, key));
+    struct shared *bytes = shared_new(sizeof(struct room_card) + key.len + value.len + path.len +
+                                      last.sender.len + text.len);
+    struct room_card *card = (void *)bytes->bytes;
+    char *at = bytes->bytes + sizeof *card;
+    *card = (struct room_card){.messages = room->seq,
+                               .removals = room->removals,
+                               .last_number = room->last_number,
+                               .last_at_ms = room->last_at_ms,
+                               .last_sender_id = room->last_sender_id};
+    room_id_of(&card->id, key);
+    card->key = keep(&at, key);
+    card->state = room_state_read(keep(&at, value));
+    card->name = room_state_name(&card->state, card->key);
+    card->path = keep(&at, buf_slice(&path));
+    card->last_sender = keep(&at, last.sender);
+    card->last_text = keep(&at, text);
+    buf_close(&path);
+    return bytes;
+}
+
+void card_add_title(struct buf *out, const struct room_card *card, const struct accounts *accounts,
+                    const struct sender_id *reader)
+{
+    size_t count = 0;
+    struct slice people = card->state.people;
+    bool is_alone = people.len == sizeof *reader;
+    if (!room_is_private(card->key)) buf_add_char(out, '#');
+    buf_add(out, card->name);
+    for (size_t at = 0; at + sizeof *reader <= people.len; at += sizeof *reader) {
+        const struct account *account = accounts_find(accounts, (const void *)(people.at + at));
+        if (account == NULL || (sender_id_equal(&account->id, reader) && !is_alone)) continue;
+        if (count++ > 0) buf_add(out, slice_of(", "));
+        buf_add(out, account_name(account));
+        if (is_alone) buf_add(out, slice_of(" (you)"));
+    }
+}
+
+struct slice card_last_author(const struct room_card *card, const struct accounts *accounts)
+{
+    struct event last = {.sender = card->last_sender, .sender_id = card->last_sender_id};
+    return accounts_author(accounts, &last).name;
+}
+
+/* ---- the table ---- */
+
+struct catalog *catalog_ref(struct catalog *catalog)
+{
+    if (catalog != NULL) atomic_fetch_add(&catalog->references, 1);
+    return catalog;
+}
+
+void catalog_unref(struct catalog *catalog)
+{
+    if (catalog == NULL || atomic_fetch_sub(&catalog->references, 1) > 1) return;
+    for (size_t i = 0; i < catalog->count; i++)
+        shared_unref(catalog->entries[i].card);
+    mem_free(catalog->entries);
+    mem_free(catalog);
+}
+
+/* Returns a table that nobody else has. Releases the given one. */
+static struct catalog *make_writable(struct catalog *catalog)
+{
+    if (catalog != NULL && atomic_load(&catalog->references) == 1) return catalog;
+    struct catalog *copy = mem_new(sizeof *copy);
+    atomic_init(&copy->references, 1);
+    copy->count = catalog == NULL ? 0 : catalog->count;
+    copy->size = copy->count + INSERTS_MAX;
+    copy->entries = mem_new_array(copy->size, sizeof *copy->entries);
+    for (size_t i = 0; i < copy->count; i++) {
+        copy->entries[i] = catalog->entries[i];
+        shared_ref(copy->entries[i].card);
+    }
+    catalog_unref(catalog);
+    return copy;
+}
+
+/* Replaces one of the first `sorted` entries, or appends one. */
+static void put(struct catalog *catalog, size_t sorted, const struct room_id *id,
+                struct shared *card)
+{
+    struct entry *entry = bsearch(id, catalog->entries, sorted, sizeof *entry, id_compare);
+    if (entry == NULL && catalog->count == catalog->size) {
+        catalog->size *= 2;
+        catalog->entries = mem_grow(catalog->entries, catalog->size * sizeof *entry);
+    }
+    if (entry == NULL)
+        entry = &catalog->entries[catalog->count++];
+    else
+        shared_unref(entry->card);
+    *entry = (struct entry){.id = *id, .card = shared_ref(card)};
+}
+
+static void sort(struct catalog *catalog, size_t sorted)
+{
+    struct entry *entries = catalog->entries;
+    if (catalog->count - sorted > INSERTS_MAX) {
+        qsort(entries, catalog->count, sizeof *entries, id_compare);
+        return;
+    }
+    for (; sorted < catalog->count; sorted++) {
+        struct entry entry = entries[sorted];
+        size_t place = sorted;
+        for (; place > 0 && id_compare(&entries[place - 1].id, &entry.id) > 0; place--)
+            entries[place] = entries[place - 1];
+        entries[place] = entry;
+    }
+}
+
+void catalog_update(struct catalog **catalog, const struct chat_room *stale)
+{
+    struct catalog *table = *catalog = make_writable(*catalog);
+    size_t sorted = table->count;
+    for (const struct chat_room *room = stale; room != NULL; room = room->next_stale) {
+        struct shared *bytes = card_new(room);
+        const struct room_card *card = card_of(bytes);
+        put(table, sorted, &card->id, bytes);
+        for (struct slice names = card->state.names;
+             names.len > 0 && !room_is_private(card->key);) {
+            struct room_id alias;
+            room_id_of(&alias, slice_cut(&names, ' '));
+            if (id_compare(&alias, &card->id) != 0) put(table, sorted, &alias, bytes);
+        }
+        shared_unref(bytes);
+    }
+    sort(table, sorted);
+}
+
+/* ---- finding rooms ---- */
+
+const struct room_card *catalog_find_id(const struct catalog *catalog, const struct room_id *id)
+{
+    if (catalog == NULL) return NULL;
+    const struct entry *entry =
+        bsearch(id, catalog->entries, catalog->count, sizeof *entry, id_compare);
+    return entry == NULL ? NULL : card_of(entry->card);
+}
+
+const struct room_card *catalog_find(const struct catalog *catalog, struct slice name)
+{
+    struct room_id id;
+    if (catalog == NULL) return NULL;
+    room_id_of(&id, name);
+    const struct room_card *card = catalog_find_id(catalog, &id);
+    return card != NULL && room_is_private(card->key) == room_is_private(name) ? card : NULL;
+}
+
+const struct room_card *catalog_next(const struct catalog *catalog, size_t *place)
+{
+    while (catalog != NULL && *place < catalog->count) {
+        const struct entry *entry = &catalog->entries[(*place)++];
+        if (id_compare(&entry->id, &card_of(entry->card)->id) == 0) return card_of(entry->card);
+    }
+    return NULL;
+}
+
+static void add_comparable(struct buf *out, struct slice name)
+{
+    if (!text_room(out, name)) text_fold(out, name);
+}
+
+const struct room_card *catalog_find_typed(const struct catalog *catalog,
+                                           const struct account *account, struct slice typed)
+{
+    const struct room_card *found = NULL;
+    struct buf wanted, title;
+    buf_init(&wanted, 32 * ROOM_TITLE_MAX);
+    buf_init(&title, 32 * ROOM_TITLE_MAX);
+    typed = slice_starts(typed, slice_of("#")) ? slice_skip(typed, 1) : typed;
+    if (room_name_add(&wanted, typed)) found = catalog_find(catalog, buf_slice(&wanted));
+    buf_reset(&wanted);
+    if (typed.len <= ROOM_TITLE_MAX) add_comparable(&wanted, typed);
+    for (size_t i = 0; found == NULL && account != NULL && i < account->memberships_count; i++) {
+        const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
+        if (card == NULL || card->name.len == 0) continue;
+        buf_reset(&title);
+        add_comparable(&title, card->name);
+        if (slice_equal(buf_slice(&title), buf_slice(&wanted))) found = card;
+    }
+    buf_close(&title);
+    buf_close(&wanted);
+    return found;
+}

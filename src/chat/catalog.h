@@ -1,0 +1,62 @@
+/* The table of all rooms of a cluster with accounts, for threads that do not have the chat.
+ *
+ * Names and states are exact: the chat updates the table with each event that changes them. Counts
+ * and last messages may be a second old. It has private rooms too, so whatever is shown from it
+ * needs the read check (permissions.h).
+ *
+ * Like the table of accounts it is counted, and immutable once another thread has it. NULL is an
+ * empty table. Pure.
+ */
+#pragma once
+#include "chat/account.h"
+#include "chat/removals.h"
+#include "chat/room.h"
+
+enum { CARD_TEXT_MAX = 120 }; /* bytes */
+
+struct room_card { /* the slices point into the card's own memory */
+    struct room_id id;
+    struct slice key;
+    struct slice name; /* see room_state_name */
+    struct slice path; /* "/lobby" */
+    struct room_state state;
+    uint64_t messages;
+    struct removals removals;
+    /* ---- of the last message ---- */
+    uint64_t last_number;
+    int64_t last_at_ms;
+    struct sender_id last_sender_id;
+    struct slice last_sender; /* the name in the event */
+    struct slice last_text;   /* its beginning; empty if it is removed or not in memory */
+};
+
+static inline bool card_is_direct(const struct room_card *card)
+{
+    return card->state.people.len > 0;
+}
+
+struct catalog;
+struct chat_room;
+
+struct catalog *catalog_ref(struct catalog *catalog);
+void catalog_unref(struct catalog *catalog);
+
+/* Makes new cards for a list of rooms that is linked by `next_stale`. */
+void catalog_update(struct catalog **catalog, const struct chat_room *stale);
+
+/* Finds a room by its key or one of its aliases. Both return NULL if there is no such room. */
+const struct room_card *catalog_find(const struct catalog *catalog, struct slice name);
+const struct room_card *catalog_find_id(const struct catalog *catalog, const struct room_id *id);
+/* Returns each room once, in no order, and then NULL. `place` is 0 before the first call. */
+const struct room_card *catalog_next(const struct catalog *catalog, size_t *place);
+/* Finds a public room, or else a private one of this account, by a name as somebody typed it. */
+const struct room_card *catalog_find_typed(const struct catalog *catalog,
+                                           const struct account *account, struct slice typed);
+
+struct accounts;
+/* Appends "#lobby", a private room's title, or the people of a direct conversation without the
+ * reader. */
+void card_add_title(struct buf *out, const struct room_card *card, const struct accounts *accounts,
+                    const struct sender_id *reader);
+/* The name of the last message's sender. */
+struct slice card_last_author(const struct room_card *card, const struct accounts *accounts);

@@ -1,0 +1,42 @@
+/* What the positions of read markers (store/read_markers.h) mean.
+ *
+ * A position can only rise. So to mark messages as unread, it goes back to their seq in its lower
+ * bits, and to the next generation in its upper bits. What was read in earlier generations no
+ * longer counts. Only a cluster with accounts has generations.
+ *
+ * Two kinds of marker count events instead of a room's messages. Mentions below them are read:
+ *
+ *   marker_of_all     in all rooms. It is set by "Mark all as read", and when a browser in an open
+ *                     cluster gets a name
+ *   marker_of_edits   those that edits have added in one room, to messages that may be read already
+ */
+#pragma once
+#include "chat/ids.h"
+
+enum { MARKER_SEQ_BITS = 40 };
+
+static inline uint64_t marker_seq(uint64_t position)
+{
+    return position & ((UINT64_C(1) << MARKER_SEQ_BITS) - 1);
+}
+
+/* The position at `seq` in the same generation. */
+static inline uint64_t marker_at(uint64_t position, uint64_t seq)
+{
+    return position - marker_seq(position) + seq;
+}
+
+/* The same in the next generation. */
+static inline uint64_t marker_back_to(uint64_t position, uint64_t seq)
+{
+    return marker_at(position, seq) + (UINT64_C(1) << MARKER_SEQ_BITS);
+}
+
+static const struct room_key marker_of_all = {{0}};
+
+static inline struct room_key marker_of_edits(struct room_key room)
+{
+    for (size_t i = 0; i < sizeof room.bytes; i++)
+        room.bytes[i] ^= 0xff;
+    return room;
+}

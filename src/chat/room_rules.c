@@ -1,0 +1,168 @@
+#include "chat/room_rules.h"
+
+#include "base/text.h"
+#include "chat/permissions.h"
+
+struct judging {
+    const struct chat *chat;
+    const struct command *command;
+    const struct account *sender; /* NULL for an operator who has given a name */
+    const struct room_card *card; /* NULL if there is no such room */
+};
+
+static enum chat_rejection unless(bool is_right, enum chat_rejection rejection)
+{
+    return is_right ? CHAT_ACCEPTED : rejection;
+}
+
+static bool is_admin(const struct account *account)
+{
+    return account->role == ROLE_ADMIN || account->role == ROLE_OPERATOR;
+}
+
+bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
+                        const struct account *account)
+{
+    if (is_admin(account) || sender_id_equal(&account->id, &card->state.creator)) return true;
+    const struct account *creator = accounts_find(accounts, &card->state.creator);
+    return room_is_private(card->key) &&
+           (account_membership(creator, &card->id) == NULL || !creator->is_active);
+}
+
+/* ---- joining ---- */
+
+static enum chat_rejection judge_joiner(const struct account *account, const struct room_id *room,
+                                        bool is_direct)
+{
+    size_t count = 0;
+    if (account == NULL || !account->is_active) return CHAT_NO_ACCOUNT;
+    if (!account_is_person(account) && (is_direct || account->role != ROLE_BOT))
+        return CHAT_NO_ACCOUNT;
+    for (size_t i = 0; i < account->memberships_count; i++)
+        count += ((account->memberships[i].flags & MEMBERSHIP_DIRECT) != 0) == is_direct;
+    return unless(count < (is_direct ? JOINED_DIRECT_MAX : JOINED_ROOMS_MAX) ||
+                      account_membership(account, room) != NULL,
+                  CHAT_MEMBERSHIPS_FULL);
+}
+
+static enum chat_rejection judge_joiners(const struct judging *judging,
+                                         const struct id_list *people, const struct room_id *room)
+{
+    enum chat_rejection rejection = CHAT_ACCEPTED;
+    for (size_t i = 0; i < people->count && rejection == CHAT_ACCEPTED; i++)
+        rejection = judge_joiner(accounts_find(judging->chat->accounts, &people->ids[i]), room,
+                                 judging->command->kind == EVENT_ROOM_CREATED);
+    return rejection;
+}
+
+static enum chat_rejection judge_creation(const struct judging *judging)
+{
+    const struct command *command = judging->command;
+    struct id_list people;
+    struct room_id id, direct;
+    if (judging->card != NULL) return CHAT_ROOM_EXISTS;
+    if (judging->chat->rooms_count >= ROOMS_CREATED_MAX) return CHAT_ROOMS_FULL;
+    room_id_of(&id, command->room);
+    (void)id_list_read(&people, command->text);
+    if (people.count == 0 && judging->sender->role == ROLE_OPERATOR)
+        return unless(!room_is_private(command->room), CHAT_NEEDS_PERSON);
+    if (people.count == 0) return judge_joiner(judging->sender, &id, false);
+    room_id_of_direct(&direct, people.ids, people.count);
+    if (id_compare(&id, &direct) != 0 || !id_list_has(&people, &command->sender_id))
+        return CHAT_ROOM_INVALID;
+    return judge_joiners(judging, &people, &id);
+}
+
+/* ---- managing ---- */
+
+static enum chat_rejection judge_name(const struct judging *judging)
+{
+    const struct room_card *card = judging->card;
+    struct slice name = judging->command->text;
+    size_t count = 0;
+    if (room_is_private(card->key)) return CHAT_ACCEPTED;
+    if (!text_room_lawful(name)) return CHAT_ROOM_INVALID;
+    const struct room_card *owner = catalog_find(judging->chat->catalog, name);
+    if (owner != NULL && owner != card) return CHAT_ROOM_EXISTS;
+    for (struct slice names = card->state.names; names.len > 0;)
+        count += !slice_equal(slice_cut(&names, ' '), name);
+    return unless(count < ROOM_NAMES_MAX, CHAT_RENAMES_FULL);
+}
+
+static enum chat_rejection judge_default(const struct judging *judging)
+{
+    const struct room_card *card;
+    size_t count = 0;
+    if (!is_admin(judging->sender)) return CHAT_FORBIDDEN;
+    if (room_is_private(judging->card->key)) return CHAT_NO_DEFAULT;
+    for (size_t place = 0; (card = catalog_next(judging->chat->catalog, &place)) != NULL;)
+        count += card->state.is_default && card != judging->card;
+    return unless(count < DEFAULT_ROOMS_MAX, CHAT_NO_DEFAULT);
+}
+
+static enum chat_rejection judge_management(const struct judging *judging)
+{
+    const struct accounts *accounts = judging->chat->accounts;
+    const struct room_card *card = judging->card;
+    enum event_kind kind = judging->command->kind;
+    struct id_list people;
+    if (kind == EVENT_ROOM_MARKED)
+        return unless(account_membership(judging->sender, &card->id) != NULL, CHAT_NOT_MEMBER);
+    if (card_is_direct(card)) return CHAT_IS_DIRECT;
+    if (kind == EVENT_ROOM_DEFAULT_SET) return judge_default(judging);
+    bool has_people = event_kinds[kind].subject == SUBJECT_MEMBERS &&
+                      id_list_read(&people, judging->command->text);
+    if (has_people && kind == EVENT_MEMBERS_ADDED)
+        return judge_joiners(judging, &people, &card->id);
+    bool is_leaving = has_people && sender_id_equal(&people.ids[0], &judging->sender->id);
+    if (!is_leaving && !room_is_managed_by(accounts, card, judging->sender))
+        return CHAT_NOT_MANAGER;
+    if (has_people)
+        return unless(account_membership(accounts_find(accounts, &people.ids[0]), &card->id) !=
+                          NULL,
+                      CHAT_NOT_MEMBER);
+    return kind == EVENT_ROOM_RENAMED ? judge_name(judging) : CHAT_ACCEPTED;
+}
+
+/* ---- all commands ---- */
+
+/* In an archived room, things can still be taken away. */
+static bool adds_something(enum event_kind kind)
+{
+    return event_kinds[kind].author != BY_OPERATOR && kind != EVENT_MESSAGE_REMOVED &&
+           kind != EVENT_MEMBER_REMOVED && kind != EVENT_ROOM_MARKED && kind != EVENT_ROOM_ARCHIVED;
+}
+
+/* A bot's first message creates a public room, so that no alert is lost. */
+static enum chat_rejection judge_missing(const struct judging *judging)
+{
+    const struct command *command = judging->command;
+    return unless(command->kind == EVENT_MESSAGE_SENT && !room_is_private(command->room) &&
+                      judging->sender != NULL && judging->sender->role == ROLE_BOT,
+                  CHAT_NO_ROOM);
+}
+
+enum chat_rejection room_judge(const struct chat *chat, const struct command *command)
+{
+    enum event_kind kind = command->kind;
+    if (!accounts_enabled(chat->accounts)) {
+        if (room_is_private(command->room)) return CHAT_ROOM_INVALID;
+        return unless(!is_management_kind(kind), CHAT_ACCOUNTS_OFF);
+    }
+    struct judging judging = {.chat = chat,
+                              .command = command,
+                              .sender = accounts_find(chat->accounts, &command->sender_id),
+                              .card = catalog_find(chat->catalog, command->room)};
+    const struct room_card *card = judging.card;
+    if (is_management_kind(kind) && (judging.sender == NULL || judging.sender->role == ROLE_BOT))
+        return CHAT_NEEDS_PERSON;
+    if (kind == EVENT_ROOM_CREATED) return judge_creation(&judging);
+    if (card == NULL) return judge_missing(&judging);
+    /* The first node did not know this alias yet. It will when the client tries again. */
+    if (!slice_equal(card->key, command->room)) return CHAT_BUSY;
+    if (room_is_private(card->key) && account_membership(judging.sender, &card->id) == NULL &&
+        !command_is_by_operator(command))
+        return CHAT_NO_ROOM;
+    if (card->state.is_archived && adds_something(kind)) return CHAT_ARCHIVED;
+    return is_management_kind(kind) ? judge_management(&judging) : CHAT_ACCEPTED;
+}

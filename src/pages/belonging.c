@@ -1,0 +1,192 @@
+#include "pages/belonging.h"
+
+#include "base/mem.h"
+#include "pages/markup/markup.h"
+
+enum { OUTSIDERS_MAX = 10, NAMES_CHECKED_MAX = 50, TEXT_MAX = 4096 };
+
+static const struct room_card *card_of(const struct live *live)
+{
+    return catalog_find(live_catalog(live->host), live_route_room(&live->address));
+}
+
+void belonging_close(struct belonging *belonging)
+{
+    mem_free(belonging->outsiders);
+    *belonging = (struct belonging){.outsiders = NULL};
+}
+
+/* ---- events ---- */
+
+static void send_people(struct live *live, enum event_kind kind, const struct id_list *people)
+{
+    struct buf key, body;
+    struct room_id direct;
+    buf_init(&key, ROOM_MAX);
+    buf_init(&body, CHAT_TEXT_MAX);
+    room_id_of_direct(&direct, people->ids, people->count);
+    if (kind == EVENT_ROOM_CREATED)
+        room_key_add_private(&key, &direct);
+    else
+        buf_add(&key, live_route_room(&live->address));
+    id_list_add(&body, people);
+    live_command(live, kind, buf_slice(&key), buf_slice(&body));
+    buf_close(&body);
+    buf_close(&key);
+}
+
+/* A mention has a login, and a name has its person's mark (side_add_mark). */
+static const struct account *find_clicked(const struct accounts *accounts,
+                                          const struct params *params)
+{
+    const struct account *found = name_find_person(accounts, params_get(params, "login"));
+    struct slice wanted = params_get(params, "mark");
+    struct buf mark;
+    buf_init(&mark, PERSON_MARK + 8);
+    for (size_t i = 0; found == NULL && wanted.len > 0 && i < accounts_count(accounts); i++) {
+        buf_reset(&mark);
+        side_add_mark(&mark, &accounts_at(accounts, i)->id);
+        if (slice_equal(buf_slice(&mark), wanted)) found = accounts_at(accounts, i);
+    }
+    buf_close(&mark);
+    return account_is_person(found) ? found : NULL;
+}
+
+bool belonging_handle_event(struct belonging *belonging, struct live *live, struct slice event,
+                            const struct params *params)
+{
+    const struct account *me = live_account(live), *other = NULL;
+    struct id_list people = {.count = 0};
+    if (me == NULL) return false;
+    if (slice_is(event, "direct")) other = find_clicked(live_accounts(live->host), params);
+    if (other != NULL) id_list_put(&people, &other->id);
+    if (other != NULL || slice_is(event, "join")) id_list_put(&people, &me->id);
+    bool adds = slice_is(event, "add_outsiders");
+    for (size_t i = 0; adds && i < belonging->outsiders_count; i++)
+        id_list_put(&people, &belonging->outsiders[i]);
+    if (adds || slice_is(event, "leave_outside")) belonging_close(belonging);
+    if (people.count > 0)
+        send_people(live, other != NULL ? EVENT_ROOM_CREATED : EVENT_MEMBERS_ADDED, &people);
+    return people.count > 0;
+}
+
+/* ---- mentions of people who are not in a private room ---- */
+
+struct outsiders {
+    const struct accounts *accounts;
+    const struct room_card *card;
+    struct id_list found;
+    size_t checked;
+};
+
+static void take_name(void *owner, struct slice name)
+{
+    struct outsiders *outsiders = owner;
+    if (outsiders->checked++ >= NAMES_CHECKED_MAX || outsiders->found.count == OUTSIDERS_MAX)
+        return;
+    const struct account *account = name_find_person(outsiders->accounts, name);
+    if (account != NULL && account_membership(account, &outsiders->card->id) == NULL)
+        id_list_put(&outsiders->found, &account->id);
+}
+
+static void find_outsiders(struct belonging *belonging, const struct live *live, struct slice text)
+{
+    static const struct names logins = {.has_logins = true};
+    struct outsiders outsiders = {.accounts = live_accounts(live->host), .card = card_of(live)};
+    if (outsiders.card == NULL || card_is_direct(outsiders.card)) return;
+    markup_mentions(text, &logins, take_name, &outsiders);
+    if (outsiders.found.count == 0) return;
+    belonging_close(belonging);
+    belonging->outsiders_count = outsiders.found.count;
+    belonging->outsiders =
+        mem_copy(outsiders.found.ids, outsiders.found.count * sizeof *belonging->outsiders);
+}
+
+void belonging_sent(struct belonging *belonging, struct live *live, const struct live_info *info)
+{
+    bool has_text = info->command == EVENT_MESSAGE_SENT || info->command == EVENT_MESSAGE_EDITED;
+    bool is_here = slice_equal(info->room, live_route_room(&live->address));
+    if (has_text && is_here && room_is_private(info->room))
+        find_outsiders(belonging, live, info->text);
+    if (info->command != EVENT_ROOM_CREATED || is_here) return;
+    struct buf path;
+    buf_init(&path, ROOM_MAX);
+    side_add_path(&path, info->room);
+    live_navigate(live, buf_slice(&path));
+    buf_close(&path);
+}
+
+/* ---- view ---- */
+
+void belonging_add_title(struct buf *out, const struct live *live)
+{
+    const struct room_card *card = card_of(live);
+    if (card != NULL) {
+        card_add_title(out, card, live_accounts(live->host), &live->session->principal.id);
+        return;
+    }
+    buf_add_char(out, '#');
+    buf_add(out, live_route_room(&live->address));
+}
+
+static struct slice keep(struct arena *arena, struct buf *text)
+{
+    struct slice kept = arena_keep(arena, buf_slice(text));
+    buf_reset(text);
+    return kept;
+}
+
+static void add_outsiders(struct buf *out, const struct belonging *belonging,
+                          const struct live *live, const struct room_card *card)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < belonging->outsiders_count; i++) {
+        const struct account *account =
+            accounts_find(live_accounts(live->host), &belonging->outsiders[i]);
+        if (account_membership(account, &card->id) != NULL) continue;
+        if (count++ > 0) buf_add(out, slice_of(", "));
+        buf_add(out, account_name(account));
+    }
+    if (count > 0)
+        buf_printf(out, " %s not in this room, and %s told. Members can read all earlier messages.",
+                   count == 1 ? "is" : "are", count == 1 ? "was not" : "were not");
+}
+
+static const char *readers_of(const struct room_card *card)
+{
+    if (card == NULL)
+        return "Say something. Everyone who opens this address can read along, and every node "
+               "keeps a copy of each message.";
+    if (card_is_direct(card)) return "Only the people in this conversation can read it.";
+    if (room_is_private(card->key)) return "This room is private. Only its members can read it.";
+    return "Say something. Everyone who has an account here can read along, and every node keeps "
+           "a copy of each message.";
+}
+
+void belonging_fill(struct belonging_view *view, const struct belonging *belonging,
+                    const struct live *live, struct arena *arena)
+{
+    const struct room_card *card = card_of(live);
+    struct buf text;
+    *view = (struct belonging_view){.shown.name = live_route_room(&live->address),
+                                    .readers = readers_of(card)};
+    buf_init(&text, TEXT_MAX);
+    if (card != NULL && card_is_direct(card)) buf_add(&text, slice_of("your conversation with "));
+    belonging_add_title(&text, live);
+    view->start = keep(arena, &text);
+    buf_add(&text, slice_of("Message "));
+    belonging_add_title(&text, live);
+    view->placeholder = keep(arena, &text);
+    if (card != NULL) {
+        my_room_describe(&view->shown, live, card, arena);
+        view->is_archived = card->state.is_archived;
+        view->may_join =
+            !view->is_archived && account_membership(live_account(live), &card->id) == NULL;
+        buf_add(&text, slice_of("/-/rooms"));
+        buf_add(&text, card->path);
+        view->details = keep(arena, &text);
+        add_outsiders(&text, belonging, live, card);
+        view->outsiders = keep(arena, &text);
+    }
+    buf_close(&text);
+}

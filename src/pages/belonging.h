@@ -1,0 +1,30 @@
+/* The part of a room's page that depends on who is in the room: its title for this reader, joining
+ * it, adding people who were mentioned, and opening a direct conversation from a name.
+ */
+#pragma once
+#include "pages/my_rooms.h"
+
+struct belonging {               /* part of the room page's model */
+    struct sender_id *outsiders; /* whom the reader's last message mentions in vain, or NULL */
+    size_t outsiders_count;
+};
+
+struct belonging_view { /* the template's fields; the texts are in the arena */
+    struct my_room shown;
+    struct slice details; /* the path of the room's settings; empty in an open cluster */
+    struct slice start, placeholder, outsiders;
+    const char *readers;
+    bool is_archived, may_join;
+};
+
+void belonging_close(struct belonging *belonging);
+/* Returns true if the event has sent a command. LIVE_RESPONDED follows. */
+bool belonging_handle_event(struct belonging *belonging, struct live *live, struct slice event,
+                            const struct params *params);
+/* Call this when a command of the reader was accepted, or rejected because it was done before. */
+void belonging_sent(struct belonging *belonging, struct live *live, const struct live_info *info);
+
+void belonging_fill(struct belonging_view *view, const struct belonging *belonging,
+                    const struct live *live, struct arena *arena);
+/* Adds "#lobby", a private room's title, or the other people of a direct conversation. */
+void belonging_add_title(struct buf *out, const struct live *live);

@@ -1,0 +1,159 @@
+#include "pages/inbox.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "chat/marker.h"
+#include "pages/markup/names.h"
+#include "pages/unread.h"
+
+struct reading {
+    const struct live *live;
+    const struct account *account; /* NULL in an open cluster */
+    struct inbox *inbox;
+    uint64_t from; /* marker_of_all */
+    bool has_read;
+    bool is_for_room; /* the target is a room, not the reader */
+};
+
+static bool is_edit(const struct mention *mention)
+{
+    return mention->since != mention->number;
+}
+
+/* The read check for mentions. People hear nothing of a private room from before they were added,
+ * and @all means only those who are in a room and have not muted it. */
+static bool concerns(const struct reading *reading, const struct mention *mention)
+{
+    const struct account *account = reading->account;
+    struct room_key room = room_key_of_id(&mention->room);
+    if (sender_id_equal(&mention->sender_id, &reading->live->session->principal.id)) return false;
+    if (account == NULL)
+        return !mention->is_private &&
+               (!reading->is_for_room || reader_position(reading->live, &room) != 0);
+    if (!reading->is_for_room && !mention->is_private) return mention->at_ms >= account->created_ms;
+    const struct membership *membership = account_membership(account, &mention->room);
+    if (membership == NULL || (mention->seq <= membership->joined_at && !is_edit(mention)))
+        return false;
+    return !reading->is_for_room || (membership->flags & MEMBERSHIP_MUTED) == 0;
+}
+
+static bool is_unread(const struct reading *reading, const struct mention *mention)
+{
+    struct room_key room = room_key_of_id(&mention->room), edits = marker_of_edits(room);
+    if (mention->since < reading->from) return false;
+    if (mention->seq >= marker_seq(reader_position(reading->live, &room))) return true;
+    return is_edit(mention) && mention->since >= live_read_up_to(reading->live, &edits);
+}
+
+static bool take(void *owner, const struct mention *mention)
+{
+    const struct reading *reading = owner;
+    struct inbox *inbox = reading->inbox;
+    struct inbox_item item = {.mention = *mention, .is_unread = is_unread(reading, mention)};
+    /* All of such a target's mentions are in one room, so the older ones are read, too. */
+    bool is_last = reading->is_for_room && reading->account != NULL && !is_edit(mention);
+    if (!item.is_unread && !reading->has_read) return !is_last && mention->since >= reading->from;
+    if (!concerns(reading, mention)) return true;
+    if (inbox->count == inbox->size) {
+        inbox->size = inbox->size == 0 ? 16 : 2 * inbox->size;
+        inbox->items = mem_grow(inbox->items, inbox->size * sizeof item);
+    }
+    inbox->items[inbox->count++] = item;
+    return true;
+}
+
+static int by_room(const void *left, const void *right)
+{
+    const struct inbox_item *a = left, *b = right;
+    int order = id_compare(&a->mention.room, &b->mention.room);
+    if (order != 0) return order;
+    if (a->mention.number != b->mention.number)
+        return a->mention.number < b->mention.number ? -1 : 1;
+    return b->is_unread - a->is_unread;
+}
+
+static void sort(struct inbox *inbox)
+{
+    size_t kept = 1;
+    if (inbox->count == 0) return;
+    qsort(inbox->items, inbox->count, sizeof *inbox->items, by_room);
+    for (size_t i = 1; i < inbox->count; i++) {
+        if (inbox->items[i].mention.number != inbox->items[kept - 1].mention.number)
+            inbox->items[kept++] = inbox->items[i];
+    }
+    inbox->count = kept;
+}
+
+void inbox_begin(const struct live *live, uint64_t number)
+{
+    const struct principal *principal = &live->session->principal;
+    if (principal->kind == PRINCIPAL_ACCOUNT || principal->name_len == 0) return;
+    uint64_t from = live_read_up_to(live, &marker_of_all);
+    live_mark(live, &marker_of_all, from == 0 ? number : from); /* keeps it from expiring, too */
+}
+
+void inbox_read(struct inbox *inbox, const struct live *live, bool has_read)
+{
+    struct mentions *mentions = live->host->mentions;
+    const struct account *account = live_account(live);
+    struct reading reading = {.live = live,
+                              .account = account,
+                              .inbox = inbox,
+                              .from = live_read_up_to(live, &marker_of_all),
+                              .has_read = has_read};
+    uint64_t ways[NAME_WAYS] = {0};
+    *inbox = (struct inbox){.count = 0};
+    if (account == NULL && reading.from == 0) return;
+    if (account == NULL) name_ways(ways, session_name(live->session), slice_of(""));
+    mentions_each(mentions, mention_target(&live->session->principal.id), take, &reading);
+    for (size_t i = 0; i < NAME_WAYS; i++)
+        if (ways[i] != 0) mentions_each(mentions, ways[i], take, &reading);
+    reading.is_for_room = true;
+    if (account == NULL) mentions_each(mentions, MENTION_EVERYBODY, take, &reading);
+    for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
+        if ((account->memberships[i].flags & MEMBERSHIP_MUTED) == 0)
+            mentions_each(mentions, mention_target(&account->memberships[i].room), take, &reading);
+    }
+    sort(inbox);
+}
+
+void inbox_close(struct inbox *inbox)
+{
+    mem_free(inbox->items);
+}
+
+size_t inbox_of_room(const struct inbox *inbox, const struct room_key *room, size_t *first)
+{
+    size_t low = 0, high = inbox->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (memcmp(&inbox->items[middle].mention.room, room, sizeof *room) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    *first = low;
+    while (high < inbox->count && memcmp(&inbox->items[high].mention.room, room, sizeof *room) == 0)
+        high++;
+    return high - low;
+}
+
+bool inbox_takes(const struct live *live, const uint64_t *ways, const struct mention *mention,
+                 const uint64_t *targets, size_t count)
+{
+    const struct principal *principal = &live->session->principal;
+    bool is_open = principal->kind != PRINCIPAL_ACCOUNT;
+    uint64_t own = mention_target(&principal->id);
+    uint64_t room = is_open ? MENTION_EVERYBODY : mention_target(&mention->room);
+    for (size_t i = 0; i < count && principal->name_len > 0; i++) {
+        bool is_named = targets[i] == own;
+        for (size_t k = 0; is_open && k < NAME_WAYS; k++)
+            is_named |= targets[i] == ways[k];
+        if (!is_named && targets[i] != room) continue;
+        struct reading reading = {
+            .live = live, .account = live_account(live), .is_for_room = !is_named};
+        if (concerns(&reading, mention)) return true;
+    }
+    return false;
+}

@@ -1,0 +1,164 @@
+/* A room's members and settings: /-/rooms/ROOM. */
+#include "api/accounts/lists.h"
+#include "base/mem.h"
+#include "site/form_page.h"
+
+enum { ROWS_MAX = 500 };
+
+struct room_settings_person {
+    struct slice login, name;
+    const char *badge;
+    bool may_message, may_remove;
+};
+
+struct room_settings_page {
+    struct form_view f;
+    struct slice title, path, login, typed_name, typed_members;
+    const char *sign, *about, *leaving;
+    bool is_member, is_starred, is_muted, is_direct, is_archived;
+    bool may_join, may_add, may_manage, may_be_default, may_end_default, has_more;
+    struct room_settings_person *members, *others;
+    size_t members_count, others_count, members_total;
+};
+
+struct room_settings_shared;
+#include "room_settings.heex.h"
+
+static const char *badge_of(const struct account *account, const struct room_card *card)
+{
+    if (account->role == ROLE_BOT) return "bot";
+    if (!account->is_active) return "deactivated";
+    bool is_creator = sender_id_equal(&account->id, &card->state.creator) && !card_is_direct(card);
+    return is_creator ? "created this room" : NULL;
+}
+
+static void fill_people(struct form_page *page, struct room_settings_page *view,
+                        const struct room_card *card)
+{
+    const struct request_context *ctx = page->ctx;
+    struct list members = list_members(ctx->accounts, &card->id), all = list_people(ctx->accounts);
+    view->members = arena_take(&page->arena, ROWS_MAX * sizeof *view->members);
+    view->others = arena_take(&page->arena, ROWS_MAX * sizeof *view->others);
+    view->members_total = members.count;
+    view->has_more = members.count > ROWS_MAX;
+    for (size_t i = 0; i < members.count && i < ROWS_MAX; i++) {
+        const struct account *account = members.items[i].account;
+        bool is_other = !sender_id_equal(&account->id, &ctx->caller.principal.id);
+        view->members[view->members_count++] = (struct room_settings_person){
+            .login = slice_from(account->login),
+            .name = account_name(account),
+            .badge = badge_of(account, card),
+            .may_message = is_other && account_is_person(account) && account->is_active,
+            .may_remove = is_other && view->may_manage};
+    }
+    for (size_t i = 0; i < all.count && view->others_count < ROWS_MAX; i++) {
+        const struct account *account = all.items[i].account;
+        if (account->is_active && account_membership(account, &card->id) == NULL)
+            view->others[view->others_count++] = (struct room_settings_person){
+                .login = slice_from(account->login), .name = account_name(account)};
+    }
+    mem_free(all.items);
+    mem_free(members.items);
+}
+
+static void fill_kind(struct form_page *page, struct room_settings_page *view,
+                      const struct room_card *card)
+{
+    struct buf *text = &page->ctx->api->site->text;
+    view->title = card->name;
+    view->sign = "sign hash";
+    view->about = card->state.is_default ? "A public room. Newcomers join it by themselves."
+                                         : "A public room. Everybody with an account can read it.";
+    if (room_is_private(card->key)) {
+        view->sign = "sign lock";
+        view->about = "A private room. Only its members can see it.";
+        view->leaving = "You cannot read this room afterwards, unless a member adds you again.";
+    }
+    if (card->state.is_archived) view->about = "This room is archived. Nobody can write in it.";
+    if (!card_is_direct(card)) return;
+    buf_reset(text);
+    card_add_title(text, card, page->ctx->accounts, &page->ctx->caller.principal.id);
+    view->title = form_page_keep(page, text);
+    view->sign = "sign person";
+    view->about = "A direct conversation. Only these people can read it, and nobody can be added.";
+}
+
+static void fill(struct form_page *page, struct room_settings_page *view,
+                 const struct room_card *card)
+{
+    const struct request_context *ctx = page->ctx;
+    const struct account *me = accounts_find(ctx->accounts, &ctx->caller.principal.id);
+    const struct membership *membership = account_membership(me, &card->id);
+    unsigned flags = membership == NULL ? 0 : membership->flags;
+    bool may_change = !card_is_direct(card) && !card->state.is_archived;
+    bool chooses_default = may_change && me->role == ROLE_ADMIN && !room_is_private(card->key);
+    *view = (struct room_settings_page){
+        .f = page->view,
+        .path = card->path,
+        .login = slice_from(me->login),
+        .typed_name = form_page_typed(page, &action_change_room, "name"),
+        .typed_members = form_page_typed(page, &action_add_members, "members"),
+        .is_member = membership != NULL,
+        .is_starred = (flags & MEMBERSHIP_STARRED) != 0,
+        .is_muted = (flags & MEMBERSHIP_MUTED) != 0,
+        .is_direct = card_is_direct(card),
+        .is_archived = card->state.is_archived,
+        .may_join = may_change && membership == NULL,
+        .may_add = may_change,
+        .may_manage = !card_is_direct(card) && room_is_managed_by(ctx->accounts, card, me),
+        .may_be_default = chooses_default && !card->state.is_default,
+        .may_end_default = chooses_default && card->state.is_default};
+    if (view->typed_name.len == 0) view->typed_name = card->name;
+    fill_kind(page, view, card);
+    fill_people(page, view, card);
+}
+
+static void show(struct form_page *page)
+{
+    const struct request_context *ctx = page->ctx;
+    struct room_settings_page view;
+    struct render render;
+    if (context_has_lost_room(ctx)) {
+        buf_reset(&ctx->api->site->headers);
+        form_page_redirect(page, slice_of("/?e=left_room"));
+        return;
+    }
+    fill(page, &view, catalog_find(ctx->catalog, room_access_name(ctx->room)));
+    form_page_render(page, &render);
+    room_settings_render(&render, &view, NULL);
+    form_page_respond(page, "Members and settings");
+}
+
+static bool on_success(struct form_page *page)
+{
+    const struct task *task = page->task;
+    bool has_left =
+        task->action == &action_remove_member && sender_id_equal(&task->account, &task->actor.id);
+    if (has_left || task_field(task, "hidden").len > 0) {
+        form_page_redirect(page, slice_of("/"));
+        return true;
+    }
+    if (task_field(task, "then").len > 0) {
+        form_page_redirect(page, catalog_find(page->ctx->catalog, task->room)->path);
+        return true;
+    }
+    page->view.notice = slice_of("Saved.");
+    return false;
+}
+
+void handle_room_settings(struct request_context *ctx, const struct http_request *request,
+                          const struct route_match *match)
+{
+    static const struct action *const actions[] = {&action_change_room, &action_add_members,
+                                                   &action_remove_member, NULL};
+    if (accounts_enabled(ctx->accounts) && site_lacks_room(ctx, match->values[0])) return;
+    struct form_page *page = form_page_new(ctx, request, show);
+    if (page == NULL) return;
+    if (context_is_read(ctx)) {
+        show(page);
+        return;
+    }
+    page->on_success = on_success;
+    struct task *task = form_page_read(page);
+    if (task != NULL) form_page_start(task, actions);
+}

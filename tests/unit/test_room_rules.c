@@ -1,0 +1,168 @@
+/* The rules about rooms, as the leader and chat_apply check them. */
+#include <stdio.h>
+
+#include "account_fixture.h"
+#include "chat/room_access.h"
+#include "chat/room_rules.h"
+
+#define EXPECT(rejection, room, by, kind, body)                                     \
+    assert_string_equal(chat_rejection_code(act_in(fixture, room, by, kind, body)), \
+                        chat_rejection_code(rejection))
+#define ONLY(person) people_body(1u << (person))
+
+/* OLA has created a private room with PER. KARI, the administrator, and LISA are outside. */
+static struct fixture *begin(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    add_person(fixture, PER, "member", "per");
+    add_person(fixture, LISA, "member", "lisa");
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBERS_ADDED, ONLY(PER));
+    return fixture;
+}
+
+static bool may_read(const struct fixture *fixture, unsigned person, const char *room)
+{
+    struct principal principal = principal_of(account_of_person(&fixture->chat, person));
+    struct room_access *access = room_access_new(fixture->chat.accounts, fixture->chat.catalog,
+                                                 &principal, slice_from(room));
+    room_access_unref(access);
+    return access != NULL;
+}
+
+static const char *good_body(enum event_kind kind, unsigned person)
+{
+    if (kind == EVENT_ROOM_MARKED) return "+muted";
+    if (kind == EVENT_ROOM_ARCHIVED || kind == EVENT_ROOM_DEFAULT_SET) return "yes";
+    return event_kinds[kind].subject == SUBJECT_MEMBERS ? ONLY(person) : "hello";
+}
+
+static void outsiders_get_the_answer_for_a_missing_room(void **state)
+{
+    struct fixture *fixture = begin(state);
+    static const char missing[] = "~ffeeddccbbaa99887766554433221100";
+    assert_true(may_read(fixture, PER, PRIVATE_KEY));
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBER_REMOVED, ONLY(PER));
+    for (unsigned person = KARI; person <= LISA; person++) {
+        assert_int_equal(may_read(fixture, person, PRIVATE_KEY), person == OLA);
+        assert_false(may_read(fixture, person, missing));
+        for (enum event_kind kind = 0; person != OLA && kind < EVENT_KINDS; kind++) {
+            bool is_tried = kind == EVENT_MESSAGE_SENT || kind == EVENT_ROOM_DESCRIBED ||
+                            (is_management_kind(kind) && kind != EVENT_ROOM_CREATED);
+            if (!is_tried) continue;
+            EXPECT(CHAT_NO_ROOM, PRIVATE_KEY, person, kind, good_body(kind, person));
+            EXPECT(CHAT_NO_ROOM, missing, person, kind, good_body(kind, person));
+        }
+    }
+}
+
+static void members_add_and_managers_remove(void **state)
+{
+    struct fixture *fixture = begin(state);
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_MEMBERS_ADDED,
+                people_body(1u << KARI | 1u << LISA));
+    EXPECT(CHAT_NOT_MANAGER, PRIVATE_KEY, PER, EVENT_MEMBER_REMOVED, ONLY(LISA));
+    EXPECT(CHAT_NOT_MANAGER, PRIVATE_KEY, PER, EVENT_ROOM_RENAMED, "Mine");
+    EXPECT(CHAT_NOT_MANAGER, PRIVATE_KEY, PER, EVENT_ROOM_ARCHIVED, "yes");
+    EXPECT(CHAT_NO_DEFAULT, PRIVATE_KEY, KARI, EVENT_ROOM_DEFAULT_SET, "yes");
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_MEMBER_REMOVED, ONLY(LISA));
+    EXPECT(CHAT_NOT_MEMBER, PRIVATE_KEY, OLA, EVENT_MEMBER_REMOVED, ONLY(LISA));
+    must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, LISA, "");
+    EXPECT(CHAT_NO_ACCOUNT, PRIVATE_KEY, OLA, EVENT_MEMBERS_ADDED, ONLY(LISA));
+    EXPECT(CHAT_NO_ACCOUNT, PRIVATE_KEY, OLA, EVENT_MEMBERS_ADDED, ONLY(OPERATOR));
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBER_REMOVED, ONLY(OLA));
+    must_act_in(fixture, PRIVATE_KEY, PER, EVENT_ROOM_RENAMED, "Ours"); /* the creator is gone */
+}
+
+static void a_direct_conversation_keeps_its_people(void **state)
+{
+    struct fixture *fixture = begin(state);
+    const unsigned two = 1u << OLA | 1u << PER;
+    EXPECT(CHAT_ROOM_INVALID, direct_key(two), KARI, EVENT_ROOM_CREATED, people_body(two));
+    EXPECT(CHAT_ROOM_INVALID, direct_key(two), KARI, EVENT_ROOM_CREATED,
+           people_body(two | 1u << KARI));
+    EXPECT(CHAT_TEXT_INVALID, direct_key(0x3fe), KARI, EVENT_ROOM_CREATED, people_body(0x3fe));
+    must_act_in(fixture, direct_key(two), OLA, EVENT_ROOM_CREATED, people_body(two));
+    EXPECT(CHAT_ROOM_EXISTS, direct_key(two), PER, EVENT_ROOM_CREATED, people_body(two));
+    EXPECT(CHAT_IS_DIRECT, direct_key(two), OLA, EVENT_MEMBER_REMOVED, ONLY(PER));
+    EXPECT(CHAT_IS_DIRECT, direct_key(two), OLA, EVENT_MEMBER_REMOVED, ONLY(OLA));
+    EXPECT(CHAT_IS_DIRECT, direct_key(two), OLA, EVENT_MEMBERS_ADDED, ONLY(KARI));
+    EXPECT(CHAT_IS_DIRECT, direct_key(two), OLA, EVENT_ROOM_ARCHIVED, "yes");
+    must_act_in(fixture, direct_key(two), PER, EVENT_MESSAGE_SENT, "hi");
+    assert_false(may_read(fixture, KARI, direct_key(two)));
+}
+
+static void every_name_of_a_public_room_stays_its_own(void **state)
+{
+    struct fixture *fixture = begin(state);
+    EXPECT(CHAT_NO_ROOM, "cake", OLA, EVENT_MESSAGE_SENT, "hi");
+    must_act_in(fixture, "cake", OLA, EVENT_ROOM_CREATED, "");
+    EXPECT(CHAT_ROOM_EXISTS, "cake", OLA, EVENT_ROOM_RENAMED, "tea");
+    EXPECT(CHAT_ROOM_INVALID, "cake", OLA, EVENT_ROOM_RENAMED, "two words");
+    for (unsigned i = 0; i < ROOM_NAMES_MAX; i++)
+        must_act_in(fixture, "cake", OLA, EVENT_ROOM_RENAMED, body_of("pie-%u", i));
+    EXPECT(CHAT_RENAMES_FULL, "cake", OLA, EVENT_ROOM_RENAMED, "tart");
+    must_act_in(fixture, "cake", OLA, EVENT_ROOM_RENAMED, "pie-3");
+    for (unsigned i = 0; i < ROOM_NAMES_MAX; i++) {
+        const struct room_card *card =
+            catalog_find(fixture->chat.catalog, slice_from(body_of("pie-%u", i)));
+        assert_true(card != NULL && slice_is(card->key, "cake") && slice_is(card->name, "pie-3"));
+    }
+    EXPECT(CHAT_ROOM_EXISTS, "pie-0", PER, EVENT_ROOM_CREATED, "");
+    EXPECT(CHAT_BUSY, "pie-0", PER, EVENT_MESSAGE_SENT, "hi");
+}
+
+static void an_archived_room_takes_nothing_new(void **state)
+{
+    struct fixture *fixture = begin(state);
+    EXPECT(CHAT_FORBIDDEN, "tea", OLA, EVENT_ROOM_DEFAULT_SET, "yes");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_DEFAULT_SET, "yes");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_ARCHIVED, "yes");
+    assert_false(catalog_find(fixture->chat.catalog, slice_of("tea"))->state.is_default);
+    EXPECT(CHAT_ARCHIVED, "tea", KARI, EVENT_MESSAGE_SENT, "hi");
+    EXPECT(CHAT_ARCHIVED, "tea", KARI, EVENT_ROOM_DESCRIBED, "hi");
+    EXPECT(CHAT_ARCHIVED, "tea", OLA, EVENT_MEMBERS_ADDED, ONLY(OLA));
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_ARCHIVED, "no");
+    must_act_in(fixture, "tea", OLA, EVENT_MESSAGE_SENT, "hi");
+}
+
+static void a_new_token_takes_a_bot_out_of_its_rooms(void **state)
+{
+    enum { BOT = 9 };
+    struct fixture *fixture = begin(state);
+    must_act(fixture, KARI, EVENT_ACCOUNT_CREATED, BOT, "bot 1 alarm");
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBERS_ADDED, ONLY(BOT));
+    assert_true(may_read(fixture, BOT, PRIVATE_KEY));
+    must_act(fixture, KARI, EVENT_TOKEN_SET, BOT, token_body(fixture));
+    assert_false(may_read(fixture, BOT, PRIVATE_KEY));
+    must_act(fixture, PER, EVENT_TOKEN_SET, PER, token_body(fixture));
+    assert_true(may_read(fixture, PER, PRIVATE_KEY));
+}
+
+static void nobody_is_in_more_rooms_than_the_limit(void **state)
+{
+    struct fixture *fixture = begin(state);
+    char name[32];
+    for (unsigned i = 1; i < JOINED_ROOMS_MAX; i++) {
+        snprintf(name, sizeof name, "room-%u", i);
+        must_act_in(fixture, name, OLA, EVENT_ROOM_CREATED, "");
+    }
+    EXPECT(CHAT_MEMBERSHIPS_FULL, "one-more", OLA, EVENT_ROOM_CREATED, "");
+    EXPECT(CHAT_MEMBERSHIPS_FULL, "tea", PER, EVENT_MEMBERS_ADDED, ONLY(OLA));
+    must_act_in(fixture, direct_key(1u << OLA), OLA, EVENT_ROOM_CREATED, ONLY(OLA));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        STORE_TEST(outsiders_get_the_answer_for_a_missing_room),
+        STORE_TEST(members_add_and_managers_remove),
+        STORE_TEST(a_direct_conversation_keeps_its_people),
+        STORE_TEST(every_name_of_a_public_room_stays_its_own),
+        STORE_TEST(an_archived_room_takes_nothing_new),
+        STORE_TEST(a_new_token_takes_a_bot_out_of_its_rooms),
+        STORE_TEST(nobody_is_in_more_rooms_than_the_limit),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
