@@ -72,9 +72,11 @@ enum {
     WIPE_AFTER_MS = 30 * 60 * 1000, /* from a removal until its text is overwritten on disk */
 
     /* read markers: store/read_markers.h */
-    READ_BUCKETS = 1024,          /* parts of the table; each person is in one of them */
-    READ_BUCKET_MAX = 512,        /* positions in one part */
-    READ_ROOMS_MAX = 200,         /* positions of one person */
+    READ_BUCKETS = 1024,             /* parts of the table; each person is in one of them */
+    READ_BUCKET_MAX = 512,           /* positions in one part */
+    READ_ROOMS_MAX = 200,            /* positions of one person */
+    READ_LASTING_BUCKET_MAX = 16384, /* the same two limits for the positions of accounts */
+    READ_LASTING_ROOMS_MAX = 5000,
     READ_KEPT_DAYS = 365,         /* for people who came back on another day */
     READ_KEPT_FIRST_DAYS = 90,    /* for people who have read on one day only */
     READ_KEPT_NAMELESS_DAYS = 14, /* for visitors without a name */

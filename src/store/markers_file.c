@@ -13,8 +13,8 @@
 enum {
     VERSION = 1,
     CHECKED_SIZE = READ_RECORD_SIZE - 4,
-    FILE_MAX =
-        READ_RECORD_SIZE * (READ_BUCKETS * READ_BUCKET_MAX + 1), /* the head and a full table */
+    FILE_MAX = READ_RECORD_SIZE *
+               (READ_BUCKETS * READ_LASTING_BUCKET_MAX + 1), /* the head and a full table */
     SPARE_SIZE = 1024 * 1024, /* a log may exceed twice the table's size by this much */
     CHUNK_SIZE = 16 * 1024 * READ_RECORD_SIZE
 };

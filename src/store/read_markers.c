@@ -9,7 +9,8 @@ enum {
     PERSON_SIZE = sizeof(struct sender_id),
     KEY_SIZE = PERSON_SIZE + sizeof(struct room_key), /* what records are sorted by */
     CHECKED_SIZE = READ_RECORD_SIZE - 4,
-    GATHERED_MAX = 1024 * 1024 /* bytes of news, and of unsaved records */
+    GATHERED_MAX = 1024 * 1024, /* bytes of news, and of unsaved records */
+    LASTING_DAYS = 1 << 24      /* more than any day since 1970 that an event can have */
 };
 
 static_assert(READ_BUCKETS <= 1 << 16, "two bytes of a person's id choose the bucket");
@@ -202,9 +203,12 @@ static bool make_room(struct read_markers *markers, size_t bucket, const char *r
 {
     char weakest[READ_RECORD_SIZE];
     struct slice rivals = records_of(buf_slice(&markers->buckets[bucket]), record);
-    if (rivals.len < READ_ROOMS_MAX * READ_RECORD_SIZE) {
+    bool is_lasting = last_day_of(record) >= LASTING_DAYS;
+    if (rivals.len / READ_RECORD_SIZE < (is_lasting ? READ_LASTING_ROOMS_MAX : READ_ROOMS_MAX)) {
         rivals = buf_slice(&markers->buckets[bucket]);
-        if (rivals.len < READ_BUCKET_MAX * READ_RECORD_SIZE) return true;
+        if (rivals.len / READ_RECORD_SIZE <
+            (is_lasting ? READ_LASTING_BUCKET_MAX : READ_BUCKET_MAX))
+            return true;
     }
     memcpy(weakest, record, sizeof weakest);
     for (size_t at = 0; at < rivals.len; at += READ_RECORD_SIZE)
@@ -259,6 +263,15 @@ void markers_raise(struct read_markers *markers, const struct sender_id *sender_
     uint32_t before = is_known ? last_day_of(records.at + at) : 0;
     set_values(record, seq, next_last_day(markers->day, has_name, before));
     if (merge(markers, record)) buf_append(&markers->news, record, sizeof record);
+}
+
+void markers_raise_lasting(struct read_markers *markers, const struct sender_id *sender_id,
+                           const struct room_key *room, uint64_t seq)
+{
+    char record[READ_RECORD_SIZE];
+    set_key(record, sender_id, room);
+    set_values(record, seq, markers->day + LASTING_DAYS);
+    if (seq > 0 && merge(markers, record)) buf_append(&markers->news, record, sizeof record);
 }
 
 void markers_wrote(struct read_markers *markers, const struct sender_id *sender_id,
@@ -334,7 +347,7 @@ struct read_markers *markers_new(void)
 {
     struct read_markers *markers = mem_new(sizeof *markers);
     for (size_t i = 0; i < READ_BUCKETS; i++)
-        buf_init(&markers->buckets[i], READ_BUCKET_MAX * READ_RECORD_SIZE);
+        buf_init(&markers->buckets[i], READ_LASTING_BUCKET_MAX * READ_RECORD_SIZE);
     buf_init(&markers->news, GATHERED_MAX);
     buf_init(&markers->unsaved, GATHERED_MAX);
     return markers;

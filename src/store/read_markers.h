@@ -22,6 +22,9 @@
  * invented ids push out each other, not the people who come back. Days are counted by the time of
  * the newest message, which all nodes agree on.
  *
+ * An account's positions last, because without them old mentions would be unread again. Their last
+ * day is millennia ahead, and they have higher limits.
+ *
  * A person who logs in for the first time gets the positions of the visitor that their browser was
  * before (markers_ahead).
  *
@@ -58,6 +61,10 @@ void markers_set_day(struct read_markers *markers, uint32_t day);
 /* This person has seen all messages of the room before `seq`. A position never falls. */
 void markers_raise(struct read_markers *markers, const struct sender_id *sender_id, bool has_name,
                    const struct room_key *room, uint64_t seq);
+
+/* The same for a person with an account. */
+void markers_raise_lasting(struct read_markers *markers, const struct sender_id *sender_id,
+                           const struct room_key *room, uint64_t seq);
 
 /* This person wrote message `seq` of the room. It counts as seen if all messages before it do. */
 void markers_wrote(struct read_markers *markers, const struct sender_id *sender_id,

@@ -80,7 +80,7 @@ livetea_e2e(guide) # skipped where there are no namespaces
 cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
 set(lane 0)
 foreach(name three_nodes outbox browser changes missed look old_pages login reading accessible
-        team essentials people markup habits heartbeat oidc)
+        team sidebar essentials people markup habits heartbeat oidc)
     livetea_e2e(${name})
     math(EXPR lane "(${lane} + 1) % (${cores} + 1)")
     set_tests_properties(e2e.${name} PROPERTIES RESOURCE_LOCK browser_${lane} COST 300)

@@ -82,7 +82,7 @@ test('a room where somebody types, with unread messages elsewhere', limit, async
   await ola.type('typing');
   await kari.page.locator('.hint .typing').waitFor();
   await one.post('garden', 'And on Tuesdays?', { sender: 'Ola' });
-  await kari.page.locator('.side a[href="/garden"] .badge').waitFor({ state: 'visible' });
+  await kari.page.locator('.side a[href="/garden"] .count').waitFor({ state: 'visible' });
   await look(kari);
   await ola.context.close();
 });

@@ -375,16 +375,13 @@ describe('between rooms', () => {
     await leave(a);
   });
 
-  test('a link in the list of rooms keeps its element when the order changes', limit, async () => {
+  test('a link in the list of rooms keeps its element when a room appears above it', limit, async () => {
     const [here, there] = [freshRoom(), freshRoom()];
     await post(there, 'old');
     const a = await enter(here);
-    await post(here, 'newest');
-    const order = () => a.page.locator('.side .rooms a').evaluateAll(links => links.map(link => link.pathname.slice(1)).slice(0, 2));
-    await until('the room is the first', async () => (await order()).join() === `${here},${there}`);
     await a.page.locator(`.side .rooms a[href="/${there}"]`).evaluate(link => { window.link = link; });
-    await post(there, 'new');
-    await until('the other room is the first', async () => (await order()).join() === `${there},${here}`);
+    await post('0-first', 'new');
+    await a.page.locator('.side .rooms li:first-child a[href="/0-first"]').waitFor();
     assert.equal(await a.page.evaluate(() => window.link.isConnected && window.link.pathname), `/${there}`);
     await leave(a);
   });

@@ -36,7 +36,7 @@ describe('missed messages', () => {
     throw new Error(is);
   });
   /* Returns the number on a link, or '' if there is none. Styles generate it. */
-  const badge = (tab, selector) => tab.page.locator(`${selector} .badge`).evaluate(element => {
+  const badge = (tab, selector) => tab.page.locator(`${selector} .count`).evaluate(element => {
     if (getComputedStyle(element).display === 'none') return '';
     return getComputedStyle(element, '::before').content.replaceAll('"', '');
   });

@@ -351,6 +351,28 @@ static void a_person_has_a_limited_number_of_rooms(void **state)
     assert_int_equal(up_to(markers, &ann, &tea), 1);
 }
 
+static void an_account_keeps_all_its_positions(void **state)
+{
+    struct read_markers *markers = *state;
+    for (unsigned i = 0; i < READ_LASTING_ROOMS_MAX; i++) {
+        struct room_key key = {{(uint8_t)i, (uint8_t)(i >> 8)}};
+        markers_raise_lasting(markers, &ann, &key, 1);
+    }
+    markers_set_day(markers, TODAY + 20 * READ_KEPT_DAYS);
+    markers_raise_lasting(markers, &ann, &tea, 2); /* replaces one that was read longer ago */
+    assert_int_equal(sum_of(markers, &ann), READ_LASTING_ROOMS_MAX + 1);
+}
+
+static void marking_as_unread_wins_over_what_was_read_before(void **state)
+{
+    struct read_markers *markers = *state;
+    markers_raise_lasting(markers, &ann, &tea, marker_back_to(9, 3));
+    markers_raise_lasting(markers, &ann, &tea, 10); /* from a node that does not know it yet */
+    assert_int_equal(marker_seq(up_to(markers, &ann, &tea)), 3);
+    markers_wrote(markers, &ann, &tea, 3);
+    assert_int_equal(up_to(markers, &ann, &tea), marker_back_to(9, 4));
+}
+
 static uint64_t last_seq(const void *owner, const struct room_key *key)
 {
     assert_ptr_equal(owner, &tea);
@@ -384,6 +406,9 @@ int main(void)
                                         teardown),
         cmocka_unit_test_setup_teardown(dropped_positions_do_not_return, setup, teardown),
         cmocka_unit_test_setup_teardown(invented_ids_push_out_each_other, setup, teardown),
+        cmocka_unit_test_setup_teardown(an_account_keeps_all_its_positions, setup, teardown),
+        cmocka_unit_test_setup_teardown(marking_as_unread_wins_over_what_was_read_before, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(a_shorter_history_lowers_positions, setup, teardown),
         cmocka_unit_test_setup_teardown(a_person_has_a_limited_number_of_rooms, setup, teardown),
     };

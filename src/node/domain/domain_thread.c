@@ -561,7 +561,11 @@ static void take_presence(struct domain_thread *domain, struct presence_msg *msg
 
 static void take_read(struct domain_thread *domain, const struct marker_msg *msg)
 {
-    markers_raise(domain->markers.markers, &msg->sender_id, msg->has_name, &msg->room, msg->seq);
+    struct read_markers *markers = domain->markers.markers;
+    if (accounts_enabled(domain->chat.accounts))
+        markers_raise_lasting(markers, &msg->sender_id, &msg->room, msg->seq);
+    else
+        markers_raise(markers, &msg->sender_id, msg->has_name, &msg->room, msg->seq);
 }
 
 static void tell_store_use(struct domain_thread *domain, bool is_refusing)

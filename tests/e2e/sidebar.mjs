@@ -1,0 +1,221 @@
+// Rooms, direct conversations, the sidebar and mentions, in real browsers on three nodes. The cases
+// of each suite build on each other.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { Browser } from '../lib/browser.mjs';
+import { Cluster } from '../lib/cluster.mjs';
+import { mustAskRoom } from '../lib/requests.mjs';
+import { addPerson, must, password, startTeam } from '../lib/team.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(90_000) };
+let browser;
+
+before(async () => { browser = await Browser.start(); }, limit);
+after(() => browser?.stop(), limit);
+
+/* The sidebar as people see it: "Rooms", "lobby", and "*ops @2" for a bold name with a badge, or
+ * "*ops 2" with a quiet number. */
+const sidebar = tab => tab.page.locator('.side .scroll').evaluate(side =>
+  [...side.querySelectorAll('h2:has(+ .rooms), .rooms a, .to-mentions')].map(row => {
+    if (row.matches('h2')) return row.firstChild.textContent;
+    const name = row.querySelector('.name');
+    const number = (selector, sign) => (row.querySelector(selector)?.checkVisibility()
+      ? ` ${sign}${getComputedStyle(row.querySelector(selector), '::before').content.replaceAll('"', '')}` : '');
+    return (getComputedStyle(name).fontWeight === '700' ? '*' : '') + name.textContent + number('.badge', '@') + number('.count', '');
+  }).join(' | '));
+
+const shows = (tab, rows) => until(`the sidebar is: ${rows}`, async () => {
+  const is = await sidebar(tab);
+  if (is !== rows) throw new Error(is);
+  return true;
+}, 20_000);
+const hasTitle = (tab, title) => until(`the title is ${title}`, async () => await tab.title === `${title} - Live Tea`);
+const heading = (tab, text) => tab.page.locator('.head h1', { hasText: text }).waitFor();
+const press = (tab, name) => tab.page.getByRole('button', { name, exact: true }).click();
+const notices = tab => tab.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].text);
+
+async function enter(tab, name) {
+  await tab.page.locator('.side a', { hasText: name }).first().click();
+  await heading(tab, name);
+}
+
+describe('with accounts', () => {
+  let cluster, tokens, kari, phone, ola, board;
+  const call = (login, what, body) => must(cluster.up[0], what, tokens[login], body);
+  const say = async (login, room, text, more) => (await call(login, `POST /api/rooms/${room}/messages`, { text, ...more })).number;
+
+  async function signIn(login, node) {
+    const tab = (await browser.tab()).expectsLoss();
+    await tab.page.goto(`${node.url}/lobby`);
+    await tab.page.fill('#login', login);
+    await tab.page.fill('#password', password);
+    await tab.page.keyboard.press('Enter');
+    await tab.connected();
+    return tab;
+  }
+
+  before(async () => {
+    cluster = await startTeam({ nodes: 3 });
+    tokens = {};
+    for (const name of ['Kari N', 'Ola H', 'Per B']) {
+      const login = name.split(' ')[0].toLowerCase();
+      tokens[login] = await addPerson(cluster, login, { name });
+    }
+    [kari, phone, ola] = [await signIn('kari', cluster.nodes[1]), await signIn('kari', cluster.nodes[2]), await signIn('ola', cluster.nodes[0])];
+  }, limit);
+  after(async () => {
+    await Promise.all([kari, phone, ola].map(tab => tab?.context.close()));
+    await cluster?.down();
+  }, limit);
+
+  test('a private room is created in the page, and appears on all devices of its members', limit, async () => {
+    await ola.page.getByRole('link', { name: 'Browse or create rooms' }).click();
+    await ola.page.getByText('Create a room').click();
+    await ola.page.fill('#name', 'Board <1>');
+    await ola.page.check('[name=private]');
+    await ola.page.fill('#members', '@Kari');
+    await ola.accessible();
+    await press(ola, 'Create');
+    await ola.connected();
+    board = new URL(ola.page.url()).pathname.slice(1);
+    await ola.say('the budget');
+    for (const tab of [kari, phone]) await shows(tab, 'Mentions | Rooms | *Board <1> 1 | lobby | Direct messages');
+    await hasTitle(kari, '(1) #lobby');
+    await kari.accessible();
+    await enter(kari, 'Board <1>');
+    await shows(phone, 'Mentions | Rooms | Board <1> | lobby | Direct messages');
+  });
+
+  test('mentioning an outsider offers to add them, and tells them nothing', limit, async () => {
+    const per = await signIn('per', cluster.nodes[2]);
+    await kari.type('ask @pe');
+    await kari.page.locator('.complete', { hasText: '@per (Per B)' }).waitFor();
+    await kari.page.keyboard.press('Tab');
+    await kari.page.keyboard.press('Enter');
+    await kari.page.getByText('Per B is not in this room').waitFor();
+    await say('kari', 'lobby', 'hello @per');
+    await until('the public mention arrives', () => notices(per).length > 0);
+    assert.deepEqual(notices(per), ['hello @per']);
+    assert.doesNotMatch(JSON.stringify(per.received), new RegExp(`Board|${board}`));
+    await press(kari, 'Add to this room');
+    await shows(per, 'Mentions | Rooms | *Board <1> | lobby | Direct messages');
+    await per.context.close();
+  });
+
+  test('a member who is removed at another node hears nothing more, and is told why', limit, async () => {
+    await call('ola', `DELETE /api/rooms/${board}/members/kari`);
+    await ola.say('after she left @kari @all');
+    await kari.page.getByText('You are no longer a member of that room').waitFor();
+    await shows(phone, 'Mentions | Rooms | lobby | Direct messages');
+    await say('ola', 'lobby', 'still here');
+    await phone.sees('still here');
+    for (const tab of [kari, phone]) assert.doesNotMatch(JSON.stringify(tab.received), /after she left/);
+    assert.doesNotMatch(await kari.page.content(), /Board|the budget/);
+  });
+
+  test('a click on a name opens a direct conversation, whose messages count as mentions', limit, async () => {
+    await enter(ola, 'lobby');
+    await ola.page.locator('#messages .who', { hasText: 'Kari N' }).click();
+    await heading(ola, 'Kari N');
+    await ola.say('lunch?');
+    await shows(phone, '*Mentions @1 | Rooms | lobby | Direct messages | *Ola H @1');
+    await until('she is notified', () => notices(phone).includes('lunch?'));
+    assert.equal(new URL(ola.page.url()).pathname, `/${(await call('kari', 'POST /api/direct', { with: ['ola'] })).room}`);
+  });
+
+  test('stars, muting and leaving change the sidebar, and messages do not', limit, async () => {
+    for (const name of ['zoo', 'ant', 'noise']) await call('ola', 'POST /api/rooms', { name, members: ['kari'] });
+    for (const [room, button] of [['zoo', 'Star'], ['noise', 'Mute']]) {
+      await kari.page.goto(`${cluster.nodes[1].url}/-/rooms/${room}`);
+      await press(kari, button);
+      await kari.page.getByText('Saved.').waitFor();
+    }
+    await kari.accessible();
+    for (const room of ['ant', 'noise', 'zoo']) await say('ola', room, room === 'noise' ? '@all loud' : 'news');
+    await shows(phone, '*Mentions @1 | Starred | *zoo 1 | Rooms | *ant 1 | lobby | noise | Direct messages | *Ola H @1');
+    await hasTitle(phone, '(3) #lobby');
+    await press(kari, 'Leave');
+    await shows(phone, '*Mentions @1 | Starred | *zoo 1 | Rooms | *ant 1 | lobby | Direct messages | *Ola H @1');
+  });
+
+  test('mentions of all kinds wait through restarts, also in a room that she never opened', limit, async () => {
+    await phone.page.goto('about:blank');
+    await kari.page.goto('about:blank');
+    await call('ola', 'POST /api/rooms', { name: 'ops' });
+    await say('ola', 'ops', 'the disk, @Kari');
+    await say('ola', 'ops', '@all is not for her, nor is `@kari`');
+    await say('ola', 'ant', '@channel cake');
+    await say('ola', 'zoo', 'a reply', { reply_to: await say('kari', 'zoo', 'a question') });
+    await call('ola', `DELETE /api/rooms/ops/messages/${await say('ola', 'ops', '@kari removed')}`);
+    const edited = (await call('ola', 'GET /api/rooms/lobby/messages')).messages.at(-1).number; // she has read it
+    await call('ola', `PATCH /api/rooms/lobby/messages/${edited}`, { text: 'still here, @kari' });
+    for (const node of cluster.nodes.slice(1)) {
+      await node.stop();
+      node.start();
+      await cluster.ready();
+    }
+    await kari.open(`${cluster.nodes[1].url}/-/mentions`);
+    await shows(kari, '*Mentions @5 | Starred | *zoo @1 | Rooms | *ant @1 | *lobby @1 | *ops @1 | Direct messages | *Ola H @1');
+    assert.deepEqual(await kari.page.locator('.unread .last').allTextContents(), ['still here, @kari', 'a reply', '@channel cake', 'the disk, @Kari', 'lunch?']);
+    await kari.accessible();
+    await phone.open(`${cluster.nodes[2].url}/lobby`);
+    await shows(kari, '*Mentions @4 | Starred | *zoo @1 | Rooms | *ant @1 | lobby | *ops @1 | Direct messages | *Ola H @1');
+  });
+
+  test('marking all as read, and a message as unread, holds on the other device', limit, async () => {
+    await press(kari, 'Mark all as read');
+    await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | lobby | Direct messages | Ola H');
+    await enter(kari, 'ant');
+    await kari.page.locator('#messages > li', { hasText: 'news' }).hover();
+    await press(kari, 'Mark unread');
+    for (const tab of [kari, phone]) await shows(tab, 'Mentions | Starred | zoo | Rooms | *ant 2 | lobby | Direct messages | Ola H');
+    await enter(kari, 'zoo');
+    await enter(kari, 'ant');
+    await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | lobby | Direct messages | Ola H');
+  });
+
+  test('writing joins a room, and open pages follow its new name and its archiving', limit, async () => {
+    await kari.open(`${cluster.nodes[1].url}/ops`);
+    await kari.page.getByText('You have not joined this room').waitFor();
+    await kari.say('on it');
+    await call('ola', 'PATCH /api/rooms/ops', { name: 'Back office' });
+    await heading(kari, 'back-office');
+    await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | back-office | lobby | Direct messages | Ola H');
+    await enter(phone, 'back-office');
+    await phone.say('same room');
+    await kari.sees('same room');
+    await call('ola', 'PATCH /api/rooms/back-office', { archived: true });
+    await kari.page.getByText('This room is archived').waitFor();
+    assert.equal(await kari.box.count(), 0);
+  });
+});
+
+describe('in an open cluster', () => {
+  let cluster, priya;
+  const say = async (sender, room, text, more) => (await mustAskRoom(cluster.nodes[0], 'POST', `${room}/messages`, { body: { sender, text, ...more } })).number;
+
+  before(async () => { cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }); }, limit);
+  after(async () => {
+    await priya?.context.close();
+    await cluster?.down();
+  }, limit);
+
+  test('mentions wait for a browser with a name, and new rooms stand out', limit, async () => {
+    await say('Priya Patel', 'old', 'before she came, @Priya');
+    await say('Ola', 'lobby', 'hello');
+    await until('the lists have both', async () => (await must(cluster.nodes[0], 'GET /api/rooms')).total === 2);
+    priya = await browser.visit(cluster.nodes[0].url, '/lobby', { name: 'Priya Nair' });
+    await priya.say('a question');
+    const question = Number((await priya.messages()).at(-1).id.slice(2));
+    await priya.page.goto('about:blank');
+    await say('Ola', 'zoo', 'for @Priya Nair');
+    await say('Ola', 'ant', 'for @Priya Patel');
+    await say('Ola', 'lobby', 'an answer', { reply_to: question });
+    await priya.open(`${cluster.nodes[0].url}/-/mentions`);
+    await shows(priya, '*Mentions @2 | Rooms | *ant | *lobby @1 | old | *zoo @1');
+    await hasTitle(priya, '(2) Mentions');
+    await enter(priya, 'zoo');
+    await shows(priya, '*Mentions @1 | Rooms | *ant | *lobby @1 | old | zoo');
+  });
+});
