@@ -31,6 +31,7 @@
     const form = /** @type {HTMLFormElement} */ (event.target), { submitter } = event;
     const question = submitter?.dataset.confirm, about = form.closest("li")?.querySelector("b")?.textContent;
     const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(about ? `${about}: ${question}` : question);
+    if (submitter?.getAttribute("value") === "find") return;
     // A double click must not send the form twice: the first may have used up its link.
     if (!isWanted || form.ariaBusy) event.preventDefault();
     else form.ariaBusy = "true";

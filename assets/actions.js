@@ -7,7 +7,7 @@
 
 class Actions {
   static EMOJI = ["👍", "❤️", "😂", "🎉", "👀", "✅"];
-  static EMOJI_FEW = 3; // in narrow windows
+  static EMOJI_FEW = 3; // in narrow windows, and beside the further buttons of an account
   static NARROW_PX = 900;
   static MORE = ["👍", "👎", "❤️", "😂", "😮", "😢", "🎉", "🙏", "👀", "✅", "❌", "🔥", "💯", "🚀", "🍵", "👋"];
   static PRESS_MS = 500;
@@ -140,7 +140,7 @@ class Actions {
     /** @type {Record<string, boolean>} */
     const has = { all: true, account: People.haveAccounts, touch: isTouched, named: isNamed, own: isNamed && Lines.isOwn(line),
       removable: isNamed && (Lines.isOwn(line) || !!document.querySelector("[data-admin]")),
-      wide: isNamed && (isTouched || innerWidth > Actions.NARROW_PX) };
+      wide: isNamed && (isTouched || (innerWidth > Actions.NARROW_PX && !People.haveAccounts)) };
     for (const button of this.bar.querySelectorAll("button")) button.hidden = !has[button.dataset.for ?? ""];
     this.bar.hidden = false;
     const { right } = line.getBoundingClientRect(), log = document.querySelector("#log")?.getBoundingClientRect();

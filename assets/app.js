@@ -161,7 +161,12 @@ new People({
   }),
   openDirect: person => push("direct", person, () => {}),
 });
-const actions = new Actions({ box, outbox, markUnread: id => push("mark_unread", { id }, () => {}), source: number => new Promise(resolve => {
+/** @param {string} id */
+function markUnread(id) {
+  reading.keepUnread();
+  push("mark_unread", { id }, () => {});
+}
+const actions = new Actions({ box, outbox, markUnread, source: number => new Promise(resolve => {
   if (!outbox.ask) return resolve(undefined);
   say.push("source", { room: box.room, number }).receive("ok", ({ text }) => resolve(text)).receive("timeout", () => resolve(undefined));
 }) });

@@ -13,6 +13,7 @@ class Reading {
     this.tell = tell;
     this.told = ""; // the last report on this connection
     this.toldAt = 0;
+    this.unreadAt = ""; // the room in which the reader has marked a message as unread
     /** @type {number | undefined} */
     this.timer = undefined;
     /** @type {{number: number, away: boolean} | undefined} the next report, while it waits */
@@ -28,8 +29,16 @@ class Reading {
   /** Number of the newest message if it is in sight, else 0. */
   get number() {
     const log = document.querySelector("#log"), last = document.querySelector("#messages")?.lastElementChild;
-    if (!log || !last || document.hidden || log.scrollTop < -Reading.END_PX) return 0;
+    if (this.unreadAt !== location.pathname.split("/")[1]) this.unreadAt = "";
+    if (!log || !last || this.unreadAt || document.hidden || log.scrollTop < -Reading.END_PX) return 0;
     return Number(last.id.slice(2));
+  }
+
+  /** Nothing counts as seen until the reader opens another room, also on a new connection. */
+  keepUnread() {
+    this.due = undefined;
+    this.unreadAt = location.pathname.split("/")[1];
+    this.look();
   }
 
   /** Call this on a new connection. */

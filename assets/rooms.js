@@ -15,12 +15,27 @@
     }
   });
 
+  /** @param {string} name */
+  const plain = name => name.trim().toLowerCase().replace(/\s+/g, "-");
+  /** @param {Element} room */
+  const nameOf = room => plain(room.querySelector("bdi")?.textContent ?? "");
+  const typed = () => plain(/** @type {HTMLInputElement | null} */ (field())?.value ?? "");
+
   const show = () => {
-    const text = /** @type {HTMLInputElement | null} */ (field())?.value ?? "";
-    const plain = (/** @type {string} */ name) => name.trim().toLowerCase().replace(/\s+/g, "-");
-    const others = [...document.querySelectorAll(".list li[id]")].filter(room => !plain(room.querySelector("bdi")?.textContent ?? "").includes(plain(text)));
+    const others = [...document.querySelectorAll(".list li[id]")].filter(room => !nameOf(room).includes(typed()));
     found.replaceSync(others.map(({ id }) => `.list #${CSS.escape(id)} { display: none; }`).join(""));
   };
   document.addEventListener("input", show);
   addEventListener("phx:page-loading-stop", show);
+
+  // With accounts, rooms are in sections, and Enter opens the best match instead of a new room.
+  document.addEventListener("submit", event => {
+    if (event.target !== document.getElementById("room-form")) return;
+    const rooms = [...document.querySelectorAll("section > .list li")];
+    const best = rooms.find(room => nameOf(room) === typed()) ?? rooms.find(room => nameOf(room).includes(typed()));
+    if (!best) return;
+    event.preventDefault();
+    event.stopPropagation();
+    best.querySelector("a")?.click();
+  }, true);
 }

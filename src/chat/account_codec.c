@@ -4,7 +4,7 @@
 #include "base/little_endian.h"
 #include "chat/account.h"
 
-enum { MEMBERSHIP_SIZE = 33, CREDENTIAL_SIZE = 103 }; /* bytes */
+enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 103 }; /* bytes */
 
 struct codec {
     struct buf *out; /* NULL: it reads from `rest` */
@@ -63,6 +63,7 @@ static void walk_credential(struct codec *codec, struct credential *credential)
 static void walk_membership(struct codec *codec, struct membership *membership)
 {
     bytes(codec, &membership->room, sizeof membership->room);
+    membership->since = number(codec, membership->since, 8);
     membership->joined_at = number(codec, membership->joined_at, 8);
     membership->hidden_at = number(codec, membership->hidden_at, 8);
     membership->flags = choice(codec, membership->flags, 2 * MEMBERSHIP_DIRECT);

@@ -92,7 +92,9 @@ size_t memberships_apply(struct membership *all, size_t count, const struct send
         memmove(&all[place], &all[place + 1], (--count - place) * sizeof *all);
     if (is_member || !joins) return count;
     memmove(&all[place + 1], &all[place], (count - place) * sizeof *all);
-    all[place] = (struct membership){
-        .room = room, .joined_at = event->seq, .flags = first_flags(account, event)};
+    all[place] = (struct membership){.room = room,
+                                     .since = event->number,
+                                     .joined_at = event->seq,
+                                     .flags = first_flags(account, event)};
     return count + 1;
 }

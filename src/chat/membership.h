@@ -36,6 +36,7 @@ enum { /* the flags of a membership. room_marked sets the first three by these n
 
 struct membership {
     struct room_id room;
+    uint64_t since;                /* number of the event by which the account joined */
     uint64_t joined_at, hidden_at; /* how many messages the room had then */
     unsigned flags;
 };

@@ -159,7 +159,7 @@ static void change(struct mentions *mentions, const struct mention *mention,
         targets->all[targets->count++] = message->targets[i];
     }
     release(mentions, message);
-    while (mentions->total > MENTIONS_TOTAL_MAX)
+    while (mentions->total > MENTIONS_TOTAL_MAX || HASH_COUNT(mentions->targets) > MENTIONED_MAX)
         drop(mentions, mentions->targets, mentions->targets->count - 1);
 }
 

@@ -13,6 +13,7 @@
 enum {
     MENTIONS_KEPT = 200,          /* for one target */
     MENTIONS_TOTAL_MAX = 1000000, /* beyond it, targets are dropped that had none for longest */
+    MENTIONED_MAX = 300000,       /* the same for the number of targets */
     MENTION_TARGETS_MAX = 400     /* of one message */
 };
 
@@ -33,6 +34,12 @@ struct mention_targets {
 
 /* The target for a sender id or a room id. */
 uint64_t mention_target(const void *id);
+/* A person's target in a private room. It is not their usual one, so that what they may not read
+ * does not push out their other mentions. */
+static inline uint64_t mention_target_in(const struct sender_id *person, const struct room_id *room)
+{
+    return mention_target(person) ^ mention_target(room);
+}
 #define MENTION_EVERYBODY UINT64_C(1) /* the target of @all in an open cluster */
 /* Adds a target, unless it is there or the list is full. */
 void mention_targets_add(struct mention_targets *targets, uint64_t target);

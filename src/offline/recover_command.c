@@ -305,11 +305,14 @@ static void keep_reads(const struct recover *recover, const uint8_t cluster[16])
     struct markers_file file;
     struct errmsg errmsg = {.text = ""};
     struct read_markers *markers = markers_new();
-    struct room_ends ends = {.all = mem_new_array(recover->chat.rooms_count + 1, sizeof *ends.all)};
-    ends.all[ends.count++].seq = recover->chat.number; /* of all rooms: for webhooks/delivery.h */
+    struct room_ends ends = {
+        .all = mem_new_array(2 * recover->chat.rooms_count + 1, sizeof *ends.all)};
+    ends.all[ends.count++].seq = recover->chat.number; /* marker_of_all */
     for (const struct chat_room *room = recover->chat.rooms; room != NULL; room = room->hh.next) {
         room_key_of(&ends.all[ends.count].room, chat_room_name(room));
+        ends.all[ends.count + 1].room = marker_of_edits(ends.all[ends.count].room);
         ends.all[ends.count++].seq = room->seq;
+        ends.all[ends.count++].seq = recover->chat.number;
     }
     qsort(ends.all, ends.count, sizeof *ends.all, by_key);
     data_dir_path(&recover->dir, "reads", path, sizeof path);

@@ -152,11 +152,22 @@ static void add_outsiders(struct buf *out, const struct belonging *belonging,
                    count == 1 ? "is" : "are", count == 1 ? "was not" : "were not");
 }
 
+static struct slice find_deactivated(const struct accounts *accounts, struct slice people)
+{
+    for (; people.len >= sizeof(struct sender_id);
+         people = slice_skip(people, sizeof(struct sender_id))) {
+        const struct account *account = accounts_find(accounts, (const void *)people.at);
+        if (account != NULL && !account->is_active) return account_name(account);
+    }
+    return slice_of("");
+}
+
 static const char *readers_of(const struct room_card *card)
 {
     if (card == NULL)
         return "Say something. Everyone who opens this address can read along, and every node "
                "keeps a copy of each message.";
+    if (card->state.is_archived) return "";
     if (card_is_direct(card)) return "Only the people in this conversation can read it.";
     if (room_is_private(card->key)) return "This room is private. Only its members can read it.";
     return "Say something. Everyone who has an account here can read along, and every node keeps "
@@ -179,6 +190,7 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
     view->placeholder = keep(arena, &text);
     if (card != NULL) {
         my_room_describe(&view->shown, live, card, arena);
+        view->deactivated = find_deactivated(live_accounts(live->host), card->state.people);
         view->is_archived = card->state.is_archived;
         view->may_join =
             !view->is_archived && account_membership(live_account(live), &card->id) == NULL;

@@ -13,6 +13,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     struct my_room shown;
     struct slice details; /* the path of the room's settings; empty in an open cluster */
     struct slice start, placeholder, outsiders;
+    struct slice deactivated; /* the name of such a person in a direct conversation */
     const char *readers;
     bool is_archived, may_join;
 };

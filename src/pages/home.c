@@ -113,7 +113,8 @@ static void home_unmount(struct live *live, void *page)
     visitor_unmount(&model->visitor);
 }
 
-/* With accounts, a name that no room has leads to the list of rooms, where it can be created. */
+/* With accounts, a name that no room has leads to the list of people, or to that of rooms, where it
+ * can be created. */
 static void find_room(struct live *live, const struct account *account, struct slice typed)
 {
     const struct room_card *card = catalog_find_typed(live_catalog(live->host), account, typed);
@@ -123,7 +124,9 @@ static void find_room(struct live *live, const struct account *account, struct s
         return;
     }
     buf_init(&path, HTTP_LINE_MAX);
-    buf_add(&path, slice_of("/-/rooms?q="));
+    bool is_person =
+        accounts_complete(live_accounts(live->host), typed, &(struct room_id){{0}}) != NULL;
+    buf_add(&path, is_person ? slice_of("/-/people?q=") : slice_of("/-/rooms?q="));
     text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
     live_redirect(live, buf_slice(&path));
     buf_close(&path);

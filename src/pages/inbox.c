@@ -21,8 +21,7 @@ static bool is_edit(const struct mention *mention)
     return mention->since != mention->number;
 }
 
-/* The read check for mentions. People hear nothing of a private room from before they were added,
- * and @all means only those who are in a room and have not muted it. */
+/* The read check for mentions. @all means those who were in the room, and have not muted it. */
 static bool concerns(const struct reading *reading, const struct mention *mention)
 {
     const struct account *account = reading->account;
@@ -31,19 +30,21 @@ static bool concerns(const struct reading *reading, const struct mention *mentio
     if (account == NULL)
         return !mention->is_private &&
                (!reading->is_for_room || reader_position(reading->live, &room) != 0);
-    if (!reading->is_for_room && !mention->is_private) return mention->at_ms >= account->created_ms;
     const struct membership *membership = account_membership(account, &mention->room);
-    if (membership == NULL || (mention->seq <= membership->joined_at && !is_edit(mention)))
-        return false;
-    return !reading->is_for_room || (membership->flags & MEMBERSHIP_MUTED) == 0;
+    if (mention->is_private && membership == NULL) return false;
+    if (!reading->is_for_room) return mention->at_ms >= account->created_ms;
+    return membership != NULL && mention->since > membership->since &&
+           (membership->flags & MEMBERSHIP_MUTED) == 0;
 }
 
 static bool is_unread(const struct reading *reading, const struct mention *mention)
 {
     struct room_key room = room_key_of_id(&mention->room), edits = marker_of_edits(room);
-    if (mention->since < reading->from) return false;
-    if (mention->seq >= marker_seq(reader_position(reading->live, &room))) return true;
-    return is_edit(mention) && mention->since >= live_read_up_to(reading->live, &edits);
+    uint64_t position = reader_position(reading->live, &room);
+    bool is_new = mention->since >= reading->from;
+    bool is_marked_unread = position != marker_seq(position);
+    if (mention->seq >= marker_seq(position)) return is_new || is_marked_unread;
+    return is_new && is_edit(mention) && mention->since >= live_read_up_to(reading->live, &edits);
 }
 
 static bool take(void *owner, const struct mention *mention)
@@ -51,9 +52,9 @@ static bool take(void *owner, const struct mention *mention)
     const struct reading *reading = owner;
     struct inbox *inbox = reading->inbox;
     struct inbox_item item = {.mention = *mention, .is_unread = is_unread(reading, mention)};
-    /* All of such a target's mentions are in one room, so the older ones are read, too. */
-    bool is_last = reading->is_for_room && reading->account != NULL && !is_edit(mention);
-    if (!item.is_unread && !reading->has_read) return !is_last && mention->since >= reading->from;
+    /* If all of the target's mentions are in one room, the older ones are read, too. */
+    bool is_of_one_room = mention->is_private || (reading->is_for_room && reading->account != NULL);
+    if (!item.is_unread && !reading->has_read) return !is_of_one_room || is_edit(mention);
     if (!concerns(reading, mention)) return true;
     if (inbox->count == inbox->size) {
         inbox->size = inbox->size == 0 ? 16 : 2 * inbox->size;
@@ -112,8 +113,14 @@ void inbox_read(struct inbox *inbox, const struct live *live, bool has_read)
     reading.is_for_room = true;
     if (account == NULL) mentions_each(mentions, MENTION_EVERYBODY, take, &reading);
     for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
-        if ((account->memberships[i].flags & MEMBERSHIP_MUTED) == 0)
-            mentions_each(mentions, mention_target(&account->memberships[i].room), take, &reading);
+        const struct membership *membership = &account->memberships[i];
+        reading.is_for_room = false;
+        if ((membership->flags & MEMBERSHIP_PRIVATE) != 0)
+            mentions_each(mentions, mention_target_in(&account->id, &membership->room), take,
+                          &reading);
+        reading.is_for_room = true;
+        if ((membership->flags & MEMBERSHIP_MUTED) == 0)
+            mentions_each(mentions, mention_target(&membership->room), take, &reading);
     }
     sort(inbox);
 }
@@ -144,7 +151,8 @@ bool inbox_takes(const struct live *live, const uint64_t *ways, const struct men
 {
     const struct principal *principal = &live->session->principal;
     bool is_open = principal->kind != PRINCIPAL_ACCOUNT;
-    uint64_t own = mention_target(&principal->id);
+    uint64_t own = mention->is_private ? mention_target_in(&principal->id, &mention->room)
+                                       : mention_target(&principal->id);
     uint64_t room = is_open ? MENTION_EVERYBODY : mention_target(&mention->room);
     for (size_t i = 0; i < count && principal->name_len > 0; i++) {
         bool is_named = targets[i] == own;

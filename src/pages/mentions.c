@@ -80,6 +80,7 @@ struct mentions_page {
     struct slice strip, strip_class;
     struct mentions_row rows[ROWS_MAX];
     size_t rows_count;
+    bool has_more;
 };
 
 #include "mentions.heex.h"
@@ -137,6 +138,7 @@ static void fill_rows(struct mentions_page *view, struct live *live)
     struct message message;
     inbox_read(&inbox, live, true);
     if (inbox.count > 0) qsort(inbox.items, inbox.count, sizeof *inbox.items, by_urgency);
+    view->has_more = inbox.count > ROWS_MAX && inbox.items[ROWS_MAX].is_unread;
     for (size_t i = 0; i < inbox.count && i < ROWS_MAX; i++) {
         const struct inbox_item *item = &inbox.items[i];
         if (!host->message(host->owner, &live->session->principal, item->mention.number, &message))

@@ -1,5 +1,6 @@
 #include "pages/my_rooms.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/text.h"
@@ -68,16 +69,25 @@ struct gathering {
     size_t count;
 };
 
-/* Archived and hidden rooms are listed only while they are open or have mentions. */
+/* A mention can be newer than the card. */
+static bool is_hidden(const struct inbox *inbox, const struct room_card *card,
+                      const struct membership *membership)
+{
+    struct room_key key = room_key_of_id(&card->id);
+    size_t first;
+    if ((flags_of(membership) & MEMBERSHIP_HIDDEN) == 0 || card->messages > membership->hidden_at)
+        return false;
+    size_t count = inbox_of_room(inbox, &key, &first);
+    return count == 0 || inbox->items[first + count - 1].mention.seq <= membership->hidden_at;
+}
+
+/* Archived and hidden rooms are listed only while they are open. */
 static void gather(struct gathering *gathering, const struct room_card *card,
                    const struct membership *membership)
 {
-    size_t first;
     if (card == NULL) return;
-    struct room_key key = room_key_of_id(&card->id);
-    bool is_hidden = card->state.is_archived || ((flags_of(membership) & MEMBERSHIP_HIDDEN) != 0 &&
-                                                 card->messages <= membership->hidden_at);
-    if (is_hidden && card != gathering->open && inbox_of_room(gathering->inbox, &key, &first) == 0)
+    if (card != gathering->open &&
+        (card->state.is_archived || is_hidden(gathering->inbox, card, membership)))
         return;
     struct my_room *room = &gathering->rooms[gathering->count++];
     *room = (struct my_room){
@@ -113,6 +123,27 @@ static struct gathering gather_all(struct my_rooms *mine, const struct live *liv
     return gathering;
 }
 
+/* Adds the login to conversations with people who have the same name. */
+static void tell_apart(struct my_room *rooms, size_t count, const struct live *live,
+                       struct arena *arena)
+{
+    struct slice before = {NULL, 0};
+    char text[TITLE_SHOWN_MAX + LOGIN_MAX + 4];
+    for (size_t i = 0; i < count; i++) {
+        struct slice name = rooms[i].name, people = rooms[i].card->state.people;
+        bool has_twin =
+            slice_equal(name, before) || (i + 1 < count && slice_equal(name, rooms[i + 1].name));
+        before = name;
+        if (!has_twin || people.len != 2 * sizeof(struct sender_id)) continue;
+        const struct sender_id *ids = (const void *)people.at;
+        const struct account *other = accounts_find(
+            live_accounts(live->host), &ids[sender_id_equal(ids, &live->session->principal.id)]);
+        if (other == NULL || other->login[0] == '\0') continue;
+        snprintf(text, sizeof text, "%.*s @%s", (int)name.len, name.at, other->login);
+        rooms[i].name = arena_keep(arena, slice_from(text));
+    }
+}
+
 static void make_sections(struct my_rooms *mine, const struct live *live,
                           const struct account *account)
 {
@@ -130,6 +161,7 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
         all.rooms[i].classes = classes_of(&all.rooms[i], &mine->arena);
     }
     qsort(all.rooms, all.count, sizeof *all.rooms, by_name);
+    tell_apart(all.rooms, all.count, live, &mine->arena);
     for (size_t part = STARRED, next = 0; part <= DIRECT; part++) {
         struct my_section section = empty[part];
         section.rooms = all.rooms + next;
@@ -176,6 +208,7 @@ static void count_room(struct counting *counting, const struct sidebar_room *roo
     uint64_t position = reader_position(counting->live, &room->key);
     uint64_t from = first_unread(position, membership);
     bool is_open_cluster = counting->mine->sections_count == 0;
+    if (from == 0 && mentions > 0) from = counting->mine->inbox.items[first].mention.seq;
     bool is_followed =
         is_open_cluster || (membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0);
     if (is_followed && from != 0 && room->messages >= from)

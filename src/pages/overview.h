@@ -77,7 +77,7 @@ struct overview {
     char summary[HEALTH_SUMMARY_MAX]; /* "All 3 nodes are up. Any one may fail." */
     char leader[NODE_NAME_MAX + 1];   /* or empty */
     char self[NODE_NAME_MAX + 1];
-    uint32_t voters, voters_up, rooms_total, people_total;
+    uint32_t voters, voters_up, rooms_total;
     size_t rooms_count, people_count, nodes_count, events_count;
     struct overview_room rooms[LIST_ROOMS_MAX];
     struct member_status nodes[MEMBERS_MAX];          /* sorted by name */

@@ -111,6 +111,8 @@ static void fill(struct form_page *page, struct room_settings_page *view,
     if (view->typed_name.len == 0) view->typed_name = card->name;
     fill_kind(page, view, card);
     fill_people(page, view, card);
+    if (view->leaving != NULL && view->members_total == 1)
+        view->leaving = "You are the last member. Nobody can ever open this room again.";
 }
 
 static void show(struct form_page *page)

@@ -1,5 +1,7 @@
 /* The pages that list all rooms and all people, and start new rooms and direct conversations:
  * /-/rooms and /-/people. */
+#include <stdio.h>
+
 #include "api/accounts/lists.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -20,7 +22,7 @@ struct rooms_person {
 
 struct rooms_page {
     struct form_view f;
-    const char *title, *find_label, *on_rooms, *on_people, *note;
+    const char *title, *on_rooms, *on_people, *note;
     struct slice login, words, name, members;
     bool is_creating, is_private;
     struct rooms_room *rooms;
@@ -60,7 +62,6 @@ static void fill_rooms(struct form_page *page, struct rooms_page *view)
     const struct action *create = &action_create_room;
     struct cards cards = list_rooms(page->ctx, view->words);
     view->title = "All rooms";
-    view->find_label = "Find a room";
     view->on_rooms = "page";
     view->rooms = arena_take(&page->arena, ROWS_MAX * sizeof *view->rooms);
     for (size_t i = 0; i < cards.count && view->rooms_count < ROWS_MAX; i++)
@@ -73,27 +74,28 @@ static void fill_rooms(struct form_page *page, struct rooms_page *view)
     view->is_private = form_page_typed(page, create, "private").len > 0;
 }
 
+/* Those who are chosen stay in the list while the reader searches for others. */
 static void fill_people(struct form_page *page, struct rooms_page *view)
 {
-    struct buf *text = &page->ctx->api->site->text;
     struct list list = list_people(page->ctx->accounts);
+    size_t found = 0;
     view->title = "New direct message";
-    view->find_label = "Find a person";
     view->on_people = "page";
-    view->people = arena_take(&page->arena, ROWS_MAX * sizeof *view->people);
-    for (size_t i = 0; i < list.count && view->people_count < ROWS_MAX; i++) {
+    view->people = arena_take(&page->arena, (ROWS_MAX + PARAMS_MAX) * sizeof *view->people);
+    for (size_t i = 0; i < list.count; i++) {
         const struct account *account = list.items[i].account;
-        buf_reset(text);
-        buf_printf(text, "@%s", account->login);
-        if (!account->is_active || !(list_matches(buf_slice(text), view->words) ||
-                                     list_matches(account_name(account), view->words)))
-            continue;
-        buf_add_char(text, '\0');
-        struct slice box = form_page_keep(page, text);
-        view->people[view->people_count++] = (struct rooms_person){
-            .name = account_name(account),
-            .box = slice_from(box.at),
-            .is_chosen = form_page_typed(page, &action_open_direct, box.at).len > 0};
+        char box[LOGIN_MAX + 2];
+        snprintf(box, sizeof box, "@%s", account->login);
+        bool is_chosen = params_has(&page->query, box);
+        bool is_found = found < ROWS_MAX && !is_chosen &&
+                        (list_matches(slice_from(box), view->words) ||
+                         list_matches(account_name(account), view->words));
+        if (!account->is_active || !(is_chosen || is_found)) continue;
+        found += is_found;
+        view->people[view->people_count++] =
+            (struct rooms_person){.name = account_name(account),
+                                  .box = arena_keep(&page->arena, slice_from(box)),
+                                  .is_chosen = is_chosen};
     }
     mem_free(list.items);
 }
@@ -110,7 +112,7 @@ static void show(struct form_page *page)
         fill_people(page, &view);
     size_t count = view.rooms_count + view.people_count;
     if (count == 0) view.note = "Nothing was found.";
-    if (count == ROWS_MAX) view.note = "There may be more. Type a name to find it.";
+    if (count >= ROWS_MAX) view.note = "There may be more. Type a name to find it.";
     form_page_render(page, &render);
     rooms_render(&render, &view, NULL);
     form_page_respond(page, view.title);
@@ -133,7 +135,8 @@ void handle_browse(struct request_context *ctx, const struct http_request *reque
     struct form_page *page = form_page_new(ctx, request, show);
     (void)match;
     if (page == NULL) return;
-    if (context_is_read(ctx)) {
+    if (!context_is_read(ctx)) params_read_form(&page->query, request->body);
+    if (context_is_read(ctx) || slice_is(params_get(&page->query, "do"), "find")) {
         show(page);
         return;
     }

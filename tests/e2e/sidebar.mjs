@@ -99,7 +99,7 @@ describe('with accounts', () => {
     assert.deepEqual(notices(per), ['hello @per']);
     assert.doesNotMatch(JSON.stringify(per.received), new RegExp(`Board|${board}`));
     await press(kari, 'Add to this room');
-    await shows(per, 'Mentions | Rooms | *Board <1> | lobby | Direct messages');
+    await shows(per, '*Mentions @1 | Rooms | *Board <1> @1 | lobby | Direct messages');
     await per.context.close();
   });
 
@@ -169,10 +169,41 @@ describe('with accounts', () => {
     await enter(kari, 'ant');
     await kari.page.locator('#messages > li', { hasText: 'news' }).hover();
     await press(kari, 'Mark unread');
-    for (const tab of [kari, phone]) await shows(tab, 'Mentions | Starred | zoo | Rooms | *ant 2 | lobby | Direct messages | Ola H');
+    const unread = '*Mentions @1 | Starred | zoo | Rooms | *ant @1 | lobby | Direct messages | Ola H';
+    for (const tab of [kari, phone]) await shows(tab, unread);
+    const replies = () => kari.received.filter(frame => frame[4].response?.rendered).length, joins = replies();
+    await kari.page.evaluate(() => window.liveSocket.disconnect(() => window.liveSocket.connect()));
+    await until('the page has joined again', () => replies() > joins);
+    await shows(kari, unread);
     await enter(kari, 'zoo');
     await enter(kari, 'ant');
     await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | lobby | Direct messages | Ola H');
+  });
+
+  test('Enter in the list of rooms opens the match; a search for people keeps the chosen ones', limit, async () => {
+    await kari.page.keyboard.press('Control+k');
+    await kari.page.fill('#room', 'ola');
+    await kari.page.keyboard.press('Enter');
+    await heading(kari, 'Ola H');
+    await kari.page.getByRole('link', { name: 'New direct message' }).click();
+    await kari.page.check('[name="@ola"]');
+    await kari.page.fill('#q', 'per');
+    await Promise.all([kari.page.waitForEvent('load'), kari.page.keyboard.press('Enter')]);
+    await kari.page.check('[name="@per"]');
+    await kari.accessible();
+    await press(kari, 'Start a conversation');
+    await heading(kari, /Ola H, Per B|Per B, Ola H/);
+    await call('kari', `PATCH /api/rooms${new URL(kari.page.url()).pathname}`, { hidden: true });
+  });
+
+  test('her own first message is not unread, and one by an edit does not wait for later members', limit, async () => {
+    await call('kari', 'POST /api/rooms', { name: 'mine' });
+    await say('kari', 'mine', 'from a script');
+    await call('ola', 'POST /api/rooms', { name: 'late' });
+    await call('ola', `PATCH /api/rooms/late/messages/${await say('ola', 'late', 'hi')}`, { text: 'hi @all' });
+    await call('ola', 'PUT /api/rooms/late/members/kari');
+    await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | *late | lobby | mine | Direct messages | Ola H');
+    for (const room of ['mine', 'late']) await call('kari', `DELETE /api/rooms/${room}/members/kari`);
   });
 
   test('writing joins a room, and open pages follow its new name and its archiving', limit, async () => {

@@ -230,7 +230,7 @@ static void erased_bodies_change_no_account(void **state)
 
 static void the_stored_form_has_every_member(void **state)
 {
-    enum { HEAD = 6 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 + 4 + 33 };
+    enum { HEAD = 6 + 6 * 8 + LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + 8 + 16 + 4 + 41 };
     struct shared *bytes = account_new(1, 1);
     struct account *account = (void *)bytes->bytes;
     struct credential *credential = account->credentials;
@@ -241,7 +241,7 @@ static void the_stored_form_has_every_member(void **state)
     account->memberships = membership;
     account->memberships_count = 1;
     membership->room.bytes[15] = 3;
-    membership->joined_at = membership->hidden_at = UINT64_MAX;
+    membership->since = membership->joined_at = membership->hidden_at = UINT64_MAX;
     membership->flags = 2 * MEMBERSHIP_DIRECT - 1;
     account->id.bytes[15] = account->reset_by.bytes[15] = 1;
     account->role = credential->role = ROLE_ADMIN;
@@ -272,6 +272,7 @@ static void the_stored_form_has_every_member(void **state)
                                 sizeof membership->room);
             assert_true(copy->memberships->joined_at == UINT64_MAX &&
                         copy->memberships->hidden_at == UINT64_MAX);
+            assert_int_equal(copy->memberships->since, UINT64_MAX);
             assert_int_equal(copy->memberships->flags, membership->flags);
             copy->memberships = membership;
             assert_memory_equal(copy, account, sizeof *account + sizeof *credential);

@@ -76,7 +76,7 @@ static void a_flood_in_one_room_leaves_the_mentions_of_others(void **state)
 static void invented_names_do_not_grow_the_index_for_ever(void **state)
 {
     struct mentions *mentions = mentions_new();
-    const uint64_t last = MENTIONS_TOTAL_MAX / MENTION_TARGETS_MAX + 1;
+    const uint64_t last = MENTIONED_MAX / MENTION_TARGETS_MAX + 1;
     (void)state;
     for (uint64_t number = 1; number <= last; number++) {
         struct mention_targets targets = {.count = MENTION_TARGETS_MAX};

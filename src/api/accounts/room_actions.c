@@ -87,17 +87,20 @@ void plan_default_rooms(struct task *task)
 static struct slice take_room_name(struct task *task, bool is_private)
 {
     struct slice name = slice_trim(task_field(task, "name"));
-    enum chat_rejection rejection = CHAT_ROOM_INVALID;
     struct buf normal;
-    buf_init(&normal, ROOM_MAX);
-    if (is_private) {
-        rejection = chat_check_body(EVENT_ROOM_RENAMED, name, 0, 0);
-    } else if (room_name_add(&normal, slice_skip(name, slice_starts(name, slice_of("#"))))) {
-        name = arena_keep(&task->texts, buf_slice(&normal));
-        if (!text_has_unseen(name)) rejection = CHAT_ACCEPTED;
-    }
-    buf_close(&normal);
+    if (!is_private) name = slice_skip(name, slice_starts(name, slice_of("#")));
+    enum chat_rejection rejection = chat_check_body(EVENT_ROOM_RENAMED, name, 0, 0);
     if (rejection != CHAT_ACCEPTED) task_reject(task, rejection);
+    if (rejection != CHAT_ACCEPTED || is_private) return name;
+    buf_init(&normal, ROOM_MAX);
+    if (room_name_add(&normal, name) && !text_has_unseen(buf_slice(&normal)))
+        name = arena_keep(&task->texts, buf_slice(&normal));
+    else if (normal.len == 0 && text_room(&normal, name))
+        task_fail(task, 422, chat_rejection_code(CHAT_ROOM_INVALID), "name",
+                  "That name is reserved, because one of Live Tea's own addresses has it.");
+    else
+        task_reject(task, CHAT_ROOM_INVALID);
+    buf_close(&normal);
     return name;
 }
 

@@ -755,6 +755,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     event_store_meta(options->store, &domain->meta);
     domain->raft_durable = domain->meta.raft_durable;
     markers_keeper_open(&domain->markers, options->dir);
+    domain->markers.chat = &domain->chat;
 
     uv_loop_init(&domain->loop);
     uv_sem_init(&domain->quiet, 0);

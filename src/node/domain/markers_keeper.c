@@ -9,7 +9,7 @@ enum { TELL_EVERY_MS = 1000, AFTER_FAILURE_MS = 60 * 1000, WRITTEN_MAX = 100 * 1
 
 struct written { /* a message */
     struct sender_id sender_id;
-    struct room_key room;
+    struct room_id room;
     uint64_t seq;
 };
 
@@ -31,11 +31,22 @@ void markers_keeper_wrote(struct markers_keeper *keeper, const struct event *eve
     if (!slice_equal(event->room, slice_make(keeper->room, keeper->room_len))) {
         keeper->room_len = event->room.len;
         memcpy(keeper->room, event->room.at, event->room.len);
-        room_key_of(&keeper->room_key, event->room);
+        room_id_of(&keeper->room_id, event->room);
     }
     const struct written written = {
-        .sender_id = event->sender_id, .room = keeper->room_key, .seq = event->seq};
+        .sender_id = event->sender_id, .room = keeper->room_id, .seq = event->seq};
     buf_append(&keeper->written, &written, sizeof written);
+}
+
+/* A member who has never opened the room has no position that could move on. */
+static bool is_first_after_joining(const struct markers_keeper *keeper,
+                                   const struct written *written)
+{
+    if (keeper->chat == NULL) return false;
+    const struct account *sender = accounts_find(keeper->chat->accounts, &written->sender_id);
+    const struct membership *membership = account_membership(sender, &written->room);
+    return membership != NULL && membership->joined_at + 1 == written->seq &&
+           account_is_person(sender);
 }
 
 static void take_written(struct markers_keeper *keeper)
@@ -43,7 +54,10 @@ static void take_written(struct markers_keeper *keeper)
     for (size_t at = 0; at < keeper->written.len; at += sizeof(struct written)) {
         struct written written;
         memcpy(&written, keeper->written.at + at, sizeof written);
-        markers_wrote(keeper->markers, &written.sender_id, &written.room, written.seq);
+        struct room_key room = room_key_of_id(&written.room);
+        if (is_first_after_joining(keeper, &written))
+            markers_raise_lasting(keeper->markers, &written.sender_id, &room, written.seq + 1);
+        markers_wrote(keeper->markers, &written.sender_id, &room, written.seq);
     }
     buf_shrink(&keeper->written, 4096);
 }

@@ -10,6 +10,7 @@
 #include "store/markers_file.h"
 
 struct markers_keeper {
+    const struct chat *chat; /* may be NULL; set it after markers_keeper_open */
     struct read_markers *markers;
     /* its own */
     struct data_dir *dir;
@@ -18,7 +19,7 @@ struct markers_keeper {
     struct buf written;  /* struct written: messages since then */
     char room[ROOM_MAX]; /* of the last one, and its key */
     size_t room_len;
-    struct room_key room_key;
+    struct room_id room_id;
     uv_work_t work;
     bool is_saving;
     int status; /* of the last save */

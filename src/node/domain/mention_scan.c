@@ -8,6 +8,7 @@
 
 enum {
     STEP_BYTES = 2 * 1024 * 1024,
+    OPEN_NAMES_MAX = 32, /* of one message in an open cluster, where any word can be a name */
     NEWS_MAX = 256,      /* of one step */
     FRESH_MS = 60 * 1000 /* older mentions make no notice */
 };
@@ -50,15 +51,15 @@ struct finding {
     struct mention_targets seen; /* hashes of names, so that each is looked up once */
 };
 
-/* Outsiders of a private room get nothing, not even a place among their mentions. */
 static void add_person(struct finding *finding, const struct sender_id *id)
 {
     const struct accounts *accounts = finding->scan->step.accounts;
-    const struct account *account = accounts_find(accounts, id);
-    if (sender_id_equal(id, &finding->event->sender_id)) return;
-    if (accounts_enabled(accounts) && !account_is_person(account)) return;
-    if (!finding->mention.is_private || account_membership(account, &finding->mention.room) != NULL)
-        mention_targets_add(&finding->targets, mention_target(id));
+    const struct mention *mention = &finding->mention;
+    if (sender_id_equal(id, &mention->sender_id)) return;
+    if (accounts_enabled(accounts) && !account_is_person(accounts_find(accounts, id))) return;
+    mention_targets_add(&finding->targets, mention->is_private
+                                               ? mention_target_in(id, &mention->room)
+                                               : mention_target(id));
 }
 
 static void take_name(void *owner, struct slice name)
@@ -69,6 +70,7 @@ static void take_name(void *owner, struct slice name)
     mention_targets_add(&finding->seen, name_hash(name));
     if (finding->seen.count == count) return;
     if (!accounts_enabled(accounts)) {
+        if (count >= OPEN_NAMES_MAX) return;
         mention_targets_add(&finding->targets,
                             name_is_everybody(name) ? MENTION_EVERYBODY : name_hash(name));
     } else if (name_is_everybody(name)) {

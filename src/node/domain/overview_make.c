@@ -164,7 +164,6 @@ struct shared *overview_make(const struct overview_input *input)
     overview->voters_up = (uint32_t)cluster->voters_up;
     overview->rooms_total = (uint32_t)(input->chat->rooms_count - input->chat->private_count);
     overview->has_accounts = accounts_enabled(input->chat->accounts);
-    overview->people_total = (uint32_t)presence_total(input->presence);
 
     const struct chat_room *room = input->chat->newest;
     for (; room != NULL && overview->rooms_count < LIST_ROOMS_MAX; room = room->older)

@@ -226,6 +226,17 @@ static bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
 
 /* ---- edits, removals and reactions ---- */
 
+/* The store may be ahead of this thread's mailbox, where a removal from the room may still wait. So
+ * a private text counts only once the thread has the tables of its time. */
+static bool is_too_new(const struct web_thread *thread, const struct event *message)
+{
+    struct changes changes;
+    if (!room_is_private(message->room)) return false;
+    bool is_edited = changes_read(&changes, message->changes) && changes.edits_count > 0;
+    return (is_edited ? changes_edit(&changes, changes.edits_count - 1) : message->number) >
+           web_thread_known(thread);
+}
+
 /* Reads a message from the store. Returns false if it is not there. */
 static bool read_message(struct rooms *rooms, const struct room_access *access, uint64_t number,
                          struct message *message)
@@ -234,7 +245,8 @@ static bool read_message(struct rooms *rooms, const struct room_access *access, 
     struct event event;
     struct slice bytes;
     if (event_reader_begin(reader, NULL) != 0) return false;
-    bool is_found = event_reader_one(reader, access, number, &event, &bytes) == 0;
+    bool is_found = event_reader_one(reader, access, number, &event, &bytes) == 0 &&
+                    !is_too_new(rooms->thread, &event);
     if (is_found) {
         struct shared *copy = shared_copy(bytes);
         message_keep(message, copy, &event);

@@ -24,8 +24,7 @@ static struct command_msg *command_msg_new(struct web_thread *thread, const stru
     msg->thread = thread;
     msg->started_ns = clock_ns();
     msg->deadline_ms = clock_ms() + RETRY_MAX_MS;
-    msg->applied =
-        thread->applied > thread->accounts_number ? thread->applied : thread->accounts_number;
+    msg->applied = web_thread_known(thread);
     command_copy(&msg->request.command, command, msg->text);
     return msg;
 }

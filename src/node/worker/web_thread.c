@@ -105,6 +105,14 @@ static void take_events(struct web_thread *thread, struct events_msg *msg)
     mem_free(msg);
 }
 
+static void take_mentions(struct web_thread *thread, struct mentions_msg *msg)
+{
+    if (msg->count > 0 && msg->news[msg->count - 1].mention.since > thread->accounts_number)
+        thread->accounts_number = msg->news[msg->count - 1].mention.since;
+    viewers_mention(thread->viewers, msg);
+    mentions_msg_free(msg);
+}
+
 static void take_tail(struct web_thread *thread, struct room_msg *msg)
 {
     if (msg->number > thread->applied) thread->applied = msg->number;
@@ -188,10 +196,7 @@ static void on_msg(void *owner, struct msg *msg)
         break;
     }
     case MSG_ACCOUNTS: take_accounts(thread, (const struct accounts_msg *)msg); break;
-    case MSG_MENTIONS:
-        viewers_mention(thread->viewers, (const struct mentions_msg *)msg);
-        mentions_msg_free((struct mentions_msg *)msg);
-        return;
+    case MSG_MENTIONS: take_mentions(thread, (struct mentions_msg *)msg); return;
     case MSG_EVENTS: take_events(thread, (struct events_msg *)msg); return;
     case MSG_ROOM_LOADED: take_tail(thread, (struct room_msg *)msg); return;
     case MSG_EVENT_WAIT: viewers_reached(thread->viewers, (struct event_wait *)msg); break;

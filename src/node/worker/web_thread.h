@@ -54,7 +54,7 @@ struct web_thread {
     struct accounts *accounts; /* the newest table; take a reference to keep it */
     struct catalog *catalog;   /* the same */
     struct mentions *mentions;
-    uint64_t accounts_number; /* the newest event when they were sent; may be above `applied` */
+    uint64_t accounts_number; /* they are valid for this event, which may be above `applied` */
     struct channel *channels; /* sessions.h */
     bool is_renewing;         /* a session's renewal waits for its response */
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
@@ -109,6 +109,11 @@ void web_thread_free(struct web_thread *thread);
 /* ---- for the thread's parts, in its loop ---- */
 
 struct directory web_thread_directory(const struct web_thread *thread);
+/* The newest event that the thread knows of. Its tables are at least as new. */
+static inline uint64_t web_thread_known(const struct web_thread *thread)
+{
+    return thread->applied > thread->accounts_number ? thread->applied : thread->accounts_number;
+}
 /* Calls room_access_new with the thread's newest tables. */
 static inline struct room_access *web_thread_room(const struct web_thread *thread,
                                                   const struct principal *principal,
