@@ -1,10 +1,11 @@
-// If the permission check refuses a room, nothing of that room leaves the node.
-//
-// One node runs a build whose check refuses the room "hideaway" (hide_room.c). The other runs the
-// normal program: it fills the room, and shows that the same requests do find it.
+// Nothing of a private room or a direct conversation reaches an outsider, a former member, an
+// administrator or a bot. A member sends the same requests, to show that they find the secrets.
 //
 // Routes, pages, socket events and kinds of commands are read from the source, so new ones are
 // covered without a change here.
+//
+// KEY and TITLE in a request are placeholders. Such a request is sent for each real room and for a
+// made-up one, and the answers must be equal. An answer may repeat what the client has sent.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
@@ -12,13 +13,13 @@ import http from 'node:http';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { Cluster, top } from '../lib/cluster.mjs';
+import { attribute, tags } from '../lib/html.mjs';
 import { request } from '../lib/http.mjs';
-import { Page, Socket, View, visit } from '../lib/phoenix.mjs';
+import { Socket, View } from '../lib/phoenix.mjs';
+import { Guest, addPerson, enable, must, operate } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
-const room = 'hideaway';
-const secrets = /hideaway|classified|insider/i; // its name, its texts, and the person in it
 
 const source = folder => fs.readdirSync(path.join(top, folder)).filter(name => /\.[ch]$/.test(name))
   .map(name => fs.readFileSync(path.join(top, folder, name), 'utf8').replaceAll('\\\n', '')).join('\n');
@@ -32,140 +33,263 @@ const viewEvents = found(source('src/pages'), /slice_is\(event, "(\w+)"\)/g);
 const sayEvents = found(source('src/live'), /slice_is\(request->event, "(\w+)"\)/g).filter(name => !name.startsWith('phx_'));
 const kinds = found(source('src/chat'), /X\(EVENT_\w+,\s*"(\w+)"/g);
 
-let cluster, hiding, normal, insider, number, token, endpoint;
+const mentions = '@outsider @former @boss @friend @robot';
+const listsPeople = /^\/(api\/(accounts|audit|rooms\/lobby\/members)|-\/(people|admin|rooms\/lobby))\b/;
+const showsCounters = /^\/(metrics|cluster|-\/cluster)\b/;
+
+// The insider is present only in the hidden rooms, and the herald writes only in public ones.
+let cluster, node, endpoint, insider, herald, friend, outsiders, robot, rooms, secrets, prepared;
 const delivered = [];
 
-async function writeBoth(text) {
-  const sent = await insider.say(`needle classified ${text} @Kari`);
-  const last = await normal.post('lobby', `needle ${text}`);
-  await until('both nodes have stored it', async () => (await hiding.events()).some(event => event.text === `needle ${text}`));
-  return { number: sent.number, last };
+async function person(login, more) {
+  const token = await addPerson(cluster, login, more), guest = await new Guest(node).signIn(login);
+  return { login, token, guest, page: guest.page, id: (await must(node, 'GET /api/me', token)).id };
+}
+const write = async (who, room, text) => (await must(node, `POST /api/rooms/${room}/messages`, who.token, { text })).number;
+
+/* Writes in the hidden rooms, and then in the lobby. Resolves to a word of the public message. */
+async function writeEverywhere() {
+  const marker = randomUUID();
+  for (const room of rooms) await write(insider, room.key, `needle classified ${mentions} @all`);
+  await write(herald, 'lobby', `${marker} needle ${mentions}`);
+  return marker;
 }
 
 before(async () => {
   endpoint = http.createServer((incoming, response) => incoming.on('data', part => delivered.push(String(part))).on('end', () => response.end()));
   await new Promise(resolve => { endpoint.listen(0, '127.0.0.1', resolve); });
-  cluster = await Cluster.prepare({ nodes: 2, options: ['--chat-rate', '0'] });
-  [hiding, normal] = cluster.nodes;
+  cluster = await Cluster.prepare({ nodes: 1, options: ['--chat-rate', '0'] });
   const hooks = path.join(cluster.dir, 'hooks');
-  fs.writeFileSync(hooks, `all http://127.0.0.1:${endpoint.address().port}/ whsec_${'A'.repeat(32)} *\n`, { mode: 0o600 });
-  hiding.program = process.env.LIVETEA_HIDING_BIN ?? path.join(top, 'build/dev/tests/e2e/livetea_hiding');
-  hiding.start(['--node-hooks-file', hooks]);
-  normal.start();
-  await cluster.ready();
-  await until('the hiding node leads', async () => (await cluster.leader()) === hiding ||
-    (await normal.admin('POST', 'transfer', { to: hiding.name })).status === 200);
-  token = await until('a bot is added', async () => (await normal.admin('POST', 'programs', { name: 'robot', read: true })).value.token);
-  insider = await visit(normal.url, `/${room}`, { name: 'Insider' });
-  ({ number } = await insider.say('needle classified first'));
-  const described = await request(`${normal.url}/api/rooms/${room}`, { method: 'PATCH',
-    headers: { 'content-type': 'application/json' }, body: '{"sender":"Insider","description":"classified topic"}' });
-  assert.equal(described.status, 200);
-  await writeBoth('before');
+  fs.writeFileSync(hooks, `relay http://127.0.0.1:${endpoint.address().port}/ whsec_${'A'.repeat(32)} *\n`, { mode: 0o600 });
+  node = await cluster.nodes[0].start(['--node-hooks-file', hooks]).ready();
+  await enable(cluster);
+  [insider, herald, friend, ...outsiders] = await Promise.all([...['insider', 'herald', 'friend', 'outsider', 'former'].map(login => person(login)),
+    person('boss', { role: 'admin' })]);
+  const [, former] = outsiders;
+  robot = { login: 'robot', token: (await operate(cluster, 'POST /api/bots', { name: 'robot', read: true })).token };
+  await operate(cluster, 'POST /api/bots', { name: 'relay', read: true });
+
+  const made = [await must(node, 'POST /api/rooms', insider.token, { name: 'hideaway', private: true, members: ['friend', 'former', 'relay'] }),
+    await must(node, 'POST /api/direct', insider.token, { with: ['friend'] })];
+  rooms = made.map(({ room }) => ({ key: room, title: 'hideaway' }));
+  const [hideaway, direct] = rooms;
+  await must(node, `PATCH /api/rooms/${hideaway.key}`, insider.token, { description: 'classified topic' });
+  await must(node, `PATCH /api/rooms/${hideaway.key}`, former.token, { starred: true });
+  hideaway.number = await write(former, hideaway.key, 'needle classified first');
+  direct.number = await write(insider, direct.key, 'needle classified first');
+  await writeEverywhere();
+  await until('the former member has a mention there', async () => /classified/.test((await former.guest.open('/-/mentions')).html));
+  await must(node, `DELETE /api/rooms/${hideaway.key}/members/former`, insider.token);
+  prepared = await write(herald, 'lobby', 'prepared');
+  const marker = await writeEverywhere();
+  await until('the mentions are indexed', async () => (await friend.guest.open('/-/mentions')).html.includes(marker));
+
+  // A room's mark is the CSS class that carries its unread count.
+  const items = tags((await friend.guest.open('/')).html, 'li');
+  const marks = rooms.map(({ key }) => attribute(items.find(tag => attribute(tag, 'id')?.endsWith(key.slice(1))), 'class'));
+  secrets = new RegExp(['hideaway', 'classified', ...rooms.map(({ key }) => key.slice(1)), ...marks].join('|'), 'i');
+  for (const room of rooms) await join(insider, `/${room.key}`);
 }, limit);
 
 after(async () => {
-  await insider?.close();
   await cluster?.down();
   endpoint.close();
 }, limit);
 
+const madeUp = room => ({ ...room, key: room.key.slice(0, -8) + [...room.key.slice(-8)].map(letter => (letter === '0' ? '1' : '0')).join(''), title: 'nonesuch' });
+const fill = (text, room) => text.replaceAll('KEY', room.key).replaceAll('TITLE', room.title).replaceAll('NUMBER', room.number);
+
+/* Blanks an answer's random tokens, and the key or title if the request `sent` had them. */
+function blank(answer, sent, room) {
+  let text = answer.replace(/(data-phx-session="|nonce-|nonce="|name="(?:nonce|_csrf_token)" value="|livetea=)[^"';]*/g, '$1');
+  if (sent.includes('KEY')) text = text.replaceAll(room.key.slice(1), 'KEY');
+  return sent.includes('TITLE') ? text.replaceAll(room.title, 'TITLE') : text;
+}
+
+/* Resolves to the findings for one request. `send` resolves to the answer for a room, as text. */
+async function check(what, send, { isComparable = true, mayNameInsider = false } = {}) {
+  const hasKey = /KEY|TITLE/.test(what), findings = [];
+  for (const room of hasKey || what.includes('NUMBER') ? rooms : rooms.slice(0, 1)) {
+    // Pages show the time, so a difference counts only if it lasts.
+    for (let tries = 3; tries > 0; tries--) {
+      const real = blank(await send(room), what, room);
+      const leak = secrets.exec(real) ?? (mayNameInsider ? null : /insider/.exec(real));
+      if (leak) findings.push(`${what} shows ${real.slice(Math.max(0, leak.index - 60), leak.index + 60)}`);
+      const other = hasKey && isComparable && !leak ? blank(await send(madeUp(room)), what, madeUp(room)) : real;
+      if (other === real) break;
+      const from = Math.max(0, real.split('').findIndex((letter, i) => letter !== other[i]) - 60);
+      if (tries === 1) findings.push(`${what} differs: ${real.slice(from, from + 200)} <> ${other.slice(from, from + 200)}`);
+    }
+  }
+  return findings;
+}
+
 /* Each path that the pattern can stand for, with the hidden message's number in either room. */
-function pathsOf(pattern) {
-  const values = { room: [room, 'lobby'], number: [number], token: [token], emoji: ['%F0%9F%91%8D'], page: pages };
+function pathsOf(pattern, who) {
+  const values = { room: ['KEY', 'lobby'], number: ['NUMBER'], token: ['TOKEN'], emoji: ['%F0%9F%91%8D'], page: pages,
+    login: pattern.includes(':room') ? [who.login, 'friend', 'nobody'] : ['nobody'] };
   return pattern.split('/').slice(1).reduce((paths, part) => paths.flatMap(start =>
-    (part.startsWith(':') ? values[part.slice(1)] ?? [room] : [part]).map(value => `${start}/${value}`)), ['']);
+    (part.startsWith(':') ? values[part.slice(1)] ?? ['KEY'] : [part]).map(value => `${start}/${value}`)), ['']);
 }
 
-/* Sends every route's requests as every kind of principal. Returns those that got a secret. */
-async function walkRoutes(node, methods) {
-  const page = await Page.open(node.url, '/lobby', { name: 'Kari' });
-  const callers = { anonymous: {}, visitor: { cookie: page.cookie }, bot: { authorization: `Bearer ${token}` },
-    operator: { authorization: `Bearer ${cluster.token()}` } };
-  const queries = ['', '?q=needle', '?kinds=all', `?kinds=all&room=${room}`, '?after=0', `?before=${number + 1}`];
-  const form = new URLSearchParams({ _csrf_token: page.csrf, name: 'Kari', room, message: 'hello' }).toString();
-  const bodies = [['application/x-www-form-urlencoded', form], ...[{}, { text: 'hello' }, { description: 'hello' }, { text: 'hello', reply_to: number }]
-    .flatMap(body => [body, { sender: 'cron', ...body }]).map(body => ['application/json', JSON.stringify(body)])];
-  const leaks = [];
+/* Only hidden rooms get the bodies that manage a room, so that the lobby stays as it is. */
+function bodiesOf(where, who) {
+  const manages = where.includes('KEY');
+  if (where.startsWith('/api/')) {
+    return ['{}', '{"text":"hello","reply_to":NUMBER}', ...(manages ? ['{"text":"hello"}', '{"text":""}', '{"description":"hello"}',
+      '{"name":"hello"}', '{"archived":true}', '{"default":true}', '{"starred":true}', '{"colour":"red"}', '{'] : [])];
+  }
+  return ['room=KEY&back=/KEY&message=hello', 'room=TITLE', ...(manages ? ['do=change&name=hello', 'do=change&archived=true',
+    `do=add&members=${who.login}`, 'do=remove&login=friend'] : [])];
+}
+
+/* Sends every route's requests with these methods. Resolves to the findings. */
+async function walkRoutes(who, methods) {
+  const queries = ['', '?q=needle', '?q=TITLE', '?q=needle+in:KEY', '?q=needle+in:TITLE', '?kinds=all', '?kinds=all&room=KEY', '?after=0', '?before=999'];
+  const findings = [];
   for (const { method, pattern } of routes.filter(route => methods.includes(route.method))) {
-    for (const [caller, headers] of Object.entries(callers)) {
-      // A backup has everything. An operator's other writes would change the cluster.
-      if (caller === 'operator' && (pattern.endsWith('/backup') || (method !== 'GET' && !pattern.includes(':room')))) continue;
-      const asked = pathsOf(pattern).flatMap(where => method === 'GET' ? queries.map(query => [where + query])
-        : bodies.map(([type, body]) => [where, body, { 'content-type': type, 'content-length': body.length }]));
-      for (const [where, body, more] of asked) {
-        const response = await request(node.url + where, { method, body, headers: { ...headers, ...more } });
-        assert.notEqual(response.status, 500, `${method} ${where}`);
-        if (secrets.test(response.rawHeaders.join('\n') + response.text)) leaks.push(`${method} ${where} as ${caller}`);
-      }
+    const isForm = method !== 'GET' && !pattern.startsWith('/api/');
+    const proof = who.page && !pattern.startsWith('/api/') ? { cookie: who.page.cookie } : { authorization: `Bearer ${who.token}` };
+    const requests = pathsOf(pattern, who).flatMap(where =>
+      (method === 'GET' ? queries.map(query => [where + query, '']) : bodiesOf(where, who).map(body => [where, body])));
+    for (const [where, content] of requests) {
+      findings.push(...await check(`${method} ${where} ${content}`, async room => {
+        const body = fill(content, room) + (isForm ? `&_csrf_token=${encodeURIComponent(who.page?.csrf)}` : '');
+        const type = { 'content-type': isForm ? 'application/x-www-form-urlencoded' : 'application/json', 'content-length': body.length };
+        const { status, headers, text } = await request(node.url + fill(where, room).replace('TOKEN', robot.token),
+          { method, body, headers: { ...proof, ...(body ? type : {}) } });
+        assert.ok(status < 500 && status !== 429, `${method} ${where}: ${status} ${text}`);
+        return `${status} ${JSON.stringify({ ...headers, date: undefined, 'x-livetea-nonce': undefined })}\n${text}`;
+      }, { isComparable: !showsCounters.test(where), mayNameInsider: listsPeople.test(where) }));
     }
   }
-  return leaks;
+  return findings.map(finding => `${who.login}: ${finding}`);
 }
 
-/* Sends every socket event from every page, while the room is in use. Returns the leaks. */
-async function walkSockets(node, sentKinds) {
-  const page = await Page.open(node.url, '/lobby', { name: 'Kari' });
-  const views = [];
-  for (const where of ['/lobby', `/${room}`, `/${room}/${number}`, `/lobby/${number}`, ...pages.map(name => `/-/${name}`)]) {
-    const socket = await Socket.open(node.url, { csrf: page.csrf });
-    const view = new View(page, socket);
-    views.push(view);
-    await view.join({ url: node.url + where });
-    await socket.ask('1', '1', 'say', 'phx_join', { session: page.session });
-    for (const target of [`/${room}`, '/lobby']) {
-      const payload = { room: target, rooms: [`/${room}`, '/lobby'], number, about: number, text: '+👍' };
-      for (const event of sayEvents) {
-        for (const kind of event === 'say' ? sentKinds : [undefined])
-          await socket.ask('1', socket.nextRef(), 'say', event, { ...payload, kind, id: randomUUID() });
-      }
+/* Joins a page, which may fail, and the topic "say". */
+async function join({ page }, where) {
+  const view = new View(page, await Socket.open(node.url, { csrf: page.csrf }));
+  view.reply = await view.join({ url: node.url + where });
+  view.socket.sayRef = '1';
+  await view.socket.ask('1', '1', 'say', 'phx_join', { session: page.session });
+  return view;
+}
+const tell = async ({ socket }, event, payload = {}) => (await socket.ask(socket.sayRef, socket.nextRef(), 'say', event, payload))[4];
+const framesOf = view => view.socket.frames.map(frame => frame.text).join('\n');
+const publicPages = ['/lobby', ...pages.map(name => `/-/${name}`)];
+
+/* Sends every socket event from every page. Each socket stays below its limit of 100 events in a
+ * burst, beyond which the node ignores some. Resolves to the findings. */
+async function walkSockets(who, sentKinds) {
+  const findings = [];
+  for (const where of [...publicPages, '/KEY', '/KEY/NUMBER', '/lobby/NUMBER']) {
+    for (const target of where === '/lobby' ? ['/KEY', '/lobby'] : ['/KEY']) {
+      findings.push(...await check(`socket of ${where} for ${target} TITLE`, async room => {
+        const view = await join(who, fill(where, room)), replies = [view.reply];
+        const payload = { room: fill(target, room), rooms: [fill(target, room)], number: room.number, text: '+👍' };
+        for (const event of sayEvents) {
+          for (const kind of event === 'say' ? sentKinds : [undefined])
+            replies.push(await tell(view, event, { ...payload, kind, about: room.number, id: randomUUID() }));
+        }
+        if (sentKinds.length > 0 && target === '/KEY') replies.push(await tell(view, 'say', { ...payload, id: randomUUID() }));
+        for (const event of viewEvents) replies.push(await view.push(event, { id: `m-${room.number}`, room: room.title }));
+        if (where === '/lobby') replies.push(await view.patch(fill(target, room)));
+        await view.close();
+        // Pages change with presence, so they are searched for secrets but not compared.
+        const frames = blank(framesOf(view), `${where} ${target} TITLE`, room);
+        return JSON.stringify(replies, (name, value) => (name === 'rendered' || name === 'diff' ? undefined : value)) +
+          (secrets.test(frames) || /insider/.test(frames) ? frames : '');
+      }));
     }
-    // open_room only turns the typed name into a URL, so it gets a public one.
-    for (const event of viewEvents) await view.push(event, { id: `m-${number}`, room: 'lobby' });
   }
-  const patched = await View.join(page);
-  views.push(patched);
-  await patched.patch(`/${room}`);
-
-  await insider.socket.ask(insider.socket.sayRef, insider.socket.nextRef(), 'say', 'typing', {});
-  const marker = randomUUID();
-  await writeBoth(marker);
-  for (const { socket } of views.slice(0, 1))
-    await socket.frame('the notice of the public message', frame => frame[3] === 'notice' && frame.text.includes(marker));
-  await Promise.all(views.map(view => view.socket.heartbeat().then(() => view.close())));
-  return views.flatMap(view => view.socket.frames.map(frame => frame.text)).filter(text => secrets.test(text));
+  return findings.map(finding => `${who.login}: ${finding}`);
 }
+
+const asEach = async (callers, walk) => (await Promise.all(callers.map(walk))).flat();
 
 test('the source has the tables that this test reads', () => {
-  assert.ok(routes.length >= 35 && routes.every(route => route.method), JSON.stringify(routes));
-  for (const [list, member] of [[pages, 'cluster'], [viewEvents, 'older'], [sayEvents, 'source'], [kinds, 'token_set']])
+  assert.ok(routes.length >= 70 && routes.every(route => route.method), JSON.stringify(routes));
+  for (const [list, member] of [[pages, 'mentions'], [viewEvents, 'older'], [sayEvents, 'source'], [kinds, 'members_added']])
     assert.ok(list.includes(member), member);
+  assert.ok(kinds.length + sayEvents.length < 95);
 });
 
-test('a node that does not refuse the room shows it', limit, async () => {
-  const leaks = (await walkRoutes(normal, ['GET'])).join('\n');
-  for (const where of ['/ ', '/rooms?q=', '/api/search?q=', '/api/rooms ', '/api/events ', `/api/rooms/${room}/messages/${number} `])
-    assert.ok(leaks.includes(`GET ${where}`), where);
-  const frames = (await walkSockets(normal, [])).join('\n');
-  for (const part of ['"rendered"', '"notice"', '"text":"needle classified first"']) assert.ok(frames.includes(part), part);
+test('the totals count only public rooms', limit, async () => {
+  const members = await until('the insider is present', async () => {
+    const list = await must(node, 'GET /api/rooms', friend.token);
+    return list.rooms.filter(room => room.here === 1).length === 2 && list;
+  });
+  assert.equal(members.total, 3);
+  for (const { token } of [...outsiders, robot]) {
+    const list = await must(node, 'GET /api/rooms', token);
+    assert.deepEqual([list.total, list.rooms.map(({ room, here }) => [room, here])], [1, [['lobby', 0]]]);
+  }
+  await until('the report is new', async () => (await node.status()).chat.events > prepared);
+  assert.deepEqual([(await node.status()).chat.rooms, await node.metric('livetea_rooms')], [1, 1]);
 });
 
-test('no route shows a refused room', limit, async () => {
-  assert.deepEqual(await walkRoutes(hiding, Object.values(verbs)), []);
+test('no route shows a hidden room, or answers otherwise than for a made-up one', limit, async () => {
+  for (const methods of [['GET'], ['POST', 'PUT', 'PATCH', 'DELETE']])
+    assert.deepEqual(await asEach([...outsiders, robot], who => walkRoutes(who, methods)), []);
+  // The walk would prove nothing if it had signed its callers out, or if its forms were invalid.
+  for (const { token } of [...outsiders, robot]) await must(node, 'GET /api/rooms', token);
+  const { messages } = await must(node, 'GET /api/rooms/lobby/messages', herald.token);
+  for (const { login } of outsiders) assert.ok(messages.some(one => one.login === login && one.text === 'hello'), login);
 });
 
-test('no socket event shows a refused room', limit, async () => {
-  assert.deepEqual(await walkSockets(hiding, kinds), []);
+test('no socket event shows a hidden room, or answers otherwise than for a made-up one', limit, async () => {
+  assert.deepEqual(await asEach(outsiders, who => walkSockets(who, kinds)), []);
 });
 
-test('nothing was written into the refused room', limit, async () => {
-  await writeBoth('after');
-  const lines = (await request(`${normal.url}/api/events?kinds=all&room=${room}`)).text.trim().split('\n').map(line => JSON.parse(line));
-  assert.deepEqual([...new Set(lines.map(event => event.sender))], ['Insider']);
+test('open pages get no presence, typing, notice or count of a hidden room', limit, async () => {
+  await must(node, 'POST /api/rooms', herald.token, { name: 'kitchen' });
+  const watch = who => Promise.all(publicPages.map(async where => {
+    const view = await join(who, where);
+    await tell(view, 'follow', { rooms: [...rooms.map(({ key }) => `/${key}`), '/kitchen'] });
+    return view;
+  }));
+  const views = await asEach(outsiders, watch), [control] = await watch(friend);
+  const isSeenTyping = (typist, name, readers) => until(`${name} is seen typing`, async () => {
+    await tell(typist, 'typing');
+    return readers.every(view => view.html.includes(`${name}</bdi> is typing`));
+  }, 10_000, 100);
+  for (const room of rooms) await isSeenTyping(await join(insider, `/${room.key}`), 'insider', [await join(friend, `/${room.key}`)]);
+  await isSeenTyping(await join(herald, '/lobby'), 'herald', views.filter(view => view.path === '/lobby'));
+  const marker = await writeEverywhere();
+  await write(herald, 'kitchen', 'in a followed room');
+  for (const { socket } of [control, ...views]) {
+    for (const text of [marker, 'in a followed room'])
+      await socket.frame(`the notice of "${text}"`, frame => frame[3] === 'notice' && frame.text.includes(text));
+  }
+  for (const view of views) {
+    await view.socket.heartbeat();
+    assert.doesNotMatch(framesOf(view), secrets);
+    assert.doesNotMatch(framesOf(view), /insider/);
+  }
+  for (const { key } of rooms) assert.ok(control.socket.frames.some(frame => frame[3] === 'notice' && frame.text.includes(key.slice(1))));
 });
 
-test('an outgoing webhook does not get a refused room', limit, async () => {
-  await writeBoth('for the webhook');
-  await until('the endpoint gets the public message', () => delivered.join('').includes('needle for the webhook'), 30_000);
+test('a member finds the secrets with the same requests', limit, async () => {
+  const findings = [...await walkRoutes(friend, ['GET']), ...await walkSockets(friend, [])].join('\n');
+  for (const where of ['/', '/KEY', '/KEY/NUMBER', '/rooms?q=needle', '/-/mentions', '/-/rooms', '/-/rooms/KEY', '/api/search?q=needle',
+    '/api/rooms', '/api/events', '/api/events?kinds=all&room=KEY', '/api/rooms/KEY/members', '/api/rooms/KEY/messages/NUMBER'])
+    assert.ok(findings.includes(`GET ${where}  shows`), where);
+  for (const where of [...publicPages, '/KEY']) assert.ok(findings.includes(`socket of ${where} for /KEY TITLE shows`), where);
+  assert.match(findings, /"text":"needle classified first"/);
+});
+
+test('an outgoing webhook with * gets no hidden room, even if its bot is a member', limit, async () => {
+  const marker = await writeEverywhere();
+  await until('the endpoint gets the public message', () => delivered.join('').includes(marker), 30_000);
   assert.doesNotMatch(delivered.join(''), secrets);
+});
+
+test('only members have written into the hidden rooms', limit, async () => {
+  const marker = await writeEverywhere();
+  const history = await until('the history is stored', async () => {
+    const text = await operate(cluster, `GET /api/events?kinds=all&after=${prepared}&limit=10000`);
+    return text.includes(marker) && text.trim().split('\n').map(line => JSON.parse(line));
+  });
+  const hidden = history.filter(event => event.room.startsWith('~'));
+  assert.deepEqual([...new Set(hidden.map(event => event.sender_id))].filter(id => id !== friend.id), [insider.id]);
 });
