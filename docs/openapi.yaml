@@ -13,13 +13,15 @@ info:
     Any request with a wrong or revoked token gets 401. Through a proxy's login, a read with a token
     that may only write gets 403 `write_only`.
 
-    With accounts, each request of the chat needs a person's or a bot's token, or gets 401.
+    With accounts, each request of the chat needs a person's or a bot's token, or gets 401. A private
+    room of others gets the same 404 `no_room` as a missing one, and lists leave it out.
 externalDocs: {url: http-api.md}
 servers:
   - url: http://127.0.0.1:4000
 security: [{}, {person: []}, {program: []}]
 tags:
   - {name: Chat}
+  - {name: Rooms, description: 'These need accounts, or get 409 `accounts_off`. Bots cannot change rooms.'}
   - name: Accounts
     description: |
       accounts.md has the rules. `/api/sessions` and `/api/me` need a person. The others need a person
@@ -38,6 +40,7 @@ paths:
       tags: [Chat]
       operationId: listRooms
       summary: The 200 rooms with the newest messages
+      description: With accounts, up to 1,000 rooms that the caller may read, including empty ones.
       responses:
         '200':
           description: The rooms, the latest message first
@@ -45,23 +48,71 @@ paths:
         '400': {$ref: '#/components/responses/NotUnderstood'}
         '503': {$ref: '#/components/responses/NotNow'}
         default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Rooms]
+      operationId: createRoom
+      summary: Create a public or a private room
+      security: &person [{person: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string, description: 'A public name, or a private title of 1 to 64 characters'}
+                private: {type: boolean, default: false}
+                members: {type: array, maxItems: 400, items: {type: string}, description: Logins or bots' names}
+      responses:
+        '201': {$ref: '#/components/responses/Key'}
+        '404': {$ref: '#/components/responses/NoMember'}
+        '409': {$ref: '#/components/responses/RoomRefused'}
+        '422': {$ref: '#/components/responses/RoomInvalid'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /api/direct:
+    post:
+      tags: [Rooms]
+      operationId: openDirect
+      summary: Find or start a direct conversation
+      description: The same people always get the same key.
+      security: *person
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [with]
+              properties:
+                with: {type: array, items: {type: string}, description: 'Logins; up to 8 people including you'}
+      responses:
+        '200': {$ref: '#/components/responses/Key'}
+        '404': {$ref: '#/components/responses/NoMember'}
+        '422': {$ref: '#/components/responses/RoomInvalid'}
+        default: {$ref: '#/components/responses/Error'}
 
   /api/rooms/{room}:
     parameters: [&room {$ref: '#/components/parameters/room'}]
     patch:
       tags: [Chat]
       operationId: describeRoom
-      summary: Change the description of a room
-      security: [{}, {program: []}]
+      summary: Change the description or the settings of a room
+      security: [{}, {person: []}, {program: []}]
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: '#/components/schemas/Description'}}}
+        content:
+          application/json:
+            schema: {anyOf: [{$ref: '#/components/schemas/Description'}, {$ref: '#/components/schemas/RoomSettings'}]}
       responses: &changed
         '200':
           description: |
             The change is in the history, perhaps since an earlier try with the same id. `number` is
-            that of the change
-          content: {application/json: {schema: {$ref: '#/components/schemas/Sent'}}}
+            that of the change. A change of a room's settings returns the room's key instead
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: '#/components/schemas/Sent'}, {$ref: '#/components/schemas/Key'}]}
         '400': {$ref: '#/components/responses/NotUnderstood'}
         '401':
           description: |
@@ -73,17 +124,20 @@ paths:
         '403':
           description: |
             `not_yours`: only the author can do that. `foreign_origin`: a page of another site sent
-            the request
+            the request. For a room's settings also `not_manager` and `forbidden`
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404':
           description: |
             `no_message`: there is no such message in this room. `no_reaction`: the message has no
-            such reaction
+            such reaction. `no_room`: there is no such room, or you are not in it
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '409':
           description: |
             `id_used`: the id belongs to another command. `too_many_reactions`: the message has 20
-            kinds, or 500 people chose this one. `too_many_edits`: it was edited 1,000 times. `not_yet`: the cluster needs `livetea finish-upgrade` first
+            kinds, or 500 people chose this one. `too_many_edits`: it was edited 1,000 times.
+            `not_yet`: the cluster needs `livetea finish-upgrade` first. `archived`: the room is
+            read-only. For a room's settings also `room_exists`, `too_many_names`, `no_default` and
+            `direct_conversation`
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '410':
           description: '`removed`: the message was removed'
@@ -92,12 +146,52 @@ paths:
         '422':
           description: |
             The body or the emoji is invalid: `empty`, `too_long`, `invalid_text`, `invalid_name`,
-            `invalid_room`, `invalid_reaction`, or `name_taken` by a bot with a token
+            `invalid_room`, `invalid_title`, `invalid_reaction`, or `name_taken` by a bot with a token
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '429': {$ref: '#/components/responses/NotNow'}
         '503': {$ref: '#/components/responses/NotNow'}
         '504': {$ref: '#/components/responses/Unknown'}
         default: {$ref: '#/components/responses/Error'}
+
+  /api/rooms/{room}/members:
+    parameters: [*room]
+    get:
+      tags: [Rooms]
+      operationId: listRoomMembers
+      summary: The people and bots in a room
+      security: [{person: []}, {program: []}]
+      parameters: [{name: after, in: query, description: '`next` of the last answer', schema: {type: string}}]
+      responses:
+        '200':
+          description: Up to 1,000
+          content: {application/json: {schema: {$ref: '#/components/schemas/Members'}}}
+        '404': {$ref: '#/components/responses/NotThere'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /api/rooms/{room}/members/{login}:
+    parameters:
+      - *room
+      - {name: login, in: path, required: true, description: Or a bot's name, schema: {type: string}, example: kari}
+    put:
+      tags: [Rooms]
+      operationId: addRoomMember
+      summary: Join a public room, or add somebody to a room
+      security: *person
+      responses: &membership
+        '200': {$ref: '#/components/responses/Key'}
+        '403':
+          description: |
+            `not_manager`: only the room's creator or an administrator can remove others
+          content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+        '404': {$ref: '#/components/responses/NoMember'}
+        '409': {$ref: '#/components/responses/RoomRefused'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      tags: [Rooms]
+      operationId: removeRoomMember
+      summary: Leave a room, or remove somebody from it
+      security: *person
+      responses: *membership
 
   /api/rooms/{room}/messages:
     parameters: [*room]
@@ -143,12 +237,14 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '403': {$ref: '#/components/responses/ForeignPage'}
         '404':
-          description: '`no_message`: the message that it replies to is not in this room'
+          description: |
+            `no_message`: the message that it replies to is not in this room. `no_room`: there is no
+            such room, or you are not in it
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '409':
           description: |
             `id_used`: the id belongs to another message. `not_yet`: replies need `livetea
-            finish-upgrade` first. Nothing was done
+            finish-upgrade` first. `archived`: the room is read-only. Nothing was done
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '410':
           description: '`removed`: the message that it replies to was removed'
@@ -279,7 +375,7 @@ paths:
             `reaction_changed`, `reaction_removed`, `room_described`, `description_removed`,
             `account_created`, `token_set` and `account_deactivated`, separated by commas.
             With `all` and without `room`, no number is missing. But with accounts, the events about
-            accounts are left out
+            accounts and about managing rooms are left out, unless the cluster's secret requests `all`
           schema: {type: string, default: message_sent}
         - {name: room, in: query, description: Only events of this room, schema: {type: string}}
       responses:
@@ -614,7 +710,7 @@ paths:
       tags: [Accounts]
       operationId: listSessions
       summary: Your sessions
-      security: &person [{person: []}]
+      security: *person
       responses:
         '200':
           description: The oldest first
@@ -858,7 +954,7 @@ paths:
   /-/{page}:
     parameters:
       - {name: page, in: path, required: true, schema: {type: string}, example: cluster}
-    get: {tags: [Pages], summary: 'A page without a room, such as `home` or `cluster`', responses: *page}
+    get: {tags: [Pages], summary: 'A page without a room, such as `cluster` or `mentions`', responses: *page}
   /-/sign-in:
     get:
       tags: [Account pages]
@@ -896,6 +992,16 @@ paths:
       summary: The administrator's pages
       responses: *door
     post: {tags: [Account pages], summary: Manage people and bots, responses: *door}
+  /-/rooms:
+    get: {tags: [Account pages], summary: Browse the rooms, responses: *door}
+    post: {tags: [Account pages], summary: Create a room, responses: *door}
+  /-/people:
+    get: {tags: [Account pages], summary: Browse the people, responses: *door}
+    post: {tags: [Account pages], summary: Start a direct conversation, responses: *door}
+  /-/rooms/{room}:
+    parameters: [*room]
+    get: {tags: [Account pages], summary: A room's members and settings, responses: *door}
+    post: {tags: [Account pages], summary: Change them, responses: *door}
   /{room}:
     parameters:
       - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
@@ -954,7 +1060,8 @@ components:
       required: true
       description: |
         1 to 64 letters, digits, `-`, `_` and `.`, first a letter or digit. Capital letters become
-        small ones, and blanks become `-`. The first message creates the room.
+        small ones, and blanks become `-`. The first message creates the room; with accounts only a
+        bot's does. A renamed room keeps its old names. A private room has a key that begins with `~`.
       schema: {type: string}
       example: lobby
     number:
@@ -1006,8 +1113,24 @@ components:
       content: *reason
     NotThere:
       description: |
-        `no_room`: no room can have this name. `no_message`: there is no such message in this room.
-        `no_such_number`: the history is not that long
+        `no_room`: there is no such room, or you are not in it. `no_message`: there is no such message
+        in this room. `no_such_number`: the history is not that long
+      content: *reason
+    Key:
+      description: It is done
+      content: {application/json: {schema: {$ref: '#/components/schemas/Key'}}}
+    NoMember:
+      description: |
+        `no_account`: nobody has this login. `not_member`: the account is not in this room.
+        `no_room`: there is no such room, or you are not in it
+      content: *reason
+    RoomRefused:
+      description: |
+        `room_exists`: a public room has or had this name. `archived`: the room is read-only.
+        `direct_conversation`: its people are fixed. `too_many_rooms`, `too_many_memberships`
+      content: *reason
+    RoomInvalid:
+      description: '`invalid_room`, `invalid_title`, `invalid_people`, `inactive_account` or `too_many_members`'
       content: *reason
     Refused:
       description: |
@@ -1074,6 +1197,37 @@ components:
         description: {type: string, description: 'One line of up to 250 characters. An empty one removes it'}
         id: {type: string, minLength: 1, maxLength: 64}
       example: {sender: cron, description: What the machines say}
+    RoomSettings:
+      type: object
+      description: Needs a person's token. `starred`, `muted` and `hidden` change only their own sidebar
+      minProperties: 1
+      properties:
+        name: {type: string, description: A new public name or private title. The key stays}
+        archived: {type: boolean, description: The room is read-only}
+        default: {type: boolean, description: Newcomers join this public room. Only administrators set it}
+        starred: {type: boolean}
+        muted: {type: boolean}
+        hidden: {type: boolean, description: The room leaves the sidebar until its next message}
+    Key:
+      type: object
+      required: [room]
+      properties:
+        room: {type: string, description: 'The permanent key, which is used like a name in all addresses'}
+    Members:
+      type: object
+      required: [members, next]
+      properties:
+        members:
+          type: array
+          items:
+            type: object
+            required: [login, name, role, active]
+            properties:
+              login: {type: string, description: Or a bot's name}
+              name: {type: string}
+              role: {type: string, enum: [member, admin, bot]}
+              active: {type: boolean}
+        next: {type: string, nullable: true}
     Sent:
       type: object
       required: [number, index, at]
@@ -1113,7 +1267,8 @@ components:
         type:
           type: string
           enum: [message_edited, message_removed, reaction_changed, reaction_removed, room_described,
-            description_removed, account_created, token_set, account_deactivated]
+            description_removed, account_created, token_set, account_deactivated, room_created,
+            room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}
@@ -1166,7 +1321,7 @@ components:
       type: object
       required: [rooms, total]
       properties:
-        total: {type: integer, format: int64, minimum: 0, description: How many rooms exist}
+        total: {type: integer, format: int64, minimum: 0, description: How many rooms the caller may read}
         rooms:
           type: array
           items:
@@ -1176,8 +1331,18 @@ components:
               room: *text
               messages: *count
               here: {type: integer, description: How many people have the room open}
+              name: {type: string, description: 'The current name or title. This and the flags need accounts'}
+              private: {type: boolean}
+              direct: {type: boolean, description: It is a direct conversation}
+              archived: {type: boolean}
+              default: {type: boolean, description: Newcomers join it}
+              member: {type: boolean, description: The caller is in it}
+              starred: {type: boolean}
+              muted: {type: boolean}
               last:
                 type: object
+                nullable: true
+                description: '`null` if the room has no message'
                 required: [number, sender, text, at]
                 properties:
                   number: *count

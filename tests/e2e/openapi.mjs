@@ -10,7 +10,7 @@ import { Cluster, top } from '../lib/cluster.mjs';
 import { transferTo } from '../lib/members.mjs';
 import { Description } from '../lib/openapi.mjs';
 import { Page } from '../lib/phoenix.mjs';
-import { password } from '../lib/team.mjs';
+import { addPerson, operate, password, startTeam } from '../lib/team.mjs';
 import { deadline, until, within } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -307,6 +307,26 @@ describe('a cluster answers as described', () => {
     for (const step of ['deactivate', 'activate', 'deactivate']) await operator(`POST /api/accounts/{login}/${step}`, 200);
     await operator('DELETE /api/invitations/{number}', 200, { params: { number: id } });
     for (const name of ['DELETE /api/bots/{name}', 'DELETE /api/accounts/{login}']) await operator(name, 200);
+  });
+
+  test('rooms and their members', limit, async t => {
+    const team = await startTeam(), [one] = team.nodes, members = '/api/rooms/{room}/members', member = `${members}/{login}`;
+    t.after(() => team.down());
+    const [kari, ola] = (await Promise.all(['kari', 'ola'].map(login => addPerson(team, login)))).map(token => async (name, status, more) =>
+      JSON.parse((await api.ask(one, name, status, { headers: { authorization: `Bearer ${token}` }, ...more })).text));
+    await operate(team, 'POST /api/bots', { name: 'alerts' });
+    const params = await kari('POST /api/rooms', 201, { body: { name: 'Plans', private: true, members: ['alerts'] } });
+    for (const [status, body] of [[404, { name: 'x', members: ['nobody'] }], [409, { name: 'lobby' }], [422, { name: '' }]])
+      await kari('POST /api/rooms', status, { body });
+    for (const name of [`GET ${members}`, `PUT ${member}`]) await ola(name, 404, { params });
+    await kari(`PUT ${member}`, 200, { params: { ...params, login: 'ola' } });
+    assert.deepEqual((await ola(`GET ${members}`, 200, { params })).members.map(({ login }) => login).sort(), ['alerts', 'kari', 'ola']);
+    await ola(`DELETE ${member}`, 403, { params });
+    await kari('PATCH /api/rooms/{room}', 200, { params, body: { name: 'Old plans', starred: true, muted: true, hidden: true, archived: true } });
+    await kari(`DELETE ${member}`, 200, { params });
+    await ola(`DELETE ${member}`, 409, { params: await kari('POST /api/direct', 200, { body: { with: ['ola'] } }) });
+    for (const [status, logins] of [[404, ['nobody']], [422, ['alerts']]]) await kari('POST /api/direct', status, { body: { with: logins } });
+    assert.equal((await ola('GET /api/rooms', 200)).total, 3);
   });
 
   test('each described status was tested', () => {
