@@ -22,7 +22,7 @@ struct load {
     size_t in_flight[LEVELS_MAX];
     size_t in_flight_count;
     double rate, ramp, seconds, warm_seconds, p99_limit_ms;
-    bool saturate;
+    bool saturate, stay;
     const char *cookies, *token; /* for a cluster with accounts; else NULL */
     struct visitor *visitors;
 };

@@ -5,7 +5,8 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { fillOptions, keepGuessing, makeTeam, teamOptions } from './team.mjs';
+import { amongSidebars, makeSidebars } from './sidebars.mjs';
+import { fillOptions, keepGuessing, makeTeam, teamOptions, writersRooms } from './team.mjs';
 
 const here = path.dirname(fileURLToPath(import.meta.url));
 export const top = path.resolve(here, '../..');
@@ -27,20 +28,25 @@ export const say = text => process.stderr.write(`${text}\n`);
 /* The arguments with which the load signs in to the cluster that is being measured. */
 let signedIn = [];
 
-/* Runs a program. Resolves to its output, a line of JSON. */
-export function measure(program, args, { core } = {}) {
+/* Starts a program that ends with this process at the latest. */
+function start(program, args, core) {
   const isOnCore = core !== undefined && isPinned;
   const sized = program === loadProgram ? [...args, '--text', String(size.text), ...signedIn] : args;
   const command = isOnCore ? ['taskset', '-c', core, program, ...sized] : [program, ...sized];
+  const child = spawn(command[0], command.slice(1), { stdio: ['ignore', 'pipe', 'inherit'] });
+  const stop = () => child.kill('SIGKILL');
+  process.on('exit', stop);
+  return child.on('close', () => process.off('exit', stop));
+}
+
+/* Runs a program. Resolves to its output, a line of JSON. */
+export function measure(program, args, { core } = {}) {
   return new Promise((resolve, reject) => {
-    const child = spawn(command[0], command.slice(1), { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = start(program, args, core);
     let out = '';
-    const stop = () => child.kill('SIGKILL');
-    process.on('exit', stop);
     child.stdout.on('data', text => { out += text; });
     child.on('error', reject);
     child.on('close', (code, signal) => {
-      process.off('exit', stop);
       if (code !== 0) return reject(new Error(`${path.basename(program)} ${args[0]} ended with ${code ?? signal}`));
       resolve(JSON.parse(out));
     });
@@ -52,9 +58,12 @@ const nodeOptions = ['--http-max-per-address', '0', '--http-max-connections', '2
 
 /* What scripts/bench growth changes: events that the nodes have when they start, rooms in use,
  * nodes of a cluster, bytes of a text, whether somebody searches meanwhile, people with accounts,
- * and wrong passwords a second. */
-export const usual = { events: 0, rooms: 1, nodes: 3, text: 100, searches: false, accounts: 0, guesses: 0 };
+ * wrong passwords a second, and idle pages with sidebars. */
+export const usual = { events: 0, rooms: 1, nodes: 3, text: 100, searches: false, accounts: 0, guesses: 0, pages: 0 };
 export const size = { ...usual };
+
+/* The figures of the idle pages in the last run that had some. */
+export const ofPages = {};
 
 /* Clusters with a long history, by their number of nodes and events. Filling one takes minutes, so
  * they are kept until this process ends, and started again. */
@@ -80,16 +89,16 @@ async function filledCluster(count, events) {
   return filled.get(key);
 }
 
-/* A cluster with accounts is made once. Each run starts with a copy of its data, so that the
- * messages of earlier runs do not slow it down. */
-async function teamCluster(count, accounts) {
-  const key = `team ${count} ${accounts}`;
+/* A cluster with accounts or sidebars is made once. Each run starts with a copy of its data, so
+ * that the messages of earlier runs do not slow it down. */
+async function teamCluster(count, accounts, hasSidebars) {
+  const key = `team ${count} ${accounts} ${hasSidebars}`;
   if (!filled.has(key)) {
-    say(`  signing in ${accounts.toLocaleString('en-US')} people on ${count === 1 ? 'a node' : `${count} nodes`}`);
+    say(`  creating rooms${accounts > 0 ? ` and ${accounts.toLocaleString('en-US')} people` : ''} on ${count === 1 ? 'a node' : `${count} nodes`}`);
     const from = performance.now();
-    const cluster = await Cluster.start({ nodes: count, options: [...nodeOptions, ...fillOptions] });
+    const cluster = await Cluster.start({ nodes: count, options: [...nodeOptions, ...(accounts > 0 ? fillOptions : [])] });
     filled.set(key, { cluster, filling: {} });
-    filled.get(key).team = await makeTeam(cluster, accounts);
+    filled.get(key).team = await (hasSidebars ? makeSidebars(cluster, accounts) : makeTeam(cluster, accounts, writersRooms));
     await stopAll(cluster);
     for (const node of cluster.nodes) fs.renameSync(node.dataDir, `${node.dataDir}.kept`);
     say(`  ${Math.round((performance.now() - from) / 1000)} s`);
@@ -103,7 +112,7 @@ async function teamCluster(count, accounts) {
 }
 
 async function clusterFor(count, events) {
-  if (size.accounts > 0) return teamCluster(count, size.accounts);
+  if (size.accounts > 0 || size.pages > 0) return teamCluster(count, size.accounts, size.pages > 0);
   return events > 0 ? filledCluster(count, events) : { cluster: await Cluster.prepare({ nodes: count }) };
 }
 
@@ -125,12 +134,22 @@ async function stopAll(cluster) {
   if (cluster.deaths.length) throw new Error(`${cluster.deaths[0].node} ended by itself: ${cluster.deaths[0].code}`);
 }
 
+/* Calls `use` while idle pages are open. If the node has a core of its own, they get the other. */
+async function withPages(cluster, team, core, use) {
+  const startLoad = args => start(loadProgram, [...args, '--browsers', String(size.pages), ...nodesOf(cluster.nodes), ...pidsOf(cluster.nodes)],
+    core === undefined ? undefined : loadCore);
+  const { result, figures } = await amongSidebars(cluster, team, startLoad, () => use(cluster));
+  say(`  processor time of each node in ${short(figures.seconds)} s: ${figures.cpu.map(short).join(', ')} s`);
+  Object.assign(ofPages, figures);
+  return result;
+}
+
 /* Starts nodes, calls `use` to measure them, and always stops them. `core` pins the process of a
  * single node. */
 export async function withNodes(count, { core, events = size.events, options = [] }, use) {
   const { cluster, filling, team } = await clusterFor(count, events);
-  cluster.options = [...nodeOptions, ...(team ? teamOptions : []), ...options];
-  signedIn = team ?? [];
+  cluster.options = [...nodeOptions, ...(size.accounts > 0 ? teamOptions : []), ...options];
+  signedIn = team?.args ?? [];
   let stopGuessing = null;
   try {
     for (const node of cluster.nodes) node.start();
@@ -140,7 +159,7 @@ export async function withNodes(count, { core, events = size.events, options = [
     }
     const stopSearching = size.searches ? keepSearching(cluster) : null;
     if (size.guesses > 0) stopGuessing = keepGuessing(cluster, size.guesses);
-    const result = await use(cluster, filling);
+    const result = await (size.pages > 0 ? withPages(cluster, team, core, use) : use(cluster, filling));
     await stopSearching?.();
     return result;
   } finally {

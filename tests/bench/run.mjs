@@ -214,7 +214,7 @@ function choose(names) {
   });
 }
 
-const { values: given, positionals } = parseArgs({ allowPositionals: true, options: { events: { type: 'string' }, pairs: { type: 'string' }, spread: { type: 'boolean' } } });
+const { values: given, positionals } = parseArgs({ allowPositionals: true, options: { events: { type: 'string' }, pairs: { type: 'string' }, pages: { type: 'string' }, spread: { type: 'boolean' } } });
 
 function countOf(name, otherwise) {
   if (given[name] === undefined) return otherwise;
@@ -263,7 +263,7 @@ if (special === 'history' || special === 'growth') {
   }
   const grown = [];
   for (const name of names) {
-    grown.push(await inPairs(benches, name, special === 'history' ? chosen : growths[name].ids, { pairs: countOf('pairs', special === 'history' ? 5 : 3), events }));
+    grown.push(await inPairs(benches, name, special === 'history' ? chosen : growths[name].ids, { pairs: countOf('pairs', special === 'history' ? 5 : 3), events, pages: countOf('pages', 10_000) }));
   }
   finish(`bench-${special}.json`, grown.map(({ text }) => text).join('\n\n'), { events, grown }, grown.flatMap(({ faults }) => faults));
 }

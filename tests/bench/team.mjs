@@ -1,7 +1,7 @@
 // Clusters with accounts for the benchmarks: many people who are signed in, and wrong passwords.
 import fs from 'node:fs';
 import path from 'node:path';
-import { request } from '../lib/http.mjs';
+import { postJson, request } from '../lib/http.mjs';
 import { pause } from '../lib/wait.mjs';
 
 /* People come in through a proxy's header, because hashing their passwords would take minutes. */
@@ -9,7 +9,10 @@ export const fillOptions = ['--http-behind-proxy', 'true', '--http-public-url', 
   '--http-user-header', 'X-Remote-User'];
 export const teamOptions = ['--http-inside', '127.0.0.1'];
 
-const loginOf = number => `person${String(number).padStart(6, '0')}`; // as long as a visitor's name
+/* As long as a visitor's name. */
+export const loginOf = number => `person${String(number).padStart(6, '0')}`;
+
+const owners = 3; // a room's creator is a member, and an account can be in only 500 rooms
 
 async function must(command) {
   const { code, err } = await command;
@@ -22,44 +25,87 @@ async function signIn(node, number) {
   return answer.headers['set-cookie'][0].split(';')[0];
 }
 
-/* Enables accounts and signs `count` people in. Resolves to the arguments for bench_load. */
-export async function makeTeam(cluster, count) {
-  const leader = await cluster.leader(), cookies = [];
-  const password = 'a password for the sender';
-  await must(cluster.cli(['accounts', 'enable']));
-  await must(cluster.cli(['accounts', 'add', 'bench-sender', '--password-stdin'], { input: password }));
+/* Calls `act` with each number below `count`, 32 at a time. Resolves to the results. */
+export async function forEachNumber(count, act) {
+  const results = [];
   let next = 0;
-  await Promise.all(Array.from({ length: 8 }, async () => {
+  await Promise.all(Array.from({ length: 32 }, async () => {
     while (next < count) {
       const number = next++;
-      cookies[number] = await signIn(leader, number);
+      results[number] = await act(number);
     }
   }));
-  const session = await request(`${leader.url}/api/sessions`, { method: 'POST', headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ login: 'bench-sender', password }) });
-  const file = path.join(cluster.dir, 'cookies');
-  fs.writeFileSync(file, `${cookies.join('\n')}\n`);
-  return ['--cookies', file, '--token', JSON.parse(session.text).token];
+  return results;
 }
 
-/* Sends `rate` wrong passwords a second to the nodes in turn, until the returned function is
- * called. Each has another address and login, so no limit on guessing saves the nodes work. */
-export function keepGuessing(cluster, rate) {
+/* Posts to the API, with a token if there is one. */
+export const postTo = (node, where, token, value) =>
+  postJson(`${node.url}/api/${where}`, value, token ? { authorization: `Bearer ${token}` } : {});
+
+/* The same for a request that must succeed. Resolves to what it created. */
+export async function create(node, where, token, value) {
+  const answer = await postTo(node, where, token, value);
+  if (answer.status !== 201) throw new Error(`POST /api/${where}: ${answer.status} ${answer.text}`);
+  return JSON.parse(answer.text);
+}
+
+/* Adds an account that uses the API. Resolves to its token. */
+async function addSender(cluster, login, ...options) {
+  const password = 'a password for the sender';
+  await must(cluster.cli(['accounts', 'add', login, '--password-stdin', ...options], { input: password }));
+  return (await create(await cluster.leader(), 'sessions', null, { login, password })).token;
+}
+
+/* Keeps new accounts from joining the lobby. That saves one event for each of them. */
+async function skipLobby(node, token) {
+  const { status, text } = await request(`${node.url}/api/rooms/lobby`, { method: 'PATCH', body: JSON.stringify({ default: false }),
+    headers: { 'content-type': 'application/json', authorization: `Bearer ${token}` } });
+  if (status !== 200) throw new Error(`changing the lobby: ${status} ${text}`);
+}
+
+/* The rooms of F6. A page that writes in a room would join it, and F6 counts the events. So each
+ * writer is a member already. */
+export const writersRooms = Array.from({ length: 1024 }, (_, number) => ({ name: `bench-${number}`, members: [loginOf(number)] }));
+
+/* Enables accounts, signs `count` people in and creates `rooms`. Resolves to the arguments for
+ * bench_load, the people's cookies, and each room's key with the token of its creator. */
+export async function makeTeam(cluster, count, rooms) {
+  const leader = await cluster.leader(), tokens = [];
+  await must(cluster.cli(['accounts', 'enable']));
+  const sender = await addSender(cluster, 'bench-sender');
+  while (tokens.length < owners) tokens.push(await addSender(cluster, `bench-owner-${tokens.length}`, '--admin'));
+  await skipLobby(leader, tokens[0]);
+  const cookies = await forEachNumber(count, number => signIn(leader, number));
+  const file = path.join(cluster.dir, 'cookies');
+  fs.writeFileSync(file, `${cookies.join('\n')}\n`);
+  return { args: ['--cookies', file, '--token', sender], cookies, rooms: await forEachNumber(rooms.length, async number => {
+    const token = tokens[number % owners];
+    return { key: (await create(leader, 'rooms', token, rooms[number])).room, token };
+  }) };
+}
+
+/* Calls `send` `rate` times a second, with a number and the nodes in turn, until the returned
+ * function is called. That function resolves to the number of responses with each status. */
+export function keepSending(cluster, rate, send) {
   const statuses = {}, open = new Set();
   let isDone = false;
-  const guess = number => request(`${cluster.nodes[number % cluster.nodes.length].url}/api/sessions`, {
-    method: 'POST', headers: { 'content-type': 'application/json' }, ms: 60_000,
-    localAddress: `127.1.${(number >> 7) & 255}.${1 + (number & 127)}`,
-    body: JSON.stringify({ login: loginOf(number), password: 'not the right one' }),
-  }).then(({ status }) => status, () => 'failed').then(status => { statuses[status] = (statuses[status] ?? 0) + 1; });
-  const guessing = (async () => {
+  const sending = (async () => {
     const start = performance.now();
     for (let number = 0; !isDone; number++) {
-      open.add(guess(number));
+      open.add(send(number, cluster.nodes[number % cluster.nodes.length]).then(({ status }) => status, () => 'failed')
+        .then(status => { statuses[status] = (statuses[status] ?? 0) + 1; }));
       await pause(Math.max(0, start + (number + 1) * 1000 / rate - performance.now()));
     }
     await Promise.all(open);
     return statuses;
   })();
-  return () => { isDone = true; return guessing; };
+  return () => { isDone = true; return sending; };
 }
+
+/* Sends wrong passwords. Each has another address and login, so no limit on guessing saves the
+ * nodes work. */
+export const keepGuessing = (cluster, rate) => keepSending(cluster, rate, (number, node) => request(`${node.url}/api/sessions`, {
+  method: 'POST', headers: { 'content-type': 'application/json' }, ms: 60_000,
+  localAddress: `127.1.${(number >> 7) & 255}.${1 + (number & 127)}`,
+  body: JSON.stringify({ login: loginOf(number), password: 'not the right one' }),
+}));
