@@ -16,6 +16,7 @@ struct entry {
 
 struct catalog {
     atomic_uint references;
+    uint64_t version;
     size_t count, size;
     struct entry *entries; /* sorted by id */
 };
@@ -44,7 +45,7 @@ static struct slice last_text_of(const struct chat_room *room, struct event *las
     return text_beginning(changes_text(&changes, last), CARD_TEXT_MAX);
 }
 
-static struct shared *card_new(const struct chat_room *room)
+static struct shared *card_new(const struct chat_room *room, uint64_t version)
 {
     struct event last = {.number = 0};
     struct buf path;
@@ -58,7 +59,8 @@ static struct shared *card_new(const struct chat_room *room)
                                       last.sender.len + text.len);
     struct room_card *card = (void *)bytes->bytes;
     char *at = bytes->bytes + sizeof *card;
-    *card = (struct room_card){.messages = room->seq,
+    *card = (struct room_card){.version = version,
+                               .messages = room->seq,
                                .removals = room->removals,
                                .last_number = room->last_number,
                                .last_at_ms = room->last_at_ms,
@@ -120,6 +122,7 @@ static struct catalog *make_writable(struct catalog *catalog)
     if (catalog != NULL && atomic_load(&catalog->references) == 1) return catalog;
     struct catalog *copy = mem_new(sizeof *copy);
     atomic_init(&copy->references, 1);
+    copy->version = catalog_version(catalog);
     copy->count = catalog == NULL ? 0 : catalog->count;
     copy->size = copy->count + INSERTS_MAX;
     copy->entries = mem_new_array(copy->size, sizeof *copy->entries);
@@ -167,8 +170,9 @@ void catalog_update(struct catalog **catalog, const struct chat_room *stale)
 {
     struct catalog *table = *catalog = make_writable(*catalog);
     size_t sorted = table->count;
+    table->version++;
     for (const struct chat_room *room = stale; room != NULL; room = room->next_stale) {
-        struct shared *bytes = card_new(room);
+        struct shared *bytes = card_new(room, table->version);
         const struct room_card *card = card_of(bytes);
         put(table, sorted, &card->id, bytes);
         for (struct slice names = card->state.names;
@@ -190,6 +194,21 @@ const struct room_card *catalog_find_id(const struct catalog *catalog, const str
     const struct entry *entry =
         bsearch(id, catalog->entries, catalog->count, sizeof *entry, id_compare);
     return entry == NULL ? NULL : card_of(entry->card);
+}
+
+uint64_t catalog_version(const struct catalog *catalog)
+{
+    return catalog == NULL ? 0 : catalog->version;
+}
+
+bool catalog_has_news(const struct catalog *catalog, const struct account *account,
+                      uint64_t version)
+{
+    for (size_t i = 0; i < account->memberships_count; i++) {
+        const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
+        if (card != NULL && card->version > version) return true;
+    }
+    return false;
 }
 
 const struct room_card *catalog_find(const struct catalog *catalog, struct slice name)

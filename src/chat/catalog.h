@@ -16,6 +16,7 @@ enum { CARD_TEXT_MAX = 120 }; /* bytes */
 
 struct room_card { /* the slices point into the card's own memory */
     struct room_id id;
+    uint64_t version; /* of the catalog in which this card was new */
     struct slice key;
     struct slice name; /* see room_state_name */
     struct slice path; /* "/lobby" */
@@ -43,6 +44,12 @@ void catalog_unref(struct catalog *catalog);
 
 /* Makes new cards for a list of rooms that is linked by `next_stale`. */
 void catalog_update(struct catalog **catalog, const struct chat_room *stale);
+
+/* Rises with each update. */
+uint64_t catalog_version(const struct catalog *catalog);
+/* Has one of the account's rooms got a new card after that version? */
+bool catalog_has_news(const struct catalog *catalog, const struct account *account,
+                      uint64_t version);
 
 /* Finds a room by its key or one of its aliases. Both return NULL if there is no such room. */
 const struct room_card *catalog_find(const struct catalog *catalog, struct slice name);

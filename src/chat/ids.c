@@ -132,11 +132,6 @@ void room_key_of(struct room_key *key, struct slice room)
     *key = room_key_of_id(&id);
 }
 
-int id_compare(const void *a, const void *b)
-{
-    return memcmp(a, b, sizeof(struct sender_id));
-}
-
 uint64_t ip_number(struct slice address)
 {
     uint8_t hash[16];

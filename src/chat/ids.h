@@ -108,7 +108,11 @@ static inline bool room_key_equal(const struct room_key *a, const struct room_ke
 }
 
 /* Compares two sender ids or two room ids, for qsort and bsearch. */
-int id_compare(const void *a, const void *b);
+static inline int id_compare(const void *a, const void *b)
+{
+    const uint8_t *left = a, *right = b;
+    return *left != *right ? *left - *right : memcmp(a, b, sizeof(struct sender_id));
+}
 
 /* A number below 2^47 for a client's address. */
 uint64_t ip_number(struct slice address);

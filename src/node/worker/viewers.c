@@ -33,6 +33,7 @@ struct viewer {
     uint64_t typed_ms;        /* when the last PRESENCE_TYPING was sent; 0 = never */
     struct sender_id present; /* the id that was sent with PRESENCE_ENTER */
     struct reading reading;
+    uint64_t lists, catalog;    /* viewers->lists and the catalog's version when it was last told */
     uint64_t ways[NAME_WAYS];   /* the ways to write this person's name in a mention */
     struct viewer *next, *prev; /* in viewers->all */
     struct viewer *next_queued, *prev_queued;
@@ -46,6 +47,7 @@ struct viewers {
     struct page_markers markers;
     struct viewer *to_tell; /* the next view that needs the newest lists; NULL = none */
     bool tells_again;       /* the lists have changed again: start over afterwards */
+    uint64_t lists;         /* counts the calls of viewers_lists */
     size_t queued_count;
     uint64_t last_id;
     unsigned joins_in_turn;
@@ -64,7 +66,7 @@ static struct viewer *viewers_find(struct viewers *viewers, uint64_t id)
 }
 
 enum {
-    LISTS_PER_TURN = 64,  /* views that get new lists in one turn of the loop */
+    LISTS_PER_TURN = 16,  /* views that get new lists in one turn of the loop */
     TYPING_EVERY_MS = 500 /* between two reports to the domain thread that a person is typing */
 };
 
@@ -193,6 +195,18 @@ static void open_queued(struct viewers *viewers)
     }
 }
 
+/* Pages without a room show more than counts, such as the texts of mentions. */
+static bool has_news(const struct viewer *viewer)
+{
+    const struct catalog *catalog = viewer->viewers->thread->catalog;
+    const struct account *account = live_account(viewer->live);
+    if (account == NULL || !shows_room(viewer) || viewer->lists != viewer->viewers->lists)
+        return true;
+    const struct room_card *open = catalog_find(catalog, live_route_room(&viewer->live->address));
+    return open == NULL || open->version > viewer->catalog ||
+           catalog_has_news(catalog, account, viewer->catalog);
+}
+
 static void send_lists(struct viewers *viewers)
 {
     struct live_info info = {.kind = LIVE_LISTS};
@@ -201,6 +215,9 @@ static void send_lists(struct viewers *viewers)
         viewers->to_tell = viewer->next; /* live_inform may free the viewer */
         if (viewer->live->state != LIVE_MOUNTED) continue;
         notices_tell_followed(viewer->live, viewers->thread->overview);
+        if (!has_news(viewer)) continue;
+        viewer->lists = viewers->lists;
+        viewer->catalog = catalog_version(viewers->thread->catalog);
         live_inform(viewer->live, NULL, &info);
     }
     if (viewers->to_tell != NULL || !viewers->tells_again) return;
@@ -588,7 +605,7 @@ static void host_random(void *owner, void *out, size_t len)
 
 /* Only LISTS_PER_TURN views get the lists in one turn of the loop, so that thousands of readers do
  * not block it. New lists wait until every view has got the last ones. */
-void viewers_lists(struct viewers *viewers)
+void viewers_counts(struct viewers *viewers)
 {
     if (viewers->to_tell != NULL) {
         viewers->tells_again = true;
@@ -596,6 +613,12 @@ void viewers_lists(struct viewers *viewers)
     }
     viewers->to_tell = viewers->all;
     if (viewers->to_tell != NULL) uv_idle_start(&viewers->idle, on_idle);
+}
+
+void viewers_lists(struct viewers *viewers)
+{
+    viewers->lists++;
+    viewers_counts(viewers);
 }
 
 size_t viewers_count(const struct viewers *viewers)

@@ -32,4 +32,7 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed);
 void viewers_mention(struct viewers *viewers, const struct mentions_msg *msg);
 /* Tells all views that the lists of rooms, people or nodes have changed. */
 void viewers_lists(struct viewers *viewers);
+/* The same if only the rooms' counts have changed. Leaves out accounts that are in none of those
+ * rooms. */
+void viewers_counts(struct viewers *viewers);
 struct page_markers *viewers_markers(struct viewers *viewers);

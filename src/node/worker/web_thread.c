@@ -19,13 +19,6 @@ enum {
 
 /* ---- thread messages and timers ---- */
 
-/* Has anything changed that pages show in their private parts? */
-static bool is_news(const struct overview *overview, const struct overview *before)
-{
-    return overview->number != before->number || overview->health != before->health ||
-           overview->behind != before->behind;
-}
-
 static void on_lists(uv_timer_t *timer);
 
 /* Each step is a short part of one turn of the loop, so that no message waits for thousands of
@@ -36,8 +29,12 @@ static void send_lists(struct web_thread *thread)
     bool goes_on = rooms_is_listing(thread->rooms);
     if (goes_on) uv_timer_start(&thread->lists, on_lists, LISTS_PAUSE_MS, 0);
     if (!is_end || !thread->has_news) return;
+    if (thread->has_new_health)
+        viewers_lists(thread->viewers);
+    else
+        viewers_counts(thread->viewers);
     thread->has_news = goes_on;
-    viewers_lists(thread->viewers);
+    thread->has_new_health &= goes_on;
 }
 
 static void on_lists(uv_timer_t *timer)
@@ -49,7 +46,10 @@ static void take_report(struct web_thread *thread, struct report *report)
 {
     struct report *before = thread->report;
     const struct overview *new = overview_of(report->overview);
-    thread->has_news |= before == NULL || is_news(new, thread->overview);
+    thread->has_new_health |= before == NULL || new->health != thread->overview->health ||
+                              new->behind != thread->overview->behind;
+    thread->has_news |=
+        before == NULL || thread->has_new_health || new->number != thread->overview->number;
     thread->report = report;
     thread->overview = new;
     if (report->events > thread->applied) thread->applied = report->events;

@@ -76,8 +76,9 @@ struct web_thread {
     uv_check_t turn_end;
     uv_timer_t second;
     unsigned seconds;
-    uv_timer_t lists; /* while rooms are getting new lists */
-    bool has_news;    /* viewers_lists is due when all rooms have their lists */
+    uv_timer_t lists;    /* while rooms are getting new lists */
+    bool has_news;       /* viewers_counts is due when all rooms have their lists */
+    bool has_new_health; /* viewers_lists is due instead */
     struct loop_delay delay;
 };
 
