@@ -18,15 +18,15 @@ foreach(name cut raft_files)
     target_link_libraries(test_${name} PRIVATE livetea_cluster)
 endforeach()
 
-livetea_sim_test(checker checker.c checker_accounts.c checker_changes.c)
+livetea_sim_test(checker checker.c checker_accounts.c checker_changes.c checker_rooms.c)
 target_link_libraries(test_checker PRIVATE livetea_base)
 
 # The simulation. It replaces libuv, raft_uv and base/mem.h, and these functions.
 add_library(livetea_simulation OBJECT ../lib/faulty_io.c ../../src/offline/fresh_dir.c
-    checker.c checker_accounts.c checker_changes.c commands.c
+    checker.c checker_accounts.c checker_changes.c checker_rooms.c commands.c
     computer.c directory.c disk_log.c faults.c forming.c lines.c loop.c names.c network.c nodes.c
-    operator.c pages.c process.c raft_disk.c restoring.c run.c schedule.c simulation.c sockets.c
-    team.c users.c)
+    operator.c pages.c process.c raft_disk.c restoring.c rooms.c run.c schedule.c simulation.c
+    sockets.c team.c users.c)
 target_include_directories(livetea_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(livetea_simulation PUBLIC livetea_cluster livetea_compiler
     livetea_callbacks PkgConfig::RAFT PkgConfig::CRYPTO PkgConfig::CMOCKA)

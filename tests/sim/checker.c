@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "checker_accounts.h"
 #include "checker_changes.h"
+#include "checker_rooms.h"
 
 enum { CHECKER_NODES = 16 };
 
@@ -21,16 +22,17 @@ struct command {
     UT_hash_handle hh;
 };
 
-enum seen_kind { SEEN_ACKNOWLEDGED, SEEN_DENIED, SEEN_MOUNT, SEEN_LEVEL, SEEN_VIEW };
+enum seen_kind { SEEN_ACKNOWLEDGED, SEEN_DENIED, SEEN_MOUNT, SEEN_LEVEL, SEEN_VIEW, SEEN_ACCESS };
 
-struct seen { /* what clients and pages saw, in order */
+struct seen { /* what clients, pages and nodes saw, in order */
     enum seen_kind kind;
     bool is_behind;
-    unsigned page, client, room;
+    unsigned page, client, room, node;
     uint64_t number, id;
     enum checker_error reason;
     struct checker_line *lines; /* SEEN_DENIED: the command */
     size_t lines_count;
+    struct checker_readers *readers;
 };
 
 struct final {
@@ -68,8 +70,9 @@ struct checker {
     uint64_t no_recovery, waited_ms; /* how often, and how long the first time */
     unsigned waiting;                /* and of which client */
     const struct final *reference;
-    struct message *messages; /* what R makes of them */
-    uint64_t *previous;       /* by number: the number of the message before it in its room */
+    struct message *messages;        /* what R makes of them */
+    struct checker_readers *members; /* by number: those of the private rooms after it */
+    uint64_t *previous; /* by number: the number of the message before it in its room */
     struct checker_report *report;
 };
 
@@ -177,6 +180,15 @@ void checker_view(struct checker *checker, unsigned page, uint64_t number, uint6
     seen->id = id;
 }
 
+void checker_access(struct checker *checker, unsigned node, uint64_t number,
+                    const struct checker_readers *readers)
+{
+    struct seen *seen = see(checker, SEEN_ACCESS);
+    seen->node = node;
+    seen->number = number;
+    seen->readers = mem_copy(readers, sizeof *readers);
+}
+
 void checker_final(struct checker *checker, unsigned node, const struct checker_line *lines,
                    size_t lines_count)
 {
@@ -210,12 +222,15 @@ void checker_free(struct checker *checker)
         HASH_DEL(checker->texts, text);
         mem_free(text);
     }
-    for (size_t i = 0; i < checker->seen_count; i++)
+    for (size_t i = 0; i < checker->seen_count; i++) {
         mem_free(checker->seen[i].lines);
+        mem_free(checker->seen[i].readers);
+    }
     for (unsigned i = 0; i < CHECKER_NODES; i++)
         mem_free(checker->finals[i].lines);
     if (checker->reference != NULL) changes_free(checker->messages, checker->reference->count);
     mem_free(checker->seen);
+    mem_free(checker->members);
     mem_free(checker->previous);
     mem_free(checker);
 }
@@ -549,6 +564,11 @@ static void check_seen(struct checker *checker)
             break;
         }
         case SEEN_VIEW: on_view(checker, seen); break;
+        case SEEN_ACCESS:
+            if (line_at(checker, seen->number) == NULL) break;
+            rooms_compare(checker, &checker->members[seen->number], seen->node, seen->number,
+                          seen->readers);
+            break;
         }
     }
 }
@@ -573,6 +593,7 @@ bool checker_run(struct checker *checker, struct checker_report *report)
     scan_reference(checker);
     check_changes(checker);
     check_accounts(checker);
+    checker->members = rooms_replay(checker, checker->reference->lines, checker->reference->count);
     check_answers(checker);
     link_rooms(checker);
     check_seen(checker);

@@ -19,6 +19,8 @@
  *               LINK_OVERUSED: somebody joins by an invitation that is used up, has ended, or gives
  *               another role. WRONG_ACCOUNT: a node has another account than follows from R, or
  *               its store still has a replaced name or password
+ *   rooms       OUTSIDER: the sender of an event in a private room is not a member. WRONG_READERS:
+ *               a node lets somebody read a private room who is not a member then, or refuses one
  *   answers     LOST: an acknowledged message is not in R. ACK_NUMBER: R has it under another
  *               number. ACK_CHANGED: two answers had different numbers
  *   mounts      MOUNT_GAP: a page mounts with a hole. STALE_MOUNT: it lacks messages that it showed
@@ -56,6 +58,8 @@
     X(FORBIDDEN)         \
     X(LINK_OVERUSED)     \
     X(WRONG_ACCOUNT)     \
+    X(OUTSIDER)          \
+    X(WRONG_READERS)     \
     X(LOST)              \
     X(ACK_NUMBER)        \
     X(ACK_CHANGED)       \
@@ -84,6 +88,12 @@ enum checker_kind {
     TAKES_BACK,
     DESCRIBES,
     ADDS_BOT,
+    /* about a room, with accounts */
+    CREATES,
+    RENAMES,
+    ARCHIVES,
+    ADDS_MEMBERS,
+    REMOVES_MEMBER,
     /* about a person */
     ENABLES,
     JOINS,
@@ -111,6 +121,29 @@ static inline bool sets_text(enum checker_kind kind)
     return kind == SETS_LOGIN || kind == SETS_NAME || kind == SETS_PASSWORD;
 }
 
+static inline bool names_people(enum checker_kind kind)
+{
+    return kind == CREATES || kind == ADDS_MEMBERS || kind == REMOVES_MEMBER;
+}
+
+/* Rooms have numbers: first the public ones, then private ones, then direct conversations. */
+enum { FIRST_PRIVATE = 3, FIRST_DIRECT = 5, CHECKER_ROOMS = 32, CHECKER_PEOPLE = 64 };
+
+static inline bool is_private_room(unsigned room)
+{
+    return room >= FIRST_PRIVATE;
+}
+
+/* A client in a set of people. Those from CHECKER_PEOPLE on share bit 0, and are never members. */
+static inline uint64_t checker_bit(unsigned client)
+{
+    return UINT64_C(1) << (client < CHECKER_PEOPLE ? client : 0);
+}
+
+struct checker_readers {
+    uint64_t of[CHECKER_ROOMS]; /* the set of people for each private room */
+};
+
 enum { CHECKER_EMOJIS = 32, CHECKER_EMOJIS_MAX = 20 }; /* there are; on a message */
 
 struct checker_line { /* of a log */
@@ -125,11 +158,13 @@ struct checker_line { /* of a log */
     uint64_t link;    /* number of the invitation or the password that it names */
     unsigned uses;    /* of a new invitation */
     bool is_admin;    /* the role that it gives */
+    uint64_t people;  /* the set that it adds, removes, or starts a direct conversation with */
     /* What the node has now, only for checker_final. A message has checker_removed, or the hash of
      * its text plus checker_reaction of each reaction. A description has the hash of the room's
-     * current one. A login, a name or a password has the hash of the account's current one, or
-     * checker_removed if the store has erased it. An invitation has checker_invitation, a session
-     * 1, and both have 0 after their end. Other lines about a person have checker_person. */
+     * current one. So has a room's name, but a replaced private title has checker_removed. A login,
+     * a name or a password has the hash of the account's current one, or checker_removed if the
+     * store has erased it. An invitation has checker_invitation, a session 1, and both have 0 after
+     * their end. Other lines about a person have checker_person. */
     uint64_t state;
 };
 
@@ -180,6 +215,10 @@ void checker_mount(struct checker *checker, unsigned page, unsigned client, unsi
 /* The page stops saying "catching up". */
 void checker_level(struct checker *checker, unsigned page);
 void checker_view(struct checker *checker, unsigned page, uint64_t number, uint64_t id);
+
+/* Whom a node lets read the private rooms, when `number` is its last event. */
+void checker_access(struct checker *checker, unsigned node, uint64_t number,
+                    const struct checker_readers *readers);
 
 /* The history of a node; NULL: it cannot be read. */
 void checker_final(struct checker *checker, unsigned node, const struct checker_line *lines,

@@ -6,7 +6,7 @@
 
 enum { ROOMS_MAX = 64 };
 
-struct message { /* or a description; other events have an unused one */
+struct message { /* or a description or a room's name; other events have an unused one */
     uint64_t state;
     uint64_t *reactions; /* checker_reaction of each, in any order */
     unsigned reactions_count, people[CHECKER_EMOJIS];
@@ -94,17 +94,23 @@ struct message *changes_replay(struct checker *checker, const struct checker_lin
 {
     struct message *messages = mem_new_array(count + 1, sizeof *messages);
     uint64_t described[ROOMS_MAX] = {0};
+    const struct checker_line *named[ROOMS_MAX] = {NULL};
     for (size_t i = 0; i < count; i++) {
         const struct checker_line *line = &lines[i];
         if (line->number != i + 1) break;
         if (line->kind == SAYS) messages[line->number].state = line->text;
         if (line->kind == ADDS_BOT) messages[line->number].state = 1; /* the account exists */
         if (line->kind == DESCRIBES) described[line->room % ROOMS_MAX] = line->text;
+        if (line->kind == RENAMES) named[line->room % ROOMS_MAX] = line;
         if (line->about != 0) change(checker, messages, lines, line);
     }
-    for (size_t i = 0; i < count; i++)
-        if (lines[i].kind == DESCRIBES)
-            messages[i + 1].state = described[lines[i].room % ROOMS_MAX];
+    for (size_t i = 0; i < count; i++) {
+        const struct checker_line *line = &lines[i], *name = named[line->room % ROOMS_MAX];
+        if (line->kind == DESCRIBES) messages[i + 1].state = described[line->room % ROOMS_MAX];
+        if (line->kind != RENAMES || name == NULL) continue;
+        bool is_erased = is_private_room(line->room) && line != name;
+        messages[i + 1].state = is_erased ? checker_removed : name->text;
+    }
     return messages;
 }
 

@@ -97,6 +97,7 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     computer->is_in_entry = true;
     if (event->number != computer->applied + 1) process_exit(99, "an event is missing");
     add_line(computer, event);
+    users_tell_readers(computer);
     computer->simulation->fetched_erased += event->is_erased && is_account_kind(event->kind);
     if (computer->unstored_count == computer->unstored_size) {
         computer->unstored_size = 2 * computer->unstored_size + 64;
@@ -213,6 +214,7 @@ static void open_store(struct computer *computer, struct event_meta *meta)
     must(event_reader_open(&computer->reader, computer->store, &errmsg), &errmsg);
     event_store_meta(computer->store, meta);
     read_history(computer);
+    users_tell_readers(computer);
     computer->durable = meta->number;
     computer->entry = meta->index;
     computer->marked = meta->raft_durable;

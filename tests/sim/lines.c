@@ -21,25 +21,18 @@ static unsigned emoji_of(struct slice emoji)
 }
 
 const enum event_kind deed_kinds[CHECKER_KINDS] = {
-    [SAYS] = EVENT_MESSAGE_SENT,
-    [EDITS] = EVENT_MESSAGE_EDITED,
-    [REMOVES] = EVENT_MESSAGE_REMOVED,
-    [REACTS] = EVENT_REACTION_CHANGED,
-    [TAKES_BACK] = EVENT_REACTION_CHANGED,
-    [DESCRIBES] = EVENT_ROOM_DESCRIBED,
-    [ADDS_BOT] = EVENT_ACCOUNT_CREATED,
-    [ENABLES] = EVENT_ACCOUNTS_ENABLED,
-    [JOINS] = EVENT_ACCOUNT_CREATED,
-    [SETS_LOGIN] = EVENT_LOGIN_SET,
-    [SETS_NAME] = EVENT_NAME_SET,
-    [SETS_PASSWORD] = EVENT_PASSWORD_SET,
-    [SIGNS_IN] = EVENT_SESSION_BEGAN,
-    [REVOKES] = EVENT_CREDENTIAL_ENDED,
-    [INVITES] = EVENT_INVITATION_MADE,
-    [SETS_ROLE] = EVENT_ROLE_SET,
-    [DEACTIVATES] = EVENT_ACCOUNT_DEACTIVATED,
-    [ACTIVATES] = EVENT_ACCOUNT_ACTIVATED,
-    [ERASES] = EVENT_ACCOUNT_ERASED,
+    [SAYS] = EVENT_MESSAGE_SENT,           [EDITS] = EVENT_MESSAGE_EDITED,
+    [REMOVES] = EVENT_MESSAGE_REMOVED,     [REACTS] = EVENT_REACTION_CHANGED,
+    [TAKES_BACK] = EVENT_REACTION_CHANGED, [DESCRIBES] = EVENT_ROOM_DESCRIBED,
+    [ADDS_BOT] = EVENT_ACCOUNT_CREATED,    [CREATES] = EVENT_ROOM_CREATED,
+    [RENAMES] = EVENT_ROOM_RENAMED,        [ARCHIVES] = EVENT_ROOM_ARCHIVED,
+    [ADDS_MEMBERS] = EVENT_MEMBERS_ADDED,  [REMOVES_MEMBER] = EVENT_MEMBER_REMOVED,
+    [ENABLES] = EVENT_ACCOUNTS_ENABLED,    [JOINS] = EVENT_ACCOUNT_CREATED,
+    [SETS_LOGIN] = EVENT_LOGIN_SET,        [SETS_NAME] = EVENT_NAME_SET,
+    [SETS_PASSWORD] = EVENT_PASSWORD_SET,  [SIGNS_IN] = EVENT_SESSION_BEGAN,
+    [REVOKES] = EVENT_CREDENTIAL_ENDED,    [INVITES] = EVENT_INVITATION_MADE,
+    [SETS_ROLE] = EVENT_ROLE_SET,          [DEACTIVATES] = EVENT_ACCOUNT_DEACTIVATED,
+    [ACTIVATES] = EVENT_ACCOUNT_ACTIVATED, [ERASES] = EVENT_ACCOUNT_ERASED,
 };
 
 static enum checker_kind kind_of(const struct event *event)
@@ -78,18 +71,28 @@ static void read_body(struct checker_line *line, const struct event *event)
         line->text = hash_text(word_at(body, line->kind == SETS_PASSWORD));
 }
 
+static uint64_t read_people(struct slice body)
+{
+    struct sender_id id;
+    uint64_t people = 0;
+    for (; slice_to_bytes(slice_first(body, 2 * sizeof id), &id, sizeof id);
+         body = slice_skip(body, 2 * sizeof id))
+        people |= checker_bit(client_of_id(&id));
+    return people;
+}
+
 struct checker_line users_line(const struct event *event)
 {
     struct checker_line line = {
         .number = event->number, .kind = kind_of(event), .about = event->about};
     if (is_about_person(line.kind)) read_body(&line, event);
-    bool has_text = line.kind == SAYS || line.kind == EDITS || line.kind == DESCRIBES;
+    if (names_people(line.kind)) line.people = read_people(event->body);
+    bool has_text =
+        line.kind == SAYS || line.kind == EDITS || line.kind == DESCRIBES || line.kind == RENAMES;
     if (has_text && !event->is_erased) line.text = hash_text(event->body);
     if (line.kind == REACTS) line.emoji = emoji_of(event->body);
     if (line.kind == REACTS && event->body.at[0] == '-') line.kind = TAKES_BACK;
-    line.room = event->room.len == 0
-                    ? event->account.bytes[0] % ROOMS
-                    : (unsigned)(event->room.at[event->room.len - 1] - '0') % ROOMS;
+    line.room = event->room.len == 0 ? event->account.bytes[0] % ROOMS : rooms_number(event->room);
     memcpy(&line.client, event->sender_id.bytes, sizeof line.client);
     memcpy(&line.id, event->id.bytes, sizeof line.id);
     memcpy(&line.digest, event->digest.bytes, sizeof line.digest);
@@ -150,6 +153,11 @@ void users_add_states(const struct chat *chat, struct event_reader *reader,
         const struct chat_room *room = chat_find_room(chat, event.room);
         if (lines[i].kind == DESCRIBES && room->state != NULL)
             lines[i].state = hash_text(room_state_read(shared_slice(room->state)).description);
+        if (lines[i].kind == RENAMES) {
+            struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+            lines[i].state =
+                event.is_erased ? checker_removed : hash_text(room_state_name(&state, event.room));
+        }
         if (lines[i].kind == ADDS_BOT)
             lines[i].state = accounts_find(chat->accounts, &event.account) != NULL;
         if (is_about_person(lines[i].kind)) lines[i].state = account_state(chat, &event);

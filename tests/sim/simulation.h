@@ -6,6 +6,26 @@
 
 enum { HEARTBEAT_MS = 100, ELECTION_MS = 1000, ROOMS = 2, RATE_MS = 4000 };
 
+/* What clients did in the rooms of a cluster with accounts. All but the first two are private. */
+#define ROOM_FACT_TABLE(X)                   \
+    X(PUBLIC_ROOMS, "public ones created")   \
+    X(PUBLIC_MESSAGES, "public messages")    \
+    X(PRIVATE_ROOMS, "private ones created") \
+    X(PRIVATE_MESSAGES, "private messages")  \
+    X(DIRECT_ROOMS, "direct conversations")  \
+    X(DIRECT_MESSAGES, "direct messages")    \
+    X(TITLES, "titles")                      \
+    X(ARCHIVINGS, "archived or reopened")    \
+    X(ADDITIONS, "additions")                \
+    X(REMOVALS, "removals")                  \
+    X(LEAVINGS, "left")                      \
+    X(RACES, "lost the race with a removal") \
+    X(SHUT_OUT, "rejected after a removal")
+
+#define ROOM_FACT_ENUM(name, words) name,
+enum room_fact { ROOM_FACT_TABLE(ROOM_FACT_ENUM) ROOM_FACTS };
+#undef ROOM_FACT_ENUM
+
 struct users;
 
 /* A request of the operator. It outlives the process that it was sent to. */
@@ -48,8 +68,9 @@ struct simulation {
     uint64_t links_used_up;  /* clients who came too late for an invitation */
     uint64_t locked_out;     /* messages of deactivated accounts that were rejected */
     uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
-    uint64_t acknowledged;   /* the highest number that anybody was told */
-    uint64_t wait_max_ms;    /* for an answer */
+    uint64_t room_facts[ROOM_FACTS];
+    uint64_t acknowledged; /* the highest number that anybody was told */
+    uint64_t wait_max_ms;  /* for an answer */
 };
 
 /* Makes the founders' computers, and starts nothing. */

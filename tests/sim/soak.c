@@ -27,6 +27,7 @@ struct totals {
         proof_ms, proof_max_ms;
     uint64_t wait_max_ms;
     uint64_t teams, teams_restored, links_used_up, locked_out, fetched_erased;
+    uint64_t private_teams, private_restored, room_facts[ROOM_FACTS];
 };
 
 static void read_arguments(struct settings *settings, int argc, char **argv)
@@ -94,6 +95,11 @@ static void add(struct totals *totals, const struct run_result *result)
     totals->links_used_up += counts->links_used_up;
     totals->locked_out += counts->locked_out;
     totals->fetched_erased += counts->fetched_erased;
+    bool has_private = counts->room_facts[PRIVATE_ROOMS] > 0;
+    totals->private_teams += has_private;
+    totals->private_restored += has_private && counts->restored > 0;
+    for (int i = 0; i < ROOM_FACTS; i++)
+        totals->room_facts[i] += counts->room_facts[i];
     totals->faults += result->faults;
     for (int i = 0; i < FAULTS; i++)
         totals->kinds[i] += result->kinds[i];
@@ -102,6 +108,17 @@ static void add(struct totals *totals, const struct run_result *result)
     raise_to(&totals->level_max_ms, result->level_ms);
     raise_to(&totals->proof_max_ms, result->proof_ms);
     raise_to(&totals->wait_max_ms, counts->wait_max_ms);
+}
+
+static void report_rooms(const struct totals *t)
+{
+#define ROOM_FACT_WORDS(name, words) words,
+    static const char *const facts[] = {ROOM_FACT_TABLE(ROOM_FACT_WORDS)};
+#undef ROOM_FACT_WORDS
+    printf("rooms: %" PRIu64 " clusters had private ones, %" PRIu64 " restored;", t->private_teams,
+           t->private_restored);
+    for (int i = 0; i < ROOM_FACTS; i++)
+        printf(" %s %" PRIu64 "%s", facts[i], t->room_facts[i], i + 1 < ROOM_FACTS ? "," : "\n");
 }
 
 static void report(const struct totals *t, double seconds)
@@ -128,6 +145,7 @@ static void report(const struct totals *t, double seconds)
            " came too late for a link, %" PRIu64 " messages after a deactivation, %" PRIu64
            " events fetched without a body\n",
            t->teams, t->teams_restored, t->links_used_up, t->locked_out, t->fetched_erased);
+    report_rooms(t);
     printf("after the last fault: nodes up to date after %.1f s on average, %.1f s at most; then "
            "every client accepted after %.1f and %.1f s. Longest wait for an answer: %.1f s\n",
            (double)t->level_ms / 1000 / seeds, (double)t->level_max_ms / 1000,
@@ -142,6 +160,8 @@ static bool is_telling(const struct totals *t)
     bool is_rich = t->found > 0 && t->searched_again > 0 && t->gaps > 0 && t->changes > 0 &&
                    t->exits > 0 && t->restored > 0 && t->links_used_up > 0 && t->locked_out > 0 &&
                    t->fetched_erased > 0;
+    for (int i = 0; i < ROOM_FACTS; i++)
+        is_rich = is_rich && t->room_facts[i] > 0;
     for (int i = 0; i < FAULTS; i++)
         is_rich = is_rich && t->kinds[i] > 0;
     if (!is_rich) printf("too little happened: one of these figures must not be 0\n");

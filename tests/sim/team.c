@@ -77,15 +77,23 @@ bool team_choose(const struct client *client, struct deed *deed)
         if (!client->needs_proof && draw_chance(schedule, 50)) return false;
         *deed = (struct deed){
             .id = deed->id, .kind = ENABLES, .account = OPERATOR, .is_by_operator = true};
+    } else if (!users->team.rooms[deed->room].exists) {
+        deed->kind = CREATES; /* with accounts, a person's message no longer does that */
+        deed->is_by_operator = true;
     } else if (client->needs_proof) {
         deed->is_by_operator = true; /* the only sender who cannot be deactivated */
     } else if (!member->has_joined) {
         enter(client, deed);
     } else if (!member->has_login) {
         deed->kind = SETS_LOGIN;
-    } else if (draw_chance(schedule, 25)) {
+    } else if (client->race_room != 0) {
+        deed->room = client->race_room;
+        return false;
+    } else if (client->deed.kind != CREATES && draw_chance(schedule, 25)) {
         manage(client, deed);
-    } else if (draw_chance(schedule, 45)) {
+    } else if (client->deed.kind == CREATES || draw_chance(schedule, 60)) {
+        return rooms_choose(client, deed);
+    } else if (draw_chance(schedule, 75)) {
         deed->kind = own[draw(schedule, sizeof own / sizeof *own)];
     } else {
         return false;
@@ -94,13 +102,6 @@ bool team_choose(const struct client *client, struct deed *deed)
 }
 
 /* ---- commands ---- */
-
-static struct sender_id id_of_client(unsigned client)
-{
-    struct sender_id id = {{0}};
-    memcpy(id.bytes, &client, sizeof client);
-    return id;
-}
 
 void team_command(const struct deed *deed, struct command *command, struct buf *text)
 {
@@ -132,14 +133,22 @@ void team_accepted(struct client *client, uint64_t number)
     struct team *team = &client->users->team;
     switch ((int)deed->kind) {
     case ENABLES: team->is_enabled = true; break;
-    case JOINS: client->member.has_joined = true; break;
+    case JOINS:
+        client->member.has_joined = true;
+        team->people |= checker_bit(deed->account);
+        break;
     case SETS_LOGIN: client->member.has_login = true; break;
     case SETS_PASSWORD:
         /* Sometimes it keeps the replaced one for its next command, as another device would. */
         client->member.newest_password = number;
         if (draw_chance(&client->users->simulation->schedule, 70)) client->member.password = number;
         break;
-    case DEACTIVATES: team->deactivated = deed->account; break;
+    case DEACTIVATES:
+        team->deactivated = deed->account;
+        team->people &= ~checker_bit(deed->account);
+        break;
+    case ERASES: team->people &= ~checker_bit(deed->account); break;
+    case ACTIVATES: team->people |= checker_bit(deed->account); break;
     case INVITES:
         team->invitation = number;
         team->inviter = deed->account;

@@ -346,6 +346,35 @@ static void accounts_against_the_rules(void **state)
     expect_accounts(says, by(OTHER, SIGNS_IN, OTHER), CHECKER_FORBIDDEN);
 }
 
+/* ---- rooms: CLIENT creates a private one in 4, adds OTHER in 5, and removes OTHER in 6 ---- */
+
+static struct checker_line inside(unsigned client, enum checker_kind kind, uint64_t people)
+{
+    return (struct checker_line){
+        .room = FIRST_PRIVATE, .kind = kind, .client = client, .people = people};
+}
+
+static void expect_rooms(struct checker_line last, enum checker_error error)
+{
+    const struct checker_line lines[] = {inside(CLIENT, CREATES, 0),
+                                         inside(CLIENT, ADDS_MEMBERS, checker_bit(OTHER)),
+                                         inside(CLIENT, REMOVES_MEMBER, checker_bit(OTHER)), last};
+    expect_changes(lines, 4, NULL, error);
+}
+
+static void only_members_write_and_read(void **state)
+{
+    expect_rooms(inside(CLIENT, SAYS, 0), CHECKER_ERRORS);
+    expect_rooms(inside(OTHER, SAYS, 0), CHECKER_OUTSIDER);
+    expect_rooms(inside(OTHER, CREATES, 0), CHECKER_OUTSIDER);
+    expect_rooms(inside(OTHER, ADDS_MEMBERS, checker_bit(OTHER)), CHECKER_OUTSIDER);
+    struct checker *checker = begin();
+    all_have(checker, 3);
+    checker_access(checker, 0, 3,
+                   &(struct checker_readers){.of[FIRST_PRIVATE] = checker_bit(OTHER)});
+    expect(checker, CHECKER_WRONG_READERS);
+}
+
 static void no_recovery(void **state)
 {
     struct checker *checker = begin();
@@ -381,6 +410,7 @@ int main(void)
         cmocka_unit_test(changes_against_the_rules),
         cmocka_unit_test(refusals_have_a_reason),
         cmocka_unit_test(accounts_against_the_rules),
+        cmocka_unit_test(only_members_write_and_read),
         PROMISE("P10", no_recovery),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

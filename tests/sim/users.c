@@ -109,7 +109,7 @@ static void on_arrived(struct process_event *event, bool is_dropped)
 {
     struct arriving arriving = *(struct arriving *)event;
     const struct deed *deed = &arriving.deed;
-    char room[8], sender[16], text[32];
+    char sender[16], text[32];
     mem_free(event);
     if (is_dropped) {
         users_answered(arriving.users, arriving.attempt,
@@ -118,11 +118,10 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     }
     uint64_t id = deed->id & ~OTHER_MESSAGE;
     unsigned client = client_of(deed->id);
-    snprintf(room, sizeof room, "tea%u", deed->room);
     snprintf(sender, sizeof sender, "c%u", name_of(id));
     write_text(deed, text, sizeof text);
     struct command command = {.kind = deed_kinds[deed->kind],
-                              .room = slice_from(room),
+                              .room = rooms_key(deed->room),
                               .sender = slice_from(sender),
                               .text = slice_from(text),
                               .about = deed->about};
@@ -133,8 +132,9 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     memcpy(command.sender_id.bytes, &client, sizeof client);
     memcpy(command.id.bytes, &id, sizeof id);
     struct buf body;
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    buf_init(&body, CHAT_TEXT_MAX);
     team_command(deed, &command, &body);
+    rooms_command(deed, &command, &body);
     computer_take((struct computer *)arriving.event.process, &command, arriving.attempt);
     buf_close(&body);
 }
@@ -232,10 +232,11 @@ static void repeat_late(struct users *users, const struct soon *soon)
 /* ---- what they do ---- */
 
 /* Chooses one of the room's newest messages. */
-static uint64_t choose_message(const struct users *users, const struct client *client, bool is_own)
+static uint64_t choose_message(const struct users *users, const struct client *client,
+                               unsigned room, bool is_own)
 {
     struct schedule *schedule = &users->simulation->schedule;
-    const struct heard *heard = &users->heard[client->room];
+    const struct heard *heard = &users->heard[room];
     size_t known = heard->count < HEARD_MAX ? heard->count : HEARD_MAX;
     size_t place = known == 0 ? 0 : (size_t)draw(schedule, known);
     for (size_t i = 0; is_own && i < known; i++)
@@ -257,11 +258,11 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
     struct deed deed = {.id = id, .room = client->room};
     unsigned dice = (unsigned)draw(schedule, 100), place = 0;
     if (team_choose(client, &deed)) return deed;
-    if (client->needs_proof || users->heard[client->room].count == 0) return deed;
+    if (client->needs_proof || users->heard[deed.room].count == 0) return deed;
     deed.emoji = (unsigned)draw(schedule, CHECKER_EMOJIS);
     if (users->is_crowd && dice >= 20) {
         deed.kind = dice >= 25 ? REACTS : TAKES_BACK;
-        deed.about = users->heard[client->room].numbers[0];
+        deed.about = users->heard[deed.room].numbers[0];
         return deed;
     }
     while (dice >= shares[place].up_to)
@@ -270,8 +271,19 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
     bool is_own = (deed.kind == EDITS || deed.kind == REMOVES) && draw_chance(schedule, 80);
     if ((deed.kind != SAYS && deed.kind != DESCRIBES && deed.kind != ADDS_BOT) ||
         shares[place].is_reply)
-        deed.about = choose_message(users, client, is_own);
+        deed.about = choose_message(users, client, deed.room, is_own);
     return deed;
+}
+
+/* The client who is about to be removed from a room writes in it at the same time. */
+static void start_race(struct users *users, const struct deed *removal)
+{
+    for (unsigned i = 0; i < users->options.clients; i++) {
+        struct client *client = &users->clients[i];
+        if (client->is_waiting || checker_bit(client->name) != removal->people) continue;
+        client->race_room = removal->room;
+        users_later(users, draw(&users->simulation->schedule, 8), next_command, i, 0);
+    }
 }
 
 static void next_command(struct users *users, const struct soon *soon)
@@ -283,6 +295,9 @@ static void next_command(struct users *users, const struct soon *soon)
     if (!is_over) users->left--;
     client->is_waiting = true;
     client->deed = choose_deed(client, id_of(client->name, ++client->sequence));
+    client->race_room = 0;
+    if (client->deed.kind == REMOVES_MEMBER) start_race(users, &client->deed);
+    client->began_ms = schedule->now_ms;
     client->tries = client->unsettled = 0;
     if (!users->simulation->computers[client->place].is_member)
         client->place = users_another(users, client->place);
@@ -421,12 +436,14 @@ static void answer_arrives(struct users *users, const struct soon *soon)
     if (client->deed.id != deed->id || !client->is_waiting) return;
     if (is_accepted) {
         team_accepted(client, attempt->number);
+        rooms_accepted(client);
         accepted(client, soon->a);
     } else if (is_rejected) {
         /* After these, further tries are pointless. */
         enum chat_rejection rejection = soon->response.rejection;
         bool is_final =
             rejection == CHAT_ID_USED || reason != CHECKER_ERRORS || is_about_access(rejection);
+        rooms_rejected(client, rejection);
         bool gives_up = team_rejected(client, rejection);
         rejected(client, is_final, client->attempt == soon->a);
         if (gives_up) new_name(client);

@@ -45,6 +45,8 @@ void users_asks_again(struct users *users, uint64_t attempt);
 void users_event(struct users *users, struct computer *computer, const struct checker_line *line);
 void users_entry(struct users *users, struct computer *computer);
 void users_node_ended(struct users *users, struct computer *computer);
+/* Reports to the checker whom the node lets read the private rooms now. */
+void users_tell_readers(struct computer *computer);
 /* An event as the checker compares it. */
 struct checker_line users_line(const struct event *event);
 /* Adds what the node has made of these events by now. */

@@ -1,4 +1,4 @@
-/* Shared by users.c (clients), team.c and pages.c. */
+/* Shared by users.c (clients), team.c, rooms.c and pages.c. */
 #pragma once
 #include "users.h"
 
@@ -15,8 +15,28 @@ struct deed { /* what a command does */
     bool has_account;                /* the client sends it without a name */
     bool is_by_operator;             /* the client sends it with the operator's id */
     unsigned account, inviter, uses; /* see struct checker_line for these */
-    uint64_t link;
-    bool is_admin;
+    uint64_t link, people;
+    bool is_admin, is_archived;
+};
+
+static inline struct sender_id id_of_client(unsigned client)
+{
+    struct sender_id id = {{0}};
+    memcpy(id.bytes, &client, sizeof client);
+    return id;
+}
+
+static inline unsigned client_of_id(const struct sender_id *id)
+{
+    unsigned client;
+    memcpy(&client, id->bytes, sizeof client);
+    return client;
+}
+
+struct known_room { /* what all clients know about a room; people are sets of checker_bit */
+    bool exists, is_archived;
+    uint64_t founders, added;     /* they stay in these sets when they are removed */
+    uint64_t removed, removed_ms; /* who was removed last, and when that was acknowledged */
 };
 
 struct member { /* what a client knows about its account */
@@ -30,6 +50,8 @@ struct team { /* what all clients know about accounts */
     unsigned inviter;
     bool gives_admin, is_used_up;
     unsigned deactivated; /* the last client that was; 0: none */
+    uint64_t people;      /* the set of those who have an active account */
+    struct known_room rooms[CHECKER_ROOMS];
 };
 
 struct client {
@@ -37,6 +59,8 @@ struct client {
     unsigned index, name, room, place;
     uint64_t sequence;
     struct deed deed;
+    unsigned race_room; /* where its next deed is to race its removal; 0: nowhere */
+    uint64_t began_ms;  /* of the first try of the deed */
     struct member member;
     unsigned tries, unsettled; /* tries of this id, and those that were not refused */
     uint64_t attempt;          /* the one that it waits for; 0: none */
@@ -68,7 +92,7 @@ struct heard { /* the newest acknowledged messages of a room, and their authors 
 
 struct users {
     struct simulation *simulation;
-    struct heard heard[ROOMS];
+    struct heard heard[CHECKER_ROOMS];
     struct team team;
     bool is_crowd; /* they react to one message of each room most of the time */
     struct users_options options;
@@ -99,13 +123,22 @@ void users_check_waits(struct users *users);
 /* The kind of event for each kind of deed. In lines.c. */
 extern const enum event_kind deed_kinds[CHECKER_KINDS];
 
-/* Sets has_account. Returns false if the client is to do something in its room instead. */
+/* Sets has_account. Returns false if the client is to write or react in deed->room instead. */
 bool team_choose(const struct client *client, struct deed *deed);
 /* Sets the sender of a command, and the rest of one about a person, whose body goes into `text`. */
 void team_command(const struct deed *deed, struct command *command, struct buf *text);
 void team_accepted(struct client *client, uint64_t number);
 /* Returns true if the client gives up its account. */
 bool team_rejected(struct client *client, enum chat_rejection rejection);
+
+struct slice rooms_key(unsigned room);
+unsigned rooms_number(struct slice key);
+/* May set another room. Returns true if the client is to create or manage that room. */
+bool rooms_choose(const struct client *client, struct deed *deed);
+/* Sets the body of a command that manages a room. It may go into `text`. */
+void rooms_command(const struct deed *deed, struct command *command, struct buf *text);
+void rooms_accepted(const struct client *client);
+void rooms_rejected(const struct client *client, enum chat_rejection rejection);
 
 void pages_start(struct users *users);
 /* A client's own page knows what the client was acknowledged. */
