@@ -1,8 +1,8 @@
 /* What the positions of read markers (store/read_markers.h) mean.
  *
  * A position can only rise. So to mark messages as unread, it goes back to their seq in its lower
- * bits, and to the next generation in its upper bits. What was read in earlier generations no
- * longer counts. Only a cluster with accounts has generations.
+ * bits, and to the next generation in its upper bits. Positions of earlier generations no
+ * longer count. Only a cluster with accounts has generations.
  *
  * Two kinds of marker count events instead of a room's messages. Mentions below them are read:
  *

@@ -148,7 +148,7 @@ describe('with accounts', () => {
     await say('ola', 'ant', '@channel cake');
     await say('ola', 'zoo', 'a reply', { reply_to: await say('kari', 'zoo', 'a question') });
     await call('ola', `DELETE /api/rooms/ops/messages/${await say('ola', 'ops', '@kari removed')}`);
-    const edited = (await call('ola', 'GET /api/rooms/lobby/messages')).messages.at(-1).number; // she has read it
+    const edited = (await call('ola', 'GET /api/rooms/lobby/messages')).messages.at(-1).number;
     await call('ola', `PATCH /api/rooms/lobby/messages/${edited}`, { text: 'still here, @kari' });
     for (const node of cluster.nodes.slice(1)) {
       await node.stop();

@@ -40,6 +40,7 @@ describe('one node', () => {
     const forEverybody = /^\/(session|assets\/:name|favicon\.ico|robots\.txt|live\/websocket|livez|readyz|status|metrics|-\/(sign-in|oidc|join\/:token|reset\/:token))$/;
     assert.ok(routes.length > 60 && pages.includes('cluster'));
 
+    await must(node, 'POST /api/rooms', kari, { name: 'hideaway' });
     const { number } = await must(node, 'POST /api/rooms/hideaway/messages', kari, { text: 'needle classified' });
     const revoked = await addPerson(cluster, 'gone', { role: 'admin' });
     const former = await new Guest(node).signIn('gone'), stranger = new Guest(node);

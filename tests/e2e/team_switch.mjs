@@ -224,6 +224,7 @@ describe('secrets and names in files', () => {
     const name = /zorro|Vega/i, token = await addPerson(cluster, 'zorro', { name: 'Diego Vega' });
     const { number } = await must(node, `POST ${messages}`, token, { text: 'needle' });
     await must(node, `POST ${messages}`, kari, { text: 'a reply', reply_to: number });
+    await must(node, 'POST /api/rooms', token, { name: 'other' });
     await must(node, 'POST /api/rooms/other/messages', token, { text: 'the last one here' });
     const view = await guest.view();
     const places = { socket: async () => view.html, export: () => outputOf(cluster.cli(['export', '-'])) };
