@@ -140,7 +140,7 @@ describe('the API', () => {
     }
     assert.ok([400, 405].includes(statusOf((await raw(node.httpPort, 'CONNECT x:1 HTTP/1.1\r\nHost: x:1\r\n\r\n')).text)));
     assertError(await get('/api/nothing'), 404);
-    assertError(await post(`${node.url}/api/history`, '{}', { 'content-type': 'application/json' }), 405);
+    assertError(await post(`${node.url}/api/search`, '{}', { 'content-type': 'application/json' }), 405);
   });
 });
 
