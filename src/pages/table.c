@@ -15,7 +15,7 @@ static const struct {
 #undef PAGE_PATHS
 };
 
-/* Finds "e=too_fast" or "e=unknown" in the query. */
+/* Finds "e=too_fast" or "e=unknown" in the query. Only the first "e" counts. */
 static int hint_of(struct slice query)
 {
     static const enum chat_rejection rejections[] = {
@@ -31,6 +31,7 @@ static int hint_of(struct slice query)
             if (slice_is(slice_skip(field, 2), chat_rejection_code(rejections[i])))
                 return (int)rejections[i];
         }
+        break;
     }
     return CHAT_ACCEPTED;
 }
