@@ -210,13 +210,13 @@ void handle_members(struct request_context *ctx, const struct http_request *requ
                     const struct route_match *match)
 {
     if (access_is_old(ctx) || is_refused(ctx, true)) return;
-    if (context_is_read(ctx))
+    if (context_is_read(ctx)) {
         respond_members(ctx, request->query);
-    else
-        task_start_json(ctx, request,
-                        ctx->method == HTTP_METHOD_PUT ? &action_add_members
-                                                       : &action_remove_member,
-                        match->values[1], on_done);
+        return;
+    }
+    bool adds = ctx->method == HTTP_METHOD_PUT;
+    task_start_json(ctx, request, adds ? &action_add_members : &action_remove_member,
+                    match->values[1], on_done);
 }
 
 /* ---- messages ---- */

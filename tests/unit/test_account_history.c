@@ -124,8 +124,9 @@ static void has_same_accounts(struct fixture *fixture, const struct chat *other)
     for (const struct chat_room *room = fixture->chat.rooms; room != NULL; room = room->hh.next) {
         const struct room_card *card = catalog_find(fixture->chat.catalog, chat_room_name(room));
         const struct room_card *same = catalog_find(other->catalog, slice_skip(card->path, 1));
-        assert_true(same != NULL && slice_equal(same->name, card->name));
-        assert_true(slice_equal(shared_slice_or_empty(chat_find_room(other, same->key)->state),
+        assert_true(same != NULL && slice_equal(same->name, card->name) &&
+                    slice_equal(same->key, card->key));
+        assert_true(slice_equal(shared_slice_or_empty(chat_find_room(other, card->key)->state),
                                 shared_slice_or_empty(room->state)));
     }
 }
