@@ -91,7 +91,8 @@ void missed_looked(struct missed *missed, struct live *live, const struct room_s
 {
     uint64_t seen = info->number == 0 ? 0 : seq_of(shared, info->number);
     missed->is_away = info->is_away;
-    reader_set_looks(live, info->number > 0);
+    bool awaits_first = shared->seq == 0 && !info->is_away; /* has no number to report */
+    reader_set_looks(live, info->number > 0 || awaits_first);
     if (seen > 0) reader_saw(live, seen);
 }
 

@@ -148,6 +148,18 @@ describe('missed messages', () => {
     for (const tab of [a, b]) await tab.page.close();
   });
 
+  test('the first message of a room is not new for somebody who sees it come', limit, async () => {
+    const [empty, other] = [freshRoom(), freshRoom()];
+    const a = await enter(empty);
+    // The report that it was seen comes after the new lists, as it does on a slow connection.
+    await a.page.evaluate('Reading.EVERY_MS = 60_000');
+    await a.say('first');
+    await post(other, 'elsewhere');
+    await a.page.locator(`.side a[href="/${other}"]`).waitFor();
+    assert.deepEqual(await newLines(a), []);
+    await a.page.close();
+  });
+
   test('a mention counts in a room that the person never opened', limit, async () => {
     const [here, there] = [freshRoom(), freshRoom()];
     await fill(there, 2);
