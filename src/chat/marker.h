@@ -1,4 +1,4 @@
-/* What the positions of read markers (store/read_markers.h) mean.
+/* The format of a read marker's position (store/read_markers.h).
  *
  * A position can only rise. So to mark messages as unread, it goes back to their seq in its lower
  * bits, and to the next generation in its upper bits. Positions of earlier generations no

@@ -12,7 +12,7 @@ static uint64_t seq_of(const struct room_shared *shared, uint64_t number)
     return 0;
 }
 
-/* What the lists know of the open room. They may already have newer messages than the page. */
+/* Returns the open room's counts. They may already include newer messages than the page. */
 static struct sidebar_room open_room(const struct live *live, const struct room_shared *shared)
 {
     const struct room_card *card = catalog_find(live_catalog(live->host), shared->room);

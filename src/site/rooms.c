@@ -74,7 +74,7 @@ static void fill_rooms(struct form_page *page, struct rooms_page *view)
     view->is_private = form_page_typed(page, create, "private").len > 0;
 }
 
-/* Those who are chosen stay in the list while the reader searches for others. */
+/* Selected people stay in the list while the reader searches for others. */
 static void fill_people(struct form_page *page, struct rooms_page *view)
 {
     struct list list = list_people(page->ctx->accounts);

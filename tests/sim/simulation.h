@@ -6,7 +6,7 @@
 
 enum { HEARTBEAT_MS = 100, ELECTION_MS = 1000, ROOMS = 2, RATE_MS = 4000 };
 
-/* What clients did in the rooms of a cluster with accounts. All but the first two are private. */
+/* Counters for rooms in a cluster with accounts. All but the first two count private rooms. */
 #define ROOM_FACT_TABLE(X)                   \
     X(PUBLIC_ROOMS, "public ones created")   \
     X(PUBLIC_MESSAGES, "public messages")    \
