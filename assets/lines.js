@@ -78,6 +78,13 @@ class Lines {
     for (const quote of document.querySelectorAll(`#messages .quote[href$="/${number}"]`)) quote.textContent = "a removed message";
   }
 
+  /** Drops the lines of the messages up to this one, and the quotes of them. @param {number} last */
+  static cut(last) {
+    for (const line of document.querySelectorAll("#messages > li")) if (Number(line.id.slice(2)) <= last) line.remove();
+    for (const quote of document.querySelectorAll("#messages .quote"))
+      if (Number(quote.getAttribute("href")?.split("/").pop()) <= last) quote.textContent = "a removed message";
+  }
+
   /** The name of the person with this class, if the page shows it. @param {string} mark */
   static name(mark) {
     return mark && document.querySelector(`.people .${mark} .name, #messages .first.${mark} .who`)?.textContent;

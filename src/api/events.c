@@ -43,7 +43,7 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
         !accounts_enabled(ctx->accounts) ||
         (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && query->kinds == ALL_KINDS);
     (void)bytes;
-    if (!is_export && !is_conversation_kind(event->kind)) return true;
+    if (!is_export && !is_published_kind(event->kind)) return true;
     history->has_more = is_wanted && is_full(history);
     if (history->has_more) return false;
     if (is_wanted) {

@@ -29,6 +29,7 @@ struct reading {
     uint32_t count;
     uint64_t next_seq;         /* if has_next: the seq that the next message must have */
     uint64_t recent_first_seq; /* descending: the first seq in memory when the store was asked */
+    uint64_t gone_number;      /* a list leaves out the messages up to this one */
     bool has_next, is_full, has_gap;
     int status; /* result of reading the store */
 };
@@ -51,8 +52,8 @@ static void page_reset(struct reading *reading)
 static bool page_add(struct reading *reading, const struct event *event)
 {
     if (is_upwards(reading) && event->number <= reading->query.after) return true;
-    if (is_upwards(reading) && reading->query.has_before &&
-        event->number >= reading->query.before) {
+    if (is_upwards(reading) ? reading->query.has_before && event->number >= reading->query.before
+                            : event->number <= reading->gone_number) {
         reading->is_full = true;
         return false;
     }
@@ -133,8 +134,11 @@ static void add_list(struct reading *reading, struct buf *out)
 {
     buf_add_char(out, '{');
     json_add_text(out, "room", room_access_name(reading->room));
-    struct slice description = room_state_of(reading->waiter.room).description;
-    if (description.len > 0) json_add_text(out, "description", description);
+    struct room_state state = room_state_of(reading->waiter.room);
+    uint32_t seconds =
+        retention_in(state.retention_s, reading->ctx->thread->overview->deletions.retention_s);
+    if (state.description.len > 0) json_add_text(out, "description", state.description);
+    if (seconds != RETENTION_FOREVER) json_add_u64(out, "kept_seconds", seconds);
     json_add_key(out, "messages");
     buf_add_char(out, '[');
     reading->starts[reading->count] = (uint32_t)reading->text.len;
@@ -265,6 +269,9 @@ static void on_store_read(void *owner)
 static void look(struct reading *reading)
 {
     context_update(reading->ctx);
+    if (!reading->query.is_single)
+        reading->gone_number = room_recent(reading->waiter.room)->gone_number;
+    if (reading->query.after < reading->gone_number) reading->query.after = reading->gone_number;
     if (page_from_recent(reading, room_recent(reading->waiter.room))) {
         wait_or_respond(reading);
         return;

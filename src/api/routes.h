@@ -41,6 +41,12 @@
     X(ROUTE_ROOM_MEMBERS, "/api/rooms/:room/members", ROUTE_READS, FOR_API, handle_members)        \
     X(ROUTE_ROOM_MEMBER, "/api/rooms/:room/members/:login", ROUTE_PUTS | ROUTE_DELETES, FOR_API,   \
       handle_members)                                                                              \
+    X(ROUTE_RETENTION, "/api/retention", ROUTE_READS | ROUTE_WRITES, FOR_ACCOUNTS,                 \
+      handle_deleting)                                                                             \
+    X(ROUTE_ROOM_RETENTION, "/api/rooms/:room/retention", ROUTE_READS | ROUTE_WRITES,              \
+      FOR_ACCOUNTS, handle_deleting)                                                               \
+    X(ROUTE_DELETE_ROOM, "/api/rooms/:room/delete", ROUTE_WRITES, FOR_ACCOUNTS, handle_deleting)   \
+    X(ROUTE_PURGE, "/api/senders/:sender/purge", ROUTE_WRITES, FOR_ACCOUNTS, handle_deleting)      \
     X(ROUTE_DIRECT, "/api/direct", ROUTE_WRITES, FOR_API, handle_direct)                           \
     X(ROUTE_SIGN_IN, "/api/sessions", ROUTE_WRITES, FOR_ALL, handle_accounts)                      \
     X(ROUTE_SESSIONS, "/api/sessions", ROUTE_READS, FOR_ACCOUNTS, handle_accounts)                 \

@@ -150,13 +150,31 @@ struct account_erasures accounts_apply(struct accounts **accounts, const struct 
 {
     struct account_erasures erasures = {.needs_wipe = false};
     struct id_list subjects;
-    account_subjects(&subjects, event);
-    for (size_t i = 0; i < subjects.count; i++) {
-        const struct sender_id *id = &subjects.ids[i];
-        struct shared *after = account_apply(accounts_find(*accounts, id), id, event, &erasures);
-        if (after != NULL) accounts_put(accounts, after);
+    for (size_t place = 0; accounts_next_subjects(*accounts, event, &place, &subjects);) {
+        for (size_t i = 0; i < subjects.count; i++) {
+            const struct sender_id *id = &subjects.ids[i];
+            struct shared *after =
+                account_apply(accounts_find(*accounts, id), id, event, &erasures);
+            if (after != NULL) accounts_put(accounts, after);
+        }
     }
     return erasures;
+}
+
+bool accounts_next_subjects(const struct accounts *accounts, const struct event *event,
+                            size_t *place, struct id_list *ids)
+{
+    struct room_id room;
+    if (event->kind != EVENT_ROOM_DELETED) {
+        if (*place == 0) account_subjects(ids, event);
+        return (*place)++ == 0;
+    }
+    room_id_of(&room, event->room);
+    for (ids->count = 0; *place < accounts_count(accounts) && ids->count < ID_LIST_MAX; ++*place) {
+        const struct account *account = accounts_at(accounts, *place);
+        if (account_membership(account, &room) != NULL) id_list_put(ids, &account->id);
+    }
+    return ids->count > 0;
 }
 
 struct accounts *accounts_of_list(struct slice list)

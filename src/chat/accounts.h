@@ -65,3 +65,8 @@ struct author {
 /* The head of a person's event has no name, because a head cannot be erased. The slices point into
  * the table or the event. */
 struct author accounts_author(const struct accounts *accounts, const struct event *event);
+
+/* Lists the accounts that an event changes, some in each call. Returns false when none are left.
+ * `place` is 0 before the first call. Only room_deleted needs the table, to find the members. */
+bool accounts_next_subjects(const struct accounts *accounts, const struct event *event,
+                            size_t *place, struct id_list *ids);

@@ -166,12 +166,30 @@ static void sort(struct catalog *catalog, size_t sorted)
     }
 }
 
+/* Drops the entries of a room's key and of its aliases. */
+static void drop(struct catalog *catalog, struct slice key)
+{
+    const struct room_card *card = catalog_find(catalog, key);
+    size_t kept = 0;
+    if (card == NULL || !slice_equal(card->key, key)) return;
+    for (size_t i = 0; i < catalog->count; i++) {
+        if (card_of(catalog->entries[i].card) == card)
+            shared_unref(catalog->entries[i].card);
+        else
+            catalog->entries[kept++] = catalog->entries[i];
+    }
+    catalog->count = kept;
+}
+
 void catalog_update(struct catalog **catalog, const struct chat_room *stale)
 {
     struct catalog *table = *catalog = make_writable(*catalog);
+    for (const struct chat_room *room = stale; room != NULL; room = room->next_stale)
+        if (room->is_deleted) drop(table, chat_room_name(room));
     size_t sorted = table->count;
     table->version++;
     for (const struct chat_room *room = stale; room != NULL; room = room->next_stale) {
+        if (room->is_deleted) continue;
         struct shared *bytes = card_new(room, table->version);
         const struct room_card *card = card_of(bytes);
         put(table, sorted, &card->id, bytes);

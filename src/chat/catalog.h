@@ -42,7 +42,7 @@ struct chat_room;
 struct catalog *catalog_ref(struct catalog *catalog);
 void catalog_unref(struct catalog *catalog);
 
-/* Makes new cards for a list of rooms that is linked by `next_stale`. */
+/* Makes new cards for a list of rooms that is linked by `next_stale`. Drops deleted ones. */
 void catalog_update(struct catalog **catalog, const struct chat_room *stale);
 
 /* Rises with each update. */

@@ -34,6 +34,12 @@ static struct slice take_bytes(struct slice *rest, uint64_t len, bool *is_good)
     return bytes;
 }
 
+struct slice changes_of_removed(void)
+{
+    static const char value[1 + 8 + 2 + 4 + 1] = {FLAG_REMOVED};
+    return slice_make(value, sizeof value);
+}
+
 bool changes_read(struct changes *changes, struct slice value)
 {
     bool is_good = true;

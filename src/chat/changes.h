@@ -35,6 +35,9 @@ struct changes { /* the slices point into the value */
     struct reaction reactions[REACTIONS_MAX];
 };
 
+/* The value of a message that is removed or gone (deletions.h). */
+struct slice changes_of_removed(void);
+
 /* Reads a value; an empty one means that nothing has changed. Returns false if it is damaged. */
 bool changes_read(struct changes *changes, struct slice value);
 /* Returns the number of an edit's event; 0 is the place of the first edit. */

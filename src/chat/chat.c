@@ -103,7 +103,7 @@ static enum chat_rejection check_names(enum event_kind kind, struct slice sender
         return CHAT_NAME_INVALID;
     if (text_code_points(sender) > NAME_CODE_POINTS_MAX) return CHAT_NAME_INVALID;
 
-    bool is_right = is_account_kind(kind) ? room.len == 0 : room_key_lawful(room);
+    bool is_right = is_roomless_kind(kind) ? room.len == 0 : room_key_lawful(room);
     return is_right ? CHAT_ACCEPTED : CHAT_ROOM_INVALID;
 }
 
@@ -165,18 +165,21 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
         return CHAT_NAME_INVALID;
     if (command->kind == EVENT_NAME_SET && !is_normal(command->text, text_name))
         return CHAT_NAME_INVALID;
-    if (is_account_kind(command->kind) || room_is_private(command->room)) return CHAT_ACCEPTED;
+    if (is_roomless_kind(command->kind) || room_is_private(command->room)) return CHAT_ACCEPTED;
     if (!is_plain_word(command->room) && !is_normal(command->room, text_room))
         return CHAT_ROOM_INVALID;
     return CHAT_ACCEPTED;
 }
 
-/* Was the message that the command is about removed by one of the last WINDOW_EVENTS events? The
- * first node has looked for earlier ones. */
+/* Is the message that the command is about gone, or was it removed by one of the last WINDOW_EVENTS
+ * events? The first node has looked for earlier removals. */
 static bool is_removed(const struct chat *chat, const struct command *command)
 {
     const struct chat_removed *removed;
-    if (command->about == 0) return false;
+    if (command->about == 0 || command->kind == EVENT_MESSAGES_EXPIRED) return false;
+    const struct chat_room *room = chat_find_room(chat, command->room);
+    if (room != NULL && command->about_seq != 0 && command->about_seq <= room->removals.gone_seq)
+        return true;
     HASH_FIND(hh, chat->removed, &command->about, sizeof command->about, removed);
     return removed != NULL && removed->number >= chat->window.first;
 }
@@ -184,15 +187,17 @@ static bool is_removed(const struct chat *chat, const struct command *command)
 /* In an open cluster only a message can create a room. With accounts, room_judge decides. */
 static bool has_room(const struct chat *chat, const struct command *command)
 {
-    return command->kind == EVENT_MESSAGE_SENT || !is_conversation_kind(command->kind) ||
-           accounts_enabled(chat->accounts) || chat_find_room(chat, command->room) != NULL;
+    if (command->kind == EVENT_MESSAGE_SENT || !is_conversation_kind(command->kind)) return true;
+    const struct chat_room *room = chat_find_room(chat, command->room);
+    return accounts_enabled(chat->accounts) || (room != NULL && !room->is_deleted);
 }
 
 static enum chat_rejection judge_state(const struct chat *chat, const struct command *command)
 {
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
-    return room_judge(chat, command);
+    return is_deletion_kind(command->kind) ? deletion_judge(chat, command)
+                                           : room_judge(chat, command);
 }
 
 static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)
@@ -326,7 +331,7 @@ static struct chat_room *room_new(struct chat *chat, struct slice name)
     HASH_ADD(hh, chat->rooms, name, name.len, room);
     DL_APPEND2(chat->newest, room, newer, older);
     chat->rooms_count++;
-    chat->private_count += room_is_private(name);
+    chat->public_count += !room_is_private(name);
     mark_stale(chat, room);
     return room;
 }
@@ -381,12 +386,26 @@ static bool is_crowded(const struct chat *chat, const struct command *command)
     return true;
 }
 
+/* Copies what the room's state says about deletions. */
+static void follow_state(struct chat *chat, struct chat_room *room)
+{
+    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+    bool is_deleted = room_state_is_deleted(&state, room->last_number);
+    if (!room_is_private(chat_room_name(room)))
+        chat->public_count = chat->public_count + room->is_deleted - is_deleted;
+    room->is_deleted = is_deleted;
+    room->removals.gone_seq = state.gone_seq;
+    if (room->last == NULL || room->seq > state.gone_seq) return;
+    shared_unref(room->last_changes);
+    room->last_changes = shared_copy(changes_of_removed());
+}
+
 static void update_room(struct chat *chat, const struct event *event)
 {
     struct chat_room *room = chat_find_room(chat, event->room);
     uint64_t replaced = 0;
-    bool is_new = room == NULL;
-    if (is_new) room = room_new(chat, event->room);
+    bool is_new = room == NULL || room->is_deleted;
+    if (room == NULL) room = room_new(chat, event->room);
     if (is_message(event)) {
         room->seq = event->seq;
         room->last_number = event->number;
@@ -400,7 +419,9 @@ static void update_room(struct chat *chat, const struct event *event)
     if (event->kind == EVENT_MESSAGE_REMOVED)
         removals_set(&room->removals, room->seq, event->seq, true);
     if (is_room_change(event)) room->state = room_state_apply(room->state, event, &replaced);
-    if (replaced != 0 || is_removal(event)) chat->last_erasure = event->number;
+    if (is_new || is_room_change(event)) follow_state(chat, room);
+    if (replaced != 0 || is_removal(event) || is_cut_kind(event->kind))
+        chat->last_erasure = event->number;
     mark_stale(chat, room);
     if (is_new || is_room_change(event)) chat_update_catalog(chat);
 }
@@ -408,7 +429,8 @@ static void update_room(struct chat *chat, const struct event *event)
 /* Updates the state after an event, which this node or another one has made. */
 static void take_up(struct chat *chat, const struct event *event)
 {
-    if (!is_account_kind(event->kind)) update_room(chat, event);
+    if (!is_roomless_kind(event->kind)) update_room(chat, event);
+    if (is_deletion_kind(event->kind)) deletions_apply(&chat->deletions, event);
     if (changes_accounts(event->kind) && accounts_apply(&chat->accounts, event).needs_wipe)
         chat->last_erasure = event->number;
     if (event->kind == EVENT_ACCOUNTS_ENABLED) chat_update_catalog(chat);
@@ -590,6 +612,7 @@ struct chat_room *chat_restore_room(struct chat *chat, const struct chat_room *r
     restored->last_sender_id = room->last_sender_id;
     restored->run = room->run;
     restored->state = room->state; /* takes over the reference */
+    follow_state(chat, restored);
     return restored;
 }
 

@@ -34,6 +34,7 @@
 #include "chat/accounts.h"
 #include "chat/catalog.h"
 #include "chat/dedup.h"
+#include "chat/deletions.h"
 #include "chat/event.h"
 #include "chat/rate.h"
 #include "chat/rejections.h"
@@ -65,6 +66,7 @@ struct chat_room {
     struct shared *last_changes;     /* that message's changes (changes.h), or NULL */
     struct shared *state;            /* see room.h */
     struct chat_room *newer, *older; /* by last_number, newest first: chat.newest */
+    bool is_deleted;                 /* see room_state_is_deleted */
     bool is_stale;                   /* its card in the catalog is missing or old */
     struct chat_room *next_stale;
     UT_hash_handle hh;
@@ -115,11 +117,13 @@ struct chat {
     struct chat_removed *removed;     /* by `about`; also some that are older than the window */
     struct chat_change latest_changes[CHAT_LATEST_CHANGES]; /* a ring */
     size_t changes_count;                                   /* all that were put into the ring */
-    struct chat_room *rooms;           /* a uthash by name; use chat_find_room */
-    struct chat_room *newest;          /* first in the list by last_number */
-    size_t rooms_count, private_count; /* the second counts some of the first */
-    struct catalog *catalog;           /* NULL in an open cluster */
-    struct chat_room *stale;           /* linked by next_stale */
+    struct chat_room *rooms;  /* a uthash by name; use chat_find_room */
+    struct chat_room *newest; /* first in the list by last_number */
+    size_t rooms_count;       /* including deleted ones */
+    size_t public_count;      /* public rooms that are not deleted */
+    struct deletions deletions;
+    struct catalog *catalog; /* NULL in an open cluster */
+    struct chat_room *stale; /* linked by next_stale */
 };
 
 void chat_init(struct chat *chat, const struct chat_limits *limits);

@@ -156,11 +156,11 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
     take_sixteen(cursor, event->digest.bytes, take_key(cursor, "digest"));
 
     bool may_be_first = event->is_v3 && (is_room_change(event) || is_management_kind(event->kind));
-    bool is_right_seq = (event->seq == 0) == has_account || may_be_first;
+    bool is_right_seq = (event->seq == 0) == is_roomless_kind(event->kind) || may_be_first;
     if (event->number == 0 || !is_right_seq || event->seq > event->number)
         fail(cursor, "number or seq is impossible");
     if (event->about >= event->number) fail(cursor, "about");
-    if ((event->room.len == 0) != has_account) fail(cursor, "room");
+    if ((event->room.len == 0) != is_roomless_kind(event->kind)) fail(cursor, "room");
     if (run >= RUN_MAX) fail(cursor, "run");
     event->run = (uint32_t)run;
     if (left(cursor) > 0) fail(cursor, "bytes after the last member");
@@ -223,6 +223,14 @@ struct slice event_peek_sender(struct slice bytes)
 {
     struct cursor cursor = skip_members(bytes, 7);
     return take_string(&cursor, NAME_MAX_BYTES, take_key(&cursor, "sender"));
+}
+
+struct sender_id event_peek_sender_id(struct slice bytes)
+{
+    struct cursor cursor = skip_members(bytes, 6);
+    struct sender_id id = {{0}};
+    take_sixteen(&cursor, id.bytes, take_key(&cursor, "sender_id"));
+    return id;
 }
 
 struct slice event_peek_body(struct slice bytes)

@@ -14,7 +14,7 @@
  *                             so, and the format was 3 or later; else 2
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
- *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account
+ *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account or the chat
  *   seq              uint     position in its room: 1, 2, 3...; 0 without a room, or before its
  *                             first message
  *   sender_id        bin 16
@@ -128,6 +128,7 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
  * empty. */
 struct slice event_peek_room(struct slice bytes);
 struct slice event_peek_sender(struct slice bytes);
+struct sender_id event_peek_sender_id(struct slice bytes);
 struct slice event_peek_body(struct slice bytes);
 /* Has it a value for `about` or `account`? */
 bool event_peek_has_subject(struct slice bytes);

@@ -89,7 +89,7 @@ static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about
 {
     if (event_kinds[kind].subject == SUBJECT_TALK) return true;
     if (event_kinds[kind].subject == SUBJECT_MESSAGE) return about != 0 && about_seq != 0;
-    return (about != 0) == (kind == EVENT_DESCRIPTION_REMOVED);
+    return (about != 0) == (kind == EVENT_DESCRIPTION_REMOVED || kind == EVENT_MESSAGES_EXPIRED);
 }
 
 enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
@@ -100,6 +100,7 @@ enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uin
     if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
     if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
     if (is_account_kind(kind)) return valid_if(account_body_read(&account, kind, body));
+    if (is_deletion_kind(kind)) return deletion_check_body(kind, body);
     if (is_management_kind(kind)) return check_management(kind, body);
     switch ((int)kind) {
     case EVENT_MESSAGE_SENT:

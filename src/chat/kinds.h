@@ -1,5 +1,5 @@
-/* The kinds of commands, and of the events that they make. Each has a subject: a message, a room or
- * an account.
+/* The kinds of commands, and of the events that they make. Each has a subject: a message, a room,
+ * an account or the whole chat.
  *
  *   kind                  body                                   about
  *   message_sent          the text                               the quoted message, or 0
@@ -16,15 +16,21 @@
  *   members_added         IDS                                    0
  *   member_removed        one id                                 0
  *   room_marked           "+" or "-", and a mark (membership.h)  0
+ *   messages_expired      "SEQ SENT_MS" of that message          the newest one that expires
+ *   room_retention_set    a retention time (deletions.h)         0
+ *   room_deleted          empty                                  0
+ *   retention_set         a retention time                       0
+ *   purge_began           the id of the sender                   0
+ *   purge_ended           the number of its purge_began          0
  *   those about accounts  see account.h                          0
  *
  * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
  * order and without blanks.
  *
  * To add a kind, append a row to the table, check its body in kinds.c, and apply it to its subject
- * in changes.c, room.c, membership.c or account.c. Then give it a route in src/api, and show it in
- * src/pages. The store and the cluster pass it on unread. But every node must know it, so it
- * belongs to a data format that has not been released (cluster/formats.h).
+ * in changes.c, room.c, membership.c, account.c or deletions.c. Then give it a route in src/api,
+ * and show it in src/pages. The store and the cluster pass it on unread. But every node must know
+ * it, so it belongs to a data format that has not been released (cluster/formats.h).
  */
 #pragma once
 #include "base/slice.h"
@@ -34,7 +40,8 @@ enum kind_subject {
     SUBJECT_MESSAGE, /* changes the message `about`: changes.h */
     SUBJECT_ROOM,    /* changes the room's state: room.h */
     SUBJECT_MEMBERS, /* changes who is in the room, or how: membership.h */
-    SUBJECT_ACCOUNT  /* changes an account, and has no room: account.h */
+    SUBJECT_ACCOUNT, /* changes an account, and has no room: account.h */
+    SUBJECT_CHAT     /* concerns the whole chat, and has no room: deletions.h */
 };
 
 enum kind_author { /* see permissions.h */
@@ -78,7 +85,13 @@ enum kind_author { /* see permissions.h */
     X(EVENT_ROOM_DEFAULT_SET, "room_default_set", 3, SUBJECT_ROOM, BY_MANAGER, NULL)        \
     X(EVENT_MEMBERS_ADDED, "members_added", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)            \
     X(EVENT_MEMBER_REMOVED, "member_removed", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)          \
-    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)
+    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)                \
+    X(EVENT_MESSAGES_EXPIRED, "messages_expired", 3, SUBJECT_ROOM, BY_OPERATOR, NULL)       \
+    X(EVENT_ROOM_RETENTION_SET, "room_retention_set", 3, SUBJECT_ROOM, BY_ADMIN, NULL)      \
+    X(EVENT_ROOM_DELETED, "room_deleted", 3, SUBJECT_ROOM, BY_ADMIN, NULL)                  \
+    X(EVENT_RETENTION_SET, "retention_set", 3, SUBJECT_CHAT, BY_ADMIN, NULL)                \
+    X(EVENT_PURGE_BEGAN, "purge_began", 3, SUBJECT_CHAT, BY_ADMIN, NULL)                    \
+    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, NULL)
 
 #define EVENT_KIND_ENUM(name, type, format, subject, author, member) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -99,23 +112,47 @@ static inline bool is_account_kind(enum event_kind kind)
     return event_kinds[kind].subject == SUBJECT_ACCOUNT;
 }
 
+static inline bool is_roomless_kind(enum event_kind kind)
+{
+    return is_account_kind(kind) || event_kinds[kind].subject == SUBJECT_CHAT;
+}
+
+/* Does it delete a room's messages up to some point? That is called a cut (deletions.h). */
+static inline bool is_cut_kind(enum event_kind kind)
+{
+    return kind == EVENT_MESSAGES_EXPIRED || kind == EVENT_ROOM_DELETED;
+}
+
+/* Is it one of the kinds of deletions.h? */
+static inline bool is_deletion_kind(enum event_kind kind)
+{
+    return is_cut_kind(kind) || kind == EVENT_ROOM_RETENTION_SET ||
+           event_kinds[kind].subject == SUBJECT_CHAT;
+}
+
 /* Does it manage a room? That needs accounts. */
 static inline bool is_management_kind(enum event_kind kind)
 {
     return event_kinds[kind].author == BY_MEMBER || event_kinds[kind].author == BY_MANAGER;
 }
 
-/* Is it part of the conversation? Pages send only these kinds, and webhooks get only these. */
+/* Is it part of the conversation? Pages send only these kinds. */
 static inline bool is_conversation_kind(enum event_kind kind)
 {
-    return !is_account_kind(kind) && !is_management_kind(kind);
+    return !is_account_kind(kind) && !is_management_kind(kind) && !is_deletion_kind(kind);
+}
+
+/* Do webhooks and the event feed get it? */
+static inline bool is_published_kind(enum event_kind kind)
+{
+    return is_conversation_kind(kind) || is_cut_kind(kind);
 }
 
 /* An account includes its memberships, so some events in a room change accounts, too. */
 static inline bool changes_accounts(enum event_kind kind)
 {
     return is_account_kind(kind) || event_kinds[kind].subject == SUBJECT_MEMBERS ||
-           kind == EVENT_ROOM_CREATED;
+           kind == EVENT_ROOM_CREATED || kind == EVENT_ROOM_DELETED;
 }
 
 /* Is its body a credential? Backups contain such a body, but exports and the event feed do not. */

@@ -88,7 +88,7 @@ size_t memberships_apply(struct membership *all, size_t count, const struct send
     bool is_member = place < count && id_compare(&all[place].room, &room) == 0;
     bool joins = event->kind == EVENT_ROOM_CREATED || event->kind == EVENT_MEMBERS_ADDED;
     if (is_member && event->kind == EVENT_ROOM_MARKED) mark(&all[place], event);
-    if (is_member && event->kind == EVENT_MEMBER_REMOVED)
+    if (is_member && (event->kind == EVENT_MEMBER_REMOVED || event->kind == EVENT_ROOM_DELETED))
         memmove(&all[place], &all[place + 1], (--count - place) * sizeof *all);
     if (is_member || !joins) return count;
     memmove(&all[place + 1], &all[place], (count - place) * sizeof *all);

@@ -218,6 +218,23 @@ bool mentions_remove(struct mentions *mentions, uint64_t number)
     return before.count > 0;
 }
 
+bool mentions_cut(struct mentions *mentions, const struct room_id *room, uint64_t number)
+{
+    struct target *target, *next;
+    bool has_dropped = false;
+    pthread_mutex_lock(&mentions->mutex);
+    HASH_ITER(hh, mentions->targets, target, next) {
+        for (size_t i = target->count; i > 0; i--) {
+            const struct mention *mention = &target->all[i - 1];
+            if (mention->number > number || id_compare(&mention->room, room) != 0) continue;
+            drop(mentions, target, i - 1);
+            has_dropped = true;
+        }
+    }
+    pthread_mutex_unlock(&mentions->mutex);
+    return has_dropped;
+}
+
 void mentions_each(struct mentions *mentions, uint64_t target,
                    bool (*take)(void *owner, const struct mention *mention), void *owner)
 {

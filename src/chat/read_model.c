@@ -94,6 +94,22 @@ const struct message *recent_change(struct recent_messages *recent, const struct
     return message;
 }
 
+bool recent_cut(struct recent_messages *recent, uint64_t gone_seq, uint64_t gone_number)
+{
+    bool has_changed = false;
+    for (size_t i = 0; i < recent->count; i++) {
+        struct message *message = &recent->ring[(recent->first + i) % RECENT_MAX];
+        const struct event *event = &message->event;
+        bool is_cut = event->seq > recent->gone_seq && event->seq <= gone_seq;
+        if (is_cut) set_changes(message, shared_copy(changes_of_removed()));
+        has_changed |=
+            is_cut || (event->about > recent->gone_number && event->about <= gone_number);
+    }
+    recent->gone_seq = gone_seq;
+    recent->gone_number = gone_number;
+    return has_changed;
+}
+
 const struct message *recent_at(const struct recent_messages *recent, size_t place)
 {
     assert(place < recent->count);

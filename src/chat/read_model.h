@@ -26,7 +26,8 @@ void message_change(struct message *message, const struct event *change);
 struct recent_messages {
     struct message *ring; /* RECENT_MAX places, allocated at the first message */
     size_t first, count;
-    uint64_t next_seq; /* of the next message; 1 for an empty room */
+    uint64_t next_seq;              /* of the next message; 1 for an empty room */
+    uint64_t gone_seq, gone_number; /* as in the room's state; only web threads set them */
 };
 
 void recent_init(struct recent_messages *recent);
@@ -39,6 +40,9 @@ bool recent_add(struct recent_messages *recent, struct shared *bytes, const stru
 /* Applies an event that changes a message. Returns the message, or NULL if the cache does not have
  * it. */
 const struct message *recent_change(struct recent_messages *recent, const struct event *change);
+/* Marks the messages that are gone (deletions.h) as removed. Returns true if that changes one of
+ * the cache, or one that they quote. */
+bool recent_cut(struct recent_messages *recent, uint64_t gone_seq, uint64_t gone_number);
 /* Place 0 is the oldest message that the cache has. */
 const struct message *recent_at(const struct recent_messages *recent, size_t place);
 /* Does it have the room's first message? */

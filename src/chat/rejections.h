@@ -76,7 +76,13 @@
       "A direct conversation keeps its people, and has no name. You can hide it.")                 \
     X(CHAT_NO_DEFAULT, "no_default", "Newcomers can join up to 10 rooms, and only public ones.")   \
     X(CHAT_NEEDS_PERSON, "needs_person", "This needs a person's session or token.")                \
-    X(CHAT_LEFT_ROOM, "left_room", "You are no longer a member of that room, so it was closed.")
+    X(CHAT_LEFT_ROOM, "left_room", "You are no longer a member of that room, so it was closed.")   \
+    X(CHAT_ROOM_DELETED, "room_deleted", "That room was deleted.")                                 \
+    X(CHAT_RETENTION_INVALID, "invalid_retention",                                                 \
+      "A retention time is like 90d, 12h or 30s, up to 36500d, or is 'forever'. A room can also "  \
+      "have 'default'.")                                                                           \
+    X(CHAT_PURGES_FULL, "too_many_purges",                                                         \
+      "The messages of 32 senders are waiting to be deleted. Try again later.")
 
 #define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

@@ -25,12 +25,16 @@ void removals_set(struct removals *removals, uint64_t newest, uint64_t seq, bool
 
 bool removals_has(const struct removals *removals, uint64_t newest, uint64_t seq)
 {
+    if (seq > 0 && seq <= removals->gone_seq) return true;
     return has_bit(newest, seq) && (word_of(removals, seq) >> seq % 64 & 1) != 0;
 }
 
 uint64_t removals_from(const struct removals *removals, uint64_t newest, uint64_t seq)
 {
-    uint64_t count = 0;
+    uint64_t count = 0, gone = removals->gone_seq < newest ? removals->gone_seq : newest;
+    if (seq == 0) seq = 1;
+    if (seq <= gone) count = gone + 1 - seq;
+    seq += count;
     if (seq < first_of(newest)) seq = first_of(newest);
     for (; seq <= newest; seq = (seq | 63) + 1) { /* a word in each step */
         uint64_t word = word_of(removals, seq) >> seq % 64, left = newest - seq + 1;

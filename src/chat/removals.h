@@ -14,6 +14,7 @@
 enum { REMOVALS_MAX = 256 };
 
 struct removals {
+    uint64_t gone_seq; /* all messages up to this seq count as removed: deletions.h */
     uint64_t bits[REMOVALS_MAX / 64]; /* the message with this seq: bit seq % REMOVALS_MAX */
 };
 

@@ -2,9 +2,11 @@
 
 #include "base/little_endian.h"
 #include "base/text.h"
+#include "chat/deletions.h"
 #include "chat/membership.h"
 
-enum { HEAD = 2 + 16 + 8 + 8, ARCHIVED = 1, DEFAULT = 2 }; /* see the second form in room.h */
+/* See the second form in room.h. */
+enum { HEAD = 2 + 16 + 5 * 8 + 4, ARCHIVED = 1, DEFAULT = 2, LACKS_CREATION = 4 };
 
 bool room_key_lawful(struct slice key)
 {
@@ -66,7 +68,12 @@ struct room_state room_state_read(struct slice value)
     struct room_state state = {.is_archived = (value.at[1] & ARCHIVED) != 0,
                                .is_default = (value.at[1] & DEFAULT) != 0,
                                .description_number = little_load(value.at + 18, 8),
-                               .title_number = little_load(value.at + 26, 8)};
+                               .title_number = little_load(value.at + 26, 8),
+                               .gone_seq = little_load(value.at + 34, 8),
+                               .gone_number = little_load(value.at + 42, 8),
+                               .deleted_number = little_load(value.at + 50, 8),
+                               .retention_s = little_load_u32(value.at + 58),
+                               .lacks_creation = (value.at[1] & LACKS_CREATION) != 0};
     memcpy(&state.creator, value.at + 2, sizeof state.creator);
     state.description = take_part(&rest);
     state.names = take_part(&rest);
@@ -84,6 +91,15 @@ struct slice room_state_name(const struct room_state *state, struct slice key)
     return key;
 }
 
+/* A removal keeps its body, because verify compares it with the removed message. */
+bool room_state_hides(const struct room_state *state, const struct event *event)
+{
+    if (event->kind == EVENT_ROOM_DESCRIBED || event->kind == EVENT_ROOM_RENAMED)
+        return event->number < state->deleted_number;
+    return (is_message(event) || (is_change(event) && !is_removal(event))) &&
+           event->seq <= state->gone_seq;
+}
+
 static void add_part(struct buf *out, struct slice part)
 {
     char len[2];
@@ -96,12 +112,17 @@ static void add_part(struct buf *out, struct slice part)
 static struct shared *encode(const struct room_state *state)
 {
     static const char zeros[HEAD];
-    char head[HEAD] = {
-        '\0', (char)((state->is_archived ? ARCHIVED : 0) | (state->is_default ? DEFAULT : 0))};
+    char head[HEAD] = {'\0', (char)((state->is_archived ? ARCHIVED : 0) |
+                                    (state->is_default ? DEFAULT : 0) |
+                                    (state->lacks_creation ? LACKS_CREATION : 0))};
     struct buf out;
     memcpy(head + 2, &state->creator, sizeof state->creator);
     if (state->description.len > 0) little_store(head + 18, state->description_number, 8);
     little_store(head + 26, state->title_number, 8);
+    little_store(head + 34, state->gone_seq, 8);
+    little_store(head + 42, state->gone_number, 8);
+    little_store(head + 50, state->deleted_number, 8);
+    little_store(head + 58, state->retention_s, 4);
     if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0)
         return state->description.len == 0 ? NULL : shared_copy(state->description);
     buf_init(&out, ROOM_STATE_MAX);
@@ -136,6 +157,24 @@ static bool ends_description(const struct room_state *state, const struct event 
                                           : state->description_number == event->about;
 }
 
+static void apply_deletion(struct room_state *state, const struct event *event)
+{
+    uint64_t seq;
+    int64_t sent_ms;
+    if (event->kind == EVENT_ROOM_RETENTION_SET)
+        (void)retention_read(&state->retention_s, event->body);
+    if (event->kind == EVENT_MESSAGES_EXPIRED && expiry_read(event->body, &seq, &sent_ms) &&
+        seq > state->gone_seq && seq <= event->seq) {
+        state->gone_seq = seq;
+        state->gone_number = event->about;
+    }
+    if (event->kind != EVENT_ROOM_DELETED) return;
+    *state = (struct room_state){.gone_seq = event->seq,
+                                 .gone_number = event->number,
+                                 .deleted_number = event->number,
+                                 .lacks_creation = true};
+}
+
 struct shared *room_state_apply(struct shared *before, const struct event *event,
                                 uint64_t *replaced)
 {
@@ -147,6 +186,7 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     *replaced = 0;
     if (event->kind == EVENT_ROOM_CREATED && id_list_read(&people, event->body)) {
         state.creator = event->sender_id;
+        state.lacks_creation = false;
         state.people = slice_make(people.ids, people.count * sizeof *people.ids);
     }
     if (event->kind == EVENT_ROOM_RENAMED && room_is_private(event->room)) {
@@ -167,6 +207,7 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
         state.description = is_new ? event->body : slice_make(NULL, 0);
         state.description_number = is_new && event->is_v3 ? event->number : 0;
     }
+    apply_deletion(&state, event);
     struct shared *after = encode(&state);
     buf_close(&names);
     shared_unref(before);

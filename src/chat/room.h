@@ -10,9 +10,10 @@
  * value is the state of a new room. The event store keeps it in one of two forms:
  *
  *   after an event of version 2   the description
- *   after one of version 3        0 u8 | flags u8: 1 archived, 2 default | creator 16 | numbers of
- *                                 the description's and the title's events u64 each | description,
- *                                 names and people, each after its length u16
+ *   after one of version 3        0 u8 | flags u8: 1 archived, 2 default, 4 lacks_creation | creator 16
+ *                                 | numbers of the description's and the title's events, gone_seq,
+ *                                 gone_number, deleted_number, u64 each | retention_s u32
+ *                                 | description, names and people, each after its length u16
  *
  * Pure.
  */
@@ -24,7 +25,7 @@ enum {
     ROOM_TITLE_MAX = 4 * ROOM_CODE_POINTS_MAX, /* bytes */
     ROOM_NAMES_MAX = 16,                       /* that a public room gets by renaming */
     DIRECT_PEOPLE_MAX = 8,
-    ROOM_STATE_MAX = 64 + 4 * DESCRIPTION_CODE_POINTS_MAX + (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
+    ROOM_STATE_MAX = 96 + 4 * DESCRIPTION_CODE_POINTS_MAX + (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
 };
 
 static inline bool room_is_private(struct slice key)
@@ -50,7 +51,23 @@ struct room_state { /* the slices point into the value, and may be empty */
     struct sender_id creator; /* zeros if a message has created the room */
     bool is_archived;
     bool is_default; /* newcomers join it */
+    /* ---- see deletions.h ---- */
+    uint32_t retention_s;
+    uint64_t gone_seq;       /* messages up to this seq are gone */
+    uint64_t gone_number;    /* the same limit as a number in the history */
+    uint64_t deleted_number; /* of the last room_deleted, or 0 */
+    bool lacks_creation;     /* no room_created has followed that event */
 };
+
+/* A deleted room's key is free again: room_created or a message begins the room anew. `last_number`
+ * is that of the room's last message. */
+static inline bool room_state_is_deleted(const struct room_state *state, uint64_t last_number)
+{
+    return state->lacks_creation && state->deleted_number > last_number;
+}
+
+/* Has a cut deleted the body of this event of the room? */
+bool room_state_hides(const struct room_state *state, const struct event *event);
 
 struct room_state room_state_read(struct slice value);
 /* The name or title that the room has now. Empty for a direct conversation. */

@@ -200,3 +200,17 @@ int cli_run(const struct cli *cli, int argc, char *const *argv)
     if (asks_for_help(argc - 2, argv + 2)) return help_on(cli, command->name);
     return command->run(cli, argc - 2, argv + 2);
 }
+
+int cli_confirm(const struct cli *cli, const char *command)
+{
+    char response[16] = "";
+    int fd = fileno(cli->in);
+    if (fd < 0 || isatty(fd) != 1)
+        return cli_usage_error(cli, command, "nothing was done: use --yes to go on");
+    fprintf(cli->out, "Go on? Type yes: ");
+    fflush(cli->out);
+    if (fgets(response, sizeof response, cli->in) != NULL && strcmp(response, "yes\n") == 0)
+        return CLI_DONE;
+    fprintf(cli->err, "livetea %s: nothing was done.\n", command);
+    return CLI_REJECTED;
+}

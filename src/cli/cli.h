@@ -69,7 +69,7 @@ struct cli_command {
 extern const struct cli_command status_command, members_command, transfer_command, drain_command,
     backup_command, export_command, send_command, tail_command, finish_upgrade_command,
     bots_command, edit_command, remove_command, react_command, describe_command, search_command,
-    webhooks_command, accounts_command;
+    webhooks_command, accounts_command, retention_command, delete_room_command, purge_command;
 
 /* Explains NODE in the help of commands that have -n. */
 extern const char cli_node_help[];
@@ -84,6 +84,9 @@ const char *cli_environment(const struct cli *cli, const char *name);
 __attribute__((format(printf, 3, 4))) int cli_usage_error(const struct cli *cli,
                                                           const char *command, const char *format,
                                                           ...);
+
+/* Asks at the terminal whether to go on. Returns CLI_DONE, or another exit code, reported. */
+int cli_confirm(const struct cli *cli, const char *command);
 
 struct client;
 

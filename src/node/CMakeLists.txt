@@ -5,6 +5,6 @@ livetea_layer(node
         domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
         domain/stats.c
         worker/background.c worker/history_page.c worker/newest_stored.c worker/notices.c
-        worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/viewers.c
-        worker/web_thread.c
+        worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/sweeper.c
+        worker/viewers.c worker/web_thread.c
     BELOW config webhooks pages live web cluster store chat base)

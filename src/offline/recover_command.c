@@ -179,22 +179,6 @@ static void tell(const struct recover *recover)
     fflush(out);
 }
 
-static int confirm(const struct recover *recover, bool yes)
-{
-    char response[16] = "";
-    int fd = fileno(recover->cli->in);
-    if (yes) return CLI_DONE;
-    if (fd < 0 || isatty(fd) != 1)
-        return cli_usage_error(recover->cli, "recover", "nothing was done: use --yes to go on");
-    fprintf(recover->cli->out, "Go on? Type yes: ");
-    fflush(recover->cli->out);
-    if (fgets(response, sizeof response, recover->cli->in) != NULL &&
-        strcmp(response, "yes\n") == 0)
-        return CLI_DONE;
-    fprintf(recover->cli->err, "livetea recover: nothing was done.\n");
-    return CLI_REJECTED;
-}
-
 /* ---- recovering ---- */
 
 static int flush(struct recover *recover)
@@ -363,7 +347,7 @@ static int recover_dir(struct recover *recover, bool yes)
     if (rv == 0) rv = look_at_raft(recover);
     if (rv != 0) return data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);
     tell(recover);
-    int code = confirm(recover, yes);
+    int code = yes ? CLI_DONE : cli_confirm(recover->cli, "recover");
     if (code != CLI_DONE) return code;
     rv = make_alone(recover, aside);
     if (rv != 0) return data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);

@@ -70,8 +70,11 @@ void additions_add_quote(struct buf *out, const struct event *event, const struc
     add(out, "<a class=\"quote\" href=\"");
     additions_add_address(out, event->room, event->about);
     add(out, "\"><span class=\"sr\">In reply to </span>");
-    const struct event *quoted = bodies == NULL ? NULL : find_in_memory(bodies, event->about);
-    bool is_stored = quoted == NULL && bodies != NULL && bodies->find != NULL &&
+    /* The store may not have the cut yet. */
+    bool is_gone =
+        bodies == NULL || (bodies->recent != NULL && event->about <= bodies->recent->gone_number);
+    const struct event *quoted = is_gone ? NULL : find_in_memory(bodies, event->about);
+    bool is_stored = quoted == NULL && !is_gone && bodies->find != NULL &&
                      bodies->find(bodies->owner, event->about, &stored);
     add_quoted(out, is_stored ? &stored.event : quoted, bodies);
     if (is_stored) message_drop(&stored);

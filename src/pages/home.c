@@ -182,7 +182,7 @@ static struct home_room own_room(const struct my_room *from, const struct live *
                              .sign = from->sign,
                              .kind = from->kind};
     struct buf text;
-    if (card->messages == 0) return room;
+    if (card->messages == card->state.gone_seq) return room;
     buf_init(&text, PREVIEW_MAX);
     when_add_short(&text, card->last_at_ms, live->host->wall_ms(live->host->owner), live->zone);
     room.when = arena_keep(arena, buf_slice(&text));

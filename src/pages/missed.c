@@ -24,6 +24,8 @@ static void put_line(struct missed *missed, const struct live *live,
                      const struct room_shared *shared, uint64_t from)
 {
     struct sidebar_room room = open_room(live, shared);
+    uint64_t gone_seq = shared->state.gone_seq;
+    if (from != 0 && from <= gone_seq) from = gone_seq + 1;
     while (removals_has(&room.removals, room.messages, from))
         from++;
     if (from == 0 || from > shared->seq) return;

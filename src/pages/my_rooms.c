@@ -215,7 +215,7 @@ static void count_room(struct counting *counting, const struct sidebar_room *roo
         unread = room->messages + 1 - from - removals_from(&room->removals, room->messages, from);
     /* A room that was never opened stands out, but has no number. */
     bool is_new =
-        is_followed && position == 0 && room->messages > 0 &&
+        is_followed && position == 0 && room->messages > room->removals.gone_seq &&
         (!is_open_cluster || (counting->from != 0 && room->last_number >= counting->from));
     if (mentions == 0 && unread == 0 && !is_new) return;
     add_rule(&counting->mine->css, room->mark, unread, mentions);

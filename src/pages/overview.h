@@ -7,6 +7,7 @@
 #pragma once
 #include "base/limits.h"
 #include "base/shared.h"
+#include "chat/deletions.h"
 #include "chat/ids.h"
 #include "chat/removals.h"
 #include "cluster/status.h"
@@ -77,6 +78,7 @@ struct overview {
     char summary[HEALTH_SUMMARY_MAX]; /* "All 3 nodes are up. Any one may fail." */
     char leader[NODE_NAME_MAX + 1];   /* or empty */
     char self[NODE_NAME_MAX + 1];
+    struct deletions deletions;
     uint32_t voters, voters_up, rooms_total;
     size_t rooms_count, people_count, nodes_count, events_count;
     struct overview_room rooms[LIST_ROOMS_MAX];

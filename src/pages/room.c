@@ -97,7 +97,7 @@ static bool is_due(int64_t *time, int64_t now_ms)
 /* Is the room's first message among those that a join shows? */
 static bool is_at_start(const struct room_shared *shared)
 {
-    return shared->seq == shared->messages_count;
+    return shared->seq <= shared->state.gone_seq + shared->messages_count;
 }
 
 /* Returns the node that served the page before, or that it was loaded from. */
@@ -448,6 +448,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     view->nonce = slice_make(view->nonce_text, COMMAND_ID_TEXT);
     fill_visitor(view, model, &topic->sidebar);
     belonging_fill(&view->room, &model->belonging, model->visitor.live, &view->v.mine.arena);
+    if (topic->state.gone_seq > 0) view->room.readers = "Earlier messages were deleted.";
     view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, shared);

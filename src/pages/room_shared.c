@@ -7,6 +7,7 @@
 
 enum {
     LINE_BYTES_MAX = MARKUP_MAX + LINE_AROUND_MAX + LINE_ADDED_MAX,
+    KEPT_MAX = 64,
     LINES_AT_FIRST = PAGE_MESSAGES + 14
 };
 
@@ -26,6 +27,7 @@ void *room_shared_new(const struct shared_options *options)
     memcpy(shared->path_bytes, path.at, path.len);
     sidebar_init(&shared->sidebar, slice_make(shared->path_bytes, path.len), shared->room);
     buf_close(&path);
+    buf_init(&shared->kept_text, KEPT_MAX);
     buf_init(&shared->scratch, LINE_BYTES_MAX);
     return shared;
 }
@@ -46,16 +48,34 @@ void room_shared_free(void *shared_at)
     shared_unref(shared->state_bytes);
     mem_free(shared->lines);
     sidebar_close(&shared->sidebar);
+    buf_close(&shared->kept_text);
     buf_close(&shared->scratch);
     mem_free(shared);
+}
+
+/* Returns true if the retention time has changed. */
+static bool update_about(struct room_shared *shared)
+{
+    const struct overview *overview = shared->sidebar.overview;
+    uint32_t before = shared->retention_s;
+    shared->retention_s = retention_in(shared->state.retention_s,
+                                       overview == NULL ? 0 : overview->deletions.retention_s);
+    buf_reset(&shared->kept_text);
+    if (shared->retention_s != RETENTION_FOREVER) {
+        buf_add(&shared->kept_text, slice_of("Messages are kept "));
+        retention_add_words(&shared->kept_text, shared->retention_s);
+    }
+    shared->kept = buf_slice(&shared->kept_text);
+    shared->has_about =
+        shared->sidebar.has_people || shared->state.description.len > 0 || shared->kept.len > 0;
+    return shared->retention_s != before;
 }
 
 bool room_shared_lists(void *shared_at, struct lists *lists)
 {
     struct room_shared *shared = shared_at;
     bool is_news = sidebar_update(&shared->sidebar, lists);
-    shared->has_about = shared->sidebar.has_people || shared->state.description.len > 0;
-    return is_news;
+    return update_about(shared) || is_news;
 }
 
 void room_shared_set_state(void *shared_at, struct shared *state)
@@ -64,7 +84,7 @@ void room_shared_set_state(void *shared_at, struct shared *state)
     struct shared *before = shared->state_bytes;
     shared->state_bytes = state == NULL ? NULL : shared_ref(state);
     shared->state = room_state_read(shared_slice_or_empty(state));
-    shared->has_about = shared->sidebar.has_people || shared->state.description.len > 0;
+    update_about(shared);
     shared_unref(before);
 }
 
@@ -77,16 +97,24 @@ static void show_newest(struct room_shared *shared)
     shared->messages_count = count;
 }
 
+/* The first message after a cut gets a day line and a heading, like the first of a room. */
+static void make_line(struct room_shared *shared, struct line *line, const struct event *event,
+                      int64_t now_ms)
+{
+    struct event shown = *event;
+    if (event->seq == shared->state.gone_seq + 1) shown.previous_at_ms = 0;
+    if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
+    line_make(line, &shown, shared->bodies, now_ms, shared->zone, &shared->scratch);
+    buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
+}
+
 static void add_line(struct room_shared *shared, const struct event *event, int64_t now_ms)
 {
     if (shared->lines_count == shared->lines_size) {
         shared->lines_size = shared->lines_size == 0 ? LINES_AT_FIRST : 2 * shared->lines_size;
         shared->lines = mem_grow(shared->lines, shared->lines_size * sizeof *shared->lines);
     }
-    if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
-    line_make(&shared->lines[shared->lines_count++], event, shared->bodies, now_ms, shared->zone,
-              &shared->scratch);
-    buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
+    make_line(shared, &shared->lines[shared->lines_count++], event, now_ms);
 }
 
 bool room_shared_add(void *shared_at, const struct message *message, int64_t now_ms)
@@ -95,7 +123,7 @@ bool room_shared_add(void *shared_at, const struct message *message, int64_t now
     const struct event *event = &message->event;
     if (event->number <= shared->newest) return false; /* shown already */
     if (shared->lines_count == 0) shared->day = when_day(now_ms, shared->zone);
-    add_line(shared, event, now_ms);
+    if (event->seq > shared->state.gone_seq) add_line(shared, event, now_ms);
     shared->newest = event->number;
     shared->seq = event->seq;
     show_newest(shared);
@@ -115,10 +143,8 @@ void room_shared_change(void *shared_at, const struct message *message, int64_t 
     struct room_shared *shared = shared_at;
     struct line line;
     size_t place = 0;
-    if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
     bodies_forget(shared->bodies, &message->event);
-    line_make(&line, &message->event, shared->bodies, now_ms, shared->zone, &shared->scratch);
-    buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
+    make_line(shared, &line, &message->event, now_ms);
     while (place < shared->lines_count && shared->lines[place].number != message->event.number)
         place++;
     struct line *changed = place < shared->lines_count ? &shared->lines[place] : &shared->changed;
@@ -207,7 +233,8 @@ struct room_shared *room_shared_history(const struct room_shared *shared, struct
     struct room_shared *history = room_shared_new(&(struct shared_options){
         .room = shared->room, .zone = zone, .ui_title = shared->ui_title, .bodies = &older});
     history->sidebar.overview = shared->sidebar.overview;
-    for (size_t i = 0; i < messages_count; i++)
+    history->state.gone_seq = shared->state.gone_seq;
+    for (size_t i = 0; i < messages_count && messages[i].event.seq > shared->state.gone_seq; i++)
         add_line(history, &messages[i].event, now_ms);
     history->bodies = NULL;
     history->sidebar.overview = NULL;

@@ -18,7 +18,10 @@ struct room_shared {
     struct room_state state; /* points into state_bytes */
     struct shared *state_bytes;
     bool is_place, has_later; /* it has messages from the past; the room has later ones */
-    bool has_about;           /* the head shows the description or the people */
+    bool has_about;           /* the head shows the retention time, the description or the people */
+    uint32_t retention_s;     /* that applies here; 0 until it is known */
+    struct buf kept_text;
+    struct slice kept; /* "Kept for 30 days", or empty */
     char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX];
     struct zone zone;
     struct bodies *bodies; /* belongs to the room; NULL for a page of older messages */

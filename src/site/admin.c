@@ -1,4 +1,4 @@
-/* The administrator's pages: /-/admin?show=people, invitations, bots and log. */
+/* The administrator's pages: /-/admin?show=people, invitations, bots, deleting and log. */
 #include <inttypes.h>
 
 #include "api/accounts/lists.h"
@@ -8,7 +8,7 @@
 #include "site/form_page.h"
 
 enum { ROWS_MAX = 200, PERIODS = 4, FOLDED_MAX = 32 * NAME_MAX_BYTES };
-enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_LOG, TABS };
+enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_DELETING, TAB_LOG, TABS };
 
 struct admin_tab {
     const char *name, *title, *path, *current;
@@ -30,10 +30,11 @@ struct admin_page {
     struct admin_tab tabs[TABS];
     struct admin_period periods[PERIODS];
     struct admin_row *rows;
-    size_t tabs_count, periods_count, rows_count;
-    struct slice words, uses, bot, older;
-    const char *remark;
-    bool on_people, on_invitations, on_bots, on_log, invites_admins, bot_reads;
+    struct form_choice *keeps;
+    size_t tabs_count, periods_count, rows_count, keeps_count, purges;
+    struct slice words, uses, bot, sender, older;
+    const char *remark, *keep_help;
+    bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
 };
 
 struct admin_shared;
@@ -43,6 +44,7 @@ static const struct admin_tab tabs[TABS] = {
     {"people", "People", "/-/admin", NULL},
     {"invitations", "Invitations", "/-/admin?show=invitations", NULL},
     {"bots", "Bots", "/-/admin?show=bots", NULL},
+    {"deleting", "Deleting", "/-/admin?show=deleting", NULL},
     {"log", "Log", "/-/admin?show=log", NULL}};
 
 static enum tab tab_of(const struct form_page *page)
@@ -187,6 +189,19 @@ static void fill_bots(struct form_page *page, struct admin_page *view)
     mem_free(list.items);
 }
 
+/* ---- deleting ---- */
+
+static void fill_deleting(struct form_page *page, struct admin_page *view)
+{
+    const struct deletions *deletions = &page->ctx->thread->overview->deletions;
+    view->keeps_count = form_page_retentions(
+        page, &view->keeps, retention_in(RETENTION_DEFAULT, deletions->retention_s));
+    view->keep_help = "Older ones are deleted, also in private rooms and direct messages.";
+    view->sender = form_page_typed(page, &action_purge, "sender");
+    view->purges = deletions->purges_count;
+    view->remark = "To delete a room, or to give it a time of its own, open its settings.";
+}
+
 /* ---- the log ---- */
 
 static void fill_log(struct form_page *page, struct admin_page *view, const struct audit *audit)
@@ -219,6 +234,7 @@ static void respond(void *owner, const struct audit *audit)
                               .on_people = tab == TAB_PEOPLE,
                               .on_invitations = tab == TAB_INVITATIONS,
                               .on_bots = tab == TAB_BOTS,
+                              .on_deleting = tab == TAB_DELETING,
                               .on_log = tab == TAB_LOG};
     struct render render;
     memcpy(view.tabs, tabs, sizeof tabs);
@@ -227,6 +243,7 @@ static void respond(void *owner, const struct audit *audit)
     if (view.on_people) fill_people(page, &view);
     if (view.on_invitations) fill_invitations(page, &view);
     if (view.on_bots) fill_bots(page, &view);
+    if (view.on_deleting) fill_deleting(page, &view);
     if (view.on_log) fill_log(page, &view, audit);
     form_page_render(page, &render);
     admin_render(&render, &view, NULL);
@@ -255,6 +272,8 @@ static const char *notice_of(const struct action *action)
     if (action == &action_deactivate) return "The person is deactivated and signed out.";
     if (action == &action_activate) return "The person can sign in again.";
     if (action == &action_erase) return "The name is erased.";
+    if (action == &action_retain) return "Saved.";
+    if (action == &action_purge) return "The messages are being deleted.";
     return action == &action_revoke ? "The invitation is revoked." : "The bot is removed.";
 }
 
@@ -280,11 +299,10 @@ static bool on_success(struct form_page *page)
 void handle_admin(struct request_context *ctx, const struct http_request *request,
                   const struct route_match *match)
 {
-    static const struct action *const actions[] = {&action_invite,     &action_revoke,
-                                                   &action_set_role,   &action_deactivate,
-                                                   &action_activate,   &action_make_reset_link,
-                                                   &action_erase,      &action_add_bot,
-                                                   &action_remove_bot, NULL};
+    static const struct action *const actions[] = {
+        &action_invite,     &action_revoke,          &action_set_role, &action_deactivate,
+        &action_activate,   &action_make_reset_link, &action_erase,    &action_add_bot,
+        &action_remove_bot, &action_retain,          &action_purge,    NULL};
     (void)match;
     if (accounts_enabled(ctx->accounts) && !ctx->caller.principal.is_admin) {
         site_reject_login(ctx->api->site, ctx, 403, "Only administrators can open this page.");

@@ -114,6 +114,12 @@ static void on_done(struct task *task)
         /* A 401 needs a challenge, which a form does not have. */
         form_page_fail(page, task->failure.status == 401 ? 403 : task->failure.status,
                        task->failure.message.text);
+    } else if (task->is_unconfirmed) {
+        page->view.question = task->summary;
+        page->view.action = slice_from(task->action->name);
+        page->view.keep = task_field(task, "keep");
+        page->view.sender = task_field(task, "sender");
+        page->show(page);
     } else if (task->credential.number != 0 && task->credential.kind == CREDENTIAL_SESSION) {
         enter(page);
     } else if (page->on_success == NULL || !page->on_success(page)) {
@@ -191,4 +197,28 @@ struct slice form_page_when(struct form_page *page, int64_t ms)
     buf_add(&site->text, slice_of(", "));
     when_add_time(&site->text, ms, zone);
     return form_page_keep(page, &site->text);
+}
+
+size_t form_page_retentions(struct form_page *page, struct form_choice **choices, uint32_t present)
+{
+    enum { DAY = 86400, COUNT = 8 };
+    const uint32_t times[COUNT] = {RETENTION_DEFAULT, RETENTION_FOREVER, 365 * DAY, 90 * DAY,
+                                   30 * DAY,          7 * DAY,           DAY,       present};
+    struct buf *text = &page->ctx->api->site->text;
+    size_t count = 0;
+    bool has_present = false;
+    *choices = arena_take(&page->arena, COUNT * sizeof **choices);
+    buf_reset(text);
+    for (size_t i = page->ctx->room == NULL ? 1 : 0; i < (has_present ? COUNT - 1 : COUNT); i++) {
+        struct form_choice *choice = &(*choices)[count++];
+        choice->is_chosen = times[i] == present;
+        has_present |= choice->is_chosen;
+        retention_add(text, times[i]);
+        choice->value = form_page_keep(page, text);
+        if (i == 0) buf_add(text, slice_of("like the chat: "));
+        retention_add_words(
+            text, retention_in(times[i], page->ctx->thread->overview->deletions.retention_s));
+        choice->title = form_page_keep(page, text);
+    }
+    return count;
 }

@@ -15,6 +15,13 @@ struct form_view {                         /* the fields that every template has
     struct slice error, notice;
     struct slice secret, secret_label; /* a link or token that is shown once */
     struct slice needs_tls;            /* why passwords are not accepted, or empty */
+    /* For confirm.heex: what a deletion would do, or empty, and the fields of its form. */
+    struct slice question, action, keep, sender;
+};
+
+struct form_choice { /* an option of a select */
+    struct slice value, title;
+    bool is_chosen;
 };
 
 struct form_page {
@@ -58,6 +65,9 @@ struct slice form_page_typed(const struct form_page *page, const struct action *
 bool form_page_blames(const struct form_page *page, const struct action *action, const char *field);
 /* "Today 14:05", in the reader's time zone. */
 struct slice form_page_when(struct form_page *page, int64_t ms);
+/* Sets `choices` to the usual retention times and the present one, and returns their number. For a
+ * room, the first is the chat's. */
+size_t form_page_retentions(struct form_page *page, struct form_choice **choices, uint32_t present);
 /* Moves the text of `buf` into the page, and empties it. */
 struct slice form_page_keep(struct form_page *page, struct buf *buf);
 

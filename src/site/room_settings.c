@@ -13,12 +13,13 @@ struct room_settings_person {
 
 struct room_settings_page {
     struct form_view f;
-    struct slice title, path, login, typed_name, typed_members;
-    const char *sign, *about, *leaving;
+    struct slice title, path, login, typed_name, typed_members, kept;
+    const char *sign, *about, *leaving, *keep_help;
     bool is_member, is_starred, is_muted, is_direct, is_archived;
-    bool may_join, may_add, may_manage, may_be_default, may_end_default, has_more;
+    bool may_join, may_add, may_manage, may_be_default, may_end_default, may_delete, has_more;
     struct room_settings_person *members, *others;
-    size_t members_count, others_count, members_total;
+    struct form_choice *keeps;
+    size_t keeps_count, members_count, others_count, members_total;
 };
 
 struct room_settings_shared;
@@ -83,6 +84,21 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
     view->about = "A direct conversation. Only these people can read it, and nobody can be added.";
 }
 
+static void fill_retention(struct form_page *page, struct room_settings_page *view,
+                           const struct room_card *card)
+{
+    struct buf *text = &page->ctx->api->site->text;
+    uint32_t seconds =
+        retention_in(card->state.retention_s, page->ctx->thread->overview->deletions.retention_s);
+    view->keeps_count = form_page_retentions(page, &view->keeps, card->state.retention_s);
+    view->keep_help = "Older ones are deleted. Only administrators can change this.";
+    if (seconds == RETENTION_FOREVER) return;
+    buf_add(text, slice_of(" Messages are kept "));
+    retention_add_words(text, seconds);
+    buf_add_char(text, '.');
+    view->kept = form_page_keep(page, text);
+}
+
 static void fill(struct form_page *page, struct room_settings_page *view,
                  const struct room_card *card)
 {
@@ -105,12 +121,14 @@ static void fill(struct form_page *page, struct room_settings_page *view,
         .is_archived = card->state.is_archived,
         .may_join = may_change && membership == NULL,
         .may_add = may_change,
+        .may_delete = me->role == ROLE_ADMIN,
         .may_manage = !card_is_direct(card) && room_is_managed_by(ctx->accounts, card, me),
         .may_be_default = chooses_default && !card->state.is_default,
         .may_end_default = chooses_default && card->state.is_default};
     if (view->typed_name.len == 0) view->typed_name = card->name;
     fill_kind(page, view, card);
     fill_people(page, view, card);
+    fill_retention(page, view, card);
     if (view->leaving != NULL && view->members_total == 1)
         view->leaving = "You are the last member. Nobody can ever open this room again.";
 }
@@ -120,12 +138,13 @@ static void show(struct form_page *page)
     const struct request_context *ctx = page->ctx;
     struct room_settings_page view;
     struct render render;
-    if (context_has_lost_room(ctx)) {
+    const struct room_card *card = catalog_find(ctx->catalog, room_access_name(ctx->room));
+    if (card == NULL || context_has_lost_room(ctx)) {
         buf_reset(&ctx->api->site->headers);
-        form_page_redirect(page, slice_of("/?e=left_room"));
+        form_page_redirect(page, slice_from(card == NULL ? "/?e=room_deleted" : "/?e=left_room"));
         return;
     }
-    fill(page, &view, catalog_find(ctx->catalog, room_access_name(ctx->room)));
+    fill(page, &view, card);
     form_page_render(page, &render);
     room_settings_render(&render, &view, NULL);
     form_page_respond(page, "Members and settings");
@@ -140,8 +159,9 @@ static bool on_success(struct form_page *page)
         form_page_redirect(page, slice_of("/"));
         return true;
     }
-    if (task_field(task, "then").len > 0) {
-        form_page_redirect(page, catalog_find(page->ctx->catalog, task->room)->path);
+    const struct room_card *card = catalog_find(page->ctx->catalog, task->room);
+    if (card != NULL && task_field(task, "then").len > 0) {
+        form_page_redirect(page, card->path);
         return true;
     }
     page->view.notice = slice_of("Saved.");
@@ -151,8 +171,9 @@ static bool on_success(struct form_page *page)
 void handle_room_settings(struct request_context *ctx, const struct http_request *request,
                           const struct route_match *match)
 {
-    static const struct action *const actions[] = {&action_change_room, &action_add_members,
-                                                   &action_remove_member, NULL};
+    static const struct action *const actions[] = {&action_change_room,   &action_add_members,
+                                                   &action_remove_member, &action_retain_room,
+                                                   &action_delete_room,   NULL};
     if (accounts_enabled(ctx->accounts) && site_lacks_room(ctx, match->values[0])) return;
     struct form_page *page = form_page_new(ctx, request, show);
     if (page == NULL) return;

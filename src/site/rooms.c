@@ -50,7 +50,7 @@ static struct rooms_room row_of(struct form_page *page, const struct room_card *
     buf_add(text, card->path);
     row.settings = form_page_keep(page, text);
     row.detail = card->state.description;
-    if (row.detail.len > 0 || card->messages == 0) return row;
+    if (row.detail.len > 0 || card->messages == card->state.gone_seq) return row;
     struct slice when = form_page_when(page, card->last_at_ms);
     buf_printf(text, "Last message: %.*s", (int)when.len, when.at);
     row.detail = form_page_keep(page, text);

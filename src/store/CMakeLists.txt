@@ -13,6 +13,7 @@ livetea_layer(store
         markers_file.c
         rebuild.c
         rows.c
+        sweep.c
         verify.c
         webhook_cursors.c
         wipe.c

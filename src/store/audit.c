@@ -16,6 +16,7 @@ static bool is_listed(const struct scan *scan, const struct event *event,
                       const struct account_body *body)
 {
     struct event ended;
+    if (event->kind == EVENT_PURGE_ENDED) return false;
     if (event->kind == EVENT_CREDENTIAL_ENDED)
         return event_reader_get(scan->reader, body->number, &ended, NULL) == 0 &&
                ended.kind == EVENT_INVITATION_MADE;
@@ -35,6 +36,8 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
             return false;
         }
         (void)account_body_read(&body, event.kind, event.body); /* it may be erased */
+        if (event.kind == EVENT_PURGE_BEGAN)
+            (void)slice_to_bytes(event.body, &event.account, sizeof event.account);
         if (is_listed(scan, &event, &body)) {
             audit->entries[audit->count++] = (struct audit_entry){
                 .number = number,

@@ -1,5 +1,5 @@
-/* The audit log: what administrators did with accounts, and who joined. It is read from the
- * history itself, newest first.
+/* The audit log: what administrators did with accounts and the whole chat, and who joined. It is
+ * read from the history itself, newest first.
  */
 #pragma once
 #include "chat/permissions.h"

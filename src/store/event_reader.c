@@ -110,10 +110,24 @@ static int find_command(struct event_reader *reader, const struct command_id *id
     return 0;
 }
 
+/* Passes an event on as the next wipe will leave it. */
+static bool pass_erased(const struct event *event, event_fn on_event, void *owner)
+{
+    struct event erased;
+    struct shared *bytes = event_erase(event);
+    int rv = event_decode(&erased, shared_slice(bytes), NULL);
+    assert(rv == 0);
+    bool goes_on = on_event(owner, &erased, shared_slice(bytes));
+    shared_unref(bytes);
+    return goes_on;
+}
+
 static int read_from(struct event_reader *reader, uint64_t number, size_t limit, event_fn on_event,
                      void *owner)
 {
     assert(reader->open);
+    struct deletions deletions;
+    if (deletions_get(reader->store, reader->txn, &deletions) != 0) return ERR_DATA;
     if (number == 0) number = 1;
     MDB_cursor *cursor = NULL;
     int rv = mdb_cursor_open(reader->txn, reader->store->events, &cursor);
@@ -129,7 +143,11 @@ static int read_from(struct event_reader *reader, uint64_t number, size_t limit,
             mdb_cursor_close(cursor);
             return ERR_DATA;
         }
-        if (!on_event(owner, &event, slice_of_val(&data))) break;
+        bool is_hidden =
+            number < deletions.last_cut && !event.is_erased && event_reader_hides(reader, &event);
+        if (is_hidden ? !pass_erased(&event, on_event, owner)
+                      : !on_event(owner, &event, slice_of_val(&data)))
+            break;
         if (limit > 1) rv = mdb_cursor_get(cursor, &key, &data, MDB_NEXT);
     }
     mdb_cursor_close(cursor);
@@ -177,13 +195,19 @@ static bool is_of_room(const MDB_val *key, struct slice room)
            ((const char *)key->mv_data)[room.len] == '\0';
 }
 
+static void set_changes(struct event_reader *reader, struct event *message, const MDB_val *row)
+{
+    message->changes = event_reader_hides(reader, message) ? changes_of_removed()
+                                                           : slice_skip(slice_of_val(row), 8);
+}
+
 /* Reads the event of a row in `streams`, and checks that the key fits it. */
 static int stream_event(struct event_reader *reader, const MDB_val *key, const MDB_val *data,
                         struct slice room, struct event *event, struct slice *bytes)
 {
     int rv = event_of_row(reader->store, reader->txn, data, event, bytes);
     if (rv != 0) return rv;
-    event->changes = slice_skip(slice_of_val(data), 8);
+    set_changes(reader, event, data);
     bool same =
         is_message(event) && slice_equal(event->room, room) && event->seq == stream_key_seq(key);
     return same ? 0 : ERR_DATA;
@@ -327,7 +351,7 @@ static int read_message(struct event_reader *reader, uint64_t number, struct eve
     MDB_val key = val_of(at, stream_key(at, event->room, event->seq));
     rv = mdb_get(reader->txn, reader->store->streams, &key, &data);
     if (rv != 0 || data.mv_size < 8) return rv == 0 || rv == MDB_NOTFOUND ? ERR_DATA : code_of(rv);
-    event->changes = slice_skip(slice_of_val(&data), 8);
+    set_changes(reader, event, &data);
     return 0;
 }
 
@@ -431,6 +455,17 @@ int event_reader_room_state(struct event_reader *reader, struct slice room, stru
     int rv = mdb_get(reader->txn, reader->store->rooms, &key, &data);
     if (rv == 0) *state = room_row_state(slice_of_val(&data));
     return code_of(rv);
+}
+
+int event_reader_deletions(struct event_reader *reader, struct deletions *deletions)
+{
+    return report(reader, deletions_get(reader->store, reader->txn, deletions),
+                  "its retention time cannot be read");
+}
+
+bool event_reader_hides(struct event_reader *reader, const struct event *event)
+{
+    return event_is_hidden(reader->store, reader->txn, event);
 }
 
 /* ---- reading for a principal ---- */

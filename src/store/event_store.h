@@ -9,7 +9,7 @@
  *   accounts  account id (16 bytes) -> its state (chat/account.h); from data format 3 on
  *   meta      "format", "cluster", "last", "removed" and "overwritten" (the marks: struct
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
- *             the events; missing = 1)
+ *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C)
  *
  * The store has the events 1 to N without a gap. Only the store thread writes: event_store_append
  * commits the events of whole raft entries, with a sync. Any thread can read with its own reader.
@@ -17,7 +17,8 @@
  * is open, so each ends within one turn of its loop.
  *
  * If an event removes a message, the store erases that message's body and those of its edits. Their
- * bytes stay in unused parts of the file until wipe.h overwrites them.
+ * bytes stay in unused parts of the file until wipe.h overwrites them. Messages that a cut has
+ * deleted (chat/deletions.h) are erased only by that wipe. Until then, readers hide their texts.
  *
  * The store does not decide anything. It rejects what does not fit: a gap in the numbers, the
  * directory of another cluster, or a newer format.

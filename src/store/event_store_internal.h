@@ -7,7 +7,7 @@
  *   verify.c        checks everything
  *   rebuild.c       makes the derived tables again
  *   rows.c          writes the derived tables
- *   wipe.c          overwrites what is left of erased texts
+ *   wipe.c          erases texts that are gone, and overwrites what is left of erased ones
  *
  * Only these files include this header.
  */
@@ -238,6 +238,13 @@ static inline int accounts_table_open(MDB_txn *txn, unsigned flags, MDB_dbi *tab
 
 /* In rows.c. Reads all accounts into a table (chat/accounts.h). Returns 0 or an ERR_ code. */
 int accounts_table_read(MDB_txn *txn, struct accounts **accounts);
+
+/* These are in rows.c, too. The first returns 0 or ERR_DATA. */
+int deletions_get(const struct event_store *store, MDB_txn *txn, struct deletions *deletions);
+/* Has a cut deleted the body of this event? It may be erased already. */
+bool event_is_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event);
+/* Erases the body of such an event. Returns LMDB's code. */
+int event_erase_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event);
 
 /* ---- reading all events, verify.c ---- */
 

@@ -17,7 +17,7 @@ int event_reader_get(struct event_reader *reader, uint64_t number, struct event 
 int event_reader_command(struct event_reader *reader, const struct command_id *id,
                          uint64_t *number);
 
-/* Reads up to `limit` events from `number` on, in order. */
+/* Reads up to `limit` events from `number` on, in order. Those that a cut hides come erased. */
 int event_reader_from(struct event_reader *reader, uint64_t number, size_t limit, event_fn on_event,
                       void *owner);
 
@@ -51,6 +51,10 @@ int event_reader_removals(struct event_reader *reader, struct chat_room *room);
 
 /* Reads a room's state (chat/room.h). */
 int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state);
+
+int event_reader_deletions(struct event_reader *reader, struct deletions *deletions);
+/* Has a cut deleted this event's body? event_reader_get, _back and _rows may still return it. */
+bool event_reader_hides(struct event_reader *reader, const struct event *event);
 
 typedef bool (*room_fn)(void *owner, const struct chat_room *room);
 

@@ -72,7 +72,9 @@ static int empty_tables(struct event_store *store, struct errmsg *errmsg)
     if (rv == 0) rv = mdb_drop(txn, store->rooms, 0);
     MDB_dbi accounts;
     if (rv == 0 && accounts_table_open(txn, 0, &accounts) == 0) rv = mdb_drop(txn, accounts, 0);
-    if (rv == 0) rv = derived_put(store, txn, 0);
+    MDB_val deletions = val_of("deletions", strlen("deletions"));
+    if (rv == 0) rv = mdb_del(txn, store->meta, &deletions, NULL);
+    if (rv == 0 || rv == MDB_NOTFOUND) rv = derived_put(store, txn, 0);
     if (rv != 0) {
         mdb_txn_abort(txn);
         return fail(errmsg, rv, "empty the derived tables");

@@ -93,7 +93,8 @@ static void add_change(struct rows *rows, struct rows_room *room, const struct e
         room->state = room_state_apply(room->state, event, &change->replaced);
         room->has_new_state = true;
     }
-    if (change->replaced != 0 || is_removal(event) || changes_is_removal(event))
+    if (change->replaced != 0 || is_removal(event) || changes_is_removal(event) ||
+        is_cut_kind(event->kind))
         rows->last_erasure = event->number;
 }
 
@@ -128,15 +129,13 @@ void rows_add(struct rows *rows, struct rows_room *room, const struct event *eve
  * a backup may end between the two. */
 static int put_erased(MDB_cursor *streams, MDB_val *key, const struct row *row)
 {
-    struct shared *changes = changes_apply(
-        slice_make(NULL, 0), &(struct event){.kind = EVENT_MESSAGE_REMOVED, .about = row->number});
-    struct shared *value = shared_new(8 + changes->len);
+    struct slice changes = changes_of_removed();
+    struct shared *value = shared_new(8 + changes.len);
     little_store(value->bytes, row->number, 8);
-    memcpy(value->bytes + 8, changes->bytes, changes->len);
+    memcpy(value->bytes + 8, changes.at, changes.len);
     MDB_val data = val_of(value->bytes, value->len);
     int rv = mdb_cursor_put(streams, key, &data, 0);
     shared_unref(value);
-    shared_unref(changes);
     return rv;
 }
 
@@ -333,6 +332,55 @@ static int erase_replaced(const struct event_store *store, MDB_txn *txn,
     return rv;
 }
 
+/* ---- deletions ---- */
+
+int deletions_get(const struct event_store *store, MDB_txn *txn, struct deletions *deletions)
+{
+    const char *value = NULL;
+    *deletions = (struct deletions){.last_cut = 0};
+    int rv = meta_get(store, txn, "deletions", DELETIONS_SIZE + 4, &value);
+    if (rv != 0) return rv == ERR_NOT_FOUND ? 0 : ERR_DATA;
+    bool is_whole =
+        little_load_u32(value + DELETIONS_SIZE) == crc32c(slice_make(value, DELETIONS_SIZE));
+    return is_whole && deletions_decode(deletions, value) ? 0 : ERR_DATA;
+}
+
+static int put_deletions(const struct event_store *store, MDB_txn *txn, const struct event *event)
+{
+    struct deletions deletions;
+    char value[DELETIONS_SIZE + 4];
+    if (deletions_get(store, txn, &deletions) != 0) return MDB_CORRUPTED;
+    deletions_apply(&deletions, event);
+    deletions_encode(value, &deletions);
+    little_store(value + DELETIONS_SIZE, crc32c(slice_make(value, DELETIONS_SIZE)), 4);
+    return meta_put(store, txn, "deletions", value, sizeof value);
+}
+
+/* A damaged row must not make the wipe erase anything, so a hit needs the checksum. */
+bool event_is_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event)
+{
+    struct chat_room room;
+    MDB_val key = val_of(event->room.at, event->room.len);
+    MDB_val data;
+    if (event->room.len == 0 || mdb_get(txn, store->rooms, &key, &data) != 0) return false;
+    struct room_state state = room_state_read(room_row_state(slice_of_val(&data)));
+    return room_state_hides(&state, event) &&
+           room_decode(&room, event->room, slice_of_val(&data)) == 0;
+}
+
+/* Most messages have no changes, so their rows in `streams` need not be written. */
+int event_erase_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event)
+{
+    char room[ROOM_MAX]; /* a write may move the event's bytes */
+    memcpy(room, event->room.at, event->room.len);
+    struct event removal = {.kind = EVENT_MESSAGE_REMOVED,
+                            .room = slice_make(room, event->room.len),
+                            .seq = event->seq,
+                            .about = event->about};
+    int rv = erase(store, txn, event->number);
+    return rv == 0 && is_change(event) ? put_message_change(store, txn, &removal) : rv;
+}
+
 /* ---- accounts ---- */
 
 /* A value is the encoded account, and a CRC-32C of the id and that. */
@@ -382,10 +430,15 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
     struct account_erasures erasures = {.needs_wipe = false};
     struct id_list subjects;
     MDB_dbi table;
-    account_subjects(&subjects, event);
+    struct accounts *all = NULL;
     int rv = accounts_table_open(txn, MDB_CREATE, &table);
-    for (size_t i = 0; rv == 0 && i < subjects.count; i++)
-        rv = change_account(txn, table, &subjects.ids[i], event, &erasures);
+    if (rv == 0 && event->kind == EVENT_ROOM_DELETED && accounts_table_read(txn, &all) != 0)
+        rv = MDB_CORRUPTED;
+    for (size_t place = 0; rv == 0 && accounts_next_subjects(all, event, &place, &subjects);) {
+        for (size_t i = 0; rv == 0 && i < subjects.count; i++)
+            rv = change_account(txn, table, &subjects.ids[i], event, &erasures);
+    }
+    accounts_unref(all);
     if (rv == 0 && erasures.login != 0) rv = erase(store, txn, erasures.login);
     if (rv == 0 && erasures.name != 0) rv = erase(store, txn, erasures.name);
     if (rv == 0 && erasures.proof != 0) rv = erase(store, txn, erasures.proof);
@@ -417,6 +470,8 @@ static int put_change(struct rows *rows, const struct event_store *store, MDB_tx
                       const struct rows_change *change)
 {
     if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
+    int rv = is_deletion_kind(change->event.kind) ? put_deletions(store, txn, &change->event) : 0;
+    if (rv != 0) return rv;
     return changes_accounts(change->event.kind) ? put_account(rows, store, txn, &change->event)
                                                 : erase_replaced(store, txn, change);
 }

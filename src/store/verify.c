@@ -91,6 +91,7 @@ struct verify {
     const char *name;
     uint64_t rows;
     uint64_t messages; /* events of this kind */
+    bool is_wiped;     /* there was a cut, and a wipe has followed the last one */
 };
 
 __attribute__((format(printf, 3, 4))) static int bad_row(struct verify *verify, uint64_t number,
@@ -164,9 +165,14 @@ static int look_for_both(void *owner, const struct event *event, struct errmsg *
     if (is_message(event) || is_change(event))
         rv = look_for(verify, key, is_message(event) ? event->number : event->about, &changes);
     /* The digest of a message of version 1 covers its text, which only a removal may erase. */
-    if (rv == 0 && event->is_erased && event->is_plain && !changes.is_removed)
+    if (rv == 0 && event->is_erased && event->is_plain && !changes.is_removed &&
+        !event_is_hidden(verify->walk.store, verify->walk.txn, event))
         rv = bad_event(verify->damage, event->number, verify->errmsg,
                        "its text is missing, but nobody has removed it");
+    if (rv == 0 && !event->is_erased && event->body.len > 0 && verify->is_wiped &&
+        event_is_hidden(verify->walk.store, verify->walk.txn, event))
+        rv = bad_event(verify->damage, event->number, verify->errmsg,
+                       "it was deleted, but its text is still there");
     if (is_message(event)) verify->messages++;
     if (rv == 0 && event->kind == EVENT_MESSAGE_REMOVED) rv = check_removed(verify, event);
     if (rv != 0) return rv;
@@ -293,6 +299,17 @@ static int check_accounts(struct verify *verify)
     return is_same ? 0 : bad_row(verify, 0, "does not follow from the events");
 }
 
+static int check_deletions(struct verify *verify, const struct deletions *stored)
+{
+    char wanted[DELETIONS_SIZE], found[DELETIONS_SIZE];
+    deletions_encode(wanted, &verify->walk.chat->deletions);
+    deletions_encode(found, stored);
+    verify->name = "meta";
+    return memcmp(wanted, found, sizeof found) == 0
+               ? 0
+               : bad_row(verify, 0, "has a retention time or purges that no event has set");
+}
+
 int event_store_verify(struct event_store *store, event_store_progress_fn on_progress, void *owner,
                        struct event_store_damage *damage, struct errmsg *errmsg)
 {
@@ -310,7 +327,11 @@ int event_store_verify(struct event_store *store, event_store_progress_fn on_pro
     int rv = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &verify.walk.txn);
     if (rv != 0) return fail(errmsg, rv, "begin to read");
     chat_init(&chat, &no_limits);
+    struct deletions deletions;
+    if (deletions_get(store, verify.walk.txn, &deletions) != 0) deletions.last_cut = UINT64_MAX;
+    verify.is_wiped = deletions.last_cut != 0 && deletions.last_cut <= store->marks.wiped;
     rv = event_walk(&verify.walk, errmsg);
+    if (rv == 0) rv = check_deletions(&verify, &deletions);
     if (rv == 0) rv = check_rows(&verify, store->streams, "streams");
     if (rv == 0) rv = check_rows(&verify, store->commands, "commands");
     if (rv == 0) rv = check_rooms(&verify);

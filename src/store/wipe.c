@@ -13,9 +13,11 @@ enum {
     PAGE_HEAD = 16,
     PAGES_AT_ONCE = 256,
     ROWS_AT_ONCE = 16 * 1024,
-    BUFFERS_MAX = 120 * 1000, /* LMDB allows 131,071 in one transaction */
-    ACCOUNTS = 0x7fff,        /* stands for the table of accounts, which has no lasting handle */
-    FREE_PAGES = 0            /* the handle of LMDB's table of free pages */
+    CUT_READS_AT_ONCE = 5000,       /* events that one step looks at */
+    CUT_BYTES_AT_ONCE = 192 * 1024, /* and about how much it writes */
+    BUFFERS_MAX = 120 * 1000,       /* LMDB allows 131,071 in one transaction */
+    ACCOUNTS = 0x7fff, /* stands for the table of accounts, which has no lasting handle */
+    FREE_PAGES = 0     /* the handle of LMDB's table of free pages */
 };
 
 uint64_t wipe_after_ms(void)
@@ -89,6 +91,48 @@ static int put_marks(struct event_store *store, uint64_t wiped, struct errmsg *e
     rv = event_store_commit(store, txn, 0, errmsg);
     if (rv == 0) store->marks = marks;
     return rv;
+}
+
+/* ---- texts that a cut has deleted ---- */
+
+/* Erases some of those before the event `end`. Sets `bytes` to about how much it has written. */
+static int erase_some(const struct event_store *store, MDB_txn *txn, size_t *number, uint64_t end,
+                      uint64_t *bytes)
+{
+    enum { PAGE = 4096, NEAR_EVENTS = 8 };
+    size_t erased = 0;
+    for (int i = 0; i < CUT_READS_AT_ONCE && *bytes < CUT_BYTES_AT_ONCE && *number < end; i++) {
+        struct event event;
+        struct slice encoded;
+        if (event_get(store, txn, ++*number, &event, &encoded) != 0) return MDB_CORRUPTED;
+        if (event.body.len == 0 || !event_is_hidden(store, txn, &event)) continue;
+        *bytes += encoded.len + (*number > erased + NEAR_EVENTS || is_change(&event) ? PAGE : 0);
+        erased = *number;
+        int rv = event_erase_hidden(store, txn, &event);
+        if (rv != 0) return rv;
+    }
+    return 0;
+}
+
+/* Returns 0 if all are erased, ERR_BUSY if there may be more, or an error. */
+static int erase_cuts(struct wipe *wipe, struct event_store *store, struct errmsg *errmsg)
+{
+    struct deletions deletions;
+    MDB_txn *txn = NULL;
+    size_t number = wipe->number;
+    uint64_t bytes = 0;
+    int rv = event_store_begin(store, &txn, errmsg);
+    if (rv != 0) return rv;
+    rv = deletions_get(store, txn, &deletions) == 0 ? 0 : MDB_CORRUPTED;
+    uint64_t end = deletions.last_cut < wipe->removed ? deletions.last_cut : wipe->removed;
+    if (end <= store->marks.wiped) end = 0;
+    if (rv == 0) rv = erase_some(store, txn, &number, end, &bytes);
+    if (rv != 0 || bytes == 0) mdb_txn_abort(txn);
+    if (rv != 0) return fail_write(store, errmsg, rv, "erase deleted texts");
+    rv = bytes == 0 ? 0 : event_store_commit(store, txn, bytes, errmsg);
+    if (rv != 0) return rv;
+    wipe->number = number;
+    return number < end ? ERR_BUSY : 0;
 }
 
 /* ---- LMDB's buffers ---- */
@@ -383,8 +427,13 @@ static int next_step(struct wipe *wipe, struct event_store *store, struct errmsg
     struct file file;
     int rv = open_file(&file, store);
     if (rv != 0) return fail(errmsg, rv, "find its file");
+    if (wipe->stage == WIPE_CUTS) {
+        if (wipe->number == 0) wipe->removed = store->marks.removed;
+        rv = erase_cuts(wipe, store, errmsg);
+        if (rv != 0) return rv;
+        wipe->stage = WIPE_BUFFERS;
+    }
     if (wipe->stage == WIPE_BUFFERS) {
-        wipe->removed = store->marks.removed;
         rv = clear_buffers(store, file.page_size, errmsg);
         return rv == 0 ? enter_next(wipe, store, errmsg) : rv;
     }

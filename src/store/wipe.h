@@ -1,6 +1,8 @@
 /* Overwrites what is left of erased texts in the event store's file.
  *
- * The store erases the text of a removed message from its tables. Its bytes stay in places that
+ * The store erases the text of a removed message from its tables at once. A cut (chat/deletions.h)
+ * can delete millions, so the wipe erases those first. It goes in the order of the history, which
+ * writes each page once, however many rooms share it. The old bytes stay in places that
  * LMDB does not clear:
  *
  *   buffers   LMDB writes pages from buffers that it reuses, so an old text can get into the unused
@@ -10,7 +12,7 @@
  *             middle of pages between their offsets and their nodes
  *
  * The work goes through the whole file, in this order and in small steps. A crash in between does
- * no harm: only bytes that nobody reads are changed, and the next start begins again.
+ * no harm: it changes only bytes that nobody reads, and the next start begins again.
  *
  * Fragments can stay. A node of odd size is padded with one old byte. LMDB copies up to 6 bytes
  * from each end of a page's middle with the page, so a commit between two steps can carry 12 bytes
@@ -21,11 +23,12 @@
 #pragma once
 #include "store/event_store.h"
 
-enum wipe_stage { WIPE_BUFFERS, WIPE_TAILS, WIPE_PAGES };
+enum wipe_stage { WIPE_CUTS, WIPE_BUFFERS, WIPE_TAILS, WIPE_PAGES };
 
 struct wipe { /* begins as zeros */
     enum wipe_stage stage;
     uint64_t removed; /* number of the newest removal when this wipe began */
+    size_t number;    /* WIPE_CUTS: the last event that was looked at */
     size_t table;     /* WIPE_TAILS: how many tables are done */
     char key[ROOM_MAX + 1 + 8];
     size_t key_len;     /* WIPE_TAILS: the next row; 0 = the first */

@@ -14,6 +14,8 @@ extern const struct action action_enable, action_add, action_set_role, action_de
 /* room_actions.c. The room is ctx->room. Afterwards task->room has its key. */
 extern const struct action action_create_room, action_open_direct, action_change_room,
     action_add_members, action_remove_member;
+/* deleting.c: for administrators. Without the field "confirm" they only count. */
+extern const struct action action_retain, action_retain_room, action_delete_room, action_purge;
 
 /* Finds the invitation or reset link of a token, and the account that has it. Returns NULL if it is
  * not valid. An invitation may have no uses left. */

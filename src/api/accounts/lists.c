@@ -224,7 +224,9 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
         [EVENT_ROLE_SET] = {"made ", " a member"},
         [EVENT_INVITATION_MADE] = {"made an invitation", NULL},
         [EVENT_RESET_LINK_MADE] = {"made a reset link for ", ""},
-        [EVENT_CREDENTIAL_ENDED] = {"revoked an invitation of ", ""}};
+        [EVENT_CREDENTIAL_ENDED] = {"revoked an invitation of ", ""},
+        [EVENT_RETENTION_SET] = {"changed how long messages are kept", NULL},
+        [EVENT_PURGE_BEGAN] = {"deleted all messages of ", ""}};
     bool is_admin = entry->role == ROLE_ADMIN, is_new = entry->kind == EVENT_ACCOUNT_CREATED;
     words[0] = table[entry->kind][0];
     words[1] = table[entry->kind][1];
@@ -232,7 +234,8 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
     if (is_admin && entry->kind == EVENT_INVITATION_MADE)
         words[0] = "made an invitation for an administrator";
     if (is_admin && is_new) words[1] = " as an administrator";
-    if (is_bot) words[0] = is_new ? "added the bot " : "removed the bot ";
+    if (is_bot && is_account_kind(entry->kind))
+        words[0] = is_new ? "added the bot " : "removed the bot ";
     if (is_new && sender_id_equal(&entry->by, &entry->account)) {
         words[0] = is_admin ? "joined as an administrator" : "joined";
         words[1] = NULL;
@@ -248,6 +251,9 @@ void list_add_sentence(struct buf *out, const struct accounts *accounts,
     buf_add(out, list_login(accounts, &entry->by));
     buf_add_char(out, ' ');
     buf_add(out, slice_from(words[0]));
-    if (words[1] != NULL) buf_add(out, list_login(accounts, &entry->account));
+    bool is_visitor = account == NULL && entry->kind == EVENT_PURGE_BEGAN;
+    if (words[1] != NULL)
+        buf_add(out, is_visitor ? slice_of("a sender without an account")
+                                : list_login(accounts, &entry->account));
     buf_add(out, slice_from(words[1]));
 }

@@ -128,7 +128,7 @@ static bool has_word(struct slice words, struct slice word)
 
 static enum json_type type_of_field(struct slice name)
 {
-    if (has_word(slice_of("read private archived default starred muted hidden"), name))
+    if (has_word(slice_of("read private archived default starred muted hidden confirm"), name))
         return JSON_T_BOOL;
     if (has_word(slice_of("members with"), name)) return JSON_T_ARRAY;
     return has_word(slice_of("uses expires_in"), name) ? JSON_T_NUMBER : JSON_T_STRING;

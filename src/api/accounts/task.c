@@ -268,7 +268,8 @@ static void on_response(void *owner, struct command_msg *msg)
 static void send_next(struct task *task)
 {
     struct buf text;
-    if (task->failure.status != 0 || task->steps_done == task->steps_count) {
+    if (task->failure.status != 0 || task->is_unconfirmed ||
+        task->steps_done == task->steps_count) {
         finish(task);
         return;
     }
@@ -323,6 +324,28 @@ static void on_passwords(void *owner)
     send_next(task);
 }
 
+/* ---- counting ---- */
+
+static void count_some(void *owner, struct event_reader *reader, int status)
+{
+    struct task *task = owner;
+    task->count_status = status == 0 ? tally_count(&task->tally, reader, clock_wall_ms()) : ERR_IO;
+}
+
+static void count(void *owner)
+{
+    struct task *task = owner;
+    struct request_context *ctx = task->ctx;
+    if (task->count_status == ERR_BUSY && ctx->conn != NULL &&
+        background_search(ctx->thread->background, context_ip(ctx), count_some, count, task) == 0)
+        return;
+    if (task->count_status == 0)
+        task->on_counted(task);
+    else
+        task_reject(task, task->count_status == ERR_NOT_FOUND ? CHAT_NO_ROOM : CHAT_BUSY);
+    send_next(task);
+}
+
 /* ---- the start ---- */
 
 static void on_barrier(void *owner, int status)
@@ -336,7 +359,11 @@ static void on_barrier(void *owner, int status)
         task_reject(task, CHAT_SIGNED_OUT);
     else
         task->action->plan(task);
-    if (task->failure.status == 0 && (task->must_check || task->new_password.len > 0))
+    /* A count needs all events on disk. */
+    task->count_status = status == 0 ? ERR_BUSY : ERR_TIMEOUT;
+    if (task->failure.status == 0 && task->on_counted != NULL)
+        count(task);
+    else if (task->failure.status == 0 && (task->must_check || task->new_password.len > 0))
         job_thread_run(task->ctx->api->services->passwords, thread, run_passwords, on_passwords,
                        task);
     else

@@ -3,7 +3,7 @@
  *   1. checks who may do it, and counts an attempt at a password or link (auth/guesses.h)
  *   2. waits until this node has all events that any node had accepted
  *   3. lets the action check its fields and plan its commands (actions.h)
- *   4. checks and hashes passwords on the job thread
+ *   4. checks and hashes passwords on the job thread, or counts what the action would delete
  *   5. submits the commands one after the other, and stops at the first that fails
  *
  * For one web thread.
@@ -14,6 +14,7 @@
 #include "chat/room_rules.h"
 #include "live/params.h"
 #include "pages/arena.h"
+#include "store/sweep.h"
 
 enum { TASK_STEPS_MAX = 6 + DEFAULT_ROOMS_MAX };
 
@@ -69,6 +70,9 @@ struct task {
     struct buf token;             /* its token */
     uint64_t proof;               /* number of the password, identity or link that was checked */
     struct slice room;            /* the key of the room that it is about */
+    struct tally tally;           /* of a deletion */
+    struct slice summary;         /* of a deletion: what it does, in sentences */
+    bool is_unconfirmed;          /* the deletion was only counted */
 
     /* ---- for actions ---- */
     struct request_context *ctx;
@@ -76,6 +80,8 @@ struct task {
     char login[LOGIN_MAX + 1], name[NAME_MAX_BYTES + 1]; /* cleaned, for the steps */
     char client[CLIENT_MAX + 1];
     struct arena texts; /* of the steps */
+    /* If `plan` sets it, task->tally is counted, and this is called before any step is sent. */
+    void (*on_counted)(struct task *task);
 
     /* ---- private to task.c ---- */
     struct task_step steps[TASK_STEPS_MAX];
@@ -83,6 +89,7 @@ struct task {
     char old_hash[PASSWORD_HASH_MAX + 1], new_hash[PASSWORD_HASH_MAX + 1];
     struct slice new_password;
     uint8_t secret[CREDENTIAL_SECRET_SIZE];
+    int count_status;
     struct guess guess;
     struct buf known; /* the cookie of a browser that has signed in before */
     bool is_secure, has_place, must_check, has_run, is_wrong;

@@ -58,6 +58,7 @@ struct domain_thread {
     uint64_t told_ms;       /* when the newest report was made */
     uint64_t told_presence; /* the version of presence in it */
     uint32_t told_format;   /* the data format in it */
+    uint64_t told_order;    /* deletions.last_order in it */
 
     const struct config *config;
     struct data_dir *dir;
@@ -113,7 +114,7 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     domain->in_entry = true;
     if (is_message(event)) markers_keeper_wrote(&domain->markers, event);
     outgoing_add(&domain->to_store, bytes);
-    if (is_account_kind(event->kind)) return;
+    if (is_roomless_kind(event->kind)) return;
     if (domain->node != NULL && is_conversation_kind(event->kind))
         presence_said(node_presence(domain->node), event->room, &event->sender_id);
     uint32_t threads = message_cache_add(domain->cache, event, bytes);
@@ -200,6 +201,9 @@ static void on_entry(void *owner, uint64_t index)
         mailbox_send(domain->store, &append->msg);
         node_lag(domain->node, message_cache_kept_bytes(domain->cache));
     }
+
+    /* Before the responses, so that the caller sees a new retention time. */
+    if (domain->chat.deletions.last_order != domain->told_order) tell_report(domain);
 
     struct command_msg *response = domain->responses;
     domain->responses = NULL;
@@ -374,6 +378,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
     struct report *report = report_make(&input);
     domain->told_ms = input.now_ms;
     domain->told_format = domain->dir->format;
+    domain->told_order = domain->chat.deletions.last_order;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
     mention_scan_meet(domain->mentions, report->overview);

@@ -135,11 +135,28 @@ static void meet(struct name_set *people, struct slice name)
     if (text_valid(name)) name_set_add(people, name);
 }
 
+/* An empty body may be that of room_deleted. */
 static bool may_matter(struct slice bytes)
 {
     struct slice body = event_peek_body(bytes);
-    return event_peek_has_subject(bytes) || slice_find(body, '@') < body.len ||
+    return event_peek_has_subject(bytes) || body.len == 0 || slice_find(body, '@') < body.len ||
            room_is_private(event_peek_room(bytes));
+}
+
+static void take_event(struct mention_scan *scan, const struct event *event, struct slice bytes)
+{
+    struct step *step = &scan->step;
+    struct room_id room;
+    if ((is_message(event) || event->kind == EVENT_MESSAGE_EDITED) &&
+        !event_reader_hides(step->reader, event))
+        take_text(scan, event, bytes);
+    if (event->kind == EVENT_MESSAGE_REMOVED)
+        step->found->has_others |= mentions_remove(scan->mentions, event->about);
+    /* What was cut before the start never got into the index. */
+    if (!is_cut_kind(event->kind) || event->number <= scan->known) return;
+    room_id_of(&room, event->room);
+    step->found->has_others |=
+        mentions_cut(scan->mentions, &room, event->about == 0 ? event->number : event->about);
 }
 
 static bool on_row(void *owner, uint64_t number, struct slice bytes)
@@ -148,12 +165,8 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     struct step *step = &scan->step;
     struct event event;
     if (!scan->names.has_logins) meet(&scan->names.people, event_peek_sender(bytes));
-    if (may_matter(bytes) && event_decode(&event, bytes, NULL) == 0 && !event.is_erased) {
-        if (is_message(&event) || event.kind == EVENT_MESSAGE_EDITED)
-            take_text(scan, &event, bytes);
-        if (event.kind == EVENT_MESSAGE_REMOVED)
-            step->found->has_others |= mentions_remove(scan->mentions, event.about);
-    }
+    if (may_matter(bytes) && event_decode(&event, bytes, NULL) == 0 && !event.is_erased)
+        take_event(scan, &event, bytes);
     scan->next = number + 1;
     step->bytes += bytes.len;
     return number < step->last && step->bytes < STEP_BYTES && step->found->count < NEWS_MAX;

@@ -162,12 +162,13 @@ struct shared *overview_make(const struct overview_input *input)
     snprintf(overview->self, sizeof overview->self, "%s", input->self);
     overview->voters = (uint32_t)cluster->voters;
     overview->voters_up = (uint32_t)cluster->voters_up;
-    overview->rooms_total = (uint32_t)(input->chat->rooms_count - input->chat->private_count);
+    overview->rooms_total = (uint32_t)input->chat->public_count;
+    overview->deletions = input->chat->deletions;
     overview->has_accounts = accounts_enabled(input->chat->accounts);
 
     const struct chat_room *room = input->chat->newest;
     for (; room != NULL && overview->rooms_count < LIST_ROOMS_MAX; room = room->older)
-        if (room->seq > 0 && !room_is_private(chat_room_name(room)))
+        if (room->seq > 0 && !room->is_deleted && !room_is_private(chat_room_name(room)))
             fill_room(&overview->rooms[overview->rooms_count++], room, input->presence,
                       input->chat->accounts);
     overview->nodes_count = cluster->members_count;

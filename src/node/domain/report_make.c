@@ -105,7 +105,7 @@ struct report *report_make(const struct report_input *input)
     report->draining = stats->draining;
     report->events = input->chat->number;
     report->durable = stats->durable;
-    report->rooms = input->chat->rooms_count - input->chat->private_count;
+    report->rooms = input->chat->public_count;
     report->people = presence_total(node_presence(input->node));
     report->history_bytes = stats->history_bytes;
     report->map_bytes = config->store.map_size;

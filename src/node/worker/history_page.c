@@ -7,7 +7,8 @@ static bool take_older(void *owner, const struct event *event, struct slice byte
     struct message *message = &page->messages[page->count];
     /* The page may end at the room's newest message. */
     if (page->ahead > 0 && page->count == 0) page->before_seq = event->seq + 1;
-    if (event->seq + page->count + 1 != page->before_seq) return false;
+    if (event->seq + page->count + 1 != page->before_seq || event->seq <= page->gone_seq)
+        return false;
     struct shared *copy = shared_copy(bytes);
     message_keep(message, copy, event);
     shared_unref(copy);
@@ -58,6 +59,7 @@ void history_page_read(struct history_page *page, const struct recent_messages *
     page->count = 0;
     page->is_busy = false;
     page->before_seq = 0;
+    page->gone_seq = recent->gone_seq;
     if (is_recent) {
         size_t left = recent->count - place;
         unsigned ahead = page->ahead < left ? page->ahead : (unsigned)left;
@@ -65,7 +67,8 @@ void history_page_read(struct history_page *page, const struct recent_messages *
         place += ahead;
     }
     if (is_recent && (place > 0 || recent_whole(recent))) {
-        while (place > 0 && page->count < PAGE_MESSAGES) {
+        while (place > 0 && page->count < PAGE_MESSAGES &&
+               recent_at(recent, place - 1)->event.seq > page->gone_seq) {
             page->messages[page->count++] = message_copy(recent_at(recent, --place));
         }
         background_later(background, 0, finish, page);
@@ -80,5 +83,5 @@ bool history_page_reached_start(const struct history_page *page)
 {
     size_t count = page->count;
     uint64_t oldest = count == 0 ? page->before_seq : page->messages[count - 1].event.seq;
-    return oldest == 1;
+    return oldest != 0 && oldest <= page->gone_seq + 1;
 }

@@ -23,6 +23,7 @@ struct history_page {
     /* the result */
     bool is_busy;        /* the store could not be read, so the page is empty */
     uint64_t before_seq; /* seq after the page's newest message; 0 = `number` is not in this room */
+    uint64_t gone_seq;   /* the page ends after this message, because earlier ones are gone */
     size_t count;
     struct message messages[PAGE_MESSAGES];
 };

@@ -24,6 +24,8 @@ struct room {
     struct recent_messages recent;
     struct shared *state; /* see chat/room.h */
     bool has_new_state;   /* it must be sent */
+    bool has_new_cut;     /* pages must drop the messages that are gone */
+    bool needs_reset;     /* that concerns messages of the cache */
     struct bodies bodies; /* markup that all topics share */
     struct zone_topic *topics;
     struct room_waiter *waiters;
@@ -265,6 +267,7 @@ static bool room_find_quoted(void *owner, uint64_t number, struct message *messa
 static void send_changed(struct rooms *rooms, struct room *room, const struct message *message)
 {
     struct zone_topic *topic;
+    if (message->event.seq <= room->recent.gone_seq) return;
     DL_FOREACH(room->topics, topic) {
         room_shared_change(topic->topic.shared, message, clock_wall_ms());
         topic_broadcast_updates(&topic->topic, rooms->host, &rooms->scratch);
@@ -420,16 +423,31 @@ static void send_state(struct rooms *rooms, struct room *room)
     }
 }
 
+/* Pages may show older messages than the cache has, so they get the limit, too. */
+static void send_cut(struct rooms *rooms, struct room *room)
+{
+    struct zone_topic *topic;
+    if (room->needs_reset) bodies_close(&room->bodies);
+    DL_FOREACH(room->topics, topic) {
+        say_cut(&topic->topic, room->recent.gone_number);
+        if (room->needs_reset && room->fresh_count == 0) send_reset(rooms, room, &topic->topic);
+        topic_stream_changed(&topic->topic);
+    }
+    room->has_new_cut = false;
+}
+
 /* Sends the room's new messages to its readers, then changed ones. */
 static void flush_room(struct rooms *rooms, struct room *room)
 {
     struct zone_topic *topic;
     if (room->has_new_state) send_state(rooms, room);
+    if (room->has_new_cut) send_cut(rooms, room);
+    bool is_flood = room->needs_reset || room->fresh_count > room->recent.count;
+    room->needs_reset = false;
     if (room->fresh_count == 0) {
         room_send_changes(rooms, room);
         return;
     }
-    bool is_flood = room->fresh_count > room->recent.count;
     if (!is_flood) send_fresh(rooms, room);
     DL_FOREACH(room->topics, topic) {
         if (is_flood) send_reset(rooms, room, &topic->topic);
@@ -634,6 +652,13 @@ size_t rooms_count(const struct rooms *rooms)
 
 /* ---- thread messages from the domain thread ---- */
 
+/* Returns true if the cache has changed. */
+static bool follow_cut(struct room *room)
+{
+    struct room_state state = room_state_of(room);
+    return recent_cut(&room->recent, state.gone_seq, state.gone_number);
+}
+
 void rooms_loaded(struct rooms *rooms, struct room_msg *msg)
 {
     struct room *room = rooms_find(rooms, slice_make(msg->room, msg->room_len));
@@ -653,6 +678,7 @@ void rooms_loaded(struct rooms *rooms, struct room_msg *msg)
         recent_add(&room->recent, msg->messages[i], &event);
     }
     if (msg->state != NULL) room->state = shared_ref(msg->state);
+    follow_cut(room);
     room->is_ready = true;
     wake_waiters(room);
     if (room->waiters == NULL) begin_idling(rooms, room);
@@ -671,6 +697,8 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
         uint64_t replaced;
         room->state = room_state_apply(room->state, event, &replaced);
         room->has_new_state = true;
+        room->has_new_cut |= is_cut_kind(event->kind);
+        room->needs_reset |= follow_cut(room);
         mark(rooms, room);
     }
     if (!is_message(event) || !recent_add(&room->recent, bytes, event)) return;

@@ -144,7 +144,7 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
     struct command *command = &msg->request.command;
     if (command_is_plain(command)) return 0;
     int rv = 0;
-    if (command->about != 0 && has_format(msg->thread, 2)) {
+    if (command->about != 0 && !is_cut_kind(command->kind) && has_format(msg->thread, 2)) {
         if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
         /* The reaction may be so new that the store does not have it yet. */
         if (command->kind == EVENT_REACTION_REMOVED && meta->number < msg->applied) return ERR_BUSY;
@@ -302,7 +302,7 @@ void submit(struct web_thread *thread, const struct principal *principal, const 
     struct room_access *room = web_thread_room(thread, principal, submission->command.room);
     struct command command = complete(principal, room, submission);
     if (principal->kind == PRINCIPAL_ANONYMOUS) command.address = ip_number(conn_ip(from));
-    bool lacks_room = command.room.len == 0 && !is_account_kind(command.kind);
+    bool lacks_room = command.room.len == 0 && !is_roomless_kind(command.kind);
     enum chat_rejection rejection =
         lacks_room ? room_access_refusal(thread->accounts, submission->command.room)
                    : admit(principal, &command);

@@ -707,8 +707,12 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
     DL_FOREACH_SAFE(viewers->all, viewer, next) {
         const struct principal *principal = &viewer->live->session->principal;
         if (changed != NULL && !id_list_has(changed, &principal->id)) continue;
-        if (viewer->access == NULL ||
-            may_read_room(accounts, principal, room_access_name(viewer->access)))
+        struct slice room =
+            viewer->access == NULL ? slice_of("") : room_access_name(viewer->access);
+        if (room.len > 0 && accounts_enabled(accounts) &&
+            catalog_find(viewers->thread->catalog, room) == NULL)
+            live_send_away(viewer->live, slice_of("/?e=room_deleted"));
+        else if (may_read_room(accounts, principal, room))
             page_markers_refresh(&viewers->markers, &viewer->reading);
         else
             live_send_away(viewer->live, slice_of("/?e=left_room"));

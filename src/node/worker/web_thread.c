@@ -7,6 +7,7 @@
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
 #include "node/worker/submit.h"
+#include "node/worker/sweeper.h"
 #include "node/worker/viewers.h"
 #include "web/listener.h"
 
@@ -56,6 +57,7 @@ static void take_report(struct web_thread *thread, struct report *report)
     rooms_overview(thread->rooms, report->overview);
     send_lists(thread);
     report_unref(before);
+    if (thread->sweeper != NULL) sweeper_look(thread->sweeper);
 }
 
 static bool has_new_name(const struct accounts *before, const struct accounts *after,
@@ -100,6 +102,7 @@ static void take_events(struct web_thread *thread, struct events_msg *msg)
         int rv = event_decode(&event, shared_slice(msg->events[i]), NULL);
         assert(rv == 0);
         rooms_add(thread->rooms, &event, msg->events[i], msg->applied_ns);
+        if (event.kind == EVENT_ROOM_DELETED) viewers_check(thread->viewers, NULL);
     }
     shared_unref_all(msg->events, msg->count);
     mem_free(msg);
@@ -344,6 +347,7 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     thread->background = background_new(&thread->loop, options->store);
     thread->viewers = viewers_new(thread);
     thread->rooms = rooms_new(thread, viewers_host(thread->viewers));
+    if (thread->number == 0) thread->sweeper = sweeper_new(thread);
     *out = thread;
     return 0;
 }
@@ -384,6 +388,7 @@ void web_thread_join(struct web_thread *thread)
 void web_thread_free(struct web_thread *thread)
 {
     viewers_free(thread->viewers);
+    sweeper_free(thread->sweeper);
     background_free(thread->background);
     event_reader_close(thread->reader);
     rate_close(&thread->ip_rate);

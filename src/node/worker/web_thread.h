@@ -8,6 +8,7 @@
  *     commands      commands to the domain thread, and their responses
  *     viewers       what the LiveView engine needs from its thread
  *     sessions      closes the sockets of people who have lost access
+ *     sweeper       deletes expired messages, and those of a purge
  *     background    reads on libuv's pool, timers
  *     src/api       answers to HTTP requests
  *
@@ -30,6 +31,7 @@
 struct conn_server;
 struct listener;
 struct rooms;
+struct sweeper;
 struct viewers;
 
 struct responses { /* answers to commands that are not delivered yet, in order */
@@ -47,6 +49,7 @@ struct web_thread {
     struct newest_stored newest_stored;
     struct rooms *rooms;
     struct viewers *viewers;
+    struct sweeper *sweeper; /* NULL except in the first thread */
     struct web_counters counters;
     /* The newest ones, or NULL if there are none yet. Valid for one turn of the loop. */
     struct report *report;

@@ -1,0 +1,186 @@
+#include "chat/deletions.h"
+
+#include <inttypes.h>
+
+#include "base/little_endian.h"
+#include "chat/account_rules.h"
+#include "chat/permissions.h"
+
+/* ---- retention times ---- */
+
+enum { DAY_S = 86400, RETENTION_DAYS_MAX = 36500 };
+
+/* Minutes are left out, because people would take "6m" for six months. */
+static const struct unit {
+    const char *name;
+    uint32_t seconds;
+} units[] = {{"day", DAY_S}, {"hour", 3600}, {"second", 1}};
+
+bool retention_read(uint32_t *seconds, struct slice text)
+{
+    uint64_t count;
+    *seconds = slice_is(text, "forever") ? RETENTION_FOREVER : RETENTION_DEFAULT;
+    if (slice_is(text, "forever") || slice_is(text, "default")) return true;
+    if (text.len < 2 || text.len > 11 || !slice_to_u64(slice_first(text, text.len - 1), &count))
+        return false;
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        if (text.at[text.len - 1] != units[i].name[0]) continue;
+        *seconds = (uint32_t)(count * units[i].seconds);
+        return count > 0 && count * units[i].seconds <= (uint64_t)RETENTION_DAYS_MAX * DAY_S;
+    }
+    return false;
+}
+
+static const struct unit *unit_of(uint32_t seconds)
+{
+    const struct unit *unit = units;
+    while (seconds % unit->seconds != 0)
+        unit++;
+    return unit;
+}
+
+void retention_add(struct buf *out, uint32_t seconds)
+{
+    const struct unit *unit = unit_of(seconds);
+    if (seconds == RETENTION_DEFAULT || seconds == RETENTION_FOREVER)
+        buf_add(out, slice_from(seconds == RETENTION_DEFAULT ? "default" : "forever"));
+    else
+        buf_printf(out, "%" PRIu32 "%c", seconds / unit->seconds, unit->name[0]);
+}
+
+void retention_add_words(struct buf *out, uint32_t seconds)
+{
+    const struct unit *unit = unit_of(seconds);
+    if (seconds == RETENTION_DEFAULT || seconds == RETENTION_FOREVER) {
+        buf_add(out, slice_of("forever"));
+        return;
+    }
+    buf_printf(out, "for %" PRIu32 " %s%s", seconds / unit->seconds, unit->name,
+               seconds == unit->seconds ? "" : "s");
+}
+
+uint32_t retention_in(uint32_t of_room, uint32_t of_chat)
+{
+    if (of_room != RETENTION_DEFAULT) return of_room;
+    return of_chat == RETENTION_DEFAULT ? RETENTION_FOREVER : of_chat;
+}
+
+bool retention_is_over(uint32_t seconds, int64_t sent_ms, int64_t now_ms)
+{
+    return seconds != RETENTION_FOREVER && now_ms - sent_ms >= (int64_t)seconds * 1000;
+}
+
+/* ---- the state ---- */
+
+static bool ends_purge(const struct deletions *deletions, struct slice body)
+{
+    uint64_t number;
+    return deletions->purges_count > 0 && slice_to_u64(body, &number) &&
+           number == deletions->purges[0].number;
+}
+
+void deletions_apply(struct deletions *deletions, const struct event *event)
+{
+    struct purge purge = {.number = event->number}, *purges = deletions->purges;
+    if (is_cut_kind(event->kind)) {
+        deletions->last_cut = event->number;
+    } else if (event->kind != EVENT_PURGE_ENDED) {
+        deletions->last_order = event->number;
+    } else if (ends_purge(deletions, event->body)) {
+        memmove(purges, purges + 1, --deletions->purges_count * sizeof purge);
+        purges[deletions->purges_count] = (struct purge){.number = 0};
+    }
+    if (event->kind == EVENT_RETENTION_SET)
+        (void)retention_read(&deletions->retention_s, event->body);
+    if (event->kind == EVENT_PURGE_BEGAN && deletions->purges_count < PURGES_MAX &&
+        slice_to_bytes(event->body, &purge.sender_id, sizeof purge.sender_id))
+        purges[deletions->purges_count++] = purge;
+}
+
+void deletions_encode(char out[DELETIONS_SIZE], const struct deletions *deletions)
+{
+    little_store(out, deletions->retention_s, 4);
+    little_store(out + 4, deletions->purges_count, 4);
+    little_store(out + 8, deletions->last_order, 8);
+    little_store(out + 16, deletions->last_cut, 8);
+    for (size_t i = 0; i < PURGES_MAX; i++) {
+        memcpy(out + 24 + 24 * i, &deletions->purges[i].sender_id, 16);
+        little_store(out + 40 + 24 * i, deletions->purges[i].number, 8);
+    }
+}
+
+bool deletions_decode(struct deletions *deletions, const char bytes[DELETIONS_SIZE])
+{
+    deletions->retention_s = little_load_u32(bytes);
+    deletions->purges_count = little_load_u32(bytes + 4);
+    deletions->last_order = little_load(bytes + 8, 8);
+    deletions->last_cut = little_load(bytes + 16, 8);
+    for (size_t i = 0; i < PURGES_MAX; i++) {
+        memcpy(&deletions->purges[i].sender_id, bytes + 24 + 24 * i, 16);
+        deletions->purges[i].number = little_load(bytes + 40 + 24 * i, 8);
+    }
+    return deletions->purges_count <= PURGES_MAX;
+}
+
+/* ---- commands ---- */
+
+bool expiry_read(struct slice body, uint64_t *seq, int64_t *sent_ms)
+{
+    uint64_t ms;
+    if (!slice_to_u64(slice_cut(&body, ' '), seq) || !slice_to_u64(body, &ms)) return false;
+    *sent_ms = (int64_t)ms;
+    return *seq > 0 && ms <= (uint64_t)AT_MS_MAX;
+}
+
+enum chat_rejection deletion_check_body(enum event_kind kind, struct slice body)
+{
+    struct sender_id id;
+    uint64_t number;
+    uint32_t seconds;
+    int64_t sent_ms;
+    bool is_valid;
+    switch ((int)kind) {
+    case EVENT_MESSAGES_EXPIRED: is_valid = expiry_read(body, &number, &sent_ms); break;
+    case EVENT_ROOM_DELETED: is_valid = body.len == 0; break;
+    case EVENT_PURGE_BEGAN: is_valid = slice_to_bytes(body, &id, sizeof id); break;
+    case EVENT_PURGE_ENDED: is_valid = slice_to_u64(body, &number); break;
+    default:
+        is_valid = retention_read(&seconds, body) &&
+                   (seconds != RETENTION_DEFAULT || kind == EVENT_ROOM_RETENTION_SET);
+        return is_valid ? CHAT_ACCEPTED : CHAT_RETENTION_INVALID;
+    }
+    return is_valid ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
+}
+
+/* The sweeper may have read an old retention time, or a wrong clock. The command's time is safer,
+ * because the leader has compared it with other nodes' clocks. */
+static enum chat_rejection judge_expiry(const struct chat *chat, const struct chat_room *room,
+                                        const struct command *command)
+{
+    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+    uint64_t seq;
+    int64_t sent_ms;
+    if (!expiry_read(command->text, &seq, &sent_ms) || seq > room->seq) return CHAT_NO_MESSAGE;
+    if (seq <= state.gone_seq) return CHAT_REMOVED;
+    uint32_t seconds = retention_in(state.retention_s, chat->deletions.retention_s);
+    return retention_is_over(seconds, sent_ms, command->at_ms) ? CHAT_ACCEPTED : CHAT_NO_MESSAGE;
+}
+
+enum chat_rejection deletion_judge(const struct chat *chat, const struct command *command)
+{
+    const struct account *sender = accounts_find(chat->accounts, &command->sender_id);
+    const struct chat_room *room = chat_find_room(chat, command->room);
+    /* In an open cluster, may_send lets only the operator's commands pass. */
+    if (accounts_enabled(chat->accounts) && !accounts_is_admin(chat->accounts, &command->sender_id))
+        return CHAT_FORBIDDEN;
+    if (command->kind == EVENT_PURGE_BEGAN && chat->deletions.purges_count == PURGES_MAX)
+        return CHAT_PURGES_FULL;
+    if (command->kind == EVENT_PURGE_ENDED && !ends_purge(&chat->deletions, command->text))
+        return CHAT_REMOVED;
+    if (is_roomless_kind(command->kind)) return CHAT_ACCEPTED;
+    if (room == NULL || room->is_deleted) return CHAT_NO_ROOM;
+    if (command->kind == EVENT_MESSAGES_EXPIRED) return judge_expiry(chat, room, command);
+    if (!account_is_person(sender)) return CHAT_ACCEPTED;
+    struct principal principal = principal_of(sender);
+    return may_read_room(chat->accounts, &principal, command->room) ? CHAT_ACCEPTED : CHAT_NO_ROOM;
+}

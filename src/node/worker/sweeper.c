@@ -1,0 +1,122 @@
+#include "node/worker/sweeper.h"
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "node/worker/submit.h"
+#include "store/sweep.h"
+
+enum {
+    AT_ONCE = 32,  /* commands that wait for a response together */
+    PAUSE_MS = 50, /* after those, so that people's messages do not wait */
+    /* Rounds for retention times follow each other at a 24th of the shortest, within these limits.
+     * Each round may add an event to each room. */
+    ROUND_MIN_MS = 1000,
+    ROUND_MAX_MS = 10 * 60 * 1000,
+    RETRY_MS = 5000
+};
+
+struct sweeper {
+    struct web_thread *thread;
+    bool is_busy, is_purging, has_failed;
+    uint64_t round_ms;  /* monotonic time of the next round for retention times */
+    uint64_t retry_ms;  /* monotonic; after a failure nothing begins before it */
+    size_t sent, open;  /* chores that were submitted, and those without a response */
+    struct sweep sweep; /* belongs to the pool during a read */
+};
+
+struct sweeper *sweeper_new(struct web_thread *thread)
+{
+    struct sweeper *sweeper = mem_new(sizeof *sweeper);
+    sweeper->thread = thread;
+    return sweeper;
+}
+
+void sweeper_free(struct sweeper *sweeper)
+{
+    mem_free(sweeper);
+}
+
+static bool may_work(const struct web_thread *thread)
+{
+    return thread->report->cluster.is_leader && !thread->is_draining;
+}
+
+static void finish(struct sweeper *sweeper)
+{
+    struct sweep *sweep = &sweeper->sweep;
+    uint64_t every_ms = (uint64_t)sweep->shortest_s * 1000 / 24;
+    if (every_ms < ROUND_MIN_MS) every_ms = ROUND_MIN_MS;
+    if (every_ms > ROUND_MAX_MS) every_ms = ROUND_MAX_MS;
+    sweeper->is_busy = false;
+    if (sweeper->has_failed) sweeper->retry_ms = clock_ms() + RETRY_MS;
+    if (sweeper->has_failed && sweeper->is_purging) sweep->purge = 0; /* it reads all again */
+    if (!sweeper->is_purging)
+        sweeper->round_ms = sweeper->has_failed || sweep->has_more ? 0 : clock_ms() + every_ms;
+    if (sweep->has_more) sweeper_look(sweeper);
+}
+
+static void send_some(void *owner);
+
+static void on_response(void *owner, struct command_msg *msg)
+{
+    struct sweeper *sweeper = owner;
+    const struct command_response *response = &msg->response;
+    bool is_rejected = response->kind == RESPONSE_REJECTED;
+    bool is_done =
+        response->kind == RESPONSE_ACCEPTED || (is_rejected && response->rejection == CHAT_REMOVED);
+    if (!is_done && !sweeper->has_failed && may_work(sweeper->thread)) {
+        log_warn("deleting messages is delayed", "reason=%s",
+                 is_rejected ? chat_rejection_code(response->rejection) : "no_response");
+    }
+    sweeper->has_failed |= !is_done;
+    if (--sweeper->open == 0)
+        background_later(sweeper->thread->background, PAUSE_MS, send_some, sweeper);
+}
+
+static void send_some(void *owner)
+{
+    struct sweeper *sweeper = owner;
+    struct principal principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    sweeper->has_failed |= !may_work(sweeper->thread);
+    if (sweeper->sent == sweeper->sweep.count || !may_work(sweeper->thread)) {
+        finish(sweeper);
+        return;
+    }
+    while (sweeper->open < AT_ONCE && sweeper->sent < sweeper->sweep.count) {
+        const struct chore *chore = &sweeper->sweep.chores[sweeper->sent++];
+        sweeper->open++;
+        submit(sweeper->thread, &principal, NULL,
+               &(struct submission){.command = {.kind = chore->kind,
+                                                .room = slice_from(chore->room),
+                                                .about = chore->about,
+                                                .text = slice_from(chore->text)},
+                                    .on_response = on_response,
+                                    .owner = sweeper});
+    }
+}
+
+static void read_chores(void *owner, struct event_reader *reader, int status)
+{
+    struct sweeper *sweeper = owner;
+    if (status == 0) {
+        status = sweeper->is_purging ? sweep_purge(&sweeper->sweep, reader)
+                                     : sweep_expired(&sweeper->sweep, reader, clock_wall_ms());
+    }
+    sweeper->has_failed = status != 0;
+    if (status != 0) sweeper->sweep.count = 0;
+}
+
+void sweeper_look(struct sweeper *sweeper)
+{
+    struct web_thread *thread = sweeper->thread;
+    const struct deletions *deletions = &thread->overview->deletions;
+    if (sweeper->is_busy || !may_work(thread) || clock_ms() < sweeper->retry_ms) return;
+    bool is_due = deletions->last_order != 0 && (clock_ms() >= sweeper->round_ms ||
+                                                 deletions->last_order > sweeper->sweep.last_order);
+    if (!is_due && deletions->purges_count == 0) return;
+    /* They take turns, so that neither waits for ever. */
+    sweeper->is_purging = deletions->purges_count > 0 && (!is_due || !sweeper->is_purging);
+    sweeper->sent = 0;
+    sweeper->is_busy = background_search(thread->background, slice_of("sweeper"), read_chores,
+                                         send_some, sweeper) == 0;
+}

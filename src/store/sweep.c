@@ -1,0 +1,186 @@
+#include "store/sweep.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "store/read_all.h"
+
+enum { SCAN_EVENTS = 100 * 1000 }; /* that one call reads, so that no read stays open for long */
+
+struct reading { /* for either a sweep or a tally */
+    struct event_reader *reader;
+    struct sweep *sweep;
+    struct tally *tally;
+    int64_t now_ms;
+    uint32_t of_chat; /* the chat's retention time */
+    struct sender_id sender_id;
+    uint64_t next, end; /* the events to read */
+    int rv;
+};
+
+static struct chore *add_chore(struct sweep *sweep, enum event_kind kind, struct slice room,
+                               uint64_t about)
+{
+    struct chore *chore = &sweep->chores[sweep->count++];
+    *chore = (struct chore){.kind = kind, .about = about};
+    memcpy(chore->room, room.at, room.len);
+    return chore;
+}
+
+/* ---- retention times ---- */
+
+static bool keep_event(void *owner, const struct event *event, struct slice bytes)
+{
+    (void)bytes;
+    *(struct event *)owner = *event;
+    return false;
+}
+
+/* Finds the newest message after `gone_seq` that has expired; its seq is gone_seq if none has. In
+ * most rooms none has, so the binary search tries the oldest first. */
+static struct event find_expired(struct reading *reading, const struct chat_room *room,
+                                 uint64_t gone_seq, uint32_t seconds)
+{
+    struct event found = {.seq = gone_seq};
+    uint64_t high = seconds == RETENTION_FOREVER ? 0 : room->seq;
+    for (uint64_t seq = gone_seq + 1; found.seq < high; seq = (found.seq + high + 1) / 2) {
+        struct event event = {.seq = 0};
+        reading->rv = event_reader_room_before(reading->reader, chat_room_name(room), seq + 1, 1,
+                                               keep_event, &event);
+        if (reading->rv != 0) break;
+        if (event.seq == seq && retention_is_over(seconds, event.at_ms, reading->now_ms))
+            found = event;
+        else
+            high = seq - 1;
+    }
+    return found;
+}
+
+static bool sweep_room(void *owner, const struct chat_room *room)
+{
+    struct reading *reading = owner;
+    struct sweep *sweep = reading->sweep;
+    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+    uint32_t seconds = retention_in(state.retention_s, reading->of_chat);
+    struct event last = find_expired(reading, room, state.gone_seq, seconds);
+    if (seconds < sweep->shortest_s) sweep->shortest_s = seconds;
+    if (last.seq > state.gone_seq) {
+        struct chore *chore =
+            add_chore(sweep, EVENT_MESSAGES_EXPIRED, chat_room_name(room), last.number);
+        snprintf(chore->text, sizeof chore->text, "%" PRIu64 " %" PRId64, last.seq, last.at_ms);
+    }
+    return reading->rv == 0 && sweep->count < CHORES_MAX;
+}
+
+int sweep_expired(struct sweep *sweep, struct event_reader *reader, int64_t now_ms)
+{
+    struct deletions deletions;
+    int rv = event_reader_deletions(reader, &deletions);
+    struct reading reading = {
+        .reader = reader, .sweep = sweep, .now_ms = now_ms, .of_chat = deletions.retention_s};
+    sweep->count = 0;
+    sweep->last_order = deletions.last_order;
+    sweep->shortest_s = retention_in(RETENTION_DEFAULT, deletions.retention_s);
+    if (rv == 0) rv = event_reader_rooms(reader, sweep_room, &reading);
+    sweep->has_more = sweep->count == CHORES_MAX;
+    return rv == 0 ? reading.rv : rv;
+}
+
+/* ---- one sender ---- */
+
+static bool is_written_by(struct reading *reading, struct slice bytes, struct event *event)
+{
+    struct sender_id sender_id = event_peek_sender_id(bytes);
+    if (!sender_id_equal(&sender_id, &reading->sender_id)) return false;
+    if (event_decode(event, bytes, NULL) != 0) reading->rv = ERR_DATA;
+    return reading->rv == 0 && (is_message(event) || event->kind == EVENT_ROOM_DESCRIBED) &&
+           event->body.len > 0 && !event_reader_hides(reading->reader, event);
+}
+
+/* about_check turns the removal of a description into description_removed. */
+static bool on_row(void *owner, uint64_t number, struct slice bytes)
+{
+    struct reading *reading = owner;
+    struct sweep *sweep = reading->sweep;
+    struct event event;
+    if (is_written_by(reading, bytes, &event)) {
+        if (sweep == NULL)
+            reading->tally->messages++;
+        else
+            add_chore(sweep, EVENT_MESSAGE_REMOVED, event.room, number);
+    }
+    reading->next = number + 1;
+    return reading->rv == 0 && reading->next < reading->end &&
+           (sweep == NULL || sweep->count < CHORES_MAX);
+}
+
+int sweep_purge(struct sweep *sweep, struct event_reader *reader)
+{
+    struct deletions deletions;
+    const struct purge *purge = &deletions.purges[0];
+    int rv = event_reader_deletions(reader, &deletions);
+    sweep->count = 0;
+    sweep->has_more = rv == 0 && deletions.purges_count > 0;
+    if (!sweep->has_more) return rv;
+    if (sweep->purge != purge->number) sweep->next = 1;
+    sweep->purge = purge->number;
+    if (sweep->next >= purge->number) {
+        struct chore *chore = add_chore(sweep, EVENT_PURGE_ENDED, slice_of(""), 0);
+        snprintf(chore->text, sizeof chore->text, "%" PRIu64, purge->number);
+        return 0;
+    }
+    struct reading reading = {.reader = reader,
+                              .sweep = sweep,
+                              .sender_id = purge->sender_id,
+                              .next = sweep->next,
+                              .end = sweep->next + SCAN_EVENTS};
+    if (reading.end > purge->number) reading.end = purge->number;
+    rv = event_reader_rows(reader, sweep->next, on_row, &reading);
+    sweep->next = reading.next;
+    return rv == 0 ? reading.rv : rv;
+}
+
+/* ---- counting ---- */
+
+static bool count_room(void *owner, const struct chat_room *room)
+{
+    struct reading *reading = owner;
+    struct tally *tally = reading->tally;
+    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+    uint32_t seconds = retention_in(tally->retention_s, reading->of_chat);
+    if (tally->kind == EVENT_RETENTION_SET) {
+        if (state.retention_s == RETENTION_DEFAULT)
+            tally->messages +=
+                find_expired(reading, room, state.gone_seq, seconds).seq - state.gone_seq;
+        return reading->rv == 0;
+    }
+    if (!slice_equal(chat_room_name(room), tally->room)) return true;
+    if (!room_state_is_deleted(&state, room->last_number)) reading->rv = 0;
+    tally->of_room = state.retention_s;
+    bool takes_all = reading->rv != 0 || tally->kind == EVENT_ROOM_DELETED;
+    uint64_t last =
+        takes_all ? room->seq : find_expired(reading, room, state.gone_seq, seconds).seq;
+    tally->messages = last - state.gone_seq;
+    return false;
+}
+
+int tally_count(struct tally *tally, struct event_reader *reader, int64_t now_ms)
+{
+    struct deletions deletions;
+    int rv = event_reader_deletions(reader, &deletions);
+    uint64_t from = tally->next == 0 ? 1 : tally->next;
+    struct reading reading = {.reader = reader,
+                              .tally = tally,
+                              .now_ms = now_ms,
+                              .of_chat = deletions.retention_s,
+                              .sender_id = tally->sender_id,
+                              .end = from + SCAN_EVENTS,
+                              .rv = tally->room.len == 0 ? 0 : ERR_NOT_FOUND};
+    tally->of_chat = deletions.retention_s;
+    if (rv != 0) return rv;
+    rv = tally->kind == EVENT_PURGE_BEGAN ? event_reader_rows(reader, from, on_row, &reading)
+                                          : event_reader_rooms(reader, count_room, &reading);
+    tally->next = reading.next;
+    if (rv == 0) rv = reading.rv;
+    return rv == 0 && reading.next == reading.end ? ERR_BUSY : rv;
+}

@@ -1,0 +1,46 @@
+/* Finds what must be deleted next, and counts what a deletion would take (chat/deletions.h).
+ *
+ * Call these between event_reader_begin and event_reader_end, on any thread. They read all rooms,
+ * but return no text.
+ */
+#pragma once
+#include "store/event_store.h"
+
+enum { CHORES_MAX = 1024 };
+
+struct chore { /* a command for the operator to send */
+    enum event_kind kind;
+    uint64_t about;
+    char room[ROOM_MAX + 1], text[48];
+};
+
+struct sweep {           /* begins as zeros */
+    uint64_t last_order; /* as in struct deletions */
+    uint32_t shortest_s; /* of all retention times */
+    uint64_t purge;      /* number of the purge that is being read, or 0 */
+    uint64_t next;       /* the first event that this purge has not read */
+    bool has_more;       /* call again as soon as the chores are done */
+    size_t count;
+    struct chore chores[CHORES_MAX];
+};
+
+/* These replace the chores: the first by cuts for rooms with expired messages, the second by the
+ * next removals of the oldest purge, or its end. They return 0 or an error of the reader. */
+int sweep_expired(struct sweep *sweep, struct event_reader *reader, int64_t now_ms);
+int sweep_purge(struct sweep *sweep, struct event_reader *reader);
+
+struct tally {
+    /* ---- the deletion ---- */
+    enum event_kind kind;
+    struct slice room;
+    uint32_t retention_s;
+    struct sender_id sender_id;
+    /* ---- the result; begins as zeros ---- */
+    uint64_t messages;         /* for a cut, including those that were removed before */
+    uint32_t of_room, of_chat; /* the retention times before the deletion */
+    uint64_t next;             /* the first event that is not read */
+};
+
+/* Returns 0, ERR_BUSY if it must be called again, ERR_NOT_FOUND if the room does not exist, or an
+ * error of the reader. */
+int tally_count(struct tally *tally, struct event_reader *reader, int64_t now_ms);
