@@ -174,10 +174,6 @@ const describe = new Describe({ box, outbox });
 const notices = new Notices({ store, person, open: room => live.js().patch(room), onFollow: rooms => { if (outbox.ask) say.push("follow", { rooms }); } });
 say.on("notice", notice => notices.tell(notice));
 say.on("removed", ({ number }) => forget(number));
-say.on("cut", ({ number }) => {
-  Lines.cut(number);
-  forgetRemoved();
-});
 outbox.onChange = () => box.show();
 outbox.onRefused = (message, sentence) => {
   if (message.kind === "room_described") describe.ask(message.text, sentence);

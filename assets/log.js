@@ -42,6 +42,7 @@ class Log {
     this.day.append(document.createElement("span"));
     /** @type {string | null | undefined} */
     this.room = this.isPlace ? document.querySelector(".head h1")?.textContent : undefined;
+    this.gone = 0; // the room's messages up to this number were deleted
     this.isUp = false; // the reader has scrolled up
     /** @type {string | undefined} id of the room's first line, if cut() has removed it */
     this.start = undefined;
@@ -88,6 +89,9 @@ class Log {
       if (log && this.room) log.scrollTop = 0; // its end
     }
     else if (list && first && lines.length) this.mend(list, first);
+    const gone = Number(log?.getAttribute("data-gone") ?? 0);
+    if (gone !== this.gone) Lines.cut(gone);
+    this.gone = gone;
     this.room = room;
     this.isPlace = false;
     if (log && place?.line.isConnected) log.scrollTop += place.line.getBoundingClientRect().top - place.top;

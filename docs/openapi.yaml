@@ -26,6 +26,12 @@ tags:
     description: |
       accounts.md has the rules. `/api/sessions` and `/api/me` need a person. The others need a person
       with the role `admin`, or the cluster's secret.
+  - name: Deleting
+    description: |
+      deleting.md has the rules. These need a person with the role `admin`, or the cluster's secret,
+      which also works in an open cluster. Without `"confirm": true` a request only counts.
+      Errors: 404 `no_room` and `no_messages`, 409 `not_yet` and `too_many_purges`, 422
+      `invalid_retention`.
   - {name: Health}
   - name: Administration
     description: |
@@ -373,6 +379,7 @@ paths:
           description: |
             `all`, or some of `message_sent`, `message_edited`, `message_removed`,
             `reaction_changed`, `reaction_removed`, `room_described`, `description_removed`,
+            `messages_expired`, `room_deleted`,
             `account_created`, `token_set` and `account_deactivated`, separated by commas.
             With `all` and without `room`, no number is missing. But with accounts, the events about
             accounts and about managing rooms are left out, unless the cluster's secret requests `all`
@@ -866,6 +873,90 @@ paths:
       summary: Sign a person out, and make a link for a new password
       security: *managers
       responses: *secret
+  /api/retention:
+    get:
+      tags: [Deleting]
+      operationId: getRetention
+      summary: How long the chat keeps messages
+      security: *managers
+      responses: &retention
+        '200':
+          description: The setting
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [keep, summary, purges]
+                properties:
+                  keep: &keep
+                    type: string
+                    pattern: '^([0-9]+[dhs]|forever|default)$'
+                    description: Up to `36500d`. Only a room can have `default`, and then follows the chat
+                  summary: {type: string, description: For people}
+                  purges: {type: integer, description: Senders whose messages are still being deleted}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Deleting]
+      operationId: setRetention
+      summary: Set how long the chat keeps messages
+      security: *managers
+      requestBody: &newRetention
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [keep], properties: {keep: *keep, confirm: {type: boolean}}}
+      responses: &counted
+        '200':
+          description: What the request deletes
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [messages, summary, done]
+                properties:
+                  messages: {type: integer, format: int64, minimum: 0, description: How many go at once}
+                  summary: {type: string, description: For people}
+                  done: {type: boolean, description: False if nothing was changed because `confirm` was not true}
+        default: {$ref: '#/components/responses/Error'}
+  /api/rooms/{room}/retention:
+    parameters: [*room]
+    get:
+      tags: [Deleting]
+      operationId: getRoomRetention
+      summary: How long a room keeps messages
+      security: *managers
+      responses: *retention
+    post:
+      tags: [Deleting]
+      operationId: setRoomRetention
+      summary: Give a room a retention time of its own
+      security: *managers
+      requestBody: *newRetention
+      responses: *counted
+  /api/rooms/{room}/delete:
+    parameters: [*room]
+    post:
+      tags: [Deleting]
+      operationId: deleteRoom
+      summary: Delete a room with all its messages
+      security: *managers
+      requestBody: &confirmation
+        content: {application/json: {schema: {type: object, properties: {confirm: {type: boolean}}}}}
+      responses: *counted
+  /api/senders/{sender}/purge:
+    parameters:
+      - name: sender
+        in: path
+        required: true
+        description: A login, the name of a bot or of an anonymous API client, or a `sender_id`
+        schema: {type: string}
+    post:
+      tags: [Deleting]
+      operationId: purgeSender
+      summary: Remove all messages of one sender
+      security: *managers
+      requestBody: *confirmation
+      responses: *counted
   /api/invitations:
     get:
       tags: [Accounts]
@@ -1268,12 +1359,13 @@ components:
           type: string
           enum: [message_edited, message_removed, reaction_changed, reaction_removed, room_described,
             description_removed, account_created, token_set, account_deactivated, room_created,
-            room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked]
+            room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
+            messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}
-        room: {type: string, description: Empty for an event about an account}
-        seq: {type: integer, format: int64, minimum: 0, description: 'Position of the message in the room; 0 for an event about an account'}
+        room: {type: string, description: Empty for an event about an account or the whole chat}
+        seq: {type: integer, format: int64, minimum: 0, description: 'Position of the message in the room; 0 for an event without a room'}
         id: {type: string, format: uuid}
         sender_id: {type: string, pattern: '^[0-9a-f]{32}$'}
         sender: *text
@@ -1310,6 +1402,7 @@ components:
       properties:
         room: *text
         description: {type: string, description: The line in the room's head; missing if there is none}
+        kept_seconds: {type: integer, format: int64, description: The retention time; missing if messages stay forever}
         messages: {type: array, items: {$ref: '#/components/schemas/Message'}}
     Results:
       type: object

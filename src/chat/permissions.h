@@ -1,5 +1,5 @@
 /* Authorization: who may read a room, and who may send which command. Rules that depend on the
- * state of accounts are in account_rules.h and room_rules.h, and all others here.
+ * state of accounts are in account_rules.h, room_rules.h and deletions.h, and all others here.
  *
  * src/auth finds the principal once for each request or socket. Writes go through submit
  * (node/worker/submit.h), and reads need a struct room_access (room_access.h). Pure.

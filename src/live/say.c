@@ -56,7 +56,7 @@ void say_notice(struct channel *channel, struct slice notice)
     if (channel->may_say) channel_push(channel, say_topic, "notice", notice);
 }
 
-static void push_number(const struct topic *page, const char *event, uint64_t number)
+void say_removed(const struct topic *page, uint64_t number)
 {
     struct buf notice;
     buf_init(&notice, 64);
@@ -65,18 +65,8 @@ static void push_number(const struct topic *page, const char *event, uint64_t nu
     buf_add_char(&notice, '}');
     for (const struct live *live = page->readers; live != NULL; live = live->next_reader)
         if (live->channel->may_say)
-            channel_push(live->channel, say_topic, event, buf_slice(&notice));
+            channel_push(live->channel, say_topic, "removed", buf_slice(&notice));
     buf_close(&notice);
-}
-
-void say_removed(const struct topic *page, uint64_t number)
-{
-    push_number(page, "removed", number);
-}
-
-void say_cut(const struct topic *page, uint64_t number)
-{
-    push_number(page, "cut", number);
 }
 
 void say_close(struct channel *channel)

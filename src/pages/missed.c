@@ -104,7 +104,12 @@ void missed_look(struct missed *missed, struct live *live, const struct room_sha
         reader_saw(live, shared->seq);
         return;
     }
-    uint64_t from = unseen_from(live);
+    uint64_t from = missed->from;
+    if (missed->count > 0 && from <= shared->state.gone_seq) { /* the line's message is gone */
+        missed_end(missed);
+        put_line(missed, live, shared, from);
+    }
+    from = unseen_from(live);
     if (reader_looks(live)) return;
     struct sidebar_room room = open_room(live, shared);
     bool is_unseen = missed->count > 0 && missed->from >= from;

@@ -328,6 +328,7 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
     case LIVE_STREAM_RESET:
         model->at_start = is_at_start(shared_of(live));
         model->older_stale = model->older_asked;
+        missed_look(&model->missed, live, shared_of(live));
         break;
     case LIVE_LISTS: missed_look(&model->missed, live, shared_of(live)); break;
     case LIVE_WOKEN: on_woken(live, model); break;

@@ -62,7 +62,7 @@ static bool update_about(struct room_shared *shared)
                                        overview == NULL ? 0 : overview->deletions.retention_s);
     buf_reset(&shared->kept_text);
     if (shared->retention_s != RETENTION_FOREVER) {
-        buf_add(&shared->kept_text, slice_of("Messages are kept "));
+        buf_add(&shared->kept_text, slice_of("Kept "));
         retention_add_words(&shared->kept_text, shared->retention_s);
     }
     shared->kept = buf_slice(&shared->kept_text);

@@ -215,7 +215,7 @@ size_t form_page_retentions(struct form_page *page, struct form_choice **choices
         has_present |= choice->is_chosen;
         retention_add(text, times[i]);
         choice->value = form_page_keep(page, text);
-        if (i == 0) buf_add(text, slice_of("like the chat: "));
+        if (i == 0) buf_add(text, slice_of("as the chat: "));
         retention_add_words(
             text, retention_in(times[i], page->ctx->thread->overview->deletions.retention_s));
         choice->title = form_page_keep(page, text);

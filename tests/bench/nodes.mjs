@@ -146,9 +146,10 @@ async function withPages(cluster, team, core, use) {
 
 /* Starts nodes, calls `use` to measure them, and always stops them. `core` pins the process of a
  * single node. */
-export async function withNodes(count, { core, events = size.events, options = [] }, use) {
+export async function withNodes(count, { core, events = size.events, options = [], env = {} }, use) {
   const { cluster, filling, team } = await clusterFor(count, events);
   cluster.options = [...nodeOptions, ...(size.accounts > 0 ? teamOptions : []), ...options];
+  cluster.env = env;
   signedIn = team?.args ?? [];
   let stopGuessing = null;
   try {

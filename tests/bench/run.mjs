@@ -12,6 +12,7 @@ import { join, restart } from './history.mjs';
 import { alone, coresOf, faultsOf, isPinned, limitProgram, loadProgram, measure, median, nodesOf, pidsOf, postsOf, programs, say, short,
          size, top, withNodes } from './nodes.mjs';
 import { peers } from './peers.mjs';
+import { retention } from './retention.mjs';
 
 /* Deliveries per second of frames of this size, with 1, 4 and 16 frames per write. */
 const fanoutLimit = (sockets, bytes) => measure(limitProgram, ['fanout', String(sockets), String(bytes), '0.7']);
@@ -229,10 +230,10 @@ for (const program of programs) {
   process.exit(1);
 }
 const repeats = Number(process.env.LIVETEA_REPEATS ?? 3);
-const [special, ...others] = ['growth', 'history', 'peers'].includes(positionals[0]) ? positionals : ['', ...positionals];
-const chosen = ['growth', 'peers'].includes(special) ? [] : [...new Set(choose(special === 'history' && others.length === 0 ? growths.messages.ids : others))];
+const [special, ...others] = ['growth', 'history', 'peers', 'retention'].includes(positionals[0]) ? positionals : ['', ...positionals];
+const chosen = ['growth', 'peers', 'retention'].includes(special) ? [] : [...new Set(choose(special === 'history' && others.length === 0 ? growths.messages.ids : others))];
 // All benchmarks must fit into ten minutes, so they use a shorter history.
-const events = countOf('events', positionals.length === 0 ? 1_000_000 : 10_000_000);
+const events = countOf('events', positionals.length === 0 || special === 'retention' ? 1_000_000 : 10_000_000);
 const started = performance.now();
 const about = { at: new Date().toISOString(), ...machine() };
 if (!isPinned) say('bench: one core only; node and generator share it, and the figures are lower bounds.');
@@ -253,6 +254,10 @@ function finish(name, text, result, faults) {
 if (special === 'peers') {
   const { text, ...result } = await peers(others, { rounds: repeats, spread: given.spread });
   finish('bench-peers.json', text, result, result.faults);
+}
+if (special === 'retention') {
+  const { text, ...result } = await retention(events);
+  finish('bench-retention.json', text, result, result.faults);
 }
 if (special === 'history' || special === 'growth') {
   const names = special === 'history' ? ['messages'] : others.length > 0 ? others : Object.keys(growths);

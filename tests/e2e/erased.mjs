@@ -1,9 +1,8 @@
 // The text of a removed message leaves the files of every node: docs/security.md says when.
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Cluster, run } from '../lib/cluster.mjs';
+import { erased, filesWith, verified } from '../lib/erasure.mjs';
 import { request } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
 import { fromRelease } from '../lib/old_release.mjs';
@@ -13,46 +12,10 @@ import { deadline, pause, until } from '../lib/wait.mjs';
 const limit = { timeout: deadline(120_000) };
 const env = { TEA_TEST_WIPE_AFTER_MS: '1000' };
 
-/* The files of a node, with its log, that contain one of the texts. */
-function filesWith(node, ...texts) {
-  const found = [];
-  for (const entry of fs.readdirSync(node.dir, { recursive: true, withFileTypes: true })) {
-    const file = path.join(entry.path, entry.name);
-    if (!entry.isFile()) continue;
-    try {
-      const bytes = fs.readFileSync(file);
-      if (texts.some(text => bytes.includes(text))) found.push(path.relative(node.dir, file));
-    } catch (error) {
-      if (error.code !== 'ENOENT') throw error; // raft has just deleted it
-    }
-  }
-  return found;
-}
-
 /* Waits until all nodes have the same history. Lists of events end with a message. */
 async function level(cluster) {
   await cluster.up[0].barrier();
   await cluster.level();
-}
-
-/* Waits until no node has the texts on disk, and checks that this lasts. */
-async function erased(nodes, ...texts) {
-  for (const node of nodes) {
-    await until(`no file of ${node.name} has the text`, () => {
-      const left = filesWith(node, ...texts);
-      if (left.length > 0) throw new Error(`it is in ${left.join(', ')}`);
-      return true;
-    }, 40_000, 500);
-  }
-  await Promise.all(nodes.map(node => node.barrier()));
-  for (const node of nodes) assert.deepEqual(filesWith(node, ...texts), [], node.name);
-}
-
-async function verified(node) {
-  assert.equal(await node.stop(), 0, node.logTail());
-  const { code, out, err } = await run(['verify', '--data-dir', node.dataDir], { ms: deadline(30_000) });
-  assert.equal(code, 0, out + err);
-  await node.start().ready();
 }
 
 async function removeAsAdmin(node, room, number) {

@@ -127,7 +127,7 @@ async function check(what, send, { isComparable = true, mayNameInsider = false }
 /* Each path that the pattern can stand for, with the hidden message's number in either room. */
 function pathsOf(pattern, who) {
   const values = { room: ['KEY', 'lobby'], number: ['NUMBER'], token: ['TOKEN'], emoji: ['%F0%9F%91%8D'], page: pages,
-    login: pattern.includes(':room') ? [who.login, 'friend', 'nobody'] : ['nobody'] };
+    sender: ['nobody'], login: pattern.includes(':room') ? [who.login, 'friend', 'nobody'] : ['nobody'] };
   return pattern.split('/').slice(1).reduce((paths, part) => paths.flatMap(start =>
     (part.startsWith(':') ? values[part.slice(1)] ?? ['KEY'] : [part]).map(value => `${start}/${value}`)), ['']);
 }
@@ -137,10 +137,10 @@ function bodiesOf(where, who) {
   const manages = where.includes('KEY');
   if (where.startsWith('/api/')) {
     return ['{}', '{"text":"hello","reply_to":NUMBER}', ...(manages ? ['{"text":"hello"}', '{"text":""}', '{"description":"hello"}',
-      '{"name":"hello"}', '{"archived":true}', '{"default":true}', '{"starred":true}', '{"colour":"red"}', '{'] : [])];
+      '{"name":"hello"}', '{"archived":true}', '{"default":true}', '{"starred":true}', '{"keep":"1s","confirm":true}', '{"confirm":true}', '{"colour":"red"}', '{'] : [])];
   }
   return ['room=KEY&back=/KEY&message=hello', 'room=TITLE', ...(manages ? ['do=change&name=hello', 'do=change&archived=true',
-    `do=add&members=${who.login}`, 'do=remove&login=friend'] : [])];
+    `do=add&members=${who.login}`, 'do=remove&login=friend', 'do=delete&confirm=true', 'do=retain&keep=1s&confirm=true'] : [])];
 }
 
 /* Sends every route's requests with these methods. Resolves to the findings. */

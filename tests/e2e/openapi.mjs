@@ -327,6 +327,16 @@ describe('a cluster answers as described', () => {
     await ola(`DELETE ${member}`, 409, { params: await kari('POST /api/direct', 200, { body: { with: ['ola'] } }) });
     for (const [status, logins] of [[404, ['nobody']], [422, ['alerts']]]) await kari('POST /api/direct', status, { body: { with: logins } });
     assert.equal((await ola('GET /api/rooms', 200)).total, 3);
+
+    const operator = (name, status, body) => api.ask(one, name, status, { headers: { authorization: `Bearer ${team.token()}` }, body,
+      params: { room: 'lobby', sender: 'kari' } });
+    await kari(`POST ${messages}`, 201, { params: { room: 'lobby' }, body: { text: 'hello' } });
+    for (const where of ['/api/retention', '/api/rooms/{room}/retention']) {
+      await operator(`POST ${where}`, 200, { keep: '90d', confirm: true });
+      await operator(`GET ${where}`, 200);
+    }
+    assert.equal((await kari(`GET ${messages}`, 200, { params: { room: 'lobby' } })).kept_seconds, 90 * 86_400);
+    for (const where of ['/api/senders/{sender}/purge', '/api/rooms/{room}/delete']) await operator(`POST ${where}`, 200, { confirm: true });
   });
 
   test('each described status was tested', () => {

@@ -8,6 +8,7 @@
 #define CLUSTER "0102030405060708"
 
 int64_t team_ms;
+uint64_t team_about, team_about_seq;
 
 struct sender_id id_of_person(unsigned person)
 {
@@ -45,6 +46,9 @@ static enum chat_rejection send_command(struct fixture *fixture, const char *roo
                               .salt = {.is_set = true, .bytes = {5}},
                               .is_v3 = true};
     if (is_account_kind(kind)) command.account = id_of_person(subject);
+    command.about = team_about;
+    command.about_seq = kind == EVENT_MESSAGES_EXPIRED ? 0 : team_about_seq;
+    team_about = team_about_seq = 0;
     enum chat_rejection rejection = chat_judge(&fixture->chat, &command);
     if (rejection == CHAT_ACCEPTED)
         apply(fixture, &command, fixture->count / 2 + 1);
@@ -56,7 +60,7 @@ static enum chat_rejection send_command(struct fixture *fixture, const char *roo
 enum chat_rejection act(struct fixture *fixture, unsigned by, enum event_kind kind,
                         unsigned subject, const char *body)
 {
-    return send_command(fixture, is_account_kind(kind) ? "" : "tea", by, kind, subject, body);
+    return send_command(fixture, is_roomless_kind(kind) ? "" : "tea", by, kind, subject, body);
 }
 
 enum chat_rejection act_in(struct fixture *fixture, const char *room, unsigned by,

@@ -12,7 +12,8 @@ enum { OPERATOR, KARI, OLA, PER, LISA };
 #define PRIVATE_KEY "~00112233445566778899aabbccddeeff"
 #define LATER_MS    (100 * DAY_IN_MS)
 
-extern int64_t team_ms; /* the time of the next commands; begin_team sets it */
+extern int64_t team_ms;                     /* the time of the next commands; begin_team sets it */
+extern uint64_t team_about, team_about_seq; /* the message that the next command is about */
 
 struct sender_id id_of_person(unsigned person);
 const struct account *account_of_person(const struct chat *chat, unsigned person);

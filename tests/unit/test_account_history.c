@@ -123,6 +123,8 @@ static void has_same_accounts(struct fixture *fixture, const struct chat *other)
         assert_same_bytes(accounts_at(accounts, i), accounts_at(other->accounts, i));
     for (const struct chat_room *room = fixture->chat.rooms; room != NULL; room = room->hh.next) {
         const struct room_card *card = catalog_find(fixture->chat.catalog, chat_room_name(room));
+        assert_int_equal(chat_find_room(other, chat_room_name(room))->is_deleted, room->is_deleted);
+        if (room->is_deleted) continue;
         const struct room_card *same = catalog_find(other->catalog, slice_skip(card->path, 1));
         assert_true(same != NULL && slice_equal(same->name, card->name) &&
                     slice_equal(same->key, card->key));
@@ -223,7 +225,7 @@ static void erased_bodies_change_no_account(void **state)
         check_copies(*state);
     }
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-        if (!is_conversation_kind(kind) && counts[kind] < SEEDS)
+        if (!is_conversation_kind(kind) && !is_deletion_kind(kind) && counts[kind] < SEEDS)
             fail_msg("only %u of %s", counts[kind], event_kinds[kind].type.at);
 }
 
@@ -372,7 +374,7 @@ static void add_every_kind(struct fixture *fixture)
     must_act_in(fixture, PRIVATE_KEY, PER, EVENT_ROOM_RENAMED, "The board");
     must_act_in(fixture, PRIVATE_KEY, PER, EVENT_MEMBERS_ADDED,
                 people_body(1u << KARI | 1u << OLA));
-    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MESSAGE_SENT, "for members");
+    uint64_t expired = must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MESSAGE_SENT, "for members");
     must_act_in(fixture, PRIVATE_KEY, PER, EVENT_MEMBER_REMOVED, people_body(1u << OLA));
     must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_ROOM_MARKED, "+starred");
     must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_ROOM_ARCHIVED, "yes");
@@ -391,6 +393,15 @@ static void add_every_kind(struct fixture *fixture)
     team_ms += DAY_IN_MS;
     must_act(fixture, KARI, EVENT_SESSION_RENEWED, KARI, body_of("%" PRIu64, renewed));
     must_act(fixture, KARI, EVENT_CREDENTIAL_ENDED, KARI, body_of("%" PRIu64, ended));
+    must_act(fixture, KARI, EVENT_RETENTION_SET, KARI, "90d");
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_ROOM_RETENTION_SET, "1h");
+    team_about = expired;
+    must_act_in(fixture, PRIVATE_KEY, OPERATOR, EVENT_MESSAGES_EXPIRED, "1 1000000");
+    must_act_in(fixture, "old", KARI, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, "old", KARI, EVENT_ROOM_DELETED, "");
+    uint64_t purge = must_act(fixture, KARI, EVENT_PURGE_BEGAN, KARI, people_body(1u << LISA));
+    must_act(fixture, KARI, EVENT_PURGE_BEGAN, KARI, people_body(1u << OLA));
+    must_act(fixture, OPERATOR, EVENT_PURGE_ENDED, KARI, body_of("%" PRIu64, purge));
 }
 
 static void copy_file(const char *from, const char *to)

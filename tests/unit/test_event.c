@@ -159,7 +159,7 @@ static void forge_event(enum form form)
             copy[place] = (char)value;
             seal_event(copy, bytes->len);
             if (event_decode(&event, slice_make(copy, bytes->len), NULL) == 0) {
-                bool has_room = !is_account_kind(event.kind);
+                bool has_room = !is_roomless_kind(event.kind);
                 assert_true(event.number > 0 && event.seq <= event.number && event.run < RUN_MAX);
                 assert_true((event.room.len > 0) == has_room);
                 assert_true((event.seq > 0) == has_room || (event.is_v3 && is_room_change(&event)));

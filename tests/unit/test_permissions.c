@@ -57,7 +57,13 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_ROOM_DEFAULT_SET, MEMBER, ""},
                  {EVENT_MEMBERS_ADDED, MEMBER, ""},
                  {EVENT_MEMBER_REMOVED, MEMBER, ""},
-                 {EVENT_ROOM_MARKED, MEMBER, ""}};
+                 {EVENT_ROOM_MARKED, MEMBER, ""},
+                 {EVENT_MESSAGES_EXPIRED, OPERATOR, ""},
+                 {EVENT_ROOM_RETENTION_SET, ADMIN, ""},
+                 {EVENT_ROOM_DELETED, ADMIN, ""},
+                 {EVENT_RETENTION_SET, ADMIN, ""},
+                 {EVENT_PURGE_BEGAN, ADMIN, ""},
+                 {EVENT_PURGE_ENDED, OPERATOR, ""}};
     bool is_covered[EVENT_KINDS] = {false};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         const struct command command = {.kind = cases[i].kind, .text = slice_from(cases[i].text)};

@@ -24,8 +24,7 @@ struct room {
     struct recent_messages recent;
     struct shared *state; /* see chat/room.h */
     bool has_new_state;   /* it must be sent */
-    bool has_new_cut;     /* pages must drop the messages that are gone */
-    bool needs_reset;     /* that concerns messages of the cache */
+    bool is_cut;          /* a cut has changed the cache, so pages must get it again */
     struct bodies bodies; /* markup that all topics share */
     struct zone_topic *topics;
     struct room_waiter *waiters;
@@ -423,34 +422,21 @@ static void send_state(struct rooms *rooms, struct room *room)
     }
 }
 
-/* Pages may show older messages than the cache has, so they get the limit, too. */
-static void send_cut(struct rooms *rooms, struct room *room)
-{
-    struct zone_topic *topic;
-    if (room->needs_reset) bodies_close(&room->bodies);
-    DL_FOREACH(room->topics, topic) {
-        say_cut(&topic->topic, room->recent.gone_number);
-        if (room->needs_reset && room->fresh_count == 0) send_reset(rooms, room, &topic->topic);
-        topic_stream_changed(&topic->topic);
-    }
-    room->has_new_cut = false;
-}
-
 /* Sends the room's new messages to its readers, then changed ones. */
 static void flush_room(struct rooms *rooms, struct room *room)
 {
     struct zone_topic *topic;
     if (room->has_new_state) send_state(rooms, room);
-    if (room->has_new_cut) send_cut(rooms, room);
-    bool is_flood = room->needs_reset || room->fresh_count > room->recent.count;
-    room->needs_reset = false;
-    if (room->fresh_count == 0) {
+    if (room->fresh_count == 0 && !room->is_cut) {
         room_send_changes(rooms, room);
         return;
     }
-    if (!is_flood) send_fresh(rooms, room);
+    bool needs_reset = room->is_cut || room->fresh_count > room->recent.count;
+    if (room->is_cut) bodies_close(&room->bodies);
+    room->is_cut = false;
+    if (!needs_reset) send_fresh(rooms, room);
     DL_FOREACH(room->topics, topic) {
-        if (is_flood) send_reset(rooms, room, &topic->topic);
+        if (needs_reset) send_reset(rooms, room, &topic->topic);
         topic_stream_changed(&topic->topic);
     }
     room->fresh_count = 0;
@@ -697,8 +683,8 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
         uint64_t replaced;
         room->state = room_state_apply(room->state, event, &replaced);
         room->has_new_state = true;
-        room->has_new_cut |= is_cut_kind(event->kind);
-        room->needs_reset |= follow_cut(room);
+        room->is_cut |= follow_cut(room);
+        if (room->is_cut) room->applied_ns = applied_ns;
         mark(rooms, room);
     }
     if (!is_message(event) || !recent_add(&room->recent, bytes, event)) return;

@@ -1,0 +1,181 @@
+/* Retention times, deleted rooms and purges: their rules, and what the store makes of them. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "account_fixture.h"
+#include "base/mem.h"
+#include "store/sweep.h"
+#include "store/wipe.h"
+
+#define EXPECT(rejection, room, by, kind, body)                                     \
+    assert_string_equal(chat_rejection_code(act_in(fixture, room, by, kind, body)), \
+                        chat_rejection_code(rejection))
+
+static void store_the_rest(struct fixture *fixture)
+{
+    uint64_t last = last_number(fixture);
+    append(fixture, last + 1, fixture->count - last);
+}
+
+static void aim_at(uint64_t number, uint64_t seq)
+{
+    team_about = number;
+    team_about_seq = seq;
+}
+
+static bool file_has(const struct fixture *fixture, const char *text)
+{
+    static char bytes[4 << 20];
+    FILE *file = fopen(fixture->file, "r");
+    size_t len = fread(bytes, 1, sizeof bytes, file);
+    assert_true(feof(file));
+    fclose(file);
+    return memmem(bytes, len, text, strlen(text)) != NULL;
+}
+
+static void wipe_all(struct fixture *fixture)
+{
+    struct wipe wipe = {.removed = 0};
+    struct errmsg errmsg;
+    int rv;
+    assert_true(wipe_is_needed(fixture->store));
+    while ((rv = wipe_step(&wipe, fixture->store, &errmsg)) == ERR_BUSY) {}
+    assert_int_equal(rv, 0);
+}
+
+static void retention_times_have_a_unit_and_a_limit(void **state)
+{
+    static const char *const bad[] = {"",
+                                      "d",
+                                      "90",
+                                      "6m",
+                                      "0d",
+                                      "-1d",
+                                      "1.5d",
+                                      "36501d",
+                                      "1 d",
+                                      "4294967297s",
+                                      "18446744073709551617d",
+                                      "Forever"};
+    uint32_t seconds;
+    (void)state;
+    for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
+        if (retention_read(&seconds, slice_from(bad[i]))) fail_msg("'%s' was read", bad[i]);
+    assert_true(retention_read(&seconds, slice_of("36500d")) && seconds == 36500u * 86400);
+    assert_true(retention_read(&seconds, slice_of("12h")) && seconds == 12 * 3600);
+}
+
+static void a_cut_needs_the_time_of_the_log_to_be_over(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    uint64_t number = must_act_in(fixture, "tea", OLA, EVENT_MESSAGE_SENT, "hello");
+    EXPECT(CHAT_FORBIDDEN, "", OLA, EVENT_RETENTION_SET, "1h");
+    must_act_in(fixture, "", KARI, EVENT_RETENTION_SET, "1h");
+    team_ms += 3600 * 1000 - 1;
+    aim_at(number, 1);
+    EXPECT(CHAT_NO_MESSAGE, "tea", OPERATOR, EVENT_MESSAGES_EXPIRED, "1 1000000");
+    team_ms++;
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_RETENTION_SET, "forever");
+    aim_at(number, 1);
+    EXPECT(CHAT_NO_MESSAGE, "tea", OPERATOR, EVENT_MESSAGES_EXPIRED, "1 1000000");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_RETENTION_SET, "default");
+    aim_at(number, 1);
+    must_act_in(fixture, "tea", OPERATOR, EVENT_MESSAGES_EXPIRED, "1 1000000");
+    aim_at(number, 1); /* from a node whose store lacks the cut */
+    EXPECT(CHAT_REMOVED, "tea", OLA, EVENT_MESSAGE_EDITED, "too late");
+}
+
+static void purges_wait_in_a_limited_queue(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    uint64_t first = fixture->count + 1;
+    for (size_t i = 0; i < PURGES_MAX; i++)
+        must_act_in(fixture, "", KARI, EVENT_PURGE_BEGAN, people_body(1u << OLA));
+    EXPECT(CHAT_PURGES_FULL, "", KARI, EVENT_PURGE_BEGAN, people_body(1u << OLA));
+    must_act_in(fixture, "", OPERATOR, EVENT_PURGE_ENDED, body_of("%" PRIu64, first));
+    EXPECT(CHAT_REMOVED, "", OPERATOR, EVENT_PURGE_ENDED, body_of("%" PRIu64, first));
+    must_act_in(fixture, "", KARI, EVENT_PURGE_BEGAN, people_body(1u << OLA));
+    store_the_rest(fixture);
+    check_sound(fixture);
+}
+
+static void has_same_deletions(struct fixture *fixture, const struct chat *restored)
+{
+    assert_int_equal(restored->deletions.retention_s, fixture->chat.deletions.retention_s);
+    assert_int_equal(restored->public_count, fixture->chat.public_count);
+    assert_int_equal(chat_find_room(restored, slice_of("tea"))->removals.gone_seq,
+                     chat_find_room(&fixture->chat, slice_of("tea"))->removals.gone_seq);
+}
+
+static void the_sweep_finds_the_last_expired_message_and_the_wipe_erases_up_to_it(void **state)
+{
+    struct fixture *fixture = *state;
+    struct sweep *sweep = mem_new(sizeof *sweep);
+    begin_team(fixture);
+    uint64_t before = fixture->count;
+    for (unsigned i = 1; i <= 1000; i++, team_ms += 1000)
+        must_act_in(fixture, "tea", OLA, EVENT_MESSAGE_SENT,
+                    body_of("%0200u %s", i, i <= 901 ? "an expired text" : "a kept text"));
+    aim_at(before + 1, 1);
+    must_act_in(fixture, "tea", OLA, EVENT_MESSAGE_EDITED, "a late edit of an expired text");
+    must_act_in(fixture, "", KARI, EVENT_RETENTION_SET, "100s");
+    store_the_rest(fixture);
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(sweep_expired(sweep, reader, team_ms), 0);
+    event_reader_close(reader);
+    assert_true(sweep->count == 1 && sweep->chores[0].about == before + 901);
+    aim_at(sweep->chores[0].about, 0);
+    must_act_in(fixture, "tea", OPERATOR, EVENT_MESSAGES_EXPIRED, sweep->chores[0].text);
+    mem_free(sweep);
+    store_the_rest(fixture);
+    check_through_restarts(fixture, has_same_deletions);
+    assert_true(file_has(fixture, "an expired text"));
+    wipe_all(fixture);
+    assert_true(!file_has(fixture, "an expired text") && file_has(fixture, "0902 a kept text"));
+    check_through_restarts(fixture, has_same_deletions);
+}
+
+static void a_deleted_room_loses_its_members_names_and_texts(void **state)
+{
+    struct fixture *fixture = *state;
+    struct room_id id;
+    room_id_of(&id, slice_of("tea"));
+    begin_team(fixture);
+    for (unsigned person = LISA; person < LISA + ID_LIST_MAX + 5; person++) {
+        struct sender_id member = id_of_person(person);
+        char hex[2 * sizeof member + 1];
+        for (size_t i = 0; i < sizeof member; i++)
+            snprintf(hex + 2 * i, 3, "%02x", member.bytes[i]);
+        must_act(fixture, OPERATOR, EVENT_ACCOUNT_CREATED, person, "member");
+        must_act_in(fixture, "tea", KARI, EVENT_MEMBERS_ADDED, hex);
+    }
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_RENAMED, "the-classified-name");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_DESCRIBED, "the-classified topic");
+    must_act_in(fixture, "tea", KARI, EVENT_MESSAGE_SENT, "the-classified message");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_DELETED, "");
+    for (size_t i = 0; i < accounts_count(fixture->chat.accounts); i++)
+        assert_null(account_membership(accounts_at(fixture->chat.accounts, i), &id));
+    assert_null(catalog_find(fixture->chat.catalog, slice_of("the-classified-name")));
+    EXPECT(CHAT_NO_ROOM, "tea", KARI, EVENT_MESSAGE_SENT, "hello");
+    EXPECT(CHAT_NO_ROOM, "tea", KARI, EVENT_ROOM_DELETED, "");
+    must_act_in(fixture, "tea", OLA, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, "tea", OLA, EVENT_ROOM_DESCRIBED, "the new topic");
+    store_the_rest(fixture);
+    wipe_all(fixture);
+    assert_true(!file_has(fixture, "the-classified") && file_has(fixture, "the new topic"));
+    check_through_restarts(fixture, has_same_deletions);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(retention_times_have_a_unit_and_a_limit),
+        STORE_TEST(a_cut_needs_the_time_of_the_log_to_be_over),
+        STORE_TEST(purges_wait_in_a_limited_queue),
+        STORE_TEST(the_sweep_finds_the_last_expired_message_and_the_wipe_erases_up_to_it),
+        STORE_TEST(a_deleted_room_loses_its_members_names_and_texts),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
