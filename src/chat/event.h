@@ -14,7 +14,7 @@
  *                             so, and the format was 3 or later; else 2
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
- *   room             str      1 to ROOM_MAX bytes; empty if the event is about an account or the chat
+ *   room             str      1 to ROOM_MAX bytes; empty for an account or the whole chat
  *   seq              uint     position in its room: 1, 2, 3...; 0 without a room, or before its
  *                             first message
  *   sender_id        bin 16

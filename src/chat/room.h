@@ -10,9 +10,9 @@
  * value is the state of a new room. The event store keeps it in one of two forms:
  *
  *   after an event of version 2   the description
- *   after one of version 3        0 u8 | flags u8: 1 archived, 2 default, 4 lacks_creation | creator 16
- *                                 | numbers of the description's and the title's events, gone_seq,
- *                                 gone_number, deleted_number, u64 each | retention_s u32
+ *   after one of version 3        0 u8 | flags u8: 1 archived, 2 default, 4 lacks_creation
+ *                                 | creator 16 | description_number, title_number, gone_seq,
+ *                                 gone_number and deleted_number, u64 each | retention_s u32
  *                                 | description, names and people, each after its length u16
  *
  * Pure.

@@ -12,9 +12,10 @@
 enum {
     PAGE_HEAD = 16,
     PAGES_AT_ONCE = 256,
+    WRITES_AT_ONCE = 72, /* pages; a longer sync would hold up that of raft's log */
     ROWS_AT_ONCE = 16 * 1024,
     CUT_READS_AT_ONCE = 5000,       /* events that one step looks at */
-    CUT_BYTES_AT_ONCE = 192 * 1024, /* and about how much it writes */
+    CUT_BYTES_AT_ONCE = 224 * 1024, /* and about how much it writes */
     BUFFERS_MAX = 120 * 1000,       /* LMDB allows 131,071 in one transaction */
     ACCOUNTS = 0x7fff, /* stands for the table of accounts, which has no lasting handle */
     FREE_PAGES = 0     /* the handle of LMDB's table of free pages */
@@ -41,7 +42,7 @@ static bool is_zero(const char *at, size_t len)
 struct file {
     int fd;
     size_t page_size;
-    bool has_changed;
+    size_t writes;
 };
 
 static int open_file(struct file *file, const struct event_store *store)
@@ -50,7 +51,7 @@ static int open_file(struct file *file, const struct event_store *store)
     int rv = mdb_env_get_fd(store->env, &file->fd);
     if (rv == 0) rv = mdb_env_stat(store->env, &stat);
     if (rv == 0) file->page_size = stat.ms_psize;
-    file->has_changed = false;
+    file->writes = 0;
     return rv;
 }
 
@@ -61,7 +62,7 @@ static int clear(struct file *file, uint64_t place, const char *at, size_t len)
     char *zeros = mem_new(len);
     ssize_t written = pwrite(file->fd, zeros, len, (off_t)place);
     mem_free(zeros);
-    file->has_changed = true;
+    file->writes++;
     if (written < 0) return errno;
     return (size_t)written == len ? 0 : ENOSPC;
 }
@@ -69,7 +70,7 @@ static int clear(struct file *file, uint64_t place, const char *at, size_t len)
 /* Syncs here, so that the next append does not have to wait for these bytes. */
 static int close_file(const struct file *file, int rv)
 {
-    if (rv != 0 || !file->has_changed) return rv;
+    if (rv != 0 || file->writes == 0) return rv;
     return fdatasync(file->fd) == 0 ? 0 : errno;
 }
 
@@ -395,14 +396,15 @@ static int clear_pages(struct wipe *wipe, const struct event_store *store, struc
     ssize_t got = pread(file->fd, bytes, size, (off_t)(wipe->page * file->page_size));
     size_t pages = got < 0 ? 0 : (size_t)got / file->page_size;
     if (got < 0) rv = errno;
-    for (size_t i = 0; rv == 0 && i < pages; i++) {
+    size_t i = 0;
+    for (; rv == 0 && i < pages && file->writes < WRITES_AT_ONCE; i++) {
         bool is_free = span.is_free[i] || wipe->page + i > info.me_last_pgno;
         rv = clear_page(file, wipe->page + i, bytes + i * file->page_size, is_free);
     }
     mem_free(bytes);
     if (rv != 0) return rv;
-    wipe->page += pages;
-    return pages < PAGES_AT_ONCE ? MDB_NOTFOUND : 0;
+    wipe->page += i;
+    return i == pages && pages < PAGES_AT_ONCE ? MDB_NOTFOUND : 0;
 }
 
 /* ---- the steps ---- */

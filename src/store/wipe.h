@@ -28,7 +28,7 @@ enum wipe_stage { WIPE_CUTS, WIPE_BUFFERS, WIPE_TAILS, WIPE_PAGES };
 struct wipe { /* begins as zeros */
     enum wipe_stage stage;
     uint64_t removed; /* number of the newest removal when this wipe began */
-    size_t number;    /* WIPE_CUTS: the last event that was looked at */
+    size_t number;    /* WIPE_CUTS: the last event that was read */
     size_t table;     /* WIPE_TAILS: how many tables are done */
     char key[ROOM_MAX + 1 + 8];
     size_t key_len;     /* WIPE_TAILS: the next row; 0 = the first */

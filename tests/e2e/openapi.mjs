@@ -23,7 +23,7 @@ test('the description is valid OpenAPI', async () => {
 });
 
 test('it has exactly the routes of the program', () => {
-  const table = fs.readFileSync(path.join(top, 'src/api/routes.h'), 'utf8').matchAll(/X\(ROUTE_\w+, "([^"]+)",[\s\\]+([^,]+), (FOR_\w+)/g);
+  const table = fs.readFileSync(path.join(top, 'src/api/routes.h'), 'utf8').matchAll(/X\(ROUTE_\w+, "([^"]+)",[\s\\]+([^,]+),[\s\\]+(FOR_\w+)/g);
   const methods = { ROUTE_READS: 'GET', ROUTE_WRITES: 'POST', ROUTE_PUTS: 'PUT', ROUTE_PATCHES: 'PATCH', ROUTE_DELETES: 'DELETE' };
   const routes = [...table].flatMap(([, pattern, flags, access]) =>
     flags.split(' | ').map(flag => `${methods[flag]} ${pattern.replace(/:(\w+)/g, '{$1}')} ${/MONITORS|TRUSTED|FEED|ADMINS/.test(access)}`));

@@ -152,7 +152,7 @@ static void take_event(struct mention_scan *scan, const struct event *event, str
         take_text(scan, event, bytes);
     if (event->kind == EVENT_MESSAGE_REMOVED)
         step->found->has_others |= mentions_remove(scan->mentions, event->about);
-    /* What was cut before the start never got into the index. */
+    /* The index never got the messages that were cut before the start. */
     if (!is_cut_kind(event->kind) || event->number <= scan->known) return;
     room_id_of(&room, event->room);
     step->found->has_others |=
