@@ -4,7 +4,8 @@ livetea_layer(cluster
         gossip/heartbeat.c gossip/marker_sync.c gossip/node_clocks.c gossip/node_heartbeats.c
         gossip/presence.c
         health/node_disk.c health/node_problems.c health/node_rivals.c health/quorum.c
-        members/change.c members/membership.c members/node_bootstrap.c
+        members/change.c members/join_token.c members/membership.c members/node_admit.c
+        members/node_bootstrap.c members/redeem.c
         members/node_bots.c members/node_change.c members/node_change_request.c members/node_join.c
         members/node_members.c members/node_rollback.c members/peer_progress.c members/peers.c
         net/cipher.c net/dial_error.c net/link.c net/mesh.c net/rpc.c net/transport.c

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "cluster/gossip/marker_sync.h"
+#include "cluster/members/node_admit.h"
 #include "cluster/members/node_change.h"
 #include "cluster/members/node_join.h"
 #include "cluster/node_state.h"
@@ -223,6 +224,7 @@ static void on_tick(uv_timer_t *timer)
         return; /* the node may run now, since a time after now_ms */
     }
     tick_running(node, now_ms);
+    node_admit_tick(node, now_ms);
     if (node->phase == NODE_HANDING_OVER) maybe_handed_over(node, now_ms);
 }
 
@@ -312,7 +314,8 @@ int node_start(struct node **out, const struct node_options *options, struct err
                                           .owner = node,
                                           .may_link = may_link,
                                           .on_link = on_link,
-                                          .on_ask = node_on_ask};
+                                          .on_ask = node_on_ask,
+                                          .on_join = node_on_join};
     memcpy(transport.cluster, options->dir->cluster, sizeof transport.cluster);
     rv = transport_open(&node->transport, &transport, errmsg);
     if (rv != 0) goto fail;
@@ -330,6 +333,7 @@ int node_start(struct node **out, const struct node_options *options, struct err
     buf_init(&node->scratch, RPC_FRAME_MAX / 2);
     node_raft_io_open(node);
     node_asking_start(node);
+    node_admit_start(node);
     node_changes_start(node);
     start_handles(node);
     *out = node; /* handlers may be called before we return */
@@ -397,6 +401,7 @@ static void close_parts(struct node *node)
     node_history_close(node);
     node_asking_close(node);
     node_requests_close(node);
+    node_admit_close(node);
     forward_free(node->forward);
     barrier_free(node->barrier);
     node_gap_stop(node, on_reads_stopped);

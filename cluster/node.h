@@ -6,8 +6,8 @@
  *              - alone, it starts a cluster of its own;
  *              - with `peers`, it waits for all of them, and they start a cluster together
  *                (node_bootstrap.h);
- *              - with `join`, it asks the members until `livetea members add` lets it in
- *                (membership.h).
+ *              - with `join`, it asks the members until `livetea members add` or the issuer of
+ *                its join token lets it in (membership.h, node_admit.h).
  *   commands   node_send passes a command to the leader, and repeats it if the leader changes or
  *              does not answer (forward.h). on_response follows when this node has applied it, or
  *              when it was rejected (requests.h).
@@ -77,6 +77,7 @@ struct node_options {
     size_t peers_count;             /* 0: alone, or `join` */
     const char *join;               /* "name=host:port, ..." of some members; empty: do not join */
     struct slice secret;
+    struct slice welcome;    /* for a new node with a join token (node_admit.h) */
     unsigned keep_log;       /* raft makes a snapshot after this many entries, and keeps as many */
     uint64_t keep_log_bytes; /* limit in bytes for these entries; 0: LOG_BYTES_MAX */
     unsigned heartbeat_ms, election_timeout_ms;

@@ -3,7 +3,7 @@
  * A comment at each part names the file that changes it. Other files only read it, or call that
  * file's functions. Each file calls only files after it in this list:
  *
- *   node, node_status, node_raft, node_change_request, node_change, node_join, node_beats,
+ *   node, node_status, node_raft, node_admit, node_change_request, node_change, node_join, node_beats,
  *   node_form, node_old_copy, node_rivals, node_members, node_gap, node_disk, node_wipe,
  *   node_commands, node_problems, node_leader, node_append, node_clocks, node_programs,
  *   node_raft_io, node_reads, node_state
@@ -58,8 +58,9 @@ enum node_phase {
     NODE_CLOSING
 };
 
-struct asking;  /* node_join.c */
-struct changes; /* node_change.c */
+struct admissions; /* node_admit.c */
+struct asking;     /* node_join.c */
+struct changes;    /* node_change.c */
 
 /* Times that end in _ms are clock_ms. */
 struct node {
@@ -74,6 +75,7 @@ struct node {
 
     struct founding founding;                   /* node_bootstrap.c */
     struct asking *asking;                      /* node_join.c */
+    struct admissions *admissions;              /* node_admit.c */
     struct members members;                     /* node_members.c */
     struct changes *changes;                    /* node_change.c */
     struct change_requests requests;            /* node_change_request.c */

@@ -4,9 +4,10 @@ set(CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
     OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 
 install(TARGETS livetea RUNTIME)
-install(FILES deploy/livetea.service DESTINATION lib/systemd/system)
+install(FILES deploy/livetea.service deploy/livetea-backup.service deploy/livetea-backup.timer
+    deploy/livetea-caddy.service DESTINATION lib/systemd/system)
 install(FILES deploy/livetea.sysusers DESTINATION lib/sysusers.d RENAME livetea.conf)
-install(FILES deploy/livetea.conf DESTINATION ${CMAKE_INSTALL_DATADIR}/livetea)
+install(FILES deploy/livetea.conf deploy/setup.caddy.in DESTINATION ${CMAKE_INSTALL_DATADIR}/livetea)
 
 # Each Debian release has its own libraries, so each has its own package. `+deb13` follows `+deb12`.
 file(STRINGS /etc/os-release release REGEX "^VERSION_ID=")
@@ -34,7 +35,7 @@ install(FILES ${manual}/_livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor
 install(FILES ${manual}/livetea.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
 install(FILES deploy/debian/copyright ${manual}/changelog.gz ${manual}/changelog.Debian.gz
-    docs/http-api.md docs/bots.md docs/hooks.md docs/backups.md docs/guide.md docs/markup.md docs/openapi.yaml docs/operations.md docs/proxies.md
+    docs/http-api.md docs/bots.md docs/hooks.md docs/backups.md docs/by-hand.md docs/guide.md docs/markup.md docs/openapi.yaml docs/operations.md docs/proxies.md
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/Caddyfile deploy/grafana-dashboard.json deploy/haproxy.cfg deploy/nginx.conf
     deploy/prometheus-rules.yml deploy/prometheus.yml DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
@@ -53,12 +54,12 @@ set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
 "Live Tea is a team chat in the browser. Three nodes keep the whole history, and
 any one of them may fail: messages stay, and pages move to another node.
 .
-The package does not start a node. First list the nodes in
-/etc/livetea/livetea.conf.")
+The package does not start a node: run livetea setup.")
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 # Libraries and their versions are added by dpkg-shlibdeps. Time zones come from tzdata, and
-# the servers of webhooks and OpenID providers are checked against ca-certificates.
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, tzdata, systemd-standalone-sysusers | systemd-sysusers")
+# the servers of webhooks and OpenID providers are checked against ca-certificates. Setup runs ss.
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, iproute2, tzdata, systemd-standalone-sysusers | systemd-sysusers")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "caddy (>= 2.6)")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_SOURCE_DIR}/cmake/NeedShlibdeps.cmake)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

@@ -18,11 +18,12 @@ cli     base chat store client cli
 webhooks base chat store client webhooks
 config  base chat store cluster webhooks config
 offline base chat store cluster cli config offline
+setup   base chat store cluster client cli config setup
 node    base chat store cluster web live pages webhooks config node
 auth    base chat store web live pages client config auth
 api     base chat store cluster web live pages config node auth api
 site    base chat store web live pages node auth api site
-app     base chat store cluster web live pages cli webhooks config offline node auth api site app
+app     base chat store cluster web live pages cli webhooks config offline setup node auth api site app
 tools   base tools
 '
 
@@ -35,7 +36,7 @@ lmdb.h          src/store/event_store_internal.h src/store/fault.*
 msgpack.h       src/chat/packing.h
 msgpack/*       src/chat/packing.h
 jansson.h       src/base/json.*
-openssl/*       src/base/crypto.* src/client/tls.c src/tools/embed.c cluster/net/cipher.c
+openssl/*       src/base/crypto.* src/client/tls.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c
 utf8proc.h      src/base/text.c src/base/fold.c
 curl/*          src/client/outgoing.c
 sodium.h        src/auth/password.c

@@ -23,6 +23,7 @@ enum {
     HELLO_KIND = 8,
     HELLO_ENCRYPTS = 9,
     HELLO_CLUSTER = 16,
+    HELLO_TICKET = 16,
     HELLO_FROM = 32,
     HELLO_TO = 40,
     HELLO_NONCE = 48,
@@ -169,7 +170,13 @@ static void prove(const struct hand *hand, const char label[3 + 1], size_t chall
 {
     struct slice parts[] = {slice_from(label), slice_make(hand->hello, HELLO_SIZE),
                             slice_make(hand->challenge, challenge_len)};
-    crypto_hmac(out, hand->transport->options.secret, parts, 3);
+    struct slice secret = hand->transport->options.secret;
+    uint8_t key[JOIN_KEY_SIZE];
+    if (hand->kind == LINK_JOIN && !hand->is_ours) {
+        join_key(key, secret, hand->hello + HELLO_TICKET);
+        secret = slice_make(key, sizeof key);
+    }
+    crypto_hmac(out, secret, parts, 3);
 }
 
 static void encrypt_link(const struct hand *hand)
@@ -190,6 +197,9 @@ static void give(const struct hand *hand, struct link *link)
         link_close(link); /* transport_hang_up was called */
     } else if (hand->kind == LINK_ASK) {
         options->on_ask(options->owner, link);
+    } else if (hand->kind == LINK_JOIN) {
+        options->on_join(options->owner, hand->hello + HELLO_TICKET,
+                         (const char *)hand->hello + HELLO_ADDRESS, link);
     } else {
         options->on_link(options->owner, hand->kind, hand->peer,
                          (const char *)hand->hello + HELLO_ADDRESS, link);
@@ -294,7 +304,10 @@ static void hello_fill(struct hand *hand)
     memcpy(hello, magic, sizeof magic);
     hello[HELLO_KIND] = (uint8_t)hand->kind;
     hello[HELLO_ENCRYPTS] = 1;
-    memcpy(hello + HELLO_CLUSTER, options->cluster, 16);
+    if (hand->kind == LINK_JOIN)
+        memcpy(hello + HELLO_TICKET, options->ticket, JOIN_TICKET_SIZE);
+    else
+        memcpy(hello + HELLO_CLUSTER, options->cluster, 16);
     little_store(hello + HELLO_FROM, options->id, 8);
     little_store(hello + HELLO_TO, hand->peer, 8);
     crypto_random(hello + HELLO_NONCE, NONCE_SIZE);
@@ -309,8 +322,9 @@ static const char *hello_check(struct hand *hand)
     const struct transport_options *options = &hand->transport->options;
     const uint8_t *hello = hand->hello;
     if (memcmp(hello, magic, sizeof magic) != 0) return "it speaks another protocol";
-    bool is_question = hello[HELLO_KIND] == LINK_ASK && options->on_ask != NULL;
-    if (!is_question && hello[HELLO_KIND] != LINK_RAFT && hello[HELLO_KIND] != LINK_RPC) {
+    bool is_outsider = (hello[HELLO_KIND] == LINK_ASK && options->on_ask != NULL) ||
+                       (hello[HELLO_KIND] == LINK_JOIN && options->on_join != NULL);
+    if (!is_outsider && hello[HELLO_KIND] != LINK_RAFT && hello[HELLO_KIND] != LINK_RPC) {
         return "it wants an unknown kind of link";
     }
     hand->kind = (enum link_kind)hello[HELLO_KIND];
@@ -318,7 +332,7 @@ static const char *hello_check(struct hand *hand)
     hand->is_too_old = hello[HELLO_ENCRYPTS] == 0;
     if (hand->is_too_old) return "it " TRANSPORT_TOO_OLD;
     if (hello[HELLO_SIZE - 1] != 0 || hello[HELLO_ADDRESS] == 0) return "it has no address";
-    if (is_question) return NULL;
+    if (is_outsider) return NULL;
     if (memcmp(hello + HELLO_CLUSTER, options->cluster, 16) != 0) return "it is of another cluster";
     if (little_load(hello + HELLO_TO, 8) != options->id) return "it looks for another node";
     if (hand->peer == options->id) return "it has this node's own id";
@@ -372,7 +386,8 @@ static void on_proof(struct hand *hand)
     uint8_t expected[PROOF_SIZE];
     prove(hand, "cl2", CHALLENGE_SIZE, expected);
     if (!crypto_equal(expected, hand->proof, PROOF_SIZE)) {
-        reject(hand, "it does not know the secret");
+        reject(hand, hand->kind == LINK_JOIN ? "its join token is invalid"
+                                             : "it does not know the secret");
     } else {
         over(hand, 0);
     }
@@ -396,7 +411,10 @@ static void on_challenge(struct hand *hand)
         over(hand, UV_EACCES);
     } else {
         hand->has_other_secret = true;
-        reject(hand, "the node that we called does not know the secret");
+        if (hand->kind == LINK_JOIN)
+            over(hand, UV_EACCES);
+        else
+            reject(hand, "the node that we called does not know the secret");
     }
 }
 
@@ -648,9 +666,9 @@ static void on_failed_open(void *owner)
     (void)owner;
 }
 
-int transport_open(struct transport **out, const struct transport_options *options,
-                   struct errmsg *errmsg)
+static int listen_on(struct transport *transport, struct errmsg *errmsg)
 {
+    const struct transport_options *options = &transport->options;
     char host[HOST_SIZE], port[PORT_SIZE];
     const struct addrinfo hints = {
         .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
@@ -665,19 +683,26 @@ int transport_open(struct transport **out, const struct transport_options *optio
         errmsg_set(errmsg, "cluster.listen: %s: %s", options->listen, uv_strerror(rv));
         return ERR_BIND;
     }
+    rv = bind_to(transport, lookup.addrinfo);
+    uv_freeaddrinfo(lookup.addrinfo);
+    if (rv == 0) return 0;
+    errmsg_set(errmsg, "cannot listen on %s: %s", options->listen, uv_strerror(rv));
+    return ERR_BIND;
+}
+
+int transport_open(struct transport **out, const struct transport_options *options,
+                   struct errmsg *errmsg)
+{
     struct transport *transport = mem_new(sizeof *transport);
     transport->options = *options;
     transport->listener.data = transport;
     uv_tcp_init(options->loop, &transport->listener);
-    rv = bind_to(transport, lookup.addrinfo);
-    uv_freeaddrinfo(lookup.addrinfo);
-    if (rv != 0) {
-        errmsg_set(errmsg, "cannot listen on %s: %s", options->listen, uv_strerror(rv));
+    int rv = options->listen == NULL ? 0 : listen_on(transport, errmsg);
+    if (rv == 0)
+        *out = transport;
+    else
         transport_close(transport, on_failed_open, NULL);
-        return ERR_BIND;
-    }
-    *out = transport;
-    return 0;
+    return rv;
 }
 
 void transport_close(struct transport *transport, void (*on_closed)(void *owner), void *owner)

@@ -3,8 +3,8 @@
  * A connection begins with a handshake, in which both sides prove that they know the cluster's
  * secret. Nothing else is read before. Sizes are fixed, and numbers little-endian:
  *
- *   client  "LVTEAC01" | kind u8 (1 raft, 2 rpc, 3 ask) | encrypts u8 (1) | 6 zeros
- *           | cluster id 16 | its id u64 | wanted id u64 | nonce 32
+ *   client  "LVTEAC01" | kind u8 (1 raft, 2 rpc, 3 ask, 4 join) | encrypts u8 (1) | 6 zeros
+ *           | cluster id 16, or for kind 4 a ticket | its id u64 | wanted id u64 | nonce 32
  *           | its name=host:port, zero padded to 304                                = 384 bytes
  *   server  nonce 32 | HMAC("sv2" | all of the above and this nonce) 32             =  64 bytes
  *   client  HMAC("cl2" | all of the above) 32                                       =  32 bytes
@@ -23,6 +23,9 @@
  * Nodes that are not members can ask questions (kind 3, membership.h). For these the server checks
  * only the proof. A node that has no cluster yet accepts no other kind.
  *
+ * A node with a join token does not have the secret yet (kind 4, join_token.h). It sends the
+ * token's ticket, and both sides use the token's key in place of the secret.
+ *
  * Connecting and the handshake share the deadline LINK_DEADLINE_MS. At most LINK_HALF_OPEN_MAX
  * clients are in the handshake at once; one more closes the oldest. Each dial looks up the name
  * again, for at most LOOKUP_DEADLINE_MS, and tries its addresses in turn. TCP_USER_TIMEOUT detects
@@ -31,6 +34,7 @@
 #pragma once
 #include "base/err.h"
 #include "base/slice.h"
+#include "cluster/members/join_token.h"
 #include "cluster/net/link.h"
 
 /* Follows the other node's name or address in the log. */
@@ -40,15 +44,16 @@
 
 struct transport;
 
-enum link_kind { LINK_RAFT = 1, LINK_RPC = 2, LINK_ASK = 3 };
+enum link_kind { LINK_RAFT = 1, LINK_RPC = 2, LINK_ASK = 3, LINK_JOIN = 4 };
 
 struct transport_options {
     uv_loop_t *loop;
-    const char *listen; /* host:port, an address or a name */
+    const char *listen; /* host:port, an address or a name; NULL: it only dials */
     const char *self;   /* name=host:port that other nodes use for this one */
     uint64_t id;
     uint8_t cluster[16];
     struct slice secret;
+    const uint8_t *ticket; /* only to dial LINK_JOIN; `secret` is then the token's key */
     void *owner;
     /* May this node have such a link to us? */
     bool (*may_link)(void *owner, enum link_kind kind, uint64_t id);
@@ -57,6 +62,10 @@ struct transport_options {
                     struct link *link);
     /* A node has opened a link for a question. Takes the link. NULL: such links are rejected. */
     void (*on_ask)(void *owner, struct link *link);
+    /* A node has proved that it has the join token with this ticket. Takes the link. NULL: such
+     * links are rejected. */
+    void (*on_join)(void *owner, const uint8_t ticket[JOIN_TICKET_SIZE], const char *self,
+                    struct link *link);
 };
 
 /* Starts to listen. Returns 0, ERR_BIND, or ERR_CONFIG if `listen` is invalid. The strings in
@@ -86,7 +95,7 @@ struct dial {
 };
 
 /* `address` is host:port or name=host:port. `id` is the node that must answer there; 0, only for
- * questions, accepts any. */
+ * questions and joins, accepts any. */
 void transport_dial(struct transport *transport, struct dial *dial, enum link_kind kind,
                     uint64_t id, const char *address);
 /* Cancels a dial: on_dialed will not be called. Does nothing if none is under way. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "api/access.h"
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -285,6 +286,49 @@ void handle_drain(struct request_context *ctx, const struct http_request *reques
         drain(ctx, timeout_ms);
     else
         context_error(ctx, 400, "bad_body", errmsg.text);
+    json_free(body);
+}
+
+static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
+{
+    const struct cluster_status *cluster = &ctx->thread->report->cluster;
+    const char *address = ctx->thread->config->cluster.advertise;
+    struct join_ticket ticket = {.issuer = join_issuer(cluster->id, cluster->raft_id),
+                                 .expires_s = (uint32_t)(clock_wall_ms() / 1000 + lifetime_s + 1)};
+    struct buf body;
+    crypto_random(&ticket.id, sizeof ticket.id);
+    buf_init(&body, 2048);
+    buf_add(&body, slice_of("{\"token\":\""));
+    join_token_add(&body, &ticket, secret_slice(ctx->api->auth.secret, 0), address);
+    buf_add_char(&body, '"');
+    json_add_time(&body, "expires_at", (int64_t)ticket.expires_s * 1000);
+    json_add_text(&body, "address", slice_from(address));
+    buf_add(&body, slice_of("}\n"));
+    log_info("join token made", "expires_in=%d", (int)lifetime_s);
+    context_json(ctx, 201, buf_slice(&body));
+    buf_close(&body);
+}
+
+void handle_join_token(struct request_context *ctx, const struct http_request *request,
+                       const struct route_match *match)
+{
+    const struct report *report = ctx->thread->report;
+    struct json *body;
+    struct errmsg errmsg;
+    int64_t lifetime_s = JOIN_TOKEN_DEFAULT_S;
+    (void)match;
+    if (!admin_body_read(ctx, request, &body)) return;
+    const struct json *value = json_get(body, "expires_in");
+    if (value != NULL && !json_to_i64(value, &lifetime_s)) lifetime_s = 0;
+    if (must_hold(body, value == NULL ? 0 : 1, "{\"expires_in\"} or empty", &errmsg) != 0)
+        context_error(ctx, 400, "bad_body", errmsg.text);
+    else if (lifetime_s < 1 || lifetime_s > JOIN_TOKEN_MAX_S)
+        context_error(ctx, 400, "bad_body", "'expires_in' must be 1 to 86400 seconds.");
+    else if (report == NULL || report->cluster.is_forming || report->cluster.is_joining)
+        context_retry_after(ctx, 503, "joining", "This node is not a member of a cluster yet.",
+                            1000);
+    else
+        respond_join_token(ctx, lifetime_s);
     json_free(body);
 }
 

@@ -5,6 +5,7 @@
  *     POST   /api/cluster/members         {"name", "address"}     admits a joining node as stand-by
  *     POST   /api/cluster/members/:name   {"role": "voter"}       promotes a stand-by
  *     DELETE /api/cluster/members/:name
+ *     POST   /api/cluster/join-tokens     {"expires_in": SECONDS} makes a token for one new node
  *     GET, POST, DELETE /api/cluster/programs[/:name]              bots_api.c
  *     GET    /api/cluster/backup                                  backup_api.h
  *

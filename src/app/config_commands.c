@@ -16,6 +16,7 @@
 #include "config/admin.h"
 #include "config/settings.h"
 #include "node/worker/background.h"
+#include "setup/join.h"
 
 enum { TEXT_MAX = 256 * 1024, FDS_RESERVE = 256 + LINK_HALF_OPEN_MAX };
 
@@ -152,14 +153,30 @@ static int start(const struct cli *cli, struct config *config, struct buf *warni
     return serve(config);
 }
 
+/* Loads the settings again afterwards, with those of the cluster. */
+static int use_join_token(const struct cli *cli, struct config *config, struct buf *warnings)
+{
+    struct errmsg errmsg;
+    int rv = join_before_serving(config, &errmsg);
+    if (rv != 0) {
+        fprintf(cli->err, "livetea serve: cannot join: %s\n", errmsg.text);
+        return rv == ERR_IO || rv == ERR_FULL ? CLI_REJECTED : CLI_USAGE;
+    }
+    buf_reset(warnings);
+    rv = load(cli, config->input.argc, config->input.argv, config, warnings);
+    return rv == 0 ? CLI_DONE : CLI_USAGE;
+}
+
 static int run_serve(const struct cli *cli, int argc, char *const *argv)
 {
     struct buf warnings;
     struct config *config = mem_new(sizeof *config);
     buf_init(&warnings, TEXT_MAX);
     harden();
-    int code = CLI_USAGE;
-    if (load(cli, argc, argv, config, &warnings) == 0) code = start(cli, config, &warnings);
+    int code = load(cli, argc, argv, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
+    if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
+        code = use_join_token(cli, config, &warnings);
+    if (code == CLI_DONE) code = start(cli, config, &warnings);
     buf_close(&warnings);
     mem_free(config);
     return code;

@@ -2,6 +2,7 @@
 
 #include "app/config_commands.h"
 #include "offline/data_commands.h"
+#include "setup/setup.h"
 
 const struct cli_command *const program_commands[] = {
     &serve_command,      &status_command,   &members_command,        &transfer_command,
@@ -10,6 +11,6 @@ const struct cli_command *const program_commands[] = {
     &backup_command,     &export_command,   &verify_command,         &restore_command,
     &recover_command,    &import_command,   &check_config_command,   &default_config_command,
     &gen_secret_command, &version_command,  &finish_upgrade_command, &bots_command,
-    &webhooks_command,   &accounts_command,
+    &webhooks_command,   &accounts_command, &setup_command,
 };
 const size_t program_commands_count = sizeof program_commands / sizeof *program_commands;

@@ -36,6 +36,7 @@
 #include "base/mem.h"
 #include "base/version.h"
 #include "config/secret.h"
+#include "config/welcome.h"
 #include "node/domain/domain_thread.h"
 #include "node/fatal.h"
 #include "node/store_thread.h"
@@ -50,6 +51,7 @@ struct server {
     const struct config *config;
     struct data_dir dir;
     struct secret secret;
+    struct buf welcome;
     struct nonces nonces;
     struct sign_in_services services;
     struct zones *zones;
@@ -339,6 +341,8 @@ static int open_data(struct server *server, struct errmsg *errmsg)
     rv = is_alone ? secret_read_or_make(&server->secret, config->node.secret_file, errmsg)
                   : secret_read(&server->secret, config->node.secret_file, errmsg);
     if (rv != 0) return rv == ERR_FULL ? rv : ERR_CONFIG;
+    buf_init(&server->welcome, WELCOME_MAX);
+    if (welcome_write(&server->welcome, config, &server->secret, errmsg) != 0) return ERR_CONFIG;
 
     rv = open_history(server, errmsg);
     if (rv != 0) return rv;
@@ -373,6 +377,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                            .store = server->event_store,
                                            .version = LIVETEA_VERSION,
                                            .secret = secret_slice(&server->secret, 0),
+                                           .welcome = buf_slice(&server->welcome),
                                            .main = &server->mailbox};
     int rv = domain_thread_start(&server->domain, &domain, errmsg);
     if (rv == ERR_DATA) end_damaged(server, errmsg->text);
@@ -504,6 +509,8 @@ int serve(const struct config *config)
     event_store_close(server->event_store);
     data_dir_close(&server->dir);
     crypto_forget(&server->secret, sizeof server->secret);
+    crypto_forget(server->welcome.at, server->welcome.len);
+    buf_close(&server->welcome);
     mem_free(server);
     log_info("stopped", "node=%s", config->node.name);
     return 0;

@@ -34,6 +34,25 @@ int file_read(int fd, char *into, size_t size, size_t *len)
     return 0;
 }
 
+int file_load(const char *path, struct buf *out, struct errmsg *errmsg)
+{
+    char block[4096];
+    size_t len = sizeof block;
+    int fd = open(path, O_RDONLY | O_CLOEXEC), rv = fd < 0 ? -1 : 0;
+    while (rv == 0 && len == sizeof block && !out->overflowed) {
+        rv = file_read(fd, block, sizeof block, &len);
+        buf_append(out, block, len);
+    }
+    int error = errno;
+    if (fd >= 0) close(fd);
+    if (rv != 0) {
+        errmsg_set(errmsg, "%s: %s", path, strerror(error));
+        return error == ENOENT ? ERR_NOT_FOUND : ERR_IO;
+    }
+    if (out->overflowed) errmsg_set(errmsg, "%s: larger than %zu bytes", path, out->max);
+    return out->overflowed ? ERR_TOO_LARGE : 0;
+}
+
 /* Leaves a file with several hard links alone: it may be in use elsewhere. A failing fchown is
  * ignored, as in a container whose root may not change owners. */
 static void give_to_owner(int fd, const struct stat *around)

@@ -6,14 +6,17 @@
 #pragma once
 #include <stdbool.h>
 
+#include "base/buf.h"
 #include "base/err.h"
-#include "base/slice.h"
 
 /* Writes all of `bytes`. Returns 0, or -1 with errno. */
 int file_write(int fd, struct slice bytes);
 
 /* Reads up to `size` bytes, fewer only at the end of the file. Returns 0, or -1 with errno. */
 int file_read(int fd, char *into, size_t size, size_t *len);
+
+/* Appends a whole file. Returns 0, ERR_NOT_FOUND, ERR_TOO_LARGE if it does not fit, or ERR_IO. */
+int file_load(const char *path, struct buf *out, struct errmsg *errmsg);
 
 /* Opens a file, or creates it with mode 0600. Does not follow a symbolic link. Returns a
  * descriptor, or -1 with errno.

@@ -186,6 +186,9 @@ int admin_duration(const struct admin *admin, const char *option, const char *te
     } else if (number.len > 1 && number.at[number.len - 1] == 'm') {
         number.len -= 1;
         factor = 60 * 1000;
+    } else if (number.len > 1 && number.at[number.len - 1] == 'h') {
+        number.len -= 1;
+        factor = UINT64_C(3600000);
     } else if (number.len > 1 && number.at[number.len - 1] == 's') {
         number.len -= 1;
     }

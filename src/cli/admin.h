@@ -78,7 +78,8 @@ enum { ADMIN_WAIT = -1 };
  * anything, prints why. */
 int admin_change(struct admin *admin, const struct admin_change *change);
 
-/* Parses "30s", "1500ms" or "2m", from 1 s to `most_ms`. Returns 0, or CLI_USAGE, reported. */
+/* Parses "30s", "1500ms", "2m" or "1h", from 1 s to `most_ms`. Returns 0, or CLI_USAGE,
+ * reported. */
 int admin_duration(const struct admin *admin, const char *option, const char *text,
                    uint64_t most_ms, uint64_t *ms);
 /* Sleeps. */

@@ -1,4 +1,5 @@
-/* The command `members`: lists the cluster's members, and adds, promotes or removes one. */
+/* The command `members`: lists the cluster's members, and invites, adds, promotes or removes
+ * one. */
 #include <string.h>
 
 #include "base/clock.h"
@@ -12,12 +13,14 @@ enum {
     POLL_MS = 250,
     ADD_MS = 60 * 1000, /* limit of `add` without --timeout */
     TIMEOUT_MAX_MS = 60 * 60 * 1000,
+    EXPIRES_MAX_MS = 24 * 60 * 60 * 1000,
+    INVITE_MS = 10 * 1000,
     LAST_TRY_MS = 1500, /* part of --timeout that is reserved for a last try, to get the reason */
     PROMOTION_MS = 500, /* no attempt to promote starts with less time left */
     OUT_MAX = 256 * 1024
 };
 
-enum { OPTION_OUTPUT = ADMIN_OPTIONS, OPTION_PROMOTE, OPTION_TIMEOUT };
+enum { OPTION_OUTPUT = ADMIN_OPTIONS, OPTION_PROMOTE, OPTION_EXPIRES, OPTION_TIMEOUT };
 static const struct option_spec members_options[] = {
     ADMIN_OPTION_ROWS,
     [OPTION_OUTPUT] = {.name = "output",
@@ -26,6 +29,9 @@ static const struct option_spec members_options[] = {
                        .help = "Format of the list. Default: table on a terminal, else JSON."},
     [OPTION_PROMOTE] = {.name = "promote",
                         .help = "With add: make it a voter as soon as it has caught up."},
+    [OPTION_EXPIRES] = {.name = "expires",
+                        .argument = "TIME",
+                        .help = "With invite: valid for 1s to 24h. Default: 1h."},
     [OPTION_TIMEOUT] = {.name = "timeout",
                         .argument = "TIME",
                         .help = "Limit for the whole command, 1s to 60m. Default for add: 60s."}};
@@ -43,7 +49,7 @@ struct wishes {
     struct admin admin;
     const char *words[2]; /* add NAME=HOST:PORT, ... */
     size_t words_count;
-    uint64_t timeout_ms; /* 0 = not given */
+    uint64_t timeout_ms, expires_ms; /* 0 = not given */
     bool is_table, promote;
 };
 
@@ -282,14 +288,61 @@ static int add(struct wishes *wishes, struct slice name, struct slice address)
     return promote_when_level(wishes, name);
 }
 
+static void print_token(const struct cli *cli, const struct json *body)
+{
+    struct slice token = json_slice(json_get(body, "token"));
+    struct slice until = json_slice(json_get(body, "expires_at"));
+    struct slice address = json_slice(json_get(body, "address"));
+    fprintf(cli->err,
+            "This token lets one machine join, until %.*s. It must reach %.*s. There, run:\n"
+            "    livetea setup --join TOKEN\n",
+            (int)until.len, until.at, (int)address.len, address.at);
+    fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
+}
+
+static int invite(struct wishes *wishes)
+{
+    struct admin *admin = &wishes->admin;
+    struct client_response response;
+    struct errmsg errmsg = {{0}};
+    struct json *body = NULL;
+    char wish[64] = "";
+    if (wishes->words_count > 1)
+        return cli_usage_error(admin->cli, "members", "unexpected argument '%s'", wishes->words[1]);
+    int code = admin_open(admin);
+    if (code != 0) return code;
+    begin(wishes, 0);
+    if (wishes->expires_ms != 0)
+        snprintf(wish, sizeof wish, "{\"expires_in\":%u}", (unsigned)(wishes->expires_ms / 1000));
+    struct client_request request = {.method = "POST",
+                                     .path = slice_of("/api/cluster/join-tokens"),
+                                     .body = slice_from(wish),
+                                     .deadline_ms = INVITE_MS};
+    client_response_init(&response);
+    int rv = admin_ask(admin, &request, &response, &errmsg);
+    response.was_sent = false; /* a lost token changes nothing */
+    if (rv == 0 && response.status == 201 &&
+        json_parse(&body, buf_slice(&response.body), NULL) == 0)
+        print_token(admin->cli, body);
+    else
+        code = admin_tell(admin, rv, &response, &errmsg);
+    json_free(body);
+    client_response_close(&response);
+    return code;
+}
+
 static int change(struct wishes *wishes)
 {
     const char *verb = wishes->words[0];
     struct admin *admin = &wishes->admin;
     struct slice address = slice_from(wishes->words[1]);
     bool is_add = strcmp(verb, "add") == 0, is_promote = strcmp(verb, "promote") == 0;
+    if (strcmp(verb, "invite") == 0) return invite(wishes);
+    if (wishes->expires_ms != 0)
+        return cli_usage_error(admin->cli, "members", "--expires is only for invite");
     if (!is_add && !is_promote && strcmp(verb, "remove") != 0) {
-        return cli_usage_error(admin->cli, "members", "'%s': must be add, promote or remove", verb);
+        return cli_usage_error(admin->cli, "members",
+                               "'%s': must be invite, add, promote or remove", verb);
     }
     if (wishes->words_count < 2) {
         return cli_usage_error(admin->cli, "members", "'%s' needs %s", verb,
@@ -329,6 +382,10 @@ static int read_wishes(const struct cli *cli, int argc, char *const *argv, struc
             wishes->words[wishes->words_count++] = value;
             break;
         case OPTION_PROMOTE: wishes->promote = true; break;
+        case OPTION_EXPIRES:
+            rv = admin_duration(&wishes->admin, "--expires", value, EXPIRES_MAX_MS,
+                                &wishes->expires_ms);
+            break;
         case OPTION_TIMEOUT:
             rv = admin_duration(&wishes->admin, "--timeout", value, TIMEOUT_MAX_MS,
                                 &wishes->timeout_ms);
@@ -354,9 +411,11 @@ static int run_members(const struct cli *cli, int argc, char *const *argv)
 
 const struct cli_command members_command = {
     .name = "members",
-    .arguments = "[add NAME=HOST:PORT [--promote] | promote NAME | remove NAME]",
-    .summary = "lists the cluster's members; adds, promotes or removes one",
+    .arguments = "[invite | add NAME=HOST:PORT [--promote] | promote NAME | remove NAME]",
+    .summary = "lists the cluster's members; invites, adds or removes one",
     .help =
+        "invite  prints a token with which one new machine joins and becomes a voter: see\n"
+        "        `livetea setup --join`, or the setting cluster.join_token\n"
         "add     admits a node that was started with an empty directory and cluster.join. It\n"
         "        gets the history and serves browsers, but has no vote\n"
         "promote gives a vote to a member that has caught up\n"

@@ -6,11 +6,12 @@
 #include <utlist.h>
 
 #include "base/buf.h"
+#include "base/limits.h"
 #include "base/mem.h"
 
 struct transfer {
     CURL *easy;
-    struct curl_slist *headers;
+    struct curl_slist *headers, *connect_to;
     bool has_headers; /* all headers of the final response have arrived */
     char error[CURL_ERROR_SIZE];
     void (*on_response)(void *owner, const struct outgoing_response *response);
@@ -39,6 +40,7 @@ static void transfer_free(struct transfer *transfer)
 {
     curl_easy_cleanup(transfer->easy);
     curl_slist_free_all(transfer->headers);
+    curl_slist_free_all(transfer->connect_to);
     mem_free(transfer);
 }
 
@@ -135,6 +137,13 @@ static struct transfer *transfer_new(const struct outgoing_post *post)
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     set_from_environment(easy, CURLOPT_CAINFO, "SSL_CERT_FILE");
     set_from_environment(easy, CURLOPT_CAPATH, "SSL_CERT_DIR");
+    if (post->ca_file != NULL) curl_easy_setopt(easy, CURLOPT_CAINFO, post->ca_file);
+    if (post->address != NULL) {
+        char rule[ADDRESS_MAX + 4];
+        snprintf(rule, sizeof rule, "::%s:", post->address);
+        transfer->connect_to = must(curl_slist_append(NULL, rule));
+        curl_easy_setopt(easy, CURLOPT_CONNECT_TO, transfer->connect_to);
+    }
     return transfer;
 }
 

@@ -23,6 +23,8 @@ struct outgoing_post {
     struct slice headers; /* lines such as "Name: value", each with a newline */
     struct slice body;
     uint32_t timeout_ms;
+    const char *address; /* host to connect to in place of the URL's; NULL = that one */
+    const char *ca_file; /* certificates to trust besides the system's; may be NULL */
     void (*on_response)(void *owner, const struct outgoing_response *response);
     void *owner;
 };

@@ -18,7 +18,10 @@
 #include "base/err.h"
 #include "base/limits.h"
 #include "base/log.h"
+#include "cluster/members/join_token.h"
 #include "cluster/node.h"
+
+#define CONFIG_DEFAULT_FILE "/etc/livetea/livetea.conf"
 
 enum {
     CONFIG_PATH_MAX = 200, /* bytes of data_dir, so that paths below it are not too long */
@@ -28,11 +31,17 @@ enum {
     CONFIG_HEADER_MAX = 64,
     CONFIG_CLUSTER_NAME_MAX = 40,
     CONFIG_FILE_BYTES_MAX = 64 * 1024,
-    CONFIG_SETTINGS_MAX = 48,
+    CONFIG_SETTINGS_MAX = 56,
     HTTP_THREADS_MAX = 16,
 };
 
-enum config_source { CONFIG_DEFAULT, CONFIG_FILE, CONFIG_ENVIRONMENT, CONFIG_OPTION };
+enum config_source {
+    CONFIG_DEFAULT,
+    CONFIG_CLUSTER, /* it came with a join token: welcome.h */
+    CONFIG_FILE,
+    CONFIG_ENVIRONMENT,
+    CONFIG_OPTION
+};
 
 struct config_origin { /* of one setting */
     enum config_source source;
@@ -76,6 +85,7 @@ struct config {
         char advertise[ADDRESS_MAX + 1];
         char peers_line[CONFIG_LIST_MAX + 1];
         char join[CONFIG_LIST_MAX + 1];
+        char join_token[JOIN_TOKEN_MAX + 1];
         uint32_t heartbeat_ms, election_timeout_ms;
         struct peer peers[PEERS_MAX]; /* sorted, including this node */
         size_t peers_count;           /* 0 = a single node */
@@ -98,6 +108,10 @@ struct config {
         char oidc_scopes[URL_MAX + 1];        /* separated by blanks */
         char oidc_allow[CONFIG_LIST_MAX + 1]; /* separated by blanks */
     } accounts;
+    struct { /* only for `livetea setup` */
+        char acme_url[URL_MAX + 1];
+        char certificate_file[CONFIG_FILE_PATH_MAX + 1], key_file[CONFIG_FILE_PATH_MAX + 1];
+    } caddy;
     struct {
         int level;                           /* enum log_level */
         int format;                          /* enum log_format */
@@ -119,6 +133,10 @@ struct config {
  * Only reads the file and the environment. Main thread, at the start. */
 int config_load(struct config *config, const struct config_input *input, struct buf *errors,
                 struct buf *warnings);
+
+/* Reads only this file, or only the defaults if `path` is NULL. Derives nothing, and checks each
+ * value by itself. Returns 0 or ERR_CONFIG. */
+int config_read(struct config *config, const char *path, struct buf *errors);
 
 /* Do browsers reach this node with TLS? */
 static inline bool config_is_secure(const struct config *config)

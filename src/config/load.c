@@ -94,7 +94,7 @@ static void read_all(struct load *load, const struct config_input *input)
     set_defaults(load);
     const char *file = read_options(load, input, true);
     if (file == NULL) file = load_variable(input->environment, "LIVETEA_CONFIG");
-    load_file(load, file == NULL ? "/etc/livetea/livetea.conf" : file, file != NULL);
+    load_file(load, file == NULL ? CONFIG_DEFAULT_FILE : file, file != NULL);
     read_environment(load, input->environment);
     read_options(load, input, false);
 }
@@ -108,6 +108,15 @@ int config_load(struct config *config, const struct config_input *input, struct 
 
     load_complete(&load, errors->len > before);
     return errors->len > before || errors->overflowed ? ERR_CONFIG : 0;
+}
+
+int config_read(struct config *config, const char *path, struct buf *errors)
+{
+    struct load load = {.config = config, .errors = errors, .warnings = errors, .last = -1};
+    *config = (struct config){.file = ""};
+    set_defaults(&load);
+    if (path != NULL) load_file(&load, path, true);
+    return errors->len > 0 ? ERR_CONFIG : 0;
 }
 
 static void set_first_error(struct errmsg *errmsg, const struct buf *errors)

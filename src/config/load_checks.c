@@ -4,10 +4,12 @@
 
 #include <uv.h>
 
+#include "base/file.h"
 #include "base/mem.h"
 #include "base/zones.h"
 #include "config/load.h"
 #include "config/secret.h"
+#include "config/welcome.h"
 #include "webhooks/endpoints.h"
 
 enum { HOST_NAME_SIZE = 256 };
@@ -73,7 +75,46 @@ static void derive_copy(char file[CONFIG_FILE_PATH_MAX + 1], const char *credent
         memcpy(file, copy, sizeof copy);
 }
 
-void load_derive_paths(struct load *load, bool makes_own)
+static bool is_lone(const struct config *config)
+{
+    return config->cluster.peers_line[0] == '\0' && config->cluster.join[0] == '\0';
+}
+
+static void derive_joined_file(char file[CONFIG_FILE_PATH_MAX + 1], const struct config *config,
+                               enum welcome_part part)
+{
+    if (file[0] != '\0') return;
+    snprintf(file, CONFIG_FILE_PATH_MAX + 1, "%s/" JOINED_DIR "/%s", config->node.data_dir,
+             welcome_names[part]);
+    if (access(file, F_OK) != 0) file[0] = '\0';
+}
+
+/* Uses what came with a join token, where the node has no setting of its own. */
+static void derive_joined(struct load *load)
+{
+    struct config *config = load->config;
+    char path[CONFIG_FILE_PATH_MAX + 1] = "";
+    struct errmsg errmsg;
+    struct buf text;
+    derive_joined_file(path, config, WELCOME_SETTINGS);
+    if (path[0] == '\0' && config->cluster.join_token[0] == '\0') return;
+    buf_init(&text, WELCOME_MAX);
+    if (path[0] != '\0' && file_load(path, &text, &errmsg) != 0)
+        buf_printf(load->errors, "%s\n", errmsg.text);
+    for (struct slice lines = buf_slice(&text), value; lines.len > 0;) {
+        int place = welcome_next_setting(&lines, &value);
+        if (place >= 0 && config->origins[place].source == CONFIG_DEFAULT)
+            load_set(load, place, value, (struct config_origin){CONFIG_CLUSTER, 0});
+    }
+    buf_close(&text);
+    derive_joined_file(config->node.hooks_file, config, WELCOME_HOOKS);
+    derive_joined_file(config->accounts.oidc_secret_file, config, WELCOME_OIDC);
+    if (config->node.secret_file[0] == '\0')
+        snprintf(config->node.secret_file, sizeof config->node.secret_file, "%s/secret",
+                 config->node.data_dir);
+}
+
+void load_derive_paths(struct load *load, bool is_starting)
 {
     struct config *config = load->config;
     char *const *environment = config->input.environment;
@@ -86,14 +127,10 @@ void load_derive_paths(struct load *load, bool makes_own)
         const char *problem = setting_set(config, &settings[place], dir);
         if (problem != NULL) buf_printf(load->errors, "STATE_DIRECTORY: %s\n", problem);
     }
-    derive_secret(load, credentials, makes_own);
+    derive_joined(load);
+    derive_secret(load, credentials, is_starting && is_lone(config));
     derive_copy(config->node.hooks_file, credentials, "hooks");
     derive_copy(config->accounts.oidc_secret_file, credentials, "oidc-secret");
-}
-
-static bool is_lone(const struct config *config)
-{
-    return config->cluster.peers_line[0] == '\0' && config->cluster.join[0] == '\0';
 }
 
 static bool is_wildcard(const char *address)
@@ -184,7 +221,8 @@ static void check_secret(struct load *load)
     struct errmsg errmsg;
     int rv = secret_read(&secret, config->node.secret_file, &errmsg);
     crypto_forget(&secret, sizeof secret);
-    if (rv == 0 || (rv == ERR_NOT_FOUND && is_lone(config))) return;
+    bool gets_one = is_lone(config) || config->cluster.join_token[0] != '\0';
+    if (rv == 0 || (rv == ERR_NOT_FOUND && gets_one)) return;
     buf_printf(load->errors, "[node] secret_file: %s%s\n", errmsg.text,
                rv == ERR_NOT_FOUND
                    ? ". All nodes of a cluster need the same secret: create one with "
@@ -217,6 +255,8 @@ static void check_cluster(struct load *load)
     if (config->cluster.join[0] != '\0' && config->cluster.peers_count > 0)
         load_report(load, "cluster", "join",
                     "a node either founds the cluster (peers) or joins it later (join)");
+    if (config->cluster.join_token[0] != '\0' && config->cluster.peers_count > 0)
+        load_report(load, "cluster", "peers", "a node with a join token founds no cluster");
     if (election < 10 * heartbeat)
         load_report(load, "cluster", "election_timeout", "must be at least 10 times the heartbeat");
     /* libraft mistakes exactly these two values for its own old defaults and triples them. */
@@ -302,10 +342,9 @@ static void check_ports(struct load *load)
 
 void load_complete(struct load *load, bool has_errors)
 {
-    const struct config *config = load->config;
     size_t before = load->errors->len;
     derive_name(load);
-    load_derive_paths(load, is_lone(config));
+    load_derive_paths(load, true);
     derive_url(load);
     derive_threads(load->config);
     /* After invalid values, these checks would only report consequences. */

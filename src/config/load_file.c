@@ -11,6 +11,7 @@
 #include <ini.h>
 
 #include "base/encoding.h"
+#include "base/file.h"
 #include "base/options.h"
 #include "config/load.h"
 
@@ -237,29 +238,6 @@ static int check_text(const char *path, struct slice text, struct errmsg *errmsg
     return 0;
 }
 
-static int read_whole(const char *path, struct buf *text, struct errmsg *errmsg)
-{
-    char block[4096];
-    FILE *file = fopen(path, "re");
-    if (file == NULL) {
-        errmsg_set(errmsg, "%s: %s", path, strerror(errno));
-        return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-    }
-    size_t got;
-    while ((got = fread(block, 1, sizeof block, file)) > 0)
-        buf_append(text, block, got);
-    bool failed = ferror(file) != 0;
-    fclose(file);
-    if (failed) {
-        errmsg_set(errmsg, "%s: cannot be read", path);
-    } else if (text->overflowed) {
-        errmsg_set(errmsg, "%s: larger than %d bytes", path, (int)CONFIG_FILE_BYTES_MAX);
-    } else {
-        return check_text(path, buf_slice(text), errmsg);
-    }
-    return ERR_CONFIG;
-}
-
 static void parse_file(struct load *load, char *text)
 {
     struct slice whole = slice_make(text, strlen(text));
@@ -282,7 +260,8 @@ void load_file(struct load *load, const char *path, bool is_wanted)
     }
     buf_init(&text, CONFIG_FILE_BYTES_MAX);
     buf_init(&whole, CONFIG_FILE_BYTES_MAX + 1);
-    int rv = read_whole(path, &text, &errmsg);
+    int rv = file_load(path, &text, &errmsg);
+    if (rv == 0) rv = check_text(path, buf_slice(&text), &errmsg);
     if (rv == 0) {
         snprintf(load->config->file, sizeof load->config->file, "%s", path);
         buf_add(&whole, buf_slice(&text));

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "config/load.h"
+#include "config/welcome.h"
 
 enum { SHOWN_MAX = 200 };
 
@@ -26,6 +27,10 @@ void load_add_place(struct buf *out, const struct config *config, const struct s
     case CONFIG_FILE:
         buf_printf(out, "%s:%d: [%s] %s = ", config->file, origin->line, setting->section,
                    setting->key);
+        break;
+    case CONFIG_CLUSTER:
+        buf_printf(out, "%s/" JOINED_DIR "/settings: [%s] %s = ", config->node.data_dir,
+                   setting->section, setting->key);
         break;
     case CONFIG_DEFAULT: buf_printf(out, "[%s] %s = ", setting->section, setting->key); break;
     }

@@ -261,6 +261,21 @@ static const char *allow_problem(struct slice list)
     return NULL;
 }
 
+static const char *token_problem(struct slice text)
+{
+    struct join_token token;
+    return join_token_read(&token, text);
+}
+
+/* The URL goes into a Caddyfile, where other characters have a meaning. */
+static const char *acme_problem(struct slice url)
+{
+    bool is_plain = slice_starts(url, slice_of("https://"));
+    for (size_t i = 0; is_plain && i < url.len; i++)
+        is_plain = text_is_alnum(url.at[i]) || strchr(":/.-_~%[]", url.at[i]) != NULL;
+    return is_plain ? NULL : "must be a URL that begins with https://, without a query";
+}
+
 /* ---- the table ---- */
 
 #define TEXT_AT(field)                                             \
@@ -294,34 +309,34 @@ const struct setting settings[] = {
      .check = setting_address_problem, .derived = "everything on `listen`",
      .help = "If set, /metrics, /status, /api/events and /api/cluster are available only here."},
     {"http", "admin_token", "BOOL", .kind = SETTING_SWITCH, .fallback = "true",
-     .place = offsetof(struct config, http.admin_token),
+     .place = offsetof(struct config, http.admin_token), .is_shared = true,
      .help = "Accept the administrator's fixed token, which scripts and older releases use. The "
              "`livetea` commands do not need it."},
     {"http", "public_url", "URL", TEXT_AT(http.public_url), .check = origin_problem,
-     .derived = "http:// and `listen`",
+     .derived = "http:// and `listen`", .is_shared = true,
      .help = "This node's address for browsers. With https, cookies are Secure."},
     {"http", "behind_proxy", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, http.behind_proxy),
+     .place = offsetof(struct config, http.behind_proxy), .is_shared = true,
      .help = "Take the browser's address from the last element of X-Forwarded-For, and do not send "
              "browsers a list of nodes."},
     {"http", "user_header", "NAME", TEXT_AT(http.user_header), .check = header_problem,
-     .derived = "off: people choose their names",
+     .derived = "off: people choose their names", .is_shared = true,
      .help = "The header in which a proxy with a login names the person, such as X-Remote-User. "
              "Needs behind_proxy. Must be the same on all nodes."},
     {"http", "user_header_from", "LIST", TEXT_AT(http.user_header_from), .check = proxies_problem,
-     .is_list = true, .derived = "127.0.0.1 and ::1",
+     .is_list = true, .derived = "127.0.0.1 and ::1", .is_shared = true,
      .help = "The proxies that may set user_header: addresses such as 10.0.0.5, 10.1.0.0/16. From "
              "others, the header is ignored."},
     {"http", "user_header_encoded", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, http.user_header_encoded),
+     .place = offsetof(struct config, http.user_header_encoded), .is_shared = true,
      .help = "The proxy percent-encodes the name in user_header, also a % as %25. The proxies' "
              "files in deploy/ do not."},
     {"http", "user_recheck", "TIME", DURATION_AT(http.user_recheck_ms, 1000, 24 * 3600 * 1000),
-     .fallback = "1h",
+     .fallback = "1h", .is_shared = true,
      .help = "With behind_proxy: how long an open page may stay connected before it has to pass "
              "the proxy's login again. It does so by itself."},
     {"http", "allowed_origins", "URLS", TEXT_AT(http.allowed_origins), .check = origins_problem,
-     .is_list = true, .derived = "the public URLs of all members",
+     .is_list = true, .derived = "the public URLs of all members", .is_shared = true,
      .help = "Other URLs of this node. Browsers may open pages there and connect from them, and "
              "administrators may use them in commands."},
     {"http", "max_connections", "N", COUNT_AT(http.max_connections, 1, 1000000),
@@ -329,6 +344,7 @@ const struct setting settings[] = {
      .help = "When exceeded, the connection idle longest is closed. If none is idle, new ones get "
              "503. Limited by the number of file descriptors, less a reserve."},
     {"http", "max_per_address", "N", COUNT_AT(http.max_per_address, 0, 1000000), .fallback = "200",
+     .is_shared = true,
      .help =
          "WebSockets from one address on each thread. Twice as many connections are allowed. 0 = "
          "no limit."},
@@ -341,12 +357,13 @@ const struct setting settings[] = {
      .derived = "one fewer than there are processors, 1 to 16",
      .help = "Threads that serve browsers."},
     {"http", "inside", "WHO", TEXT_AT(http.inside), .check = inside_problem, .is_list = true,
-     .derived = "private, but open if release 0.1.0 made data_dir",
+     .derived = "private, but open if release 0.1.0 made data_dir", .is_shared = true,
      .help = "Who may read /metrics, /api/events and all of /status, besides this machine and "
              "administrators: private (nobody), open (everybody), or a list of addresses such as "
              "10.0.0.5, 10.1.0.0/16."},
     {"cluster", "name", "NAME", TEXT_AT(cluster.name), .check = cluster_name_problem,
-     .fallback = "livetea", .help = "Nodes with another cluster name cannot connect."},
+     .fallback = "livetea", .is_shared = true,
+     .help = "Nodes with another cluster name cannot connect."},
     {"cluster", "listen", "HOST:PORT", TEXT_AT(cluster.listen), .check = setting_address_problem,
      .derived = "127.0.0.1:7000; with peers, this node's own address among them",
      .help = "Address for the other nodes."},
@@ -362,49 +379,65 @@ const struct setting settings[] = {
      .derived = "off",
      .help = "Some members, written as in peers. This new node asks them to join, until `livetea "
              "members add` admits it. Read only at the first start."},
+    {"cluster", "join_token", "TOKEN", TEXT_AT(cluster.join_token), .check = token_problem,
+     .derived = "off",
+     .help = "From `livetea members invite`. This new node gets the secret and the shared settings "
+             "with it, and becomes a voter. Used only at the first start."},
     {"cluster", "heartbeat", "TIME", DURATION_AT(cluster.heartbeat_ms, 10, 10000),
-     .fallback = "40ms", .help = "How often the leader sends a heartbeat."},
+     .fallback = "40ms", .is_shared = true, .help = "How often the leader sends a heartbeat."},
     {"cluster", "election_timeout", "TIME", DURATION_AT(cluster.election_timeout_ms, 100, 60000),
-     .fallback = "400ms",
+     .fallback = "400ms", .is_shared = true,
      .help = "The others replace a leader after one to two times this long without a heartbeat. At "
              "least 10 heartbeats. Across data centres, use 1s and a heartbeat of 100ms."},
     {"store", "keep_log", "N", COUNT_AT(store.keep_log, 64, 1000000), .fallback = "8192",
+     .is_shared = true,
      .help =
          "Entries of the raft log between two snapshots. As many are kept after each snapshot. A "
          "node that missed more than those fetches the history instead."},
     {"store", "map_size", "SIZE", SIZE_AT(store.map_size, 64ull << 20, 16ull << 40),
-     .fallback = "64GiB",
+     .fallback = "64GiB", .is_shared = true,
      .help = "The largest size of the history. Reserves address space, not disk."},
     {"chat", "message_max", "N", COUNT_AT(chat.message_max, 1, CHAT_TEXT_CODE_POINTS_MAX),
-     .fallback = "4000", .help = "Characters in one message. Must be the same on all nodes."},
-    {"chat", "rate", "N", COUNT_AT(chat.rate, 0, 100000), .fallback = "10",
+     .fallback = "4000", .is_shared = true,
+     .help = "Characters in one message. Must be the same on all nodes."},
+    {"chat", "rate", "N", COUNT_AT(chat.rate, 0, 100000), .fallback = "10", .is_shared = true,
      .help = "Messages that one sender may send in rate_window; 0 = no limit. A bot may send 100 "
              "times as many at once in each room. Must be the same on all nodes."},
     {"chat", "rate_window", "TIME", DURATION_AT(chat.rate_window_ms, 100, 3600000),
-     .fallback = "10s", .help = "The period for rate."},
+     .fallback = "10s", .is_shared = true, .help = "The period for rate."},
     {"accounts", "plain_http", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, accounts.plain_http),
+     .place = offsetof(struct config, accounts.plain_http), .is_shared = true,
      .help =
          "Accept passwords over plain HTTP from other machines, where the network can read them."},
     {"accounts", "oidc_issuer", "URL", TEXT_AT(accounts.oidc_issuer), .check = issuer_problem,
-     .derived = "none",
+     .derived = "none", .is_shared = true,
      .help = "The OpenID Connect provider at which people can sign in. As redirect URIs, "
              "register each URL at which people open the chat, with the path /-/oidc."},
     {"accounts", "oidc_client_id", "ID", TEXT_AT(accounts.oidc_client_id), .derived = "none",
-     .help = "Live Tea's client id at that provider."},
+     .is_shared = true, .help = "Live Tea's client id at that provider."},
     {"accounts", "oidc_secret_file", "FILE", TEXT_AT(accounts.oidc_secret_file),
      .derived = "none: a public client",
      .help = "The file whose first line is the client's secret. Under systemd, use "
              "/etc/livetea/oidc-secret, which may belong to root."},
     {"accounts", "oidc_name", "TEXT", TEXT_AT(accounts.oidc_name), .is_prose = true,
-     .fallback = "single sign-on", .help = "What the sign-in page calls the provider."},
+     .fallback = "single sign-on", .is_shared = true,
+     .help = "What the sign-in page calls the provider."},
     {"accounts", "oidc_scopes", "LIST", TEXT_AT(accounts.oidc_scopes), .is_list = true,
-     .derived = "openid, profile, email",
+     .derived = "openid, profile, email", .is_shared = true,
      .help = "The scopes to request. Some providers need `groups` for oidc_allow."},
     {"accounts", "oidc_allow", "WHO", TEXT_AT(accounts.oidc_allow), .check = allow_problem,
-     .is_list = true, .fallback = "invited",
+     .is_list = true, .fallback = "invited", .is_shared = true,
      .help = "Who may join through the provider: invited, everybody, or besides the invited a list "
              "such as domain:example.com, group:chat."},
+    {"caddy", "acme_url", "URL", TEXT_AT(caddy.acme_url), .check = acme_problem, .is_shared = true,
+     .derived = "none",
+     .help = "For `livetea setup`: the ACME directory from which Caddy gets certificates."},
+    {"caddy", "certificate_file", "FILE", TEXT_AT(caddy.certificate_file), .is_shared = true,
+     .derived = "none",
+     .help = "For `livetea setup`: your own certificate with its chain, in place of acme_url. "
+             "Caddy gets a copy whenever the file changes."},
+    {"caddy", "key_file", "FILE", TEXT_AT(caddy.key_file), .is_shared = true, .derived = "none",
+     .help = "The private key for certificate_file."},
     {"log", "level", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
      .help = "Read again at SIGHUP."},
@@ -414,12 +447,13 @@ const struct setting settings[] = {
     {"log", "file", "FILE", TEXT_AT(log.file), .derived = "standard error",
      .help = "The log file. Opened again at SIGHUP, for logrotate."},
     {"ui", "title", "TEXT", TEXT_AT(ui.title), .is_prose = true, .fallback = "Live Tea",
-     .help = "Shown after the title of each page."},
+     .is_shared = true, .help = "Shown after the title of each page."},
     {"ui", "timezone", "NAME", TEXT_AT(ui.timezone), .derived = "timezone_offset",
+     .is_shared = true,
      .help =
          "Time zone for browsers without JavaScript, such as Europe/Oslo. Others use their own."},
     {"ui", "timezone_offset", "OFFSET", .kind = SETTING_OFFSET, .fallback = "0",
-     .place = offsetof(struct config, ui.timezone_offset),
+     .place = offsetof(struct config, ui.timezone_offset), .is_shared = true,
      .help = "Used if timezone is empty: minutes east of UTC, or like +02:00, all year."},
 };
 const size_t settings_count = sizeof settings / sizeof *settings;

@@ -31,6 +31,7 @@ struct setting {
     enum setting_kind kind;
     bool is_list;     /* its parts are separated by commas or blanks, and stored with one blank */
     bool is_verbatim; /* a list that is stored as it is written, for a parser of its own */
+    bool is_shared;   /* a new node gets it with a join token */
     bool is_prose;    /* text for people, which may contain quotes, and '#' after a blank */
 };
 

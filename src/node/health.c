@@ -50,6 +50,7 @@ static void add_how_many_are_up(char out[HEALTH_SUMMARY_MAX], const struct clust
             : may_fail == 1 ? "one"
             : may_fail == 2 ? "two"
                             : "three");
+        if (all == 2) add(out, " Two voters are no safer than one: add a third.");
     } else if (may_fail == 0) {
         add(out, "%zu of %zu %s are up. No other may fail.", up, all, voters_word(cluster));
     } else {

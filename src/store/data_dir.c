@@ -132,10 +132,12 @@ static int parse_version(struct data_dir *dir, struct slice text, struct errmsg 
 }
 
 /* These may be in a directory that was never used: our lock, the rest of an interrupted write, a
- * file system's own folder, and the event store, which is created before the cluster forms. */
+ * file system's own folder, what came with a join token, and the event store, which is created
+ * before the cluster forms. */
 static bool is_harmless(const char *name)
 {
-    static const char *const names[] = {"LOCK", "VERSION.new", "lost+found", "secret", "history"};
+    static const char *const names[] = {"LOCK",   "VERSION.new", "lost+found",
+                                        "secret", "history",     "joined"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (strcmp(name, names[i]) == 0) return true;
     }
@@ -318,6 +320,18 @@ int data_dir_open(struct data_dir *dir, const char *path, const char *node, stru
 fail:
     data_dir_close(dir);
     return rv;
+}
+
+bool data_dir_is_used(const char *path)
+{
+    struct data_dir dir = {.lock_fd = -1};
+    char file[PATH_SIZE];
+    struct errmsg errmsg;
+    snprintf(dir.path, sizeof dir.path, "%s", path);
+    data_dir_path(&dir, "VERSION", file, sizeof file);
+    if (access(file, F_OK) != 0) return false;
+    return read_version(&dir, &errmsg) != 0 ||
+           (dir.state != DATA_DIR_JOINING && dir.state != DATA_DIR_FORMING);
 }
 
 void data_dir_close(struct data_dir *dir)

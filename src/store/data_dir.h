@@ -4,7 +4,9 @@
  *   VERSION   text with one "key value" a line: format, node, id (raft's, hexadecimal), cluster
  *             (hexadecimal), state (forming | formed | joining | alone | removed). These may be
  *             missing: joined (a raft index), begun (1), private (1; not written by release 0.1.0)
- *   secret    a single node's own secret
+ *   secret    a single node's own secret, or the one that came with a join token
+ *   joined/   the settings that came with a join token (config/welcome.h)
+ *   TOKENS    used join tokens that this node has issued (cluster/members/node_admit.h)
  *   raft/     libraft's log
  *   history/  the event store
  *
@@ -55,6 +57,9 @@ struct data_dir {
  *   ERR_IO, ERR_CONFIG */
 int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg);
 void data_dir_close(struct data_dir *dir);
+
+/* Has a node become a member in this directory? Also true if VERSION is damaged. Takes no lock. */
+bool data_dir_is_used(const char *path);
 
 /* May this process run a node in the directory? libraft's files belong to the user who runs it, so
  * a node of root would lock out another owner. Root may go on where it has run before. Returns 0

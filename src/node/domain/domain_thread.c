@@ -61,7 +61,7 @@ struct domain_thread {
 
     const struct config *config;
     struct data_dir *dir;
-    struct slice secret;
+    struct slice secret, welcome;
     const char *version;
     bool is_open;
     struct event_store *event_store;
@@ -725,6 +725,7 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
         .markers = domain->markers.markers,
         .keep_log = config->store.keep_log,
         .secret = domain->secret,
+        .welcome = domain->welcome,
         .heartbeat_ms = config->cluster.heartbeat_ms,
         .election_timeout_ms = config->cluster.election_timeout_ms,
     };
@@ -743,6 +744,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->dir = options->dir;
     domain->event_store = options->store;
     domain->secret = options->secret;
+    domain->welcome = options->welcome;
     domain->main = options->main;
     domain->version = options->version;
     domain->is_open = options->is_open;

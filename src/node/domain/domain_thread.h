@@ -18,6 +18,7 @@ struct domain_thread_options {
     const char *version;
     bool is_open;         /* pages show the addresses of nodes */
     struct slice secret;  /* of the cluster: authenticates links between nodes */
+    struct slice welcome; /* for new nodes: config/welcome.h */
     struct mailbox *main; /* the main thread's, which stops the node */
 };
 

@@ -1,0 +1,29 @@
+/* The welcome: what a new node gets for its join token (cluster/members/node_admit.h).
+ *
+ * Each part has its length u32 before it. `settings` has a line "section.key=value" for each shared
+ * setting that is not at its default. `livetea serve` keeps the secret in its data directory, and
+ * the other parts in the folder JOINED_DIR there. The node's own settings override these.
+ */
+#pragma once
+#include "config/config.h"
+#include "config/secret.h"
+
+#define JOINED_DIR "joined"
+
+enum welcome_part { WELCOME_SECRET, WELCOME_SETTINGS, WELCOME_HOOKS, WELCOME_OIDC, WELCOME_PARTS };
+/* The names of the files in which a node keeps the parts. */
+extern const char *const welcome_names[WELCOME_PARTS];
+
+struct welcome {
+    struct slice parts[WELCOME_PARTS]; /* empty: the cluster has none */
+};
+
+/* Returns 0, or an error of file_load. */
+int welcome_write(struct buf *out, const struct config *config, const struct secret *secret,
+                  struct errmsg *errmsg);
+/* Returns false if a part is cut off. Ignores further parts, which later releases may add. */
+bool welcome_read(struct welcome *welcome, struct slice bytes);
+
+/* Removes the first line from the part `settings`, and sets its value. Returns the setting's index,
+ * or -1 if this release does not know it. */
+int welcome_next_setting(struct slice *lines, struct slice *value);

@@ -1,0 +1,4 @@
+livetea_layer(setup
+    SOURCES addresses.c caddy.c certificates.c checks.c join.c settings_file.c setup.c system.c
+    BELOW config cli client cluster store chat base
+    USES PkgConfig::CRYPTO)

@@ -1,0 +1,237 @@
+/* Writes Caddy's site from deploy/setup.caddy.in, for the cluster's current members. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/json.h"
+#include "cli/diagnosis.h"
+#include "config/settings.h"
+#include "setup/addresses.h"
+#include "setup/certificates.h"
+#include "setup/setup.h"
+
+#define TEMPLATE_FILE "/usr/share/livetea/setup.caddy.in"
+#define CADDYFILE     "/etc/caddy/Caddyfile"
+#define SITE_FOLDER   "/etc/caddy/livetea"
+#define SITE_FILE     SITE_FOLDER "/site.caddy"
+/* With a pattern, Caddy still starts after the folder is deleted. */
+#define IMPORT_LINE "import " SITE_FOLDER "/*.caddy"
+
+/* ---- members ---- */
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(((const struct peer *)a)->name, ((const struct peer *)b)->name);
+}
+
+/* The name and the address go into files that root reads, so both are checked again. */
+static bool read_member(struct peer *peer, const struct json *member)
+{
+    struct slice name = json_slice(json_get(member, "name"));
+    struct slice address = json_slice(json_get(member, "address"));
+    const struct setting *names = &settings[settings_find(slice_of("node"), slice_of("name"))];
+    if (name.len == 0 || names->check(name) != NULL || setting_address_problem(address) != NULL)
+        return false;
+    *peer = (struct peer){.name = ""};
+    memcpy(peer->name, name.at, name.len);
+    memcpy(peer->address, address.at, address.len);
+    return true;
+}
+
+bool caddy_read_members(struct setup *setup)
+{
+    struct errmsg errmsg;
+    struct json *status = diagnosis_fetch_status(&setup->admin.client, &errmsg);
+    const struct json *members = json_get(status, "members");
+    int64_t voters = 0;
+    setup->members_count = 0;
+    (void)json_to_i64(json_get(json_get(status, "cluster"), "voters"), &voters);
+    for (size_t i = 0; voters > 0 && i < json_count(members) && i < MEMBERS_MAX; i++)
+        setup->members_count +=
+            read_member(&setup->members[setup->members_count], json_at(members, i));
+    qsort(setup->members, setup->members_count, sizeof *setup->members, compare_names);
+    json_free(status);
+    return setup->members_count > 0;
+}
+
+void caddy_site_tag(char out[SITE_TAG_SIZE], const struct setup *setup)
+{
+    uint8_t cluster[SHA256_SIZE], members[SHA256_SIZE];
+    struct slice parts[1 + MEMBERS_MAX] = {slice_of("site tag")};
+    struct buf text;
+    for (size_t i = 0; i < setup->members_count; i++)
+        parts[1 + i] = slice_from(setup->members[i].address);
+    crypto_hmac(cluster, secret_slice(&setup->secret, 0), parts, 1);
+    crypto_hmac(members, secret_slice(&setup->secret, 0), parts, 1 + setup->members_count);
+    buf_init(&text, SITE_TAG_SIZE);
+    buf_add_hex(&text, cluster, SITE_TAG_CLUSTER_LEN / 2);
+    buf_add_hex(&text, members, 4);
+    snprintf(out, SITE_TAG_SIZE, "%.*s", (int)text.len, text.at);
+    buf_close(&text);
+}
+
+/* ---- the site ---- */
+
+/* Lists the machines after this one, in a ring that ends here. */
+static void add_ring(struct buf *out, const struct setup *setup, int port)
+{
+    size_t next = 0;
+    while (next < setup->members_count &&
+           strcmp(setup->members[next].name, setup->config.node.name) <= 0)
+        next++;
+    for (size_t i = 0; i < setup->members_count; i++) {
+        const struct peer *member = &setup->members[(next + i) % setup->members_count];
+        struct slice host = address_host(member->address);
+        if (strcmp(member->name, setup->config.node.name) != 0)
+            buf_printf(out, "%.*s:%d ", (int)host.len, host.at, port);
+    }
+    buf_printf(out, "127.0.0.1:%d", port);
+}
+
+static void add_variable(struct buf *out, const struct setup *setup, struct slice name)
+{
+    const struct config *config = &setup->config;
+    char tag[SITE_TAG_SIZE];
+    caddy_site_tag(tag, setup);
+    if (slice_is(name, "NAME")) buf_add(out, slice_from(setup_name(setup)));
+    if (slice_is(name, "SELF")) buf_add(out, slice_from(config->node.name));
+    if (slice_is(name, "NODE")) buf_add(out, slice_from(config->http.listen));
+    if (slice_is(name, "TAG")) buf_add(out, slice_from(tag));
+    if (slice_is(name, "RING_80")) add_ring(out, setup, 80);
+    if (slice_is(name, "RING_443")) add_ring(out, setup, 443);
+    if (slice_is(name, "ACME_URL")) buf_add(out, slice_from(config->caddy.acme_url));
+    if (slice_is(name, "CERTIFICATE"))
+        buf_add(out, slice_from(config->caddy.certificate_file[0] == '\0' ? "acme" : "own"));
+}
+
+static bool add_site(struct buf *out, const struct setup *setup)
+{
+    struct errmsg errmsg;
+    struct buf pattern;
+    buf_init(&pattern, SETUP_FILE_MAX);
+    bool is_read = file_load(TEMPLATE_FILE, &pattern, &errmsg) == 0;
+    for (struct slice rest = buf_slice(&pattern); rest.len > 0;) {
+        buf_add(out, slice_cut(&rest, '%'));
+        add_variable(out, setup, slice_cut(&rest, '%'));
+    }
+    buf_close(&pattern);
+    return is_read || setup_fail(setup, "%s. Install the package again.", errmsg.text);
+}
+
+static bool put_certificates(struct setup *setup)
+{
+    const struct config *config = &setup->config;
+    struct errmsg errmsg = {{0}};
+    struct buf certificate, key;
+    buf_init(&certificate, SETUP_FILE_MAX);
+    buf_init(&key, SETUP_FILE_MAX);
+    certificates_add_internal(&certificate, &key, secret_slice(&setup->secret, 0));
+    bool is_done =
+        setup_put(setup, SITE_FOLDER "/internal.pem", buf_slice(&certificate), READ_BY_CADDY) &&
+        setup_put(setup, SITE_FOLDER "/internal.key", buf_slice(&key), READ_BY_CADDY);
+    buf_reset(&certificate);
+    buf_reset(&key);
+    if (is_done && config->caddy.certificate_file[0] != '\0') {
+        /* While the operator replaces the two files, Caddy keeps the old pair. */
+        if (caddy_load_own(setup, &certificate, &key, &errmsg))
+            is_done =
+                setup_put(setup, SITE_FOLDER "/own.pem", buf_slice(&certificate), READ_BY_CADDY) &&
+                setup_put(setup, SITE_FOLDER "/own.key", buf_slice(&key), READ_BY_CADDY);
+        else
+            setup->own_problem = errmsg;
+    }
+    buf_close(&key);
+    buf_close(&certificate);
+    return is_done;
+}
+
+bool caddy_load_own(const struct setup *setup, struct buf *certificate, struct buf *key,
+                    struct errmsg *errmsg)
+{
+    const char *file = setup->config.caddy.certificate_file;
+    if (file_load(file, certificate, errmsg) != 0 ||
+        file_load(setup->config.caddy.key_file, key, errmsg) != 0)
+        return false;
+    const char *problem =
+        certificates_problem(buf_slice(certificate), buf_slice(key), setup_name(setup));
+    if (problem != NULL)
+        errmsg_set(errmsg, "%s does not suit %s: %s", file, setup_name(setup), problem);
+    return problem == NULL;
+}
+
+/* ---- the operator's Caddyfile ---- */
+
+static bool has_import(struct slice text)
+{
+    while (text.len > 0)
+        if (slice_starts(slice_trim(slice_cut(&text, '\n')), slice_of(IMPORT_LINE))) return true;
+    return false;
+}
+
+static bool add_import(struct setup *setup)
+{
+    setup->changes++;
+    if (!setup_step(setup, "add the line '" IMPORT_LINE "' to " CADDYFILE)) return true;
+    int fd = open(CADDYFILE, O_WRONLY | O_APPEND | O_CLOEXEC);
+    bool is_added =
+        fd >= 0 && file_write(fd, slice_of("\n" IMPORT_LINE "\n")) == 0 && fsync(fd) == 0;
+    if (!is_added) setup_fail(setup, CADDYFILE ": %s.", strerror(errno));
+    if (fd >= 0) close(fd);
+    return is_added;
+}
+
+static bool is_accepted(const struct setup *setup)
+{
+    struct buf output;
+    buf_init(&output, SETUP_FILE_MAX);
+    bool is_valid = setup_run("caddy adapt --config " CADDYFILE, &output) == 0;
+    struct slice rest = buf_slice(&output), last = slice_of("");
+    while (rest.len > 0)
+        last = slice_cut(&rest, '\n');
+    if (!is_valid)
+        setup_fail(setup,
+                   "Caddy rejects " CADDYFILE " together with Live Tea's site, so both are as "
+                   "before. Each site there needs braces, and none may be for %s. Caddy says: %.*s",
+                   setup_name(setup), (int)last.len, last.at);
+    buf_close(&output);
+    return is_valid;
+}
+
+/* A file that Caddy rejects would stop the operator's other sites at its next start. */
+static bool put_site(struct setup *setup, struct slice site, bool may_import)
+{
+    struct buf caddyfile, old;
+    unsigned before = setup->changes;
+    buf_init(&caddyfile, SETUP_FILE_MAX);
+    buf_init(&old, SETUP_FILE_MAX);
+    bool must_import = may_import && file_load(CADDYFILE, &caddyfile, NULL) != ERR_TOO_LARGE &&
+                       !has_import(buf_slice(&caddyfile));
+    bool had_site = file_load(SITE_FILE, &old, NULL) == 0;
+    bool is_done =
+        setup_put(setup, SITE_FILE, site, READ_BY_CADDY) && (!must_import || add_import(setup));
+    if (is_done && setup->changes > before && !setup->is_dry_run && !is_accepted(setup)) {
+        is_done = false;
+        if (must_import) (void)!truncate(CADDYFILE, (off_t)caddyfile.len);
+        if (had_site)
+            (void)setup_put(setup, SITE_FILE, buf_slice(&old), READ_BY_CADDY);
+        else
+            (void)unlink(SITE_FILE);
+    }
+    buf_close(&old);
+    buf_close(&caddyfile);
+    return is_done;
+}
+
+bool caddy_write(struct setup *setup, bool may_import)
+{
+    struct buf site;
+    if (!setup->is_dry_run && mkdir(SITE_FOLDER, 0755) == 0) (void)chmod(SITE_FOLDER, 0755);
+    buf_init(&site, SETUP_FILE_MAX);
+    bool is_done = put_certificates(setup) && (setup->is_dry_run || add_site(&site, setup)) &&
+                   put_site(setup, buf_slice(&site), may_import);
+    buf_close(&site);
+    return is_done;
+}

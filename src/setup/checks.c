@@ -1,0 +1,278 @@
+/* What `livetea setup` checks before and after its changes. Each failure names the way out. */
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "client/outgoing.h"
+#include "setup/addresses.h"
+#include "setup/setup.h"
+
+enum { REQUEST_MS = 3000, POLL_MS = 250, OTHERS_MS = 15 * 1000, BODY_MAX = 64 * 1024 };
+
+/* ---- this machine ---- */
+
+bool check_system(const struct setup *setup)
+{
+    if (geteuid() != 0) return setup_fail(setup, "this needs root: run it with sudo.");
+    if (access("/run/systemd/system", F_OK) != 0)
+        return setup_fail(setup, "systemd does not run here. In a container, use `livetea serve`: "
+                                 "see docs/containers.md.");
+    return access("/usr/share/livetea/setup.caddy.in", R_OK) == 0 ||
+           setup_fail(setup, "install the package first: apt install ./livetea_*.deb caddy");
+}
+
+/* `ss` names the program as in users:(("nginx",pid=7,fd=6)). */
+static bool check_port(const struct setup *setup, const char *port, const char *program,
+                       const char *way_out)
+{
+    char command[64];
+    struct buf output;
+    snprintf(command, sizeof command, "ss -Hltnp sport = %s", port);
+    buf_init(&output, BODY_MAX);
+    struct slice lines = setup_run(command, &output) == 0 ? buf_slice(&output) : slice_of("");
+    bool is_free = true;
+    while (is_free && lines.len > 0) {
+        struct slice line = slice_cut(&lines, '\n');
+        slice_cut(&line, '"');
+        struct slice user = slice_cut(&line, '"');
+        if (user.len == 0 && geteuid() != 0) continue; /* only root sees all programs */
+        if (user.len == 0) user = slice_of("another program");
+        is_free = slice_is(user, program) ||
+                  setup_fail(setup, "port %s is in use by %.*s. Stop that program, or %s.",
+                             port + 1, (int)user.len, user.at, way_out);
+    }
+    buf_close(&output);
+    return is_free;
+}
+
+bool check_node_ports(const struct setup *setup)
+{
+    const char *cluster = strrchr(setup->config.cluster.listen, ':');
+    return check_port(setup, strrchr(setup->config.http.listen, ':'), "livetea",
+                      "choose another port with --listen 127.0.0.1:PORT") &&
+           (cluster == NULL || check_port(setup, cluster, "livetea",
+                                          "choose another port with --advertise HOST:PORT"));
+}
+
+/* ---- requests ---- */
+
+/* Returns the status, or 0 with the reason. `address` may be NULL. */
+static int fetch(const struct setup *setup, const char *url, const char *address, struct buf *body,
+                 struct errmsg *why)
+{
+    const char *own = setup->config.caddy.certificate_file;
+    struct outgoing_post request = {.url = url,
+                                    .timeout_ms = REQUEST_MS,
+                                    .address = address,
+                                    .ca_file = own[0] == '\0' ? NULL : own};
+    struct outgoing_response response;
+    buf_init(body, BODY_MAX);
+    outgoing_fetch(&request, &response, body);
+    if (response.status == 0)
+        errmsg_set(why, "%s", response.error.text);
+    else
+        errmsg_set(why, "the response has status %d", response.status);
+    return response.status;
+}
+
+static bool responds(const struct setup *setup, const char *path, const char *address,
+                     const char *expected, struct errmsg *why)
+{
+    char url[2 * URL_MAX];
+    struct buf body;
+    snprintf(url, sizeof url, "https://%s%s", setup_name(setup), path);
+    bool is_right =
+        fetch(setup, url, address, &body, why) == 200 && slice_is(buf_slice(&body), expected);
+    buf_close(&body);
+    return is_right;
+}
+
+bool check_https_here(const struct setup *setup, struct errmsg *why)
+{
+    return responds(setup, "/readyz", "127.0.0.1", "ready\n", why);
+}
+
+enum site { SITE_SILENT, SITE_OTHER, SITE_OTHER_CHAT, SITE_OUTDATED, SITE_OURS };
+
+/* Finds out who answers for the chat's name on port 80 of this address. */
+static enum site find_site(const struct setup *setup, const char *address, struct errmsg *why)
+{
+    char url[2 * URL_MAX], tag[SITE_TAG_SIZE] = "";
+    struct buf body;
+    if (setup->secret.count > 0) caddy_site_tag(tag, setup);
+    snprintf(url, sizeof url, "http://%s/.well-known/livetea", setup_name(setup));
+    int status = fetch(setup, url, address, &body, why);
+    struct slice text = buf_slice(&body), word = slice_cut(&text, ' ');
+    enum site site = status == 0 ? SITE_SILENT : SITE_OTHER;
+    if (status == 200 && slice_is(word, "livetea")) site = SITE_OTHER_CHAT;
+    if (site == SITE_OTHER_CHAT && slice_starts(text, slice_make(tag, SITE_TAG_CLUSTER_LEN)))
+        site = slice_is(text, tag) ? SITE_OURS : SITE_OUTDATED;
+    buf_close(&body);
+    return site;
+}
+
+/* ---- before the changes ---- */
+
+static bool check_own_certificate(const struct setup *setup)
+{
+    struct buf certificate, key;
+    struct errmsg errmsg;
+    buf_init(&certificate, SETUP_FILE_MAX);
+    buf_init(&key, SETUP_FILE_MAX);
+    bool is_usable = caddy_load_own(setup, &certificate, &key, &errmsg);
+    buf_close(&key);
+    buf_close(&certificate);
+    return is_usable ||
+           setup_fail(setup,
+                      "%s. Put the right files there, or name them with --certificate and --key.",
+                      errmsg.text);
+}
+
+static bool check_authority(const struct setup *setup)
+{
+    const char *url = setup->config.caddy.acme_url;
+    struct errmsg why;
+    struct buf body;
+    if (!setup_step(setup, "check that %s answers", url)) return true;
+    bool is_there = fetch(setup, url, NULL, &body, &why) == 200 || check_https_here(setup, NULL);
+    buf_close(&body);
+    return is_there ||
+           setup_fail(setup,
+                      "the certificate authority %s cannot be reached (%s). Without internet, use "
+                      "--certificate and --key, or your own authority with --acme. Its root "
+                      "certificate belongs into /usr/local/share/ca-certificates.",
+                      url, why.text);
+}
+
+bool check_caddy(const struct setup *setup)
+{
+    static const char by_hand[] = "use it as the proxy: see /usr/share/doc/livetea/by-hand.md";
+    if (setup_run("caddy version", NULL) != 0 && !setup->is_dry_run)
+        return setup_fail(setup, "Caddy is missing: apt install caddy");
+    if (!check_port(setup, ":80", "caddy", by_hand) || !check_port(setup, ":443", "caddy", by_hand))
+        return false;
+    bool is_own = setup->config.caddy.certificate_file[0] != '\0';
+    return is_own ? check_own_certificate(setup) : check_authority(setup);
+}
+
+bool check_no_chat(const struct setup *setup)
+{
+    static const char way_out[] = "To add this machine to it, run `livetea members invite` on a "
+                                  "member, and `livetea setup --join TOKEN` here";
+    struct host_addresses found;
+    struct buf members;
+    (void)addresses_find(&found, slice_from(setup_name(setup)));
+    for (size_t i = 0; i < found.count; i++) {
+        const char *address = found.all[i].text;
+        if (find_site(setup, address, NULL) == SITE_OTHER_CHAT ||
+            responds(setup, "/livez", address, "ok\n", NULL))
+            return setup_fail(setup, "%s is a chat already, at %s. %s.", setup_name(setup), address,
+                              way_out);
+    }
+    buf_init(&members, SETUP_FILE_MAX);
+    (void)file_load(SETUP_MEMBERS_FILE, &members, NULL);
+    bool had_others = slice_find(buf_slice(&members), ',') < members.len;
+    buf_close(&members);
+    if (!had_others && setup->config.cluster.join[0] == '\0') return true;
+    return setup_fail(setup,
+                      "this machine belonged to a chat, and has no data now. %s. To start a new "
+                      "chat, delete " CONFIG_DEFAULT_FILE " and " SETUP_MEMBERS_FILE ".",
+                      way_out);
+}
+
+/* ---- after the changes ---- */
+
+void await_other_sites(const struct setup *setup)
+{
+    uint64_t until_ms = clock_ms() + OTHERS_MS;
+    for (size_t i = 0; i < setup->members_count; i++) {
+        const struct peer *member = &setup->members[i];
+        struct slice host = address_host(member->address);
+        char address[ADDRESS_MAX + 1];
+        enum site site;
+        if (strcmp(member->name, setup->config.node.name) == 0) continue;
+        snprintf(address, sizeof address, "%.*s", (int)host.len, host.at);
+        while ((site = find_site(setup, address, NULL)) == SITE_OUTDATED && clock_ms() < until_ms)
+            admin_rest(POLL_MS);
+        if (site == SITE_OUTDATED)
+            setup_note(setup,
+                       "Caddy on %s does not know this machine. There, see `journalctl -u "
+                       "livetea-caddy`.",
+                       member->name);
+        else if (site != SITE_OURS)
+            setup_note(setup,
+                       "Caddy on %s does not answer at %s. The machines must reach each "
+                       "other on ports 80 and 443.",
+                       member->name, address);
+    }
+}
+
+/* Returns false if an address of the name does not lead to this chat, and names it. */
+static bool check_leads_here(const struct setup *setup, const struct host_addresses *found)
+{
+    struct errmsg why;
+    for (size_t i = 0; i < found->count; i++) {
+        const char *address = found->all[i].text;
+        enum site site = find_site(setup, address, &why);
+        if (site >= SITE_OUTDATED) continue;
+        return setup_fail(
+            setup,
+            "%s points to %s, where %s on port 80 (%s). Correct the name's A and AAAA "
+            "records. If that is this machine's public address, open ports 80 and 443 "
+            "in the firewall or router. Then run setup again.",
+            setup_name(setup), address,
+            site == SITE_SILENT ? "nothing answers" : "another server answers", why.text);
+    }
+    return true;
+}
+
+bool await_certificate(const struct setup *setup)
+{
+    struct host_addresses found;
+    struct errmsg why;
+    for (uint64_t until_ms = clock_ms() + setup->timeout_ms; clock_ms() < until_ms;
+         admin_rest(POLL_MS))
+        if (check_https_here(setup, &why)) return true;
+    if (setup->config.caddy.certificate_file[0] != '\0')
+        return setup_fail(
+            setup, "https does not work on this machine (%s). `journalctl -e -u caddy` says why.",
+            why.text);
+    (void)addresses_find(&found, slice_from(setup_name(setup)));
+    return check_leads_here(setup, &found) &&
+           setup_fail(
+               setup,
+               "Caddy has no valid certificate (%s). The authority must reach port 80 of %s "
+               "from outside. Open ports 80 and 443 in this machine's firewall and in your "
+               "provider's, and run setup again. In a private network, use --certificate and "
+               "--key. `journalctl -e -u caddy` has the authority's reason.",
+               why.text, setup_name(setup));
+}
+
+bool check_public_address(const struct setup *setup)
+{
+    struct host_addresses found;
+    struct errmsg why = {"the name has no address"};
+    size_t working = 0;
+    bool is_listed = false;
+    (void)addresses_find(&found, slice_from(setup_name(setup)));
+    for (size_t i = 0; i < found.count; i++) {
+        is_listed = is_listed || found.all[i].is_own;
+        if (responds(setup, "/readyz", found.all[i].text, "ready\n", &why))
+            working++;
+        else
+            setup_note(setup, "The chat does not open at %s, an address of its name: %s.",
+                       found.all[i].text, why.text);
+    }
+    if (!is_listed && setup->members_count > 1)
+        setup_note(setup,
+                   "Give %s this machine's public address too, if it does not have it yet. "
+                   "Then browsers come here when another machine fails.",
+                   setup_name(setup));
+    return working > 0 ||
+           setup_fail(
+               setup,
+               "the chat runs, but this machine cannot open https://%s. Correct the name's A "
+               "and AAAA records, and open ports 80 and 443 in the firewall or router. If it "
+               "opens on another computer, all is well.",
+               setup_name(setup));
+}

@@ -1,0 +1,165 @@
+#include "setup/join.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "cluster/members/redeem.h"
+#include "config/settings.h"
+#include "setup/addresses.h"
+
+int join_receive(struct welcome *welcome, struct buf *bytes, const struct join_token *token,
+                 const char *self, struct errmsg *errmsg)
+{
+    int rv = redeem(bytes, token, self, errmsg);
+    if (rv != 0 || welcome_read(welcome, buf_slice(bytes))) return rv;
+    errmsg_set(errmsg, "the response of %s is incomplete", token->address);
+    return ERR_DENIED;
+}
+
+int join_own_address(char out[ADDRESS_MAX + 1], const struct join_token *token, const char *port,
+                     struct errmsg *errmsg)
+{
+    struct host_addresses issuer;
+    const char *problem = addresses_find(&issuer, address_host(token->address));
+    snprintf(out, ADDRESS_MAX + 1, "%s%s", issuer.source, port);
+    if (issuer.source[0] != '\0') return 0;
+    errmsg_set(errmsg, "this machine cannot reach %s, which made the token: %s", token->address,
+               problem == NULL ? "it has no route to that network" : problem);
+    return ERR_IO;
+}
+
+bool join_was_used(const char *folder, const char *token)
+{
+    char path[PATH_MAX];
+    struct buf used;
+    snprintf(path, sizeof path, "%s/used-token", folder);
+    buf_init(&used, JOIN_TOKEN_MAX);
+    bool is_same = file_load(path, &used, NULL) == 0 && slice_is(buf_slice(&used), token);
+    buf_close(&used);
+    return is_same;
+}
+
+/* ---- for `livetea serve` ---- */
+
+static bool is_given(const struct config *config, const char *key)
+{
+    int place = settings_find(slice_of("cluster"), slice_from(key));
+    return config->origins[place].source > CONFIG_CLUSTER;
+}
+
+/* Finds this node's address for the others, and adds the settings that follow from the token. */
+static int plan(struct buf *lines, char self[SELF_SIZE], const struct config *config,
+                const struct join_token *token, struct errmsg *errmsg)
+{
+    char address[ADDRESS_MAX + 1];
+    const char *listen = config->cluster.listen;
+    struct slice host = address_host(listen);
+    bool is_exact = is_given(config, "listen") && host.len > 0 && !slice_is(host, "0.0.0.0") &&
+                    !slice_is(host, "[::]");
+    int rv = 0;
+    if (is_given(config, "advertise") || is_exact)
+        snprintf(address, sizeof address, "%s",
+                 is_given(config, "advertise") ? config->cluster.advertise : listen);
+    else
+        rv = join_own_address(address, token, listen + host.len, errmsg);
+    if (rv != 0) return rv;
+    snprintf(self, SELF_SIZE, "%s=%s", config->node.name, address);
+    bool is_local = slice_starts(slice_from(address), slice_of("127."));
+    const char *all = address[0] == '[' ? "[::]" : "0.0.0.0";
+    buf_printf(lines, "cluster.advertise=%s\ncluster.listen=%s%s\ncluster.join=issuer=%s\n",
+               address, is_local ? "127.0.0.1" : all, strrchr(address, ':'), token->address);
+    return 0;
+}
+
+/* A file that the operator has named is never replaced. */
+static int check_secret_file(bool *must_write, const struct config *config,
+                             const struct join_token *token, struct errmsg *errmsg)
+{
+    const char *path = config->node.secret_file;
+    int place = settings_find(slice_of("node"), slice_of("secret_file"));
+    struct secret secret;
+    *must_write = config->origins[place].source == CONFIG_DEFAULT || access(path, F_OK) != 0;
+    /* Try it now, because a failure after the token is used would need another token. */
+    char test[PATH_MAX];
+    snprintf(test, sizeof test, "%s.new", path);
+    if (*must_write && file_replace(test, slice_of("")) == 0 && unlink(test) == 0) return 0;
+    if (*must_write) {
+        errmsg_set(errmsg, "%s cannot be written: %s", path, strerror(errno));
+        return ERR_CONFIG;
+    }
+    bool is_right =
+        secret_read(&secret, path, NULL) == 0 && join_token_is_of(token, secret_slice(&secret, 0));
+    crypto_forget(&secret, sizeof secret);
+    if (is_right) return 0;
+    errmsg_set(errmsg, "%s is not the secret of the token's cluster. Remove node.secret_file",
+               path);
+    return ERR_CONFIG;
+}
+
+static int save(const char *folder, const char *name, struct slice text, struct errmsg *errmsg)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s%s%s", folder, name[0] == '\0' ? "" : "/", name);
+    if (text.len == 0 ? unlink(path) == 0 || errno == ENOENT : file_replace(path, text) == 0)
+        return 0;
+    errmsg_set(errmsg, "%s: %s", path, strerror(errno));
+    return ERR_IO;
+}
+
+static int join_into(const char *folder, const struct config *config, struct buf *bytes,
+                     struct buf *lines, struct errmsg *errmsg)
+{
+    struct slice text = slice_from(config->cluster.join_token);
+    struct join_token token;
+    struct welcome welcome;
+    char self[SELF_SIZE];
+    bool must_write = false;
+    (void)join_token_read(&token, text); /* checked when it was read */
+    int rv = check_secret_file(&must_write, config, &token, errmsg);
+    if (rv == 0) rv = plan(lines, self, config, &token, errmsg);
+    if (rv == 0) rv = join_receive(&welcome, bytes, &token, self, errmsg);
+    if (rv != 0) return rv;
+    buf_add(lines, welcome.parts[WELCOME_SETTINGS]);
+    welcome.parts[WELCOME_SETTINGS] = buf_slice(lines);
+    (void)file_make_directory(folder);
+    /* The settings come first: with them the node can no longer start a cluster of its own. */
+    for (int part = WELCOME_SETTINGS; rv == 0 && part < WELCOME_PARTS; part++)
+        rv = save(folder, welcome_names[part], welcome.parts[part], errmsg);
+    if (rv == 0 && must_write)
+        rv = save(config->node.secret_file, "", welcome.parts[WELCOME_SECRET], errmsg);
+    if (rv == 0) rv = save(folder, "used-token", text, errmsg);
+    return rv != 0 ? rv : file_sync_directory(folder, errmsg);
+}
+
+int join_before_serving(const struct config *config, struct errmsg *errmsg)
+{
+    const char *path = config->node.data_dir;
+    char folder[CONFIG_PATH_MAX + 16];
+    struct data_dir dir;
+    struct buf bytes, lines;
+    snprintf(folder, sizeof folder, "%s/" JOINED_DIR, path);
+    if (join_was_used(folder, config->cluster.join_token)) return 0;
+    if (data_dir_is_used(path)) {
+        if (access(folder, F_OK) == 0) return 0; /* it has joined with an earlier token */
+        errmsg_set(errmsg,
+                   "%s belongs to a cluster already, and a join token needs an empty directory. "
+                   "Move the directory away, or start without the token",
+                   path);
+        return ERR_CONFIG;
+    }
+    int rv = data_dir_open(&dir, path, config->node.name, errmsg);
+    if (rv != 0) return rv;
+    buf_init(&bytes, WELCOME_MAX);
+    buf_init(&lines, WELCOME_MAX);
+    rv = data_dir_check_user(&dir, errmsg);
+    if (rv == 0) rv = join_into(folder, config, &bytes, &lines, errmsg);
+    if (rv == 0) rv = data_dir_sync(&dir, errmsg);
+    if (bytes.len > 0) crypto_forget(bytes.at, bytes.len);
+    buf_close(&lines);
+    buf_close(&bytes);
+    data_dir_close(&dir);
+    return rv;
+}

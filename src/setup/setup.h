@@ -1,0 +1,108 @@
+/* `livetea setup`: turns a machine with the package and Caddy into a server of a chat.
+ *
+ *   setup.c           the command, and the order of its steps
+ *   settings_file.c   livetea.conf
+ *   checks.c          looks at the machine, at DNS and at the public address
+ *   caddy.c           Caddy's site, from deploy/setup.caddy.in
+ *   system.c          output, files and other programs
+ *
+ * Each step changes only what is not right yet, so the command can run again. Functions that return
+ * a bool have printed the reason if it is false.
+ */
+#pragma once
+#include "cli/admin.h"
+#include "config/welcome.h"
+
+#define SETUP_FOLDER "/etc/livetea"
+/* The units read it. With `join` from there, a node that has lost its data founds no new chat. */
+#define SETUP_MEMBERS_FILE SETUP_FOLDER "/members.env"
+
+enum { SETUP_FILE_MAX = 1024 * 1024, SITE_TAG_SIZE = 32, SITE_TAG_CLUSTER_LEN = 16 };
+
+struct json;
+
+struct setup {
+    const struct cli *cli;
+    bool is_dry_run;
+    uint64_t timeout_ms; /* for each wait */
+    unsigned changes;    /* files that were written */
+    struct config config;
+    bool is_operators;  /* somebody has edited livetea.conf, so it stays as it is */
+    struct buf missing; /* the lines that such a file lacks */
+    struct secret secret;
+    struct admin admin;               /* for requests to the node on this machine */
+    struct peer members[MEMBERS_MAX]; /* sorted by name */
+    size_t members_count;
+    struct errmsg own_problem; /* why caddy_write did not copy the operator's certificate */
+};
+
+extern const struct cli_command setup_command;
+
+/* The name that people type. */
+static inline const char *setup_name(const struct setup *setup)
+{
+    return setup->config.http.public_url + strlen("https://");
+}
+
+static inline bool setup_has_caddy(const struct setup *setup)
+{
+    const struct config *config = &setup->config;
+    return config_is_secure(config) &&
+           (config->caddy.acme_url[0] != '\0' || config->caddy.certificate_file[0] != '\0');
+}
+
+/* ---- system.c ---- */
+
+#define SETUP_PRINTF __attribute__((format(printf, 2, 3)))
+/* Prints a step. Returns true if it is to be done, and false in a dry run. */
+SETUP_PRINTF bool setup_step(const struct setup *setup, const char *format, ...);
+SETUP_PRINTF void setup_note(const struct setup *setup, const char *format, ...);
+/* Returns false. */
+SETUP_PRINTF bool setup_fail(const struct setup *setup, const char *format, ...);
+
+/* Runs a program without a shell. `words` are separated by blanks. Appends what it prints. Returns
+ * its exit code, or -1 if it could not be run. */
+int setup_run(const char *words, struct buf *output);
+bool setup_systemctl(const struct setup *setup, const char *words);
+
+enum file_readers { READ_BY_ROOT, READ_BY_CADDY, READ_BY_ALL };
+/* Replaces the file if its content differs, and counts that in `changes`. */
+bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers);
+
+/* ---- settings_file.c ---- */
+
+/* Reads the file into `config`, without derived values. Ignores the package's sample. */
+bool settings_file_read(struct setup *setup);
+/* `name` is "section.key". */
+bool settings_file_has(const struct setup *setup, const char *name);
+bool settings_file_want(struct setup *setup, const char *name, const char *value);
+/* Writes the file. If it is the operator's, fails unless it has all wanted values. */
+bool settings_file_write(struct setup *setup);
+
+/* ---- checks.c ---- */
+
+bool check_system(const struct setup *setup);
+bool check_node_ports(const struct setup *setup);
+/* Checks what Caddy needs: the program, its ports, and a source of certificates. */
+bool check_caddy(const struct setup *setup);
+/* Fails if a chat has this name already. */
+bool check_no_chat(const struct setup *setup);
+/* Does this machine's Caddy have a certificate, and reach a ready node? Prints nothing. */
+bool check_https_here(const struct setup *setup, struct errmsg *why);
+/* Waits until the other machines pass ACME challenges on to this one. Only warns if they do not. */
+void await_other_sites(const struct setup *setup);
+bool await_certificate(const struct setup *setup);
+/* Opens the chat at each address of its name. */
+bool check_public_address(const struct setup *setup);
+
+/* ---- caddy.c ---- */
+
+/* Reads the members from the node's /status. Returns false, silently, if it has none. */
+bool caddy_read_members(struct setup *setup);
+/* The site's response at /.well-known/livetea: hashes of the secret, and of the members. */
+void caddy_site_tag(char out[SITE_TAG_SIZE], const struct setup *setup);
+/* Reads and checks the operator's certificate and key. Prints nothing. */
+bool caddy_load_own(const struct setup *setup, struct buf *certificate, struct buf *key,
+                    struct errmsg *errmsg);
+/* Writes the site and its certificates. Does not reload Caddy. */
+bool caddy_write(struct setup *setup, bool may_import);

@@ -1,0 +1,120 @@
+/* The output of `livetea setup`, the files that it writes, and the programs that it runs. */
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <spawn.h>
+#include <stdarg.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "setup/setup.h"
+
+enum { WORDS_MAX = 16, OUTPUT_MAX = 8192 };
+
+__attribute__((format(printf, 3, 0))) static void print(FILE *file, const char *before,
+                                                        const char *format, va_list arguments)
+{
+    fputs(before, file);
+    vfprintf(file, format, arguments);
+    fputc('\n', file);
+    fflush(file);
+}
+
+bool setup_step(const struct setup *setup, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    if (setup->is_dry_run)
+        print(setup->cli->out, "would ", format, arguments);
+    else
+        print(setup->cli->err, "- ", format, arguments);
+    va_end(arguments);
+    return !setup->is_dry_run;
+}
+
+void setup_note(const struct setup *setup, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    print(setup->cli->err, "", format, arguments);
+    va_end(arguments);
+}
+
+bool setup_fail(const struct setup *setup, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    print(setup->cli->err, "livetea setup: ", format, arguments);
+    va_end(arguments);
+    return false;
+}
+
+/* ---- programs ---- */
+
+static int spawn(pid_t *pid, const char *words, int output)
+{
+    char line[1024], *argv[WORDS_MAX + 1] = {NULL}, *rest = line;
+    posix_spawn_file_actions_t actions;
+    snprintf(line, sizeof line, "%s", words);
+    for (size_t i = 0; i < WORDS_MAX && rest != NULL; i++)
+        argv[i] = strsep(&rest, " ");
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+    int error = posix_spawnp(pid, line, &actions, NULL, argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    return error;
+}
+
+int setup_run(const char *words, struct buf *output)
+{
+    char block[4096];
+    int ends[2], status = 0;
+    pid_t pid;
+    if (pipe2(ends, O_CLOEXEC) != 0) return -1;
+    bool is_started = spawn(&pid, words, ends[1]) == 0;
+    close(ends[1]);
+    for (size_t len; file_read(ends[0], block, sizeof block, &len) == 0 && len > 0;)
+        if (output != NULL) buf_append(output, block, len);
+    close(ends[0]);
+    if (!is_started || waitpid(pid, &status, 0) != pid) return -1;
+    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+bool setup_systemctl(const struct setup *setup, const char *words)
+{
+    char line[256];
+    struct buf output;
+    snprintf(line, sizeof line, "systemctl %s", words);
+    if (!setup_step(setup, "run %s", line)) return true;
+    buf_init(&output, OUTPUT_MAX);
+    bool is_done = setup_run(line, &output) == 0;
+    if (!is_done)
+        setup_fail(setup, "%s has failed. `journalctl -e -u %s` says why.\n%.*s", line,
+                   strrchr(line, ' ') + 1, (int)output.len, output.len == 0 ? "" : output.at);
+    buf_close(&output);
+    return is_done;
+}
+
+/* ---- files ---- */
+
+bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers)
+{
+    static const mode_t modes[] = {
+        [READ_BY_ROOT] = 0600, [READ_BY_CADDY] = 0640, [READ_BY_ALL] = 0644};
+    struct buf old;
+    buf_init(&old, SETUP_FILE_MAX);
+    bool is_same = file_load(path, &old, NULL) == 0 && slice_equal(buf_slice(&old), text);
+    buf_close(&old);
+    if (is_same) return true;
+    setup->changes++;
+    if (!setup_step(setup, "write %s", path)) return true;
+    const struct group *caddy = readers == READ_BY_CADDY ? getgrnam("caddy") : NULL;
+    if (file_replace(path, text) == 0 && chown(path, 0, caddy == NULL ? 0 : caddy->gr_gid) == 0 &&
+        chmod(path, modes[readers]) == 0)
+        return true;
+    return setup_fail(setup, "%s cannot be written: %s.", path, strerror(errno));
+}
