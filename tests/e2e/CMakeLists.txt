@@ -74,6 +74,9 @@ livetea_e2e(containers)
 livetea_e2e(package)
 livetea_e2e(install) # skipped where there are no namespaces
 livetea_e2e(disk_full) # skipped where nothing can be mounted
+livetea_e2e(join_token)
+livetea_e2e(by_hand) # skipped where there are no namespaces
+livetea_e2e(setup) # skipped where there are no namespaces
 livetea_e2e(guide) # skipped where there are no namespaces
 
 # In a browser, with the stock clients (tests/lib/browser.mjs); the longest first. These need much
@@ -88,7 +91,7 @@ foreach(name three_nodes outbox browser changes missed look old_pages login read
 endforeach()
 
 # Start the longest tests first, so that none runs alone at the end.
-set_tests_properties(e2e.guide e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
+set_tests_properties(e2e.guide e2e.by_hand e2e.setup e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
 # scripts/test runs this only with --all, or by its label.
 set_tests_properties(e2e.heartbeat PROPERTIES LABELS long)
 

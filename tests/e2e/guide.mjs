@@ -1,108 +1,52 @@
-// Runs every command of docs/guide.md on its own machines (machines.mjs), as a reader would type
-// them. After each section it checks what the guide promises.
+// Runs the commands of docs/guide.md as a reader would type them: one server, then three, with
+// certificates from Pebble and a browser that checks them. The cases build on each other.
+//
+// scripts/try-install runs it on a clean Debian with systemd: LIVETEA_SYSTEM is that system's
+// folder, and LIVETEA_DEB its package.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import fs from 'node:fs';
-import net from 'node:net';
+import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { Authority, secure, selfSigned } from '../lib/authority.mjs';
 import { Browser } from '../lib/browser.mjs';
-import { top } from '../lib/cluster.mjs';
-import { pack, repack } from '../lib/deb.mjs';
-import { postJson, request } from '../lib/http.mjs';
-import { Machine, apart, lab, problem } from '../lib/machines.mjs';
+import { pack } from '../lib/deb.mjs';
+import { Guide, upgrades } from '../lib/guide.mjs';
+import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
-import { noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
-import { deadline, until } from '../lib/wait.mjs';
+import { password } from '../lib/team.mjs';
+import { deadline, pause, until } from '../lib/wait.mjs';
 
-const call = (name, ...args) => execFileSync(name, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
-const limit = { timeout: deadline(120_000) };
+const limit = { timeout: deadline(180_000) };
+const chat = 'chat.example.com', system = process.env.LIVETEA_SYSTEM;
+const guide = new Guide('guide.md');
+for (const section of upgrades) guide.sections.delete(section);
 
-/* Returns each section's blocks of commands, and on which machine each block is typed. */
-function read() {
-  const sections = new Map();
-  let blocks, before = '';
-  for (const paragraph of fs.readFileSync(path.join(top, 'docs/guide.md'), 'utf8').split('\n\n')) {
-    const heading = /^## (.*)/.exec(paragraph)?.[1];
-    if (heading) sections.set(heading, blocks = []);
-    if (paragraph.startsWith('    ')) {
-      const where = /\bOn\s([^.]+):$/.exec(before)?.[1].replace(/\s+/g, ' ');
-      assert.ok(where, `the guide does not say on which machine:\n${paragraph}`);
-      blocks.push({ where, commands: paragraph.replace(/^ {4}/gm, '') });
-    }
-    before = paragraph;
-  }
-  return sections;
-}
-
-const guide = read();
-const typed = new Set();
-let machines = [];
-const named = name => machines.find(machine => machine.name === name);
-
-/* Commands that ask questions, and the answers. */
-const answers = [[/openssl passwd/, 'secret\nsecret\n'], [/recover/, 'yes\n'], [/apt install/, 'y\n']];
-
-/* Resolves to the output of one of the machines. */
-async function type({ where, commands }) {
-  typed.add(commands);
-  const input = answers.find(([asks]) => asks.test(commands))?.[1];
-  const one = machine => machine.must(commands, { input, terminal: true });
-  if (/^all /.test(where)) return (await Promise.all(machines.map(one)))[0];
-  const chosen = where === 'each machine in turn' ? machines : [where === 'the new machine' ? machines.at(-1) : named(where)];
-  let said;
-  for (const machine of chosen) said = await one(machine);
-  return said;
-}
-
-/* Types a whole section. Resolves to the output of its last block. */
-async function follow(section) {
-  let said;
-  for (const block of guide.get(section)) said = await type(block);
-  return said;
-}
-
-async function start(name, address, packages) {
-  const machine = await Machine.start(name, address);
-  for (const [to, from] of Object.entries(packages)) machine.copy(from, `/root/${to}`);
-  machines.push(machine);
-}
-
-/* Deletes these machines and their disks. */
-async function lose(lost) {
-  for (const machine of lost) {
-    assert.doesNotMatch(await machine.must('cat /run/log/livetea'), /Sanitizer|runtime error:/, machine.name);
-    await machine.remove();
-  }
-  machines = machines.filter(machine => !lost.includes(machine));
-}
-
-const allIsWell = machine => until('all is well', async () => (await machine.run('livetea status')).code === 0, 20_000, 200);
-const listens = (address, port) => new Promise(resolve => {
-  const socket = net.connect({ host: address, port, timeout: deadline(250) });
-  const say = is => () => {
-    socket.destroy();
-    resolve(is);
-  };
-  socket.on('connect', say(true)).on('timeout', say(false)).on('error', say(false));
-});
+let deb, names, authority, browser, kari, token, addresses;
 
 const status = async machine => JSON.parse((await machine.run('livetea status -o json')).out);
-const texts = async machine => (await machine.must('livetea tail lobby --lines 500 -o json')).trim().split('\n').map(line => JSON.parse(line).text);
+const pointTo = (...machines) => names.set(chat, addresses = machines.map(machine => machine.address));
+const ask = (address, where, body, more) => secure(`https://${chat}${where}`, { address, ca: authority.root, method: body ? 'POST' : 'GET',
+  headers: { authorization: `Bearer ${token}`, ...(body && { 'content-type': 'application/json' }) }, body: body && JSON.stringify(body), ...more });
 
-/* Sends messages to one machine after another while `work` runs. Resolves to their texts. */
-async function writeDuring(work) {
-  const said = [];
-  let isOver = false, turn = 0;
+async function start(number) {
+  const machine = await guide.start(`tea-${number}`, `10.0.0.1${number}`, { [path.basename(deb)]: deb }, system);
+  await authority.trustOn(machine);
+  await machine.useNameServer();
+  return machine;
+}
+
+/* Like a browser, tries the next address of the name if one does not answer. */
+const written = [];
+async function writeDuring(t, work) {
+  let isOver = false, turn = 0, longest = 0;
   const writing = (async () => {
     while (!isOver) {
-      const text = `message ${said.length + 1}`;
-      await until(`a node takes ${text}`, async () => {
-        const { address } = machines[turn++ % machines.length];
-        const sent = await postJson(`http://${address}:4000/api/rooms/lobby/messages`, { id: text, sender: 'Kari', text });
-        return sent.status === 201;
-      }, 30_000, 200);
-      said.push(text);
+      const text = `message ${written.length + 1}`, since = Date.now();
+      await until(`a machine takes ${text}`, async () =>
+        (await ask(addresses[turn++ % addresses.length], '/api/rooms/log/messages', { id: text, text }, { ms: deadline(1000) })).status === 201, 30_000);
+      written.push(text);
+      longest = Math.max(longest, Date.now() - since);
+      await pause(100);
     }
   })();
   try {
@@ -111,202 +55,190 @@ async function writeDuring(work) {
     isOver = true;
     await writing;
   }
-  return said;
+  t.diagnostic(`${written.length} messages so far; the slowest one here took ${longest} ms`);
 }
+
+async function assertNothingLost(machine) {
+  await until(`${machine.name} has all messages`, async () => {
+    const lines = await machine.must(`LIVETEA_TOKEN=${token} livetea tail log --lines 5000 -o json`);
+    assert.deepEqual(lines.trim().split('\n').map(line => JSON.parse(line).text), written);
+    return true;
+  }, 10_000, 500);
+}
+
+/* Resolves to all bytes that cross the machines' network while `work` runs. */
+async function overhear(work) {
+  const script = `import socket, sys
+listener = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3))
+print(flush=True)
+while True: sys.stdout.buffer.write(listener.recv(1 << 17)); sys.stdout.flush()`;
+  const listener = spawn('python3', ['-c', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+  let heard = '';
+  listener.stdout.setEncoding('latin1').on('data', bytes => { heard += bytes; });
+  try {
+    await until('the listener runs', () => heard.length > 0);
+    await work();
+    await fetch(`http://${addresses.at(-1)}/the-end`, { redirect: 'manual' });
+    await until('the listener has heard everything', () => heard.includes('/the-end'));
+  } finally {
+    listener.kill();
+  }
+  return heard;
+}
+
+/* After a failure, the later cases could only wait in vain. */
+let hasFailed = false;
+const step = (name, work) => test(name, limit, async t => {
+  if (hasFailed) return t.skip('an earlier case has failed');
+  hasFailed = true;
+  await work(t);
+  hasFailed = false;
+});
 
 const why = process.env.LIVETEA_MACHINES ? null : problem();
 if (why) test('the guide', { skip: why }, () => {});
 else if (apart(import.meta.url)) describe('the guide', () => {
-  let deb, names, browser, kari, release;
-
   before(async () => {
-    deb = pack(lab);
-    names = await NameServer.serve('10.0.0.1'); // for the browser
-    for (const number of [1, 2, 3]) names.set(`tea-${number}`, [`10.0.0.1${number}`]);
-    names.set('tea.example', ['10.0.0.11', '10.0.0.12', '10.0.0.13']);
+    deb = process.env.LIVETEA_DEB ?? pack(lab);
+    names = await NameServer.serve('10.0.0.1');
+    authority = await Authority.start(names);
+    process.env.HOME = authority.browserHome();
     browser = await Browser.start();
-    await Promise.all([1, 2, 3].map(number => start(`tea-${number}`, `10.0.0.1${number}`, { [path.basename(deb)]: deb })));
-    machines.sort((a, b) => (a.name < b.name ? -1 : 1));
+    pointTo(await start(1));
   }, limit);
   after(async () => {
+    authority?.stop();
     await browser?.stop();
-    await lose(machines);
+    await guide.lose(guide.machines);
   }, limit);
 
-  test('Install: a chat that survives one of its machines', limit, async () => {
-    assert.match(await follow('Install'), /All 3 nodes are up\. Any one may fail\./);
-    kari = await browser.visit('http://tea-1:4000', '/lobby', { name: 'Kari' });
+  step('One server: from the package to the first message over https', async t => {
+    const since = Date.now(), said = await guide.follow('One server');
+    kari = (await browser.tab()).expectsLoss();
+    await kari.page.goto(/^https:\S+\/-\/join\/\S+/m.exec(said)[0]);
+    for (const [id, value] of Object.entries({ name: 'Kari', login: 'kari', password })) await kari.page.fill(`#${id}`, value);
+    await Promise.all([kari.page.waitForEvent('load'), kari.page.getByRole('button', { name: 'Join', exact: true }).click()]);
+    await kari.connected();
     await kari.say('Tea?');
-    const since = Date.now();
-    named('tea-1').unplug();
-    await kari.expectsLoss().backSince(since, 30_000);
-    await kari.say('tea-1 is away');
-    named('tea-1').plug();
-    await allIsWell(named('tea-1'));
-    assert.deepEqual(await texts(named('tea-1')), ['Tea?', 'tea-1 is away']);
-    await kari.context.close();
+    await kari.sees('Tea?');
+    const typed = guide.sections.get('One server').flatMap(({ commands }) => commands.split('\n')).length;
+    t.diagnostic(`${typed} commands, ${((Date.now() - since) / 1000).toFixed(1)} s`);
+    assert.equal(typed, 2);
+
+    const tea = guide.named('tea-1');
+    token = (await tea.must('livetea bots add writer --read 2>/dev/null')).trim();
+    assert.equal((await ask(tea.address, '/api/rooms', null, { headers: {} })).status, 401);
+    for (const where of ['/status', '/metrics']) assert.equal((await ask(tea.address, where)).status, 403);
+    assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /- write|restart|\/-\/join\//, 'a second run changes nothing');
   });
 
-  test('TLS and a login: the page is live through the proxy, for those with a password', limit, async () => {
-    await follow('TLS and a login');
-    kari = await browser.tab({ ignoreHTTPSErrors: true, httpCredentials: { username: 'kari', password: 'secret' } });
-    await kari.open('https://tea.example/');
-    await kari.giveName('Kari');
-    await kari.open('https://tea.example/lobby');
-    await kari.say('through the proxy');
-    assert.equal((await request('http://10.0.0.11/lobby', { headers: { host: 'tea.example' } })).headers.location, 'https://tea.example/lobby');
-    const tea = named('tea-1');
-    assert.match(await tea.must("ss -Hltn '( sport = :443 )'"), /\[::\]:443/);
-    assert.match(await tea.must('nginx -T'), /^worker_rlimit_nofile 65536;\nevents \{\s+worker_connections 32768;/m);
+  step('Add a machine: two join while people write, and the authority asks only the first', async t => {
+    await writeDuring(t, async () => {
+      await start(2);
+      assert.match(await guide.follow('Add a machine'), /Two voters are no safer than one/);
+      await start(3);
+      assert.match(await guide.follow('Add a machine'), /All 3 nodes are up\. Any one may fail\./);
+      pointTo(...guide.machines);
+    });
+    for (const machine of guide.machines) await assertNothingLost(machine);
+    await kari.connected();
+    await kari.say('three machines');
   });
 
-  test('Firewall: strangers reach only the proxies', limit, async () => {
-    const open = async () => (await Promise.all([443, 4000, 7000].map(async port => ((await listens('10.0.0.12', port)) ? port : [])))).flat();
-    assert.deepEqual(await open(), [443, 4000, 7000]);
-    await follow('Firewall');
-    assert.deepEqual(await open(), [443]);
-    await kari.say('behind the firewall');
-  });
-
-  test('When a machine fails: pages continue through the other proxies', limit, async () => {
-    const serving = [];
-    for (const machine of machines) {
-      if (await machine.must("ss -Htn state established '( sport = :443 )'")) serving.push(machine);
-    }
-    assert.equal(serving.length, 1);
-    const [gone] = serving, [other] = machines.filter(machine => machine !== gone);
-    const since = Date.now();
-    gone.unplug();
-    await kari.expectsLoss().backSince(since, 60_000);
-    await kari.say(`${gone.name} is away`);
-    assert.equal((await status(other)).members.find(member => member.name === gone.name).state, 'away');
-    gone.plug();
-    await allIsWell(other);
-    await allIsWell(gone);
-    assert.equal((await texts(gone)).at(-1), `${gone.name} is away`);
-  });
-
-  test('Backup: all messages are in it, and cron makes the next one', limit, async () => {
-    const tea = named('tea-1'), { length } = await texts(tea);
-    assert.match(await follow('Backup'), new RegExp(`^history +${length} events.*^All is well\\.`, 'ms'));
-    const [, user, command] = /^(?:\S+ ){5}(\S+) (.*)\n$/.exec(await tea.must('cat /etc/cron.d/livetea'));
-    assert.equal(user, 'root');
+  step('When a machine fails: without its node it leads to another, and nothing travels in clear', async () => {
+    const tea = guide.named('tea-1');
     await tea.must('systemctl stop livetea');
-    assert.match(await tea.must(command.replaceAll('\\%', '%')), new RegExp(`^${length} events`, 'm'));
-    await tea.must('test -s /var/backups/livetea-[1-7].bak; systemctl start livetea');
-    await allIsWell(tea);
-  });
-
-  test('Test it through the proxies', limit, async () => {
-    assert.match(await follow('Test it through the proxies'), /ok from tea-1\s.*ok from tea-2\s.*ok from tea-3\s/s);
-  });
-
-  test('Add a machine: its node can read the copied hooks file', limit, async () => {
-    await named('tea-1').must(`cd /etc/livetea
-      echo "build http://127.0.0.1:1/ whsec_$(openssl rand -base64 32) nowhere" >hooks
-      chmod 600 hooks
-      sed -i 's|^data_dir.*|&\\nhooks_file = /etc/livetea/hooks|' livetea.conf`);
-    const [one, two, three] = guide.get('Add a machine');
-    await type(one);
-    await start('tea-4', '10.0.0.14', { [path.basename(deb)]: deb });
-    await type(two);
-    await type(three);
-    await allIsWell(named('tea-4'));
-    assert.deepEqual(await texts(named('tea-4')), await texts(named('tea-1')));
-  });
-
-  test('Replace a machine', limit, async () => {
-    await lose([named('tea-2')]);
-    await until('another node leads', async () => !['tea-2', null].includes((await status(named('tea-1'))).cluster.leader));
-    await follow('Replace a machine');
-    await start('tea-2', '10.0.0.12', { [path.basename(deb)]: deb });
-    const [, two, three] = guide.get('Add a machine');
-    await type(two);
-    await type({ ...three, commands: three.commands.replaceAll('tea-4', 'tea-2') });
-    await allIsWell(named('tea-2'));
-    assert.deepEqual(await texts(named('tea-2')), await texts(named('tea-1')));
-  });
-
-  test('Change an address', limit, async () => {
-    await named('tea-2').readdress('10.0.0.22');
-    names.set('tea.example', ['10.0.0.11', '10.0.0.22', '10.0.0.13']);
-    await follow('Change an address');
-    await allIsWell(named('tea-1'));
-    await allIsWell(named('tea-2'));
-    assert.deepEqual([await listens('10.0.0.12', 443), await listens('10.0.0.22', 443)], [false, true]);
-    await kari.say('under a new address');
-  });
-
-  test('Remove a person: her open page is cut off', limit, async () => {
-    kari.expectsLoss().expected.push(/status of 403/);
-    await follow('Remove a person');
-    await until('her page is refused', async () => {
-      const logs = await Promise.all(machines.map(machine => machine.must('cat /var/log/nginx/access.log')));
-      return / kari .*GET \/live\/websocket\S* HTTP\/1.1" 403/.test(logs.join(''));
-    }, 20_000, 200);
-  });
-
-  test('When most machines are lost', limit, async () => {
-    const tea = named('tea-1'), before = await texts(tea);
-    await lose(machines.filter(machine => machine !== tea));
-    await until('the node knows that nothing can be sent', async () => (await tea.run('livetea status')).code === 3);
-    assert.deepEqual(await texts(tea), before, 'it still shows all messages');
-    await follow('When most machines are lost');
-    await until('somebody can write again', () => tea.must('livetea send lobby again --as Kari'));
-    assert.deepEqual(await texts(tea), [...before, 'again']);
-    await start('tea-3', '10.0.0.13', { [path.basename(deb)]: deb });
-    const [, two, three] = guide.get('Add a machine');
-    await type(two);
-    await type({ ...three, commands: three.commands.replaceAll('tea-4', 'tea-3') });
-    assert.deepEqual(await texts(named('tea-3')), [...before, 'again']);
-  });
-
-  test('Upgrade: from the previous release, back, and up again, while people write', limit, async t => {
-    release = previousRelease();
-    if (!release) return t.skip(noPreviousRelease);
-    await lose(machines);
-    const packages = { [path.basename(deb)]: repack(deb, lab, '0.2.0~old-1', release), [`new/${path.basename(deb)}`]: deb };
-    await Promise.all([1, 2, 3].map(number => start(`tea-${number}`, `10.0.0.1${number}`, packages)));
-    await follow('Install');
-    const programs = async () => [...new Set(await Promise.all(machines.map(machine => machine.must('sha256sum /usr/bin/livetea'))))];
-    const [old] = await programs();
-    const [up, back, finish] = guide.get('Upgrade');
-    const said = await writeDuring(async () => {
-      await type(up);
-      assert.ok(!(await programs()).includes(old));
-      await type({ ...back, where: 'tea-2' });
-      assert.equal((await programs()).length, 2);
-      await type({ ...up, where: 'tea-2' });
+    const heard = await overhear(async () => {
+      await until('a sign-in through tea-1', async () => (await ask(tea.address, '/api/sessions', { login: 'kari', password })).status === 201, 20_000, 500);
+      await kari.connected();
+      await kari.say('a secret recipe');
     });
-    await type(finish);
-    assert.deepEqual(await texts(named('tea-1')), said);
-    await until('tea-2 uses the newest format', async () => { // its status is up to a second old
-      const { cluster } = await status(named('tea-2'));
-      return cluster.format === cluster.format_possible;
+    assert.match(heard, /livetea\.internal/, 'the listener hears the machines');
+    for (const secret of [password, 'a secret recipe', token]) assert.ok(!heard.includes(secret), secret);
+    await assert.rejects(secure('https://livetea.internal/readyz', { address: '10.0.0.12', rejectUnauthorized: false }), 'a stranger is no machine');
+
+    // Without a quorum, people can still read.
+    await guide.named('tea-2').must('systemctl stop livetea');
+    await until('tea-3 is not ready', async () => (await guide.named('tea-3').run('livetea status --ready')).code !== 0, 20_000, 200);
+    for (const { address } of guide.machines) await until(`${address} shows pages`, async () => (await ask(address, '/-/sign-in')).status === 200, 20_000, 200);
+    for (const name of ['tea-1', 'tea-2']) await guide.named(name).must('systemctl start livetea');
+    for (const machine of guide.machines) await until('all is well', () => machine.must('livetea status'), 20_000, 200);
+  });
+
+  step('Backup', async () => {
+    assert.match(await guide.follow('Backup'), /^All is well\./m);
+    for (const machine of guide.machines) await machine.must('systemctl is-enabled livetea-backup.timer; systemctl is-active livetea-backup.timer');
+  });
+
+  step('the first machine is switched off for good; nothing is lost', async t => {
+    await writeDuring(t, async () => {
+      const since = Date.now();
+      await guide.lose([guide.named('tea-1')]);
+      await kari.backSince(since, 60_000);
+      await kari.say('tea-1 is gone');
     });
+    for (const machine of guide.machines) await assertNothingLost(machine);
   });
 
-  // The unit is that of 0.1.0. upgrade.mjs covers its data, so any older program will do here.
-  test('Upgrade from 0.1.0: as its manual had it installed', limit, async t => {
-    if (!release) return t.skip(noPreviousRelease);
-    await lose(machines);
-    await start('tea-1', '10.0.0.11', { 'new/livetea_new.deb': deb });
-    const tea = named('tea-1');
-    tea.copy(release, '/usr/bin/livetea');
-    await tea.must('cat >/etc/systemd/system/livetea.service', { input: call('git', '-C', top, 'show', '0628ad4:deploy/livetea.service') });
-    await tea.must(`chmod 755 /usr/bin/livetea
-      mkdir /etc/livetea
-      (umask 077 && livetea gen-secret >/etc/livetea/secret)
-      printf '[cluster]\nadvertise = 10.0.0.11:7000\n' >/etc/livetea/livetea.conf
-      systemctl enable --now livetea`);
-    await until('it takes a message', async () => (await tea.run('livetea send lobby old --as Kari')).code === 0);
-    await follow('Upgrade from 0.1.0');
-    assert.match(await tea.must('ps -C livetea -o user= -o args='), /^_livetea +\/usr\/bin\/livetea serve/);
-    assert.deepEqual(await texts(tea), ['old']);
+  // Caddy checks every 10 minutes whether a certificate is in the last third of its life.
+  step('a certificate is renewed, although the challenge reaches another machine', async () => {
+    const [two, three] = guide.machines, serial = async () => (await ask(three.address, '/livez')).serial;
+    pointTo(two);
+    const old = await serial();
+    await three.must(`cd /etc/caddy
+      cp Caddyfile /root/Caddyfile
+      caddy adapt 2>/dev/null | sed 's/"automation":{/&"renew_interval":"1s",/; s/"issuers":\\[{"ca"/"renewal_window_ratio":1,&/' >/root/soon.json
+      caddy reload --config /root/soon.json`);
+    await until('it has a new certificate', async () => (await serial()) !== old, 30_000, 200);
+    await three.must('systemctl reload caddy');
+    pointTo(two, three);
   });
 
-  test('every command of the guide was run', () => {
-    if (!release) for (const section of ['Upgrade', 'Upgrade from 0.1.0']) guide.delete(section);
-    assert.deepEqual([...guide.values()].flat().filter(({ commands }) => !typed.has(commands)), []);
+  step('Replace a machine: the proxies forget the old one', async () => {
+    await until('another node leads', async () => !['tea-1', null].includes((await status(guide.named('tea-2'))).cluster.leader));
+    await guide.follow('Replace a machine');
+    for (const machine of guide.machines) await until('Caddy forgets it', () => machine.must('! grep -F 10.0.0.11 /etc/caddy/livetea/site.caddy'), 20_000, 200);
   });
+
+  step('a machine that has lost its data founds no second chat, and joins again', async () => {
+    const [two, three] = guide.machines, tea = await start(1), [invite, join] = guide.sections.get('Add a machine');
+    await tea.must('apt install -y ./livetea_*.deb caddy');
+    assert.match((await tea.run(`livetea setup ${chat}`)).out, /is a chat already, at 10\.0\.0\.1[23]\. To add this machine/);
+    await guide.type({ ...invite, where: 'tea-2' });
+    await guide.type(join);
+
+    await three.must('systemctl stop livetea; mv /var/lib/livetea /root/lost; systemctl start livetea');
+    await until('it waits', async () => (await status(three)).node.role === 'joining', 20_000, 200);
+    await guide.type({ ...invite, where: 'tea-2' });
+    assert.match((await three.run(`livetea setup --join ${guide.token}`)).out, /run livetea members remove tea-3 first.*still valid/);
+    await until('it is removed', () => two.must('livetea members remove tea-3'), 20_000, 200);
+    assert.match(await three.must(`livetea setup --join ${guide.token}`), /All 3 nodes are up/);
+    await assertNothingLost(three);
+  });
+
+  step('When most machines are lost', async () => {
+    const tea = guide.named('tea-1');
+    await guide.lose(guide.machines.filter(machine => machine !== tea));
+    pointTo(tea);
+    await until('the node knows that nothing can be sent', async () => (await tea.run('livetea status')).code === 3, 20_000, 200);
+    await guide.follow('When most machines are lost');
+    await until('somebody can write again', async () => (await ask(tea.address, '/api/rooms/lobby/messages', { id: 'again', text: 'again' })).status === 201, 20_000, 200);
+    await assertNothingLost(tea);
+  });
+
+  step('Your own certificate: without an authority, and renewed by replacing the files', async () => {
+    const tea = guide.named('tea-1');
+    await kari.context.close();
+    authority.stop();
+    for (const round of ['first', 'second']) {
+      const { certificate, key } = selfSigned(round, [chat]);
+      tea.copy(certificate, '/root/chat.pem');
+      tea.copy(key, '/root/chat.key');
+      if (round === 'first') assert.match(await guide.follow('Your own certificate'), /chat\.example\.com is up/);
+      const ca = await tea.must('cat chat.pem');
+      await until(`Caddy shows the ${round} certificate`, async () => (await ask(tea.address, '/readyz', null, { ca })).status === 200, 20_000, 200);
+    }
+  });
+
+  step('every command of the guide was run', () => assert.deepEqual(guide.untyped(), []));
 });

@@ -8,6 +8,7 @@
 //   tea.unplug();                                     // it runs on, but nobody reaches it
 //
 // Neither systemd nor an SSH server runs there. systemctl.sh and scp.sh stand in for them.
+// With `system`, the disk starts as that folder, which debootstrap has made, and its systemd runs.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -58,7 +59,13 @@ export function apart(url) {
 const boot = `set -e
 root=$1/$HOST/root
 cd "$root"
-mount --bind /dev dev
+if [ -n "$SYSTEM" ]; then
+  mount -t tmpfs -o mode=755 none dev
+  cp -a /dev/null /dev/zero /dev/random /dev/urandom /dev/tty /dev/ptmx dev
+  mkdir dev/pts
+else
+  mount --bind /dev dev
+fi
 mount -t devpts -o ptmxmode=666 devpts dev/pts
 mount -t proc proc proc
 mount -t sysfs -o ro none sys
@@ -66,7 +73,7 @@ mount -t tmpfs -o mode=755 none run
 mount -t tmpfs -o mode=1777 none tmp
 mkdir -p run/systemd/system run/lab run/old
 rm -f usr/sbin/policy-rc.d
-install -m 755 "$2/systemctl.sh" usr/bin/systemctl
+[ -n "$SYSTEM" ] || install -m 755 "$2/systemctl.sh" usr/bin/systemctl
 install -m 755 "$2/scp.sh" usr/bin/scp
 mount --rbind --make-rslave "$1" run/lab
 pivot_root . run/old
@@ -74,11 +81,17 @@ cd /
 umount -l /run/old
 hostname "$HOST"
 ip link set lo up
+printf '127.0.0.1 localhost\\n127.0.1.1 %s\\n' "$HOST" >/etc/hosts
+if [ -n "$SYSTEM" ]; then
+  echo "$HOST" >/etc/hostname
+  mount -t cgroup2 none /sys/fs/cgroup
+  echo up
+  exec env -i container=test /lib/systemd/systemd
+fi
 mount -t tmpfs none /var/lib/dpkg/updates
 # Saves time: apt need not read what it cannot fetch, nor man-db look for new pages.
 mount -t tmpfs none /var/lib/apt/lists
 rm -f /var/lib/man-db/auto-update
-printf '127.0.0.1 localhost\\n127.0.1.1 %s\\n' "$HOST" >/etc/hosts
 echo up
 sleep infinity & wait`;
 
@@ -87,7 +100,7 @@ const environment = {
 };
 
 export class Machine {
-  static async start(name, address) {
+  static async start(name, address, system) {
     // While packages are installed on the real machine, a copy of dpkg's database could be
     // incomplete.
     await until('nobody installs packages here', () => fs.readdirSync('/var/lib/dpkg/updates').length === 0, 60_000);
@@ -95,9 +108,13 @@ export class Machine {
     Object.assign(machine, { name, card: `to-${name}` });
     const dir = path.join(lab, name);
     for (const part of ['upper', 'work', 'root']) fs.mkdirSync(path.join(dir, part), { recursive: true });
-    call('mount', '-t', 'overlay', '-o', `lowerdir=/,upperdir=${dir}/upper,workdir=${dir}/work`, name, `${dir}/root`);
-    machine.holder = spawn('unshare', ['--mount', '--propagation', 'slave', '--net', '--uts', '--ipc', '--pid', '--fork', '--kill-child',
-      'bash', '-c', boot, 'bash', lab, path.dirname(fileURLToPath(import.meta.url))], { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, HOST: name } });
+    call('mount', '-t', 'overlay', '-o', `lowerdir=${system ?? '/'},upperdir=${dir}/upper,workdir=${dir}/work`, name, `${dir}/root`);
+    // Each systemd gets a control group of its own.
+    if (system) machine.group = fs.mkdtempSync(`${call('findmnt', '-nfo', 'TARGET', '-t', 'cgroup2').trim()}/livetea-`);
+    const enter = system ? `echo $$ >${machine.group}/cgroup.procs; ` : '';
+    machine.holder = spawn('sh', ['-ec', `${enter}exec unshare "$@"`, 'sh', ...(system ? ['--cgroup'] : []),
+      '--mount', '--propagation', 'slave', '--net', '--uts', '--ipc', '--pid', '--fork', '--kill-child',
+      'bash', '-c', boot, 'bash', lab, path.dirname(fileURLToPath(import.meta.url))], { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, HOST: name, SYSTEM: system ?? '' } });
     await new Promise((resolve, reject) => {
       machine.holder.stdout.once('data', resolve);
       machine.holder.once('close', code => reject(new Error(`${name} does not start: ${code}`)));
@@ -109,6 +126,7 @@ export class Machine {
     call('ip', 'link', 'add', machine.card, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', machine.pid);
     call('ip', 'link', 'set', machine.card, 'master', 'switch', 'up');
     await machine.readdress(address);
+    if (system) await until('systemd runs', async () => /running|degraded/.test((await machine.run('systemctl is-system-running')).out), 60_000, 200);
     return machine;
   }
 
@@ -140,6 +158,9 @@ export class Machine {
     return this.must(`ip address flush dev eth0; ip address add ${address}/24 dev eth0; ip link set eth0 up`);
   }
 
+  /* Makes the test's name server (name_server.mjs) its own. */
+  useNameServer() { return this.must("rm -f /etc/resolv.conf; echo 'nameserver 10.0.0.1' >/etc/resolv.conf"); }
+
   /* Copies a file of the real machine to a path there. */
   copy(from, to) {
     const file = path.join(lab, this.name, 'root', to);
@@ -163,6 +184,7 @@ export class Machine {
     const ended = new Promise(resolve => { this.holder.once('exit', resolve); });
     this.holder.kill('SIGKILL');
     await ended;
+    if (this.group) await until('its processes have ended', () => spawnSync('find', [this.group, '-type', 'd', '-delete']).status === 0);
     call('umount', '-l', path.join(lab, this.name, 'root'));
     fs.rmSync(path.join(lab, this.name), { recursive: true });
   }

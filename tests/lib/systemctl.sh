@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Stands in for systemctl on the machines of machines.mjs, where systemd does not run. It starts the
 # unit's program as the unit's user, with its state directory and credential. It has no sandbox, and
-# restarts nothing. What a service prints goes to /run/log/NAME.
+# restarts nothing, and its timers never fire. What a service prints goes to /run/log/NAME.
 set -euo pipefail
 
 mkdir -p /run/units /run/log
@@ -9,14 +9,16 @@ mkdir -p /run/units /run/log
 said() { sed -n "s/^$1=//p" "$file"; } # a setting of the unit
 find_unit() {
     name=${1%.service}
-    for file in /{etc,lib}/systemd/system/"$name.service"; do
+    [[ $name == *.timer ]] && unit=$name || unit=$name.service
+    for file in /{etc,lib}/systemd/system/"$unit"; do
         [ ! -e "$file" ] || return 0
     done
-    echo "Unit $name.service not found." >&2
+    echo "Unit $unit not found." >&2
     exit 5
 }
+is_passive() { [ "$(said Type)" = oneshot ] || [[ $name == *.timer ]]; }
 pid() { cat "$(said PIDFile | grep . || echo "/run/units/$name")" 2>/dev/null; }
-is_active() { [ -e "/run/units/$name" ] && { [ "$(said Type)" = oneshot ] || kill -0 "$(pid)"; } 2>/dev/null; }
+is_active() { [ -e "/run/units/$name" ] && { is_passive || kill -0 "$(pid)"; } 2>/dev/null; }
 
 run() { # a command line of the unit
     local words
@@ -26,22 +28,30 @@ run() { # a command line of the unit
 
 start() {
     ! is_active || return 0
-    local line
-    line=$(said ExecStart)
+    local line variables
+    line=$(said ExecStart | sed 's/\$\$/$/g; s/%%/%/g')
+    variables=$(said EnvironmentFile)
+    set -a
+    # shellcheck source=/dev/null
+    [ ! -e "${variables#-}" ] || . "${variables#-}"
+    set +a
     case $(said Type) in
-    oneshot | forking)
+    oneshot | forking | '')
         run "$line"
-        touch "/run/units/$name"
+        [[ $(said Type) == oneshot && $(said RemainAfterExit) != yes ]] || touch "/run/units/$name"
         return
         ;;
     esac
-    local user state credential credentials=/run/credentials/$name
-    user=$(said User)
+    local user state credential credentials=/run/credentials/$name powers=()
+    user=$(said User | grep . || echo root)
     [ "$(said DynamicUser)" != yes ] || user=61200
-    state=/var/lib/$(said StateDirectory)
-    mkdir -p "$state"
-    chmod 700 "$state"
-    chown -R "$user:$user" "$state"
+    [ -z "$(said AmbientCapabilities)" ] || powers=(--{inh,ambient}-caps=+net_bind_service)
+    state=/var/lib/$(said StateDirectory | grep . || echo "$name")
+    if [ "$user" != root ]; then
+        mkdir -p "$state"
+        chmod 700 "$state"
+        chown -R "$user:$user" "$state"
+    fi
     install -d -m 500 -o "$user" "$credentials"
     for credential in $(said LoadCredential); do
         local from=${credential#*:}
@@ -51,14 +61,20 @@ start() {
     eval "line=($line)"
     # The shell writes down its process id, which the program then keeps.
     # shellcheck disable=SC2016
-    STATE_DIRECTORY=$state CREDENTIALS_DIRECTORY=$credentials setsid sh -c 'echo $$ >"$0"; exec "$@"' \
-        "/run/units/$name" setpriv --reuid "$user" --regid "$user" --clear-groups "${line[@]}" \
+    rm -f "/run/units/$name"
+    HOME=$state STATE_DIRECTORY=$state CREDENTIALS_DIRECTORY=$credentials setsid sh -c 'echo $$ >"$0"; exec "$@"' \
+        "/run/units/$name" setpriv --reuid "$user" --regid "$user" --clear-groups "${powers[@]}" "${line[@]}" \
         </dev/null >>"/run/log/$name" 2>&1 &
     until [ -s "/run/units/$name" ]; do sleep 0.01; done
+    # Only Caddy has this type.
+    while [ "$(said Type)" = notify ] && ! grep -q 'serving initial' "/run/log/$name"; do
+        is_active
+        sleep 0.05
+    done
 }
 
 stop() {
-    if is_active && [ "$(said Type)" != oneshot ]; then
+    if is_active && ! is_passive; then
         local process
         process=$(pid)
         kill -TERM "$process"
@@ -66,6 +82,8 @@ stop() {
     fi
     rm -f "/run/units/$name"
 }
+
+reload() { MAINPID=$(pid || true) run "$(said ExecReload)"; }
 
 now=
 words=()
@@ -81,7 +99,7 @@ verb=$1
 shift
 for unit in "$@"; do
     find_unit "$unit"
-    wanted=/etc/systemd/system/multi-user.target.wants/$name.service
+    wanted=/etc/systemd/system/$(said WantedBy).wants/$unit
     case $verb in
     enable)
         mkdir -p "${wanted%/*}"
@@ -94,10 +112,13 @@ for unit in "$@"; do
         ;;
     is-enabled) if [ -e "$wanted" ]; then echo enabled; else echo disabled && exit 1; fi ;;
     is-active) is_active || exit 3 ;;
+    is-failed) [ -e "/run/units/$name" ] && ! is_active || exit 1 ;;
     start | stop) "$verb" ;;
     restart) stop && start ;;
     try-restart) ! is_active || { stop && start; } ;;
-    reload) MAINPID=$(pid || true) run "$(said ExecReload)" ;;
+    reload) reload ;;
+    reload-or-restart) if is_active; then reload; else start; fi ;;
+    try-reload-or-restart) ! is_active || reload ;;
     *)
         echo "systemctl: this stand-in does not know '$verb'" >&2
         exit 1

@@ -1,0 +1,81 @@
+// Types the commands of a document in docs/ on machines (machines.mjs), as a reader would.
+//
+//   const guide = new Guide('guide.md');
+//   await guide.start('tea-1', '10.0.0.11', { 'livetea_1.deb': deb });
+//   await guide.follow('One server');
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { top } from './cluster.mjs';
+import { Machine } from './machines.mjs';
+
+/* Returns each section's blocks of commands, and on which machine each block is typed. */
+export function sectionsOf(name) {
+  const sections = new Map();
+  let blocks, before = '';
+  for (const paragraph of fs.readFileSync(path.join(top, 'docs', name), 'utf8').split('\n\n')) {
+    const heading = /^## (.*)/.exec(paragraph)?.[1];
+    if (heading) sections.set(heading, blocks = []);
+    if (paragraph.startsWith('    ')) {
+      const where = /\bOn\s([^.]+):$/.exec(before)?.[1].replace(/\s+/g, ' ');
+      assert.ok(where, `${name} does not say on which machine:\n${paragraph}`);
+      blocks.push({ where, commands: paragraph.replace(/^ {4}/gm, '') });
+    }
+    before = paragraph;
+  }
+  return sections;
+}
+
+/* These sections of guide.md need an older release, which has no `setup`. by_hand.mjs types them. */
+export const upgrades = ['Upgrade', 'Upgrade from 0.1.0'];
+
+/* Commands that ask questions, and the answers. */
+const answers = [[/openssl passwd/, 'secret\nsecret\n'], [/recover/, 'yes\n'], [/apt install/, 'y\n']];
+
+export class Guide {
+  machines = [];
+  #typed = new Set();
+
+  constructor(name) { this.sections = sectionsOf(name); }
+
+  named(name) { return this.machines.find(machine => machine.name === name); }
+
+  /* `files` are copied into root's home. */
+  async start(name, address, files, system) {
+    const machine = await Machine.start(name, address, system);
+    for (const [to, from] of Object.entries(files)) machine.copy(from, `/root/${to}`);
+    this.machines.push(machine);
+    return machine;
+  }
+
+  /* Deletes these machines and their disks. */
+  async lose(lost) {
+    for (const machine of lost) {
+      assert.doesNotMatch((await machine.run('cat /run/log/livetea*')).out, /Sanitizer|runtime error:/, machine.name);
+      await machine.remove();
+    }
+    this.machines = this.machines.filter(machine => !lost.includes(machine));
+  }
+
+  /* Resolves to the output of one of the machines. TOKEN stands for the last one that was printed. */
+  async type({ where, commands }) {
+    this.#typed.add(commands);
+    const input = answers.find(([asks]) => asks.test(commands))?.[1];
+    const one = machine => machine.must(commands.replace('TOKEN', this.token), { input, terminal: true });
+    if (/^all /.test(where)) return (await Promise.all(this.machines.map(one)))[0];
+    const chosen = where === 'each machine in turn' ? this.machines : [where === 'the new machine' ? this.machines.at(-1) : this.named(where)];
+    let said;
+    for (const machine of chosen) said = await one(machine);
+    this.token = /^lvj_\S+/m.exec(said)?.[0] ?? this.token;
+    return said;
+  }
+
+  /* Types a whole section. Resolves to the output of its last block. */
+  async follow(section) {
+    let said;
+    for (const block of this.sections.get(section)) said = await this.type(block);
+    return said;
+  }
+
+  untyped() { return [...this.sections.values()].flat().filter(({ commands }) => !this.#typed.has(commands)); }
+}
