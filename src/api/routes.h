@@ -78,7 +78,7 @@
       ROUTE_DELETES, FOR_ADMINS, handle_reaction_removal)                                          \
     X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,            \
       handle_webhook_skip)                                                                         \
-    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, handle_backup)                 \
+    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_backup)  \
     X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,               \
       handle_change)                                                                               \
     X(ROUTE_SIGN_IN_PAGE, "/-/sign-in", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)    \
