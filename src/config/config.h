@@ -57,7 +57,8 @@ struct config {
         char admin_listen[ADDRESS_MAX + 1]; /* empty: the same as `listen` */
         char public_url[URL_MAX + 1];       /* without a final slash */
         bool behind_proxy;
-        bool admin_token; /* accept the administrator's fixed token */
+        char trusted_proxies[CONFIG_LIST_MAX + 1]; /* see web/conn.h; separated by blanks */
+        bool admin_token;                          /* accept the administrator's fixed token */
         char user_header[CONFIG_HEADER_MAX +
                          1]; /* see proxy_login.h; empty: no names from a login */
         char user_header_from[CONFIG_LIST_MAX + 1]; /* separated by blanks; empty: loopback */

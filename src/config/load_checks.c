@@ -244,6 +244,9 @@ static void check_login(struct load *load)
                     "needs behind_proxy: only a proxy may set this header");
     if (config->http.user_header_from[0] != '\0' && config->http.user_header[0] == '\0')
         load_report(load, "http", "user_header_from", "needs user_header");
+    if (config->http.trusted_proxies[0] != '\0' && !config->http.behind_proxy)
+        load_report(load, "http", "trusted_proxies",
+                    "needs behind_proxy: without it, X-Forwarded-For is ignored");
 }
 
 static void check_provider(struct load *load)

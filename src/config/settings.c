@@ -1,4 +1,4 @@
-/* Checks return constant sentences. The caller puts the position before them and frees nothing.
+/* Checks return static sentences. The caller puts the position before them and frees nothing.
  */
 #include "config/settings.h"
 
@@ -214,9 +214,16 @@ static const char *header_problem(struct slice name)
 
 static const char *proxies_problem(struct slice list)
 {
-    while (list.len > 0)
-        if (!ip_is_range(slice_cut(&list, ' ')))
-            return "must be IP addresses such as 10.0.0.5 and 10.1.0.0/16";
+    static char error_message[160]; /* as in set_number */
+    while (list.len > 0) {
+        struct slice entry = slice_cut(&list, ' ');
+        if (ip_is_range(entry)) continue;
+        entry = slice_first(entry, 80);
+        snprintf(error_message, sizeof error_message,
+                 "must be IP addresses such as 10.0.0.5 and 10.1.0.0/16, not '%.*s'",
+                 (int)entry.len, entry.at);
+        return error_message;
+    }
     return NULL;
 }
 
@@ -304,6 +311,11 @@ const struct setting settings[] = {
      .place = offsetof(struct config, http.behind_proxy),
      .help = "Take the browser's address from the last element of X-Forwarded-For, and do not send "
              "browsers a list of nodes."},
+    {"http", "trusted_proxies", "LIST", TEXT_AT(http.trusted_proxies), .check = proxies_problem,
+     .is_list = true, .derived = "none",
+     .help = "With behind_proxy: further proxies in front of yours, such as a CDN's networks: "
+             "192.0.2.0/24, 2001:db8::/32. The browser's address is the last one in "
+             "X-Forwarded-For that is not listed here. At most 2040 bytes."},
     {"http", "user_header", "NAME", TEXT_AT(http.user_header), .check = header_problem,
      .derived = "off: people choose their names",
      .help = "The header in which a proxy with a login names the person, such as X-Remote-User. "

@@ -86,7 +86,10 @@ struct conn_limits {
     size_t out_max;       /* bytes; 0 = CONN_OUT_MAX */
     size_t responses_max; /* bytes; 0 = RESPONSES_HELD_MAX */
     size_t message_max;   /* bytes in one message; 0 = WS_MESSAGE_MAX */
-    bool behind_proxy;    /* take the client's address from the last element of X-Forwarded-For */
+    bool behind_proxy;    /* take the client's address from X-Forwarded-For */
+    /* The client is the last address in X-Forwarded-For that is not in this list (base/ip.h). The
+     * list must outlive the server. */
+    struct slice trusted_proxies;
 };
 
 struct conn_server;

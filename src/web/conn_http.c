@@ -205,10 +205,13 @@ static void conn_reject_upgrade(struct conn *conn, int status)
     }
 }
 
-/* Takes the client's address from the last element of X-Forwarded-For, which our proxy appends. */
+/* Takes the client's address from X-Forwarded-For. Each proxy appends its peer, so this reads from
+ * the end, past the trusted proxies. The client may have made up everything before its address. */
 static void conn_believe_proxy(struct conn *conn, const struct http_request *request)
 {
-    struct slice text = {NULL, 0};
+    enum { HOPS_MAX = 16 };
+    struct slice text = {NULL, 0}, hops[HOPS_MAX]; /* a ring of the last elements */
+    size_t count = 0;
     char counted[ADDRESS_TEXT_MAX + 1];
 
     for (size_t i = 0; i < request->headers_count; i++) {
@@ -216,9 +219,14 @@ static void conn_believe_proxy(struct conn *conn, const struct http_request *req
         struct slice rest = request->headers[i].value;
         if (name.len != 15 || strncasecmp(name.at, "X-Forwarded-For", name.len) != 0) continue;
         while (rest.len > 0)
-            text = slice_trim(slice_cut(&rest, ','));
+            hops[count++ % HOPS_MAX] = slice_trim(slice_cut(&rest, ','));
     }
-    text = address_counted(text, counted);
+    for (size_t back = 1; back <= count && back <= HOPS_MAX; back++) {
+        struct slice hop = hops[(count - back) % HOPS_MAX];
+        struct slice address = address_counted(hop, counted);
+        if (address.len > 0) text = address;
+        if (!address_is_among(hop, conn->server->limits.trusted_proxies)) break;
+    }
     if (text.len == 0) return;
     struct address *before = conn->address;
     conn->address = ip_counts_enter(&conn->server->addresses, text);

@@ -40,18 +40,34 @@ static bool split_port(struct slice text, struct slice *host)
     return slice_to_u64(rest, &port) && port <= UINT16_MAX;
 }
 
+/* Copies the host, without port and zone, into `name`, which is filled with zeros. */
+static bool take_host(struct slice text, char name[ADDRESS_TEXT_MAX + 1])
+{
+    struct slice host = {NULL, 0};
+    if (!split_port(text, &host)) return false;
+    host = slice_cut(&host, '%');
+    if (host.len == 0 || host.len > ADDRESS_TEXT_MAX) return false;
+    memcpy(name, host.at, host.len);
+    return strlen(name) == host.len;
+}
+
+bool address_is_among(struct slice text, struct slice list)
+{
+    char name[ADDRESS_TEXT_MAX + 1] = "";
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+    if (list.len == 0 || !take_host(text, name)) return false;
+    if (uv_ip4_addr(name, 0, &v4) == 0) return ip_is_among((struct sockaddr *)&v4, list);
+    return uv_ip6_addr(name, 0, &v6) == 0 && ip_is_among((struct sockaddr *)&v6, list);
+}
+
 struct slice address_counted(struct slice text, char room[ADDRESS_TEXT_MAX + 1])
 {
     const struct slice none = {NULL, 0};
-    struct slice host = {NULL, 0};
     char name[ADDRESS_TEXT_MAX + 1] = "";
     uint8_t bytes[IP_BYTES] = {0};
 
-    if (!split_port(text, &host)) return none;
-    host = slice_cut(&host, '%');
-    if (host.len == 0 || host.len > ADDRESS_TEXT_MAX) return none;
-    memcpy(name, host.at, host.len);
-    if (strlen(name) != host.len) return none;
+    if (!take_host(text, name)) return none;
     const uint8_t *v4 = bytes;
     if (uv_inet_pton(AF_INET, name, bytes) != 0) {
         if (uv_inet_pton(AF_INET6, name, bytes) != 0) return none;

@@ -19,8 +19,10 @@ struct ip_counts {
 
 /* Reduces an address, as a socket or a proxy writes it, to the part that counts: "192.0.2.1" or
  * "2001:db8:0:1::/64", written into `room`. Accepts a port, brackets and an IPv6 zone. Returns an
- * empty slice if `text` is not an address. */
+ * empty slice and leaves `room` unchanged if `text` is not an address. */
 struct slice address_counted(struct slice text, char room[ADDRESS_TEXT_MAX + 1]);
+/* Is such an address in `list` (base/ip.h)? All of its bits count here. */
+bool address_is_among(struct slice text, struct slice list);
 
 /* Counts a connection and returns its entry. Cuts `text` at ADDRESS_TEXT_MAX. */
 struct address *ip_counts_enter(struct ip_counts *addresses, struct slice text);

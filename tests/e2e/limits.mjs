@@ -318,3 +318,16 @@ describe('messages and sockets of one client', () => {
     });
   });
 });
+
+test('people behind a trusted proxy each have their own limit', { timeout: deadline(60_000) }, async () => {
+  const proxied = await another(['--http-threads', '1', '--chat-rate', '1', '--chat-rate-window', '1h', '--http-behind-proxy', 'true',
+    '--http-public-url', 'http://tea.example', '--http-trusted-proxies', '203.0.113.0/24']);
+  let sent = 0;
+  const accepted = async forwardedFor => {
+    const answers = await Promise.all(Array.from({ length: 15 }, (_, i) => postJson(`${proxied.url}/api/rooms/lobby/messages`,
+      { sender: `name-${sent++}`, text: 'x' }, { 'x-forwarded-for': forwardedFor(i) })));
+    return answers.filter(answer => answer.status === 201).length;
+  };
+  assert.equal(await accepted(i => `192.0.2.${i}, 203.0.113.7`), 15);
+  assert.equal(await accepted(i => `192.0.2.${i}, 198.51.100.1, 203.0.113.${i}`), 10, 'one client that makes up addresses');
+});

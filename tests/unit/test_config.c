@@ -573,6 +573,21 @@ static void names_from_a_login_need_a_proxy(void **state)
     assert_error(fixture, "[http]\nuser_header_from = private\n", "must be IP addresses");
 }
 
+static void trusted_proxies_take_the_list_of_a_cdn(void **state)
+{
+    struct fixture *fixture = *state;
+    char text[4096] = "[http]\nbehind_proxy = true\npublic_url = https://tea.example\n"
+                      "trusted_proxies = 192.0.2.0/24";
+    for (int i = 0; i < 40; i++)
+        snprintf(text + strlen(text), 64, ", 2001:db8:aaaa:bbbb:cccc:dddd:eeee:%d00/120", i + 10);
+    assert_loads(fixture, text);
+    assert_non_null(strstr(fixture->config.http.trusted_proxies, "/24 2001:db8:"));
+    assert_non_null(strstr(fixture->config.http.trusted_proxies, ":4900/120"));
+    snprintf(text + strlen(text), 64, "\n  10.0.0.0/33\n");
+    assert_error(fixture, text, "not '10.0.0.0/33'\n");
+    assert_error(fixture, "[http]\ntrusted_proxies = 10.0.0.5\n", "needs behind_proxy");
+}
+
 static void http_inside_lists_addresses_and_networks(void **state)
 {
     struct fixture *fixture = *state;
@@ -630,6 +645,7 @@ int main(void)
         TEST(a_cluster_needs_a_secret_that_others_cannot_read),
         TEST(a_proxy_needs_a_public_url),
         TEST(names_from_a_login_need_a_proxy),
+        TEST(trusted_proxies_take_the_list_of_a_cdn),
         TEST(http_inside_lists_addresses_and_networks),
         TEST(addresses_of_two_listeners_must_differ),
     };

@@ -152,6 +152,29 @@ static void x_forwarded_for_counts_only_behind_a_proxy(void **state)
     }
 }
 
+static void the_client_is_the_last_address_that_is_not_a_trusted_proxy(void **state)
+{
+#define FOUR_HOPS ", 10.0.0.1, 10.0.0.1, 10.0.0.1, 10.0.0.1"
+    struct test_server *server = *state;
+    const struct conn_limits limits = {.behind_proxy = true,
+                                       .trusted_proxies = slice_of("10.0.0.0/8 2001:db8::5")};
+    static const char *const table[][2] = {
+        {"192.0.2.9, 192.0.2.7, 10.1.2.3:443, [2001:db8::5]:443", "192.0.2.7"},
+        {"192.0.2.9, 10.1.2.3, 192.0.2.7", "192.0.2.7"},
+        {"192.0.2.7\r\nX-Forwarded-For: ::ffff:10.1.2.3", "192.0.2.7"},
+        {"192.0.2.9, 2001:db8::6", "2001:db8::/64"}, /* only a neighbour of the proxy */
+        {"10.0.0.2, 10.0.0.3", "10.0.0.2"},
+        {"192.0.2.9, unknown, 10.0.0.3", "10.0.0.3"},
+        {"192.0.2.9" FOUR_HOPS FOUR_HOPS FOUR_HOPS FOUR_HOPS, "10.0.0.1"}};
+
+    for (size_t i = 0; i < sizeof table / sizeof *table; i++) {
+        test_server_limit(server, &limits);
+        (void)upgrade_behind_proxy(server, table[i][0]);
+        UNTIL(server, server->browsers_count == 1);
+        assert_true(slice_is(conn_ip(server->browsers[0]), table[i][1]));
+    }
+}
+
 static void an_ipv6_network_counts_as_one_address(void **state)
 {
     struct test_server *server = *state;
@@ -173,6 +196,7 @@ int main(void)
         SERVER_TEST(the_last_of_many_new_connections_gets_an_answer),
         SERVER_TEST(one_address_gets_no_more_than_its_limit),
         SERVER_TEST(x_forwarded_for_counts_only_behind_a_proxy),
+        SERVER_TEST(the_client_is_the_last_address_that_is_not_a_trusted_proxy),
         SERVER_TEST(an_ipv6_network_counts_as_one_address),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -281,7 +281,8 @@ static struct conn_server *new_server(struct web_thread *thread, const struct co
                                       config->http.threads,
                    .per_address_max = config->http.max_per_address,
                    .out_max = queue > CONN_OUT_MAX ? queue : CONN_OUT_MAX,
-                   .behind_proxy = config->http.behind_proxy},
+                   .behind_proxy = config->http.behind_proxy,
+                   .trusted_proxies = slice_from(config->http.trusted_proxies)},
         .every = slice_make(every, (size_t)len),
         .admin = is_admin};
     thread->servers_open++;
