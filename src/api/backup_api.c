@@ -7,11 +7,16 @@
 #include "base/clock.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
+#include "node/worker/page_markers.h"
+#include "node/worker/viewers.h"
 #include "node/worker/web_thread.h"
 #include "store/backup.h"
 #include "store/read_all.h"
 
 enum { GONE_MS = 5000 }; /* a voter that is away for longer counts as gone */
+
+static_assert(BACKUP_RESPONSE_BYTES + READ_LASTING_BUCKET_MAX * READ_RECORD_SIZE < RESPONSE_MAX,
+              "a response has room for one more bucket of read markers");
 
 int backup_portion_parse(struct backup_portion *portion, struct slice query, struct errmsg *errmsg)
 {
@@ -19,6 +24,13 @@ int backup_portion_parse(struct backup_portion *portion, struct slice query, str
     bool is_good = true;
     portion->is_stale = slice_is(query, "stale") || slice_is(query, "stale=");
     if (query.len == 0 || portion->is_stale) return 0;
+    portion->is_markers = slice_starts(query, slice_of("markers="));
+    if (portion->is_markers) {
+        slice_cut(&query, '=');
+        if (slice_to_u64(query, &portion->bucket) && portion->bucket < READ_BUCKETS) return 0;
+        errmsg_set(errmsg, "'markers' must be a bucket from 0 to %d.", READ_BUCKETS - 1);
+        return ERR_FORMAT;
+    }
     while (is_good && query.len > 0) {
         struct slice value = slice_cut(&query, '&');
         struct slice name = slice_cut(&value, '=');
@@ -28,8 +40,9 @@ int backup_portion_parse(struct backup_portion *portion, struct slice query, str
         is_good = place != NULL && *place == 0 && slice_to_u64(value, place) && *place > 0;
     }
     if (is_good && portion->from > 0 && portion->to >= portion->from) return 0;
-    errmsg_set(errmsg, "The parameters here are 'from' and 'to', the numbers of the first and the "
-                       "last event, or 'stale' for the head of an incomplete history.");
+    errmsg_set(errmsg,
+               "The parameters here are 'from' and 'to', the numbers of the first and the "
+               "last event, or 'stale' for the head of an incomplete history, or 'markers'.");
     return ERR_FORMAT;
 }
 
@@ -105,6 +118,17 @@ static void give(struct request_context *ctx, struct slice body)
                                                  .headers = buf_slice(&headers),
                                                  .body = body});
     buf_close(&headers);
+}
+
+static void give_markers(struct request_context *ctx, size_t bucket)
+{
+    const struct markers_view *view = &viewers_markers(ctx->thread->viewers)->view;
+    struct buf body;
+    buf_init(&body, RESPONSE_MAX);
+    for (; bucket < READ_BUCKETS && body.len < BACKUP_RESPONSE_BYTES; bucket++)
+        if (view->buckets[bucket] != NULL) buf_add(&body, shared_slice(view->buckets[bucket]));
+    give(ctx, buf_slice(&body));
+    buf_close(&body);
 }
 
 static void drop(struct copy *copy)
@@ -208,6 +232,10 @@ void handle_backup(struct request_context *ctx, const struct http_request *reque
     }
     if (report == NULL) {
         context_starting(ctx);
+        return;
+    }
+    if (portion.is_markers) {
+        give_markers(ctx, (size_t)portion.bucket);
         return;
     }
     bool is_head = portion.from == 0;

@@ -3,6 +3,8 @@
  *     GET /api/cluster/backup                  the head of a backup (store/backup.h)
  *     GET /api/cluster/backup?stale            the same, even if this node may lack messages
  *     GET /api/cluster/backup?from=N&to=M      events from N on, as many as fit
+ *     GET /api/cluster/backup?markers=B        read markers (store/read_markers.h) of whole buckets
+ *                                              from B on, as many as fit; empty if none is left
  *
  * A head covers every message that any node acknowledged before the request. The domain thread asks
  * the leader to make sure (MSG_BARRIER). If it gets no response, the client gets 503.
@@ -15,9 +17,11 @@
 
 /* ---- for tests; pure ---- */
 
-struct backup_portion { /* a request for the head, if `from` is 0 */
+struct backup_portion { /* a request for the head, unless it has `from` or `is_markers` */
     uint64_t from, to;
     bool is_stale; /* only for a head */
+    bool is_markers;
+    uint64_t bucket; /* the first one of the read markers */
 };
 
 /* Is a majority of the voters away for more than a moment, so that no leader will answer? */

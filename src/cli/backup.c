@@ -1,4 +1,4 @@
-/* A copy of the history of a running node in a file: head, events, end (store/backup.h).
+/* A copy of the history of a running node in a file (store/backup.h).
  *
  * --force replaces an older backup whose history is part of the new one. A longer history of the
  * same cluster is never replaced. Any other file is kept under another name.
@@ -9,13 +9,15 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/little_endian.h"
 #include "chat/event.h"
 #include "cli/history.h"
 #include "cli/new_file.h"
 
 static const struct option_spec backup_options[] = {
-    HISTORY_OPTION_ROWS, [HISTORY_FORCE] = {.name = "force",
-                                            .help = "Replace FILE if it is there."}};
+    HISTORY_OPTION_ROWS,
+    [HISTORY_FORCE] = {.name = "force", .help = "Replace FILE if it is there."},
+    [HISTORY_QUIET] = {.name = "quiet", .help = "Print nothing on success."}};
 
 enum old_kind {
     OLD_NOTHING,   /* no file, or an empty one */
@@ -97,6 +99,15 @@ static int on_event(void *owner, const struct event *event, struct slice framed)
     return new_file_write(&backup->file, framed);
 }
 
+static int on_marker(void *owner, struct slice record)
+{
+    struct backup *backup = owner;
+    char length[4];
+    little_store(length, BACKUP_MARKER, sizeof length);
+    int code = new_file_write(&backup->file, slice_make(length, sizeof length));
+    return code != 0 ? code : new_file_write(&backup->file, record);
+}
+
 static int write_head(struct backup *backup)
 {
     struct buf head;
@@ -115,6 +126,8 @@ static int copy_all(struct backup *backup)
     if (code == 0) code = reject_shorter(backup);
     if (code == 0) code = write_head(backup);
     if (code == 0) code = history_read(&backup->history, on_event, backup);
+    if (code == 0 && backup->history.head.version >= BACKUP_MARKERS_VERSION)
+        code = history_read_markers(&backup->history, on_marker, backup);
     if (code != 0) return code;
     backup_end_encode(end, &backup->history.head);
     code = new_file_write(&backup->file, slice_make(end, sizeof end));
@@ -131,25 +144,27 @@ static int run_backup(const struct cli *cli, int argc, char *const *argv)
                               .command = "backup",
                               .path = backup.history.path,
                               .may_replace = backup.history.force,
-                              .way_out = "--force replaces it"};
+                              .way_out = "--force replaces it",
+                              .is_quiet = backup.history.is_quiet};
     if (new_file_is_stream(file) && cli->is_terminal)
         return cli_usage_error(cli, "backup", "a backup is nothing to read");
     code = new_file_open(file);
     if (code != 0) return cli_finish(cli, code);
     code = new_file_close(file, copy_all(&backup));
-    if (code == 0)
+    if (code == 0 && !file->is_quiet)
         history_tell(&backup.history, file->bytes, new_file_is_stream(file) ? cli->err : cli->out);
     return cli_finish(cli, code);
 }
 
 const struct cli_command backup_command = {
     .name = "backup",
-    .arguments = "FILE [--force] [--stale]",
+    .arguments = "FILE [--force] [--stale] [--quiet]",
     .summary = "copies the whole history of a running node into a file",
     .help =
-        "The copy has every message that was acknowledged before it began, and the list of\n"
-        "members. A node that cannot be sure of that refuses, and the next one is asked. With\n"
-        "--stale the copy may lack messages that only other nodes have.\n"
+        "The copy has every message that was acknowledged before it began. A node that cannot be\n"
+        "sure of that refuses, and the next one is asked. With --stale the copy may lack messages\n"
+        "that only other nodes have. It also has the list of members, and from data format 3 on\n"
+        "how far people have read.\n"
         "Events are checked on the way, and the file is called FILE.partial until it is whole\n"
         "and on disk. FILE may be -, for standard output: then it is whole if the exit code is 0.\n"
         "--force replaces an older backup of the same history, and never a longer one. Any other\n"

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "chat/event.h"
 #include "cli/table.h"
+#include "store/read_markers.h"
 
 enum { ASK_MS = 30 * 1000, BUSY_MAX = 20, BUSY_REST_MS = 500, REASONS_MAX = 16 * 1024 };
 
@@ -168,14 +169,11 @@ int history_find(struct history *history)
 /* ---- the events ---- */
 
 /* A busy node is asked again. Returns 0 with a body, or an exit code. */
-static int ask_events(struct history *history, struct client_response *response)
+static int ask_part(struct history *history, const char *path, struct client_response *response)
 {
-    char path[128];
     struct errmsg errmsg = {{0}};
-    int len = snprintf(path, sizeof path, "/api/cluster/backup?from=%" PRIu64 "&to=%" PRIu64,
-                       history->number + 1, history->head.number);
     struct client_request request = {
-        .method = "GET", .path = slice_make(path, (size_t)len), .deadline_ms = ASK_MS};
+        .method = "GET", .path = slice_from(path), .deadline_ms = ASK_MS};
     int rv = 0;
     for (int tries = 0; tries < BUSY_MAX; tries++) {
         rv = admin_ask(&history->admin, &request, response, &errmsg);
@@ -219,7 +217,7 @@ static int take_events(struct history *history, struct slice rest, history_event
 static void tell_progress(const struct history *history)
 {
     const struct cli *cli = history->admin.cli;
-    if (!cli->is_terminal || strcmp(history->path, "-") == 0) return;
+    if (history->is_quiet || !cli->is_terminal || strcmp(history->path, "-") == 0) return;
     fprintf(cli->err, "\r%" PRIu64 " of %" PRIu64 " events", history->number, history->head.number);
     if (history->number == history->head.number) fputc('\n', cli->err);
     fflush(cli->err);
@@ -231,7 +229,10 @@ int history_read(struct history *history, history_event_fn on_event, void *owner
     int code = 0;
     client_response_init(&response);
     while (code == 0 && history->number < history->head.number) {
-        code = ask_events(history, &response);
+        char path[128];
+        snprintf(path, sizeof path, "/api/cluster/backup?from=%" PRIu64 "&to=%" PRIu64,
+                 history->number + 1, history->head.number);
+        code = ask_part(history, path, &response);
         if (code == 0) code = take_events(history, buf_slice(&response.body), on_event, owner);
         if (code == 0) tell_progress(history);
     }
@@ -239,6 +240,34 @@ int history_read(struct history *history, history_event_fn on_event, void *owner
     if (code != 0 || memcmp(&history->digest, &history->head.digest, sizeof history->digest) == 0)
         return code;
     return reject_node(history, "its history does not end with the digest that it spoke of");
+}
+
+/* ---- the read markers ---- */
+
+int history_read_markers(struct history *history,
+                         int (*on_marker)(void *owner, struct slice record), void *owner)
+{
+    struct client_response response;
+    int code = 0;
+    client_response_init(&response);
+    for (size_t first = 0, last = 0; code == 0 && first < READ_BUCKETS; first = last + 1) {
+        char path[64];
+        snprintf(path, sizeof path, "/api/cluster/backup?markers=%zu", first);
+        code = ask_part(history, path, &response);
+        struct slice rest = buf_slice(&response.body);
+        if (rest.len == 0) break;
+        for (; code == 0 && rest.len > 0; rest = slice_skip(rest, READ_RECORD_SIZE)) {
+            struct sender_id reader = {{0}};
+            bool is_sound = rest.len >= READ_RECORD_SIZE && markers_is_sound(rest.at);
+            if (is_sound) memcpy(&reader, rest.at, sizeof reader);
+            last = markers_bucket(&reader);
+            code = is_sound && last >= first
+                       ? on_marker(owner, slice_first(rest, READ_RECORD_SIZE))
+                       : reject_node(history, "it sent an invalid read marker");
+        }
+    }
+    client_response_close(&response);
+    return code;
 }
 
 /* ---- the command line ---- */
@@ -260,6 +289,7 @@ int history_options(struct history *history, const struct cli_command *command, 
         if (place == OPTIONS_WORD) history->path = value;
         if (place == HISTORY_STALE) history->is_stale = true;
         if (place == HISTORY_FORCE) history->force = true;
+        if (place == HISTORY_QUIET) history->is_quiet = true;
         admin_option(&history->admin, place, value);
     }
     if (history->path == NULL || history->path[0] == '\0')

@@ -10,8 +10,8 @@
 #include "cli/admin.h"
 #include "store/backup.h"
 
-/* The options of these commands; `export` has no --force. */
-enum { HISTORY_STALE = ADMIN_OPTIONS, HISTORY_FORCE };
+/* The options of these commands; `export` has no --force and no --quiet. */
+enum { HISTORY_STALE = ADMIN_OPTIONS, HISTORY_FORCE, HISTORY_QUIET };
 /* clang-format off */
 #define HISTORY_OPTION_ROWS \
     ADMIN_OPTION_ROWS,      \
@@ -20,7 +20,7 @@ enum { HISTORY_STALE = ADMIN_OPTIONS, HISTORY_FORCE };
 
 struct history { /* the caller sets admin.cli and admin.command */
     struct admin admin;
-    bool is_stale, force;
+    bool is_stale, force, is_quiet;
     const char *path; /* FILE */
     struct backup_head head;
     uint64_t number; /* of the last event that was read */
@@ -37,5 +37,8 @@ int history_options(struct history *history, const struct cli_command *command, 
 /* Fills `head`. Returns 0 or an exit code, reported, like the next. */
 int history_find(struct history *history);
 int history_read(struct history *history, history_event_fn on_event, void *owner);
+/* Passes on each of the node's read markers, once it is checked (store/read_markers.h). */
+int history_read_markers(struct history *history,
+                         int (*on_marker)(void *owner, struct slice record), void *owner);
 /* "48213 events of livetea from tea-1, 12 MB: FILE" */
 void history_tell(const struct history *history, uint64_t bytes, FILE *out);

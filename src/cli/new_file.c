@@ -129,6 +129,7 @@ int new_file_keep_old(const struct new_file *file, const char *why)
         snprintf(old, sizeof old, "%s.old.%d", file->path, i);
     }
     if (errno != ENOENT || name_also(file->path, old) != 0) return fail(file, file->path);
+    if (file->is_quiet) return 0;
     fprintf(file->cli->err, "livetea %s: %s %s, so it is kept as %s\n", file->command, file->path,
             why, old);
     return 0;

@@ -14,6 +14,7 @@ struct new_file {
     const char *path;
     bool may_replace;    /* a regular file at `path` may be replaced */
     const char *way_out; /* advice for the user if it may not */
+    bool is_quiet;       /* report only failures */
     char partial[1024];
     FILE *file;
     uint64_t bytes; /* written so far */

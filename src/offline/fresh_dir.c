@@ -11,6 +11,7 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "cluster/node.h"
+#include "store/markers_file.h"
 
 enum {
     PATH_SIZE = 512,
@@ -23,6 +24,7 @@ struct fresh_dir {
     bool has_made_dir;
     struct event_store *store;
     struct chat chat;
+    struct read_markers *markers;
     struct shared **events; /* not written yet; with a reference to each */
     size_t count, bytes;
 };
@@ -137,6 +139,7 @@ int fresh_dir_begin(struct fresh_dir **out, const char *path, const char *node,
     }
     fresh->has_made_dir = !is_there;
     chat_init(&fresh->chat, &no_limits);
+    fresh->markers = markers_new();
     fresh->events = mem_new_array(BATCH_EVENTS, sizeof(struct shared *));
     rv = open_partial(fresh, errmsg);
     if (rv != 0) {
@@ -150,6 +153,11 @@ int fresh_dir_begin(struct fresh_dir **out, const char *path, const char *node,
 struct chat *fresh_dir_chat(struct fresh_dir *dir)
 {
     return &dir->chat;
+}
+
+struct read_markers *fresh_dir_markers(struct fresh_dir *dir)
+{
+    return dir->markers;
 }
 
 /* ---- filling ---- */
@@ -192,24 +200,38 @@ static int rename_history(struct fresh_dir *fresh, struct errmsg *errmsg)
     return rv;
 }
 
+static int write_markers(struct fresh_dir *fresh, const uint8_t cluster[16], struct errmsg *errmsg)
+{
+    char path[PATH_SIZE];
+    struct markers_file file;
+    data_dir_path(&fresh->dir, "reads", path, sizeof path);
+    int rv = markers_file_load(&file, path, cluster, fresh->markers, errmsg);
+    if (rv == 0 && markers_file_begin(&file, fresh->markers, cluster))
+        rv = markers_file_write(&file, errmsg);
+    markers_file_close(&file);
+    return rv;
+}
+
 /* Removes everything from the disk and frees `fresh`. VERSION goes first, because it says that the
  * history is complete. */
 static void take_back(struct fresh_dir *fresh)
 {
-    char version[PATH_SIZE], version_new[PATH_SIZE];
+    static const char *const files[] = {"VERSION", "VERSION.new", "reads", "reads.new"};
+    char path[PATH_SIZE];
     char partial[PATH_SIZE], history[PATH_SIZE], lock[PATH_SIZE];
-    data_dir_path(&fresh->dir, "VERSION", version, sizeof version);
-    data_dir_path(&fresh->dir, "VERSION.new", version_new, sizeof version_new);
     data_dir_path(&fresh->dir, "history.partial", partial, sizeof partial);
     data_dir_path(&fresh->dir, "history", history, sizeof history);
     data_dir_path(&fresh->dir, "LOCK", lock, sizeof lock);
-    unlink(version);
-    unlink(version_new);
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        data_dir_path(&fresh->dir, files[i], path, sizeof path);
+        unlink(path);
+    }
     (void)rename(history, partial);
     remove_partial(fresh->dir.path);
     unlink(lock);
     if (fresh->has_made_dir) rmdir(fresh->dir.path);
     data_dir_close(&fresh->dir);
+    markers_free(fresh->markers);
     mem_free(fresh);
 }
 
@@ -219,8 +241,10 @@ int fresh_dir_finish(struct fresh_dir *dir, struct errmsg *errmsg)
     crypto_random(cluster, sizeof cluster);
     int rv = flush(dir, errmsg);
     if (rv == 0) rv = event_store_rebind(dir->store, cluster, errmsg);
+    markers_fit(dir->markers, &dir->chat);
     dispose(dir);
     if (rv == 0) rv = rename_history(dir, errmsg);
+    if (rv == 0) rv = write_markers(dir, cluster, errmsg);
     memcpy(dir->dir.cluster, cluster, sizeof cluster);
     dir->dir.raft_id = peer_id(dir->dir.node);
     dir->dir.format = DATA_FORMAT_NEWEST; /* the new cluster has no node of an older release */
@@ -230,6 +254,7 @@ int fresh_dir_finish(struct fresh_dir *dir, struct errmsg *errmsg)
         return rv;
     }
     data_dir_close(&dir->dir);
+    markers_free(dir->markers);
     mem_free(dir);
     return 0;
 }

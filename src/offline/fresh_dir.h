@@ -2,6 +2,7 @@
  *
  *   DIR/history.partial   filled in large transactions
  *   DIR/history           the same directory, renamed when it is complete and on disk
+ *   DIR/reads             the read markers, if there are any
  *   DIR/VERSION           written last: state `alone`, and a new cluster id
  *
  * DIR must be empty or missing. A node rejects it until VERSION is there. If the process is
@@ -12,6 +13,7 @@
 #include "chat/chat.h"
 
 struct fresh_dir;
+struct read_markers;
 
 /* Creates and locks the directory. Returns 0, ERR_IO, ERR_BUSY if another process uses it,
  * ERR_DENIED if it is not empty or others can reach it, or ERR_CONFIG if the path is invalid. */
@@ -19,6 +21,8 @@ int fresh_dir_begin(struct fresh_dir **out, const char *path, const char *node,
                     struct errmsg *errmsg);
 /* The state after the events so far. */
 struct chat *fresh_dir_chat(struct fresh_dir *dir);
+/* The read markers to keep. fresh_dir_finish shortens them to the history. */
+struct read_markers *fresh_dir_markers(struct fresh_dir *dir);
 /* Adds the chat's last event and keeps a reference to `bytes`. Returns 0, ERR_IO, ERR_FULL, or
  * ERR_DATA if an earlier event has the same command id. */
 int fresh_dir_add(struct fresh_dir *dir, struct shared *bytes, struct errmsg *errmsg);

@@ -276,28 +276,6 @@ static void forget_members(const struct data_dir *dir)
 
 /* ---- read markers ---- */
 
-struct room_end {
-    struct room_key room;
-    uint64_t seq;
-};
-
-struct room_ends { /* sorted by key */
-    struct room_end *all;
-    size_t count;
-};
-
-static int by_key(const void *a, const void *b)
-{
-    return memcmp(a, b, sizeof(struct room_key));
-}
-
-static uint64_t highest_position(const void *owner, const struct room_key *room)
-{
-    const struct room_ends *ends = owner;
-    const struct room_end *end = bsearch(room, ends->all, ends->count, sizeof *ends->all, by_key);
-    return end == NULL ? 0 : end->seq + 1;
-}
-
 /* Binds the read markers to the new cluster. If that fails, the node starts without them. */
 static void keep_reads(const struct recover *recover, const uint8_t cluster[16])
 {
@@ -305,25 +283,14 @@ static void keep_reads(const struct recover *recover, const uint8_t cluster[16])
     struct markers_file file;
     struct errmsg errmsg = {.text = ""};
     struct read_markers *markers = markers_new();
-    struct room_ends ends = {
-        .all = mem_new_array(2 * recover->chat.rooms_count + 1, sizeof *ends.all)};
-    ends.all[ends.count++].seq = recover->chat.number; /* marker_of_all */
-    for (const struct chat_room *room = recover->chat.rooms; room != NULL; room = room->hh.next) {
-        room_key_of(&ends.all[ends.count].room, chat_room_name(room));
-        ends.all[ends.count + 1].room = marker_of_edits(ends.all[ends.count].room);
-        ends.all[ends.count++].seq = room->seq;
-        ends.all[ends.count++].seq = recover->chat.number;
-    }
-    qsort(ends.all, ends.count, sizeof *ends.all, by_key);
     data_dir_path(&recover->dir, "reads", path, sizeof path);
     int rv = markers_file_load(&file, path, recover->dir.cluster, markers, &errmsg);
-    markers_shorten(markers, highest_position, &ends);
+    markers_fit(markers, &recover->chat);
     file.must_rewrite = file.size > 0;
     if (markers_file_begin(&file, markers, cluster)) rv = markers_file_write(&file, &errmsg);
     if (rv != 0) fprintf(recover->cli->err, "livetea recover: %s.\n", errmsg.text);
     markers_file_close(&file);
     markers_free(markers);
-    mem_free(ends.all);
 }
 
 static int make_alone(struct recover *recover, char aside[PATH_SIZE])

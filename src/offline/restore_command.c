@@ -11,6 +11,7 @@
 #include "offline/fresh_dir.h"
 #include "offline/progress.h"
 #include "store/backup.h"
+#include "store/read_markers.h"
 
 static const struct option_spec restore_options[] = {
     {.name = "data-dir",
@@ -113,6 +114,17 @@ static int take_event(struct restore *restore, size_t len)
     return rv;
 }
 
+static int take_marker(struct restore *restore)
+{
+    char record[READ_RECORD_SIZE];
+    size_t got;
+    int rv = read_bytes(restore, record, sizeof record, &got);
+    if (rv != 0) return rv;
+    if (got < sizeof record) return bad(restore, "it is cut off");
+    size_t damaged = markers_merge(fresh_dir_markers(restore->dir), slice_make(record, got));
+    return damaged == 0 ? 0 : bad(restore, "a read marker is invalid");
+}
+
 static int read_events(struct restore *restore)
 {
     char length[4];
@@ -123,7 +135,8 @@ static int read_events(struct restore *restore)
         if (got < sizeof length) return bad(restore, "it is cut off");
         uint32_t len = little_load_u32(length);
         if (len == BACKUP_END) return read_end(restore, length);
-        rv = take_event(restore, len);
+        bool is_marker = len == BACKUP_MARKER && restore->head.version >= BACKUP_MARKERS_VERSION;
+        rv = is_marker ? take_marker(restore) : take_event(restore, len);
         if (rv != 0) return rv;
         progress_tell(&restore->progress, fresh_dir_chat(restore->dir)->number,
                       restore->head.number);

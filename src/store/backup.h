@@ -1,10 +1,11 @@
-/* The format of a backup file: the whole history, and who the members were.
+/* The format of a backup file: the whole history, who the members were, and the read markers.
  *
  *   head     "LTEABAK1" | version u32: the cluster's data format | head's length u32 | cluster 16
  *            | number u64 | at_ms u64, when the backup was made | digest 16
  *            | node's name, cluster's name, members: each u16 length and text
  *            | CRC-32C of all before u32
  *   events   number 1, 2, 3...: length u32 | the event (chat/event.h)
+ *   markers  from version 3 on, for each: length u32 = 0xfffffffe | the record (read_markers.h)
  *   end      length u32 = 0xffffffff | number u64 | digest 16 | CRC-32C of these 28 bytes u32
  *
  * Numbers are little-endian. `number` and `digest` are those of the last event. If the end is
@@ -20,10 +21,12 @@
 enum {
     BACKUP_HEAD_MAX = 16 * 1024,
     BACKUP_HEAD_FIXED = 16, /* bytes at the start that contain the head's length */
-    BACKUP_END_SIZE = 32
+    BACKUP_END_SIZE = 32,
+    BACKUP_MARKERS_VERSION = 3 /* the first version with read markers */
 };
 
-#define BACKUP_END UINT32_C(0xffffffff) /* stands for an event's length at the end */
+#define BACKUP_END    UINT32_C(0xffffffff) /* stands for an event's length at the end */
+#define BACKUP_MARKER UINT32_C(0xfffffffe) /* the same before a read marker */
 
 struct backup_head {
     uint32_t version; /* the cluster's data format */

@@ -1,9 +1,12 @@
 #include "store/read_markers.h"
 
+#include <stdlib.h>
+
 #include "base/checksum.h"
 #include "base/crypto.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
+#include "chat/chat.h"
 
 enum {
     PERSON_SIZE = sizeof(struct sender_id),
@@ -41,7 +44,7 @@ static uint32_t last_day_of(const char *record)
     return little_load_u32(record + KEY_SIZE + 8);
 }
 
-static bool is_sound(const char *record)
+bool markers_is_sound(const char *record)
 {
     uint32_t checksum = little_load_u32(record + CHECKED_SIZE);
     return checksum == crc32c(slice_make(record, CHECKED_SIZE)) && seq_of(record) > 0;
@@ -287,7 +290,7 @@ size_t markers_merge(struct read_markers *markers, struct slice records)
     for (; records.len >= READ_RECORD_SIZE; records = slice_skip(records, READ_RECORD_SIZE)) {
         char record[READ_RECORD_SIZE];
         memcpy(record, records.at, sizeof record);
-        if (is_sound(record))
+        if (markers_is_sound(record))
             merge(markers, record);
         else
             damaged++;
@@ -331,6 +334,43 @@ void markers_shorten(struct read_markers *markers,
         }
         filter(markers, i, has_seq, NULL);
     }
+}
+
+struct room_end {
+    struct room_key room;
+    uint64_t seq;
+};
+
+struct room_ends { /* sorted by key */
+    struct room_end *all;
+    size_t count;
+};
+
+static int by_key(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct room_key));
+}
+
+static uint64_t highest_position(const void *owner, const struct room_key *room)
+{
+    const struct room_ends *ends = owner;
+    const struct room_end *end = bsearch(room, ends->all, ends->count, sizeof *ends->all, by_key);
+    return end == NULL ? 0 : end->seq + 1;
+}
+
+void markers_fit(struct read_markers *markers, const struct chat *chat)
+{
+    struct room_ends ends = {.all = mem_new_array(2 * chat->rooms_count + 1, sizeof *ends.all)};
+    ends.all[ends.count++].seq = chat->number; /* marker_of_all */
+    for (const struct chat_room *room = chat->rooms; room != NULL; room = room->hh.next) {
+        room_key_of(&ends.all[ends.count].room, chat_room_name(room));
+        ends.all[ends.count + 1].room = marker_of_edits(ends.all[ends.count].room);
+        ends.all[ends.count++].seq = room->seq;
+        ends.all[ends.count++].seq = chat->number;
+    }
+    qsort(ends.all, ends.count, sizeof *ends.all, by_key);
+    markers_shorten(markers, highest_position, &ends);
+    mem_free(ends.all);
 }
 
 /* ---- the whole table ---- */

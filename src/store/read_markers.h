@@ -43,6 +43,11 @@
  */
 enum { READ_RECORD_SIZE = 40 };
 
+struct chat;
+
+/* Does this record have a valid checksum and seq? */
+bool markers_is_sound(const char *record);
+
 struct read_markers {
     struct buf buckets[READ_BUCKETS]; /* records, sorted by person and room */
     uint64_t digests[READ_BUCKETS];   /* equal for equal buckets, on every node */
@@ -73,12 +78,14 @@ void markers_wrote(struct read_markers *markers, const struct sender_id *sender_
 /* Merges records from elsewhere. Leaves out damaged ones and returns their number. */
 size_t markers_merge(struct read_markers *markers, struct slice records);
 
-/* The history has become shorter (livetea recover). Lowers positions that lie beyond the end of
- * their room, and drops those of rooms that are gone. `end` returns 0 for these, else the seq after
- * the last one. */
+/* Lowers positions that lie beyond the end of their room, and drops those of rooms that are gone.
+ * `end` returns 0 for these, else the seq after the last one. */
 void markers_shorten(struct read_markers *markers,
                      uint64_t (*end)(const void *owner, const struct room_key *room),
                      const void *owner);
+/* Shortens the table to the rooms of `chat`. After `recover` or `restore`, positions may be ahead
+ * of the history, and new messages would count as read. */
+void markers_fit(struct read_markers *markers, const struct chat *chat);
 
 size_t markers_count(const struct read_markers *markers); /* positions */
 /* This person's position in the room. 0 = nothing is known. */

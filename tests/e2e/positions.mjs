@@ -59,6 +59,36 @@ describe('read positions', () => {
     await areKnown([four], ola, 'tea', 4);
   });
 
+  test('a backup has them, as far as its history reaches', limit, async t => {
+    const source = await Cluster.start({ nodes: 1 });
+    t.after(() => source.down());
+    const [node] = source.nodes;
+    await until('it uses the newest format', async () => (await node.status()).cluster.format >= 3);
+    for (let i = 1; i <= 5; i++) await node.post('tea', `message ${i}`);
+    await node.stop();
+    // More than one response holds.
+    const crowd = Array.from({ length: 60_000 }, (_, i) => ({ person: i.toString(16).padStart(4, '0').padEnd(32, 'c'), room: 'tea', seq: 2 }));
+    writePositions(node, [...crowd, { person: kari, room: 'tea', seq: 3 }, { person: ola, room: 'tea', seq: 9 }, { person: ola, room: 'gone', seq: 2 }]);
+    await node.start().ready();
+    const file = path.join(source.dir, 'tea.backup');
+    assert.equal((await source.cli(['backup', file])).code, 0);
+    await node.stop();
+
+    node.dataDir = path.join(source.dir, 'restored');
+    const restore = input => run(['restore', '-', '--data-dir', node.dataDir], { input });
+    const whole = fs.readFileSync(file), flipped = Buffer.from(whole);
+    flipped[whole.length - 40] ^= 1;
+    assert.match((await restore(flipped)).err, /a read marker is invalid/);
+    assert.match((await restore(whole.subarray(0, -40))).err, /it is cut off/);
+    assert.equal(fs.existsSync(node.dataDir), false);
+    assert.equal((await restore(whole)).code, 0);
+    await node.start().ready();
+    await node.stop();
+    assert.match((await run(['verify', '--data-dir', node.dataDir])).out, /^reads +60,002 read positions$/m);
+    assert.equal(readUpTo(node, { person: kari, room: 'tea' }), 3);
+    assert.equal(readUpTo(node, { person: ola, room: 'tea' }), 6);
+  });
+
   test('the last remaining node takes them into its new cluster, as far as its history reaches', limit, async () => {
     await Promise.all(cluster.nodes.map(node => node.kill()));
     writePositions(one, [{ person: kari, room: 'tea', seq: 3 }, { person: ola, room: 'tea', seq: 9 }, { person: ola, room: 'gone', seq: 2 }]);

@@ -246,7 +246,8 @@ static void a_portion_of_a_backup_needs_both_its_ends(void **state)
 {
     static const char *const bad[] = {"from=1",      "to=1",          "from=0&to=1",
                                       "from=2&to=1", "from=1&to=x",   "from=1&from=2&to=3",
-                                      "x=1",         "from=1&to=2&x", "&"};
+                                      "x=1",         "from=1&to=2&x", "&",
+                                      "markers=",    "markers=1024",  "markers=1&from=1&to=2"};
     struct backup_portion portion;
     struct errmsg errmsg;
     (void)state;
@@ -256,6 +257,8 @@ static void a_portion_of_a_backup_needs_both_its_ends(void **state)
     assert_int_equal(portion.from, 7);
     assert_int_equal(backup_portion_parse(&portion, slice_of("to=9&from=8"), NULL), 0);
     assert_int_equal(portion.to, 9);
+    assert_int_equal(backup_portion_parse(&portion, slice_of("markers=1023"), NULL), 0);
+    assert_true(portion.is_markers && portion.bucket == 1023);
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
         assert_int_equal(backup_portion_parse(&portion, slice_from(bad[i]), &errmsg), ERR_FORMAT);
 }

@@ -7,6 +7,7 @@
 #include "chat/event.h"
 #include "cli_run.h"
 #include "store/backup.h"
+#include "store/read_markers.h"
 
 enum { EVENTS = 5 };
 
@@ -201,6 +202,40 @@ static void a_history_with_another_last_digest_leaves_no_backup(void **state)
     history_close(&history);
 }
 
+static void read_markers_are_fetched_in_parts_and_checked(void **state)
+{
+    struct buf head, marker;
+    struct run it;
+    struct read_markers *markers = markers_new();
+    (void)state;
+    markers_raise(markers, &(struct sender_id){{7}}, true, &marker_of_all, 5);
+    begin_answer(&head);
+    backup_head_encode(&head, &(struct backup_head){.version = 3});
+    begin_answer(&marker);
+    buf_add(&marker, buf_slice(&markers->buckets[7]));
+    struct fake_answer said[] = {{head.at, head.len}, {marker.at, marker.len}, {OK(""), 19}};
+    run_with(&it, said, 3, WORDS("backup", "-", "--quiet"));
+    assert_int_equal(it.code, 0);
+    assert_string_equal(it.err, "");
+    assert_has(it.node.heard, "GET /api/cluster/backup?markers=8 ");
+    assert_memory_equal(it.out + head.len - 19, "\xfe\xff\xff\xff", 4);
+    assert_memory_equal(it.out + head.len - 19 + 4, marker.at + 19, READ_RECORD_SIZE);
+    run_close(&it);
+
+    said[2] = said[1];
+    for (int i = 0; i < 3; i++) { /* the same bucket again, a flipped bit, a missing byte */
+        if (i > 0) marker.at[marker.len - 10] ^= 1;
+        if (i == 2) said[1].len--;
+        run_with(&it, said, i == 0 ? 3 : 2, WORDS("backup", "-", "--quiet"));
+        assert_int_equal(it.code, 1);
+        assert_has(it.err, "it sent an invalid read marker");
+        run_close(&it);
+    }
+    buf_close(&head);
+    buf_close(&marker);
+    markers_free(markers);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -208,6 +243,7 @@ int main(void)
         cmocka_unit_test(a_backup_can_be_written_to_a_pipe),
         cmocka_unit_test(damaged_or_incomplete_answers_leave_no_backup),
         cmocka_unit_test(a_history_with_another_last_digest_leaves_no_backup),
+        cmocka_unit_test(read_markers_are_fetched_in_parts_and_checked),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
