@@ -99,6 +99,7 @@ struct cluster_status {
     uint32_t format_possible;              /* the newest one that every member reads */
     /* A member that keeps the cluster from using a newer format; empty: none. */
     char format_waits_for[NODE_NAME_MAX + 1];
+    int64_t last_backup_at_ms; /* wall clock of the last good backup; 0: none is known */
     size_t members_count, voters, voters_up;
     struct member_status members[MEMBERS_MAX];
     struct histogram commit; /* on the leader: us from taking a command to applying it */

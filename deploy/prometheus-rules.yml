@@ -81,3 +81,9 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations: {summary: "The disk of {{ $labels.instance }} has less than 1 GiB free, or will be full within a day"}
+      - alert: LiveTeaBackupOld
+        # For a backup each night. A cluster that has never had one reports 0, and so fires too.
+        expr: time() - max by (job) (livetea_last_backup_timestamp_seconds) > 25 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }} has had no good backup for over a day"}

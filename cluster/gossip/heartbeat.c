@@ -87,6 +87,7 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_u8(out, mine->hears_count);
     for (size_t i = 0; i < mine->hears_count; i++)
         wire_put_u64(out, mine->hears[i]);
+    wire_put_u64(out, (uint64_t)mine->last_backup_at_ms);
 }
 
 static void take_text(char *out, size_t size, struct slice text)
@@ -125,6 +126,7 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
         wire.failed = true;
     for (size_t i = 0; !wire.failed && i < heartbeat.hears_count; i++)
         heartbeat.hears[i] = wire_get_u64(&wire);
+    if (wire.rest.len > 0) heartbeat.last_backup_at_ms = (int64_t)wire_get_u64(&wire);
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
     take_text(heartbeat.version, sizeof heartbeat.version, version);
     take_text(heartbeat.http, sizeof heartbeat.http, http);

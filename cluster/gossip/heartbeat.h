@@ -13,7 +13,7 @@
  *          | sent ns u64 | echo ns u64 (0 = none) | held ns u64 | version text | http url text
  *          | newest format u8 | format u8 | digest of the event `number` 16 | stored index u64
  *          | your term u64 | your stored index u64 | wall clock ms u64
- *          | hears u8, then a raft id u64 each
+ *          | hears u8, then a raft id u64 each | last backup ms u64 (missing in release 0.2.0)
  *
  * New fields go to the end.
  *
@@ -57,6 +57,7 @@ struct heartbeat { /* a node's status */
     int64_t wall_ms;       /* its wall clock; 0 = unknown */
     uint8_t hears_count;
     uint64_t hears[2 * MEMBERS_MAX]; /* the nodes whose status heartbeats reach it */
+    int64_t last_backup_at_ms;       /* as in struct cluster_status */
 };
 
 struct neighbour { /* what we know of another node */

@@ -9,6 +9,25 @@
 
 enum { UNHEARD_MS = 5000 }; /* until a node that was never heard counts as away */
 
+/* ---- the last backup ---- */
+
+static int64_t past_or_zero(int64_t at_ms)
+{
+    return at_ms > 0 && at_ms <= clock_wall_ms() ? at_ms : 0;
+}
+
+int64_t node_last_backup(const struct node *node)
+{
+    return past_or_zero(node->own.last_backup_at_ms);
+}
+
+void node_note_backup(struct node *node, int64_t at_ms)
+{
+    /* The first time is kept in any case, because the clock may not be set yet after a boot. */
+    if (node->own.last_backup_at_ms == 0 || past_or_zero(at_ms) > node_last_backup(node))
+        node->own.last_backup_at_ms = at_ms;
+}
+
 /* ---- sending ---- */
 
 struct heartbeat node_own_heartbeat(const struct node *node)
@@ -20,7 +39,8 @@ struct heartbeat node_own_heartbeat(const struct node *node)
                                   .formats_max = DATA_FORMAT_NEWEST,
                                   .format = (uint8_t)node->options.dir->format,
                                   .digest = node->options.chat->digest,
-                                  .wall_ms = clock_wall_ms()};
+                                  .wall_ms = clock_wall_ms(),
+                                  .last_backup_at_ms = node_last_backup(node)};
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         if (neighbour_is_up(other)) heartbeat.hears[heartbeat.hears_count++] = other->id;
@@ -80,6 +100,7 @@ int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
     int rv = heartbeat_decode(neighbour, frame->body, clock_ns());
     if (rv != 0) return rv;
     node_history_heard(node, neighbour);
+    node_note_backup(node, neighbour->last.last_backup_at_ms);
     bool is_back = neighbour->is_away;
     bool is_other = ((before ^ neighbour->last.flags) & HEARTBEAT_CATCHING_UP) != 0;
     if (is_back) {

@@ -9,6 +9,7 @@ struct node;
 struct own_status {   /* only node_heartbeats.c changes it */
     uint64_t sent_ms; /* when the last status heartbeat was sent */
     uint64_t browsers, disk_bytes;
+    int64_t last_backup_at_ms; /* may be in the future: read it with node_last_backup */
 };
 
 struct heartbeat node_own_heartbeat(const struct node *node);
@@ -17,3 +18,10 @@ void node_heartbeats_tick(struct node *node, uint64_t now_ms);
  * one. */
 void node_greet(struct node *node, uint64_t peer);
 int node_on_heartbeat(struct node *node, const struct rpc_frame *frame);
+
+/* A good backup was made at this time. Each node keeps the latest one, and sends it to the others
+ * in its status heartbeats. */
+void node_note_backup(struct node *node, int64_t at_ms);
+/* Returns 0 if there is none. A time in the future does not count: a wrong clock would otherwise
+ * hide that backups fail. */
+int64_t node_last_backup(const struct node *node);

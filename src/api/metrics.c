@@ -76,6 +76,9 @@ static void add_node(struct buf *out, const struct metrics_input *input)
     add_head(out, "livetea_build_info", "gauge", "What this node was built from.");
     add_value(out, "livetea_build_info", labels, 1);
     gauge(out, "livetea_ready", input->report->ready, "1 if /readyz would answer 200.");
+    gauge(out, "livetea_last_backup_timestamp_seconds",
+          (uint64_t)input->report->cluster.last_backup_at_ms / 1000,
+          "When the last good backup of the cluster was made, since 1970. 0 if none is known.");
 }
 
 static bool has_second_cluster(const struct cluster_status *cluster)

@@ -375,6 +375,19 @@ static void add_rejected_webhooks(struct buf *out, const struct web_counters *we
     buf_add_char(out, ']');
 }
 
+static void add_last_backup(struct buf *out, const struct report *report)
+{
+    int64_t at_ms = report->cluster.last_backup_at_ms;
+    if (at_ms == 0) {
+        json_add_null(out, "last_backup");
+        return;
+    }
+    open_object(out, "last_backup");
+    add_second(out, "at", at_ms);
+    json_add_i64(out, "age_seconds", (report->made_at_ms - at_ms) / 1000);
+    buf_add_char(out, '}');
+}
+
 void status_write(struct buf *out, const struct report *report, const struct status_view *view)
 {
     buf_add_char(out, '{');
@@ -387,6 +400,7 @@ void status_write(struct buf *out, const struct report *report, const struct sta
     add_happened(out, report);
     add_webhooks(out, report, view);
     add_rejected_webhooks(out, &report->web, view);
+    add_last_backup(out, report);
     buf_add_char(out, '}');
 }
 

@@ -14,6 +14,8 @@
 #include "cli/history.h"
 #include "cli/new_file.h"
 
+enum { REPORT_MS = 5000 };
+
 static const struct option_spec backup_options[] = {
     HISTORY_OPTION_ROWS,
     [HISTORY_FORCE] = {.name = "force", .help = "Replace FILE if it is there."},
@@ -134,6 +136,25 @@ static int copy_all(struct backup *backup)
     return code != 0 ? code : make_room(backup);
 }
 
+/* Tells the node that the backup is on disk. The backup is good even if this fails. */
+static void report_backup(struct history *history)
+{
+    struct client_request request = {
+        .method = "POST", .path = slice_of("/api/cluster/backup"), .deadline_ms = REPORT_MS};
+    struct client_response response;
+    struct errmsg why = {{0}};
+    client_response_init(&response);
+    int rv = admin_ask(&history->admin, &request, &response, &why);
+    if (rv == 0)
+        errmsg_set(&why, "%s answers with status %d%s", response.node, response.status,
+                   response.status == 405 ? ", as releases before 0.3.0 do" : "");
+    if ((rv != 0 || response.status != 202) && !history->is_quiet)
+        fprintf(history->admin.cli->err,
+                "livetea backup: the backup is good, but 'livetea status' may not show it: %s\n",
+                why.text);
+    client_response_close(&response);
+}
+
 static int run_backup(const struct cli *cli, int argc, char *const *argv)
 {
     struct backup backup = {.history.admin = {.cli = cli, .command = "backup"}};
@@ -151,6 +172,7 @@ static int run_backup(const struct cli *cli, int argc, char *const *argv)
     code = new_file_open(file);
     if (code != 0) return cli_finish(cli, code);
     code = new_file_close(file, copy_all(&backup));
+    if (code == 0 && !new_file_is_stream(file)) report_backup(&backup.history);
     if (code == 0 && !file->is_quiet)
         history_tell(&backup.history, file->bytes, new_file_is_stream(file) ? cli->err : cli->out);
     return cli_finish(cli, code);
@@ -167,6 +189,7 @@ const struct cli_command backup_command = {
         "how far people have read.\n"
         "Events are checked on the way, and the file is called FILE.partial until it is whole\n"
         "and on disk. FILE may be -, for standard output: then it is whole if the exit code is 0.\n"
+        "'livetea status' shows the age of the last backup, but does not count standard output.\n"
         "--force replaces an older backup of the same history, and never a longer one. Any other\n"
         "file is kept as FILE.old. 'livetea restore' makes a cluster of a backup.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",

@@ -130,6 +130,19 @@ static void add_upgrade(struct buf *out, const struct json *status)
         (long long)possible);
 }
 
+static void add_last_backup(struct buf *out, const struct json *backup)
+{
+    int64_t seconds;
+    if (backup == NULL) return; /* an earlier release answers */
+    if (!json_to_i64(json_get(backup, "age_seconds"), &seconds) || seconds < 0) {
+        buf_add(out, slice_of("\nLast backup: none is known.\n"));
+        return;
+    }
+    buf_add(out, slice_of("\nLast backup: "));
+    table_add_age(out, (uint64_t)seconds);
+    buf_add(out, slice_of(" ago.\n"));
+}
+
 static void print_status(struct buf *out, const struct json *status)
 {
     struct table table;
@@ -143,6 +156,7 @@ static void print_status(struct buf *out, const struct json *status)
     table_print(&table, out);
     add_upgrade(out, status);
     if (diagnosis_is_hidden(status)) buf_add(out, slice_of("\n" DIAGNOSIS_HIDDEN "\n"));
+    add_last_backup(out, json_get(status, "last_backup"));
     table_close(&table);
 }
 

@@ -70,7 +70,8 @@ function readBackup(file) {
   assert.equal(bytes.toString('latin1', 0, 8), 'LTEABAK1');
   const head = { number: Number(bytes.readBigUInt64LE(32)), digest: bytes.toString('hex', 48, 64) };
   let at = bytes.readUInt32LE(12), count = 0;
-  for (; bytes.readUInt32LE(at) !== 0xffffffff; count++) at += 4 + bytes.readUInt32LE(at);
+  for (; bytes.readUInt32LE(at) < 0xfffffffe; count++) at += 4 + bytes.readUInt32LE(at);
+  while (bytes.readUInt32LE(at) === 0xfffffffe) at += 4 + 40; // read markers
   assert.equal(bytes.length, at + 32, 'the end is the end');
   assert.equal(count, head.number);
   return head;

@@ -196,7 +196,7 @@ describe('histories in files', () => {
     assert.equal((await run(['verify', '--data-dir', to])).code, 0);
 
     // The kill may also come just before the end, when the history is already in place.
-    fs.rmSync(path.join(to, 'VERSION'));
+    for (const name of ['VERSION', 'reads']) fs.rmSync(path.join(to, name), { force: true });
     const late = await alone(to);
     try {
       late.nodes[0].start();
@@ -318,6 +318,41 @@ describe('a backup contains the state of the cluster', () => {
       if (numberIn(answer) < number) lacking.push(number);
     }
     assert.deepEqual(lacking, []);
+  });
+
+  test('all nodes know the time of the last good backup, also after restarts', limit, async () => {
+    const [one, two, three] = cluster.nodes;
+    const file = path.join(cluster.dir, 'tea.backup');
+    const table = async () => (await cluster.cli(['status', '-o', 'table'])).out;
+    const timeOf = async node => (await node.status()).last_backup?.at;
+    const saved = node => until(`${node.name} has saved it`, () => fs.existsSync(path.join(node.dataDir, 'last-backup')));
+    // Neither a backup that fails nor one that goes into a pipe counts.
+    fs.mkdirSync(file);
+    assert.equal((await cluster.cli(['backup', file, '--quiet'])).code, 1);
+    fs.rmdirSync(file);
+    assert.equal((await cluster.cli(['backup', '-'])).code, 0);
+    assert.match(await table(), /\nLast backup: none is known\.\n$/);
+
+    await three.stop();
+    await cluster.leader();
+    fs.writeFileSync(file, 'not a backup');
+    const began = Math.floor(Date.now() / 1000) * 1000, number = await one.lastNumber();
+    const made = await cluster.cli(['backup', file, '--quiet', '--force', '-n', one.url]);
+    assert.deepEqual([made.code, made.out, made.err], [0, '', '']);
+    const at = await until('another node knows it', () => timeOf(two));
+    assert.ok(Date.parse(at) >= began && Date.parse(at) <= Date.now(), at);
+    assert.match(await table(), /\nLast backup: \d+[sm] ago\.\n$/);
+    assert.equal(await two.metric('livetea_last_backup_timestamp_seconds'), Date.parse(at) / 1000);
+    assert.equal(await one.lastNumber(), number);
+
+    await saved(two);
+    await Promise.all([one.kill(), two.kill()]);
+    // The clock of the third node was far ahead at an earlier backup.
+    fs.writeFileSync(path.join(three.dataDir, 'last-backup'), `${Date.now() + 1e10}\n`);
+    for (const node of [two, three]) node.start();
+    for (const node of [two, three]) await until(`${node.name} knows it`, async () => await timeOf(node) === at);
+    one.start();
+    await cluster.ready();
   });
 
   test('a node that is not a member, or has no majority, refuses', limit, async () => {

@@ -127,7 +127,7 @@ describe('three nodes', () => {
     await new Promise(resolve => forward.close(resolve));
     assert.equal(code, 0, err);
     assert.ok(statuses.length > 3, 'a head and several portions');
-    assert.deepEqual(statuses, [401, ...Array(statuses.length - 1).fill(200)]);
+    assert.deepEqual(statuses, [401, ...Array(statuses.length - 2).fill(200), 202]);
   });
 
   test('an address that leads to another node with each connection works', limit, async () => {

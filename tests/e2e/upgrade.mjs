@@ -238,6 +238,16 @@ describe('a rolling upgrade under load', needsOld, () => {
     }
   });
 
+  test('a backup through either release succeeds, and the previous one restores it', limit, async () => {
+    const file = path.join(cluster.dir, 'mixed.backup');
+    const unreported = await cluster.cli(['backup', file, '-n', two.url]);
+    assert.equal(unreported.code, 0);
+    assert.match(unreported.err, /the backup is good, but .* 405/);
+    await must('backup', file, '--force', '-n', one.url);
+    await until('the new node shows it', async () => (await one.status()).last_backup);
+    execFileSync(old, ['restore', file, '--data-dir', path.join(cluster.dir, 'mixed')], { stdio: 'pipe' });
+  });
+
   test('a node can go back before finish-upgrade', limit, async () => {
     await change(two, undefined);
     await change(three, undefined);

@@ -71,6 +71,11 @@ describe('a monitored cluster', { skip }, () => {
 
   const instance = node => `127.0.0.1:${node.httpPort}`;
 
+  test('a cluster without a backup', limit, async () => {
+    await prometheus.fires('LiveTeaBackupOld', { job: 'livetea' });
+    assert.equal((await cluster.cli(['backup', path.join(cluster.dir, 'tea.backup')])).code, 0);
+  });
+
   test('only problems raise alerts', limit, async () => {
     const wrong = [`LiveTeaNotReady ${instance(stranger)}`];
     if (disk) wrong.push(`LiveTeaDiskFilling ${instance(cluster.nodes[2])}`);

@@ -16,7 +16,7 @@ struct history {
     struct buf responses[3];    /* head, events 1 to 2, events 3 to 5 */
     struct buf file;            /* the backup that results */
     size_t events_at[EVENTS];   /* where each event begins in its answer */
-    struct fake_answer said[3]; /* the node's answers */
+    struct fake_answer said[4]; /* the node's answers; the last one is for the report */
 };
 
 static void begin_answer(struct buf *out)
@@ -28,6 +28,7 @@ static void begin_answer(struct buf *out)
 static void history_init(struct history *history)
 {
     static const struct slice room = SLICE("lobby"), text = SLICE("hello");
+    static const char accepted[] = "HTTP/1.1 202 Accepted\r\n\r\n{}";
     struct digest digest = {{0}};
     char end[BACKUP_END_SIZE];
     *history = (struct history){
@@ -59,6 +60,7 @@ static void history_init(struct history *history)
     for (size_t i = 0; i < 3; i++)
         history->said[i] =
             (struct fake_answer){history->responses[i].at, history->responses[i].len};
+    history->said[3] = (struct fake_answer){accepted, sizeof accepted - 1};
 }
 
 static void history_close(struct history *history)
@@ -96,7 +98,7 @@ static void a_backup_has_the_nodes_answers_and_an_end(void **state)
     (void)state;
     history_init(&history);
     place_init(&place);
-    run_with(&it, history.said, 3, WORDS("backup", place.file));
+    run_with(&it, history.said, 4, WORDS("backup", place.file));
     assert_string_equal(it.err, "");
     assert_int_equal(it.code, 0);
     assert_has(it.out, "5 events of tea from tea-1, ");
@@ -106,6 +108,7 @@ static void a_backup_has_the_nodes_answers_and_an_end(void **state)
     const char *heard = it.node.heard;
     assert_signed(&heard, 1, "GET", "/api/cluster/backup", "", "a-nonce");
     assert_signed(&heard, 1, "GET", "/api/cluster/backup?from=1&to=5", "", "a-nonce");
+    assert_has(heard, "POST /api/cluster/backup HTTP/1.1\r\n");
     run_close(&it);
 
     FILE *file = fopen(place.file, "rb");
@@ -118,8 +121,11 @@ static void a_backup_has_the_nodes_answers_and_an_end(void **state)
 
     /* An existing file is replaced only with --force. */
     expect(NOTHING, WORDS("backup", place.file), 1, "", "exists already", NULL);
-    run_with(&it, history.said, 3, WORDS("backup", place.file, "--force"));
-    assert_int_equal(it.code, 0);
+    static const char of_old_node[] = "HTTP/1.1 405 Method Not Allowed\r\n\r\n{}";
+    history.said[3] = (struct fake_answer){of_old_node, sizeof of_old_node - 1};
+    run_with(&it, history.said, 4, WORDS("backup", place.file, "--force"));
+    assert_int_equal(it.code, 0); /* although the report fails */
+    assert_has(it.err, "the backup is good, but");
     run_close(&it);
     place_close(&place);
     history_close(&history);

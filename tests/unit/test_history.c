@@ -184,6 +184,13 @@ static void assert_has(const char *text, const char *words)
     if (strstr(text, words) == NULL) fail_msg("'%s' is not in: %s", words, text);
 }
 
+/* These nodes are gone after their last event, so the report of a backup fails. */
+static void assert_only_unreported(const struct trial *trial)
+{
+    assert_has(trial->err, "the backup is good, but");
+    assert_ptr_equal(strchr(trial->err, '\n'), trial->err + trial->err_len - 1);
+}
+
 /* ---- files ---- */
 
 static void write_file(const char *path, const void *bytes, size_t len)
@@ -258,7 +265,7 @@ static void a_node_that_cannot_answer_is_skipped(void **state)
     add_history(trial, &(struct history){3, 'a', "hello", "tea-3"}, true);
     run(trial, &backup_command, NULL);
     assert_code(trial, CLI_DONE);
-    assert_string_equal(trial->err, "");
+    assert_only_unreported(trial);
     assert_backup(trial, "tea-3", 3);
 }
 
@@ -387,7 +394,7 @@ static void force_replaces_the_beginning_of_the_same_history(void **state)
     /* The cluster was restored from this backup, and has had an id of its own since. */
     back_up(trial, &(struct history){3, 'b', "hello", "tea-3"}, "--force");
     assert_code(trial, CLI_DONE);
-    assert_string_equal(trial->err, "");
+    assert_only_unreported(trial);
     assert_backup(trial, "tea-3", 3);
     assert_int_equal(access(old, F_OK), -1);
 }

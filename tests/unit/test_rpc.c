@@ -752,7 +752,8 @@ static void a_beat_says_what_it_was_given(void **state)
                              .stored_index = 8,
                              .wall_ms = 1700000000000,
                              .hears_count = 2,
-                             .hears = {2, 3}};
+                             .hears = {2, 3},
+                             .last_backup_at_ms = 1600000000000};
     const struct progress_mark reached = {.term = 4, .stored = 11};
     struct buf buf;
     buf_init(&buf, 4096);
@@ -775,8 +776,11 @@ static void a_beat_says_what_it_was_given(void **state)
     heartbeat_encode(&buf, &mine, here, &reached, 7000000); /* lay there for 2 ms */
     assert_int_equal(heartbeat_decode(there, buf_slice(&buf), 4000000), 0);
     assert_true(there->rtt_ms > 0.999 && there->rtt_ms < 1.001);
-    for (size_t len = 0; len < buf.len; len++)
-        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000), ERR_FORMAT);
+    assert_int_equal(there->last.last_backup_at_ms, 1600000000000);
+    for (size_t len = 0; len < buf.len; len++) /* release 0.2.0 sends 8 bytes less */
+        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
+                         len == buf.len - 8 ? 0 : ERR_FORMAT);
+    assert_int_equal(there->last.last_backup_at_ms, 0);
     mine.version[0] = '\xff'; /* no text: it would stand in /status */
     buf_reset(&buf);
     heartbeat_encode(&buf, &mine, there, &reached, 7000000);
