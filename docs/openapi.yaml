@@ -668,6 +668,9 @@ paths:
 
         With `from` and `to`, the events between these numbers. An answer ends after about 2 MiB;
         continue after its last event.
+
+        With `markers`, the read markers of whole buckets from this one on. Continue after the bucket
+        of the last one, until an answer is empty.
       security: [{administrator: []}]
       parameters:
         - name: stale
@@ -677,6 +680,7 @@ paths:
           schema: {type: string, enum: ['']}
         - {name: from, in: query, schema: {type: integer, format: int64, minimum: 1}}
         - {name: to, in: query, schema: {type: integer, format: int64, minimum: 1}}
+        - {name: markers, in: query, schema: {type: integer, minimum: 0, maximum: 1023}}
       responses:
         '200':
           description: A piece of the backup file (formats.md)
@@ -686,6 +690,22 @@ paths:
         '401': {$ref: '#/components/responses/NotAdministrator'}
         '404': {$ref: '#/components/responses/NotThere'}
         '503': {$ref: '#/components/responses/NotNow'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Administration]
+      operationId: reportBackup
+      summary: Report that a backup is checked and on disk
+      security: [{administrator: []}]
+      responses:
+        '202':
+          description: Within about a second, all nodes show this moment as `last_backup` in `/status`
+          content:
+            application/json:
+              schema: {type: object, required: [noted], properties: {noted: {type: boolean}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        '403': {$ref: '#/components/responses/Error'}
+        '415': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Error'}
 
   /api/sessions:
@@ -1449,7 +1469,7 @@ components:
       type: object
       description: |
         Unknown values are `null`. So are *private* ones, unless the reader may see them (operations.md).
-      required: [cluster, node, raft, backfill, members, chat, web, latency_ms, events, hooks, refused_webhooks]
+      required: [cluster, node, raft, backfill, members, chat, web, latency_ms, events, hooks, refused_webhooks, last_backup]
       properties:
         cluster:
           type: object
@@ -1670,3 +1690,9 @@ components:
               count: *count
               last_at: *time
               last_error: {type: string, example: bad_json}
+        last_backup:
+          type: object
+          nullable: true
+          description: The last good backup of the cluster
+          required: [at, age_seconds]
+          properties: {at: *time, age_seconds: *count}

@@ -3,8 +3,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "api/admin_api.h"
 #include "api/rejection.h"
 #include "base/clock.h"
+#include "base/json.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
 #include "node/worker/page_markers.h"
@@ -219,6 +221,22 @@ static bool has_no_head(struct request_context *ctx, const struct cluster_status
     return true;
 }
 
+static void take_report(struct request_context *ctx, const struct http_request *request)
+{
+    struct json *body;
+    if (!admin_body_read(ctx, request, &body)) return;
+    bool is_empty = body == NULL || (json_type(body) == JSON_T_OBJECT && json_count(body) == 0);
+    json_free(body);
+    if (!is_empty) {
+        context_error(ctx, 400, "bad_body", "The body must be empty or {}.");
+    } else if (!has_no_head(ctx, &ctx->thread->report->cluster, true)) {
+        struct msg *msg = mem_new(sizeof *msg);
+        msg->kind = MSG_BACKUP_MADE;
+        web_thread_to_domain(ctx->thread, msg);
+        context_json(ctx, 202, slice_of("{\"noted\":true}\n"));
+    }
+}
+
 void handle_backup(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
@@ -232,6 +250,10 @@ void handle_backup(struct request_context *ctx, const struct http_request *reque
     }
     if (report == NULL) {
         context_starting(ctx);
+        return;
+    }
+    if (!context_is_read(ctx)) {
+        take_report(ctx, request);
         return;
     }
     if (portion.is_markers) {

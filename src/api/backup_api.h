@@ -5,6 +5,7 @@
  *     GET /api/cluster/backup?from=N&to=M      events from N on, as many as fit
  *     GET /api/cluster/backup?markers=B        read markers (store/read_markers.h) of whole buckets
  *                                              from B on, as many as fit; empty if none is left
+ *     POST /api/cluster/backup                 reports that a backup is checked and on disk
  *
  * A head covers every message that any node acknowledged before the request. The domain thread asks
  * the leader to make sure (MSG_BARRIER). If it gets no response, the client gets 503.

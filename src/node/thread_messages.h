@@ -35,6 +35,7 @@ enum msg_kind {
     MSG_MARKER,       /* web -> domain: how far a person has read a room */
     MSG_MARKERS,      /* domain -> web: changed read markers */
     MSG_WEBHOOK_SKIP, /* web -> domain: move a webhook's cursor past an event */
+    MSG_BACKUP_MADE,  /* web -> domain: a backup is on disk now */
     MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
     MSG_DURABLE,      /* store -> domain: a commit has ended, or has found no room */
     MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */

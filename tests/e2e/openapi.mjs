@@ -188,7 +188,8 @@ describe('a cluster answers as described', () => {
     await ask(skip, 409, { body: { number: 1_000_000 } });
     await ask(skip, 404, { params: { name: 'nobody' }, body: { number: 1 } });
 
-    for (const query of [undefined, 'stale', 'from=1&to=1']) await eventually(node, 'GET /api/cluster/backup', 200, { headers: admin, query });
+    for (const query of [undefined, 'stale', 'from=1&to=1', 'markers=0']) await eventually(node, 'GET /api/cluster/backup', 200, { headers: admin, query });
+    await ask('POST /api/cluster/backup', 202);
     await ask('GET /api/cluster/backup', 404, { query: 'from=1&to=1000000' });
     await ask('GET /api/cluster/backup', 400, { query: 'from=0&to=1' });
     await eventually(node, 'POST /api/cluster/transfer', 200, { headers: admin, body: {} });

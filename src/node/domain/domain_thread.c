@@ -14,8 +14,10 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "cluster/gossip/node_heartbeats.h"
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
+#include "node/domain/backup_time.h"
 #include "node/domain/disk_space.h"
 #include "node/domain/event_waits.h"
 #include "node/domain/markers_keeper.h"
@@ -81,6 +83,7 @@ struct domain_thread {
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
     struct markers_keeper markers;
+    struct backup_time backup_time;
     struct barrier_msg *barriers; /* their events are applied here, but not on disk yet */
 };
 
@@ -376,6 +379,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_format = domain->dir->format;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
+    backup_time_save(&domain->backup_time, &domain->loop, report->cluster.last_backup_at_ms);
     mention_scan_meet(domain->mentions, report->overview);
     mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
     if (is_second) sync_webhooks(domain);
@@ -674,6 +678,10 @@ static void on_msg(void *owner, struct msg *msg)
         webhooks_skip(domain->webhooks, skip->name, skip->number);
         break;
     }
+    case MSG_BACKUP_MADE:
+        if (domain->node != NULL) node_note_backup(domain->node, clock_wall_ms());
+        tell_report(domain);
+        break;
     case MSG_DRAIN: drain(domain); break;
     case MSG_LOG_STATUS: log_status(domain); break;
     case MSG_QUIET:
@@ -819,6 +827,7 @@ int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg)
     int rv = start_node(domain, errmsg);
     if (rv != 0) return rv;
     tell_store_use(domain, false);
+    node_note_backup(domain->node, backup_time_load(&domain->backup_time, domain->dir));
     markers_keeper_tell(&domain->markers, domain->web, domain->web_count, uv_now(&domain->loop));
     rv = uv_thread_create(&domain->thread, run, domain);
     if (rv == 0) return 0;
