@@ -1,17 +1,13 @@
-# Three Live Tea nodes on one machine: docs/containers.md.
+# Live Tea in containers: one node, and two more by join tokens. docs/containers.md has the commands.
 #
 #     docker compose -f deploy/compose.yaml up -d --wait
 #
-# Then open http://localhost:4001, 4002 or 4003. Other machines reach the nodes after
-#
-#     TEA_HOST=chat.example TEA_LISTEN=0.0.0.0 docker compose -f deploy/compose.yaml up -d --wait
+# Then open http://localhost:4001. For TLS under a DNS name, add compose.tls.yaml.
 name: livetea
 
 x-node: &node
   image: localhost/livetea
   restart: unless-stopped
-  depends_on:
-    secret: { condition: service_completed_successfully }
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -22,52 +18,44 @@ x-node: &node
     start_period: 60s
     start_interval: 1s
 
-x-settings: &settings
-  LIVETEA_CLUSTER_PEERS: tea-1=tea-1:7000, tea-2=tea-2:7000, tea-3=tea-3:7000
+# With `join`, a node that gets no token never starts a second chat.
+x-joins: &joins
+  LIVETEA_CLUSTER_JOIN: tea-1=tea-1:7000
+  LIVETEA_CLUSTER_JOIN_TOKEN: ${TEA_TOKEN:-}
 
 services:
-  # Makes the nodes' secret when there is none, and ends.
-  secret:
-    image: localhost/livetea
-    build: { context: .., dockerfile: deploy/Containerfile }
-    network_mode: none
-    read_only: true
-    cap_drop: [ALL]
-    volumes: ["secret:/etc/livetea"]
-    entrypoint: [sh, -euc]
-    command:
-      - |
-        umask 077
-        cd /etc/livetea
-        [ -e secret ] || { livetea gen-secret >secret.new && mv secret.new secret; }
-
   tea-1:
     <<: *node
+    build: { context: .., dockerfile: deploy/Containerfile }
     hostname: tea-1
     environment:
-      <<: *settings
+      LIVETEA_CLUSTER_LISTEN: tea-1:7000
       LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4001
     ports: ["${TEA_LISTEN:-127.0.0.1}:4001:4000"]
     volumes: ["secret:/etc/livetea:ro", "tea-1:/var/lib/livetea"]
   tea-2:
     <<: *node
+    profiles: [three]
     hostname: tea-2
     environment:
-      <<: *settings
+      <<: *joins
+      LIVETEA_CLUSTER_LISTEN: tea-2:7000
       LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4002
     ports: ["${TEA_LISTEN:-127.0.0.1}:4002:4000"]
     volumes: ["secret:/etc/livetea:ro", "tea-2:/var/lib/livetea"]
   tea-3:
     <<: *node
+    profiles: [three]
     hostname: tea-3
     environment:
-      <<: *settings
+      <<: *joins
+      LIVETEA_CLUSTER_LISTEN: tea-3:7000
       LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4003
     ports: ["${TEA_LISTEN:-127.0.0.1}:4003:4000"]
     volumes: ["secret:/etc/livetea:ro", "tea-3:/var/lib/livetea"]
 
 volumes:
-  secret:
+  secret: # empty, unless the Compose file of release 0.2.0 put the secret there
   tea-1:
   tea-2:
   tea-3:

@@ -496,6 +496,34 @@ paths:
         '415': {$ref: '#/components/responses/NotJson'}
         '503': {$ref: '#/components/responses/NotNow'}
         default: {$ref: '#/components/responses/Error'}
+  /api/cluster/join-tokens:
+    post:
+      tags: [Administration]
+      operationId: makeJoinToken
+      summary: Make a token with which one new node joins
+      description: Only this node accepts the token, at `address`. It works once.
+      security: [{administrator: []}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {expires_in: {type: integer, minimum: 1, maximum: 86400, default: 3600}}
+      responses:
+        '201':
+          description: The token, for `livetea setup --join` or the setting `cluster.join_token`
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [token, expires_at, address]
+                properties:
+                  token: {type: string}
+                  expires_at: {type: string, format: date-time}
+                  address: {type: string, description: This node's address for the cluster}
+        '400': {$ref: '#/components/responses/NotUnderstood'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        default: {$ref: '#/components/responses/Error'}
   /api/cluster/members:
     post:
       tags: [Administration]

@@ -68,6 +68,8 @@ const attackList = [
   ['S-44', 'a node that was removed', [...port('S-44 '), ...unit('membership', 'the_verdict_follows_from_the_list_alone'), ['sim/test_members.c', 'a_removed_node_that_was_away_is_told_and_stays_away']]],
   ['S-45', 'commands that another node should not have let pass', [...port('S-45 '), ...unit('propose', 'commands_of_peers_are_judged_again'), ...unit('command', 'a_changed_command_is_rejected_or_within_limits')]],
   ['S-46', 'a relay between two nodes', [['e2e/relay.mjs', 'S-46 '], ...unit('rpc', 'a_client_that_cannot_encrypt_is_rejected', 'a_server_that_cannot_encrypt_is_rejected'), ...unit('cipher', 'one_wrong_bit_anywhere_is_noticed', 'records_open_in_their_own_places_only'), ['fuzz/fuzz_link.c', '']]],
+  ['S-47', 'a join token that is used, expired or altered', [['e2e/join_token.mjs', 'S-47 ']]],
+  ['S-48', 'somebody between a new node and the cluster', [['e2e/join_token.mjs', 'S-48 ']]],
   ['S-60', 'a token that goes astray', unit('client', 'an_invalid_address_is_rejected_with_the_reason', 'a_bare_number_is_a_port', 'redirects_are_not_followed')],
   ['S-61', 'somebody between a command and a proxy', unit('client', 'nothing_is_sent_to_a_server_with_an_invalid_certificate')],
   ['S-62', 'what a listener hears from a command', [...signed('S-62 '), ...unit('administer', 'the_old_token_is_sent_only_on_request'), ...unit('signed', 'a_request_for_another_node_is_rejected')]],

@@ -75,6 +75,7 @@ struct hand { /* a handshake, on either side */
     uint8_t hello[HELLO_SIZE];
     uint8_t challenge[CHALLENGE_SIZE];
     uint8_t proof[PROOF_SIZE];
+    uint8_t private[EXCHANGE_SIZE], shared[EXCHANGE_SIZE]; /* only for LINK_JOIN */
     size_t got; /* bytes of the message that is being read */
 };
 
@@ -169,14 +170,16 @@ static void prove(const struct hand *hand, const char label[3 + 1], size_t chall
                   uint8_t out[PROOF_SIZE])
 {
     struct slice parts[] = {slice_from(label), slice_make(hand->hello, HELLO_SIZE),
-                            slice_make(hand->challenge, challenge_len)};
+                            slice_make(hand->challenge, challenge_len),
+                            slice_make(hand->shared, EXCHANGE_SIZE)};
+    bool has_shared = hand->kind == LINK_JOIN && label[0] == 'k';
     struct slice secret = hand->transport->options.secret;
     uint8_t key[JOIN_KEY_SIZE];
     if (hand->kind == LINK_JOIN && !hand->is_ours) {
         join_key(key, secret, hand->hello + HELLO_TICKET);
         secret = slice_make(key, sizeof key);
     }
-    crypto_hmac(out, secret, parts, 3);
+    crypto_hmac(out, secret, parts, has_shared ? 4 : 3);
 }
 
 static void encrypt_link(const struct hand *hand)
@@ -297,6 +300,22 @@ static bool put(struct hand *hand, const void *bytes, size_t len)
     return uv_try_write(link_stream(hand->link), &part, 1) == (int)len;
 }
 
+static void make_nonce(struct hand *hand, uint8_t nonce[NONCE_SIZE])
+{
+    if (hand->kind == LINK_JOIN)
+        crypto_exchange_begin(hand->private, nonce);
+    else
+        crypto_random(nonce, NONCE_SIZE);
+}
+
+/* Call it once the other side has proved itself. */
+static int agree(struct hand *hand, const uint8_t theirs[NONCE_SIZE])
+{
+    bool is_agreed =
+        hand->kind != LINK_JOIN || crypto_exchange_end(hand->shared, hand->private, theirs);
+    return is_agreed ? 0 : UV_EACCES;
+}
+
 static void hello_fill(struct hand *hand)
 {
     const struct transport_options *options = &hand->transport->options;
@@ -310,7 +329,7 @@ static void hello_fill(struct hand *hand)
         memcpy(hello + HELLO_CLUSTER, options->cluster, 16);
     little_store(hello + HELLO_FROM, options->id, 8);
     little_store(hello + HELLO_TO, hand->peer, 8);
-    crypto_random(hello + HELLO_NONCE, NONCE_SIZE);
+    make_nonce(hand, hello + HELLO_NONCE);
     size_t len = strlen(options->self);
     assert(len < HELLO_SIZE - HELLO_ADDRESS);
     memcpy(hello + HELLO_ADDRESS, options->self, len);
@@ -374,7 +393,7 @@ static void on_hello(struct hand *hand)
             over(hand, UV_EACCES);
         return;
     }
-    crypto_random(hand->challenge, NONCE_SIZE);
+    make_nonce(hand, hand->challenge);
     prove(hand, "sv2", NONCE_SIZE, hand->challenge + NONCE_SIZE);
     hand->state = HAND_WAITING_PROOF;
     hand->got = 0;
@@ -389,7 +408,7 @@ static void on_proof(struct hand *hand)
         reject(hand, hand->kind == LINK_JOIN ? "its join token is invalid"
                                              : "it does not know the secret");
     } else {
-        over(hand, 0);
+        over(hand, agree(hand, hand->hello + HELLO_NONCE));
     }
 }
 
@@ -405,7 +424,7 @@ static void on_challenge(struct hand *hand)
     uint8_t proof[PROOF_SIZE];
     if (is_proved(hand, "sv2")) {
         prove(hand, "cl2", CHALLENGE_SIZE, proof);
-        over(hand, put(hand, proof, PROOF_SIZE) ? 0 : UV_EIO);
+        over(hand, put(hand, proof, PROOF_SIZE) ? agree(hand, hand->challenge) : UV_EIO);
     } else if (is_proved(hand, "srv")) {
         hand->is_too_old = true; /* the owner logs it (dial_error.h) */
         over(hand, UV_EACCES);

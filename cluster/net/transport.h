@@ -24,7 +24,9 @@
  * only the proof. A node that has no cluster yet accepts no other kind.
  *
  * A node with a join token does not have the secret yet (kind 4, join_token.h). It sends the
- * token's ticket, and both sides use the token's key in place of the secret.
+ * token's ticket, and both sides use the token's key in place of the secret. The nonces are then
+ * X25519 public keys, and the links' keys also cover the shared value. So a token that turns up
+ * later, as in a shell's history, does not decrypt a recorded link, which carried the secret.
  *
  * Connecting and the handshake share the deadline LINK_DEADLINE_MS. At most LINK_HALF_OPEN_MAX
  * clients are in the handshake at once; one more closes the oldest. Each dial looks up the name

@@ -148,6 +148,38 @@ void crypto_random(void *out, size_t len)
     OPENSSL_cleanse(contexts->pool + contexts->pooled, len);
 }
 
+static EVP_PKEY *exchange_key(const uint8_t private[EXCHANGE_SIZE])
+{
+    EVP_PKEY *key = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, NULL, private, EXCHANGE_SIZE);
+    must(key != NULL);
+    return key;
+}
+
+void crypto_exchange_begin(uint8_t private[EXCHANGE_SIZE], uint8_t public[EXCHANGE_SIZE])
+{
+    size_t len = EXCHANGE_SIZE;
+    crypto_random(private, EXCHANGE_SIZE);
+    EVP_PKEY *key = exchange_key(private);
+    must(EVP_PKEY_get_raw_public_key(key, public, &len) == 1);
+    EVP_PKEY_free(key);
+}
+
+bool crypto_exchange_end(uint8_t shared[EXCHANGE_SIZE], const uint8_t private[EXCHANGE_SIZE],
+                         const uint8_t theirs[EXCHANGE_SIZE])
+{
+    size_t len = EXCHANGE_SIZE;
+    EVP_PKEY *key = exchange_key(private);
+    EVP_PKEY *other = EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, NULL, theirs, EXCHANGE_SIZE);
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(key, NULL);
+    must(other != NULL && context != NULL && EVP_PKEY_derive_init(context) == 1);
+    bool is_valid = EVP_PKEY_derive_set_peer(context, other) == 1 &&
+                    EVP_PKEY_derive(context, shared, &len) == 1;
+    EVP_PKEY_CTX_free(context);
+    EVP_PKEY_free(other);
+    EVP_PKEY_free(key);
+    return is_valid;
+}
+
 bool crypto_equal(const void *a, const void *b, size_t len)
 {
     return CRYPTO_memcmp(a, b, len) == 0;

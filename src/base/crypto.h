@@ -5,7 +5,7 @@
 #pragma once
 #include "base/buf.h"
 
-enum { SHA1_SIZE = 20, SHA256_SIZE = 32, SECRET_MIN = 32, SECRET_MAX = 256 };
+enum { SHA1_SIZE = 20, SHA256_SIZE = 32, EXCHANGE_SIZE = 32, SECRET_MIN = 32, SECRET_MAX = 256 };
 
 /* SHA-256 of all parts in order, without separators. So the caller marks where each part ends. */
 void crypto_sha256(uint8_t out[SHA256_SIZE], const struct slice *parts, size_t parts_count);
@@ -14,6 +14,11 @@ void crypto_sha1(uint8_t out[SHA1_SIZE], struct slice text);
 void crypto_hmac(uint8_t out[SHA256_SIZE], struct slice key, const struct slice *parts,
                  size_t parts_count);
 void crypto_random(void *out, size_t len);
+/* X25519 key exchange. Each side makes a pair and sends `public`. Both then get the same `shared`.
+ * Returns false if the other side's key is invalid. */
+void crypto_exchange_begin(uint8_t private[EXCHANGE_SIZE], uint8_t public[EXCHANGE_SIZE]);
+bool crypto_exchange_end(uint8_t shared[EXCHANGE_SIZE], const uint8_t private[EXCHANGE_SIZE],
+                         const uint8_t theirs[EXCHANGE_SIZE]);
 /* Constant time for equal lengths. */
 bool crypto_equal(const void *a, const void *b, size_t len);
 /* Overwrites memory in a way that the compiler does not optimise away. */

@@ -327,7 +327,7 @@ const struct setting settings[] = {
      .help = "Take the browser's address from the last element of X-Forwarded-For, and do not send "
              "browsers a list of nodes."},
     {"http", "trusted_proxies", "LIST", TEXT_AT(http.trusted_proxies), .check = proxies_problem,
-     .is_list = true, .derived = "none",
+     .is_list = true, .derived = "none", .is_shared = true,
      .help = "With behind_proxy: further proxies in front of yours, such as a CDN's networks: "
              "192.0.2.0/24, 2001:db8::/32. The browser's address is the last one in "
              "X-Forwarded-For that is not listed here. At most 2040 bytes."},

@@ -99,6 +99,7 @@ static void add_variable(struct buf *out, const struct setup *setup, struct slic
     if (slice_is(name, "NAME")) buf_add(out, slice_from(setup_name(setup)));
     if (slice_is(name, "SELF")) buf_add(out, slice_from(config->node.name));
     if (slice_is(name, "NODE")) buf_add(out, slice_from(config->http.listen));
+    if (slice_is(name, "TRUSTED")) buf_add(out, slice_from(config->http.trusted_proxies));
     if (slice_is(name, "TAG")) buf_add(out, slice_from(tag));
     if (slice_is(name, "RING_80")) add_ring(out, setup, 80);
     if (slice_is(name, "RING_443")) add_ring(out, setup, 443);

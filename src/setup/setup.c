@@ -362,11 +362,15 @@ static bool start_caddy(struct setup *setup)
         await_other_sites(setup);
     }
     setup->changes = 0;
-    bool is_written = caddy_write(setup, true);
-    bool must_reload = is_written && (setup->changes > 0 || !check_https_here(setup, NULL));
-    bool is_started = is_written && setup_systemctl(setup, "enable caddy") &&
-                      (!must_reload || setup_systemctl(setup, "reload-or-restart caddy"));
-    return setup_systemctl(setup, "enable --now livetea-caddy") && is_started;
+    if (!caddy_write(setup, true)) {
+        if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)
+            (void)setup_run("systemctl start livetea-caddy", NULL);
+        return false;
+    }
+    bool must_reload = setup->changes > 0 || !check_https_here(setup, NULL);
+    return setup_systemctl(setup, "enable --now livetea-caddy") &&
+           setup_systemctl(setup, "enable caddy") &&
+           (!must_reload || setup_systemctl(setup, "reload-or-restart caddy"));
 }
 
 static bool carry_out(struct setup *setup, bool is_join, struct buf *link)

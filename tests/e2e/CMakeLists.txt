@@ -76,6 +76,7 @@ livetea_e2e(install) # skipped where there are no namespaces
 livetea_e2e(disk_full) # skipped where nothing can be mounted
 livetea_e2e(join_token)
 livetea_e2e(by_hand) # skipped where there are no namespaces
+livetea_e2e(compose) # skipped where there are no namespaces
 livetea_e2e(setup) # skipped where there are no namespaces
 livetea_e2e(guide) # skipped where there are no namespaces
 

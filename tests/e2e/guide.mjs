@@ -60,8 +60,8 @@ async function writeDuring(t, work) {
 
 async function assertNothingLost(machine) {
   await until(`${machine.name} has all messages`, async () => {
-    const lines = await machine.must(`LIVETEA_TOKEN=${token} livetea tail log --lines 5000 -o json`);
-    assert.deepEqual(lines.trim().split('\n').map(line => JSON.parse(line).text), written);
+    const lines = await machine.must('livetea export /tmp/all >/dev/null; cat /tmp/all; rm /tmp/all');
+    assert.deepEqual(lines.trim().split('\n').map(line => JSON.parse(line)).filter(event => event.room === 'log').map(event => event.text), written);
     return true;
   }, 10_000, 500);
 }
@@ -115,6 +115,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   step('One server: from the package to the first message over https', async t => {
     const since = Date.now(), said = await guide.follow('One server');
     kari = (await browser.tab()).expectsLoss();
+    kari.expected.push(/status of 50[23]/); // while its machine has no node
     await kari.page.goto(/^https:\S+\/-\/join\/\S+/m.exec(said)[0]);
     for (const [id, value] of Object.entries({ name: 'Kari', login: 'kari', password })) await kari.page.fill(`#${id}`, value);
     await Promise.all([kari.page.waitForEvent('load'), kari.page.getByRole('button', { name: 'Join', exact: true }).click()]);
@@ -153,7 +154,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
       await kari.connected();
       await kari.say('a secret recipe');
     });
-    assert.match(heard, /livetea\.internal/, 'the listener hears the machines');
+    assert.ok(/0a00000b0a00000[cd].{4}01bb/.test(Buffer.from(heard, 'latin1').toString('hex')), 'it hears 10.0.0.11 talk to port 443 of another machine');
     for (const secret of [password, 'a secret recipe', token]) assert.ok(!heard.includes(secret), secret);
     await assert.rejects(secure('https://livetea.internal/readyz', { address: '10.0.0.12', rejectUnauthorized: false }), 'a stranger is no machine');
 
@@ -197,7 +198,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   step('Replace a machine: the proxies forget the old one', async () => {
     await until('another node leads', async () => !['tea-1', null].includes((await status(guide.named('tea-2'))).cluster.leader));
     await guide.follow('Replace a machine');
-    for (const machine of guide.machines) await until('Caddy forgets it', () => machine.must('! grep -F 10.0.0.11 /etc/caddy/livetea/site.caddy'), 20_000, 200);
+    for (const machine of guide.machines) await until('Caddy forgets it', async () => !(await machine.must('cat /etc/caddy/livetea/site.caddy')).includes('10.0.0.11'), 20_000, 200);
   });
 
   step('a machine that has lost its data founds no second chat, and joins again', async () => {

@@ -29,7 +29,7 @@ else if (apart(import.meta.url)) describe('the Debian package on a machine', () 
     // A package that was never used leaves nothing.
     await dpkg('-i 1.deb');
     assert.equal(await machine.must("stat -c '%a %U' /etc/livetea/secret /var/lib/livetea"), '600 root\n700 _livetea\n');
-    assert.deepEqual(await requests(), ['try-restart livetea.service'], 'it neither starts nor enables anything');
+    assert.deepEqual(await requests(), ['try-restart livetea.service livetea-caddy.service'], 'it neither starts nor enables anything');
     await dpkg('-P livetea');
     assert.deepEqual(left(), []);
     assert.equal(await machine.must(accounts), accountsBefore);
@@ -43,7 +43,7 @@ else if (apart(import.meta.url)) describe('the Debian package on a machine', () 
     // After `cmake --install`, an administrator runs this script by hand.
     await requests();
     await machine.must('sh /var/lib/dpkg/info/livetea.postinst configure');
-    assert.deepEqual(await requests(), ['try-restart livetea.service']);
+    assert.deepEqual(await requests(), ['try-restart livetea.service livetea-caddy.service']);
 
     // No other setting is missing.
     await machine.must("sed -i 's/^peers = .*/advertise = 127.0.0.1:7000/' /etc/livetea/livetea.conf; systemctl start livetea");
@@ -55,7 +55,7 @@ else if (apart(import.meta.url)) describe('the Debian package on a machine', () 
     const settings = await machine.must('cat /etc/livetea/livetea.conf');
     await requests();
     await dpkg('-i 2.deb');
-    assert.deepEqual(await requests(), ['try-restart livetea.service']);
+    assert.deepEqual(await requests(), ['try-restart livetea.service livetea-caddy.service']);
     assert.equal(await machine.must('cat /etc/livetea/livetea.conf'), settings);
     await ready();
     assert.match(await machine.must('livetea tail lobby'), /kept/);
@@ -66,7 +66,7 @@ else if (apart(import.meta.url)) describe('the Debian package on a machine', () 
 
     await requests();
     await dpkg('-r livetea');
-    assert.deepEqual(await requests(), ['stop livetea.service']);
+    assert.deepEqual(await requests(), ['stop livetea.service livetea-caddy.service livetea-backup.timer']);
     assert.equal(await machine.must('cat /etc/livetea/livetea.conf'), settings);
 
     // A purge leaves only the history and its owner, and says so.

@@ -273,6 +273,12 @@ describe('a cluster answers as described', () => {
     await cluster.ready();
   });
 
+  test('a join token', limit, async () => {
+    await api.ask(node, 'POST /api/cluster/join-tokens', 201, { headers: admin, body: { expires_in: 86_400 } });
+    await api.ask(node, 'POST /api/cluster/join-tokens', 400, { headers: admin, body: { expires_in: 86_401 } });
+    await api.ask(node, 'POST /api/cluster/join-tokens', 401, { body: {} });
+  });
+
   test('a draining node', limit, async () => {
     node.expectedEnd = true;
     await api.ask(node, 'POST /api/cluster/drain', 202, { headers: admin, body: { timeout_ms: 0 } });

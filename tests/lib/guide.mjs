@@ -29,8 +29,8 @@ export function sectionsOf(name) {
 /* These sections of guide.md need an older release, which has no `setup`. by_hand.mjs types them. */
 export const upgrades = ['Upgrade', 'Upgrade from 0.1.0'];
 
-/* Commands that ask questions, and the answers. */
-const answers = [[/openssl passwd/, 'secret\nsecret\n'], [/recover/, 'yes\n'], [/apt install/, 'y\n']];
+/* Commands that ask questions, and the answers. apt 3 discards what is typed before its prompt. */
+const answers = [[/openssl passwd/, 'secret\nsecret\n'], [/recover/, 'yes\n'], [/apt install/, 'y\n', /\[Y\/n\]/]];
 
 export class Guide {
   machines = [];
@@ -60,8 +60,8 @@ export class Guide {
   /* Resolves to the output of one of the machines. TOKEN stands for the last one that was printed. */
   async type({ where, commands }) {
     this.#typed.add(commands);
-    const input = answers.find(([asks]) => asks.test(commands))?.[1];
-    const one = machine => machine.must(commands.replace('TOKEN', this.token), { input, terminal: true });
+    const [, input, prompt] = answers.find(([asks]) => asks.test(commands)) ?? [];
+    const one = machine => machine.must(commands.replace('TOKEN', this.token), { input, prompt, terminal: true });
     if (/^all /.test(where)) return (await Promise.all(this.machines.map(one)))[0];
     const chosen = where === 'each machine in turn' ? this.machines : [where === 'the new machine' ? this.machines.at(-1) : this.named(where)];
     let said;

@@ -131,15 +131,16 @@ export class Machine {
   }
 
   /* Runs commands as root, in root's home, until one fails. `input` is their standard input, or
-   * what is typed if they have a `terminal`. */
-  async run(commands, { input = '', terminal = false } = {}) {
+   * what is typed if they have a `terminal`. With `prompt`, it is typed once the output matches. */
+  async run(commands, { input = '', terminal = false, prompt } = {}) {
     const script = `set -e; cd\n${commands}`;
     const shell = terminal ? ['script', '-qec', script, '/dev/null'] : ['bash', '-c', script];
     const child = spawn('nsenter', ['--target', this.pid, '--mount', '--net', '--uts', '--ipc', '--pid', '--root', '--wd', ...shell], { env: environment });
     let out = '';
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', text => { out += text; });
     child.stdin.on('error', () => {}); // not every command reads its input
-    child.stdin.end(input);
+    if (prompt) child.stdout.on('data', () => prompt.test(out) && child.stdin.writable && child.stdin.end(input));
+    else child.stdin.end(input);
     const timer = setTimeout(() => child.kill('SIGKILL'), deadline(60_000));
     const code = await new Promise(resolve => { child.once('close', (status, signal) => resolve(status ?? signal)); });
     clearTimeout(timer);

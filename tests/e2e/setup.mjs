@@ -1,0 +1,131 @@
+// What `livetea setup` says when a machine is not ready for it, and that it keeps the operator's
+// files. guide.mjs covers the usual way. The cases build on each other.
+import assert from 'node:assert/strict';
+import http from 'node:http';
+import { after, before, describe, test } from 'node:test';
+import { Authority, secure } from '../lib/authority.mjs';
+import { pack } from '../lib/deb.mjs';
+import { request } from '../lib/http.mjs';
+import { Machine, apart, lab, problem } from '../lib/machines.mjs';
+import { NameServer } from '../lib/name_server.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(90_000) };
+const chat = 'chat.example.com';
+const drop = ports => `nft 'add table inet wall; add chain inet wall input { type filter hook input priority 0; }; add rule inet wall input iifname eth0 tcp dport { ${ports} } reject'`;
+let deb, names, authority, tea, two;
+
+async function start(number) {
+  const machine = await Machine.start(`tea-${number}`, `10.0.0.1${number}`);
+  machine.copy(deb, '/root/livetea.deb');
+  await machine.must('dpkg --no-triggers -i livetea.deb');
+  await machine.useNameServer();
+  await authority.trustOn(machine);
+  return machine;
+}
+
+async function assertFails(words, sentence, { on = tea, code = 1 } = {}) {
+  const result = await on.run(`livetea setup ${words}`);
+  assert.match(result.out, sentence);
+  assert.equal(result.code, code);
+}
+
+async function assertChangesNothing(work) {
+  const state = () => tea.must('find /etc/livetea /etc/caddy /etc/systemd/system /var/lib/livetea ! -type d -printf "%p %T@\\n" | sort');
+  const earlier = await state();
+  await work();
+  assert.equal(await state(), earlier);
+}
+
+const why = process.env.LIVETEA_MACHINES ? null : problem();
+if (why) test('livetea setup', { skip: why }, () => {});
+else if (apart(import.meta.url)) describe('livetea setup', () => {
+  before(async () => {
+    deb = pack(lab);
+    names = await NameServer.serve('10.0.0.1');
+    authority = await Authority.start(names);
+    names.set(chat, ['10.0.0.11']);
+    tea = await start(1);
+  }, limit);
+  after(() => authority?.stop());
+
+  test('--dry-run lists the steps', limit, () => assertChangesNothing(async () => {
+    const said = await tea.must(`livetea setup ${chat} --dry-run`);
+    for (const step of [/would write \/etc\/livetea\/livetea\.conf/, /would switch accounts on/, /would add the line 'import /, /livetea-backup\.timer/]) assert.match(said, step);
+  }));
+
+  test('bad input, an unknown name and a port in use stop it before any change', limit, () => assertChangesNothing(async () => {
+    for (const name of ["'a b.example'", "'a{}.example'", 'chat.example.com:8443', '10.0.0.11', 'chät.example']) await assertFails(name, /must be a DNS name/, { code: 2 });
+    await assertFails('', /either the chat's DNS name, or --join/, { code: 2 });
+    await assertFails('chat.exmaple.com', /chat\.exmaple\.com has no address .*A record/);
+    await assertFails(`${chat} --acme https://nowhere.test/dir`, /authority https:\/\/nowhere\.test\/dir cannot be reached .*--certificate/);
+    await assertFails(`${chat} --acme 'https://a.test/"{x}'`, /must be a URL/);
+    await assertFails(`${chat} --listen 0.0.0.0:4000`, /must be a loopback address/);
+    await tea.must(`for name in other chat; do openssl req -x509 -newkey ed25519 -nodes -subj /CN=x -addext subjectAltName=DNS:$name.example.com -keyout $name.key -out $name.pem; done`);
+    await assertFails(`${chat} --certificate other.pem --key other.key`, /does not have this name/);
+    await assertFails(`${chat} --certificate chat.pem --key other.key`, /key does not belong/);
+    await tea.must('systemctl start nginx');
+    await assertFails(chat, /port 80 is in use by nginx\. Stop that program, or use it as the proxy/);
+    await tea.must('systemctl stop nginx');
+    assert.match((await tea.run(`setpriv --reuid 65534 livetea setup ${chat}`)).out, /needs root/);
+  }));
+
+  test("an operator's settings stay, and it lists what they lack", limit, async () => {
+    await tea.must("cp /etc/livetea/livetea.conf sample; printf '[ui]\\ntitle = Ours\\n' >/etc/livetea/livetea.conf");
+    await assertChangesNothing(() => assertFails(chat, /is your own file.*\[http\] public_url = https:\/\/chat\.example\.com\n/s));
+    await tea.must('cp sample /etc/livetea/livetea.conf');
+  });
+
+  test('a Caddyfile that cannot import the site stays as it was', limit, async () => {
+    const own = 'http://wiki.example.com\nrespond wiki\n';
+    await tea.must('cat >/etc/caddy/Caddyfile', { input: own });
+    await assertFails(chat, /Caddy rejects \/etc\/caddy\/Caddyfile .* Each site there needs braces/);
+    assert.equal(await tea.must('cat /etc/caddy/Caddyfile; ls /etc/caddy/livetea/*.caddy 2>/dev/null || true'), own);
+    await tea.must('cat >/etc/caddy/Caddyfile', { input: 'http://wiki.example.com {\n\trespond wiki\n}' });
+  });
+
+  test('a name that points to another server', limit, async t => {
+    const other = http.createServer((_, response) => response.end('a parked domain')).listen(80, '10.0.0.1');
+    t.after(() => other.close());
+    names.set(chat, ['10.0.0.1']);
+    await assertFails(`${chat} --timeout 3s`, /points to 10\.0\.0\.1, where another server answers .* Correct the name's A and AAAA records/);
+    names.set(chat, ['10.0.0.11']);
+  });
+
+  test('a closed firewall; once it is open, a second run finishes', limit, async () => {
+    await tea.must(drop('80, 443'));
+    await assertFails(`${chat} --timeout 3s`, /no valid certificate .* Open ports 80 and 443 in this machine's firewall/);
+    await tea.must('nft flush ruleset');
+    assert.match(await tea.must(`livetea setup ${chat} 2>/dev/null`), /^https:\/\/chat\.example\.com\/-\/join\/lvt_\S+\n$/);
+    assert.equal((await request('http://10.0.0.11/', { headers: { host: 'wiki.example.com' } })).text, 'wiki');
+    assert.equal((await request('http://10.0.0.11/lobby?a=b', { headers: { host: chat } })).headers.location, `https://${chat}/lobby?a=b`);
+    assert.equal((await request('http://10.0.0.11/.well-known/acme-challenge/unknown', { headers: { host: chat } })).status, 404);
+    assert.equal((await tea.must('grep -c import /etc/caddy/Caddyfile')).trim(), '1');
+  });
+
+  test('a machine that the members cannot reach; the same command then finishes', limit, async () => {
+    await tea.must(`printf '[ui]\\ntitle = "Tea ; #1"\\n[http]\\ntrusted_proxies = 10.0.0.1\\n' >>/etc/livetea/livetea.conf; systemctl restart livetea`);
+    two = await start(2);
+    const token = (await until('a token', () => tea.must('livetea members invite 2>/dev/null'), 10_000, 200)).trim();
+    await two.must(drop('7000'));
+    await assertFails(`--join ${token} --timeout 5s`, /no vote yet\. All members must reach it at 10\.0\.0\.12:7000: open that port/, { on: two });
+    await two.must('nft flush ruleset');
+    assert.match(await two.must(`livetea setup --join ${token}`), /All 2 nodes are up/);
+    assert.match(await two.must('livetea check-config'), /^title = Tea ; #1 /m);
+    await assertFails(`--join ${(await two.must('livetea members invite 2>/dev/null')).trim()}`, /has a chat's data already/);
+  });
+
+  test("behind a listed proxy, the visitor's address counts, also through another machine", limit, async () => {
+    const guess = visitor => secure(`https://${chat}/api/sessions`, { address: '10.0.0.12', ca: authority.root, method: 'POST', ms: deadline(10_000),
+      headers: { 'content-type': 'application/json', 'x-forwarded-for': visitor }, body: JSON.stringify({ login: 'nobody', password: 'not the password' }) });
+    assert.equal((await guess('192.0.2.7')).status, 401);
+    assert.match(await two.must('cat /run/log/livetea'), /wrong password.*192\.0\.2\.7/);
+    await two.must("nft 'add table inet wall; add chain inet wall input { type filter hook input priority 0; }; add rule inet wall input tcp dport 4000 reject with tcp reset'");
+    await until('tea-1 answers for it', async () => (await guess('192.0.2.8')).status === 401 && /wrong password.*192\.0\.2\.8/.test(await tea.must('cat /run/log/livetea')), 10_000, 500);
+  });
+
+  test('a purge leaves the other sites working', limit, async () => {
+    await tea.must('dpkg --no-triggers -P livetea; systemctl restart caddy; test ! -e /etc/caddy/livetea; test ! -e /etc/livetea');
+    assert.equal((await until('Caddy answers', () => request('http://10.0.0.11/', { headers: { host: 'wiki.example.com' } }))).text, 'wiki');
+  });
+});
