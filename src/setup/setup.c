@@ -290,8 +290,7 @@ static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary
         if (is_done) return true;
         if (!has_responded && setup_run("systemctl is-failed livetea", NULL) == 0) break;
     }
-    if (!has_responded)
-        return setup_fail(setup, "the node does not run. `journalctl -e -u livetea` says why.");
+    if (!has_responded) return setup_fail_unit(setup, "livetea", "the node does not run");
     if (!is_join) return setup_fail(setup, "the node is not ready. It says: %s", summary->text);
     return setup_fail(setup,
                       "this node has no vote yet. All members must reach it at %s: open that port "

@@ -60,6 +60,9 @@ SETUP_PRINTF void setup_note(const struct setup *setup, const char *format, ...)
 /* Returns false. */
 SETUP_PRINTF bool setup_fail(const struct setup *setup, const char *format, ...);
 
+/* The same, with the end of the unit's log. */
+bool setup_fail_unit(const struct setup *setup, const char *unit, const char *problem);
+
 /* Runs a program without a shell. `words` are separated by blanks. Appends what it prints. Returns
  * its exit code, or -1 if it could not be run. */
 int setup_run(const char *words, struct buf *output);

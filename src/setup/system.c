@@ -84,6 +84,19 @@ int setup_run(const char *words, struct buf *output)
     return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
+bool setup_fail_unit(const struct setup *setup, const char *unit, const char *problem)
+{
+    char line[256];
+    struct buf log;
+    snprintf(line, sizeof line, "journalctl --no-pager -q -o cat -n 8 -u %s", unit);
+    buf_init(&log, OUTPUT_MAX);
+    (void)setup_run(line, &log);
+    setup_fail(setup, "%s. The end of `journalctl -u %s`:\n%.*s", problem, unit, (int)log.len,
+               log.len == 0 ? "" : log.at);
+    buf_close(&log);
+    return false;
+}
+
 bool setup_systemctl(const struct setup *setup, const char *words)
 {
     char line[256];
@@ -92,11 +105,9 @@ bool setup_systemctl(const struct setup *setup, const char *words)
     if (!setup_step(setup, "run %s", line)) return true;
     buf_init(&output, OUTPUT_MAX);
     bool is_done = setup_run(line, &output) == 0;
-    if (!is_done)
-        setup_fail(setup, "%s has failed. `journalctl -e -u %s` says why.\n%.*s", line,
-                   strrchr(line, ' ') + 1, (int)output.len, output.len == 0 ? "" : output.at);
+    if (!is_done && output.len > 0) fwrite(output.at, 1, output.len, setup->cli->err);
     buf_close(&output);
-    return is_done;
+    return is_done || setup_fail_unit(setup, strrchr(line, ' ') + 1, "systemctl has failed");
 }
 
 /* ---- files ---- */
