@@ -2,12 +2,16 @@
 #include <inttypes.h>
 
 #include "api/accounts/lists.h"
+#include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "node/worker/web_thread.h"
+#include "pages/when.h"
 #include "site/form_page.h"
 
 enum { ROWS_MAX = 200, PERIODS = 4, FOLDED_MAX = 32 * NAME_MAX_BYTES };
+enum { BACKUP_OLD_MS = 26 * 3600 * 1000 }; /* as in deploy/prometheus-rules.yml */
 enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_DELETING, TAB_LOG, TABS };
 
 struct admin_tab {
@@ -32,9 +36,10 @@ struct admin_page {
     struct admin_row *rows;
     struct form_choice *keeps;
     size_t tabs_count, periods_count, rows_count, keeps_count, purges;
-    struct slice words, uses, bot, sender, older;
+    struct slice words, uses, bot, sender, older, backup;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
+    bool is_backup_old;
 };
 
 struct admin_shared;
@@ -225,6 +230,23 @@ static void fill_log(struct form_page *page, struct admin_page *view, const stru
 
 /* ---- the page ---- */
 
+static void fill_backup(struct form_page *page, struct admin_page *view)
+{
+    const struct report *report = page->ctx->thread->report;
+    int64_t at_ms = report == NULL ? 0 : report->cluster.last_backup_at_ms;
+    int64_t age_ms = clock_wall_ms() - at_ms;
+    struct buf *text = scratch(page);
+    view->is_backup_old = age_ms > BACKUP_OLD_MS;
+    if (at_ms == 0) {
+        buf_add(text, slice_of("No backup of this chat is known."));
+    } else {
+        buf_add(text, slice_of("The last good backup was made "));
+        when_add_duration(text, age_ms > 0 ? (uint64_t)age_ms : 0);
+        buf_add(text, slice_of(" ago."));
+    }
+    view->backup = form_page_keep(page, text);
+}
+
 static void respond(void *owner, const struct audit *audit)
 {
     struct form_page *page = owner;
@@ -245,6 +267,7 @@ static void respond(void *owner, const struct audit *audit)
     if (view.on_bots) fill_bots(page, &view);
     if (view.on_deleting) fill_deleting(page, &view);
     if (view.on_log) fill_log(page, &view, audit);
+    fill_backup(page, &view);
     form_page_render(page, &render);
     admin_render(&render, &view, NULL);
     form_page_respond(page, "Administration");

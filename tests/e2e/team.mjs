@@ -69,6 +69,12 @@ test('from a link to the first message; bad input keeps what was typed', limit, 
   await kari.say('hello team');
 
   await at(kari, '/-/admin?show=invitations');
+  await said(kari, 'No backup of this chat is known');
+  assert.equal((await cluster.cli(['backup', '--quiet', `${cluster.dir}/team.bak`])).code, 0);
+  await until('the page shows the backup', async () => {
+    await kari.page.reload();
+    return /^The last good backup was made \d+ s ago\.$/.test(await kari.page.textContent('#backup'));
+  }, 10_000, 200);
   await submit(kari, 'Make a link', { uses: '2' });
   link = await kari.page.inputValue('#secret');
   await kari.accessible();
