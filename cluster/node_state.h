@@ -3,9 +3,9 @@
  * A comment at each part names the file that changes it. Other files only read it, or call that
  * file's functions. Each file calls only files after it in this list:
  *
- *   node, node_status, node_raft, node_admit, node_change_request, node_change, node_join, node_beats,
- *   node_form, node_old_copy, node_rivals, node_members, node_gap, node_disk, node_wipe,
- *   node_commands, node_problems, node_leader, node_append, node_clocks, node_programs,
+ *   node, node_status, node_raft, node_admit, node_change_request, node_change, node_join,
+ *   node_beats, node_form, node_old_copy, node_rivals, node_members, node_gap, node_disk,
+ *   node_wipe, node_commands, node_problems, node_leader, node_append, node_clocks, node_programs,
  *   node_raft_io, node_reads, node_state
  *
  * A node goes through these phases:

@@ -1,4 +1,4 @@
-# Live Tea in containers: one node, and two more by join tokens. docs/containers.md has the commands.
+# Live Tea in containers: one node, and two more by join tokens: docs/containers.md.
 #
 #     docker compose -f deploy/compose.yaml up -d --wait
 #

@@ -13,7 +13,7 @@ rules='
 (rand|srand|random|srandom|drand48)[[:space:]]*\( | - | use base/crypto for random bytes
 (time|gettimeofday|localtime|gmtime)[[:space:]]*\( | src/base/clock.c | use base/clock
 (malloc|calloc|realloc|free|strdup|strndup|asprintf)[[:space:]]*\( | src/base/mem.c src/tools/* | use base/mem, which never returns NULL
-(ctime|asctime|gethostbyname|getpwnam|getgrnam|inet_ntoa|setlocale|setenv|putenv|unsetenv)[[:space:]]*\( | src/app/config_commands.c | is not thread-safe
+(ctime|asctime|gethostbyname|getpwnam|getgrnam|inet_ntoa|setlocale|setenv|putenv|unsetenv)[[:space:]]*\( | src/app/config_commands.c src/setup/system.c | is not thread-safe
 (volatile|_Atomic|stdatomic|uv_mutex_t|uv_mutex_[a-z]+|pthread_mutex_t|uv_rwlock_t|uv_cond_t)([^a-z_]|$) | src/base/shared.* src/base/mailbox.* src/base/log.c src/base/fold.c src/auth/nonces.* src/auth/guesses.* src/chat/mentions.c src/webhooks/delivery.c | threads share data only through base/shared and base/mailbox
 goto[[:space:]]+([^f]|f[^a]|fa[^i]|fai[^l]|fail[^;[:space:]]) | - | the only label is fail
 NDEBUG | - | assertions stay on in all builds
@@ -83,7 +83,7 @@ phrases='
 (^|[.:;!?"(/*#] +)Of (?!course\b)	start with the subject
 ^(?!#+ ).*(^|[.:;!?"(/*] +)What (is|are|was|were|came|comes|goes|has|does|stands|lies|waits) (?!.*\?)	name the subject
 (?<!here )(?<=[\w)"] )(is|are|was|were) none\b	invalid, missing, unknown
-(?<!here )(?<=[\w)"] )(is|are|was|were) no (?!longer\b|more\b|one\b|member any more")	is not a
+(?<!here )(?<=[\w)"] )(is|are|was|were) no (?!longer\b|safer than\b|more\b|one\b|member any more")	is not a
 (?<!here )(?<=[\w)"] )(is|are|was|were) no more\b	no longer
 \bthat there (is|are|was|were) not\b	missing, unknown
 \bso (many|much|long)\b(?! as\b|.* that\b)	state the number or its name

@@ -1,6 +1,8 @@
 /* `livetea setup`: turns a machine with the package and Caddy into a server of a chat.
  *
- *   setup.c           the command, and the order of its steps
+ *   setup.c           the command line
+ *   plan.c            which settings this machine gets
+ *   services.c        starts the node, Caddy and the backup
  *   settings_file.c   livetea.conf
  *   checks.c          looks at the machine, at DNS and at the public address
  *   caddy.c           Caddy's site, from deploy/setup.caddy.in
@@ -13,13 +15,32 @@
 #include "cli/admin.h"
 #include "config/welcome.h"
 
-#define SETUP_FOLDER "/etc/livetea"
+#define SETUP_DATA_DIR "/var/lib/livetea"
+#define SETUP_FOLDER   "/etc/livetea"
 /* The units read it. With `join` from there, a node that has lost its data founds no new chat. */
 #define SETUP_MEMBERS_FILE SETUP_FOLDER "/members.env"
 
 enum { SETUP_FILE_MAX = 1024 * 1024, SITE_TAG_SIZE = 32, SITE_TAG_CLUSTER_LEN = 16 };
 
-struct json;
+enum {
+    OPTION_JOIN,
+    OPTION_DRY_RUN,
+    OPTION_CERTIFICATE,
+    OPTION_KEY,
+    OPTION_ACME,
+    OPTION_NODE_NAME,
+    OPTION_ADVERTISE,
+    OPTION_LISTEN,
+    OPTION_TIMEOUT,
+    OPTION_FOLLOW,
+    OPTIONS
+};
+
+struct wishes {
+    char url[URL_MAX + 1];       /* https:// and the chat's name; empty with --join */
+    const char *values[OPTIONS]; /* NULL = not given; "" for a switch */
+    struct join_token token;
+};
 
 struct setup {
     const struct cli *cli;
@@ -50,6 +71,17 @@ static inline bool setup_has_caddy(const struct setup *setup)
     return config_is_secure(config) &&
            (config->caddy.acme_url[0] != '\0' || config->caddy.certificate_file[0] != '\0');
 }
+
+/* ---- plan.c: these write livetea.conf ---- */
+
+bool plan_chat(struct setup *setup, const struct wishes *wishes);
+bool plan_join(struct setup *setup, const struct wishes *wishes);
+
+/* ---- services.c ---- */
+
+/* `link` is an empty buffer for the first administrator's link. */
+bool services_start(struct setup *setup, bool is_join, struct buf *link);
+_Noreturn void services_follow(struct setup *setup);
 
 /* ---- system.c ---- */
 

@@ -156,7 +156,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     });
     assert.ok(/0a00000b0a00000[cd].{4}01bb/.test(Buffer.from(heard, 'latin1').toString('hex')), 'it hears 10.0.0.11 talk to port 443 of another machine');
     for (const secret of [password, 'a secret recipe', token]) assert.ok(!heard.includes(secret), secret);
-    await assert.rejects(secure('https://livetea.internal/readyz', { address: '10.0.0.12', rejectUnauthorized: false }), 'a stranger is no machine');
+    await assert.rejects(secure('https://livetea.internal/readyz', { address: '10.0.0.12', rejectUnauthorized: false }), 'it needs a client certificate');
 
     // Without a quorum, people can still read.
     await guide.named('tea-2').must('systemctl stop livetea');

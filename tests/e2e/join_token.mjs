@@ -1,5 +1,5 @@
-// Join tokens with `livetea serve`: a node joins with nothing but a token, and a token that is used,
-// expired, altered or sent elsewhere gets no secret. The cases build on each other.
+// Join tokens with `livetea serve`: a node joins with nothing but a token. A token that is
+// used, expired, altered or sent elsewhere gets no secret. The cases build on each other.
 import assert from 'node:assert/strict';
 import { createDecipheriv, createHash, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';

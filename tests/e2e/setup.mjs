@@ -57,11 +57,11 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
   test('bad input, an unknown name and a port in use stop it before any change', limit, () => assertChangesNothing(async () => {
     for (const name of ["'a b.example'", "'a{}.example'", 'chat.example.com:8443', '10.0.0.11', 'chät.example']) await assertFails(name, /must be a DNS name/, { code: 2 });
     await assertFails('', /either the chat's DNS name, or --join/, { code: 2 });
-    await assertFails('chat.exmaple.com', /chat\.exmaple\.com has no address .*A record/);
+    await assertFails('chat.wrong.com', /chat\.wrong\.com has no address .*A record/);
     await assertFails(`${chat} --acme https://nowhere.test/dir`, /authority https:\/\/nowhere\.test\/dir cannot be reached .*--certificate/);
     await assertFails(`${chat} --acme 'https://a.test/"{x}'`, /must be a URL/);
     await assertFails(`${chat} --listen 0.0.0.0:4000`, /must be a loopback address/);
-    await tea.must(`for name in other chat; do openssl req -x509 -newkey ed25519 -nodes -subj /CN=x -addext subjectAltName=DNS:$name.example.com -keyout $name.key -out $name.pem; done`);
+    await tea.must('for name in other chat; do openssl req -x509 -newkey ed25519 -nodes -subj /CN=x -addext subjectAltName=DNS:$name.example.com -keyout $name.key -out $name.pem; done');
     await assertFails(`${chat} --certificate other.pem --key other.key`, /does not have this name/);
     await assertFails(`${chat} --certificate chat.pem --key other.key`, /key does not belong/);
     await tea.must('systemctl start nginx');
@@ -104,7 +104,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
   });
 
   test('a machine that the members cannot reach; the same command then finishes', limit, async () => {
-    await tea.must(`printf '[ui]\\ntitle = "Tea ; #1"\\n[http]\\ntrusted_proxies = 10.0.0.1\\n' >>/etc/livetea/livetea.conf; systemctl restart livetea`);
+    await tea.must('printf \'[ui]\\ntitle = "Tea ; #1"\\n[http]\\ntrusted_proxies = 10.0.0.1\\n\' >>/etc/livetea/livetea.conf; systemctl restart livetea');
     two = await start(2);
     const token = (await until('a token', () => tea.must('livetea members invite 2>/dev/null'), 10_000, 200)).trim();
     await two.must(drop('7000'));

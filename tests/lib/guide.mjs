@@ -26,7 +26,7 @@ export function sectionsOf(name) {
   return sections;
 }
 
-/* These sections of guide.md need an older release, which has no `setup`. by_hand.mjs types them. */
+/* by_hand.mjs types these sections of guide.md, because older releases have no `setup`. */
 export const upgrades = ['Upgrade', 'Upgrade from 0.1.0'];
 
 /* Commands that ask questions, and the answers. apt 3 discards what is typed before its prompt. */
@@ -57,7 +57,7 @@ export class Guide {
     this.machines = this.machines.filter(machine => !lost.includes(machine));
   }
 
-  /* Resolves to the output of one of the machines. TOKEN stands for the last one that was printed. */
+  /* Resolves to the output of one of the machines. TOKEN stands for the last printed token. */
   async type({ where, commands }) {
     this.#typed.add(commands);
     const [, input, prompt] = answers.find(([asks]) => asks.test(commands)) ?? [];

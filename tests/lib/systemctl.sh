@@ -59,9 +59,9 @@ start() {
         install -m 400 -o "$user" "$from" "$credentials/${credential%%:*}"
     done
     eval "line=($line)"
+    rm -f "/run/units/$name"
     # The shell writes down its process id, which the program then keeps.
     # shellcheck disable=SC2016
-    rm -f "/run/units/$name"
     HOME=$state STATE_DIRECTORY=$state CREDENTIALS_DIRECTORY=$credentials setsid sh -c 'echo $$ >"$0"; exec "$@"' \
         "/run/units/$name" setpriv --reuid "$user" --regid "$user" --clear-groups "${powers[@]}" "${line[@]}" \
         </dev/null >>"/run/log/$name" 2>&1 &

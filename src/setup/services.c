@@ -1,0 +1,201 @@
+/* Starts the node, Caddy and the backup once the settings are written, and keeps the site
+ * current. */
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/text.h"
+#include "cli/diagnosis.h"
+#include "setup/setup.h"
+
+enum { POLL_MS = 100, FOLLOW_MS = 2000, FOLLOW_AFTER_ERROR_MS = 30 * 1000 };
+
+/* ---- the node ---- */
+
+/* Loads the settings as the node does, and prepares requests to it. */
+static bool load(struct setup *setup)
+{
+    static char option[] = "--config", file[] = CONFIG_DEFAULT_FILE,
+                state[] = "STATE_DIRECTORY=" SETUP_DATA_DIR;
+    static char *const argv[] = {option, file}, *const environment[] = {state, NULL};
+    struct config *config = &setup->config;
+    struct buf errors, warnings;
+    buf_init(&errors, SETUP_FILE_MAX);
+    buf_init(&warnings, SETUP_FILE_MAX);
+    int rv = config_load(config, &(struct config_input){2, argv, environment}, &errors, &warnings);
+    if (rv != 0) setup_fail(setup, "%.*s", (int)errors.len - 1, errors.at);
+    buf_close(&warnings);
+    buf_close(&errors);
+    const char *node =
+        config->http.admin_listen[0] != '\0' ? config->http.admin_listen : config->http.listen;
+    setup->admin = (struct admin){.cli = setup->cli,
+                                  .command = "setup",
+                                  .nodes = node,
+                                  .secret_file = config->node.secret_file};
+    (void)secret_read(&setup->secret, config->node.secret_file, NULL); /* the node may make it */
+    return rv == 0 && cli_client(setup->cli, "setup", node, &setup->admin.client) == 0;
+}
+
+/* A cluster with PEERS_MAX voters gives no further vote. */
+static bool is_ready(const struct json *status, bool needs_vote)
+{
+    struct slice role = json_slice(json_get(json_get(status, "node"), "role"));
+    const struct json *cluster = json_get(status, "cluster");
+    int64_t voters = 0;
+    (void)json_to_i64(json_get(cluster, "voters"), &voters);
+    bool is_member = slice_is(role, "leader") || slice_is(role, "follower") ||
+                     (slice_is(role, "standby") && (!needs_vote || voters >= PEERS_MAX));
+    return is_member && json_is_string(json_get(cluster, "leader"));
+}
+
+/* Sets `summary` to the node's sentence about the cluster. Catching up has no time limit. */
+static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary)
+{
+    bool has_responded = false;
+    for (uint64_t until_ms = clock_ms() + setup->timeout_ms; clock_ms() < until_ms;
+         admin_rest(POLL_MS)) {
+        struct json *status = diagnosis_fetch_status(&setup->admin.client, summary);
+        struct slice sentence = json_slice(json_get(json_get(status, "cluster"), "sentence"));
+        bool is_done = is_ready(status, is_join);
+        has_responded = status != NULL;
+        if (has_responded) errmsg_set(summary, "%.*s", (int)sentence.len, sentence.at);
+        if (slice_is(json_slice(json_get(json_get(status, "node"), "role")), "catching_up"))
+            until_ms = clock_ms() + setup->timeout_ms;
+        json_free(status);
+        if (is_done) return true;
+        if (!has_responded && setup_run("systemctl is-failed livetea", NULL) == 0) break;
+    }
+    if (!has_responded) return setup_fail_unit(setup, "livetea", "the node does not run");
+    if (!is_join) return setup_fail(setup, "the node is not ready. It says: %s", summary->text);
+    return setup_fail(setup,
+                      "this node has no vote yet. All members must reach it at %s: open that port "
+                      "for them in the firewall, and run this command again. The node says: %s",
+                      setup->config.cluster.advertise, summary->text);
+}
+
+/* Returns the parsed response, or NULL. */
+static struct json *ask(struct setup *setup, const char *method, const char *path)
+{
+    struct client_request request = {
+        .method = method, .path = slice_from(path), .deadline_ms = ADMIN_CHANGE_MS};
+    struct client_response response;
+    struct errmsg errmsg = {{0}};
+    struct json *body = NULL;
+    client_response_init(&response);
+    int rv = admin_ask(&setup->admin, &request, &response, &errmsg);
+    if (rv == 0 && (response.status / 100 == 2 || client_response_is(&response, "accounts_off")))
+        (void)json_parse(&body, buf_slice(&response.body), NULL);
+    else
+        (void)admin_tell(&setup->admin, rv, &response, &errmsg);
+    client_response_close(&response);
+    return body;
+}
+
+/* Comes before Caddy's site, so that strangers never reach an open chat. Adds a link for an
+ * administrator until the first person has joined. */
+static bool enable_accounts(struct setup *setup, struct buf *link)
+{
+    if (admin_open(&setup->admin) != 0) return false;
+    struct json *body = ask(setup, "GET", "/api/accounts");
+    if (body != NULL && json_count(json_get(body, "accounts")) == 0) {
+        json_free(body);
+        setup_step(setup, "switch accounts on");
+        body = ask(setup, "POST", "/api/accounts/enable");
+        text_add_plain(link, json_slice(json_get(body, "url")));
+    }
+    bool is_done = body != NULL;
+    json_free(body);
+    return is_done;
+}
+
+/* ---- Caddy and the backup ---- */
+
+static bool put_members(struct setup *setup)
+{
+    struct buf text;
+    unsigned changes = setup->changes;
+    buf_init(&text, SETUP_FILE_MAX);
+    buf_printf(&text, "# Written by `livetea setup`. Changes are lost.\nLIVETEA_NODE=%s\n",
+               setup->admin.nodes);
+    size_t count = setup->config.cluster.peers_count > 0 ? 0 : setup->members_count;
+    for (size_t i = 0; i < count && i < PEERS_MAX; i++)
+        buf_printf(&text, "%s%s=%s", i == 0 ? "LIVETEA_CLUSTER_JOIN=" : ",", setup->members[i].name,
+                   setup->members[i].address);
+    buf_add_char(&text, '\n');
+    bool is_put = setup_put(setup, SETUP_MEMBERS_FILE, buf_slice(&text), READ_BY_ALL);
+    setup->changes = changes; /* Caddy does not read it */
+    buf_close(&text);
+    return is_put;
+}
+
+/* If Caddy has no certificate yet, a reload makes it try again at once. */
+static bool start_caddy(struct setup *setup)
+{
+    if (!setup->is_dry_run) {
+        (void)setup_run("systemctl stop livetea-caddy", NULL); /* it writes the same files */
+        await_other_sites(setup);
+    }
+    setup->changes = 0;
+    if (!caddy_write(setup, true)) {
+        if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)
+            (void)setup_run("systemctl start livetea-caddy", NULL);
+        return false;
+    }
+    bool must_reload = setup->changes > 0 || !check_https_here(setup, NULL);
+    return setup_systemctl(setup, "enable --now livetea-caddy") &&
+           setup_systemctl(setup, "enable caddy") &&
+           (!must_reload || setup_systemctl(setup, "reload-or-restart caddy"));
+}
+
+bool services_start(struct setup *setup, bool is_join, struct buf *link)
+{
+    struct errmsg summary = {{0}};
+    bool is_real = !setup->is_dry_run, must_restart = setup->changes > 0;
+    if (is_real && !load(setup)) return false;
+    if (must_restart && !setup_systemctl(setup, "try-restart livetea")) return false;
+    if (!setup_systemctl(setup, "enable --now livetea")) return false;
+    if (setup_step(setup, is_join ? "wait until this node has caught up and votes"
+                                  : "wait for the node") &&
+        !(await_node(setup, is_join, &summary) && load(setup)))
+        return false;
+    if (is_real && caddy_read_members(setup) && !put_members(setup)) return false;
+    if (!is_join &&
+        !(is_real ? enable_accounts(setup, link) : !setup_step(setup, "switch accounts on")))
+        return false;
+    bool has_caddy = setup_has_caddy(setup) || !is_real;
+    if (has_caddy && !start_caddy(setup)) return false;
+    if (!setup_systemctl(setup, "enable --now livetea-backup.timer") ||
+        !setup_systemctl(setup, "start --no-block livetea-backup"))
+        return false;
+    if (!has_caddy) {
+        setup_note(setup,
+                   "%s\nThis chat was not set up with Caddy, so the node listens only on %s. Set "
+                   "http.listen and add a proxy as on the other machines.",
+                   summary.text, setup->config.http.listen);
+        return true;
+    }
+    if (!setup_step(setup, "wait for a certificate, and open the chat at its public address"))
+        return true;
+    if (!await_certificate(setup)) return false;
+    bool is_open = check_public_address(setup);
+    if (is_open) setup_note(setup, "%s is up. %s", setup->config.http.public_url, summary.text);
+    if (link->len == 0) return is_open;
+    setup_note(setup, "This link makes one administrator, and is valid for 7 days:");
+    fprintf(setup->cli->out, "%.*s\n", (int)link->len, link->at);
+    return is_open;
+}
+
+/* While the node is down, the site keeps the members that it has. */
+_Noreturn void services_follow(struct setup *setup)
+{
+    for (bool is_well = true;; admin_rest(is_well ? FOLLOW_MS : FOLLOW_AFTER_ERROR_MS)) {
+        setup->own_problem.text[0] = '\0';
+        is_well = load(setup);
+        if (!is_well || setup->secret.count == 0 || !caddy_read_members(setup)) continue;
+        is_well = put_members(setup) && (!setup_has_caddy(setup) || caddy_write(setup, false));
+        if (is_well && setup->changes > 0)
+            is_well = setup_systemctl(setup, "try-reload-or-restart caddy");
+        if (is_well) setup->changes = 0;
+        if (setup->own_problem.text[0] != '\0')
+            is_well =
+                setup_fail(setup, "%s. Caddy keeps the old certificate.", setup->own_problem.text);
+    }
+}
