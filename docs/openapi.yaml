@@ -503,6 +503,34 @@ paths:
         '415': {$ref: '#/components/responses/NotJson'}
         '503': {$ref: '#/components/responses/NotNow'}
         default: {$ref: '#/components/responses/Error'}
+  /api/cluster/join-tokens:
+    post:
+      tags: [Administration]
+      operationId: makeJoinToken
+      summary: Make a token with which one new node joins
+      description: Only this node accepts the token, at `address`. It works once.
+      security: [{administrator: []}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {expires_in: {type: integer, minimum: 1, maximum: 86400, default: 3600}}
+      responses:
+        '201':
+          description: The token, for `livetea setup --join` or the setting `cluster.join_token`
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [token, expires_at, address]
+                properties:
+                  token: {type: string}
+                  expires_at: {type: string, format: date-time}
+                  address: {type: string, description: This node's address for the cluster}
+        '400': {$ref: '#/components/responses/NotUnderstood'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        default: {$ref: '#/components/responses/Error'}
   /api/cluster/members:
     post:
       tags: [Administration]
@@ -675,6 +703,9 @@ paths:
 
         With `from` and `to`, the events between these numbers. An answer ends after about 2 MiB;
         continue after its last event.
+
+        With `markers`, the read markers of whole buckets from this one on. Continue after the bucket
+        of the last one, until an answer is empty.
       security: [{administrator: []}]
       parameters:
         - name: stale
@@ -684,6 +715,7 @@ paths:
           schema: {type: string, enum: ['']}
         - {name: from, in: query, schema: {type: integer, format: int64, minimum: 1}}
         - {name: to, in: query, schema: {type: integer, format: int64, minimum: 1}}
+        - {name: markers, in: query, schema: {type: integer, minimum: 0, maximum: 1023}}
       responses:
         '200':
           description: A piece of the backup file (formats.md)
@@ -693,6 +725,22 @@ paths:
         '401': {$ref: '#/components/responses/NotAdministrator'}
         '404': {$ref: '#/components/responses/NotThere'}
         '503': {$ref: '#/components/responses/NotNow'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Administration]
+      operationId: reportBackup
+      summary: Report that a backup is checked and on disk
+      security: [{administrator: []}]
+      responses:
+        '202':
+          description: Within about a second, all nodes show this moment as `last_backup` in `/status`
+          content:
+            application/json:
+              schema: {type: object, required: [noted], properties: {noted: {type: boolean}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        '403': {$ref: '#/components/responses/Error'}
+        '415': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Error'}
 
   /api/sessions:
@@ -1542,7 +1590,7 @@ components:
       type: object
       description: |
         Unknown values are `null`. So are *private* ones, unless the reader may see them (operations.md).
-      required: [cluster, node, raft, backfill, members, chat, web, latency_ms, events, hooks, refused_webhooks]
+      required: [cluster, node, raft, backfill, members, chat, web, latency_ms, events, hooks, refused_webhooks, last_backup]
       properties:
         cluster:
           type: object
@@ -1763,3 +1811,9 @@ components:
               count: *count
               last_at: *time
               last_error: {type: string, example: bad_json}
+        last_backup:
+          type: object
+          nullable: true
+          description: The last good backup of the cluster
+          required: [at, age_seconds]
+          properties: {at: *time, age_seconds: *count}

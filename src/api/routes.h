@@ -76,6 +76,7 @@
     X(ROUTE_MEMBERS, "/api/cluster/members", ROUTE_WRITES, FOR_ADMINS, handle_change)              \
     X(ROUTE_MEMBER, "/api/cluster/members/:name", ROUTE_WRITES | ROUTE_DELETES, FOR_ADMINS,        \
       handle_change)                                                                               \
+    X(ROUTE_JOIN_TOKENS, "/api/cluster/join-tokens", ROUTE_WRITES, FOR_ADMINS, handle_join_token)  \
     X(ROUTE_BOTS, "/api/cluster/programs", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_bots)    \
     X(ROUTE_BOT, "/api/cluster/programs/:name", ROUTE_DELETES, FOR_ADMINS, handle_bots)            \
     X(ROUTE_REMOVAL, "/api/cluster/rooms/:room/messages/:number", ROUTE_DELETES, FOR_ADMINS,       \
@@ -84,7 +85,7 @@
       ROUTE_DELETES, FOR_ADMINS, handle_reaction_removal)                                          \
     X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,            \
       handle_webhook_skip)                                                                         \
-    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS, FOR_ADMINS, handle_backup)                 \
+    X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_backup)  \
     X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,               \
       handle_change)                                                                               \
     X(ROUTE_SIGN_IN_PAGE, "/-/sign-in", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)    \

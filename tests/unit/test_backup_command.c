@@ -7,6 +7,7 @@
 #include "chat/event.h"
 #include "cli_run.h"
 #include "store/backup.h"
+#include "store/read_markers.h"
 
 enum { EVENTS = 5 };
 
@@ -15,7 +16,7 @@ struct history {
     struct buf responses[3];    /* head, events 1 to 2, events 3 to 5 */
     struct buf file;            /* the backup that results */
     size_t events_at[EVENTS];   /* where each event begins in its answer */
-    struct fake_answer said[3]; /* the node's answers */
+    struct fake_answer said[4]; /* the node's answers; the last one is for the report */
 };
 
 static void begin_answer(struct buf *out)
@@ -27,6 +28,7 @@ static void begin_answer(struct buf *out)
 static void history_init(struct history *history)
 {
     static const struct slice room = SLICE("lobby"), text = SLICE("hello");
+    static const char accepted[] = "HTTP/1.1 202 Accepted\r\n\r\n{}";
     struct digest digest = {{0}};
     char end[BACKUP_END_SIZE];
     *history = (struct history){
@@ -58,6 +60,7 @@ static void history_init(struct history *history)
     for (size_t i = 0; i < 3; i++)
         history->said[i] =
             (struct fake_answer){history->responses[i].at, history->responses[i].len};
+    history->said[3] = (struct fake_answer){accepted, sizeof accepted - 1};
 }
 
 static void history_close(struct history *history)
@@ -95,7 +98,7 @@ static void a_backup_has_the_nodes_answers_and_an_end(void **state)
     (void)state;
     history_init(&history);
     place_init(&place);
-    run_with(&it, history.said, 3, WORDS("backup", place.file));
+    run_with(&it, history.said, 4, WORDS("backup", place.file));
     assert_string_equal(it.err, "");
     assert_int_equal(it.code, 0);
     assert_has(it.out, "5 events of tea from tea-1, ");
@@ -105,6 +108,7 @@ static void a_backup_has_the_nodes_answers_and_an_end(void **state)
     const char *heard = it.node.heard;
     assert_signed(&heard, 1, "GET", "/api/cluster/backup", "", "a-nonce");
     assert_signed(&heard, 1, "GET", "/api/cluster/backup?from=1&to=5", "", "a-nonce");
+    assert_has(heard, "POST /api/cluster/backup HTTP/1.1\r\n");
     run_close(&it);
 
     FILE *file = fopen(place.file, "rb");
@@ -117,8 +121,11 @@ static void a_backup_has_the_nodes_answers_and_an_end(void **state)
 
     /* An existing file is replaced only with --force. */
     expect(NOTHING, WORDS("backup", place.file), 1, "", "exists already", NULL);
-    run_with(&it, history.said, 3, WORDS("backup", place.file, "--force"));
-    assert_int_equal(it.code, 0);
+    static const char of_old_node[] = "HTTP/1.1 405 Method Not Allowed\r\n\r\n{}";
+    history.said[3] = (struct fake_answer){of_old_node, sizeof of_old_node - 1};
+    run_with(&it, history.said, 4, WORDS("backup", place.file, "--force"));
+    assert_int_equal(it.code, 0); /* although the report fails */
+    assert_has(it.err, "the backup is good, but");
     run_close(&it);
     place_close(&place);
     history_close(&history);
@@ -201,6 +208,40 @@ static void a_history_with_another_last_digest_leaves_no_backup(void **state)
     history_close(&history);
 }
 
+static void read_markers_are_fetched_in_parts_and_checked(void **state)
+{
+    struct buf head, marker;
+    struct run it;
+    struct read_markers *markers = markers_new();
+    (void)state;
+    markers_raise(markers, &(struct sender_id){{7}}, true, &marker_of_all, 5);
+    begin_answer(&head);
+    backup_head_encode(&head, &(struct backup_head){.version = 3});
+    begin_answer(&marker);
+    buf_add(&marker, buf_slice(&markers->buckets[7]));
+    struct fake_answer said[] = {{head.at, head.len}, {marker.at, marker.len}, {OK(""), 19}};
+    run_with(&it, said, 3, WORDS("backup", "-", "--quiet"));
+    assert_int_equal(it.code, 0);
+    assert_string_equal(it.err, "");
+    assert_has(it.node.heard, "GET /api/cluster/backup?markers=8 ");
+    assert_memory_equal(it.out + head.len - 19, "\xfe\xff\xff\xff", 4);
+    assert_memory_equal(it.out + head.len - 19 + 4, marker.at + 19, READ_RECORD_SIZE);
+    run_close(&it);
+
+    said[2] = said[1];
+    for (int i = 0; i < 3; i++) { /* the same bucket again, a flipped bit, a missing byte */
+        if (i > 0) marker.at[marker.len - 10] ^= 1;
+        if (i == 2) said[1].len--;
+        run_with(&it, said, i == 0 ? 3 : 2, WORDS("backup", "-", "--quiet"));
+        assert_int_equal(it.code, 1);
+        assert_has(it.err, "it sent an invalid read marker");
+        run_close(&it);
+    }
+    buf_close(&head);
+    buf_close(&marker);
+    markers_free(markers);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -208,6 +249,7 @@ int main(void)
         cmocka_unit_test(a_backup_can_be_written_to_a_pipe),
         cmocka_unit_test(damaged_or_incomplete_answers_leave_no_backup),
         cmocka_unit_test(a_history_with_another_last_digest_leaves_no_backup),
+        cmocka_unit_test(read_markers_are_fetched_in_parts_and_checked),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -14,8 +14,10 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "cluster/gossip/node_heartbeats.h"
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
+#include "node/domain/backup_time.h"
 #include "node/domain/disk_space.h"
 #include "node/domain/event_waits.h"
 #include "node/domain/markers_keeper.h"
@@ -62,7 +64,7 @@ struct domain_thread {
 
     const struct config *config;
     struct data_dir *dir;
-    struct slice secret;
+    struct slice secret, welcome;
     const char *version;
     bool is_open;
     struct event_store *event_store;
@@ -82,6 +84,7 @@ struct domain_thread {
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
     struct markers_keeper markers;
+    struct backup_time backup_time;
     struct barrier_msg *barriers; /* their events are applied here, but not on disk yet */
 };
 
@@ -381,6 +384,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_order = domain->chat.deletions.last_order;
     domain->told_presence = presence_version(node_presence(domain->node));
     log_ready(domain, report);
+    backup_time_save(&domain->backup_time, &domain->loop, report->cluster.last_backup_at_ms);
     mention_scan_meet(domain->mentions, report->overview);
     mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
     if (is_second) sync_webhooks(domain);
@@ -679,6 +683,10 @@ static void on_msg(void *owner, struct msg *msg)
         webhooks_skip(domain->webhooks, skip->name, skip->number);
         break;
     }
+    case MSG_BACKUP_MADE:
+        if (domain->node != NULL) node_note_backup(domain->node, clock_wall_ms());
+        tell_report(domain);
+        break;
     case MSG_DRAIN: drain(domain); break;
     case MSG_LOG_STATUS: log_status(domain); break;
     case MSG_QUIET:
@@ -730,6 +738,7 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
         .markers = domain->markers.markers,
         .keep_log = config->store.keep_log,
         .secret = domain->secret,
+        .welcome = domain->welcome,
         .heartbeat_ms = config->cluster.heartbeat_ms,
         .election_timeout_ms = config->cluster.election_timeout_ms,
     };
@@ -748,6 +757,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->dir = options->dir;
     domain->event_store = options->store;
     domain->secret = options->secret;
+    domain->welcome = options->welcome;
     domain->main = options->main;
     domain->version = options->version;
     domain->is_open = options->is_open;
@@ -824,6 +834,7 @@ int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg)
     int rv = start_node(domain, errmsg);
     if (rv != 0) return rv;
     tell_store_use(domain, false);
+    node_note_backup(domain->node, backup_time_load(&domain->backup_time, domain->dir));
     markers_keeper_tell(&domain->markers, domain->web, domain->web_count, uv_now(&domain->loop));
     rv = uv_thread_create(&domain->thread, run, domain);
     if (rv == 0) return 0;
