@@ -29,6 +29,9 @@ services:
     build: { context: .., dockerfile: deploy/Containerfile }
     hostname: tea-1
     environment:
+      # Once there are three, tea-1 joins like the others if it has lost its volume.
+      LIVETEA_CLUSTER_JOIN: ${COMPOSE_PROFILES:+tea-2=tea-2:7000}
+      LIVETEA_CLUSTER_JOIN_TOKEN: ${TEA_TOKEN:-}
       LIVETEA_CLUSTER_LISTEN: tea-1:7000
       LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4001
     ports: ["${TEA_LISTEN:-127.0.0.1}:4001:4000"]

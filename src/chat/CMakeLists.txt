@@ -1,8 +1,9 @@
 livetea_layer(chat
-    SOURCES kinds.c ids.c command.c event.c event_json.c dedup.c rate.c bots.c chat.c changes.c removals.c search.c read_model.c
-        split.c account.c account_body.c account_codec.c account_rules.c accounts.c
-        credentials.c permissions.c room.c room_access.c room_rules.c catalog.c
-        membership.c mentions.c deletions.c
+    SOURCES
+        account.c account_body.c account_codec.c account_rules.c accounts.c bots.c catalog.c
+        changes.c chat.c command.c credentials.c dedup.c deletion_rules.c deletions.c event.c
+        event_json.c ids.c kinds.c membership.c mentions.c permissions.c rate.c read_model.c
+        removals.c room.c room_access.c room_rules.c search.c split.c
     BELOW base
     USES PkgConfig::MSGPACK)
 # A search looks at every message of the history: -O3 compares many bytes at once.

@@ -196,8 +196,9 @@ static enum chat_rejection judge_state(const struct chat *chat, const struct com
 {
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
-    return is_deletion_kind(command->kind) ? deletion_judge(chat, command)
-                                           : room_judge(chat, command);
+    return is_deletion_kind(command->kind)
+               ? deletion_judge(chat, chat_find_room(chat, command->room), command)
+               : room_judge(chat, command);
 }
 
 static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)

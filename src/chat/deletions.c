@@ -3,8 +3,6 @@
 #include <inttypes.h>
 
 #include "base/little_endian.h"
-#include "chat/account_rules.h"
-#include "chat/permissions.h"
 
 /* ---- retention times ---- */
 
@@ -72,7 +70,7 @@ bool retention_is_over(uint32_t seconds, int64_t sent_ms, int64_t now_ms)
 
 /* ---- the state ---- */
 
-static bool ends_purge(const struct deletions *deletions, struct slice body)
+bool deletions_end_purge(const struct deletions *deletions, struct slice body)
 {
     uint64_t number;
     return deletions->purges_count > 0 && slice_to_u64(body, &number) &&
@@ -86,7 +84,7 @@ void deletions_apply(struct deletions *deletions, const struct event *event)
         deletions->last_cut = event->number;
     } else if (event->kind != EVENT_PURGE_ENDED) {
         deletions->last_order = event->number;
-    } else if (ends_purge(deletions, event->body)) {
+    } else if (deletions_end_purge(deletions, event->body)) {
         memmove(purges, purges + 1, --deletions->purges_count * sizeof purge);
         purges[deletions->purges_count] = (struct purge){.number = 0};
     }
@@ -150,37 +148,4 @@ enum chat_rejection deletion_check_body(enum event_kind kind, struct slice body)
         return is_valid ? CHAT_ACCEPTED : CHAT_RETENTION_INVALID;
     }
     return is_valid ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
-}
-
-/* The sweeper may have read an old retention time, or a wrong clock. The command's time is safer,
- * because the leader has compared it with other nodes' clocks. */
-static enum chat_rejection judge_expiry(const struct chat *chat, const struct chat_room *room,
-                                        const struct command *command)
-{
-    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
-    uint64_t seq;
-    int64_t sent_ms;
-    if (!expiry_read(command->text, &seq, &sent_ms) || seq > room->seq) return CHAT_NO_MESSAGE;
-    if (seq <= state.gone_seq) return CHAT_REMOVED;
-    uint32_t seconds = retention_in(state.retention_s, chat->deletions.retention_s);
-    return retention_is_over(seconds, sent_ms, command->at_ms) ? CHAT_ACCEPTED : CHAT_NO_MESSAGE;
-}
-
-enum chat_rejection deletion_judge(const struct chat *chat, const struct command *command)
-{
-    const struct account *sender = accounts_find(chat->accounts, &command->sender_id);
-    const struct chat_room *room = chat_find_room(chat, command->room);
-    /* In an open cluster, may_send lets only the operator's commands pass. */
-    if (accounts_enabled(chat->accounts) && !accounts_is_admin(chat->accounts, &command->sender_id))
-        return CHAT_FORBIDDEN;
-    if (command->kind == EVENT_PURGE_BEGAN && chat->deletions.purges_count == PURGES_MAX)
-        return CHAT_PURGES_FULL;
-    if (command->kind == EVENT_PURGE_ENDED && !ends_purge(&chat->deletions, command->text))
-        return CHAT_REMOVED;
-    if (is_roomless_kind(command->kind)) return CHAT_ACCEPTED;
-    if (room == NULL || room->is_deleted) return CHAT_NO_ROOM;
-    if (command->kind == EVENT_MESSAGES_EXPIRED) return judge_expiry(chat, room, command);
-    if (!account_is_person(sender)) return CHAT_ACCEPTED;
-    struct principal principal = principal_of(sender);
-    return may_read_room(chat->accounts, &principal, command->room) ? CHAT_ACCEPTED : CHAT_NO_ROOM;
 }

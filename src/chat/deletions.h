@@ -45,6 +45,9 @@ struct deletions {        /* begins as zeros */
 
 void deletions_apply(struct deletions *deletions, const struct event *event);
 
+/* Does this body of purge_ended name the oldest purge? */
+bool deletions_end_purge(const struct deletions *deletions, struct slice body);
+
 /* The stored form: retention_s u32 | purges_count u32 | last_order u64 | last_cut u64 | PURGES_MAX
  * times: sender id 16, number u64. Unused purges are zeros. */
 void deletions_encode(char out[DELETIONS_SIZE], const struct deletions *deletions);
@@ -57,5 +60,8 @@ bool expiry_read(struct slice body, uint64_t *seq, int64_t *sent_ms);
 enum chat_rejection deletion_check_body(enum event_kind kind, struct slice body);
 
 struct chat;
-/* The rules that depend on the state. The leader and chat_apply both check them. */
-enum chat_rejection deletion_judge(const struct chat *chat, const struct command *command);
+struct chat_room;
+/* The rules that depend on the state. The leader and chat_apply both check them. `room` is the
+ * command's, or NULL. In deletion_rules.c. */
+enum chat_rejection deletion_judge(const struct chat *chat, const struct chat_room *room,
+                                   const struct command *command);

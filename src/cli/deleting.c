@@ -178,8 +178,8 @@ const struct cli_command delete_room_command = {
     .name = "delete-room",
     .arguments = "ROOM [--yes]",
     .summary = "deletes a room with all its messages",
-    .help =
-        "ROOM is a name, or the key of a private room. The name is free afterwards.\n" SHARED_HELP,
+    .help = "ROOM is a name, or the key in the URL of a private room. The name is free "
+            "afterwards.\n" SHARED_HELP,
     .options = deleting_options,
     .options_count = OPTION_ROOM,
     .run = run_delete_room};

@@ -122,7 +122,8 @@ static void tell_command(FILE *out, const char *data_dir, const char *node)
     if (is_known && is_service_dir(&dir)) {
         fprintf(out,
                 "    systemctl start livetea\n"
-                "Unless the host is called %s, /etc/livetea/livetea.conf needs: name = %s\n",
+                "Unless the host is called %s, /etc/livetea/livetea.conf needs: name = %s\n"
+                "On a new machine, `livetea setup NAME` does both, and adds TLS.\n",
                 node, node);
         return;
     }

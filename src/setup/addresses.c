@@ -1,6 +1,7 @@
 #include "setup/addresses.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
@@ -8,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/ip.h"
+#include "cluster/net/dial_error.h"
 
 static void write_text(char out[IP_TEXT_SIZE], const struct sockaddr *address)
 {
@@ -29,14 +31,14 @@ static bool find_source(struct sockaddr_storage *source, const struct addrinfo *
     return is_found;
 }
 
-const char *addresses_find(struct host_addresses *addresses, struct slice host)
+static const char *find(struct host_addresses *addresses, struct slice host, const char *end)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
     struct addrinfo *found;
-    char name[ADDRESS_MAX + 1];
+    char name[ADDRESS_MAX + 2];
     int best = 0;
     if (slice_starts(host, slice_of("["))) host = slice_first(slice_skip(host, 1), host.len - 2);
-    snprintf(name, sizeof name, "%.*s", (int)host.len, host.at);
+    snprintf(name, sizeof name, "%.*s%s", (int)host.len, host.at, end);
     *addresses = (struct host_addresses){.count = 0};
     int rv = getaddrinfo(name, "80", &hints, &found);
     if (rv != 0) return gai_strerror(rv);
@@ -56,6 +58,23 @@ const char *addresses_find(struct host_addresses *addresses, struct slice host)
     }
     freeaddrinfo(found);
     return NULL;
+}
+
+/* Debian's /etc/hosts gives the machine's own name a loopback address. With a final dot, the name
+ * does not match there, and DNS answers. */
+const char *addresses_find(struct host_addresses *addresses, struct slice host)
+{
+    struct host_addresses in_dns;
+    const char *problem = find(addresses, host, "");
+    bool is_hidden = problem == NULL && addresses_are_local(addresses) &&
+                     isalpha((unsigned char)host.at[host.len - 1]);
+    if (is_hidden && find(&in_dns, host, ".") == NULL) *addresses = in_dns;
+    return problem;
+}
+
+bool addresses_are_local(const struct host_addresses *addresses)
+{
+    return dial_error_is_loopback(addresses->source);
 }
 
 bool addresses_any_own(char out[IP_TEXT_SIZE])

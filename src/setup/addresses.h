@@ -20,6 +20,8 @@ struct host_addresses {
 
 /* Returns NULL, or why the name has no address. */
 const char *addresses_find(struct host_addresses *addresses, struct slice host);
+/* Does the name lead to a loopback address? */
+bool addresses_are_local(const struct host_addresses *addresses);
 /* Finds an address that other machines may reach. Returns false if there is none. */
 bool addresses_any_own(char out[IP_TEXT_SIZE]);
 

@@ -100,6 +100,9 @@ static void add_variable(struct buf *out, const struct setup *setup, struct slic
     if (slice_is(name, "SELF")) buf_add(out, slice_from(config->node.name));
     if (slice_is(name, "NODE")) buf_add(out, slice_from(config->http.listen));
     if (slice_is(name, "TRUSTED")) buf_add(out, slice_from(config->http.trusted_proxies));
+    if (slice_is(name, "USER_HEADER"))
+        buf_add(out, slice_from(config->http.user_header[0] == '\0' ? "X-Remote-User"
+                                                                    : config->http.user_header));
     if (slice_is(name, "TAG")) buf_add(out, slice_from(tag));
     if (slice_is(name, "RING_80")) add_ring(out, setup, 80);
     if (slice_is(name, "RING_443")) add_ring(out, setup, 443);
@@ -165,10 +168,10 @@ bool caddy_load_own(const struct setup *setup, struct buf *certificate, struct b
 
 /* ---- the operator's Caddyfile ---- */
 
-static bool has_import(struct slice text)
+static bool has_line(struct slice text, const char *start)
 {
     while (text.len > 0)
-        if (slice_starts(slice_trim(slice_cut(&text, '\n')), slice_of(IMPORT_LINE))) return true;
+        if (slice_starts(slice_trim(slice_cut(&text, '\n')), slice_from(start))) return true;
     return false;
 }
 
@@ -194,45 +197,73 @@ static bool is_accepted(const struct setup *setup)
         last = slice_cut(&rest, '\n');
     if (!is_valid)
         setup_fail(setup,
-                   "Caddy rejects " CADDYFILE " together with Live Tea's site, so both are as "
-                   "before. Each site there needs braces, and none may be for %s. Caddy says: %.*s",
+                   "Caddy rejects " CADDYFILE " together with Live Tea's site. "
+                   "Each site there needs braces, and none may be for %s. Caddy says: %.*s",
                    setup_name(setup), (int)last.len, last.at);
     buf_close(&output);
     return is_valid;
 }
 
-/* A file that Caddy rejects would stop the operator's other sites at its next start. */
-static bool put_site(struct setup *setup, struct slice site, bool may_import)
+/* ---- all or nothing ---- */
+
+static const char *const site_files[] = {SITE_FILE, SITE_FOLDER "/internal.pem",
+                                         SITE_FOLDER "/internal.key", SITE_FOLDER "/own.pem",
+                                         SITE_FOLDER "/own.key"};
+enum { SITE_FILES = sizeof site_files / sizeof *site_files };
+
+struct before {
+    struct buf caddyfile, files[SITE_FILES]; /* empty: it did not exist */
+    bool lacks_import;
+};
+
+static void put_back(struct setup *setup, const struct before *before)
 {
-    struct buf caddyfile, old;
-    unsigned before = setup->changes;
-    buf_init(&caddyfile, SETUP_FILE_MAX);
-    buf_init(&old, SETUP_FILE_MAX);
-    bool must_import = may_import && file_load(CADDYFILE, &caddyfile, NULL) != ERR_TOO_LARGE &&
-                       !has_import(buf_slice(&caddyfile));
-    bool had_site = file_load(SITE_FILE, &old, NULL) == 0;
-    bool is_done =
-        setup_put(setup, SITE_FILE, site, READ_BY_CADDY) && (!must_import || add_import(setup));
-    if (is_done && setup->changes > before && !setup->is_dry_run && !is_accepted(setup)) {
-        is_done = false;
-        if (must_import) (void)!truncate(CADDYFILE, (off_t)caddyfile.len);
-        if (had_site)
-            (void)setup_put(setup, SITE_FILE, buf_slice(&old), READ_BY_CADDY);
+    setup_note(setup, "Putting Caddy's files back as they were.");
+    if (before->lacks_import) (void)!truncate(CADDYFILE, (off_t)before->caddyfile.len);
+    for (size_t i = 0; i < SITE_FILES; i++) {
+        if (before->files[i].len == 0)
+            (void)unlink(site_files[i]);
         else
-            (void)unlink(SITE_FILE);
+            (void)setup_put(setup, site_files[i], buf_slice(&before->files[i]), READ_BY_CADDY);
     }
-    buf_close(&old);
-    buf_close(&caddyfile);
-    return is_done;
 }
 
-bool caddy_write(struct setup *setup, bool may_import)
+static bool write_and_reload(struct setup *setup, const struct before *before, enum caddy_mode mode)
 {
+    bool is_first = mode != CADDY_FOLLOW;
     struct buf site;
     if (!setup->is_dry_run && mkdir(SITE_FOLDER, 0755) == 0) (void)chmod(SITE_FOLDER, 0755);
     buf_init(&site, SETUP_FILE_MAX);
-    bool is_done = put_certificates(setup) && (setup->is_dry_run || add_site(&site, setup)) &&
-                   put_site(setup, buf_slice(&site), may_import);
+    setup->changes = 0;
+    bool is_written = put_certificates(setup) && (setup->is_dry_run || add_site(&site, setup)) &&
+                      setup_put(setup, SITE_FILE, buf_slice(&site), READ_BY_CADDY) &&
+                      (!before->lacks_import || add_import(setup));
     buf_close(&site);
+    if (!is_written) return false;
+    if (setup->changes == 0 && mode != CADDY_RETRY) return true;
+    const char *reload = is_first ? "reload-or-restart caddy" : "try-reload-or-restart caddy";
+    /* A reload needs Caddy's administration port. */
+    if (has_line(buf_slice(&before->caddyfile), "admin off"))
+        reload = is_first ? "restart caddy" : "try-restart caddy";
+    return (setup->is_dry_run || is_accepted(setup)) && setup_systemctl(setup, reload);
+}
+
+/* A file that Caddy rejects would stop the operator's other sites at its next start. */
+bool caddy_apply(struct setup *setup, enum caddy_mode mode)
+{
+    struct before before;
+    buf_init(&before.caddyfile, SETUP_FILE_MAX);
+    before.lacks_import = file_load(CADDYFILE, &before.caddyfile, NULL) == 0 &&
+                          mode != CADDY_FOLLOW &&
+                          !has_line(buf_slice(&before.caddyfile), IMPORT_LINE);
+    for (size_t i = 0; i < SITE_FILES; i++) {
+        buf_init(&before.files[i], SETUP_FILE_MAX);
+        (void)file_load(site_files[i], &before.files[i], NULL);
+    }
+    bool is_done = write_and_reload(setup, &before, mode);
+    if (!is_done && !setup->is_dry_run && setup->changes > 0) put_back(setup, &before);
+    for (size_t i = 0; i < SITE_FILES; i++)
+        buf_close(&before.files[i]);
+    buf_close(&before.caddyfile);
     return is_done;
 }

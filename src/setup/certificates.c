@@ -54,6 +54,17 @@ void certificates_add_internal(struct buf *certificate, struct buf *key, struct 
     crypto_forget(seed, sizeof seed);
 }
 
+/* Caddy knows only these kinds of keys. */
+static bool is_usual(const EVP_PKEY *key)
+{
+    char curve[32] = "";
+    if (!EVP_PKEY_is_a(key, "EC"))
+        return EVP_PKEY_is_a(key, "RSA") || EVP_PKEY_is_a(key, "ED25519");
+    (void)EVP_PKEY_get_group_name(key, curve, sizeof curve, NULL);
+    return !strcmp(curve, "prime256v1") || !strcmp(curve, "secp384r1") ||
+           !strcmp(curve, "secp521r1");
+}
+
 const char *certificates_problem(struct slice certificate, struct slice key, const char *name)
 {
     char no_password[] = "";
@@ -67,6 +78,8 @@ const char *certificates_problem(struct slice certificate, struct slice key, con
         problem = "the certificate is not in PEM format";
     else if (pair == NULL)
         problem = "the key is not in PEM format, or has a password";
+    else if (!is_usual(pair))
+        problem = "the key must be RSA, or ECDSA with P-256, P-384 or P-521";
     else if (X509_check_private_key(leaf, pair) != 1)
         problem = "the key does not belong to the file's first certificate";
     else if (X509_check_host(leaf, name, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) != 1)

@@ -147,6 +147,10 @@ static bool check_authority(const struct setup *setup)
 bool check_caddy(const struct setup *setup)
 {
     static const char by_hand[] = "use it as the proxy: see /usr/share/doc/livetea/by-hand.md";
+    if (setup->config.http.user_header[0] != '\0')
+        return setup_fail(setup,
+                          "http.user_header needs a proxy with a login, and the site of setup "
+                          "has no login. Remove the setting, or keep your proxy.");
     if (setup_run("caddy version", NULL) != 0 && !setup->is_dry_run)
         return setup_fail(setup, "Caddy is missing: apt install caddy");
     if (!check_port(setup, ":80", "caddy", by_hand) || !check_port(setup, ":443", "caddy", by_hand))
@@ -157,27 +161,25 @@ bool check_caddy(const struct setup *setup)
 
 bool check_no_chat(const struct setup *setup)
 {
-    static const char way_out[] = "To add this machine to it, run `livetea members invite` on a "
-                                  "member, and `livetea setup --join TOKEN` here";
     struct host_addresses found;
-    struct buf members;
     (void)addresses_find(&found, slice_from(setup_name(setup)));
     for (size_t i = 0; i < found.count; i++) {
         const char *address = found.all[i].text;
         if (find_site(setup, address, NULL) == SITE_OTHER_CHAT ||
             responds(setup, "/livez", address, "ok\n", NULL))
-            return setup_fail(setup, "%s is a chat already, at %s. %s.", setup_name(setup), address,
-                              way_out);
+            return setup_fail(
+                setup,
+                "%s is a chat already, at %s. To add this machine to it, run `livetea members "
+                "invite` on a member, and `livetea setup --join TOKEN` here.",
+                setup_name(setup), address);
     }
-    buf_init(&members, SETUP_FILE_MAX);
-    (void)file_load(SETUP_MEMBERS_FILE, &members, NULL);
-    bool had_others = slice_find(buf_slice(&members), ',') < members.len;
-    buf_close(&members);
-    if (!had_others && setup->config.cluster.join[0] == '\0') return true;
+    if (access(SETUP_MEMBERS_FILE, F_OK) != 0 && setup->config.cluster.join[0] == '\0') return true;
     return setup_fail(setup,
-                      "this machine belonged to a chat, and has no data now. %s. To start a new "
-                      "chat, delete " CONFIG_DEFAULT_FILE " and " SETUP_MEMBERS_FILE ".",
-                      way_out);
+                      "this machine belonged to a chat, and has no data now. Is its disk mounted? "
+                      "If the chat has other members, run `livetea members invite` on one, and "
+                      "`livetea setup --join TOKEN` here. If not, stop the node, and use `livetea "
+                      "restore` with a backup from /var/backups/livetea. To start a new chat, "
+                      "delete " CONFIG_DEFAULT_FILE " and " SETUP_MEMBERS_FILE ".");
 }
 
 /* ---- after the changes ---- */

@@ -142,7 +142,7 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     struct buf bytes, lines;
     snprintf(folder, sizeof folder, "%s/" JOINED_DIR, path);
     if (join_was_used(folder, config->cluster.join_token)) return 0;
-    if (data_dir_is_used(path)) {
+    if (data_dir_is_used(path, NULL)) {
         if (access(folder, F_OK) == 0) return 0; /* it has joined with an earlier token */
         errmsg_set(errmsg,
                    "%s belongs to a cluster already, and a join token needs an empty directory. "

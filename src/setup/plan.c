@@ -1,4 +1,5 @@
 /* Decides the settings for a new chat or for a join, checks the machine, and writes them. */
+#include <errno.h>
 #include <limits.h>
 #include <unistd.h>
 
@@ -24,15 +25,21 @@ static bool want_node(struct setup *setup, const struct wishes *wishes, const ch
     const char *name = wishes->values[OPTION_NODE_NAME], *listen = wishes->values[OPTION_LISTEN];
     const char *given = wishes->values[OPTION_ADVERTISE];
     const struct config *config = &setup->config;
-    char host[NODE_NAME_MAX + 1], address[2 * ADDRESS_MAX], all[16];
-    if (name == NULL && !settings_file_has(setup, "node.name")) {
-        if (!config_host_name(host))
-            return setup_fail(
-                setup, "the host name is not valid for a node: choose one with --node-name.");
-        if (!setup->is_operators) name = host;
-    }
+    char host[NODE_NAME_MAX + 1], stored[NODE_NAME_MAX + 1], address[2 * ADDRESS_MAX], all[16];
+    bool has_name = settings_file_has(setup, "node.name"), has_host = config_host_name(host);
+    /* A restored directory has the name that `restore` was given. */
+    if (name == NULL && data_dir_is_used(data_dir_of(setup), stored) && stored[0] != '\0')
+        name = stored;
+    if (name == NULL && !has_name && !has_host)
+        return setup_fail(setup,
+                          "the host name is not valid for a node: choose one with --node-name.");
+    if (name == NULL && !has_name) name = host;
+    if (setup->is_operators && !has_name && has_host && strcmp(name, host) == 0) name = NULL;
     if (name != NULL && !settings_file_want(setup, "node.name", name)) return false;
     if (!setup->is_operators) (void)settings_file_want(setup, "node.data_dir", data_dir_of(setup));
+    /* Anybody who reaches the node without Caddy could claim any address, and send passwords. */
+    if (listen != NULL && !dial_error_is_loopback(listen))
+        return setup_fail(setup, "--listen must be a loopback address, such as 127.0.0.1:4100.");
     if (listen != NULL && !settings_file_want(setup, "http.listen", listen)) return false;
     if (strcmp(config->cluster.peers_line, "TO-BE-SET") == 0)
         (void)settings_file_want(setup, "cluster.peers", "");
@@ -76,9 +83,14 @@ bool plan_chat(struct setup *setup, const struct wishes *wishes)
 {
     struct host_addresses found;
     char own[IP_TEXT_SIZE];
+    if (setup_has_caddy(setup) && strcmp(setup->config.http.public_url, wishes->url) != 0)
+        setup_note(setup,
+                   "This replaces the name %s. If the chat has other machines, run the same "
+                   "command on each.",
+                   setup_name(setup));
     if (!settings_file_want(setup, "http.public_url", wishes->url)) return false;
     const char *problem = addresses_find(&found, slice_from(setup_name(setup)));
-    bool is_local = found.source[0] == '\0' || dial_error_is_loopback(found.source);
+    bool is_local = found.source[0] == '\0' || addresses_are_local(&found);
     if (!is_local || !addresses_any_own(own)) snprintf(own, sizeof own, "%s", found.source);
     if (problem != NULL)
         return setup_fail(
@@ -87,18 +99,18 @@ bool plan_chat(struct setup *setup, const struct wishes *wishes)
             "in your DNS with this machine's public address. Then run setup again.",
             setup_name(setup), problem);
     if (!want_node(setup, wishes, own[0] == '\0' ? "127.0.0.1" : own)) return false;
-    /* Anybody who reaches the node without Caddy could claim any address, and send passwords. */
-    if (!dial_error_is_loopback(setup->config.http.listen) && wishes->values[OPTION_LISTEN] != NULL)
-        return setup_fail(setup, "--listen must be a loopback address, such as 127.0.0.1:4100.");
     if (!dial_error_is_loopback(setup->config.http.listen))
         (void)settings_file_want(setup, "http.listen", "127.0.0.1:4000");
     (void)settings_file_want(setup, "http.behind_proxy", "true");
-    if (!want_certificate(setup, wishes) || !check_node_ports(setup) || !check_caddy(setup))
-        return false;
-    if (data_dir_is_used(data_dir_of(setup))) return settings_file_write(setup);
-    if (!check_no_chat(setup) || !settings_file_write(setup)) return false;
-    if (!setup->is_dry_run && unlink(SETUP_MEMBERS_FILE) == 0) setup->changes++;
-    return true;
+    if (!want_certificate(setup, wishes)) return false;
+    if (addresses_are_local(&found) && strcmp(setup->config.caddy.acme_url, LETS_ENCRYPT) == 0)
+        setup_note(setup,
+                   "%s has only a loopback address here, probably from /etc/hosts. Let's Encrypt "
+                   "needs an A record in public DNS. Without one, use --certificate and --key.",
+                   setup_name(setup));
+    if (!check_node_ports(setup) || !check_caddy(setup)) return false;
+    return (data_dir_is_used(data_dir_of(setup), NULL) || check_no_chat(setup)) &&
+           settings_file_write(setup);
 }
 
 /* ---- joining ---- */
@@ -131,14 +143,13 @@ static bool take_welcome(struct setup *setup, const struct wishes *wishes,
         if (!settings_file_want(setup, name, text)) return false;
     }
     snprintf(text, sizeof text, "issuer=%s", wishes->token.address);
-    (void)unlink(SETUP_MEMBERS_FILE);
     return settings_file_want(setup, "cluster.join", text) &&
            put_received(setup, WELCOME_SECRET, welcome->parts[WELCOME_SECRET], NULL) &&
            put_received(setup, WELCOME_HOOKS, welcome->parts[WELCOME_HOOKS], "node.hooks_file") &&
            put_received(setup, WELCOME_OIDC, welcome->parts[WELCOME_OIDC],
                         "accounts.oidc_secret_file") &&
-           settings_file_write(setup) &&
-           setup_put(setup, SETUP_FOLDER "/used-token", slice_from(wishes->values[OPTION_JOIN]),
+           settings_file_write(setup) && (unlink(SETUP_MEMBERS_FILE) == 0 || errno == ENOENT) &&
+           setup_put(setup, SETUP_FOLDER "/used-token", slice_from(wishes->token_text),
                      READ_BY_ROOT);
 }
 
@@ -148,7 +159,7 @@ static bool use_token(struct setup *setup, const struct wishes *wishes)
     struct welcome welcome;
     struct errmsg errmsg;
     struct buf bytes;
-    if (data_dir_is_used(data_dir_of(setup)))
+    if (data_dir_is_used(data_dir_of(setup), NULL))
         return setup_fail(setup,
                           "this machine has a chat's data already. To join with the token, run "
                           "`systemctl stop livetea`, move %s away, and run setup again.",
@@ -176,8 +187,7 @@ bool plan_join(struct setup *setup, const struct wishes *wishes)
     if (join_own_address(own, &wishes->token, ":7000", &errmsg) != 0)
         return setup_fail(setup, "%s.", errmsg.text);
     if (!want_node(setup, wishes, own) || !check_node_ports(setup)) return false;
-    if (!join_was_used(SETUP_FOLDER, wishes->values[OPTION_JOIN]) && !use_token(setup, wishes))
-        return false;
+    if (!join_was_used(SETUP_FOLDER, wishes->token_text) && !use_token(setup, wishes)) return false;
     return want_certificate(setup, wishes) && (!setup_has_caddy(setup) || check_caddy(setup)) &&
            settings_file_write(setup);
 }

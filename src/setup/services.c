@@ -1,5 +1,7 @@
 /* Starts the node, Caddy and the backup once the settings are written, and keeps the site
  * current. */
+#include <inttypes.h>
+
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/text.h"
@@ -43,7 +45,8 @@ static bool is_ready(const struct json *status, bool needs_vote)
     (void)json_to_i64(json_get(cluster, "voters"), &voters);
     bool is_member = slice_is(role, "leader") || slice_is(role, "follower") ||
                      (slice_is(role, "standby") && (!needs_vote || voters >= PEERS_MAX));
-    return is_member && json_is_string(json_get(cluster, "leader"));
+    bool has_quorum = !slice_is(json_slice(json_get(cluster, "health")), "no_majority");
+    return is_member && has_quorum && json_is_string(json_get(cluster, "leader"));
 }
 
 /* Sets `summary` to the node's sentence about the cluster. Catching up has no time limit. */
@@ -89,6 +92,28 @@ static struct json *ask(struct setup *setup, const char *method, const char *pat
     return body;
 }
 
+/* Links of earlier runs may lie in logs. */
+static bool revoke_links(struct setup *setup)
+{
+    struct json *list = ask(setup, "GET", "/api/invitations");
+    const struct json *items = json_get(list, "invitations");
+    bool is_done = list != NULL;
+    for (size_t i = 0; is_done && i < json_count(items); i++) {
+        const struct json *item = json_at(items, i);
+        char path[64];
+        int64_t id;
+        if (!slice_is(json_slice(json_get(item, "role")), "admin")) continue;
+        if (!json_to_i64(json_get(item, "id"), &id)) continue;
+        snprintf(path, sizeof path, "/api/invitations/%" PRId64, id);
+        setup_step(setup, "revoke an earlier administrator's link");
+        struct json *body = ask(setup, "DELETE", path);
+        is_done = body != NULL;
+        json_free(body);
+    }
+    json_free(list);
+    return is_done;
+}
+
 /* Comes before Caddy's site, so that strangers never reach an open chat. Adds a link for an
  * administrator until the first person has joined. */
 static bool enable_accounts(struct setup *setup, struct buf *link)
@@ -97,6 +122,7 @@ static bool enable_accounts(struct setup *setup, struct buf *link)
     struct json *body = ask(setup, "GET", "/api/accounts");
     if (body != NULL && json_count(json_get(body, "accounts")) == 0) {
         json_free(body);
+        if (!revoke_links(setup)) return false;
         setup_step(setup, "switch accounts on");
         body = ask(setup, "POST", "/api/accounts/enable");
         text_add_plain(link, json_slice(json_get(body, "url")));
@@ -111,7 +137,6 @@ static bool enable_accounts(struct setup *setup, struct buf *link)
 static bool put_members(struct setup *setup)
 {
     struct buf text;
-    unsigned changes = setup->changes;
     buf_init(&text, SETUP_FILE_MAX);
     buf_printf(&text, "# Written by `livetea setup`. Changes are lost.\nLIVETEA_NODE=%s\n",
                setup->admin.nodes);
@@ -121,28 +146,21 @@ static bool put_members(struct setup *setup)
                    setup->members[i].address);
     buf_add_char(&text, '\n');
     bool is_put = setup_put(setup, SETUP_MEMBERS_FILE, buf_slice(&text), READ_BY_ALL);
-    setup->changes = changes; /* Caddy does not read it */
     buf_close(&text);
     return is_put;
 }
 
-/* If Caddy has no certificate yet, a reload makes it try again at once. */
 static bool start_caddy(struct setup *setup)
 {
     if (!setup->is_dry_run) {
         (void)setup_run("systemctl stop livetea-caddy", NULL); /* it writes the same files */
         await_other_sites(setup);
     }
-    setup->changes = 0;
-    if (!caddy_write(setup, true)) {
-        if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)
-            (void)setup_run("systemctl start livetea-caddy", NULL);
-        return false;
-    }
-    bool must_reload = setup->changes > 0 || !check_https_here(setup, NULL);
-    return setup_systemctl(setup, "enable --now livetea-caddy") &&
-           setup_systemctl(setup, "enable caddy") &&
-           (!must_reload || setup_systemctl(setup, "reload-or-restart caddy"));
+    if (caddy_apply(setup, check_https_here(setup, NULL) ? CADDY_SET_UP : CADDY_RETRY))
+        return setup_systemctl(setup, "enable --now caddy livetea-caddy");
+    if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)
+        (void)setup_run("systemctl start livetea-caddy", NULL);
+    return false;
 }
 
 bool services_start(struct setup *setup, bool is_join, struct buf *link)
@@ -157,8 +175,8 @@ bool services_start(struct setup *setup, bool is_join, struct buf *link)
         !(await_node(setup, is_join, &summary) && load(setup)))
         return false;
     if (is_real && caddy_read_members(setup) && !put_members(setup)) return false;
-    if (!is_join &&
-        !(is_real ? enable_accounts(setup, link) : !setup_step(setup, "switch accounts on")))
+    if (!is_join && !(is_real ? enable_accounts(setup, link)
+                              : !setup_step(setup, "switch accounts on, if they are off")))
         return false;
     bool has_caddy = setup_has_caddy(setup) || !is_real;
     if (has_caddy && !start_caddy(setup)) return false;
@@ -174,7 +192,7 @@ bool services_start(struct setup *setup, bool is_join, struct buf *link)
     }
     if (!setup_step(setup, "wait for a certificate, and open the chat at its public address"))
         return true;
-    if (!await_certificate(setup)) return false;
+    if (!await_certificate(setup) || !await_node(setup, is_join, &summary)) return false;
     bool is_open = check_public_address(setup);
     if (is_open) setup_note(setup, "%s is up. %s", setup->config.http.public_url, summary.text);
     if (link->len == 0) return is_open;
@@ -190,10 +208,8 @@ _Noreturn void services_follow(struct setup *setup)
         setup->own_problem.text[0] = '\0';
         is_well = load(setup);
         if (!is_well || setup->secret.count == 0 || !caddy_read_members(setup)) continue;
-        is_well = put_members(setup) && (!setup_has_caddy(setup) || caddy_write(setup, false));
-        if (is_well && setup->changes > 0)
-            is_well = setup_systemctl(setup, "try-reload-or-restart caddy");
-        if (is_well) setup->changes = 0;
+        is_well =
+            put_members(setup) && (!setup_has_caddy(setup) || caddy_apply(setup, CADDY_FOLLOW));
         if (setup->own_problem.text[0] != '\0')
             is_well =
                 setup_fail(setup, "%s. Caddy keeps the old certificate.", setup->own_problem.text);

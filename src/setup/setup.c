@@ -73,10 +73,11 @@ static int read_wishes(struct setup *setup, struct wishes *wishes, int argc, cha
         return cli_usage_error(cli, "setup", "--certificate and --key need each other");
     if (values[OPTION_CERTIFICATE] != NULL && values[OPTION_ACME] != NULL)
         return cli_usage_error(cli, "setup", "give either --certificate or --acme");
-    const char *problem = values[OPTION_JOIN] == NULL
-                              ? NULL
-                              : join_token_read(&wishes->token, slice_from(values[OPTION_JOIN]));
+    struct slice token = slice_trim(slice_from(values[OPTION_JOIN])); /* copied with blanks */
+    const char *problem =
+        values[OPTION_JOIN] == NULL ? NULL : join_token_read(&wishes->token, token);
     if (problem != NULL) return cli_usage_error(cli, "setup", "%s", problem);
+    if (token.len > 0) memcpy(wishes->token_text, token.at, token.len);
     if (values[OPTION_TIMEOUT] == NULL) return 0;
     return admin_duration(&setup->admin, "--timeout", values[OPTION_TIMEOUT], TIMEOUT_MAX_MS,
                           &setup->timeout_ms);

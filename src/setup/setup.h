@@ -40,6 +40,7 @@ struct wishes {
     char url[URL_MAX + 1];       /* https:// and the chat's name; empty with --join */
     const char *values[OPTIONS]; /* NULL = not given; "" for a switch */
     struct join_token token;
+    char token_text[JOIN_TOKEN_MAX + 1];
 };
 
 struct setup {
@@ -54,7 +55,7 @@ struct setup {
     struct admin admin;               /* for requests to the node on this machine */
     struct peer members[MEMBERS_MAX]; /* sorted by name */
     size_t members_count;
-    struct errmsg own_problem; /* why caddy_write did not copy the operator's certificate */
+    struct errmsg own_problem; /* why caddy_apply did not copy the operator's certificate */
 };
 
 extern const struct cli_command setup_command;
@@ -139,5 +140,12 @@ void caddy_site_tag(char out[SITE_TAG_SIZE], const struct setup *setup);
 /* Reads and checks the operator's certificate and key. Prints nothing. */
 bool caddy_load_own(const struct setup *setup, struct buf *certificate, struct buf *key,
                     struct errmsg *errmsg);
-/* Writes the site and its certificates. Does not reload Caddy. */
-bool caddy_write(struct setup *setup, bool may_import);
+
+enum caddy_mode {
+    CADDY_FOLLOW, /* reloads a running Caddy if a file has changed */
+    CADDY_SET_UP, /* may also add the import to the Caddyfile, and start Caddy */
+    CADDY_RETRY /* the same, and reloads in any case, so that Caddy asks for a certificate again */
+};
+
+/* Writes the site and its certificates, and reloads Caddy; or leaves all as it was. */
+bool caddy_apply(struct setup *setup, enum caddy_mode mode);

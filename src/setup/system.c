@@ -2,6 +2,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <libgen.h>
+#include <limits.h>
 #include <spawn.h>
 #include <stdarg.h>
 #include <sys/stat.h>
@@ -112,10 +114,19 @@ bool setup_systemctl(const struct setup *setup, const char *words)
 
 /* ---- files ---- */
 
-bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers)
+static int give(const char *path, enum file_readers readers)
 {
     static const mode_t modes[] = {
         [READ_BY_ROOT] = 0600, [READ_BY_CADDY] = 0640, [READ_BY_ALL] = 0644};
+    const struct group *caddy = readers == READ_BY_CADDY ? getgrnam("caddy") : NULL;
+    return chown(path, 0, caddy == NULL ? 0 : caddy->gr_gid) == 0 ? chmod(path, modes[readers])
+                                                                  : -1;
+}
+
+/* The file gets its name last, because Caddy does not start if it cannot read one. */
+bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers)
+{
+    char other[PATH_MAX];
     struct buf old;
     buf_init(&old, SETUP_FILE_MAX);
     bool is_same = file_load(path, &old, NULL) == 0 && slice_equal(buf_slice(&old), text);
@@ -123,9 +134,9 @@ bool setup_put(struct setup *setup, const char *path, struct slice text, enum fi
     if (is_same) return true;
     setup->changes++;
     if (!setup_step(setup, "write %s", path)) return true;
-    const struct group *caddy = readers == READ_BY_CADDY ? getgrnam("caddy") : NULL;
-    if (file_replace(path, text) == 0 && chown(path, 0, caddy == NULL ? 0 : caddy->gr_gid) == 0 &&
-        chmod(path, modes[readers]) == 0)
+    snprintf(other, sizeof other, "%s.setup", path);
+    if (file_replace(other, text) == 0 && give(other, readers) == 0 && rename(other, path) == 0 &&
+        file_sync_directory(dirname(other), NULL) == 0)
         return true;
     return setup_fail(setup, "%s cannot be written: %s.", path, strerror(errno));
 }

@@ -322,7 +322,7 @@ fail:
     return rv;
 }
 
-bool data_dir_is_used(const char *path)
+bool data_dir_is_used(const char *path, char node[NODE_NAME_MAX + 1])
 {
     struct data_dir dir = {.lock_fd = -1};
     char file[PATH_SIZE];
@@ -330,8 +330,9 @@ bool data_dir_is_used(const char *path)
     snprintf(dir.path, sizeof dir.path, "%s", path);
     data_dir_path(&dir, "VERSION", file, sizeof file);
     if (access(file, F_OK) != 0) return false;
-    return read_version(&dir, &errmsg) != 0 ||
-           (dir.state != DATA_DIR_JOINING && dir.state != DATA_DIR_FORMING);
+    int rv = read_version(&dir, &errmsg);
+    if (node != NULL) memcpy(node, dir.node, sizeof dir.node);
+    return rv != 0 || (dir.state != DATA_DIR_JOINING && dir.state != DATA_DIR_FORMING);
 }
 
 void data_dir_close(struct data_dir *dir)
@@ -368,16 +369,16 @@ void data_dir_rejoin_words(const struct data_dir *dir, const char *address,
         snprintf(
             out, REJOIN_WORDS_MAX,
             "Empty %s, start this node with cluster.join, and at another node: livetea members "
-            "add %s=%s --promote",
+            "add %s=%s --promote. Or let it join with a token from livetea members invite",
             dir->path, dir->node, address);
         return;
     }
-    snprintf(
-        out, REJOIN_WORDS_MAX,
-        "At another node: livetea members remove %s. Then empty %s, start this node with "
-        "cluster.join, and: livetea members add %s=%s --promote. If no other node is left: livetea "
-        "restore, from a backup",
-        dir->node, dir->path, dir->node, address);
+    snprintf(out, REJOIN_WORDS_MAX,
+             "At another node: livetea members remove %s. Then empty %s, start this node with "
+             "cluster.join, and: livetea members add %s=%s --promote. Or let it join with a token "
+             "from livetea members invite. If no other node is left: livetea "
+             "restore, from a backup",
+             dir->node, dir->path, dir->node, address);
 }
 
 /* ---- room ---- */

@@ -58,8 +58,9 @@ struct data_dir {
 int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg);
 void data_dir_close(struct data_dir *dir);
 
-/* Has a node become a member in this directory? Also true if VERSION is damaged. Takes no lock. */
-bool data_dir_is_used(const char *path);
+/* Has a node become a member in this directory? Also true if VERSION is damaged. Takes no lock.
+ * If so, sets `node` to its name, perhaps to an empty one. `node` may be NULL. */
+bool data_dir_is_used(const char *path, char node[NODE_NAME_MAX + 1]);
 
 /* May this process run a node in the directory? libraft's files belong to the user who runs it, so
  * a node of root would lock out another owner. Root may go on where it has run before. Returns 0

@@ -155,7 +155,7 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     await until('it votes', async () => (await status(tea)).cluster.voters === 4, 20_000, 200);
     await allIsWell(tea);
     assert.deepEqual(await texts(tea), await texts(named('tea-1')));
-    assert.match(await tea.must('livetea webhooks -o json'), /"build"/);
+    assert.match(await tea.must('livetea webhooks'), /\bbuild\b/);
     assert.match(await tea.must('livetea check-config'), /^public_url = https:\/\/tea\.example +; the cluster/m);
   });
 

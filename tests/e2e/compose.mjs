@@ -22,8 +22,8 @@ const exported = {}, machines = {};
 let authority;
 
 function project(files, variables) {
-  const fill = (_, name, fallback) => variables[name] ?? fallback ?? assert.fail(`${name} is not set`);
-  const [first, second] = files.split(':').map(file => parse(read(file).replaceAll(/\$\{(\w+)(?::-([^}]*)|:\?[^}]*)?\}/g, fill), { merge: true }));
+  const fill = (_, name, sign, word) => (sign === '+' ? variables[name] ? word : '' : variables[name] ?? (sign === '-' ? word : assert.fail(`${name} is not set`)));
+  const [first, second] = files.split(':').map(file => parse(read(file).replaceAll(/\$\{(\w+)(?::([-+?])([^}]*))?\}/g, fill), { merge: true }));
   for (const [name, more] of Object.entries(second?.services ?? {})) {
     first.services[name] = { ...first.services[name], ...more, environment: { ...first.services[name]?.environment, ...more.environment } };
   }
@@ -40,7 +40,7 @@ async function up(name, { services, configs }) {
     return machine.must('caddy run --config /etc/caddy/Caddyfile >log 2>&1 & echo $! >pid');
   }
   machine.copy(program, '/usr/bin/livetea');
-  machine.settings = Object.entries({ ...image, ...service.environment }).map(([key, value]) => `export ${key}='${value}'\n`).join('');
+  machine.settings = Object.entries({ ...image, ...service.environment }).map(([key, value]) => `export ${key}='${value ?? ''}'\n`).join('');
   await machine.must(`mkdir -p /var/lib/livetea\n${machine.settings}livetea serve >>log 2>&1 & echo $! >pid`);
   return until(`${name} is healthy`, async () => (await machine.run(service.healthcheck.test.slice(1).join(' '))).code === 0, 20_000, 200);
 }
@@ -54,7 +54,7 @@ async function type(line, more = {}) {
   found = /^docker compose (?:-f (\S+) )?up -d(?: --wait)?(?: (\S+))?$/.exec(line);
   assert.ok(found, `this stand-in does not know: ${line}`);
   const whole = project(found[1] ?? exported.COMPOSE_FILE, { ...exported, ...more });
-  for (const name of found[2] ? [found[2]] : Object.keys(whole.services).filter(one => !whole.services[one].profiles)) await up(name, whole);
+  for (const name of found[2] ? [found[2]] : Object.keys(whole.services).filter(one => whole.services[one].profiles?.includes(exported.COMPOSE_PROFILES) ?? true)) await up(name, whole);
 }
 
 async function follow(heading) {
@@ -93,6 +93,11 @@ else if (apart(import.meta.url)) describe('Compose', () => {
     await until('all vote', async () => /All 3 nodes are up/.test(await type('docker compose exec tea-3 livetea status')), 20_000, 200);
     await machines['tea-1'].must('kill -9 $(cat pid)');
     await until('the chat goes on', () => open('https://chat.example.com/readyz'), 20_000, 200);
+    await machines['tea-1'].must('rm -r /var/lib/livetea pid');
+    const start = await machines['tea-1'].run(`${machines['tea-1'].settings}mkdir /var/lib/livetea; livetea serve`);
+    assert.equal(start.code, 2, 'without its volume, it starts no second chat');
+    await until('it is removed', () => type('docker compose exec tea-2 livetea members remove tea-1'), 20_000, 200);
+    await type('TEA_TOKEN=$(docker compose exec -T tea-2 livetea members invite) docker compose up -d --wait tea-1');
     for (const machine of Object.values(machines)) assert.doesNotMatch(await machine.must('cat log'), /Sanitizer|runtime error:/);
   });
 });

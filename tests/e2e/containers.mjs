@@ -37,12 +37,12 @@ describe('a node accepts its settings', () => {
   test('the image alone', () => settingsOf('tea-1', {}));
 
   test('the Compose file', async () => {
-    const text = read('deploy/compose.yaml').replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1');
+    const text = read('deploy/compose.yaml').replaceAll(/\$\{\w+:[-+]([^}]*)\}/g, '$1');
     const { services } = parse(text, { merge: true });
     const nodes = Object.entries(services).filter(([, service]) => service.hostname);
     assert.equal(nodes.length, 3);
     for (const [name, { hostname, environment, ports, healthcheck }] of nodes) {
-      const { http, cluster } = await settingsOf(hostname, environment);
+      const { http, cluster } = await settingsOf(hostname, { ...environment, LIVETEA_CLUSTER_JOIN_TOKEN: '' });
       assert.equal(cluster.advertise, `${name}:7000`);
       assert.deepEqual(ports, [`127.0.0.1:${port(http.public_url)}:${port(http.listen)}`]);
 

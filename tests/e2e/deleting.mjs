@@ -200,7 +200,7 @@ describe('with accounts', () => {
     await member.open('/-/rooms/merger');
     assert.equal((await member.post({ do: 'delete', confirm: 'true' })).status, 403);
     await admin.open('/-/rooms/merger');
-    assert.match((await admin.post({ do: 'delete' })).html, /deletes the room with its 1 message\./);
+    assert.match((await admin.post({ do: 'delete' })).html, /deletes the room &quot;classified-name&quot; with its 1 message\./);
     assert.equal((await textsOf(node, 'merger', ola)).length, 1);
     assert.match((await admin.post({ do: 'delete', confirm: 'true' })).html, /That room was deleted/);
     await view.socket.frame('the page is closed', () => view.socket.frames.some(({ text }) => text.includes('room_deleted')));

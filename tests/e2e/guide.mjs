@@ -5,6 +5,7 @@
 // folder, and LIVETEA_DEB its package.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Authority, secure, selfSigned } from '../lib/authority.mjs';
@@ -204,6 +205,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   step('a machine that has lost its data founds no second chat, and joins again', async () => {
     const [two, three] = guide.machines, tea = await start(1), [invite, join] = guide.sections.get('Add a machine');
     await tea.must('apt install -y ./livetea_*.deb caddy');
+    await tea.must(`echo '127.0.1.1 ${chat}' >>/etc/hosts`);
     assert.match((await tea.run(`livetea setup ${chat}`)).out, /is a chat already, at 10\.0\.0\.1[23]\. To add this machine/);
     await guide.type({ ...invite, where: 'tea-2' });
     await guide.type(join);
@@ -227,9 +229,24 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await assertNothingLost(tea);
   });
 
+  step('When all machines are lost', async () => {
+    await kari.context.close();
+    const old = guide.named('tea-1'), backup = path.join(lab, 'last.bak');
+    await old.must('systemctl start livetea-backup');
+    fs.writeFileSync(backup, await old.must('base64 "$(ls -t /var/backups/livetea/*.bak | head -n 1)"'), 'base64');
+    await guide.lose([old]);
+    const tea = await start(1), [block] = guide.sections.get('When all machines are lost');
+    tea.copy(backup, '/root/last.bak');
+    assert.match(await guide.type(block), /chat\.example\.com is up/);
+    await assertNothingLost(tea);
+
+    await tea.must('systemctl stop livetea; rm -r /var/lib/livetea/*; livetea restore last.bak --data-dir /var/lib/livetea --node-name older');
+    assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /\/-\/join\//);
+    assert.equal((await ask(tea.address, '/api/sessions', { login: 'kari', password })).status, 201);
+  });
+
   step('Your own certificate: without an authority, and renewed by replacing the files', async () => {
     const tea = guide.named('tea-1');
-    await kari.context.close();
     authority.stop();
     for (const round of ['first', 'second']) {
       const { certificate, key } = selfSigned(round, [chat]);

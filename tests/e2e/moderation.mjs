@@ -77,6 +77,11 @@ test('an operator removes a reaction of everybody', limit, async () => {
   await outputOf(remove('lobby', 1, '--reaction', '👎'));
   assert.deepEqual(await reactionsOf(1), [{ emoji: '👍', count: 1 }]);
   assertError(await node.admin('DELETE', encodeURI('rooms/lobby/messages/1/reactions/👎')), 404, 'no_reaction');
+  for (const room of ['one', 'two', 'three']) { // no page shows these, so only the store knows them
+    const { number } = await node.post(room, 'new');
+    for (const emoji of ['🚀', '👍', '🎉']) await mustAskRoom(node, 'PUT', `${room}/messages/${number}/reactions/${emoji}`, { body: { sender: 'Ola' } });
+    assert.equal((await node.admin('DELETE', encodeURI(`rooms/${room}/messages/${number}/reactions/🎉`))).status, 200, 'also at once');
+  }
   assert.equal((await remove('lobby', 1, '--reaction', '')).code, 2);
   assertError(await askRoom(node, 'DELETE', 'lobby/messages/1/reactions/👍', { body: { sender: 'Ola' } }), 401, 'needs_token');
 });

@@ -64,6 +64,8 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await tea.must('for name in other chat; do openssl req -x509 -newkey ed25519 -nodes -subj /CN=x -addext subjectAltName=DNS:$name.example.com -keyout $name.key -out $name.pem; done');
     await assertFails(`${chat} --certificate other.pem --key other.key`, /does not have this name/);
     await assertFails(`${chat} --certificate chat.pem --key other.key`, /key does not belong/);
+    await tea.must(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:brainpoolP256r1 -nodes -subj /CN=x -addext subjectAltName=DNS:${chat} -keyout odd.key -out odd.pem`);
+    await assertFails(`${chat} --certificate odd.pem --key odd.key`, /the key must be RSA, or ECDSA with P-256/);
     await tea.must('systemctl start nginx');
     await assertFails(chat, /port 80 is in use by nginx\. Stop that program, or use it as the proxy/);
     await tea.must('systemctl stop nginx');
@@ -73,6 +75,8 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
   test("an operator's settings stay, and it lists what they lack", limit, async () => {
     await tea.must("cp /etc/livetea/livetea.conf sample; printf '[ui]\\ntitle = Ours\\n' >/etc/livetea/livetea.conf");
     await assertChangesNothing(() => assertFails(chat, /is your own file.*\[http\] public_url = https:\/\/chat\.example\.com\n/s));
+    await tea.must("printf '[http]\\nuser_header = X-Login\\n' >/etc/livetea/livetea.conf");
+    await assertFails(chat, /user_header needs a proxy with a login/);
     await tea.must('cp sample /etc/livetea/livetea.conf');
   });
 
@@ -82,6 +86,12 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await assertFails(chat, /Caddy rejects \/etc\/caddy\/Caddyfile .* Each site there needs braces/);
     assert.equal(await tea.must('cat /etc/caddy/Caddyfile; ls /etc/caddy/livetea/*.caddy 2>/dev/null || true'), own);
     await tea.must('cat >/etc/caddy/Caddyfile', { input: 'http://wiki.example.com {\n\trespond wiki\n}' });
+  });
+
+  test('if Caddy cannot start with the site, its files stay as they were', limit, async () => {
+    await tea.must("cp /etc/caddy/Caddyfile own; printf '\\nfiles.example.com {\\n\\ttls /missing.pem /missing.key\\n}\\n' >>/etc/caddy/Caddyfile");
+    await assertFails(chat, /systemctl has failed/);
+    assert.equal(await tea.must('ls /etc/caddy/livetea; ! grep import /etc/caddy/Caddyfile; cp own /etc/caddy/Caddyfile'), '');
   });
 
   test('a name that points to another server', limit, async t => {
@@ -97,20 +107,38 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await assertFails(`${chat} --timeout 3s`, /no valid certificate .* Open ports 80 and 443 in this machine's firewall/);
     await tea.must('nft flush ruleset');
     assert.match(await tea.must(`livetea setup ${chat} 2>/dev/null`), /^https:\/\/chat\.example\.com\/-\/join\/lvt_\S+\n$/);
+    assert.equal(JSON.parse(await tea.must('livetea accounts invitations -o json')).invitations.length, 1, 'the links of earlier runs are revoked');
     assert.equal((await request('http://10.0.0.11/', { headers: { host: 'wiki.example.com' } })).text, 'wiki');
     assert.equal((await request('http://10.0.0.11/lobby?a=b', { headers: { host: chat } })).headers.location, `https://${chat}/lobby?a=b`);
     assert.equal((await request('http://10.0.0.11/.well-known/acme-challenge/unknown', { headers: { host: chat } })).status, 404);
     assert.equal((await tea.must('grep -c import /etc/caddy/Caddyfile')).trim(), '1');
   });
 
+  test('while the only node is away: no link in the log, no second chat, and no login by a header', limit, async () => {
+    const visit = (where, headers) => secure(`https://${chat}${where}`, { ca: authority.root, headers });
+    await tea.must('systemctl stop livetea; mv /var/lib/livetea data');
+    await until('Caddy answers by itself', async () => /Try again in a moment/.test((await visit('/-/join/lvt_unused')).text));
+    assert.doesNotMatch(await tea.must('cat /run/log/caddy'), /lvt_unused/);
+    await assertFails(chat, /belonged to a chat, and has no data now.*livetea restore/);
+
+    await tea.must("mv data /var/lib/livetea; cp /etc/livetea/livetea.conf own; printf '[http]\\nuser_header = X-Login\\n' >>/etc/livetea/livetea.conf; systemctl start livetea");
+    await until('Caddy knows the header', async () => /x-login/i.test((await tea.must('curl -s localhost:2019/config/'))), 20_000, 200);
+    await until('it is back', async () => (await visit('/readyz')).status === 200);
+    for (const where of ['/lobby', '/-/sign-in']) await visit(where, { 'x-login': 'mallory' });
+    assert.doesNotMatch(await tea.must('livetea accounts list -o json'), /mallory/);
+    await tea.must('cp own /etc/livetea/livetea.conf');
+  });
+
   test('a machine that the members cannot reach; the same command then finishes', limit, async () => {
     await tea.must('printf \'[ui]\\ntitle = "Tea ; #1"\\n[http]\\ntrusted_proxies = 10.0.0.1\\n\' >>/etc/livetea/livetea.conf; systemctl restart livetea');
     two = await start(2);
     const token = (await until('a token', () => tea.must('livetea members invite 2>/dev/null'), 10_000, 200)).trim();
+    await assertFails(`--join ${token} --listen 0.0.0.0:4000`, /must be a loopback address/, { on: two });
+    await two.must("printf '{\\n\\tadmin off\\n}\\n' >/etc/caddy/Caddyfile; systemctl start caddy");
     await two.must(drop('7000'));
     await assertFails(`--join ${token} --timeout 5s`, /no vote yet\. All members must reach it at 10\.0\.0\.12:7000: open that port/, { on: two });
     await two.must('nft flush ruleset');
-    assert.match(await two.must(`livetea setup --join ${token}`), /All 2 nodes are up/);
+    assert.match(await two.must(`livetea setup --join ' ${token} '`), /is up\. All 2 nodes are up/);
     assert.match(await two.must('livetea check-config'), /^title = Tea ; #1 /m);
     await assertFails(`--join ${(await two.must('livetea members invite 2>/dev/null')).trim()}`, /has a chat's data already/);
   });

@@ -135,7 +135,7 @@ export class Machine {
    * what is typed if they have a `terminal`. With `prompt`, it is typed once the output matches. */
   async run(commands, { input = '', terminal = false, prompt } = {}) {
     const script = `set -e; cd\n${commands}`;
-    const shell = terminal ? ['script', '-qec', script, '/dev/null'] : ['bash', '-c', script];
+    const shell = terminal ? ['script', '-qec', script, '/dev/null'] : ['bash', '--norc', '-c', script];
     const child = spawn('nsenter', ['--target', this.pid, '--mount', '--net', '--uts', '--ipc', '--pid', '--root', '--wd', ...shell], { env: environment });
     let out = '';
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', text => { out += text; });

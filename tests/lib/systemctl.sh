@@ -60,6 +60,9 @@ start() {
     done
     eval "line=($line)"
     rm -f "/run/units/$name"
+    touch "/run/log/$name"
+    local starts
+    starts=$(grep -c 'serving initial' "/run/log/$name" || true)
     # The shell writes down its process id, which the program then keeps.
     # shellcheck disable=SC2016
     HOME=$state STATE_DIRECTORY=$state CREDENTIALS_DIRECTORY=$credentials setsid sh -c 'echo $$ >"$0"; exec "$@"' \
@@ -67,7 +70,7 @@ start() {
         </dev/null >>"/run/log/$name" 2>&1 &
     until [ -s "/run/units/$name" ]; do sleep 0.01; done
     # Only Caddy has this type.
-    while [ "$(said Type)" = notify ] && ! grep -q 'serving initial' "/run/log/$name"; do
+    while [ "$(said Type)" = notify ] && [ "$(grep -c 'serving initial' "/run/log/$name")" = "$starts" ]; do
         is_active
         sleep 0.05
     done

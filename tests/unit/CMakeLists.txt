@@ -180,7 +180,7 @@ if(NOT LIVETEA_SANITIZE MATCHES "thread")
 endif()
 
 # No files of a folder may call each other in a cycle.
-foreach(layer base chat store cluster web live pages client cli webhooks config offline node api app)
+foreach(layer base chat store cluster web live pages client cli webhooks config offline setup node api app)
     list(APPEND layers $<TARGET_FILE:livetea_${layer}>)
 endforeach()
 add_test(NAME unit.cycles COMMAND ${CMAKE_SOURCE_DIR}/scripts/check-cycles.sh ${layers})

@@ -30,8 +30,13 @@ static void add_consequence(struct buf *out, const struct task *task)
         buf_printf(out, "This deletes %" PRIu64 " message%s of %s, in all rooms.", tally->messages,
                    plural, task->name);
     } else if (tally->kind == EVENT_ROOM_DELETED) {
-        buf_printf(out, "This deletes the room with its %" PRIu64 " message%s.", tally->messages,
-                   plural);
+        const struct room_card *card = catalog_find(task->ctx->catalog, task->room);
+        buf_add(out, slice_of("This deletes the room "));
+        if (card != NULL && card->name.len > 0)
+            buf_printf(out, "\"%.*s\" ", (int)card->name.len, card->name.at);
+        buf_printf(out, "with its %" PRIu64 " message%s.", tally->messages, plural);
+        if (card != NULL && card->state.is_default)
+            buf_add(out, slice_of(" Newcomers will no longer begin in it."));
     } else {
         buf_add(out, slice_of("New setting: "));
         add_retention(out, tally, tally->retention_s);

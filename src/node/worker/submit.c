@@ -146,10 +146,10 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
     int rv = 0;
     if (command->about != 0 && !is_cut_kind(command->kind) && has_format(msg->thread, 2)) {
         if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
-        /* The reaction may be so new that the store does not have it yet. */
-        if (command->kind == EVENT_REACTION_REMOVED && meta->number < msg->applied) return ERR_BUSY;
         rv =
             about_check(msg->thread->reader, &msg->principal, command, &msg->about_text, rejection);
+        /* The reaction may be so new that the store does not have it yet. */
+        if (rv == 0 && *rejection == CHAT_NO_REACTION && !msg->has_all) return ERR_BUSY;
     }
     if (has_format(msg->thread, 2) && has_format(msg->thread, event_kinds[command->kind].format))
         return rv;
