@@ -79,8 +79,9 @@ static bool decode(struct admissions *admissions, struct wire wire)
             address.len > ADDRESS_MAX)
             return false;
         used->stage = (enum stage)stage;
-        memcpy(used->peer.name, name.at, name.len);
-        memcpy(used->peer.address, address.at, address.len);
+        snprintf(used->peer.name, sizeof used->peer.name, "%.*s", (int)name.len, name.at);
+        snprintf(used->peer.address, sizeof used->peer.address, "%.*s", (int)address.len,
+                 address.at);
     }
     return wire.rest.len == 0;
 }

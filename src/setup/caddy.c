@@ -140,12 +140,13 @@ static bool put_certificates(struct setup *setup)
     buf_reset(&key);
     if (is_done && config->caddy.certificate_file[0] != '\0') {
         /* While the operator replaces the two files, Caddy keeps the old pair. */
-        if (caddy_load_own(setup, &certificate, &key, &errmsg))
+        if (caddy_load_own(setup, &certificate, &key, &errmsg)) {
             is_done =
                 setup_put(setup, SITE_FOLDER "/own.pem", buf_slice(&certificate), READ_BY_CADDY) &&
                 setup_put(setup, SITE_FOLDER "/own.key", buf_slice(&key), READ_BY_CADDY);
-        else
+        } else {
             setup->own_problem = errmsg;
+        }
     }
     buf_close(&key);
     buf_close(&certificate);
@@ -195,11 +196,12 @@ static bool is_accepted(const struct setup *setup)
     struct slice rest = buf_slice(&output), last = slice_of("");
     while (rest.len > 0)
         last = slice_cut(&rest, '\n');
-    if (!is_valid)
+    if (!is_valid) {
         setup_fail(setup,
                    "Caddy rejects " CADDYFILE " together with Live Tea's site. "
                    "Each site there needs braces, and none may be for %s. Caddy says: %.*s",
                    setup_name(setup), (int)last.len, last.at);
+    }
     buf_close(&output);
     return is_valid;
 }

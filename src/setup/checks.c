@@ -166,12 +166,13 @@ bool check_no_chat(const struct setup *setup)
     for (size_t i = 0; i < found.count; i++) {
         const char *address = found.all[i].text;
         if (find_site(setup, address, NULL) == SITE_OTHER_CHAT ||
-            responds(setup, "/livez", address, "ok\n", NULL))
+            responds(setup, "/livez", address, "ok\n", NULL)) {
             return setup_fail(
                 setup,
                 "%s is a chat already, at %s. To add this machine to it, run `livetea members "
                 "invite` on a member, and `livetea setup --join TOKEN` here.",
                 setup_name(setup), address);
+        }
     }
     if (access(SETUP_MEMBERS_FILE, F_OK) != 0 && setup->config.cluster.join[0] == '\0') return true;
     return setup_fail(setup,
@@ -196,16 +197,17 @@ void await_other_sites(const struct setup *setup)
         snprintf(address, sizeof address, "%.*s", (int)host.len, host.at);
         while ((site = find_site(setup, address, NULL)) == SITE_OUTDATED && clock_ms() < until_ms)
             admin_rest(POLL_MS);
-        if (site == SITE_OUTDATED)
+        if (site == SITE_OUTDATED) {
             setup_note(setup,
                        "Caddy on %s does not know this machine. There, see `journalctl -u "
                        "livetea-caddy`.",
                        member->name);
-        else if (site != SITE_OURS)
+        } else if (site != SITE_OURS) {
             setup_note(setup,
                        "Caddy on %s does not answer at %s. The machines must reach each "
                        "other on ports 80 and 443.",
                        member->name, address);
+        }
     }
 }
 
@@ -265,11 +267,12 @@ bool check_public_address(const struct setup *setup)
             setup_note(setup, "The chat does not open at %s, an address of its name: %s.",
                        found.all[i].text, why.text);
     }
-    if (!is_listed && setup->members_count > 1)
+    if (!is_listed && setup->members_count > 1) {
         setup_note(setup,
                    "Give %s this machine's public address too, if it does not have it yet. "
                    "Then browsers come here when another machine fails.",
                    setup_name(setup));
+    }
     return working > 0 ||
            setup_fail(
                setup,

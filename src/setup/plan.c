@@ -83,31 +83,34 @@ bool plan_chat(struct setup *setup, const struct wishes *wishes)
 {
     struct host_addresses found;
     char own[IP_TEXT_SIZE];
-    if (setup_has_caddy(setup) && strcmp(setup->config.http.public_url, wishes->url) != 0)
+    if (setup_has_caddy(setup) && strcmp(setup->config.http.public_url, wishes->url) != 0) {
         setup_note(setup,
                    "This replaces the name %s. If the chat has other machines, run the same "
                    "command on each.",
                    setup_name(setup));
+    }
     if (!settings_file_want(setup, "http.public_url", wishes->url)) return false;
     const char *problem = addresses_find(&found, slice_from(setup_name(setup)));
     bool is_local = found.source[0] == '\0' || addresses_are_local(&found);
     if (!is_local || !addresses_any_own(own)) snprintf(own, sizeof own, "%s", found.source);
-    if (problem != NULL)
+    if (problem != NULL) {
         return setup_fail(
             setup,
             "%s has no address (%s). Check the spelling, or give the name an A record "
             "in your DNS with this machine's public address. Then run setup again.",
             setup_name(setup), problem);
+    }
     if (!want_node(setup, wishes, own[0] == '\0' ? "127.0.0.1" : own)) return false;
     if (!dial_error_is_loopback(setup->config.http.listen))
         (void)settings_file_want(setup, "http.listen", "127.0.0.1:4000");
     (void)settings_file_want(setup, "http.behind_proxy", "true");
     if (!want_certificate(setup, wishes)) return false;
-    if (addresses_are_local(&found) && strcmp(setup->config.caddy.acme_url, LETS_ENCRYPT) == 0)
+    if (addresses_are_local(&found) && strcmp(setup->config.caddy.acme_url, LETS_ENCRYPT) == 0) {
         setup_note(setup,
                    "%s has only a loopback address here, probably from /etc/hosts. Let's Encrypt "
                    "needs an A record in public DNS. Without one, use --certificate and --key.",
                    setup_name(setup));
+    }
     if (!check_node_ports(setup) || !check_caddy(setup)) return false;
     return (data_dir_is_used(data_dir_of(setup), NULL) || check_no_chat(setup)) &&
            settings_file_write(setup);
@@ -159,16 +162,18 @@ static bool use_token(struct setup *setup, const struct wishes *wishes)
     struct welcome welcome;
     struct errmsg errmsg;
     struct buf bytes;
-    if (data_dir_is_used(data_dir_of(setup), NULL))
+    if (data_dir_is_used(data_dir_of(setup), NULL)) {
         return setup_fail(setup,
                           "this machine has a chat's data already. To join with the token, run "
                           "`systemctl stop livetea`, move %s away, and run setup again.",
                           data_dir_of(setup));
-    if (setup->is_operators)
+    }
+    if (setup->is_operators) {
         return setup_fail(setup, CONFIG_DEFAULT_FILE
                           " is your own file, so setup does not change "
                           "it. Move it away, and run setup again: the shared settings come "
                           "with the token.");
+    }
     if (!setup_step(setup, "get the secret and the shared settings from %s", wishes->token.address))
         return true;
     snprintf(self, sizeof self, "%s=%s", setup->config.node.name, setup->config.cluster.advertise);

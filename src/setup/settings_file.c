@@ -41,6 +41,11 @@ bool settings_file_read(struct setup *setup)
     return is_read;
 }
 
+const char *setup_name(const struct setup *setup)
+{
+    return setup->config.http.public_url + strlen("https://");
+}
+
 static int find(const char *name)
 {
     struct slice key = slice_from(name), section = slice_cut(&key, '.');
@@ -87,12 +92,13 @@ bool settings_file_write(struct setup *setup)
     char first_line[FIRST_LINE_SIZE];
     const char *section = "";
     struct buf rest, text;
-    if (setup->is_operators)
+    if (setup->is_operators) {
         return setup->missing.len == 0 ||
                setup_fail(setup,
                           "%s is your own file, so setup does not change it. Set these values "
                           "there, restart the node if it runs, and run setup again:%.*s",
                           CONFIG_DEFAULT_FILE, (int)setup->missing.len, setup->missing.at);
+    }
     buf_init(&rest, SETUP_FILE_MAX);
     buf_init(&text, SETUP_FILE_MAX);
     buf_add(&rest, slice_of("# You may edit this file. Setup then never changes it again.\n"

@@ -47,9 +47,8 @@ static int read_name(const struct cli *cli, struct wishes *wishes, const char *t
     return 0;
 }
 
-static int read_wishes(struct setup *setup, struct wishes *wishes, int argc, char *const *argv)
+static int read_wishes(const struct cli *cli, struct wishes *wishes, int argc, char *const *argv)
 {
-    const struct cli *cli = setup->cli;
     const char **values = wishes->values, *value;
     struct options options = {.argc = argc, .argv = argv};
     struct errmsg errmsg;
@@ -64,6 +63,13 @@ static int read_wishes(struct setup *setup, struct wishes *wishes, int argc, cha
             return cli_usage_error(cli, "setup", "--%s is empty", setup_options[place].name);
         values[place] = value == NULL ? "" : value;
     }
+    return 0;
+}
+
+static int check_wishes(struct setup *setup, struct wishes *wishes, int argc)
+{
+    const struct cli *cli = setup->cli;
+    const char **values = wishes->values;
     setup->is_dry_run = values[OPTION_DRY_RUN] != NULL;
     if (values[OPTION_FOLLOW] != NULL)
         return argc == 1 ? 0 : cli_usage_error(cli, "setup", "--follow takes no other arguments");
@@ -107,7 +113,8 @@ static int run_setup(const struct cli *cli, int argc, char *const *argv)
     setup->timeout_ms = TIMEOUT_MS;
     buf_init(&setup->missing, SETUP_FILE_MAX);
     (void)signal(SIGPIPE, SIG_IGN);
-    int code = read_wishes(setup, &wishes, argc, argv);
+    int code = read_wishes(cli, &wishes, argc, argv);
+    if (code == 0) code = check_wishes(setup, &wishes, argc);
     if (code == 0 && wishes.values[OPTION_FOLLOW] != NULL) services_follow(setup);
     if (code == 0) code = set_up(setup, &wishes) ? CLI_DONE : CLI_REJECTED;
     buf_close(&setup->missing);

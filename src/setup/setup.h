@@ -60,12 +60,6 @@ struct setup {
 
 extern const struct cli_command setup_command;
 
-/* The name that people type. */
-static inline const char *setup_name(const struct setup *setup)
-{
-    return setup->config.http.public_url + strlen("https://");
-}
-
 static inline bool setup_has_caddy(const struct setup *setup)
 {
     const struct config *config = &setup->config;
@@ -109,6 +103,8 @@ bool setup_put(struct setup *setup, const char *path, struct slice text, enum fi
 
 /* Reads the file into `config`, without derived values. Ignores the package's sample. */
 bool settings_file_read(struct setup *setup);
+/* The name that people type. */
+const char *setup_name(const struct setup *setup);
 /* `name` is "section.key". */
 bool settings_file_has(const struct setup *setup, const char *name);
 bool settings_file_want(struct setup *setup, const char *name, const char *value);

@@ -339,7 +339,7 @@ int deletions_get(const struct event_store *store, MDB_txn *txn, struct deletion
     const char *value = NULL;
     *deletions = (struct deletions){.last_cut = 0};
     int rv = meta_get(store, txn, "deletions", DELETIONS_SIZE + 4, &value);
-    if (rv != 0) return rv == ERR_NOT_FOUND ? 0 : ERR_DATA;
+    if (value == NULL) return rv == ERR_NOT_FOUND ? 0 : ERR_DATA;
     bool is_whole =
         little_load_u32(value + DELETIONS_SIZE) == crc32c(slice_make(value, DELETIONS_SIZE));
     return is_whole && deletions_decode(deletions, value) ? 0 : ERR_DATA;

@@ -162,6 +162,7 @@ static int by_address(const void *left, const void *right)
 static void drop_doubles(struct buffers *buffers)
 {
     size_t kept = 0;
+    if (buffers->count == 0) return;
     qsort(buffers->cleared, buffers->count, sizeof *buffers->cleared, by_address);
     for (size_t i = 0; i < buffers->count; i++) {
         if (kept == 0 || buffers->cleared[kept - 1] != buffers->cleared[i])
