@@ -201,7 +201,11 @@ static void fill_deleting(struct form_page *page, struct admin_page *view)
     const struct deletions *deletions = &page->ctx->thread->overview->deletions;
     view->keeps_count = form_page_retentions(
         page, &view->keeps, retention_in(RETENTION_DEFAULT, deletions->retention_s));
-    view->keep_help = "Older ones are deleted, also in private rooms and direct messages.";
+    struct buf *help = scratch(page);
+    buf_add(help, slice_of("Older ones are deleted, also in private rooms and direct messages."));
+    deleting_add_exceptions(help, page->ctx->catalog);
+    buf_add_char(help, '\0');
+    view->keep_help = form_page_keep(page, help).at;
     view->sender = form_page_typed(page, &action_purge, "sender");
     view->purges = deletions->purges_count;
     view->remark = "To delete a room, or to give it a time of its own, open its settings.";

@@ -38,6 +38,8 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
         (void)account_body_read(&body, event.kind, event.body); /* it may be erased */
         if (event.kind == EVENT_PURGE_BEGAN)
             (void)slice_to_bytes(event.body, &event.account, sizeof event.account);
+        uint32_t retention_s = 0;
+        if (event.kind == EVENT_RETENTION_SET) (void)retention_read(&retention_s, event.body);
         if (is_listed(scan, &event, &body)) {
             audit->entries[audit->count++] = (struct audit_entry){
                 .number = number,
@@ -45,6 +47,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
                 .kind = event.kind,
                 .by = event.sender_id,
                 .account = event.account,
+                .retention_s = retention_s,
                 .role = event.kind == EVENT_INVITATION_MADE ? body.credential.role : body.role};
         }
     }

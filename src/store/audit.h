@@ -12,7 +12,8 @@ struct audit_entry {
     int64_t at_ms;
     enum event_kind kind; /* EVENT_CREDENTIAL_ENDED is always about an invitation */
     struct sender_id by, account;
-    enum role role; /* that the event gives, if it gives one */
+    uint32_t retention_s; /* of EVENT_RETENTION_SET */
+    enum role role;       /* that the event gives, if it gives one */
 };
 
 struct audit {

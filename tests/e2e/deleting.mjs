@@ -228,6 +228,9 @@ describe('with accounts', () => {
 
   test('backups and exports lack the texts, and keep the retention time', limit, async t => {
     await operate(cluster, 'POST /api/retention', { keep: '90d', confirm: true });
+    assert.match(await outputOf(cluster.cli(['accounts', 'log'])), /set the chat to keep messages for 90 days/);
+    await operate(cluster, 'POST /api/rooms/lobby/retention', { keep: 'forever', confirm: true });
+    await until('the exception is named', async () => /With a time of their own: #lobby forever\./.test(await outputOf(cluster.cli(['retention']))));
     assert.notDeepEqual(filesWith(node, 'classified noise'), []);
     const file = name => path.join(cluster.dir, name);
     await outputOf(cluster.cli(['backup', file('restore')]));

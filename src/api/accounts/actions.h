@@ -27,6 +27,10 @@ const struct account *link_begun(const struct request_context *ctx,
 /* May this browser take its visitor's messages into a new account? */
 bool visitor_may_be_adopted(const struct request_context *ctx);
 
+/* Appends sentences about the rooms that have their own retention time, each after a blank. Names
+ * only public rooms. */
+void deleting_add_exceptions(struct buf *out, const struct catalog *catalog);
+
 /* ---- shared by the actions; each fails the task if it returns false ---- */
 
 bool plan_needs_accounts(struct task *task);

@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/text.h"
 
-enum { TEXT_MAX = 1024 };
+enum { EXCEPTIONS_MAX = 10, TEXT_MAX = 1024 + EXCEPTIONS_MAX * (ROOM_MAX + 32) };
 
 /* ---- after the count ---- */
 
@@ -21,6 +21,23 @@ static void add_retention(struct buf *out, const struct tally *tally, uint32_t s
     buf_add_char(out, '.');
 }
 
+void deleting_add_exceptions(struct buf *out, const struct catalog *catalog)
+{
+    size_t place = 0, named = 0, others = 0;
+    for (const struct room_card *card; (card = catalog_next(catalog, &place)) != NULL;) {
+        if (card->state.retention_s == RETENTION_DEFAULT) continue;
+        if (room_is_private(card->key) || named == EXCEPTIONS_MAX) {
+            others++;
+            continue;
+        }
+        buf_printf(out, "%s#%.*s ", named++ == 0 ? " With a time of their own: " : ", ",
+                   (int)card->name.len, card->name.at);
+        retention_add_words(out, card->state.retention_s);
+    }
+    if (named > 0) buf_add_char(out, '.');
+    if (others > 0) buf_printf(out, " Other rooms with a time of their own: %zu.", others);
+}
+
 static void add_consequence(struct buf *out, const struct task *task)
 {
     const struct tally *tally = &task->tally;
@@ -32,8 +49,9 @@ static void add_consequence(struct buf *out, const struct task *task)
     } else if (tally->kind == EVENT_ROOM_DELETED) {
         const struct room_card *card = catalog_find(task->ctx->catalog, task->room);
         buf_add(out, slice_of("This deletes the room "));
-        if (card != NULL && card->name.len > 0)
-            buf_printf(out, "\"%.*s\" ", (int)card->name.len, card->name.at);
+        struct slice name =
+            card == NULL ? task->room : card->name; /* open clusters have no cards */
+        if (name.len > 0) buf_printf(out, "\"%.*s\" ", (int)name.len, name.at);
         buf_printf(out, "with its %" PRIu64 " message%s.", tally->messages, plural);
         if (card != NULL && card->state.is_default)
             buf_add(out, slice_of(" Newcomers will no longer begin in it."));
@@ -54,6 +72,7 @@ static void on_counted(struct task *task)
     } else {
         tally->retention_s = task->room.len == 0 ? tally->of_chat : tally->of_room;
         add_retention(&text, tally, tally->retention_s);
+        if (task->room.len == 0) deleting_add_exceptions(&text, task->ctx->catalog);
     }
     task->summary = arena_keep(&task->texts, buf_slice(&text));
     buf_close(&text);

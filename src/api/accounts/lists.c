@@ -225,7 +225,7 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
         [EVENT_INVITATION_MADE] = {"made an invitation", NULL},
         [EVENT_RESET_LINK_MADE] = {"made a reset link for ", ""},
         [EVENT_CREDENTIAL_ENDED] = {"revoked an invitation of ", ""},
-        [EVENT_RETENTION_SET] = {"changed how long messages are kept", NULL},
+        [EVENT_RETENTION_SET] = {"set the chat to keep messages ", NULL},
         [EVENT_PURGE_BEGAN] = {"deleted all messages of ", ""}};
     bool is_admin = entry->role == ROLE_ADMIN, is_new = entry->kind == EVENT_ACCOUNT_CREATED;
     words[0] = table[entry->kind][0];
@@ -251,6 +251,7 @@ void list_add_sentence(struct buf *out, const struct accounts *accounts,
     buf_add(out, list_login(accounts, &entry->by));
     buf_add_char(out, ' ');
     buf_add(out, slice_from(words[0]));
+    if (entry->kind == EVENT_RETENTION_SET) retention_add_words(out, entry->retention_s);
     bool is_visitor = account == NULL && entry->kind == EVENT_PURGE_BEGAN;
     if (words[1] != NULL)
         buf_add(out, is_visitor ? slice_of("a sender without an account")
