@@ -32,13 +32,26 @@ static bool read_member(struct peer *peer, const struct json *member)
 {
     struct slice name = json_slice(json_get(member, "name"));
     struct slice address = json_slice(json_get(member, "address"));
-    const struct setting *names = &settings[settings_find(slice_of("node"), slice_of("name"))];
-    if (name.len == 0 || names->check(name) != NULL || setting_address_problem(address) != NULL)
+    char line[SELF_SIZE];
+    struct peer parsed[PEERS_MAX];
+    size_t count = 0;
+    if (name.len == 0 || name.len > NODE_NAME_MAX || setting_address_problem(address) != NULL)
         return false;
-    *peer = (struct peer){.name = ""};
-    memcpy(peer->name, name.at, name.len);
-    memcpy(peer->address, address.at, address.len);
-    return true;
+    snprintf(line, sizeof line, "%.*s=%.*s", (int)name.len, name.at, (int)address.len, address.at);
+    if (peers_parse(parsed, &count, slice_from(line), NULL) != 0 || count != 1) return false;
+    *peer = parsed[0];
+    return slice_is(name, peer->name);
+}
+
+/* A node that replays the log may list its own predecessor beside itself. A list with a name or an
+ * address twice would keep the node from starting. */
+static bool is_listed(const struct setup *setup, const struct peer *peer)
+{
+    for (size_t i = 0; i < setup->members_count; i++) {
+        const struct peer *other = &setup->members[i];
+        if (!strcmp(other->name, peer->name) || !strcmp(other->address, peer->address)) return true;
+    }
+    return false;
 }
 
 bool caddy_read_members(struct setup *setup)
@@ -49,9 +62,11 @@ bool caddy_read_members(struct setup *setup)
     int64_t voters = 0;
     setup->members_count = 0;
     (void)json_to_i64(json_get(json_get(status, "cluster"), "voters"), &voters);
-    for (size_t i = 0; voters > 0 && i < json_count(members) && i < MEMBERS_MAX; i++)
-        setup->members_count +=
-            read_member(&setup->members[setup->members_count], json_at(members, i));
+    for (size_t i = 0; voters > 0 && i < json_count(members) && i < MEMBERS_MAX; i++) {
+        struct peer peer;
+        if (read_member(&peer, json_at(members, i)) && !is_listed(setup, &peer))
+            setup->members[setup->members_count++] = peer;
+    }
     qsort(setup->members, setup->members_count, sizeof *setup->members, compare_names);
     json_free(status);
     return setup->members_count > 0;

@@ -134,7 +134,7 @@ bool setup_put(struct setup *setup, const char *path, struct slice text, enum fi
     if (is_same) return true;
     setup->changes++;
     if (!setup_step(setup, "write %s", path)) return true;
-    snprintf(other, sizeof other, "%s.setup", path);
+    snprintf(other, sizeof other, "%s.setup-%d", path, (int)getpid()); /* --follow writes, too */
     if (file_replace(other, text) == 0 && give(other, readers) == 0 && rename(other, path) == 0 &&
         file_sync_directory(dirname(other), NULL) == 0)
         return true;

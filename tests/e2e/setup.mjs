@@ -129,6 +129,16 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await tea.must('cp own /etc/livetea/livetea.conf');
   });
 
+  test('a node that replays old lists of members reports one twice, and still starts afterwards', limit, async () => {
+    const members = [['tea-1', 11], ['tea-1', 11], ['old', 11], ['other', 19]].map(([name, end]) => ({ name, address: `10.0.0.${end}:7000` }));
+    await tea.must('systemctl stop livetea; mkdir fake; cd fake; cat >status; python3 -m http.server -b 127.0.0.1 4000 >log 2>&1 & echo $! >pid',
+      { input: JSON.stringify({ cluster: { voters: 2 }, members }) });
+    await until('the list is written', async () => (await tea.must('cat /etc/livetea/members.env')).includes('other='), 20_000, 200);
+    await tea.must('kill $(cat fake/pid); while kill -0 $(cat fake/pid); do sleep 0.05; done; systemctl start livetea');
+    await until('it is back', async () => (await tea.run('livetea status --ready')).code === 0, 10_000, 200);
+    await until('the list is current', async () => !(await tea.must('cat /etc/caddy/livetea/site.caddy')).includes('10.0.0.19'), 20_000, 200);
+  });
+
   test('a machine that the members cannot reach; the same command then finishes', limit, async () => {
     await tea.must('printf \'[ui]\\ntitle = "Tea ; #1"\\n[http]\\ntrusted_proxies = 10.0.0.1\\n\' >>/etc/livetea/livetea.conf; systemctl restart livetea');
     two = await start(2);

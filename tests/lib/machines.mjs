@@ -74,6 +74,8 @@ mount -t tmpfs -o mode=1777 none tmp
 mkdir -p run/systemd/system run/lab run/old
 rm -f usr/sbin/policy-rc.d
 [ -n "$SYSTEM" ] || install -m 755 "$2/systemctl.sh" usr/bin/systemctl
+[ -n "$SYSTEM" ] || { echo '#!/bin/sh' && echo 'for unit; do :; done; tail -n 8 "/run/log/$unit"'; } >usr/bin/journalctl
+chmod 755 usr/bin/journalctl
 install -m 755 "$2/scp.sh" usr/bin/scp
 mount --rbind --make-rslave "$1" run/lab
 pivot_root . run/old
