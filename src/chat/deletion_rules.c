@@ -1,4 +1,4 @@
-/* Who may delete many messages, and when (deletions.h). */
+/* The rules for commands that delete many messages (deletions.h). */
 #include "chat/account_rules.h"
 #include "chat/deletions.h"
 #include "chat/permissions.h"

@@ -1,4 +1,4 @@
-/* What `livetea setup` checks before and after its changes. Each failure names the way out. */
+/* The checks of `livetea setup`, before and after its changes. Each error says how to fix it. */
 #include <unistd.h>
 
 #include "base/clock.h"

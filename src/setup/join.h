@@ -12,7 +12,7 @@ int join_receive(struct welcome *welcome, struct buf *bytes, const struct join_t
 int join_own_address(char out[ADDRESS_MAX + 1], const struct join_token *token, const char *port,
                      struct errmsg *errmsg);
 
-/* Has the file `used-token` in this folder got this token? A used token opens nothing. */
+/* Is this the token in the folder's file `used-token`? A used token is safe to keep. */
 bool join_was_used(const char *folder, const char *token);
 
 /* Uses cluster.join_token, unless an earlier start has, and saves the welcome. Load the settings
