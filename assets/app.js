@@ -1,5 +1,6 @@
-// Starts the stock LiveView client and our other scripts, and moves the page to another node when
-// its own is gone. docs/liveview.md explains the parameters and the topic "say".
+// Sets up the stock LiveView client, and moves the page to another node when its own is gone.
+// docs/liveview.md explains the parameters and the topic "say".
+/* exported outbox, push, ask */
 
 /** @param {string} name */
 const meta = name => document.querySelector(`meta[name=${name}]`)?.getAttribute("content") ?? "";
@@ -69,18 +70,31 @@ class Line extends WebSocket {
   }
 }
 
-// These functions read positions on the page, which makes the browser compute its layout. So they
-// run once for each frame that it draws, not for each change.
+// Each setup_*.js makes the objects of one part of the page, and adds its functions here.
+const hooks = {
+  /** @type {(() => void)[]} once, before the page connects */
+  start: [],
+  /** @type {(() => void)[]} on each connection, once messages can be sent */
+  joined: [],
+  /** @type {(() => object)[]} further parameters for joins */
+  params: [],
+  /** @type {(() => void)[]} before each change of the page */
+  beforePatch: [],
+  /** @type {((from: Element, to: Element) => void)[]} before an element is changed */
+  beforeUpdate: [],
+  /** @type {(() => void)[]} after each change of the page */
+  afterPatch: [],
+  /** For functions that read positions, which makes the browser compute its layout. They run once
+   * for each frame that it draws, not for each change. @type {(() => void)[]} */
+  afterFrame: [],
+};
+/** @param {(() => void)[]} list */
+const run = list => { for (const hook of list) hook(); };
+
 let isDrawn = 0;
 function afterFrame() {
   isDrawn = 0;
-  early.show();
-  log.cut();
-  days.show();
-  links.show();
-  missed.show();
-  reading.look();
-  log.more();
+  run(hooks.afterFrame);
 }
 
 const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -93,15 +107,10 @@ const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
   transport: Line,
   heartbeatIntervalMs: PATIENCE_MS,
   dom: {
-    onPatchStart: () => log.hold(),
-    // A message that has the focus keeps it, and with it the place of somebody without a mouse.
-    onBeforeElUpdated: (from, to) => { if (from === document.activeElement && from.matches("#messages > li")) to.setAttribute("tabindex", "-1"); },
+    onPatchStart: () => run(hooks.beforePatch),
+    onBeforeElUpdated: (from, to) => { for (const hook of hooks.beforeUpdate) hook(from, to); },
     onPatchEnd: () => {
-      log.restore();
-      box.settle();
-      box.show();
-      notices.show();
-      describe.show();
+      run(hooks.afterPatch);
       isDrawn ||= requestAnimationFrame(afterFrame);
     },
   },
@@ -113,10 +122,7 @@ const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
     tz: -new Date().getTimezoneOffset(),
     touch: Box.isTouched(),
     say: true,
-    from: document.querySelector(".foot b")?.textContent ?? "",
-    read: reading.number,
-    line: missed.line,
-    seen: Number(document.querySelector("#messages")?.lastElementChild?.id.slice(2)) || 0,
+    ...Object.assign({}, ...hooks.params.map(hook => hook())),
   }),
   // The socket reads endPoint at each attempt. The random factor keeps all pages from coming back
   // at the same time.
@@ -147,64 +153,6 @@ for (const key of store.keys("livetea ")) {
 const token = () => document.getElementById("lt")?.dataset.phxSession ?? "";
 const say = live.getSocket().channel("say", () => ({ session: token() }));
 const outbox = new Outbox(store, person);
-const box = new Box({ store, person, outbox, onTyping: () => { if (outbox.ask) say.push("typing", {}); } });
-const early = new Early(keys => box.type(keys));
-const log = new Log((id, done, event = "older") => push(event, { id }, done));
-const reading = new Reading(state => { if (outbox.ask) say.push("look", state); });
-const missed = new Missed();
-const days = new Days();
-const links = new Links({ nodes: nodes.length ? nodes : [location.origin], serving });
-new People({
-  findLogin: text => new Promise(resolve => {
-    if (!outbox.ask) return resolve({});
-    say.push("complete", { text }).receive("ok", resolve).receive("timeout", () => resolve({}));
-  }),
-  openDirect: person => push("direct", person, () => {}),
-});
-/** @param {string} id */
-function markUnread(id) {
-  reading.keepUnread();
-  push("mark_unread", { id }, () => {});
-}
-const actions = new Actions({ box, outbox, markUnread, source: number => new Promise(resolve => {
-  if (!outbox.ask) return resolve(undefined);
-  say.push("source", { room: box.room, number }).receive("ok", ({ text }) => resolve(text)).receive("timeout", () => resolve(undefined));
-}) });
-const describe = new Describe({ box, outbox });
-const notices = new Notices({ store, person, open: room => live.js().patch(room), onFollow: rooms => { if (outbox.ask) say.push("follow", { rooms }); } });
-say.on("notice", notice => notices.tell(notice));
-say.on("removed", ({ number }) => forget(number));
-outbox.onChange = () => box.show();
-outbox.onRefused = (message, sentence) => {
-  if (message.kind === "room_described") describe.ask(message.text, sentence);
-  else actions.refused(message, sentence);
-};
-
-/** Deletes all that this browser has of a removed message. @param {number} number */
-function forget(number) {
-  const wasAbout = box.about?.number === number;
-  Lines.forget(number);
-  box.forget(number);
-  notices.forget(number);
-  if (wasAbout) actions.tell("That message was removed.");
-}
-
-// The server reports removals only in the open room, and only while the page is connected. So the
-// page requests each message whose text it holds: after connecting, and then at this interval.
-const RECHECK_MS = 60_000;
-
-async function forgetRemoved() {
-  const held = new Map([...notices.shown].map(([number, { room }]) => [number, room]));
-  for (const { room, about } of box.abouts) held.set(about.number, room);
-  for (const { kind, about, room } of outbox.messages) if (about && kind === "message_edited") held.set(about, room);
-  for (const [number, room] of held) {
-    if (!outbox.ask) return;
-    const message = await fetch(`/api/rooms${room}/messages/${number}`).then(answer => answer.json()).catch(() => null);
-    if (message?.removed) forget(number);
-  }
-}
-setInterval(forgetRemoved, RECHECK_MS);
-
 /** @param {string} event @param {object} value @param {() => void} callback */
 function push(event, value, callback) {
   // The client does not update an event's element before the reply, so use an empty one.
@@ -262,20 +210,3 @@ document.addEventListener("click", event => {
 addEventListener("beforeunload", event => {
   if ([...store.own.keys()].some(key => / (draft|message) /.test(key))) event.preventDefault();
 });
-
-document.documentElement.classList.add("scripted");
-box.settle();
-box.show();
-missed.show();
-notices.show();
-describe.show();
-links.show();
-live.connect();
-say.join().receive("ok", () => {
-  outbox.ask = ask;
-  outbox.send();
-  reading.begin();
-  notices.follow();
-  forgetRemoved();
-});
-window.liveSocket = live; // for tests and the browser's console

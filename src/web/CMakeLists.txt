@@ -1,16 +1,34 @@
-# The built-in files are made by livetea_embed (src/tools) from assets/ and the two stock clients.
-set(SCRIPTS store outbox box early log reading missed notices days links rooms people times ask lines copy actions describe app)
-list(TRANSFORM SCRIPTS REPLACE "(.+)" "${CMAKE_SOURCE_DIR}/assets/\\1.js")
-list(JOIN SCRIPTS "+" APP_JS)
+# The built-in files are made by livetea_embed (src/tools) from assets/ and from npm packages.
+set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
+
+# First the classes, then the connection, then the scripts that use both, in the order of their hooks.
+file(GLOB CLASSES CONFIGURE_DEPENDS ${ASSETS}/*.js)
+list(FILTER CLASSES EXCLUDE REGEX "/(account|app|start|setup_[a-z]+)\\.js$")
+set(SCRIPTS app setup_reading setup_messages setup_shell setup_choosers start)
+list(TRANSFORM SCRIPTS REPLACE "(.+)" "${ASSETS}/\\1.js")
+string(JOIN "+" APP_JS ${CLASSES} ${SCRIPTS})
+
+file(GLOB STYLES CONFIGURE_DEPENDS ${ASSETS}/styles/*.css)
+file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*.js ${CMAKE_SOURCE_DIR}/src/pages/*.c
+    ${CMAKE_SOURCE_DIR}/src/pages/*.heex ${CMAKE_SOURCE_DIR}/src/site/*.heex)
+set(ICONS_CSS ${CMAKE_CURRENT_BINARY_DIR}/icons.css)
+add_custom_command(
+    OUTPUT ${ICONS_CSS}
+    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${ICONS_CSS} -DICONS=${LIVETEA_CLIENTS}/lucide-static/icons
+        "-DUSERS=${ICON_USERS}" -P ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
+    DEPENDS ${ICON_USERS} ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
+    COMMENT "Collecting the icons" VERBATIM)
+string(JOIN "+" LIVETEA_CSS ${ASSETS}/livetea.css ${STYLES} ${ICONS_CSS})
+
 set(ASSET_FILES
     phoenix.min.js=${phoenix_js}
     phoenix_live_view.min.js=${phoenix_live_view_js}
     app.js=${APP_JS}
-    livetea.css=${CMAKE_SOURCE_DIR}/assets/livetea.css
-    account.css=${CMAKE_SOURCE_DIR}/assets/account.css
-    account.js=${CMAKE_SOURCE_DIR}/assets/account.js
-    favicon.svg=${CMAKE_SOURCE_DIR}/assets/favicon.svg
-    robots.txt=${CMAKE_SOURCE_DIR}/assets/robots.txt)
+    livetea.css=${LIVETEA_CSS}
+    account.css=${ASSETS}/account.css
+    account.js=${ASSETS}/account.js
+    favicon.svg=${ASSETS}/favicon.svg
+    robots.txt=${ASSETS}/robots.txt)
 set(ASSET_INPUTS)
 foreach(asset ${ASSET_FILES})
     string(REGEX REPLACE "^[^=]*=" "" inputs ${asset})
