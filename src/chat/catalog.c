@@ -63,7 +63,7 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
                                .messages = room->seq,
                                .removals = room->removals,
                                .last_number = room->last_number,
-                               .last_at_ms = room->last_at_ms,
+                               .last_at_ms = last.number != 0 ? last.at_ms : room->last_at_ms,
                                .last_sender_id = room->last_sender_id};
     room_id_of(&card->id, key);
     card->key = keep(&at, key);

@@ -6,9 +6,17 @@
 #include "base/json.h"
 #include "base/little_endian.h"
 
-enum { FLAG_REMOVED = 1, FLAG_EDITED = 2, ID = sizeof(struct sender_id) };
 enum {
-    VALUE_MAX = 64 + EDITS_MAX * 8 + CHAT_TEXT_MAX +
+    FLAG_REMOVED = 1,
+    FLAG_EDITED = 2,
+    FLAG_PINNED = 4,
+    FLAG_REPLY = 8,
+    ID = sizeof(struct sender_id),
+    REPLY = 8 + ID
+};
+enum {
+    EMPTY = 1 + 8 + 2 + 4 + 1, /* bytes of a value with nothing but flags */
+    VALUE_MAX = 64 + EDITS_MAX * 8 + REPLIES_MAX * REPLY + CHAT_TEXT_MAX +
                 REACTIONS_MAX * (4 + REACTION_BYTES_MAX + REACTION_PEOPLE_MAX * ID)
 };
 
@@ -36,7 +44,13 @@ static struct slice take_bytes(struct slice *rest, uint64_t len, bool *is_good)
 
 struct slice changes_of_removed(void)
 {
-    static const char value[1 + 8 + 2 + 4 + 1] = {FLAG_REMOVED};
+    static const char value[EMPTY] = {FLAG_REMOVED};
+    return slice_make(value, sizeof value);
+}
+
+struct slice changes_of_reply(void)
+{
+    static const char value[EMPTY] = {FLAG_REPLY};
     return slice_make(value, sizeof value);
 }
 
@@ -48,6 +62,8 @@ bool changes_read(struct changes *changes, struct slice value)
     uint64_t flags = take(&value, 1, &is_good);
     changes->is_removed = (flags & FLAG_REMOVED) != 0;
     changes->is_edited = (flags & FLAG_EDITED) != 0;
+    changes->is_pinned = (flags & FLAG_PINNED) != 0;
+    changes->is_only_in_thread = (flags & FLAG_REPLY) != 0;
     changes->edited_at_ms = (int64_t)take(&value, 8, &is_good);
     changes->edits_count = (uint32_t)take(&value, 2, &is_good);
     changes->edits = take_bytes(&value, 8 * (uint64_t)changes->edits_count, &is_good).at;
@@ -63,7 +79,30 @@ bool changes_read(struct changes *changes, struct slice value)
         reaction->ids = take_bytes(&value, ID * (uint64_t)reaction->people, &is_good).at;
     }
     changes->reactions_count = (size_t)count;
+    if (value.len > 0) {
+        changes->replies_count = (uint32_t)take(&value, 2, &is_good);
+        changes->replies =
+            take_bytes(&value, REPLY * (uint64_t)changes->replies_count, &is_good).at;
+        if (changes->replies_count == 0 || changes->replies_count > REPLIES_MAX) return false;
+    }
     return is_good && value.len == 0;
+}
+
+struct thread_reply changes_reply(const struct changes *changes, uint32_t place)
+{
+    assert(place < changes->replies_count);
+    const char *at = changes->replies + (size_t)REPLY * place;
+    struct thread_reply reply = {.number = little_load(at, 8)};
+    memcpy(reply.sender_id.bytes, at + 8, ID);
+    return reply;
+}
+
+uint32_t changes_replies_before(const struct changes *changes, uint64_t number)
+{
+    uint32_t count = changes->replies_count; /* the newest ones are asked for most */
+    while (count > 0 && changes_reply(changes, count - 1).number >= number)
+        count--;
+    return count;
 }
 
 uint64_t changes_edit(const struct changes *changes, uint32_t place)
@@ -222,6 +261,20 @@ static uint64_t last_edit(const struct changes *changes)
     return changes->edits_count == 0 ? 0 : changes_edit(changes, changes->edits_count - 1);
 }
 
+/* The part of a value that has the replies. */
+static size_t replies_len(const struct changes *changes)
+{
+    return changes->replies_count == 0 ? 0 : 2 + (size_t)REPLY * changes->replies_count;
+}
+
+static struct shared *finish(struct buf *out)
+{
+    assert(!out->overflowed);
+    struct shared *value = shared_copy(buf_slice(out));
+    buf_close(out);
+    return value;
+}
+
 struct shared *changes_apply(struct slice before, const struct event *event)
 {
     struct changes changes;
@@ -233,9 +286,12 @@ struct shared *changes_apply(struct slice before, const struct event *event)
                    event->number > last_edit(&changes);
     bool is_edited = !is_removed && (changes.is_edited || is_edit);
     struct slice text = is_edit ? event->body : changes.text;
+    if (event->kind == EVENT_MESSAGE_PINNED) changes.is_pinned = slice_is(event->body, "yes");
+    unsigned flags = (is_edited ? FLAG_EDITED : 0u) | (changes.is_pinned ? FLAG_PINNED : 0u) |
+                     (changes.is_only_in_thread ? FLAG_REPLY : 0u);
 
     buf_init(&out, VALUE_MAX);
-    add(&out, (is_removed ? FLAG_REMOVED : 0u) | (is_edited ? FLAG_EDITED : 0u), 1);
+    add(&out, is_removed ? FLAG_REMOVED : flags, 1);
     add(&out, (uint64_t)(is_edit ? event->at_ms : changes.edited_at_ms), 8);
     add_edits(&out, &changes, is_edit ? event : NULL);
     if (is_removed) {
@@ -248,16 +304,49 @@ struct shared *changes_apply(struct slice before, const struct event *event)
             event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED;
         add_reactions(&out, &changes, is_reaction ? event : NULL);
     }
-    assert(!out.overflowed);
-    struct shared *value = shared_copy(buf_slice(&out));
-    buf_close(&out);
-    return value;
+    buf_add(&out, slice_skip(before, before.len - replies_len(&changes)));
+    return finish(&out);
+}
+
+static bool is_standing(const struct event *event)
+{
+    struct changes own;
+    return is_message(event) && !event->is_erased && changes_read(&own, event->changes) &&
+           !own.is_removed;
+}
+
+struct shared *changes_apply_to_thread(struct slice before, const struct event *event)
+{
+    static const char unchanged[EMPTY];
+    struct changes changes;
+    struct buf out;
+    bool is_read = changes_read(&changes, before);
+    assert(is_read);
+    uint64_t number = is_message(event) ? event->number : event->about;
+    uint32_t earlier = changes_replies_before(&changes, number);
+    uint32_t later = changes.replies_count - changes_replies_before(&changes, number + 1);
+    bool is_listed = is_standing(event) && earlier + later < REPLIES_MAX;
+    uint32_t count = earlier + later + (is_listed ? 1u : 0u);
+
+    buf_init(&out, VALUE_MAX);
+    buf_add(&out, before.len == 0 ? slice_make(unchanged, EMPTY)
+                                  : slice_first(before, before.len - replies_len(&changes)));
+    if (count > 0) add(&out, count, 2);
+    if (earlier > 0) buf_append(&out, changes.replies, (size_t)REPLY * earlier);
+    if (is_listed) {
+        add(&out, number, 8);
+        buf_append(&out, event->sender_id.bytes, ID);
+    }
+    buf_add(&out, slice_skip(before, before.len - (size_t)REPLY * later));
+    return finish(&out);
 }
 
 /* ---- as JSON ---- */
 
 void changes_add_json(struct buf *out, const struct changes *changes)
 {
+    if (changes->replies_count > 0) json_add_u64(out, "replies", changes->replies_count);
+    if (changes->is_pinned) json_add_bool(out, "pinned", true);
     if (changes->is_removed) {
         json_add_bool(out, "removed", true);
         return;

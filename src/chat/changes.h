@@ -1,13 +1,14 @@
-/* What became of a message after it was sent: edits, its removal, and reactions.
+/* What became of a message after it was sent: edits, its removal, reactions, a pin, and the replies in its thread.
  *
- * Each event that changes a message has the message's number in `about`. Applied in order, these
+ * Each event that changes a message has the message's number in `about`, or in `thread`. Applied in order, these
  * events give the message's changes, a value that the event store, the domain thread and the web
  * threads keep next to the message. Somebody who reacts twice counts once. If the last events are
  * applied a second time, the value stays the same.
  *
- * The value is little-endian: flags u8 (1 removed, 2 edited) | time of the last edit i64
+ * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread) | time of the last edit i64
  * | edits u16, their numbers u64 each | length of the newest text u32, text | reactions u8, each:
- * length of the emoji u8, emoji, people u16, their sender ids 16 bytes each. Pure.
+ * length of the emoji u8, emoji, people u16, their sender ids 16 bytes each
+ * | only if there are any: replies u16, each: its number u64, its sender id 16. Pure.
  */
 #pragma once
 #include "base/shared.h"
@@ -16,7 +17,8 @@
 enum {
     REACTIONS_MAX = 20,        /* kinds of emoji on a message */
     REACTION_PEOPLE_MAX = 500, /* people for each */
-    EDITS_MAX = 1000           /* of one message */
+    EDITS_MAX = 1000,          /* of one message */
+    REPLIES_MAX = 1000         /* in one thread */
 };
 
 struct reaction {
@@ -26,22 +28,38 @@ struct reaction {
 };
 
 struct changes { /* the slices point into the value */
-    bool is_removed, is_edited;
+    bool is_removed, is_edited, is_pinned;
+    bool is_only_in_thread; /* set only by the store: see changes_of_reply */
     int64_t edited_at_ms;
     struct slice text; /* the newest text, if the message was edited */
     uint32_t edits_count;
     const char *edits; /* numbers of the edits' events, 8 bytes each */
     size_t reactions_count;
     struct reaction reactions[REACTIONS_MAX];
+    uint32_t replies_count; /* without removed ones. A removed message keeps its thread */
+    const char *replies;
+};
+
+struct thread_reply {
+    uint64_t number;
+    struct sender_id sender_id;
 };
 
 /* The value of a message that is removed or gone (deletions.h). */
 struct slice changes_of_removed(void);
 
+/* The store's first value for a message that is only in a thread. So a node that starts can tell
+ * which messages count as unread without reading them. */
+struct slice changes_of_reply(void);
+
 /* Reads a value; an empty one means that nothing has changed. Returns false if it is damaged. */
 bool changes_read(struct changes *changes, struct slice value);
 /* Returns the number of an edit's event; 0 is the place of the first edit. */
 uint64_t changes_edit(const struct changes *changes, uint32_t place);
+/* Place 0 is the oldest reply. */
+struct thread_reply changes_reply(const struct changes *changes, uint32_t place);
+/* The number of replies before the message with this number. */
+uint32_t changes_replies_before(const struct changes *changes, uint64_t number);
 bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sender_id);
 /* Finds the reaction with this emoji, or returns NULL. Prefers the same spelling, but ignores
  * variation selectors, which some keyboards add and others do not. */
@@ -62,7 +80,10 @@ static inline bool changes_is_removal(const struct event *event)
  * reference. */
 struct shared *changes_apply(struct slice before, const struct event *event);
 
-/* Adds the members of the API: "removed", or "edited_at" and "reactions". */
+/* The same for the first message of event->thread, which gains or loses a reply. */
+struct shared *changes_apply_to_thread(struct slice before, const struct event *event);
+
+/* Adds the members of the API: "replies", and "removed" or "pinned", "edited_at" and "reactions". */
 void changes_add_json(struct buf *out, const struct changes *changes);
 
 /* The text that a message shows now. */

@@ -109,6 +109,8 @@ static enum chat_rejection check_names(enum event_kind kind, struct slice sender
 
 static enum chat_rejection check_lawful(const struct command *command)
 {
+    if (!is_thread_lawful(command->kind, command->thread, command->is_broadcast))
+        return CHAT_NO_MESSAGE;
     enum chat_rejection rejection =
         chat_check_body(command->kind, command->text, command->about, command->about_seq);
     return rejection == CHAT_ACCEPTED ? check_names(command->kind, command->sender, command->room)
@@ -171,11 +173,24 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
     return CHAT_ACCEPTED;
 }
 
+static struct room_state state_of(const struct chat *chat, const struct command *command)
+{
+    const struct chat_room *room = chat_find_room(chat, command->room);
+    return room_state_read(shared_slice_or_empty(room == NULL ? NULL : room->state));
+}
+
+static bool is_thread_reply(const struct command *command)
+{
+    return command->kind == EVENT_MESSAGE_SENT && command->thread != 0;
+}
+
 /* Is the message that the command is about gone, or was it removed by one of the last WINDOW_EVENTS
  * events? The first node has looked for earlier removals. */
 static bool is_removed(const struct chat *chat, const struct command *command)
 {
     const struct chat_removed *removed;
+    if (is_thread_reply(command) && command->thread <= state_of(chat, command).gone_number)
+        return true;
     if (command->about == 0 || command->kind == EVENT_MESSAGES_EXPIRED) return false;
     const struct chat_room *room = chat_find_room(chat, command->room);
     if (room != NULL && command->about_seq != 0 && command->about_seq <= room->removals.gone_seq)
@@ -192,10 +207,18 @@ static bool has_room(const struct chat *chat, const struct command *command)
     return accounts_enabled(chat->accounts) || (room != NULL && !room->is_deleted);
 }
 
+static bool has_too_many_pins(const struct chat *chat, const struct command *command)
+{
+    if (command->kind != EVENT_MESSAGE_PINNED || !slice_is(command->text, "yes")) return false;
+    struct room_state state = state_of(chat, command);
+    return room_state_pins(&state) == PINS_MAX && !room_state_has_pin(&state, command->about);
+}
+
 static enum chat_rejection judge_state(const struct chat *chat, const struct command *command)
 {
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
+    if (has_too_many_pins(chat, command)) return CHAT_PINS_FULL;
     return is_deletion_kind(command->kind)
                ? deletion_judge(chat, chat_find_room(chat, command->room), command)
                : room_judge(chat, command);
@@ -340,7 +363,7 @@ static struct chat_room *room_new(struct chat *chat, struct slice name)
 /* The number of messages directly before this one under the same heading. */
 static uint32_t run_of(const struct chat_room *room, const struct event *event)
 {
-    if (room->seq == 0) return 0;
+    if (room->seq == 0 || event->thread != 0) return 0;
     if (memcmp(&room->last_sender_id, &event->sender_id, sizeof event->sender_id) != 0) return 0;
     if (event->at_ms - room->last_at_ms > RUN_GAP_MS) return 0;
     return room->run + 1 >= RUN_MAX ? 0 : room->run + 1;
@@ -367,9 +390,9 @@ static void remember_removed(struct chat *chat, const struct event *event)
 
 static void remember_change(struct chat *chat, const struct event *event)
 {
-    if (!is_change(event)) return;
-    chat->latest_changes[chat->changes_count++ % CHAT_LATEST_CHANGES] =
-        (struct chat_change){.about = event->about, .number = event->number};
+    if (!is_change(event) && event->thread == 0) return;
+    chat->latest_changes[chat->changes_count++ % CHAT_LATEST_CHANGES] = (struct chat_change){
+        .about = is_change(event) ? event->about : event->thread, .number = event->number};
     if (event->kind == EVENT_MESSAGE_REMOVED) remember_removed(chat, event);
 }
 
@@ -377,12 +400,13 @@ static void remember_change(struct chat *chat, const struct event *event)
 static bool is_crowded(const struct chat *chat, const struct command *command)
 {
     uint64_t left = command->changes_left;
+    uint64_t about = is_thread_reply(command) ? command->thread : command->about;
     if (left == 0) return false;
     for (size_t i = 1; i <= CHAT_LATEST_CHANGES; i++) {
         const struct chat_change *change =
             &chat->latest_changes[(chat->changes_count - i) % CHAT_LATEST_CHANGES];
         if (change->number <= command->unseen_up_to) return false;
-        if (change->about == command->about && --left == 0) return true;
+        if (change->about == about && --left == 0) return true;
     }
     return true;
 }
@@ -410,21 +434,23 @@ static void update_room(struct chat *chat, const struct event *event)
     if (is_message(event)) {
         room->seq = event->seq;
         room->last_number = event->number;
-        room->last_at_ms = event->at_ms;
+        if (!is_only_in_thread(event)) room->last_at_ms = event->at_ms;
         room->last_sender_id = event->sender_id;
-        room->run = event->run;
-        removals_set(&room->removals, event->seq, event->seq, event->is_erased);
+        room->run = run_after(event);
+        removals_set(&room->removals, event->seq, event->seq,
+                     event->is_erased || is_only_in_thread(event));
         make_newest(chat, room);
     }
     remember_change(chat, event);
     if (event->kind == EVENT_MESSAGE_REMOVED)
         removals_set(&room->removals, room->seq, event->seq, true);
-    if (is_room_change(event)) room->state = room_state_apply(room->state, event, &replaced);
-    if (is_new || is_room_change(event)) follow_state(chat, room);
+    bool has_new_state = room_state_follows(room->state, event);
+    if (has_new_state) room->state = room_state_apply(room->state, event, &replaced);
+    if (is_new || has_new_state) follow_state(chat, room);
     if (replaced != 0 || is_removal(event) || is_cut_kind(event->kind))
         chat->last_erasure = event->number;
     mark_stale(chat, room);
-    if (is_new || is_room_change(event)) chat_update_catalog(chat);
+    if (is_new || has_new_state) chat_update_catalog(chat);
 }
 
 /* Updates the state after an event, which this node or another one has made. */
@@ -471,8 +497,10 @@ static void make_event(struct chat *chat, const struct command *command, uint64_
         .index = index,
         .seq = seq_of(room, command->kind, command->about_seq),
         .about = command->about,
+        .thread = command->thread,
+        .is_broadcast = command->is_broadcast,
         .account = command->account,
-        .is_v3 = command->is_v3 && may_be_v3(command->kind),
+        .is_v3 = command->is_v3 && may_be_v3(command->kind, command->thread),
         .room = command->room,
         .sender = command->sender,
         .body = command->text,
@@ -496,8 +524,8 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (command->at_ms < 0 || command->at_ms > AT_MS_MAX) return CHAT_INVALID;
     /* Events without a salt are of version 1, which has only messages. */
     if (!command->salt.is_set && !command_is_plain(command)) return CHAT_INVALID;
-    if (!command->is_v3 &&
-        (event_kinds[command->kind].format >= 3 || room_is_private(command->room)))
+    if (!command->is_v3 && (event_kinds[command->kind].format >= 3 || command->thread != 0 ||
+                            room_is_private(command->room)))
         return CHAT_INVALID;
 
     uint64_t content = command_content(command);
@@ -508,7 +536,8 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
         return CHAT_KNOWN;
     }
     if (!is_decidable(chat, command)) return CHAT_SEARCH_AGAIN;
-    if (command->about > chat->number || !has_room(chat, command)) return CHAT_INVALID;
+    if (command->about > chat->number || command->thread > chat->number || !has_room(chat, command))
+        return CHAT_INVALID;
     if (is_removed(chat, command)) return CHAT_GONE;
     if (is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
     /* The leader has judged by another state, or a link has just expired. It judges again. */

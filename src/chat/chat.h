@@ -19,7 +19,7 @@
  * WINDOW_EVENTS events. If events between the two were searched by neither, all nodes get
  * CHAT_SEARCH_AGAIN, and the first node searches again.
  *
- * A message can take a limited number of edits and reactions. The first node counts them up to
+ * A message can take a limited number of edits, reactions and replies. The first node counts them up to
  * `unseen_up_to`. If later ones may have used up the rest, the result is CHAT_SEARCH_AGAIN, too.
  *
  * The rate limit is a token bucket for each sender. An anonymous API client can use any name, so
@@ -58,7 +58,7 @@ struct chat_room {
     uint8_t name_len;
     uint64_t seq;         /* of its last message */
     uint64_t last_number; /* of its last message */
-    int64_t last_at_ms;
+    int64_t last_at_ms;   /* of its last message that is not only in a thread */
     struct sender_id last_sender_id;
     uint32_t run;                    /* of its last message */
     struct removals removals;        /* after a restart empty, unless the room is listed */

@@ -17,6 +17,7 @@ enum {
     COMMAND_MEMBERS = 8,
     COMMAND_MEMBERS_ALL = 12,
     COMMAND_MEMBERS_ACCOUNT = 13,
+    COMMAND_MEMBERS_THREAD = 14,
     COMMAND_OVERHEAD_MAX = 140 /* bytes around the texts of one command */
 };
 
@@ -48,6 +49,7 @@ void command_copy(struct command *out, const struct command *command, char *byte
 static size_t members_of(const struct command *command)
 {
     if (command_is_plain(command)) return COMMAND_MEMBERS;
+    if (command->thread != 0) return COMMAND_MEMBERS_THREAD;
     return is_account_kind(command->kind) ? COMMAND_MEMBERS_ACCOUNT : COMMAND_MEMBERS_ALL;
 }
 
@@ -73,7 +75,12 @@ static void pack_command(struct buf *out, const struct command *command, bool is
     msgpack_pack_uint64(&packer, command->about);
     msgpack_pack_uint64(&packer, command->about_seq);
     msgpack_pack_uint64(&packer, command->changes_left);
-    if (is_account_kind(command->kind)) pack_sixteen(&packer, command->account.bytes);
+    if (command->thread != 0) {
+        msgpack_pack_uint64(&packer, command->thread);
+        pack_flag(&packer, command->is_broadcast);
+    } else if (is_account_kind(command->kind)) {
+        pack_sixteen(&packer, command->account.bytes);
+    }
 }
 
 void command_encode(struct buf *out, const struct command *command)
@@ -110,6 +117,14 @@ static void take_command(struct cursor *cursor, struct command *command, uint32_
     command->about = take_u64(cursor, "about");
     command->about_seq = take_u64(cursor, "about_seq");
     command->changes_left = take_u64(cursor, "changes_left");
+    if (members == COMMAND_MEMBERS_THREAD) {
+        command->thread = take_u64(cursor, "thread");
+        command->is_broadcast = take_bool(cursor, "is_broadcast");
+        if (command->thread == 0 ||
+            !is_thread_lawful(command->kind, command->thread, command->is_broadcast))
+            fail(cursor, "thread");
+        return;
+    }
     bool has_account = is_account_kind(command->kind);
     if (has_account) take_sixteen(cursor, command->account.bytes, "account");
     if (members != (has_account ? COMMAND_MEMBERS_ACCOUNT : COMMAND_MEMBERS_ALL))
@@ -222,7 +237,7 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
 
 uint64_t command_content(const struct command *command)
 {
-    char words[16 + 8 + 8 + 8];
+    char words[16 + 8 + 8 + 8 + 8];
     struct slice subject = command->room;
     if (is_account_kind(command->kind))
         subject = slice_make(&command->account, sizeof command->account);
@@ -232,7 +247,11 @@ uint64_t command_content(const struct command *command)
     little_store(words + 24, hash_fnv1a(command->text), 8);
     if (!command_is_plain(command)) {
         little_store(words + 32, command->about << 8 | (uint64_t)command->kind, 8);
-        len = sizeof words;
+        len += 8;
+    }
+    if (command->kind == EVENT_MESSAGE_SENT && command->thread != 0) {
+        little_store(words + 40, command->thread << 1 | (command->is_broadcast ? 1u : 0u), 8);
+        len += 8;
     }
     uint64_t content = hash_fnv1a(slice_make(words, len));
     return content == 0 ? 1 : content;

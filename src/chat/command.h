@@ -8,7 +8,8 @@
  *
  * The msgpack is an array of commands, always with the head dd and the count in 4 bytes,
  * big-endian. A command is an array of eight members in this order. A command of another kind than
- * message_sent, or with a value for `about`, has twelve, and one about an account thirteen.
+ * message_sent, or with a value for `about`, has twelve, one about an account thirteen, and one
+ * with a thread fourteen.
  *
  *   room           str      up to ROOM_MAX bytes
  *   sender         str      up to NAME_MAX_BYTES
@@ -23,7 +24,9 @@
  *   about          uint     number of another message
  *   about_seq      uint     its seq
  *   changes_left   uint     see struct command
- *   account        bin 16
+ *   account        bin 16   or the next two
+ *   thread         uint     not 0
+ *   is_broadcast   bool
  *
  * The version is the cluster's data format. A command that a node forwards to the leader has no
  * salt, and the number of the client's IP address instead of a time.
@@ -49,7 +52,9 @@ struct command {
     uint64_t unseen_up_to; /* the first node (chat.h) has no event with this id up to this number */
     uint64_t about;        /* see kinds.h. The first node has checked that message */
     uint64_t about_seq;    /* the seq of that message */
-    /* The command only counts if the message has fewer changes than this after unseen_up_to.
+    uint64_t thread;       /* see struct event. The first node has checked that message, too */
+    bool is_broadcast;
+    /* The command only counts if the message, or a reply's thread, has fewer changes than this after unseen_up_to.
      * 0 = any number. */
     uint64_t changes_left;
     int64_t at_ms;    /* the leader's wall clock when it accepted the command; 0 before */
@@ -64,7 +69,14 @@ struct command {
 /* Is it a message that answers no other? Data format 1 has only these. */
 static inline bool command_is_plain(const struct command *command)
 {
-    return command->kind == EVENT_MESSAGE_SENT && command->about == 0;
+    return command->kind == EVENT_MESSAGE_SENT && command->about == 0 && command->thread == 0;
+}
+
+/* Only a message can be in a thread. The removal of such a reply names the thread, too. */
+static inline bool is_thread_lawful(enum event_kind kind, uint64_t thread, bool is_broadcast)
+{
+    if (thread == 0) return !is_broadcast;
+    return kind == EVENT_MESSAGE_SENT || (kind == EVENT_MESSAGE_REMOVED && !is_broadcast);
 }
 
 /* 9999-12-31T23:59:59.999Z, the latest time of a command or event. The earliest is 0. */
@@ -102,8 +114,8 @@ int command_decode(struct command *command, struct slice *rest, struct errmsg *e
 
 /* ---- is it the same command? ---- */
 
-/* Two commands with one id are the same if this hash of kind, sender id, room, text and `about` is
- * equal. Never 0. */
+/* Two commands with one id are the same if this hash of kind, sender id, room, text, `about` and a
+ * reply's thread is equal. Never 0. */
 uint64_t command_content(const struct command *command);
 /* Compares with the content of an event. If that is 0, its body was erased, and the id alone
  * decides. */

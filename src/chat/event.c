@@ -12,7 +12,8 @@ enum {
     EVENT_PLAIN = 1, /* versions */
     EVENT_SALTED = 2,
     EVENT_V3 = 3,
-    EVENT_MEMBERS = 14
+    EVENT_MEMBERS = 14,
+    THREAD_MEMBERS = 2
 };
 
 /* ---- encoding ---- */
@@ -92,7 +93,8 @@ struct shared *event_encode(const struct event *event)
     msgpack_packer packer;
     msgpack_packer_init(&packer, &sink, pack_to_sink);
     bool has_account = is_account_kind(event->kind);
-    msgpack_pack_map(&packer, EVENT_MEMBERS + (event->about != 0 || has_account ? 1u : 0u));
+    size_t members = EVENT_MEMBERS + (event->about != 0 || has_account ? 1u : 0u);
+    msgpack_pack_map(&packer, members + (event->thread != 0 ? THREAD_MEMBERS : 0u));
     pack_member_text(&packer, "type", event_kinds[event->kind].type);
     pack_u64(&packer, "v", version_of(event));
     pack_u64(&packer, "number", event->number);
@@ -109,6 +111,11 @@ struct shared *event_encode(const struct event *event)
         pack_member_sixteen(&packer, "account", event->account.bytes);
     else if (event->about != 0)
         pack_u64(&packer, "about", event->about);
+    if (event->thread != 0) {
+        pack_u64(&packer, "thread", event->thread);
+        pack_key(&packer, "broadcast");
+        pack_flag(&packer, event->is_broadcast);
+    }
     pack_member_sixteen(&packer, "id", event->id.bytes);
     pack_member_sixteen(&packer, "digest", event->digest.bytes);
 
@@ -135,7 +142,17 @@ static void take_body(struct cursor *cursor, struct event *event, uint64_t versi
     if (!text_valid(event->body)) fail(cursor, "body");
 }
 
-static void take_event(struct cursor *cursor, struct event *event, uint64_t version, bool has_about)
+static void take_thread(struct cursor *cursor, struct event *event)
+{
+    event->thread = take_u64(cursor, take_key(cursor, "thread"));
+    event->is_broadcast = take_bool(cursor, take_key(cursor, "broadcast"));
+    if (event->thread == 0 || event->thread >= event->number ||
+        !is_thread_lawful(event->kind, event->thread, event->is_broadcast))
+        fail(cursor, "thread");
+}
+
+static void take_event(struct cursor *cursor, struct event *event, uint64_t version, bool has_about,
+                       bool has_thread)
 {
     event->number = take_u64(cursor, take_key(cursor, "number"));
     event->index = take_u64(cursor, take_key(cursor, "index"));
@@ -152,6 +169,7 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
         take_sixteen(cursor, event->account.bytes, take_key(cursor, "account"));
     else if (has_about)
         event->about = take_u64(cursor, take_key(cursor, "about"));
+    if (has_thread) take_thread(cursor, event);
     take_sixteen(cursor, event->id.bytes, take_key(cursor, "id"));
     take_sixteen(cursor, event->digest.bytes, take_key(cursor, "digest"));
 
@@ -194,11 +212,14 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
         return ERR_TOO_LARGE;
     }
     if (!is_known) fail(&cursor, "type");
-    if (version == 0 || (version == EVENT_V3 && !may_be_v3(event->kind))) fail(&cursor, "v");
+    bool has_thread = version == EVENT_V3 && members >= EVENT_MEMBERS + THREAD_MEMBERS;
+    if (has_thread) members -= THREAD_MEMBERS;
     bool has_about = version >= EVENT_SALTED && members == EVENT_MEMBERS + 1;
     if (!has_about && (members != EVENT_MEMBERS || is_account_kind(event->kind)))
         fail(&cursor, "members");
-    take_event(&cursor, event, version, has_about);
+    take_event(&cursor, event, version, has_about, has_thread);
+    if (version == 0 || (event->is_v3 && !may_be_v3(event->kind, event->thread)))
+        fail(&cursor, "v");
     if (cursor.wrong == NULL) return 0;
     errmsg_set(errmsg, "event: %s", cursor.wrong);
     return ERR_FORMAT;
@@ -284,6 +305,10 @@ void event_digest(struct digest *out, const struct digest *previous, const struc
     memcpy(tail + 8, event->id.bytes, 16);
     little_store(tail + 24, event->about, 8);
 
+    char thread[6 + 8 + 1] = "thread";
+    little_store(thread + 6, event->thread, 8);
+    thread[14] = event->is_broadcast ? 1 : 0;
+
     char text_len[8];
     little_store(text_len, event->body.len, sizeof text_len);
     struct slice prefix = {NULL, 0};
@@ -305,6 +330,7 @@ void event_digest(struct digest *out, const struct digest *previous, const struc
         body[1],
         slice_make(tail, event->about == 0 ? 24 : sizeof tail),
         slice_make(&event->account, is_account_kind(event->kind) ? sizeof event->account : 0),
+        slice_make(thread, event->thread == 0 ? 0 : sizeof thread),
     };
     hash(out, parts, sizeof parts / sizeof parts[0]);
 }
@@ -333,6 +359,8 @@ uint64_t event_content(const struct event *event)
     if (event->is_erased) return 0;
     return command_content(&(struct command){.kind = event->kind,
                                              .about = event->about,
+                                             .thread = event->thread,
+                                             .is_broadcast = event->is_broadcast,
                                              .account = event->account,
                                              .room = event->room,
                                              .text = event->body,

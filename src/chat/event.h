@@ -7,7 +7,7 @@
  * kinds.h lists the kinds, and says how to add one.
  *
  * An event has the same bytes in the store, in backups and between nodes: a msgpack map of
- * fourteen or fifteen members in this order, then the map's CRC-32C u32.
+ * 14 to 17 members in this order, then the map's CRC-32C u32.
  *
  *   type             str      "message_sent"
  *   v                uint     1 if a cluster with data format 1 made the event; 3 if may_be_v3 says
@@ -23,10 +23,13 @@
  *   or body          bin      from version 2 on: the salt, 16 bytes, then the body
  *   or hash          bin 16   if the body was erased: hash(salt, body); in version 1 zeros
  *   at_ms            uint     the command's time, or the previous event's if that is later
- *   previous_at_ms   uint     time of the previous message in the room; 0 = there is none
+ *   previous_at_ms   uint     time of the previous message in the room, not counting those that
+ *                             are only in a thread; 0 = there is none
  *   run              uint     messages directly before it under the same heading, below RUN_MAX
  *   about            uint     from version 2 on, and only if it is not 0: see kinds.h
  *   or account       bin 16   if the event is about an account: its id
+ *   thread           uint     in version 3, and only if it is not 0: see struct event
+ *   broadcast        bool     only after `thread`
  *   id               bin 16   of the command
  *   digest           bin 16   of the history up to this event
  *
@@ -40,6 +43,7 @@
  *   version 2   "livetea event\n" | the same up to sender | hash(salt, body) | type | at_ms u64
  *               | id | about u64, unless it is 0
  *   version 3   "livetea event 3\n" | the same as in version 2 | account, if it has one
+ *               | if it has a thread: "thread", its number u64, broadcast u8
  *
  * So two nodes with the same digest at a number have the same history up to there. A body of
  * version 2 can be erased with its salt, and the history still verifies. Without the salt, nobody
@@ -58,6 +62,10 @@ struct event {
     uint64_t index;
     uint64_t seq;   /* of a change: that of the message. About a room: of its last message */
     uint64_t about; /* number of another message (kinds.h), or 0 */
+    /* For a reply in a thread and for its removal: number of the thread's first message, which is
+     * not a reply itself. Else 0. */
+    uint64_t thread;
+    bool is_broadcast;        /* the reply was also sent to the room */
     struct sender_id account; /* the subject, if that is an account */
     struct slice room, sender;
     struct sender_id sender_id;
@@ -83,6 +91,26 @@ static inline bool is_message(const struct event *event)
     return event->kind == EVENT_MESSAGE_SENT;
 }
 
+/* A reply in a thread is a message of its room, with the next seq. So programs that know no threads
+ * get it like any other. But the room's page leaves it out, and it does not make the room unread. */
+static inline bool is_only_in_thread(const struct event *message)
+{
+    return message->thread != 0 && !message->is_broadcast;
+}
+
+/* Does the room's page show it? Replies move there when their thread's first message is gone
+ * (deletions.h), because nothing else leads to them then. */
+static inline bool is_shown_in_room(const struct event *message, uint64_t gone_number)
+{
+    return !is_only_in_thread(message) || message->thread <= gone_number;
+}
+
+/* The run that a room remembers. The message after a hidden reply gets a heading. */
+static inline uint32_t run_after(const struct event *message)
+{
+    return is_only_in_thread(message) ? RUN_MAX - 1 : message->run;
+}
+
 /* Does it change an earlier message? See changes.h. */
 static inline bool is_change(const struct event *event)
 {
@@ -96,9 +124,9 @@ static inline bool is_removal(const struct event *event)
 }
 
 /* The other kinds follow the same rules in data formats 2 and 3. */
-static inline bool may_be_v3(enum event_kind kind)
+static inline bool may_be_v3(enum event_kind kind, uint64_t thread)
 {
-    return event_kinds[kind].subject == SUBJECT_ROOM || changes_accounts(kind) ||
+    return thread != 0 || event_kinds[kind].subject == SUBJECT_ROOM || changes_accounts(kind) ||
            kind == EVENT_REACTION_CHANGED;
 }
 
@@ -118,7 +146,7 @@ static inline struct slice message_text(const struct event *event)
 }
 
 /* The largest size of an encoded event. */
-enum { EVENT_BYTES_MAX = CHAT_TEXT_MAX + ROOM_MAX + NAME_MAX_BYTES + 320 };
+enum { EVENT_BYTES_MAX = CHAT_TEXT_MAX + ROOM_MAX + NAME_MAX_BYTES + 352 };
 
 struct shared *event_encode(const struct event *event);
 /* Returns 0, ERR_FORMAT if the event is damaged, or ERR_TOO_LARGE if its version or kind is
@@ -130,7 +158,7 @@ struct slice event_peek_room(struct slice bytes);
 struct slice event_peek_sender(struct slice bytes);
 struct sender_id event_peek_sender_id(struct slice bytes);
 struct slice event_peek_body(struct slice bytes);
-/* Has it a value for `about` or `account`? */
+/* Has it a value for `about`, `account` or `thread`? */
 bool event_peek_has_subject(struct slice bytes);
 
 /* hash(salt, body), also if the body was erased. */

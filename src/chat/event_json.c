@@ -41,6 +41,8 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     json_add_text(out, "text", text);
     json_add_time(out, "at", event->at_ms);
     if (event->about != 0) json_add_u64(out, about_key(event->kind), event->about);
+    if (event->thread != 0) json_add_u64(out, "thread", event->thread);
+    if (event->is_broadcast) json_add_bool(out, "in_room", true);
     if (is_account_kind(event->kind))
         add_hex(out, "account", &event->account, sizeof event->account);
     if (event->is_v3) json_add_u64(out, "v", 3);
@@ -120,6 +122,24 @@ static bool take_hash(const struct json *json, struct event *event)
     return event->body.len == 0 && !event->salt.is_set;
 }
 
+static bool take_thread(const struct json *json, struct event *event)
+{
+    event->is_broadcast = json_to_bool(json_get(json, "in_room"), false);
+    if (json_get(json, "thread") != NULL && !take_number(json, "thread", &event->thread))
+        return false;
+    return (event->thread == 0 || event->thread < event->number) &&
+           is_thread_lawful(event->kind, event->thread, event->is_broadcast);
+}
+
+static bool take_version(const struct json *json, struct event *event)
+{
+    uint64_t version = 0;
+    event->is_v3 = json_get(json, "v") != NULL;
+    if (!event->is_v3) return event->thread == 0;
+    return take_number(json, "v", &version) && version == 3 &&
+           may_be_v3(event->kind, event->thread);
+}
+
 const char *event_json_read(struct event *event, bool *has_more, const struct json *json)
 {
     struct slice text;
@@ -139,11 +159,8 @@ const char *event_json_read(struct event *event, bool *has_more, const struct js
     if (json_get(json, about) != NULL && !take_number(json, about, &event->about)) return about;
     if (is_account_kind(event->kind) && !take_hex(json, "account", event->account.bytes))
         return "account";
-    uint64_t version = 0;
-    event->is_v3 = json_get(json, "v") != NULL;
-    if (event->is_v3 &&
-        (!take_number(json, "v", &version) || version != 3 || !may_be_v3(event->kind)))
-        return "v";
+    if (!take_thread(json, event)) return "thread";
+    if (!take_version(json, event)) return "v";
     event->salt.is_set = json_get(json, "salt") != NULL;
     if (event->salt.is_set && !take_hex(json, "salt", event->salt.bytes)) return "salt";
     if (!take_hash(json, event)) return "hash";

@@ -62,6 +62,11 @@ static enum chat_rejection valid_if(bool is_valid)
     return is_valid ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
 }
 
+static enum chat_rejection check_yes_or_no(struct slice body)
+{
+    return valid_if(slice_is(body, "yes") || slice_is(body, "no"));
+}
+
 static enum chat_rejection check_title(struct slice text)
 {
     bool is_lawful = text.len > 0 && text.len <= ROOM_TITLE_MAX &&
@@ -81,7 +86,7 @@ static enum chat_rejection check_management(enum event_kind kind, struct slice b
     case EVENT_MEMBERS_ADDED: return valid_if(is_list && people.count > 0);
     case EVENT_MEMBER_REMOVED: return valid_if(is_list && people.count == 1);
     case EVENT_ROOM_MARKED: return valid_if(membership_mark_read(&mark, body));
-    default: return valid_if(slice_is(body, "yes") || slice_is(body, "no"));
+    default: return check_yes_or_no(body);
     }
 }
 
@@ -113,6 +118,7 @@ enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uin
             return CHAT_REACTION_INVALID;
         return check_emoji(slice_skip(body, 1));
     case EVENT_REACTION_REMOVED: return check_emoji(body);
+    case EVENT_MESSAGE_PINNED: return check_yes_or_no(body);
     case EVENT_ROOM_DESCRIBED: return check_description(body);
     case EVENT_DESCRIPTION_REMOVED:
         return valid_if(body.len == 0 || slice_is(body, DESCRIPTION_SHOWN));

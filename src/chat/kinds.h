@@ -7,6 +7,7 @@
  *   message_removed       the message's digest, 32 hex digits    the message
  *   reaction_changed      "+" or "-" and the emoji               the message
  *   reaction_removed      the emoji; everybody's reaction goes   the message
+ *   message_pinned        "yes" or "no"                          the message
  *   room_described        the description; may be empty          0
  *   description_removed   DESCRIPTION_SHOWN (room.h), or empty   the room_described
  *   room_created          empty, or a direct conversation's IDS  0
@@ -91,7 +92,8 @@ enum kind_author { /* see permissions.h */
     X(EVENT_ROOM_DELETED, "room_deleted", 3, SUBJECT_ROOM, BY_ADMIN, NULL)                  \
     X(EVENT_RETENTION_SET, "retention_set", 3, SUBJECT_CHAT, BY_ADMIN, NULL)                \
     X(EVENT_PURGE_BEGAN, "purge_began", 3, SUBJECT_CHAT, BY_ADMIN, NULL)                    \
-    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, NULL)
+    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, NULL)                 \
+    X(EVENT_MESSAGE_PINNED, "message_pinned", 3, SUBJECT_MESSAGE, BY_ANYBODY, NULL)
 
 #define EVENT_KIND_ENUM(name, type, format, subject, author, member) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };

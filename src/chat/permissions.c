@@ -72,7 +72,8 @@ enum chat_rejection may_send(const struct principal *principal, const struct com
     /* An anonymous client cannot prove that a name is its own. So it can add something, but not
      * change or take back what was sent under that name. */
     bool takes_back =
-        command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("-"));
+        (command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("-"))) ||
+        (command->kind == EVENT_MESSAGE_PINNED && slice_is(command->text, "no"));
     bool needs_proof = author == BY_AUTHOR || takes_back;
     return needs_proof && principal->kind == PRINCIPAL_ANONYMOUS ? CHAT_NEEDS_TOKEN : CHAT_ACCEPTED;
 }

@@ -71,6 +71,19 @@ void message_change(struct message *message, const struct event *change)
     set_changes(message, changes_apply(message->event.changes, change));
 }
 
+void message_change_thread(struct message *message, const struct event *event)
+{
+    set_changes(message, changes_apply_to_thread(message->event.changes, event));
+}
+
+void recent_change_thread(struct recent_messages *recent, const struct event *event)
+{
+    for (size_t i = 0; event->thread != 0 && i < recent->count; i++) {
+        struct message *message = &recent->ring[(recent->first + i) % RECENT_MAX];
+        if (message->event.number == event->thread) message_change_thread(message, event);
+    }
+}
+
 bool recent_add(struct recent_messages *recent, struct shared *bytes, const struct event *event)
 {
     if (event->seq < recent->next_seq) return false;
@@ -104,6 +117,7 @@ bool recent_cut(struct recent_messages *recent, uint64_t gone_seq, uint64_t gone
         if (is_cut) set_changes(message, shared_copy(changes_of_removed()));
         has_changed |=
             is_cut || (event->about > recent->gone_number && event->about <= gone_number);
+        has_changed |= event->thread > recent->gone_number && event->thread <= gone_number;
     }
     recent->gone_seq = gone_seq;
     recent->gone_number = gone_number;

@@ -22,6 +22,8 @@ void message_drop(struct message *message);
 struct message message_copy(const struct message *message);
 /* Applies an event that changes this message (changes.h). */
 void message_change(struct message *message, const struct event *change);
+/* Applies a reply in this message's thread, or its removal. */
+void message_change_thread(struct message *message, const struct event *event);
 
 struct recent_messages {
     struct message *ring; /* RECENT_MAX places, allocated at the first message */
@@ -37,6 +39,8 @@ void recent_reset(struct recent_messages *recent, uint64_t next_seq);
 /* Adds the next message and keeps a reference to its bytes. Returns false if the cache has had that
  * seq already. A seq above next_seq fails an assertion. */
 bool recent_add(struct recent_messages *recent, struct shared *bytes, const struct event *event);
+/* If the event has a thread, applies it to that thread's first message, if the cache has it. */
+void recent_change_thread(struct recent_messages *recent, const struct event *event);
 /* Applies an event that changes a message. Returns the message, or NULL if the cache does not have
  * it. */
 const struct message *recent_change(struct recent_messages *recent, const struct event *change);

@@ -82,7 +82,10 @@
       "A retention time is like 90d, 12h or 30s, up to 36500d, or is 'forever'. A room can also "  \
       "have 'default'.")                                                                           \
     X(CHAT_PURGES_FULL, "too_many_purges",                                                         \
-      "The messages of 32 senders are waiting to be deleted. Try again later.")
+      "The messages of 32 senders are waiting to be deleted. Try again later.")                    \
+    X(CHAT_THREAD_FULL, "too_many_replies",                                                        \
+      "This thread has 1000 replies, and is full. Start a new one.")                               \
+    X(CHAT_PINS_FULL, "too_many_pins", "This room has 50 pinned messages. Unpin one first.")
 
 #define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

@@ -78,7 +78,28 @@ struct room_state room_state_read(struct slice value)
     state.description = take_part(&rest);
     state.names = take_part(&rest);
     state.people = take_part(&rest);
+    state.pins = take_part(&rest);
     return state;
+}
+
+uint64_t room_state_pin(const struct room_state *state, size_t place)
+{
+    return little_load(state->pins.at + 8 * place, 8);
+}
+
+bool room_state_has_pin(const struct room_state *state, uint64_t number)
+{
+    for (size_t i = 0; i < room_state_pins(state); i++)
+        if (room_state_pin(state, i) == number) return true;
+    return false;
+}
+
+bool room_state_follows(const struct shared *value, const struct event *event)
+{
+    if (event->kind != EVENT_MESSAGE_REMOVED)
+        return is_room_change(event) || event->kind == EVENT_MESSAGE_PINNED;
+    struct room_state state = room_state_read(shared_slice_or_empty(value));
+    return room_state_has_pin(&state, event->about);
 }
 
 struct slice room_state_name(const struct room_state *state, struct slice key)
@@ -123,13 +144,14 @@ static struct shared *encode(const struct room_state *state)
     little_store(head + 42, state->gone_number, 8);
     little_store(head + 50, state->deleted_number, 8);
     little_store(head + 58, state->retention_s, 4);
-    if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0)
+    if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0 && state->pins.len == 0)
         return state->description.len == 0 ? NULL : shared_copy(state->description);
     buf_init(&out, ROOM_STATE_MAX);
     buf_append(&out, head, HEAD);
     add_part(&out, state->description);
     add_part(&out, state->names);
     add_part(&out, state->people);
+    if (state->pins.len > 0) add_part(&out, state->pins);
     struct shared *value = shared_copy(buf_slice(&out));
     buf_close(&out);
     return value;
@@ -175,12 +197,28 @@ static void apply_deletion(struct room_state *state, const struct event *event)
                                  .lacks_creation = true};
 }
 
+/* A message loses its pin when it is removed or gone. */
+static struct slice pins_after(char out[8 * PINS_MAX], const struct room_state *state,
+                               const struct event *event)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < room_state_pins(state) && count < PINS_MAX; i++) {
+        uint64_t number = room_state_pin(state, i);
+        if (number > state->gone_number && !(is_change(event) && number == event->about))
+            little_store(out + 8 * count++, number, 8);
+    }
+    if (event->kind == EVENT_MESSAGE_PINNED && slice_is(event->body, "yes") && count < PINS_MAX)
+        little_store(out + 8 * count++, event->about, 8);
+    return slice_make(out, 8 * count);
+}
+
 struct shared *room_state_apply(struct shared *before, const struct event *event,
                                 uint64_t *replaced)
 {
     struct room_state state = room_state_read(shared_slice_or_empty(before));
     struct id_list people;
     struct buf names;
+    char pins[8 * PINS_MAX];
     bool is_yes = slice_is(event->body, "yes");
     buf_init(&names, ROOM_STATE_MAX);
     *replaced = 0;
@@ -208,6 +246,7 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
         state.description_number = is_new && event->is_v3 ? event->number : 0;
     }
     apply_deletion(&state, event);
+    state.pins = pins_after(pins, &state, event);
     struct shared *after = encode(&state);
     buf_close(&names);
     shared_unref(before);

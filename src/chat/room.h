@@ -5,7 +5,7 @@
  * and its title is erased when it is replaced. A direct conversation is a private room whose id
  * follows from its people (ids.h), so the same people always get the same one.
  *
- * The state is one encoded value that follows from the room's events (SUBJECT_ROOM in kinds.h). The
+ * The state is one encoded value that follows from the room's events (room_state_follows). The
  * store, the threads and the pages pass it on, and only this module opens it. NULL or an empty
  * value is the state of a new room. The event store keeps it in one of two forms:
  *
@@ -14,6 +14,7 @@
  *                                 | creator 16 | description_number, title_number, gone_seq,
  *                                 gone_number and deleted_number, u64 each | retention_s u32
  *                                 | description, names and people, each after its length u16
+ *                                 | the same for pins, if there are any
  *
  * Pure.
  */
@@ -25,7 +26,9 @@ enum {
     ROOM_TITLE_MAX = 4 * ROOM_CODE_POINTS_MAX, /* bytes */
     ROOM_NAMES_MAX = 16,                       /* that a public room gets by renaming */
     DIRECT_PEOPLE_MAX = 8,
-    ROOM_STATE_MAX = 96 + 4 * DESCRIPTION_CODE_POINTS_MAX + (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
+    PINS_MAX = 50,
+    ROOM_STATE_MAX =
+        96 + 8 * PINS_MAX + 4 * DESCRIPTION_CODE_POINTS_MAX + (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
 };
 
 static inline bool room_is_private(struct slice key)
@@ -48,6 +51,7 @@ struct room_state { /* the slices point into the value, and may be empty */
     struct slice names;    /* a private room's title, or aliases with blanks between, newest last */
     uint64_t title_number; /* of the event that set a private room's title, or 0 */
     struct slice people;   /* the sender ids of a direct conversation */
+    struct slice pins;     /* numbers of the pinned messages, u64 each, the latest pin last */
     struct sender_id creator; /* zeros if a message has created the room */
     bool is_archived;
     bool is_default; /* newcomers join it */
@@ -73,7 +77,18 @@ struct room_state room_state_read(struct slice value);
 /* The name or title that the room has now. Empty for a direct conversation. */
 struct slice room_state_name(const struct room_state *state, struct slice key);
 
-/* Applies an event about the room. Takes over the reference to `before`, and returns one to the new
+static inline size_t room_state_pins(const struct room_state *state)
+{
+    return state->pins.len / 8;
+}
+
+uint64_t room_state_pin(const struct room_state *state, size_t place);
+bool room_state_has_pin(const struct room_state *state, uint64_t number);
+
+/* Does the event change the state? Those about the room do, and those that add or take a pin. */
+bool room_state_follows(const struct shared *value, const struct event *event);
+
+/* Applies such an event. Takes over the reference to `before`, and returns one to the new
  * value or NULL. Sets `replaced` to the number of the event whose body must be erased now, to 0 if
  * there is none, or to ROOM_LAST_DESCRIPTION. */
 struct shared *room_state_apply(struct shared *before, const struct event *event,

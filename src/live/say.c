@@ -92,6 +92,16 @@ static bool read_kind(struct command *command, const struct json *payload)
            (event_find_kind(name, &command->kind) && is_conversation_kind(command->kind));
 }
 
+static void read_thread(struct command *command, const struct json *payload)
+{
+    int64_t thread;
+    if (command->kind != EVENT_MESSAGE_SENT || !json_to_i64(json_get(payload, "thread"), &thread) ||
+        thread <= 0)
+        return;
+    command->thread = (uint64_t)thread;
+    command->is_broadcast = json_to_bool(json_get(payload, "in_room"), false);
+}
+
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
 static void on_say(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
@@ -110,6 +120,7 @@ static void on_say(struct channel *channel, const struct request *request, uint3
     if (!command_id_from(&command.id, json_slice(json_get(request->payload, "id"))))
         rejected = "This message has no valid id.";
     if (!read_kind(&command, request->payload)) rejected = "This node does not know that command.";
+    read_thread(&command, request->payload);
     struct slice path = json_slice(json_get(request->payload, "room"));
     if (channel_find(channel, path, &address) != LIVE_FOUND || address.room_len == 0)
         rejected = chat_rejection_message(CHAT_ROOM_INVALID);

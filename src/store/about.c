@@ -20,6 +20,7 @@ static enum chat_rejection judge(const struct principal *principal, const struct
     if (!changes_take(&changes, command))
         return command->kind == EVENT_MESSAGE_EDITED ? CHAT_EDITS_FULL : CHAT_REACTIONS_FULL;
     if (command->kind != EVENT_MESSAGE_REMOVED) return CHAT_ACCEPTED;
+    command->thread = message->thread;
     for (size_t i = 0; i < sizeof message->digest.bytes; i++)
         snprintf(text->bytes + 2 * i, 3, "%02x", message->digest.bytes[i]);
     command->text = slice_make(text->bytes, 2 * sizeof message->digest.bytes);
@@ -43,8 +44,39 @@ static int check_description(struct event_reader *reader, struct command *comman
     return 0;
 }
 
-int about_check(struct event_reader *reader, const struct principal *principal,
-                struct command *command, struct about_text *text, enum chat_rejection *rejection)
+void about_find_thread(struct event_reader *reader, struct command *command)
+{
+    struct event event;
+    if (command->kind == EVENT_MESSAGE_SENT && command->thread != 0 &&
+        event_reader_get(reader, command->thread, &event, NULL) == 0 && is_message(&event) &&
+        event.thread != 0 && slice_equal(event.room, command->room))
+        command->thread = event.thread;
+}
+
+/* A thread goes on after the removal of its first message, but none begins at a removed one. */
+static enum chat_rejection judge_thread(const struct event *first, struct command *command)
+{
+    struct changes changes;
+    if (!slice_equal(first->room, command->room) || first->thread != 0) return CHAT_NO_MESSAGE;
+    if (!changes_read(&changes, first->changes) ||
+        (changes.is_removed && changes.replies_count == 0))
+        return CHAT_REMOVED;
+    command->changes_left = REPLIES_MAX - changes.replies_count;
+    return command->changes_left > 0 ? CHAT_ACCEPTED : CHAT_THREAD_FULL;
+}
+
+static int check_thread(struct event_reader *reader, struct command *command,
+                        enum chat_rejection *rejection)
+{
+    struct event first;
+    int rv = event_reader_message(reader, command->thread, &first, NULL);
+    *rejection = rv == 0 ? judge_thread(&first, command) : CHAT_NO_MESSAGE;
+    return rv == ERR_NOT_FOUND ? 0 : rv;
+}
+
+static int check_message(struct event_reader *reader, const struct principal *principal,
+                         struct command *command, struct about_text *text,
+                         enum chat_rejection *rejection)
 {
     struct event event;
     bool is_for_description = command->kind == EVENT_DESCRIPTION_REMOVED;
@@ -55,4 +87,15 @@ int about_check(struct event_reader *reader, const struct principal *principal,
     if (rv == ERR_NOT_FOUND && is_removal && principal->kind == PRINCIPAL_OPERATOR)
         rv = check_description(reader, command, rejection);
     return rv == ERR_NOT_FOUND ? 0 : rv;
+}
+
+int about_check(struct event_reader *reader, const struct principal *principal,
+                struct command *command, struct about_text *text, enum chat_rejection *rejection)
+{
+    *rejection = CHAT_ACCEPTED;
+    int rv = command->about == 0 ? 0 : check_message(reader, principal, command, text, rejection);
+    bool is_reply = command->kind == EVENT_MESSAGE_SENT && command->thread != 0;
+    return rv == 0 && *rejection == CHAT_ACCEPTED && is_reply
+               ? check_thread(reader, command, rejection)
+               : rv;
 }

@@ -1,4 +1,4 @@
-/* Checks a command about an earlier event: an edit, a removal, a reaction or a reply.
+/* Checks a command about an earlier event: an edit, a removal, a reaction, a pin or a reply.
  *
  * The node that takes the command from a client checks it with its own event store. chat_apply then
  * checks it against later changes, which this store did not have yet. */
@@ -8,6 +8,9 @@
 struct about_text { /* a command's text that comes from the store */
     char bytes[2 * sizeof(struct digest) + 1];
 };
+
+/* A reply may name any message of its thread. This sets command->thread to the first one. */
+void about_find_thread(struct event_reader *reader, struct command *command);
 
 /* Call it between event_reader_begin and event_reader_end, for a room that the principal may read.
  * Completes the command with what the store knows; its text may then point into `text`. An

@@ -273,7 +273,8 @@ static int read_removals(struct event_reader *reader, struct chat_room *room)
         struct changes changes;
         if (data.mv_size > 8) { /* most messages have no changes */
             if (!changes_read(&changes, slice_skip(slice_of_val(&data), 8))) rv = MDB_CORRUPTED;
-            removals_set(&room->removals, room->seq, stream_key_seq(&key), changes.is_removed);
+            removals_set(&room->removals, room->seq, stream_key_seq(&key),
+                         changes.is_removed || changes.is_only_in_thread);
         }
         if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_PREV);
     }

@@ -89,7 +89,7 @@ static void add_change(struct rows *rows, struct rows_room *room, const struct e
     }
     struct rows_change *change = &rows->changes[rows->changes_count++];
     *change = (struct rows_change){.event = *event};
-    if (is_room_change(event)) {
+    if (room_state_follows(room->state, event)) {
         room->state = room_state_apply(room->state, event, &change->replaced);
         room->has_new_state = true;
     }
@@ -106,11 +106,10 @@ void rows_add(struct rows *rows, struct rows_room *room, const struct event *eve
                                      .number = event->number,
                                      .seq = event->seq,
                                      .next = ROWS_NONE,
-                                     .is_erased = event->is_erased};
-    if (!is_message(event)) {
-        add_change(rows, room, event);
-        return;
-    }
+                                     .is_erased = event->is_erased,
+                                     .is_only_in_thread = is_only_in_thread(event)};
+    if (!is_message(event) || event->thread != 0) add_change(rows, room, event);
+    if (!is_message(event)) return;
     if (room->first == ROWS_NONE)
         room->first = place;
     else
@@ -118,18 +117,18 @@ void rows_add(struct rows *rows, struct rows_room *room, const struct event *eve
     room->last = place;
     room->seq = event->seq;
     room->last_number = event->number;
-    room->last_at_ms = event->at_ms;
+    if (!is_only_in_thread(event)) room->last_at_ms = event->at_ms;
     room->last_sender_id = event->sender_id;
-    room->run = event->run;
+    room->run = run_after(event);
 }
 
 /* ---- writing ---- */
 
 /* A message that comes without its text was removed, even if the event that removed it is missing:
  * a backup may end between the two. */
-static int put_erased(MDB_cursor *streams, MDB_val *key, const struct row *row)
+static int put_flagged(MDB_cursor *streams, MDB_val *key, const struct row *row)
 {
-    struct slice changes = changes_of_removed();
+    struct slice changes = row->is_erased ? changes_of_removed() : changes_of_reply();
     struct shared *value = shared_new(8 + changes.len);
     little_store(value->bytes, row->number, 8);
     memcpy(value->bytes + 8, changes.at, changes.len);
@@ -148,8 +147,8 @@ static int put_stream(const struct rows *rows, MDB_cursor *streams, const struct
         MDB_val key = val_of(at, stream_key(at, room->name, row->seq));
         MDB_val data = val_of(number, sizeof number);
         little_store(number, row->number, sizeof number);
-        int rv = row->is_erased ? put_erased(streams, &key, row)
-                                : mdb_cursor_put(streams, &key, &data, 0);
+        int rv = row->is_erased || row->is_only_in_thread ? put_flagged(streams, &key, row)
+                                                          : mdb_cursor_put(streams, &key, &data, 0);
         if (rv != 0) return rv;
     }
     return 0;
@@ -270,30 +269,70 @@ static int erase_all(const struct event_store *store, MDB_txn *txn, uint64_t num
     return rv;
 }
 
+/* Finds the changes of message `number` under its key in `streams`. */
+static int get_changes(const struct event_store *store, MDB_txn *txn, MDB_val *key, uint64_t number,
+                       struct slice *value)
+{
+    struct changes changes;
+    uint64_t found = 0;
+    MDB_val data;
+    int rv = mdb_get(txn, store->streams, key, &data);
+    if (rv != 0) return rv;
+    if (number_of(&data, &found) != 0 || found != number) return MDB_CORRUPTED;
+    *value = slice_skip(slice_of_val(&data), 8);
+    return changes_read(&changes, *value) ? 0 : MDB_CORRUPTED;
+}
+
+static int put_changes(const struct event_store *store, MDB_txn *txn, MDB_val *key, uint64_t number,
+                       const struct shared *value)
+{
+    MDB_val data = val_of(NULL, 8 + value->len);
+    int rv = mdb_put(txn, store->streams, key, &data, MDB_RESERVE);
+    if (rv != 0) return rv;
+    little_store(data.mv_data, number, 8);
+    memcpy((char *)data.mv_data + 8, value->bytes, value->len);
+    return 0;
+}
+
 static int put_message_change(const struct event_store *store, MDB_txn *txn,
                               const struct event *event)
 {
     char at[STREAM_KEY_MAX];
-    uint64_t number = 0;
     MDB_val key = val_of(at, stream_key(at, event->room, event->seq));
-    MDB_val data;
-    int rv = mdb_get(txn, store->streams, &key, &data);
-    if (rv != 0) return rv;
-    if (number_of(&data, &number) != 0 || number != event->about) return MDB_CORRUPTED;
-
+    struct slice old = {NULL, 0};
     struct changes before;
-    if (!changes_read(&before, slice_skip(slice_of_val(&data), 8))) return MDB_CORRUPTED;
+    int rv = get_changes(store, txn, &key, event->about, &old);
+    if (rv != 0) return rv;
+    (void)changes_read(&before, old);
     /* Only the first erased edit has to erase the earlier texts. */
     bool must_erase =
         before.is_removed ? event->kind == EVENT_MESSAGE_REMOVED : changes_is_removal(event);
-    struct shared *value = changes_apply(slice_skip(slice_of_val(&data), 8), event);
-    struct shared *row = shared_new(8 + value->len);
-    little_store(row->bytes, number, 8);
-    memcpy(row->bytes + 8, value->bytes, value->len);
-    data = val_of(row->bytes, row->len);
-    rv = mdb_put(txn, store->streams, &key, &data, 0);
-    if (rv == 0 && must_erase) rv = erase_all(store, txn, number, shared_slice(value));
-    shared_unref(row);
+    struct shared *value = changes_apply(old, event);
+    rv = put_changes(store, txn, &key, event->about, value);
+    if (rv == 0 && must_erase) rv = erase_all(store, txn, event->about, shared_slice(value));
+    shared_unref(value);
+    return rv;
+}
+
+/* Adds a reply to its thread's first message, or takes it out. */
+static int put_thread_change(const struct event_store *store, MDB_txn *txn,
+                             const struct event *event)
+{
+    char at[STREAM_KEY_MAX];
+    struct event first;
+    struct slice old = {NULL, 0};
+    size_t wanted = event->thread;
+    MDB_val key = val_of(&wanted, sizeof wanted);
+    MDB_val data;
+    int rv = mdb_get(txn, store->events, &key, &data);
+    if (rv != 0) return rv;
+    if (event_decode(&first, slice_of_val(&data), NULL) != 0 || first.thread != 0)
+        return MDB_CORRUPTED;
+    key = val_of(at, stream_key(at, event->room, first.seq));
+    rv = get_changes(store, txn, &key, event->thread, &old);
+    if (rv != 0) return rv;
+    struct shared *value = changes_apply_to_thread(old, event);
+    rv = put_changes(store, txn, &key, event->thread, value);
     shared_unref(value);
     return rv;
 }
@@ -469,8 +508,10 @@ int accounts_table_read(MDB_txn *txn, struct accounts **accounts)
 static int put_change(struct rows *rows, const struct event_store *store, MDB_txn *txn,
                       const struct rows_change *change)
 {
+    int rv = change->event.thread != 0 ? put_thread_change(store, txn, &change->event) : 0;
+    if (rv != 0 || is_message(&change->event)) return rv;
     if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
-    int rv = is_deletion_kind(change->event.kind) ? put_deletions(store, txn, &change->event) : 0;
+    rv = is_deletion_kind(change->event.kind) ? put_deletions(store, txn, &change->event) : 0;
     if (rv != 0) return rv;
     return changes_accounts(change->event.kind) ? put_account(rows, store, txn, &change->event)
                                                 : erase_replaced(store, txn, change);

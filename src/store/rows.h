@@ -29,10 +29,10 @@ struct row { /* one event */
     struct command_id id;
     uint64_t number, seq;
     size_t next; /* index of the room's next event, or ROWS_NONE */
-    bool is_erased;
+    bool is_erased, is_only_in_thread;
 };
 
-struct rows_change { /* an event that is not a message */
+struct rows_change { /* an event that is not a message, or a reply in a thread */
     struct event event;
     uint64_t replaced; /* see room_state_apply */
 };

@@ -209,6 +209,7 @@ static void add_event(struct shown_room *room, struct shared *bytes, const struc
 {
     if (is_message(event)) recent_add(&room->recent, bytes, event);
     if (is_change(event)) recent_change(&room->recent, event);
+    recent_change_thread(&room->recent, event);
 }
 
 /* Makes the cache from the store's messages, and the kept ones that follow them. */

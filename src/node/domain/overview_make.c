@@ -35,6 +35,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
                                   .here = (uint32_t)presence_count(presence, chat_room_name(room))};
     memcpy(out->name, room->name, room->name_len);
     if (room->last == NULL || event_decode(&last, shared_slice(room->last), NULL) != 0) return;
+    out->last_at_ms = last.at_ms; /* it may be a reply in a thread */
     out->sender_len =
         excerpt(out->sender, sizeof out->sender, accounts_author(accounts, &last).name);
     if (room->last_changes != NULL) last.changes = shared_slice(room->last_changes);

@@ -81,6 +81,9 @@ static bool is_same_message(const struct event *event, const struct command *com
 {
     struct sender_id other;
     if (event->about != command->about || !slice_equal(event->room, command->room)) return false;
+    if (is_message(event) &&
+        (event->thread != command->thread || event->is_broadcast != command->is_broadcast))
+        return false;
     if (!has_same_content(event, command)) return false;
     return sender_id_equal(&event->sender_id, &command->sender_id) ||
            (find_other_sender(&other, command) && sender_id_equal(&event->sender_id, &other));
@@ -136,6 +139,12 @@ static int find_or_rename(struct command_msg *msg, const struct event_meta *meta
     return rv;
 }
 
+/* The later one of the messages that the command names, or 0. */
+static uint64_t newest_named(const struct command *command)
+{
+    return command->about > command->thread ? command->about : command->thread;
+}
+
 /* Checks the message that a command is about, and completes the command with what is known of it.
  * Returns 0 with `rejection` set, or an error if the store cannot tell yet. */
 static int check_about(struct command_msg *msg, const struct event_meta *meta,
@@ -144,15 +153,15 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
     struct command *command = &msg->request.command;
     if (command_is_plain(command)) return 0;
     int rv = 0;
-    if (command->about != 0 && !is_cut_kind(command->kind) && has_format(msg->thread, 2)) {
-        if (command->about > meta->number && !msg->has_all) return ERR_BUSY;
+    if (newest_named(command) != 0 && !is_cut_kind(command->kind) && has_format(msg->thread, 2)) {
+        if (newest_named(command) > meta->number && !msg->has_all) return ERR_BUSY;
         rv =
             about_check(msg->thread->reader, &msg->principal, command, &msg->about_text, rejection);
         /* The reaction may be so new that the store does not have it yet. */
         if (rv == 0 && *rejection == CHAT_NO_REACTION && !msg->has_all) return ERR_BUSY;
     }
-    if (has_format(msg->thread, 2) && has_format(msg->thread, event_kinds[command->kind].format))
-        return rv;
+    uint32_t format = command->thread != 0 ? 3 : event_kinds[command->kind].format;
+    if (has_format(msg->thread, 2) && has_format(msg->thread, format)) return rv;
     if (command->kind == EVENT_ACCOUNTS_ENABLED && msg->applied == 0 &&
         clock_ms() + RETRY_MAX_MS < msg->deadline_ms + FORMAT_MAX_MS)
         return ERR_BUSY;
@@ -174,6 +183,7 @@ static int look_in_store(struct web_thread *thread, struct command_msg *msg)
     command->unseen_up_to = 0;
     int rv = event_reader_begin(reader, &meta);
     if (rv != 0) return command_is_plain(command) ? ERR_NOT_FOUND : ERR_BUSY;
+    about_find_thread(reader, command);
     rv = find_or_rename(msg, &meta, &event);
     if (rv == ERR_NOT_FOUND) {
         enum chat_rejection rejection = CHAT_ACCEPTED;
@@ -227,7 +237,7 @@ static void on_barrier(void *owner, int status)
 static void wait_for_store(struct web_thread *thread, struct command_msg *msg)
 {
     bool is_late = clock_ms() + RETRY_MAX_MS >= msg->deadline_ms + ABOUT_MAX_MS;
-    if (!is_late || msg->has_all || msg->request.command.about == 0) {
+    if (!is_late || msg->has_all || newest_named(&msg->request.command) == 0) {
         background_later(thread->background, RETRY_EVERY_MS, send_again, msg);
         return;
     }
