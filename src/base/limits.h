@@ -47,9 +47,13 @@ enum {
     MARKUP_MAX = 24 * 1024, /* one message; if its markup is longer, it is shown as plain text */
     LINE_AROUND_MAX = 2 * 1024, /* the sender's name, the time and the day around a message */
     LINE_ADDED_MAX = 4 * 1024,  /* the quoted line and the reactions of a message */
+    LINE_THREAD_MAX = 3 * 1024, /* its marks of threads and pins */
+    LINE_HTML_MAX = MARKUP_MAX + LINE_AROUND_MAX + LINE_ADDED_MAX + LINE_THREAD_MAX,
     LIST_ROOM_MAX = 3 * 1024,   /* one room in the list on the home page */
     PAGE_REST_MAX = 512 * 1024, /* the rest of a page, with the text in its message box */
-    PAGE_MAX = PAGE_MESSAGES * (MARKUP_MAX + LINE_AROUND_MAX + LINE_ADDED_MAX) + PAGE_REST_MAX,
+    PAGE_MAX = PAGE_MESSAGES * (LINE_HTML_MAX - LINE_THREAD_MAX) + PAGE_REST_MAX,
+    /* what threads add: their marks, and one of them or the pins beside the room */
+    PAGE_THREADS_MAX = PAGE_MESSAGES * LINE_THREAD_MAX + (PAGE_MESSAGES + 1) * LINE_HTML_MAX,
     STREAMS_KEPT_MAX = PAGE_MAX, /* encoded messages of a room kept for the next joins */
 
     /* logs */
@@ -181,7 +185,8 @@ static_assert(MARKUP_MAX >= 6 * CHAT_TEXT_CODE_POINTS_MAX, "plain text fits: &qu
 static_assert(PAGE_REST_MAX >= 6 * WS_MESSAGE_MAX + 128 * 1024, "a full message box fits, escaped");
 static_assert(LIST_ROOMS_MAX * LIST_ROOM_MAX + PAGE_REST_MAX <= PAGE_MAX,
               "the home page is a page");
-static_assert(PAGE_MAX < RESPONSE_MAX, "a full page fits an answer, a join and a diff");
+static_assert(PAGE_MAX + PAGE_THREADS_MAX < RESPONSE_MAX,
+              "a full page fits an answer, a join and a diff");
 static_assert(PAGE_MAX < CONN_OUT_MAX, "a browser still reading its page gets the next diff");
 static_assert(BATCH_BYTES_MAX > CHAT_TEXT_MAX + 4096, "one message always fits an entry");
 static_assert(CHANGE_DEADLINE_MS + 5000 <= HTTP_RESPONSE_MAX_MS,

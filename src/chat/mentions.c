@@ -226,7 +226,9 @@ bool mentions_cut(struct mentions *mentions, const struct room_id *room, uint64_
     HASH_ITER(hh, mentions->targets, target, next) {
         for (size_t i = target->count; i > 0; i--) {
             const struct mention *mention = &target->all[i - 1];
-            if (mention->number > number || id_compare(&mention->room, room) != 0) continue;
+            if ((mention->is_only_in_thread ? mention->thread : mention->number) > number ||
+                id_compare(&mention->room, room) != 0)
+                continue;
             drop(mentions, target, i - 1);
             has_dropped = true;
         }

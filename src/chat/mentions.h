@@ -20,10 +20,12 @@ enum {
 struct mention {
     uint64_t number, seq; /* of the message */
     uint64_t since;       /* number of the event that made it a mention: the message, or an edit */
+    uint64_t thread;      /* of the message, or 0 */
     int64_t at_ms;        /* of that event */
     struct room_id room;
     struct sender_id sender_id;
     bool is_private; /* the room is */
+    bool is_only_in_thread;
 };
 
 struct mention_targets {
@@ -40,6 +42,12 @@ static inline uint64_t mention_target_in(const struct sender_id *person, const s
 {
     return mention_target(person) ^ mention_target(room);
 }
+/* A person's targets for replies in threads, in all rooms: those that name the person, and those in
+ * threads that they have written in. So a lively thread pushes out no other mentions. */
+static inline uint64_t mention_target_in_threads(const struct sender_id *person, bool is_named)
+{
+    return mention_target(person) ^ (is_named ? UINT64_C(0x6e616d6564) : UINT64_C(0x746872656164));
+}
 #define MENTION_EVERYBODY UINT64_C(1) /* the target of @all in an open cluster */
 /* Adds a target, unless it is there or the list is full. */
 void mention_targets_add(struct mention_targets *targets, uint64_t target);
@@ -55,7 +63,7 @@ void mentions_set(struct mentions *mentions, const struct mention *mention,
                   struct mention_targets *targets);
 /* Returns false if the message mentions nobody. */
 bool mentions_remove(struct mentions *mentions, uint64_t number);
-/* The same for all messages of a room up to this number. Looks at the whole index. */
+/* The same for all messages of a room up to this number, and their threads. Looks at the whole index. */
 bool mentions_cut(struct mentions *mentions, const struct room_id *room, uint64_t number);
 
 /* Calls `take` for the target's mentions, newest first, until it returns false. It runs under the

@@ -335,8 +335,9 @@ static int on_live_patch(struct channel *channel, const struct request *request)
                       slice_of("{\"link_redirect\":true}"));
         return 0;
     }
-    bool is_elsewhere = !live_route_equal(&channel->live->address, &address);
-    if (is_elsewhere && !may_open(channel)) return CLOSE_POLICY;
+    bool opens = !live_route_equal(&channel->live->address, &address) ||
+                 address.panel != PANEL_NONE || address.number != 0;
+    if (opens && !may_open(channel)) return CLOSE_POLICY;
     live_ref_set(&ref, request->ref);
     live_patch(channel->live, &ref, &address);
     return 0;

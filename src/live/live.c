@@ -97,6 +97,7 @@ static void detach(struct live *live)
     unmount(live); /* before `close`, which may free the topic that the page reads */
     live->host->close(live->host->owner, live);
     live->topic = NULL;
+    live->thread = 0;
 }
 
 static void forget_wishes(struct live *live)
@@ -417,10 +418,26 @@ static void respond_pending(struct live *live)
     }
 }
 
+static void stay(struct live *live, const struct live_ref *ref, const struct live_route *address)
+{
+    live->address = *address;
+    live->address.hint = CHAT_ACCEPTED;
+    if (live->state != LIVE_MOUNTED) {
+        reply_ok(live, ref);
+        return;
+    }
+    if (ref->len > 0) add_pending(live, ref);
+    live_inform(live, ref, &(struct live_info){.kind = LIVE_PATCHED});
+}
+
 void live_patch(struct live *live, const struct live_ref *ref, const struct live_route *address)
 {
     bool is_joining = live->state == LIVE_OPENING && !live->is_patch;
-    if (is_joining || live_route_equal(&live->address, address)) {
+    if (live_route_equal(&live->address, address)) {
+        stay(live, ref, address);
+        return;
+    }
+    if (is_joining) {
         reply_ok(live, ref); /* a view cannot be patched before its join is answered */
         return;
     }

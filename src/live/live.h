@@ -35,13 +35,17 @@ struct live_ref { /* the client's reference for a request */
 /* For a form that was sent without JavaScript: it is not known whether its message was accepted. */
 enum { LIVE_HINT_UNKNOWN = -1 };
 
+enum live_panel { PANEL_NONE, PANEL_THREAD, PANEL_PINS }; /* beside a room */
+
 struct live_route { /* the page at a path */
     const struct view *view;
     size_t page;         /* its place in the host's table of pages, unless it shows a room */
     char room[ROOM_MAX]; /* its key; only for a room's page */
     uint8_t room_len;
     uint64_t number; /* of the message that the page opens at; 0 = the newest ones */
-    int hint;        /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
+    enum live_panel panel;
+    uint64_t panel_number; /* PANEL_THREAD: of any message in the thread */
+    int hint; /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
 };
 
 static inline struct slice live_route_room(const struct live_route *route)
@@ -148,6 +152,8 @@ struct live {
     bool has_say;        /* the page's script sends messages over the topic "say" */
     struct zone zone;    /* the reader's time zone */
     struct live_route address;
+    uint64_t
+        thread; /* set by the page: it shows this thread, and wants LIVE_CHANGED for it; or 0 */
     const struct session *session; /* belongs to the channel, or to the request if LIVE_DEAD */
     struct topic *topic;           /* NULL while OPENING */
     struct live *next_reader, *prev_reader;
@@ -263,7 +269,8 @@ void live_join(struct channel *channel, const struct live_join *join);
 void live_close(struct live *live);
 void live_event(struct live *live, const struct live_ref *ref, struct slice event,
                 const struct params *params);
-/* Goes to another address. */
+/* Goes to another address. If that has the same view and room, the page stays and gets
+ * LIVE_PATCHED. */
 void live_patch(struct live *live, const struct live_ref *ref, const struct live_route *address);
 void live_ref_set(struct live_ref *ref, struct slice text); /* at most REF_MAX bytes */
 static inline struct slice live_ref_text(const struct live_ref *ref)

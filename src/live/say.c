@@ -44,6 +44,7 @@ void say_responded(struct saying *saying, const struct say_response *result)
             info.command = result->command->kind;
             info.room = result->command->room;
             info.text = result->command->text;
+            if (info.command == EVENT_MESSAGE_SENT) info.thread = result->command->thread;
         }
         if (result->number != 0 && channel->live != NULL) live_inform(channel->live, NULL, &info);
         reply(channel, &saying->join_ref, &saying->ref, result);

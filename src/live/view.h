@@ -30,6 +30,8 @@ enum live_info_kind {
     LIVE_SAID,         /* the reader's message, sent over the topic "say", is in the history */
     LIVE_LOOKED,       /* the page's script reported which message is in sight */
     LIVE_LISTS,        /* rooms, people, nodes or the reader's read markers have changed */
+    LIVE_PATCHED,      /* live->address has changed, but not its room */
+    LIVE_CHANGED,      /* something in the thread or the pins beside the room may have changed */
     LIVE_WOKEN         /* the time of live_wake is over */
 };
 
@@ -40,6 +42,7 @@ struct live_info {
     enum event_kind command;        /* RESPONDED, SAID */
     struct command_id id;           /* RESPONDED */
     struct slice room, text;        /* RESPONDED, SAID: of the command; borrowed */
+    uint64_t thread;                /* SAID: of the reply, or 0 */
     enum live_outcome outcome;      /* RESPONDED */
     enum chat_rejection rejection;  /* REJECTED */
     struct slice error_message;     /* REJECTED: the reason, for the reader; borrowed */

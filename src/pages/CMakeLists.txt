@@ -3,6 +3,7 @@ livetea_layer(pages
         additions.c arena.c belonging.c bodies.c cluster.c home.c inbox.c line.c lists.c
         mentions.c missed.c my_rooms.c pages.c room.c room_shared.c search.c sidebar.c table.c
         unread.c visitor.c when.c
+        panel.c picture.c thread_marks.c
         markup/blocks.c markup/markup.c markup/names.c markup/spans.c markup/url.c
     BELOW live chat base
     USES m)

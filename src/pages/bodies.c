@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "pages/additions.h"
 #include "pages/markup/markup.h"
+#include "pages/thread_marks.h"
 
 enum { LONG_LINES = 25, LONG_CODE_POINTS = 2000 };
 
@@ -21,6 +22,16 @@ static bool is_long(struct slice text)
         if (text.at[i] == '\n' && ++lines > LONG_LINES) return true;
     }
     return false;
+}
+
+struct bodies bodies_for(const struct bodies *bodies, const struct message *messages, size_t count)
+{
+    struct bodies older = bodies == NULL ? (struct bodies){.ring = NULL} : *bodies;
+    older.ring = NULL;
+    older.overview = NULL;
+    older.older = messages;
+    older.older_count = count;
+    return older;
 }
 
 /* ---- names ---- */
@@ -97,13 +108,16 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
         buf_add_html(out, accounts_author(bodies_accounts(bodies), event).name);
         add(out, ": </b>");
     }
-    if (!changes_read(&changes, event->changes) || changes.is_removed || event->is_erased) {
+    if (!changes_read(&changes, event->changes)) changes = (struct changes){.is_removed = true};
+    if (changes.is_removed || event->is_erased) {
         add(out, "<i class=\"gone\">This message was removed.</i>");
-        return;
+    } else {
+        thread_marks_add_above(out, event, &changes, bodies);
+        additions_add_quote(out, event, bodies);
+        add_text(out, event, changes_text(&changes, event), bodies);
+        additions_add_changes(out, &changes);
     }
-    additions_add_quote(out, event, bodies);
-    add_text(out, event, changes_text(&changes, event), bodies);
-    additions_add_changes(out, &changes);
+    thread_marks_add_below(out, event, &changes, bodies);
 }
 
 static struct shared *make(const struct bodies *bodies, const struct event *event, bool has_head,

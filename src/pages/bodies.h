@@ -15,7 +15,10 @@ struct body {
     struct shared *markup;
 };
 
+enum shown_in { IN_ROOM, IN_THREAD, IN_PINS };
+
 struct bodies {
+    enum shown_in shown_in;
     struct body *ring; /* indexed by seq; NULL until the first message */
     /* Mentions can mean the people who wrote here recently (recent, older) or are online
      * (overview). Each may be NULL. */
@@ -23,7 +26,7 @@ struct bodies {
     const struct overview *overview;
     const struct message *older; /* for a page of older messages, which are not cached; else NULL */
     size_t older_count;
-    /* Finds a quoted message that is in neither of these. The caller releases it with message_drop.
+    /* Finds any message of the room. The caller releases it with message_drop.
      * NULL = such messages count as removed. */
     bool (*find)(void *owner, uint64_t number, struct message *message);
     void *owner;
@@ -34,6 +37,19 @@ struct bodies {
 static inline const struct accounts *bodies_accounts(const struct bodies *bodies)
 {
     return bodies == NULL || bodies->accounts == NULL ? NULL : *bodies->accounts;
+}
+
+/* Returns what is needed to render these messages without caching them. Accepts NULL. */
+struct bodies bodies_for(const struct bodies *bodies, const struct message *messages, size_t count);
+/* Finds a message of the room that is not gone. The caller releases it. Accepts NULL. */
+static inline bool bodies_find(const struct bodies *bodies, uint64_t number,
+                               struct message *message)
+{
+    /* The store may not have the cut yet. */
+    if (bodies == NULL || bodies->find == NULL ||
+        (bodies->recent != NULL && number <= bodies->recent->gone_number))
+        return false;
+    return bodies->find(bodies->owner, number, message);
 }
 
 /* Returns a new reference to the HTML of a message: its text, the quoted line and the reactions.

@@ -14,6 +14,8 @@ struct reading {
     uint64_t from; /* marker_of_all */
     bool has_read;
     bool is_for_room; /* the target is a room, not the reader */
+    bool is_for_threads;
+    bool is_following; /* the target is that of the threads that the reader has written in */
 };
 
 static bool is_edit(const struct mention *mention)
@@ -32,6 +34,8 @@ static bool concerns(const struct reading *reading, const struct mention *mentio
                (!reading->is_for_room || reader_position(reading->live, &room) != 0);
     const struct membership *membership = account_membership(account, &mention->room);
     if (mention->is_private && membership == NULL) return false;
+    if (reading->is_following && membership != NULL && (membership->flags & MEMBERSHIP_MUTED) != 0)
+        return false;
     if (!reading->is_for_room) return mention->at_ms >= account->created_ms;
     return membership != NULL && mention->since > membership->since &&
            (membership->flags & MEMBERSHIP_MUTED) == 0;
@@ -43,7 +47,14 @@ static bool is_unread(const struct reading *reading, const struct mention *menti
     uint64_t position = reader_position(reading->live, &room);
     bool is_new = mention->since >= reading->from;
     bool is_marked_unread = position != marker_seq(position);
-    if (mention->seq >= marker_seq(position)) return is_new || is_marked_unread;
+    if (reading->is_for_threads) {
+        struct room_key thread = marker_of_thread(mention->thread);
+        bool is_read_in_room = !mention->is_only_in_thread && mention->seq < marker_seq(position);
+        if (mention->number >= reader_position(reading->live, &thread))
+            return is_new && !is_read_in_room;
+    } else if (mention->seq >= marker_seq(position)) {
+        return is_new || is_marked_unread;
+    }
     return is_new && is_edit(mention) && mention->since >= live_read_up_to(reading->live, &edits);
 }
 
@@ -51,10 +62,16 @@ static bool take(void *owner, const struct mention *mention)
 {
     const struct reading *reading = owner;
     struct inbox *inbox = reading->inbox;
-    struct inbox_item item = {.mention = *mention, .is_unread = is_unread(reading, mention)};
+    /* In an open cluster, a name's target has both kinds. */
+    if (!reading->is_following && mention->is_only_in_thread != reading->is_for_threads)
+        return true;
+    struct inbox_item item = {.mention = *mention,
+                              .is_unread = is_unread(reading, mention),
+                              .is_named = !reading->is_following};
     /* If all of the target's mentions are in one room, the older ones are read, too. */
     bool is_of_one_room = mention->is_private || (reading->is_for_room && reading->account != NULL);
-    if (!item.is_unread && !reading->has_read) return !is_of_one_room || is_edit(mention);
+    if (!item.is_unread && !reading->has_read)
+        return !is_of_one_room || reading->is_for_threads || is_edit(mention);
     if (!concerns(reading, mention)) return true;
     if (inbox->count == inbox->size) {
         inbox->size = inbox->size == 0 ? 16 : 2 * inbox->size;
@@ -71,7 +88,7 @@ static int by_room(const void *left, const void *right)
     if (order != 0) return order;
     if (a->mention.number != b->mention.number)
         return a->mention.number < b->mention.number ? -1 : 1;
-    return b->is_unread - a->is_unread;
+    return a->is_unread != b->is_unread ? b->is_unread - a->is_unread : b->is_named - a->is_named;
 }
 
 static void sort(struct inbox *inbox)
@@ -125,6 +142,28 @@ void inbox_read(struct inbox *inbox, const struct live *live, bool has_read)
     sort(inbox);
 }
 
+void inbox_read_threads(struct inbox *inbox, const struct live *live, bool has_read)
+{
+    struct mentions *mentions = live->host->mentions;
+    const struct sender_id *id = &live->session->principal.id;
+    struct reading reading = {.live = live,
+                              .account = live_account(live),
+                              .inbox = inbox,
+                              .from = live_read_up_to(live, &marker_of_all),
+                              .has_read = has_read,
+                              .is_for_threads = true};
+    uint64_t ways[NAME_WAYS] = {0};
+    *inbox = (struct inbox){.count = 0};
+    if (reading.account == NULL && reading.from == 0) return;
+    if (reading.account == NULL) name_ways(ways, session_name(live->session), slice_of(""));
+    for (size_t i = 0; i < NAME_WAYS; i++)
+        if (ways[i] != 0) mentions_each(mentions, ways[i], take, &reading);
+    mentions_each(mentions, mention_target_in_threads(id, true), take, &reading);
+    reading.is_following = true;
+    mentions_each(mentions, mention_target_in_threads(id, false), take, &reading);
+    sort(inbox);
+}
+
 void inbox_close(struct inbox *inbox)
 {
     mem_free(inbox->items);
@@ -155,12 +194,16 @@ bool inbox_takes(const struct live *live, const uint64_t *ways, const struct men
                                        : mention_target(&principal->id);
     uint64_t room = is_open ? MENTION_EVERYBODY : mention_target(&mention->room);
     for (size_t i = 0; i < count && principal->name_len > 0; i++) {
-        bool is_named = targets[i] == own;
+        bool is_following = targets[i] == mention_target_in_threads(&principal->id, false);
+        bool is_named =
+            targets[i] == own || targets[i] == mention_target_in_threads(&principal->id, true);
         for (size_t k = 0; is_open && k < NAME_WAYS; k++)
             is_named |= targets[i] == ways[k];
-        if (!is_named && targets[i] != room) continue;
-        struct reading reading = {
-            .live = live, .account = live_account(live), .is_for_room = !is_named};
+        if (!is_named && !is_following && targets[i] != room) continue;
+        struct reading reading = {.live = live,
+                                  .account = live_account(live),
+                                  .is_for_room = !is_named && !is_following,
+                                  .is_following = is_following};
         if (concerns(&reading, mention)) return true;
     }
     return false;

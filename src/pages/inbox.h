@@ -2,6 +2,8 @@
  *
  * A mention is unread until the reader's position in its room has passed it, or they mark all as
  * read. One that an edit has added is unread until they look into its room again.
+ *
+ * Replies in threads are listed apart. They are unread until the reader has seen them there.
  */
 #pragma once
 #include "chat/mentions.h"
@@ -10,6 +12,7 @@
 struct inbox_item {
     struct mention mention;
     bool is_unread;
+    bool is_named; /* it is not just in a thread that the reader has written in */
 };
 
 struct inbox {
@@ -23,6 +26,8 @@ void inbox_begin(const struct live *live, uint64_t number);
 
 /* Reads the unread mentions, and with `has_read` the others, too. */
 void inbox_read(struct inbox *inbox, const struct live *live, bool has_read);
+/* The same for replies in threads. */
+void inbox_read_threads(struct inbox *inbox, const struct live *live, bool has_read);
 void inbox_close(struct inbox *inbox);
 /* Returns how many items are of this room, and sets `first` to the place of the first one. */
 size_t inbox_of_room(const struct inbox *inbox, const struct room_key *room, size_t *first);

@@ -1,47 +1,41 @@
 #include "pages/line.h"
 
 #include "base/clock.h"
-#include "base/crypto.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "pages/picture.h"
 #include "pages/sidebar.h"
 #include "pages/when.h"
 
-enum { LONG_NAME = 24, HUES = 24 };
+enum { LONG_NAME = 24 };
 
 static void add(struct buf *out, const char *markup)
 {
     buf_add(out, slice_from(markup));
 }
 
-/* Without quotes, which take two bytes each in JSON: every reader gets this with every message. */
-static void add_time(struct buf *out, int64_t at_ms, struct zone zone)
+/* Without quotes, which take two bytes each in JSON: every reader gets this with every message.
+ * Where there are no day lines, `now_ms` is set, and other days than today are named. */
+static void add_time(struct buf *out, int64_t at_ms, struct zone zone, int64_t now_ms)
 {
     add(out, "<time datetime=");
     clock_add_rfc3339(out, at_ms, 0);
     buf_add_char(out, '>');
+    if (now_ms != 0 && when_day(at_ms, zone) != when_day(now_ms, zone)) {
+        when_add_short(out, at_ms, now_ms, zone);
+        add(out, ", ");
+    }
     when_add_time(out, at_ms, zone);
     add(out, "</time>");
 }
 
 static void add_head(struct buf *out, const struct event *event, const struct accounts *accounts,
-                     struct zone zone)
+                     struct zone zone, int64_t now_ms)
 {
     struct author author = accounts_author(accounts, event);
-    struct slice id = slice_make(event->sender_id.bytes, sizeof event->sender_id.bytes);
-    buf_printf(out, "<span class=\"ava h%u\" aria-hidden=\"true\">",
-               (unsigned)(hash_fnv1a(id) % HUES));
-    size_t start = out->len;
-    text_initials(out, author.name);
-    /* The sender chose the initials, so they must be escaped. */
-    char initial[64];
-    size_t len = out->len - start;
-    if (len > sizeof initial) len = 0;
-    if (len > 0) memcpy(initial, out->at + start, len);
-    buf_truncate(out, start);
-    buf_add_html(out, slice_make(initial, len));
-    add(out, "</span><div class=\"meta\"><span class=\"who\"");
+    picture_add(out, &event->sender_id, author.name);
+    add(out, "<div class=\"meta\"><span class=\"who\"");
     if (text_code_points(author.name) > LONG_NAME) {
         add(out, " title=\"");
         buf_add_html(out, author.name);
@@ -55,7 +49,7 @@ static void add_head(struct buf *out, const struct event *event, const struct ac
         buf_add_html(out, author.login);
         add(out, "</small>");
     }
-    add_time(out, event->at_ms, zone);
+    add_time(out, event->at_ms, zone, now_ms);
     add(out, "</div>");
 }
 
@@ -91,13 +85,14 @@ static bool make_day(struct line *line, int64_t now_ms, struct zone zone, struct
 void line_make(struct line *line, const struct event *event, struct bodies *bodies, int64_t now_ms,
                struct zone zone, struct buf *scratch)
 {
-    bool has_day = starts_day(event, zone);
+    bool is_in_room = bodies == NULL || bodies->shown_in == IN_ROOM;
+    bool has_day = is_in_room && starts_day(event, zone);
     bool is_first = has_day || event->run == 0;
 
     *line = (struct line){.number = event->number, .seq = event->seq, .at_ms = event->at_ms};
 
     buf_reset(scratch);
-    add(scratch, "m-");
+    add(scratch, is_in_room ? "m-" : "t-"); /* a message can be in the room and beside it */
     buf_add_u64(scratch, event->number);
     size_t id_end = scratch->len;
     add(scratch, is_first ? "m first " : "m");
@@ -106,9 +101,9 @@ void line_make(struct line *line, const struct event *event, struct bodies *bodi
     buf_add_hex(scratch, event->id.bytes + sizeof event->id.bytes - 4, 4);
     size_t classes_end = scratch->len;
     if (is_first)
-        add_head(scratch, event, bodies_accounts(bodies), zone);
+        add_head(scratch, event, bodies_accounts(bodies), zone, is_in_room ? 0 : now_ms);
     else
-        add_time(scratch, event->at_ms, zone);
+        add_time(scratch, event->at_ms, zone, 0);
     line->bytes = mem_copy(scratch->at, scratch->len);
     line->id = part(line->bytes, 0, id_end);
     line->classes = part(line->bytes, id_end, classes_end);

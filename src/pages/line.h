@@ -11,7 +11,7 @@
 #include "pages/bodies.h"
 
 struct line {
-    struct slice id;      /* "m-1041" */
+    struct slice id;      /* "m-1041"; beside the room "t-1041" */
     struct slice classes; /* "m first" and the sender's mark, or "m" without a head */
     struct slice head;    /* the picture, name and time; or only the time */
     struct html top;      /* the head, and before it the day line, if there is one */

@@ -1,6 +1,8 @@
 /* The pages, their addresses, and the HTML frame around them.
  *
- *   /:room   a room      /:room/:number   a room at one of its messages      /-/:page   PAGE_TABLE
+ *   /:room                  a room            /:room/:number   a room at one of its messages
+ *   /:room/thread/:number   with a thread     /:room/pins      with its pinned messages
+ *   /-/:page                PAGE_TABLE
  *
  * Each page is a view (live/view.h). What all its readers see is in a shared model, one for each
  * topic. The web thread makes and updates these: one for each time zone, and for each room too if

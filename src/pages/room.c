@@ -18,7 +18,9 @@
 #include "pages/additions.h"
 #include "pages/belonging.h"
 #include "pages/missed.h"
+#include "pages/panel.h"
 #include "pages/room_shared.h"
+#include "pages/thread_marks.h"
 #include "pages/visitor.h"
 
 enum {
@@ -36,6 +38,7 @@ struct chat_model {
     struct command_id id; /* of the form's next message */
     struct missed missed;
     struct belonging belonging;
+    struct panel panel;
     uint64_t awaited;       /* newest message that the page showed before, if this node lacked it */
     int64_t moved_until_ms; /* wall clock; until then the page says that it moved; 0 = never */
     int64_t loud_at_ms;     /* wall clock; then screen readers announce messages again; 0 = never */
@@ -97,7 +100,8 @@ static bool is_due(int64_t *time, int64_t now_ms)
 /* Is the room's first message among those that a join shows? */
 static bool is_at_start(const struct room_shared *shared)
 {
-    return shared->seq <= shared->state.gone_seq + shared->messages_count;
+    uint64_t first = shared->messages_count > 0 ? shared->messages[0].seq : shared->seq + 1;
+    return first <= shared->state.gone_seq + 1;
 }
 
 /* Returns the node that served the page before, or that it was loaded from. */
@@ -128,6 +132,7 @@ static void chat_mount(struct live *live, void *page)
     live_new_id(live, &model->id);
     model->at_start = is_at_start(shared);
     missed_begin(&model->missed, live, shared);
+    panel_update(&model->panel, live);
     show_posted(model, live_hint(live));
     if (live->state == LIVE_DEAD) return;
 
@@ -144,6 +149,7 @@ static void chat_unmount(struct live *live, void *page)
     (void)live;
     visitor_unmount(&model->visitor);
     belonging_close(&model->belonging);
+    panel_close(&model->panel);
     mem_free(model->hint);
     mem_free(model->draft);
     room_shared_free(model->history);
@@ -240,6 +246,13 @@ static void mark_unread(struct live *live, struct chat_model *model, const struc
     message_drop(&message);
 }
 
+static void thread_seen(struct live *live, const struct chat_model *model,
+                        const struct params *params)
+{
+    uint64_t number;
+    if (slice_to_u64(params_get(params, "number"), &number)) panel_saw(&model->panel, live, number);
+}
+
 /* Loads the messages before the one in `id`, or those from it on. */
 static enum live_reply older(struct live *live, struct chat_model *model,
                              const struct params *params, unsigned ahead)
@@ -258,6 +271,7 @@ static enum live_reply chat_handle_event(struct live *live, void *page, struct s
     if (slice_is(event, "send_message")) return send_message(live, model, params);
     if (slice_is(event, "older")) return older(live, model, params, 0);
     if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
+    if (slice_is(event, "thread_seen")) thread_seen(live, model, params);
     if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
     if (slice_is(event, "mark_unread")) mark_unread(live, model, params);
     return belonging_handle_event(&model->belonging, live, event, params) ? LIVE_LATER : LIVE_REPLY;
@@ -319,8 +333,12 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
         else
             on_responded(model, info);
         break;
+    case LIVE_PATCHED:
+    case LIVE_CHANGED: panel_update(&model->panel, live); break;
     case LIVE_SAID:
-        missed_end(&model->missed);
+        if (info->thread == 0) missed_end(&model->missed);
+        if (info->thread != 0 && info->thread == model->panel.thread)
+            panel_wrote(&model->panel, live);
         belonging_sent(&model->belonging, live, info);
         break;
     case LIVE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
@@ -345,6 +363,9 @@ struct room_page { /* the template's fields, for a single rendering */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
     struct visitor_view v;
+    struct panel panel; /* a copy, which owns nothing */
+    struct slice earlier_replies, later_replies;
+    bool may_reply;
     uint64_t line, missed;
     bool at_start, may_write;
     char nonce_text[COMMAND_ID_TEXT];
@@ -404,6 +425,7 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
         buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
                    place);
     }
+    panel_add_style(&more, &model->panel);
     visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
     buf_close(&more);
 }
@@ -425,6 +447,24 @@ static void fill_back(struct room_page *view, struct slice room, uint64_t number
     buf_init(&view->back_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
     if (number != 0) additions_add_address(&view->back_text, room, number);
     view->back = number == 0 ? view->path : buf_slice(&view->back_text);
+}
+
+static struct slice reply_address(struct room_page *view, struct slice room, uint64_t number)
+{
+    struct buf text;
+    buf_init(&text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
+    if (number != 0) thread_marks_add_address(&text, room, number);
+    struct slice address = arena_keep(&view->v.mine.arena, buf_slice(&text));
+    buf_close(&text);
+    return address;
+}
+
+static void fill_panel(struct room_page *view, const struct panel *panel, struct slice room)
+{
+    view->panel = *panel;
+    view->may_reply = view->may_write && panel->takes_replies;
+    view->earlier_replies = reply_address(view, room, panel->earlier);
+    view->later_replies = reply_address(view, room, panel->later);
 }
 
 /* `shared` may be a page of older messages, of which only the room is used. */
@@ -453,6 +493,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, shared);
+    fill_panel(view, &model->panel, shared->room);
     fill_back(view, shared->room, model->visitor.live->address.number);
     fill_strip(view, model);
 }

@@ -3,13 +3,10 @@
 #include <assert.h>
 
 #include "base/mem.h"
+#include "pages/lists.h"
 #include "pages/when.h"
 
-enum {
-    LINE_BYTES_MAX = MARKUP_MAX + LINE_AROUND_MAX + LINE_ADDED_MAX,
-    KEPT_MAX = 64,
-    LINES_AT_FIRST = PAGE_MESSAGES + 14
-};
+enum { KEPT_MAX = 64, LINES_AT_FIRST = PAGE_MESSAGES + 14 };
 
 void *room_shared_new(const struct shared_options *options)
 {
@@ -28,7 +25,7 @@ void *room_shared_new(const struct shared_options *options)
     sidebar_init(&shared->sidebar, slice_make(shared->path_bytes, path.len), shared->room);
     buf_close(&path);
     buf_init(&shared->kept_text, KEPT_MAX);
-    buf_init(&shared->scratch, LINE_BYTES_MAX);
+    buf_init(&shared->scratch, LINE_HTML_MAX);
     return shared;
 }
 
@@ -74,7 +71,9 @@ static bool update_about(struct room_shared *shared)
 bool room_shared_lists(void *shared_at, struct lists *lists)
 {
     struct room_shared *shared = shared_at;
-    bool is_news = sidebar_update(&shared->sidebar, lists);
+    bool is_news = sidebar_update(&shared->sidebar, lists), had_threads = shared->has_threads;
+    shared->has_threads = lists->overview->has_threads;
+    is_news |= shared->has_threads != had_threads;
     return update_about(shared) || is_news;
 }
 
@@ -84,6 +83,7 @@ void room_shared_set_state(void *shared_at, struct shared *state)
     struct shared *before = shared->state_bytes;
     shared->state_bytes = state == NULL ? NULL : shared_ref(state);
     shared->state = room_state_read(shared_slice_or_empty(state));
+    shared->pins = room_state_pins(&shared->state);
     update_about(shared);
     shared_unref(before);
 }
@@ -123,7 +123,8 @@ bool room_shared_add(void *shared_at, const struct message *message, int64_t now
     const struct event *event = &message->event;
     if (event->number <= shared->newest) return false; /* shown already */
     if (shared->lines_count == 0) shared->day = when_day(now_ms, shared->zone);
-    if (event->seq > shared->state.gone_seq) add_line(shared, event, now_ms);
+    if (event->seq > shared->state.gone_seq && is_shown_in_room(event, shared->state.gone_number))
+        add_line(shared, event, now_ms);
     shared->newest = event->number;
     shared->seq = event->seq;
     show_newest(shared);
@@ -171,7 +172,9 @@ void room_shared_settle(void *shared_at)
 void room_shared_recent(void *shared_at, const struct recent_messages *recent, int64_t now_ms)
 {
     struct room_shared *shared = shared_at;
-    size_t first = recent->count > PAGE_MESSAGES ? recent->count - PAGE_MESSAGES : 0;
+    size_t first = recent->count;
+    for (size_t shown = 0; first > 0 && shown < PAGE_MESSAGES;)
+        shown += is_shown_in_room(&recent_at(recent, --first)->event, shared->state.gone_number);
     for (size_t i = first; i < recent->count; i++)
         room_shared_add(shared, recent_at(recent, i), now_ms);
     room_shared_settle(shared);
@@ -197,39 +200,26 @@ bool room_shared_next_day(void *shared_at, int64_t now_ms)
     return is_news;
 }
 
-/* Returns what is needed to render a page of older messages. */
-static struct bodies bodies_of(const struct room_shared *shared, const struct message *messages,
-                               size_t count)
-{
-    struct bodies older = {.older = messages, .older_count = count};
-    if (shared->bodies != NULL) {
-        older.recent = shared->bodies->recent;
-        older.find = shared->bodies->find;
-        older.owner = shared->bodies->owner;
-        older.accounts = shared->bodies->accounts;
-    }
-    return older;
-}
-
 void room_shared_place(void *shared_at, const struct message *messages, size_t count,
                        bool has_later, int64_t now_ms)
 {
     struct room_shared *shared = shared_at;
-    struct bodies older = bodies_of(shared, messages, count);
+    struct bodies older = bodies_for(shared->bodies, messages, count);
+    struct bodies *own = shared->bodies;
     shared->bodies = &older;
     shared->is_place = true;
     shared->has_later = has_later;
     for (size_t i = count; i > 0; i--)
         room_shared_add(shared, &messages[i - 1], now_ms);
     room_shared_settle(shared);
-    shared->bodies = NULL;
+    shared->bodies = own;
 }
 
 struct room_shared *room_shared_history(const struct room_shared *shared, struct zone zone,
                                         const struct message *messages, size_t messages_count,
                                         int64_t now_ms)
 {
-    struct bodies older = bodies_of(shared, messages, messages_count);
+    struct bodies older = bodies_for(shared->bodies, messages, messages_count);
     struct room_shared *history = room_shared_new(&(struct shared_options){
         .room = shared->room, .zone = zone, .ui_title = shared->ui_title, .bodies = &older});
     history->sidebar.overview = shared->sidebar.overview;

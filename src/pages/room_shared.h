@@ -19,7 +19,9 @@ struct room_shared {
     struct shared *state_bytes;
     bool is_place, has_later; /* it has messages from the past; the room has later ones */
     bool has_about;           /* the head shows the retention time, the description or the people */
-    uint32_t retention_s;     /* that applies here; 0 until it is known */
+    bool has_threads;         /* and pins: the cluster has data format 3 */
+    uint64_t pins;
+    uint32_t retention_s; /* that applies here; 0 until it is known */
     struct buf kept_text;
     struct slice kept; /* "Kept for 30 days", or empty */
     char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX];

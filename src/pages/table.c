@@ -65,6 +65,19 @@ static bool read_place(struct slice digits, uint64_t *number)
     return digits.len > 0 && digits.at[0] != '0' && slice_to_u64(digits, number);
 }
 
+/* Reads what follows the room: "123", "thread/123" or "pins". */
+static bool read_rest(struct slice rest, struct live_route *address)
+{
+    struct slice thread = slice_of("thread/");
+    if (slice_is(rest, "pins")) {
+        address->panel = PANEL_PINS;
+        return true;
+    }
+    if (!slice_starts(rest, thread)) return read_place(rest, &address->number);
+    address->panel = PANEL_THREAD;
+    return read_place(slice_skip(rest, thread.len), &address->panel_number);
+}
+
 enum live_find pages_find(struct slice path, struct live_route *address, struct buf *to)
 {
     struct slice query = slice_first(path, slice_find(path, '#'));
@@ -83,7 +96,7 @@ enum live_find pages_find(struct slice path, struct live_route *address, struct 
     segment = slice_skip(segment, 1);
     bool has_place = slice_find(segment, '/') < segment.len;
     struct slice room = slice_cut(&segment, '/');
-    if (has_place && !read_place(segment, &address->number)) return LIVE_NOWHERE;
+    if (has_place && !read_rest(segment, address)) return LIVE_NOWHERE;
     enum live_find found = find_room(room, address, to);
     if (found == LIVE_ELSEWHERE && has_place) {
         buf_add_char(to, '/');

@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "chat/marker.h"
 
-enum { RECENT = 4 }; /* rooms that a reader may open within a second */
+enum { RECENT = 6 }; /* rooms and threads that a reader may open within a second */
 
 struct reader {
     bool looks;
@@ -38,22 +38,36 @@ void reader_enter(struct live *live)
     reader_of(live)->keeps_unread = false;
 }
 
-static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t seq), uint64_t seq)
+/* Keeps a position until the markers have it. */
+static void remember(struct live *live, const struct room_key *room, uint64_t position)
 {
     struct reader *reader = reader_of(live);
-    struct room_key room;
     size_t at = 0;
-    room_key_of(&room, live_route_room(&live->address));
-    uint64_t position = to(reader_position(live, &room), seq);
-    while (at < RECENT && !room_key_equal(&reader->recent[at].room, &room))
+    while (at < RECENT && !room_key_equal(&reader->recent[at].room, room))
         at++;
     if (at == RECENT) {
         at = reader->next++ % RECENT;
-        reader->recent[at].room = room;
+        reader->recent[at].room = *room;
         reader->recent[at].position = 0;
     }
     if (position > reader->recent[at].position) reader->recent[at].position = position;
+}
+
+static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t seq), uint64_t seq)
+{
+    struct room_key room;
+    room_key_of(&room, live_route_room(&live->address));
+    uint64_t position = to(reader_position(live, &room), seq);
+    remember(live, &room, position);
     live_read(live, position);
+}
+
+void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number)
+{
+    struct room_key marker = marker_of_thread(thread);
+    if (reader_position(live, &marker) > number) return;
+    remember(live, &marker, number + 1);
+    live_mark(live, &marker, number + 1);
 }
 
 void reader_saw(struct live *live, uint64_t seq)

@@ -30,3 +30,6 @@ uint64_t first_unread(uint64_t position, const struct membership *membership);
 /* The number of unread messages that the page's title shows. */
 uint64_t reader_title_count(const struct live *live);
 void reader_set_title_count(struct live *live, uint64_t count);
+
+/* The reader has seen a thread up to the message with this number. */
+void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number);

@@ -1,4 +1,6 @@
 /* The forms of the pages. They work without JavaScript. */
+#include <inttypes.h>
+
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/text.h"
@@ -72,6 +74,8 @@ static void on_posted(void *owner, struct command_msg *msg)
     buf_reset(&site->headers);
     buf_reset(&site->text);
     add_room_path(&site->text, msg->request.command.room);
+    if (msg->request.command.thread != 0)
+        buf_printf(&site->text, "/thread/%" PRIu64, msg->request.command.thread);
     if (msg->response.kind == RESPONSE_REJECTED)
         buf_printf(&site->text, "?e=%s", chat_rejection_code(msg->response.rejection));
     else if (msg->response.kind == RESPONSE_UNKNOWN)
@@ -110,6 +114,8 @@ static void post_message(struct site *site, struct request_context *ctx,
         context_error(ctx, 400, "invalid_nonce", "The form's nonce is too long.");
         return;
     }
+    if (slice_to_u64(params_get(params, "thread"), &submission.command.thread))
+        submission.command.is_broadcast = params_get(params, "in_room").len > 0;
     submission.command.room = live_route_room(&address);
     submission.command.text = lines_of(&site->text, params_get(params, "message"));
     submit(site->thread, &ctx->caller.principal, ctx->conn, &submission);

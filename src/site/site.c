@@ -407,10 +407,21 @@ static void read_place(struct visit *visit)
     history_page_read(&place->page, room_recent(visit->waiter.room));
 }
 
+/* A reply opens in its thread, beside the room's newest messages. */
+static bool is_in_thread(const struct visit *visit)
+{
+    struct message message;
+    if (!rooms_read(visit->site->thread->rooms, visit->room, visit->address.number, &message))
+        return false;
+    bool result = !is_shown_in_room(&message.event, room_recent(visit->waiter.room)->gone_number);
+    message_drop(&message);
+    return result;
+}
+
 static void on_visit_ready(struct room_waiter *waiter, int status)
 {
     struct visit *visit = (struct visit *)(void *)waiter; /* `waiter` is the first member */
-    if (status == 0 && visit->address.number != 0) {
+    if (status == 0 && visit->address.number != 0 && !is_in_thread(visit)) {
         read_place(visit);
         return;
     }
@@ -452,7 +463,8 @@ static void begin_visit(struct visit *visit)
     struct web_thread *thread = visit->site->thread;
     if (visit->room == NULL)
         on_visit_ready(&visit->waiter, 0);
-    else if (visit->address.number > thread->applied) /* another node may have that message */
+    else if (visit->address.number > thread->applied ||
+             visit->address.panel_number > thread->applied) /* another node may have it */
         web_thread_barrier(thread, on_barrier, visit);
     else
         open_room(visit);

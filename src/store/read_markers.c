@@ -343,6 +343,7 @@ struct room_end {
 
 struct room_ends { /* sorted by key */
     struct room_end *all;
+    uint64_t number; /* of the last event */
     size_t count;
 };
 
@@ -355,12 +356,14 @@ static uint64_t highest_position(const void *owner, const struct room_key *room)
 {
     const struct room_ends *ends = owner;
     const struct room_end *end = bsearch(room, ends->all, ends->count, sizeof *ends->all, by_key);
-    return end == NULL ? 0 : end->seq + 1;
+    if (end != NULL) return end->seq + 1;
+    return marker_is_of_thread(room) ? ends->number + 1 : 0;
 }
 
 void markers_fit(struct read_markers *markers, const struct chat *chat)
 {
-    struct room_ends ends = {.all = mem_new_array(2 * chat->rooms_count + 1, sizeof *ends.all)};
+    struct room_ends ends = {.number = chat->number,
+                             .all = mem_new_array(2 * chat->rooms_count + 1, sizeof *ends.all)};
     ends.all[ends.count++].seq = chat->number; /* marker_of_all */
     for (const struct chat_room *room = chat->rooms; room != NULL; room = room->hh.next) {
         room_key_of(&ends.all[ends.count].room, chat_room_name(room));

@@ -3,12 +3,14 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/changes.h"
 #include "pages/markup/markup.h"
 #include "store/read_all.h"
 
 enum {
     STEP_BYTES = 2 * 1024 * 1024,
     OPEN_NAMES_MAX = 32, /* of one message in an open cluster, where any word can be a name */
+    FOLLOWERS_MAX = 300, /* of one thread: those who wrote there last */
     NEWS_MAX = 256,      /* of one step */
     FRESH_MS = 60 * 1000 /* older mentions make no notice */
 };
@@ -51,15 +53,31 @@ struct finding {
     struct mention_targets seen; /* hashes of names, so that each is looked up once */
 };
 
-static void add_person(struct finding *finding, const struct sender_id *id)
+static bool is_other_person(const struct finding *finding, const struct sender_id *id)
 {
     const struct accounts *accounts = finding->scan->step.accounts;
+    return !sender_id_equal(id, &finding->mention.sender_id) &&
+           (!accounts_enabled(accounts) || account_is_person(accounts_find(accounts, id)));
+}
+
+static void add_in_thread(struct finding *finding, const struct sender_id *id, bool is_named)
+{
+    const struct account *account = accounts_find(finding->scan->step.accounts, id);
+    bool is_outside =
+        finding->mention.is_private && account_membership(account, &finding->mention.room) == NULL;
+    if (is_other_person(finding, id) && !is_outside)
+        mention_targets_add(&finding->targets, mention_target_in_threads(id, is_named));
+}
+
+static void add_person(struct finding *finding, const struct sender_id *id)
+{
     const struct mention *mention = &finding->mention;
-    if (sender_id_equal(id, &mention->sender_id)) return;
-    if (accounts_enabled(accounts) && !account_is_person(accounts_find(accounts, id))) return;
-    mention_targets_add(&finding->targets, mention->is_private
-                                               ? mention_target_in(id, &mention->room)
-                                               : mention_target(id));
+    if (mention->is_only_in_thread)
+        add_in_thread(finding, id, true);
+    else if (is_other_person(finding, id))
+        mention_targets_add(&finding->targets, mention->is_private
+                                                   ? mention_target_in(id, &mention->room)
+                                                   : mention_target(id));
 }
 
 static void take_name(void *owner, struct slice name)
@@ -69,6 +87,7 @@ static void take_name(void *owner, struct slice name)
     size_t count = finding->seen.count;
     mention_targets_add(&finding->seen, name_hash(name));
     if (finding->seen.count == count) return;
+    if (finding->mention.is_only_in_thread && name_is_everybody(name)) return;
     if (!accounts_enabled(accounts)) {
         if (count >= OPEN_NAMES_MAX) return;
         mention_targets_add(&finding->targets,
@@ -81,13 +100,45 @@ static void take_name(void *owner, struct slice name)
     }
 }
 
+/* Notes the thread of a reply, and for a new one adds those who wrote there before. A reply whose
+ * thread is gone counts as a message in the room. */
+static void add_thread(struct finding *finding)
+{
+    struct event_reader *reader = finding->scan->step.reader;
+    struct event message = *finding->event, first;
+    struct changes changes;
+    if (!is_message(&message) && event_reader_get(reader, message.about, &message, NULL) != 0)
+        return;
+    if (message.thread == 0 || event_reader_message(reader, message.thread, &first, NULL) != 0 ||
+        !changes_read(&changes, first.changes) || changes.replies_count == 0)
+        return;
+    finding->mention.thread = message.thread;
+    finding->mention.is_only_in_thread = is_only_in_thread(&message);
+    if (!is_message(finding->event)) return;
+    add_in_thread(finding, &first.sender_id, false);
+    for (uint32_t i = changes_replies_before(&changes, message.number);
+         i > 0 && finding->targets.count < FOLLOWERS_MAX; i--) {
+        struct thread_reply reply = changes_reply(&changes, i - 1);
+        add_in_thread(finding, &reply.sender_id, false);
+    }
+}
+
+static void add_direct(struct finding *finding, const struct room_card *card)
+{
+    const struct sender_id *people = (const void *)card->state.people.at;
+    if (!finding->mention.is_only_in_thread)
+        mention_targets_add(&finding->targets, mention_target(&card->id));
+    for (size_t i = 0; finding->mention.thread != 0 && i < card->state.people.len / sizeof *people;
+         i++)
+        add_in_thread(finding, &people[i], false);
+}
+
 static void add_fixed(struct finding *finding)
 {
     const struct step *step = &finding->scan->step;
     const struct room_card *card = catalog_find_id(step->catalog, &finding->mention.room);
     struct event quoted;
-    if (card != NULL && card_is_direct(card))
-        mention_targets_add(&finding->targets, mention_target(&card->id));
+    if (card != NULL && card_is_direct(card)) add_direct(finding, card);
     if (finding->event->about != 0 &&
         event_reader_get(step->reader, finding->event->about, &quoted, NULL) == 0)
         add_person(finding, &quoted.sender_id);
@@ -121,6 +172,7 @@ static void take_text(struct mention_scan *scan, const struct event *event, stru
                                        .sender_id = event->sender_id,
                                        .is_private = room_is_private(event->room)};
     room_id_of(&finding.mention.room, event->room);
+    add_thread(&finding);
     if (is_message(event)) add_fixed(&finding);
     if (slice_find(event->body, '@') < event->body.len)
         markup_mentions(event->body, &scan->names, take_name, &finding);

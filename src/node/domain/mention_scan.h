@@ -5,7 +5,8 @@
  * on libuv's pool, in short steps, and decodes only the events that can matter.
  *
  * A message mentions the logins or names after its "@", the author of the message that it replies
- * to, and with @all or in a direct conversation the room's members.
+ * to, and with @all or in a direct conversation the room's members. A reply in a thread also
+ * concerns those who wrote there before it. If it is only in the thread, @all means nobody.
  *
  * For the domain thread.
  */

@@ -1,18 +1,35 @@
 #include "node/worker/history_page.h"
 
-/* Takes the next older message. Stops at a gap, where the store does not have all messages yet. */
+/* Passes the next older message. Returns false if the page is complete without it. */
+static bool pass(struct history_page *page, const struct event *event)
+{
+    if (page->count == PAGE_MESSAGES || event->seq + 1 != page->oldest_seq ||
+        event->seq <= page->gone_seq)
+        return false; /* at a gap, the store does not have all messages yet */
+    page->oldest_seq = event->seq;
+    return true;
+}
+
 static bool take_older(void *owner, const struct event *event, struct slice bytes)
 {
     struct history_page *page = owner;
-    struct message *message = &page->messages[page->count];
-    /* The page may end at the room's newest message. */
-    if (page->ahead > 0 && page->count == 0) page->before_seq = event->seq + 1;
-    if (event->seq + page->count + 1 != page->before_seq || event->seq <= page->gone_seq)
-        return false;
+    if (!pass(page, event)) return false;
+    if (!is_shown_in_room(event, page->gone_number)) return true;
     struct shared *copy = shared_copy(bytes);
-    message_keep(message, copy, event);
+    message_keep(&page->messages[page->count++], copy, event);
     shared_unref(copy);
-    return ++page->count < PAGE_MESSAGES;
+    return true;
+}
+
+/* Moves the page's end past this message. Returns false once it includes enough of them. */
+static bool go_ahead(void *owner, const struct event *event, struct slice bytes)
+{
+    struct history_page *page = owner;
+    (void)bytes;
+    if (page->ahead == 0) return false;
+    page->oldest_seq = event->seq + 1;
+    page->ahead -= is_shown_in_room(event, page->gone_number);
+    return true;
 }
 
 static void read_store(void *owner, struct event_reader *reader, int status)
@@ -21,12 +38,13 @@ static void read_store(void *owner, struct event_reader *reader, int status)
     struct event event;
     page->is_busy = status != 0;
     if (status != 0) return;
-    if (page->before_seq == 0) {
+    if (page->oldest_seq == 0) {
         if (event_reader_one(reader, page->room, page->number, &event, NULL) != 0) return;
-        page->before_seq = event.seq + page->ahead;
+        page->oldest_seq = event.seq;
+        event_reader_after(reader, page->room, page->number - 1, SIZE_MAX, go_ahead, page);
     }
-    if (page->before_seq <= 1) return;
-    event_reader_before(reader, page->room, page->before_seq, PAGE_MESSAGES, take_older, page);
+    if (page->oldest_seq > 1)
+        event_reader_before(reader, page->room, page->oldest_seq, SIZE_MAX, take_older, page);
 }
 
 static void finish(void *owner)
@@ -50,38 +68,39 @@ static size_t place_of(const struct recent_messages *recent, uint64_t number)
     return place;
 }
 
+/* Returns false if the store must go on, because the cache has nothing to show there. */
+static bool read_cache(struct history_page *page, const struct recent_messages *recent)
+{
+    size_t place = place_of(recent, page->number);
+    if (place == recent->count) return false;
+    page->oldest_seq = recent_at(recent, place)->event.seq;
+    while (place < recent->count && go_ahead(page, &recent_at(recent, place)->event, slice_of("")))
+        place++;
+    for (; place > 0 && pass(page, &recent_at(recent, place - 1)->event); place--) {
+        const struct message *message = recent_at(recent, place - 1);
+        if (is_shown_in_room(&message->event, page->gone_number))
+            page->messages[page->count++] = message_copy(message);
+    }
+    return page->count > 0 || history_page_reached_start(page);
+}
+
 void history_page_read(struct history_page *page, const struct recent_messages *recent)
 {
     struct background *background = page->thread->background;
-    size_t place = place_of(recent, page->number);
-    bool is_recent = place < recent->count;
     room_access_ref(page->room);
     page->count = 0;
     page->is_busy = false;
-    page->before_seq = 0;
+    page->oldest_seq = 0;
     page->gone_seq = recent->gone_seq;
-    if (is_recent) {
-        size_t left = recent->count - place;
-        unsigned ahead = page->ahead < left ? page->ahead : (unsigned)left;
-        page->before_seq = recent_at(recent, place)->event.seq + ahead;
-        place += ahead;
+    page->gone_number = recent->gone_number;
+    if (!read_cache(page, recent)) {
+        if (background_read(background, page->ip, read_store, finish, page) == 0) return;
+        page->is_busy = true; /* too many reads: return an empty page */
     }
-    if (is_recent && (place > 0 || recent_whole(recent))) {
-        while (place > 0 && page->count < PAGE_MESSAGES &&
-               recent_at(recent, place - 1)->event.seq > page->gone_seq) {
-            page->messages[page->count++] = message_copy(recent_at(recent, --place));
-        }
-        background_later(background, 0, finish, page);
-        return;
-    }
-    if (background_read(background, page->ip, read_store, finish, page) == 0) return;
-    page->is_busy = true;
-    background_later(background, 0, finish, page); /* too many reads: return an empty page */
+    background_later(background, 0, finish, page);
 }
 
 bool history_page_reached_start(const struct history_page *page)
 {
-    size_t count = page->count;
-    uint64_t oldest = count == 0 ? page->before_seq : page->messages[count - 1].event.seq;
-    return oldest != 0 && oldest <= page->gone_seq + 1;
+    return page->oldest_seq != 0 && page->oldest_seq <= page->gone_seq + 1;
 }

@@ -2,7 +2,7 @@
  * or around it. They come from the room's cache in memory or, if it does not reach that far, from
  * the event store.
  *
- * A page has no gaps: it ends early at a message that the store does not have yet. So an empty page
+ * It leaves out the replies that only a thread shows. Apart from these it has no gaps: it ends early at a message that the store does not have yet. So an empty page
  * does not mean that the room begins there; ask history_page_reached_start. Call these functions on
  * the web thread that shows the room.
  */
@@ -21,9 +21,11 @@ struct history_page {
      * free this struct. */
     void (*on_read)(struct history_page *page);
     /* the result */
-    bool is_busy;        /* the store could not be read, so the page is empty */
-    uint64_t before_seq; /* seq after the page's newest message; 0 = `number` is not in this room */
-    uint64_t gone_seq;   /* the page ends after this message, because earlier ones are gone */
+    bool is_busy;      /* the store could not be read, so the page is empty */
+    uint64_t gone_seq; /* the page ends after this message, because earlier ones are gone */
+    uint64_t gone_number;
+    uint64_t
+        oldest_seq; /* of the last message that was taken or left out; 0 = `number` is unknown */
     size_t count;
     struct message messages[PAGE_MESSAGES];
 };

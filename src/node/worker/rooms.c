@@ -260,13 +260,22 @@ static bool read_message(struct rooms *rooms, const struct room_access *access, 
 static bool room_find_quoted(void *owner, uint64_t number, struct message *message)
 {
     const struct room *room = owner;
-    return read_message(room->rooms, room->access, number, message);
+    return rooms_read(room->rooms, room->access, number, message);
+}
+
+static void tell_change(const struct room *room, const struct event *message)
+{
+    struct room_waiter *waiter, *next;
+    DL_FOREACH_SAFE(room->waiters, waiter, next)
+        if (waiter->on_change != NULL) waiter->on_change(waiter, message);
 }
 
 static void send_changed(struct rooms *rooms, struct room *room, const struct message *message)
 {
     struct zone_topic *topic;
     if (message->event.seq <= room->recent.gone_seq) return;
+    tell_change(room, &message->event);
+    if (!is_shown_in_room(&message->event, room->recent.gone_number)) return;
     DL_FOREACH(room->topics, topic) {
         room_shared_change(topic->topic.shared, message, clock_wall_ms());
         topic_broadcast_updates(&topic->topic, rooms->host, &rooms->scratch);
@@ -293,7 +302,7 @@ static bool send_older(struct rooms *rooms, struct room *room, const struct chan
     if (event_reader_begin(reader, &meta) != 0) return true;
     event_reader_end(reader);
     if (meta.number < changed->since) return false;
-    if (read_message(rooms, room->access, changed->number, &message)) {
+    if (rooms_read(rooms, room->access, changed->number, &message)) {
         send_changed(rooms, room, &message);
         message_drop(&message);
     }
@@ -332,26 +341,34 @@ static void room_send_changes(struct rooms *rooms, struct room *room)
     room->changed_count = left;
 }
 
-static void room_change(struct room *room, const struct event *event)
+/* Finds or adds the entry for a message that must be sent again. */
+static struct changed *changed_of(struct room *room, uint64_t number)
 {
-    bool is_removed = event->kind == EVENT_MESSAGE_REMOVED;
-    bool has_new_text = is_removed || event->kind == EVENT_MESSAGE_EDITED;
-    recent_change(&room->recent, event);
-    for (size_t i = 0; i < room->changed_count; i++) {
-        if (room->changed[i].number != event->about) continue;
-        room->changed[i].since = event->number;
-        room->changed[i].has_new_text |= has_new_text;
-        room->changed[i].is_removed |= is_removed;
-        return;
-    }
+    for (size_t i = 0; i < room->changed_count; i++)
+        if (room->changed[i].number == number) return &room->changed[i];
     if (room->changed_count == room->changed_size) {
         room->changed_size = room->changed_size == 0 ? 16 : 2 * room->changed_size;
         room->changed = mem_grow(room->changed, room->changed_size * sizeof *room->changed);
     }
-    room->changed[room->changed_count++] = (struct changed){.number = event->about,
-                                                            .since = event->number,
-                                                            .has_new_text = has_new_text,
-                                                            .is_removed = is_removed};
+    room->changed[room->changed_count] = (struct changed){.number = number};
+    return &room->changed[room->changed_count++];
+}
+
+static void room_change(struct room *room, const struct event *event)
+{
+    struct changed *changed = changed_of(room, event->about);
+    recent_change(&room->recent, event);
+    changed->since = event->number;
+    changed->is_removed |= event->kind == EVENT_MESSAGE_REMOVED;
+    changed->has_new_text |= changed->is_removed || event->kind == EVENT_MESSAGE_EDITED;
+}
+
+/* A new reply need not wait for the store, because rooms_read finds it in the cache. */
+static void room_change_thread(struct room *room, const struct event *event)
+{
+    struct changed *changed = changed_of(room, event->thread);
+    recent_change_thread(&room->recent, event);
+    if (!is_message(event)) changed->since = event->number;
 }
 
 bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t number,
@@ -363,7 +380,12 @@ bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t 
         *message = message_copy(recent);
         return true;
     }
-    return read_message(rooms, access, number, message);
+    if (!read_message(rooms, access, number, message)) return false;
+    for (size_t i = 0; room != NULL && i < room->recent.count; i++) { /* the store is behind */
+        const struct event *reply = &recent_at(&room->recent, i)->event;
+        if (reply->thread == number) message_change_thread(message, reply);
+    }
+    return true;
 }
 
 /* ---- new messages ---- */
@@ -420,6 +442,7 @@ static void send_state(struct rooms *rooms, struct room *room)
         rooms_broadcast(rooms, &topic->topic);
         room_shared_settle(topic->topic.shared);
     }
+    tell_change(room, NULL);
 }
 
 /* Sends the room's new messages to its readers, then changed ones. */
@@ -679,7 +702,11 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
         room_change(room, event);
         mark(rooms, room);
     }
-    if (is_room_change(event)) {
+    if (event->thread != 0) {
+        room_change_thread(room, event);
+        mark(rooms, room);
+    }
+    if (room_state_follows(room->state, event)) {
         uint64_t replaced;
         room->state = room_state_apply(room->state, event, &replaced);
         room->has_new_state = true;

@@ -24,6 +24,9 @@ struct room_waiter {   /* one user of a room; the caller embeds it in its own st
     void (*on_ready)(struct room_waiter *waiter, int status);
     /* Called after new messages. May be NULL. */
     void (*on_messages)(struct room_waiter *waiter);
+    /* Called after a message was changed or added to a thread, with that message. Called with NULL
+     * if any may have changed. May be NULL. */
+    void (*on_change)(struct room_waiter *waiter, const struct event *message);
     struct room_waiter *next, *prev;
     bool is_ready;
 };

@@ -126,6 +126,15 @@ static void on_room_ready(struct room_waiter *waiter, int status)
     opened(viewer);
 }
 
+static void on_room_change(struct room_waiter *waiter, const struct event *message)
+{
+    struct live *live = ((struct viewer *)((char *)waiter - offsetof(struct viewer, waiter)))->live;
+    bool is_in_thread = live->thread != 0 && (message == NULL || message->number == live->thread ||
+                                              message->thread == live->thread);
+    if (is_in_thread || live->address.panel == PANEL_PINS)
+        live_inform(live, NULL, &(struct live_info){.kind = LIVE_CHANGED});
+}
+
 static void open_room(struct viewer *viewer)
 {
     const struct live_route *address = &viewer->live->address;
@@ -242,6 +251,7 @@ static void host_open(void *owner, struct live *live, uint64_t seen)
     viewer->viewers = viewers;
     viewer->seen = seen;
     viewer->waiter.on_ready = on_room_ready;
+    viewer->waiter.on_change = on_room_change;
     live->host_data = viewer;
     HASH_ADD(hh, viewers->by_id, id, sizeof viewer->id, viewer);
     DL_APPEND(viewers->all, viewer);

@@ -1,0 +1,196 @@
+#include "pages/panel.h"
+
+#include <inttypes.h>
+
+#include "base/mem.h"
+#include "chat/changes.h"
+#include "chat/marker.h"
+#include "pages/unread.h"
+
+enum { SHOWN_MAX = PAGE_MESSAGES + 1, CONTEXT = 5 /* replies above the one that is wanted */ };
+static_assert((int)PINS_MAX <= (int)SHOWN_MAX, "all pins are shown");
+
+struct found { /* the messages to show, in order */
+    struct message messages[SHOWN_MAX];
+    size_t count;
+};
+
+static void find(struct found *found, const struct room_shared *shared, uint64_t number)
+{
+    found->count += bodies_find(shared->bodies, number, &found->messages[found->count]);
+}
+
+static void drop_lines(struct panel *panel)
+{
+    for (size_t i = 0; i < panel->lines_count; i++)
+        line_close(&panel->lines[i]);
+    mem_free(panel->lines);
+    panel->lines = NULL;
+    panel->lines_count = 0;
+}
+
+void panel_close(struct panel *panel)
+{
+    drop_lines(panel);
+    *panel = (struct panel){.is_open = false};
+}
+
+static bool goes_on(const struct event *before, const struct event *event)
+{
+    return before->thread != 0 && sender_id_equal(&before->sender_id, &event->sender_id) &&
+           event->at_ms - before->at_ms <= RUN_GAP_MS;
+}
+
+/* Takes over the messages. */
+static void make_lines(struct panel *panel, struct live *live, struct found *found)
+{
+    const struct room_shared *shared = live->topic->shared;
+    struct bodies bodies = bodies_for(shared->bodies, found->messages, found->count);
+    struct buf scratch;
+    bodies.shown_in = panel->is_pins ? IN_PINS : IN_THREAD;
+    bodies.overview = shared->sidebar.overview;
+    buf_init(&scratch, LINE_HTML_MAX);
+    drop_lines(panel);
+    panel->lines = mem_new_array(found->count + 1, sizeof *panel->lines);
+    for (size_t i = 0; i < found->count; i++) {
+        struct event shown = found->messages[i].event;
+        shown.run = panel->is_thread && i > 0 && shown.number != panel->first_unread &&
+                    goes_on(&found->messages[i - 1].event, &shown);
+        line_make(&panel->lines[panel->lines_count++], &shown, &bodies, live_wall_ms(live),
+                  live->zone, &scratch);
+    }
+    buf_close(&scratch);
+    for (size_t i = 0; i < found->count; i++)
+        message_drop(&found->messages[i]);
+}
+
+/* ---- pins ---- */
+
+static void show_pins(struct panel *panel, struct live *live)
+{
+    const struct room_shared *shared = live->topic->shared;
+    struct found found = {.count = 0};
+    panel_close(panel);
+    *panel = (struct panel){.is_open = true, .is_pins = true, .title = "Pinned messages"};
+    for (size_t i = room_state_pins(&shared->state); i > 0; i--)
+        find(&found, shared, room_state_pin(&shared->state, i - 1));
+    if (found.count == 0)
+        panel->nothing =
+            "Nothing is pinned yet. Pin a message from its menu, and it stays here for everybody.";
+    make_lines(panel, live, &found);
+}
+
+/* ---- a thread ---- */
+
+/* Returns the first message of the thread that the address names, or 0 if it names none. */
+static uint64_t find_thread(const struct live *live)
+{
+    const struct room_shared *shared = live->topic->shared;
+    const struct live_route *address = &live->address;
+    bool is_asked = address->panel == PANEL_THREAD;
+    uint64_t number = is_asked ? address->panel_number : address->number, thread = 0;
+    struct message message;
+    if (number == 0 || !bodies_find(shared->bodies, number, &message)) return is_asked ? number : 0;
+    if (is_asked || !is_shown_in_room(&message.event, shared->state.gone_number))
+        thread = message.event.thread != 0 ? message.event.thread : number;
+    message_drop(&message);
+    return thread;
+}
+
+/* Somebody who opens a thread for the first time reads it from its end, like a room. */
+static uint64_t find_unread(const struct live *live, const struct changes *changes)
+{
+    struct room_key marker = marker_of_thread(live->thread);
+    uint64_t position = reader_position(live, &marker);
+    if (position == 0) return 0;
+    for (uint32_t i = changes_replies_before(changes, position); i < changes->replies_count; i++) {
+        struct thread_reply reply = changes_reply(changes, i);
+        if (!sender_id_equal(&reply.sender_id, &live->session->principal.id)) return reply.number;
+    }
+    return 0;
+}
+
+static void find_replies(struct found *found, struct panel *panel, const struct room_shared *shared,
+                         const struct changes *changes)
+{
+    uint32_t count = changes->replies_count,
+             first = count > PAGE_MESSAGES ? count - PAGE_MESSAGES : 0;
+    uint32_t wanted = panel->from == 0 ? count : changes_replies_before(changes, panel->from);
+    if (wanted < first + CONTEXT) first = wanted > CONTEXT ? wanted - CONTEXT : 0;
+    uint32_t end = first + PAGE_MESSAGES < count ? first + PAGE_MESSAGES : count;
+    if (end == count) panel->from = 0; /* from now on, the lines follow new replies */
+    for (uint32_t i = first; i < end; i++)
+        find(found, shared, changes_reply(changes, i).number);
+    uint32_t step = PAGE_MESSAGES - 2 * CONTEXT; /* so that the pages overlap */
+    panel->earlier =
+        first == 0 ? 0 : changes_reply(changes, first > step ? first - step : 0).number;
+    panel->later = end == count ? 0 : changes_reply(changes, end).number;
+}
+
+static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
+{
+    const struct room_shared *shared = live->topic->shared;
+    struct found found = {.count = 0};
+    struct changes changes;
+    bool is_new = panel->thread != live->thread || panel->wanted != wanted;
+    find(&found, shared, live->thread);
+    if (found.count == 0 || !changes_read(&changes, found.messages[0].event.changes)) {
+        panel_close(panel);
+        *panel = (struct panel){
+            .is_open = true,
+            .title = "Thread",
+            .nothing = "There is no such thread in this room. It may have been deleted."};
+        make_lines(panel, live, &found);
+        return;
+    }
+    if (is_new) {
+        panel_close(panel);
+        *panel = (struct panel){.is_open = true,
+                                .is_thread = true,
+                                .title = "Thread",
+                                .thread = live->thread,
+                                .wanted = wanted,
+                                .first_unread = find_unread(live, &changes)};
+        panel->from = panel->focus = wanted != live->thread ? wanted : panel->first_unread;
+    }
+    panel->takes_replies = !changes.is_removed || changes.replies_count > 0;
+    find_replies(&found, panel, shared, &changes);
+    if (panel->earlier != 0) { /* the first message is above those */
+        message_drop(&found.messages[0]);
+        memmove(found.messages, found.messages + 1, --found.count * sizeof *found.messages);
+    }
+    make_lines(panel, live, &found);
+}
+
+void panel_update(struct panel *panel, struct live *live)
+{
+    const struct live_route *address = &live->address;
+    live->thread = address->panel == PANEL_PINS ? 0 : find_thread(live);
+    if (address->panel == PANEL_PINS)
+        show_pins(panel, live);
+    else if (live->thread != 0)
+        show_thread(panel, live,
+                    address->panel == PANEL_THREAD ? address->panel_number : address->number);
+    else
+        panel_close(panel);
+}
+
+void panel_saw(const struct panel *panel, struct live *live, uint64_t number)
+{
+    for (size_t i = 0; panel->is_thread && i < panel->lines_count; i++)
+        if (panel->lines[i].number == number) reader_saw_thread(live, panel->thread, number);
+}
+
+void panel_wrote(struct panel *panel, struct live *live)
+{
+    panel->from = panel->first_unread = panel->focus = 0;
+    panel_update(panel, live);
+}
+
+void panel_add_style(struct buf *css, const struct panel *panel)
+{
+    if (panel->first_unread != 0)
+        buf_printf(css, "#t-%" PRIu64 "{--line-new:\"New\"}", panel->first_unread);
+    if (panel->wanted != panel->thread)
+        buf_printf(css, "#t-%" PRIu64 "{background:var(--leaf-bg)}", panel->wanted);
+}

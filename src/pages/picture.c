@@ -1,0 +1,23 @@
+#include "pages/picture.h"
+
+#include "base/crypto.h"
+#include "base/text.h"
+
+enum { HUES = 24 };
+
+void picture_add(struct buf *out, const struct sender_id *sender_id, struct slice name)
+{
+    struct slice id = slice_make(sender_id->bytes, sizeof sender_id->bytes);
+    buf_printf(out, "<span class=\"ava h%u\" aria-hidden=\"true\">",
+               (unsigned)(hash_fnv1a(id) % HUES));
+    size_t start = out->len;
+    text_initials(out, name);
+    /* The sender chose the initials, so they must be escaped. */
+    char initial[64];
+    size_t len = out->len - start;
+    if (len > sizeof initial) len = 0;
+    if (len > 0) memcpy(initial, out->at + start, len);
+    buf_truncate(out, start);
+    buf_add_html(out, slice_make(initial, len));
+    buf_add(out, slice_of("</span>"));
+}

@@ -1,0 +1,115 @@
+#include "pages/thread_marks.h"
+
+#include "base/text.h"
+#include "pages/additions.h"
+#include "pages/picture.h"
+#include "pages/sidebar.h"
+
+enum { NAMED_MAX = 3, NAME_SHOWN_MAX = 48 };
+
+static void add(struct buf *out, const char *markup)
+{
+    buf_add(out, slice_from(markup));
+}
+
+void thread_marks_add_address(struct buf *out, struct slice room, uint64_t number)
+{
+    side_add_path(out, room);
+    add(out, "/thread/");
+    buf_add_u64(out, number);
+}
+
+static enum shown_in shown_in(const struct bodies *bodies)
+{
+    return bodies == NULL ? IN_ROOM : bodies->shown_in;
+}
+
+static void begin_link(struct buf *out, const struct event *event, const char *classes,
+                       bool is_to_thread)
+{
+    buf_printf(out, "<a class=\"%s\" data-phx-link=patch data-phx-link-state=push href=\"",
+               classes);
+    if (is_to_thread)
+        thread_marks_add_address(out, event->room, event->number);
+    else
+        additions_add_address(out, event->room, event->number);
+    add(out, "\">");
+}
+
+void thread_marks_add_above(struct buf *out, const struct event *event,
+                            const struct changes *changes, const struct bodies *bodies)
+{
+    if (changes->is_pinned)
+        add(out, "<span class=\"pinned\"><span class=\"icon i-pin\" "
+                 "aria-hidden=\"true\"></span>Pinned </span>");
+    if (event->thread == 0 || shown_in(bodies) == IN_PINS) return;
+    bool is_gone =
+        bodies != NULL && bodies->recent != NULL && event->thread <= bodies->recent->gone_number;
+    if (is_gone) {
+        add(out, "<span class=\"thread above\">From a thread that was deleted </span>");
+    } else if (shown_in(bodies) == IN_ROOM) {
+        begin_link(out, event, "thread above", true);
+        add(out, "Replied in a thread </a>");
+    } else if (event->is_broadcast) {
+        add(out, "<span class=\"thread above\">Also sent to the room </span>");
+    }
+}
+
+/* ---- the link to a thread ---- */
+
+struct repliers {
+    struct thread_reply latest[NAMED_MAX]; /* the last reply of each of them */
+    size_t count;
+    bool has_more;
+};
+
+static struct repliers find_repliers(const struct changes *changes)
+{
+    struct repliers found = {.count = 0};
+    for (uint32_t i = changes->replies_count; i > 0 && !found.has_more; i--) {
+        struct thread_reply reply = changes_reply(changes, i - 1);
+        size_t at = 0;
+        while (at < found.count && !sender_id_equal(&found.latest[at].sender_id, &reply.sender_id))
+            at++;
+        found.has_more = at == NAMED_MAX;
+        if (at == found.count && !found.has_more) found.latest[found.count++] = reply;
+    }
+    return found;
+}
+
+/* In an open cluster only a reply itself has its sender's name. */
+static void add_replier(struct buf *pictures, struct buf *names, const struct thread_reply *reply,
+                        const struct bodies *bodies)
+{
+    struct message message;
+    if (!bodies_find(bodies, reply->number, &message)) return;
+    struct slice name = accounts_author(bodies_accounts(bodies), &message.event).name;
+    picture_add(pictures, &reply->sender_id, name);
+    add(names, names->len == 0 ? "<bdi>" : ", <bdi>");
+    buf_add_html(names, text_beginning(name, NAME_SHOWN_MAX));
+    add(names, "</bdi>");
+    message_drop(&message);
+}
+
+void thread_marks_add_below(struct buf *out, const struct event *event,
+                            const struct changes *changes, const struct bodies *bodies)
+{
+    struct buf names;
+    uint32_t count = changes->replies_count;
+    if (shown_in(bodies) == IN_PINS) {
+        begin_link(out, event, "thread", false);
+        add(out, is_only_in_thread(event) ? "<b>Show in its thread</b></a>"
+                                          : "<b>Show in the room</b></a>");
+    }
+    if (count == 0 || shown_in(bodies) != IN_ROOM) return;
+    struct repliers repliers = find_repliers(changes);
+    buf_init(&names, LINE_THREAD_MAX);
+    begin_link(out, event, "thread", true);
+    for (size_t i = 0; i < repliers.count; i++)
+        add_replier(out, &names, &repliers.latest[i], bodies);
+    buf_printf(out, "<b>%u %s</b> <span class=\"name\">", (unsigned)count,
+               count == 1 ? "reply" : "replies");
+    buf_add(out, buf_slice(&names));
+    add(out, repliers.has_more ? " and others</span></a>" : "</span></a>");
+    buf_close(&names);
+}

@@ -1,0 +1,15 @@
+/* What a message shows of threads and pins: that it is pinned, that it is a reply, and a link with
+ * the number of its replies and who wrote them. Together at most LINE_THREAD_MAX bytes. Pure.
+ */
+#pragma once
+#include "chat/changes.h"
+#include "pages/bodies.h"
+
+/* Adds "/lobby/thread/48214". */
+void thread_marks_add_address(struct buf *out, struct slice room, uint64_t number);
+
+/* `bodies` may be NULL. */
+void thread_marks_add_above(struct buf *out, const struct event *event,
+                            const struct changes *changes, const struct bodies *bodies);
+void thread_marks_add_below(struct buf *out, const struct event *event,
+                            const struct changes *changes, const struct bodies *bodies);
