@@ -168,7 +168,10 @@ static void code_of_several_lines_shows_all_of_them(void **state)
         {"```select 1;\nselect 2;```", BOTH},
         {"```\nselect 1;\nselect 2;\n```", BOTH},
         {"```\nselect 1;\nselect 2;\n```\n", BOTH},
-        {"```sql\nselect 1;\n```", "<pre><code>sql\nselect 1;</code></pre>"},
+        {"```sql\nselect 1;\n```", "<pre><em>sql</em><code>select 1;</code></pre>"},
+        {"```C++ \nf();```", "<pre><em>C++</em><code>f();</code></pre>"},
+        {"```ls\npwd\n```", "<pre><code>ls\npwd</code></pre>"},
+        {"```python\n```", "<pre><code>python</code></pre>"},
         {"so:\n```\nselect 1;\nselect 2;\n```\nor not", "so:" BOTH "or not"},
         {"so: ```\nselect 1;\nselect 2;\n``` or not", "so: " BOTH " or not"},
         {"```\n  a\n\n> b\n- c\n```", "<pre><code>  a\n\n&gt; b\n- c</code></pre>"},
@@ -494,7 +497,8 @@ static void rooms_are_links(void **state)
     };
     CHECK(examples);
     static const char *const texts[] = {
-        "#42 C#sharp ##a &#39; /#a #00a2ff #-a # a #", "#api #cluster", /* no rooms */
+        "#42 C#sharp ##a &#39; /#a #00a2ff #fff #FFFFFF #00a2ff80 #-a # a #",
+        "#api #cluster", /* no rooms */
     };
     STAYS(texts);
 }
@@ -674,6 +678,7 @@ static void a_preview_is_one_line_without_marks(void **state)
         {"**a**  ~~b~~\n\n`c`", "a b c"},
         {"so:\n- a\n- b\n1. c", "so: - a - b 1. c"},
         {"> can you?\nyes", "> can you? yes"},
+        {"```sql\nselect 1;\n```", "select 1;"},
         {"```\nselect 1;\n  select 2;\n```\nok", "select 1; select 2; ok"},
         {"2*3*4 <b> & @ana #ops http://a/b", "2*3*4 <b> & @ana #ops http://a/b"},
         {" \n", ""},

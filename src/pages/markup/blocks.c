@@ -2,6 +2,8 @@
  *
  * The inside of a quote is read like a message, but cannot contain another quote.
  */
+#include <strings.h>
+
 #include "base/text.h"
 #include "pages/markup/parts.h"
 
@@ -108,11 +110,40 @@ static bool find_code(struct code *code, struct slice text, size_t line_len)
     return false;
 }
 
+/* Only known names count, because many people begin their code right after the backticks. */
+static bool is_language(struct slice word)
+{
+    struct slice known = slice_of(
+        "bash c c# c++ clojure cmake console cpp cs csharp css csv dart diff dockerfile elixir "
+        "erlang go golang graphql groovy haskell hcl html http ini java javascript js json jsx "
+        "julia kotlin latex log lua makefile markdown md nginx nix objc ocaml perl php plaintext "
+        "powershell proto py python r rb rs ruby rust scala scss sh shell sql swift terraform text "
+        "toml ts tsx txt typescript vue xml yaml yml zig zsh");
+    while (known.len > 0) {
+        struct slice name = slice_cut(&known, ' ');
+        if (name.len == word.len && strncasecmp(name.at, word.at, word.len) == 0) return true;
+    }
+    return false;
+}
+
+/* Removes the language from the first line of the code, and returns it. */
+static struct slice take_language(const struct reader *reader, struct slice *inner)
+{
+    size_t len = slice_find(*inner, '\n');
+    struct slice word = slice_trim(slice_first(*inner, len));
+    if (word.len == 0 || !is_language(word) ||
+        text_blank(inside(reader, slice_skip(*inner, len + 1))))
+        return slice_of("");
+    *inner = slice_skip(*inner, len);
+    return word;
+}
+
 /* If the rest of a fence's line is blank, it is not a line of the code. */
 static void add_code(struct reader *reader, struct slice inner)
 {
     bool is_first = true;
-    begin(reader, PART_CODE_LINES);
+    struct slice language = take_language(reader, &inner);
+    add_edge(reader, &(struct part){.kind = PART_CODE_LINES, .text = language});
     while (inner.len > 0) {
         struct slice line = first_line(inner), code = is_first ? line : inside(reader, line);
         inner = slice_skip(inner, line.len);

@@ -67,6 +67,13 @@ static void add_room(struct buf *out, const struct part *part)
     buf_close(&room);
 }
 
+static void begin_named_code(struct buf *out, struct slice language)
+{
+    add(out, "<pre><em>");
+    buf_add_html(out, language);
+    add(out, "</em><code>");
+}
+
 static void add_html(void *owner, const struct part *part)
 {
     struct buf *out = owner;
@@ -79,6 +86,8 @@ static void add_html(void *owner, const struct part *part)
         add_person(out, part);
     else if (part->kind == PART_ROOM)
         add_room(out, part);
+    else if (part->kind == PART_CODE_LINES && part->text.len > 0)
+        begin_named_code(out, part->text);
     else if (part->depth > 0)
         buf_printf(out, "<li class=\"in%u\">", part->depth);
     else
@@ -130,7 +139,7 @@ static void add_preview(void *owner, const struct part *part)
     struct buf *out = owner;
     if (part->kind >= PART_CODE_LINES) add_plain(out, slice_of(" "));
     if (part->kind == PART_QUOTE && !part->is_end) add_plain(out, slice_of("> "));
-    add_plain(out, part->text);
+    if (part->kind != PART_CODE_LINES) add_plain(out, part->text);
 }
 
 void markup_preview(struct buf *out, struct slice text)

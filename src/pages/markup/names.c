@@ -204,7 +204,7 @@ size_t names_person(const struct names *names, struct slice text)
     return len > NAME_MAX_BYTES ? 0 : len;
 }
 
-/* Is it "42" or "00a2ff", as in "#42" and "#00a2ff"? */
+/* Is it a number or a colour, as in "#42", "#fff" and "#00a2ff"? */
 static bool is_number_or_color(struct slice word)
 {
     size_t digits = 0, letters = 0;
@@ -217,7 +217,7 @@ static bool is_number_or_color(struct slice word)
         else
             return false;
     }
-    return letters == 0 || (digits > 0 && word.len == 6);
+    return letters == 0 || word.len == 3 || word.len == 6 || (digits > 0 && word.len == 8);
 }
 
 size_t names_room(const struct names *names, struct slice text)

@@ -21,7 +21,7 @@ enum part_kind {
     PART_ITALICS,
     PART_STRUCK,
     PART_CODE,
-    PART_CODE_LINES,
+    PART_CODE_LINES, /* `text`: the language after the backticks, or empty */
     PART_QUOTE,
     PART_DASHES,  /* a list whose items begin with "-" */
     PART_BULLETS, /* a list whose items begin with "*" */
