@@ -1,228 +1,124 @@
-// What people can do with a message: react, reply, edit, remove, copy its link.
-//
-// One toolbar serves all messages, so they cost no more bytes. It appears beside the message under
-// the mouse, or beside the one that has the focus: the arrow keys lead from message to message, and
-// Tab into the toolbar. On a touch screen, a long press shows it at the bottom of the screen.
+// What people can do with a message. MessageBar and Sheet offer it.
 /* exported Actions */
 
 class Actions {
   static EMOJI = ["👍", "❤️", "😂", "🎉", "👀", "✅"];
-  static EMOJI_FEW = 3; // in narrow windows, and beside the further buttons of an account
-  static NARROW_PX = 900;
-  static MORE = ["👍", "👎", "❤️", "😂", "😮", "😢", "🎉", "🙏", "👀", "✅", "❌", "🔥", "💯", "🚀", "🍵", "👋"];
-  static PRESS_MS = 500;
-  static PRESS_PX = 10; // a finger that moves further scrolls
   static NOTE_MS = 6000;
 
-  /** @param {{box: Box, outbox: Outbox, markUnread: (id: string) => void,
-   *   source: (number: number) => Promise<string | undefined>}} world
+  /** @param {{boxes: Box[], reactions: Reactions, markUnread: (id: string) => void,
+   *   open: (path: string) => void, source: (number: number) => Promise<string | undefined>}} world
    * `source` resolves to the text of a message as it was typed. */
-  constructor({ box, outbox, markUnread, source }) {
-    this.box = box;
-    this.outbox = outbox;
+  constructor({ boxes, reactions, markUnread, open, source }) {
+    this.boxes = boxes;
+    this.reactions = reactions;
+    this.markUnread = markUnread;
+    this.open = open;
     this.source = source;
-    /** @type {HTMLElement | null} the message that the toolbar belongs to */
-    this.line = null;
     /** @type {number | undefined} */
-    this.pressing = undefined;
-    this.bar = document.createElement("div");
-    this.bar.className = "actions";
-    this.bar.role = "toolbar";
-    this.bar.ariaLabel = "Message actions";
-    this.bar.hidden = true;
-    this.note = document.createElement("div");
-    this.note.className = "note";
+    this.noting = undefined;
+    this.note = Ask.add(document.body, "div", "", "note");
     this.note.role = "status";
-    document.body.append(this.bar, this.note);
-    for (const [i, emoji] of Actions.EMOJI.entries()) {
-      this.add(emoji, line => this.react(line, emoji), { name: `React with ${emoji}`, for: i < Actions.EMOJI_FEW ? "named" : "wide" });
-    }
-    this.add("＋", line => this.choose(line), { name: "React with another emoji" });
-    this.add("Reply", line => this.reply(line));
-    this.add("Edit", line => this.edit(line), { for: "own" });
-    this.add("Remove", line => this.remove(line), { for: "removable" });
-    this.add("Mark unread", line => markUnread(line.id), { for: "account" });
-    this.add("Copy text", line => this.copy(line, Lines.text(line), "Text copied."), { for: "touch" });
-    this.add("Copy link", line => this.copy(line, `${location.origin}${box.room}/${Lines.number(line)}`, "Link copied."), { for: "all" });
-    this.listen();
-  }
-
-  /** @param {string} text @param {(line: HTMLElement) => void} act
-   * @param {{name?: string,
-   *   for?: "named" | "wide" | "own" | "removable" | "account" | "touch" | "all"}} [options] */
-  add(text, act, options = {}) {
-    const button = document.createElement("button");
-    button.type = "button";
-    button.textContent = text;
-    if (options.name) button.ariaLabel = button.title = options.name;
-    button.dataset.for = options.for ?? "named";
-    button.onclick = () => {
-      const { line } = this;
-      if (this.hasFocus) this.focus(line); // a key has clicked it
-      else this.hide();
-      if (line) act(line);
-    };
-    this.bar.append(button);
-  }
-
-  listen() {
-    document.addEventListener("pointerover", ({ target, pointerType }) => {
-      if (pointerType !== "mouse" || this.bar.contains(/** @type {Node} */ (target)) || this.hasFocus) return;
-      const line = Lines.of(target);
-      if (line) this.show(line);
-      else this.hide();
-      if (target instanceof Element && target.matches("#messages .re")) /** @type {HTMLElement} */ (target).title = Lines.people(target);
-    });
-    document.addEventListener("focusin", ({ target }) => {
-      if (target instanceof HTMLElement && target.matches("#messages > li")) this.show(target);
-      else if (!this.hasFocus && !Box.isTouched()) this.hide();
-    });
-    document.addEventListener("scroll", () => { if (!this.hasFocus) this.hide(); }, { capture: true, passive: true });
     document.addEventListener("click", ({ target }) => {
-      const reaction = target instanceof Element && target.closest("#messages .re"), line = Lines.of(target);
-      if (reaction && line) this.react(line, Lines.emoji(reaction));
+      const button = target instanceof Element && target.closest("button"), line = Lines.of(target);
+      if (!button || !line) return;
+      if (button.matches(".re")) this.react(line, Reactions.emoji(button));
+      if (button.matches(".re-add")) this.choose(line, button);
+      if (button.matches("pre > *")) this.copy(line, button.parentElement?.querySelector("code")?.textContent ?? "", "Code copied.");
     });
-    document.addEventListener("keydown", event => this.onKey(event));
     for (const type of /** @type {const} */ (["paste", "drop"])) {
       document.addEventListener(type, event => {
         const data = event instanceof DragEvent ? event.dataTransfer : event.clipboardData;
         if (data?.files.length && !data.types.includes("text/plain")) this.tell("Files cannot be sent yet. Send a link instead.");
       });
     }
-    // A click leaves the focus where it is, so that people can type on.
-    this.bar.addEventListener("mousedown", event => event.preventDefault());
-    this.listenForPress();
   }
 
-  listenForPress() {
-    let start = { x: 0, y: 0 }, isPressed = false;
-    const end = () => clearTimeout(this.pressing);
-    document.addEventListener("pointerdown", ({ target, pointerType, clientX, clientY }) => {
-      const line = Lines.of(target);
-      if (!this.bar.contains(/** @type {Node} */ (target))) this.hide();
-      if (pointerType === "mouse" || !line) return;
-      start = { x: clientX, y: clientY };
-      end();
-      this.pressing = setTimeout(() => {
-        isPressed = true;
-        this.show(line);
-      }, Actions.PRESS_MS);
-    });
-    // The finger that goes up after a long press does not click what is below it.
-    document.addEventListener("click", event => {
-      if (isPressed && Lines.of(event.target)) {
-        event.preventDefault();
-        event.stopPropagation();
-      }
-      isPressed = false;
-    }, true);
-    document.addEventListener("pointermove", ({ clientX, clientY }) => {
-      if (Math.hypot(clientX - start.x, clientY - start.y) > Actions.PRESS_PX) end();
-    }, { passive: true });
-    for (const type of ["pointerup", "pointercancel", "scroll"]) document.addEventListener(type, end, { capture: true, passive: true });
-    // The browser's own menu would cover ours. Links keep theirs.
-    document.addEventListener("contextmenu", event => {
-      if (Box.isTouched() && Lines.of(event.target) && !(event.target instanceof Element && event.target.closest("a"))) event.preventDefault();
-    });
-  }
+  static get room() { return `/${location.pathname.split("/")[1]}`; }
+  static get haveThreads() { return !!document.querySelector("[data-threads]"); }
+  static get replyName() { return Actions.haveThreads ? "Reply in thread" : "Reply"; }
 
-  get hasFocus() { return this.bar.contains(document.activeElement); }
+  /** @param {Element} line */
+  boxOf(line) { return this.boxes.find(box => box.lines === line.parentElement) ?? this.boxes[0]; }
 
-  /** The buttons that can be used now. @returns {HTMLButtonElement[]} */
-  get buttons() { return [...this.bar.querySelectorAll("button")].filter(button => !button.hidden); }
-
-  /** @param {HTMLElement} line */
-  show(line) {
-    if (Lines.isRemoved(line)) return this.hide();
-    if (this.line === line) return;
-    this.line = line;
-    const isTouched = Box.isTouched(), isNamed = !!this.box.area;
-    /** @type {Record<string, boolean>} */
-    const has = { all: true, account: People.haveAccounts, touch: isTouched, named: isNamed, own: isNamed && Lines.isOwn(line),
-      removable: isNamed && (Lines.isOwn(line) || !!document.querySelector("[data-admin]")),
-      wide: isNamed && (isTouched || (innerWidth > Actions.NARROW_PX && !People.haveAccounts)) };
-    for (const button of this.bar.querySelectorAll("button")) button.hidden = !has[button.dataset.for ?? ""];
-    this.bar.hidden = false;
-    const { right } = line.getBoundingClientRect(), log = document.querySelector("#log")?.getBoundingClientRect();
-    const text = line.querySelector(".body")?.getBoundingClientRect().top ?? 0; // stays readable
-    this.bar.style.setProperty("--top", `${Math.max(text - this.bar.offsetHeight, log?.top ?? 0)}px`);
-    this.bar.style.setProperty("--right", `${innerWidth - right + 12}px`);
-  }
-
-  hide() {
-    this.bar.hidden = true;
-    this.line = null;
-  }
-
-  /** @param {KeyboardEvent} event */
-  onKey(event) {
-    const { target, key } = event, line = target instanceof HTMLElement && target.matches("#messages > li") ? target : null;
-    const isUp = key === "ArrowUp", isDown = key === "ArrowDown";
-    if (target === this.box.area && isUp && !this.box.text && !this.box.about) {
-      const own = [...document.querySelectorAll("#messages > li")].reverse().find(one => !Lines.isRemoved(one) && Lines.isOwn(one));
-      if (own) this.edit(/** @type {HTMLElement} */ (own));
-    } else if (this.hasFocus) {
-      const { buttons } = this, at = buttons.indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
-      const step = key === "ArrowRight" || (key === "Tab" && !event.shiftKey) ? 1 : key === "ArrowLeft" || key === "Tab" ? -1 : 0;
-      if (key === "Escape" || at + step < 0) this.focus(this.line);
-      else if (step) buttons[(at + step) % buttons.length].focus();
-      else return;
-    } else if ((target instanceof Element && target.id === "log") && isUp) {
-      this.focus(document.querySelector("#messages > li:last-child"));
-    } else if (line && (isUp || isDown)) {
-      this.focus(isUp ? line.previousElementSibling : line.nextElementSibling ?? this.box.area);
-    } else if (line && !this.bar.hidden && ((key === "Tab" && !event.shiftKey) || key === "Enter")) {
-      this.buttons[0].focus();
-    } else {
-      return;
+  /** Adds the buttons inside messages. They are no tab stops: LineKeys leads to them. */
+  addButtons() {
+    for (const reaction of document.querySelectorAll(`${Lines.LISTS} .re:not([aria-pressed])`)) {
+      Object.assign(reaction, { tabIndex: -1, ariaPressed: reaction.classList.contains(Lines.me) });
     }
-    event.preventDefault();
+    for (const row of this.boxes[0].area ? document.querySelectorAll(`${Lines.LISTS} .reactions`) : []) {
+      if (row.querySelector(".re-add")) continue;
+      Object.assign(Ask.button(row, "Add a reaction", null, "icon i-smile-plus"), { tabIndex: -1, className: "re-add" });
+    }
+    for (const code of document.querySelectorAll(`${Lines.LISTS} pre`)) {
+      if (code.querySelector("button")) continue;
+      code.prepend(Object.assign(Ask.button(code, "Copy code", null, "icon i-copy"), { tabIndex: -1, ariaLive: "off" }));
+    }
   }
 
-  /** @param {Element | null} element */
-  focus(element) {
-    if (!(element instanceof HTMLElement)) return;
-    if (element !== this.box.area) element.tabIndex = -1;
-    element.focus({ preventScroll: true });
-    element.scrollIntoView({ block: "nearest" });
+  /** The rows of a message's menu. @param {HTMLElement} line @returns {[string, () => void][]} */
+  menu(line) {
+    const box = this.boxOf(line), number = Lines.number(line), mayWrite = !!box.area, isOwn = mayWrite && Lines.isOwn(line);
+    const hasThreads = mayWrite && Actions.haveThreads, isPinned = !!line.querySelector(".pinned");
+    const link = `${location.origin}${Actions.room}${box.isThread ? "/thread" : ""}/${number}`;
+    /** @type {[unknown, string, () => void][]} */
+    const rows = [
+      [isOwn, "Edit", () => this.edit(line)],
+      [hasThreads, "Quote", () => this.quote(line)],
+      [hasThreads, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
+      [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
+      [People.haveAccounts && !box.isThread, "Mark unread", () => this.markUnread(line.id)],
+      [true, "Copy text", () => this.copy(line, Lines.text(line), "Text copied.")],
+      [true, "Copy link", () => this.copy(line, link, "Link copied.")],
+      [isOwn || (mayWrite && document.querySelector("[data-admin]")), "Remove", () => this.remove(line)],
+    ];
+    return rows.filter(([isOffered]) => isOffered).map(([, name, act]) => [name, act]);
   }
 
   /** Adds or removes this person's reaction. @param {HTMLElement} line @param {string} emoji */
   react(line, emoji) {
-    if (!this.box.area) return;
-    const given = [...line.querySelectorAll(".re")].find(one => Lines.emoji(one) === emoji);
-    const sign = given?.classList.contains(Lines.me) ? "-" : "+";
-    this.send("reaction_changed", line, sign + emoji);
+    const box = this.boxOf(line), given = [...line.querySelectorAll(".re")].find(one => Reactions.isSame(Reactions.emoji(one), emoji));
+    if (box.area) box.change("reaction_changed", Lines.number(line), (given?.classList.contains(Lines.me) ? "-" : "+") + emoji);
   }
 
-  /** @param {string} kind @param {HTMLElement} line @param {string} text */
-  send(kind, line, text) { this.outbox.add(this.box.room ?? "", text, { kind, about: Lines.number(line) }); }
-
-  /** @param {HTMLElement} line */
-  async choose(line) {
-    const emoji = await Ask.show({ title: "Which emoji?", yes: "React", field: { label: "Emoji", value: "", max: 32, choices: Actions.MORE } });
+  /** @param {HTMLElement} line @param {Element} anchor */
+  async choose(line, anchor) {
+    const emoji = await Emoji.choose(anchor);
     if (emoji) this.react(line, emoji);
   }
 
   /** @param {HTMLElement} line */
   reply(line) {
-    this.box.answer({ kind: "message_sent", number: Lines.number(line), name: Lines.sender(line), text: "" });
+    const box = this.boxOf(line), [, { area, thread }] = this.boxes, number = Lines.number(line);
+    if (!Actions.haveThreads) this.quote(line);
+    else if (area && (box.isThread || thread === number)) area.focus();
+    else this.open(`${Actions.room}/thread/${number}`);
+  }
+
+  /** @param {HTMLElement} line */
+  quote(line) {
+    this.boxOf(line).answer({ kind: "message_sent", number: Lines.number(line), name: Lines.sender(line), text: "" });
   }
 
   /** @param {HTMLElement} line */
   async edit(line) {
-    const text = await this.source(Lines.number(line));
-    if (text === undefined) this.tell("This message cannot be edited now. Try again in a moment.", line);
-    else this.box.answer({ kind: "message_edited", number: Lines.number(line), name: "", text });
+    const box = this.boxOf(line), number = Lines.number(line);
+    // The server does not have the text of an unsent edit.
+    const unsent = box.outbox.messages.filter(one => one.kind === "message_edited" && one.about === number && !one.refused).pop();
+    const isBegun = await box.edit(number, unsent ? Promise.resolve(unsent.text) : this.source(number));
+    if (!isBegun) this.tell("This message cannot be edited now. Try again in a moment.", line);
+  }
+
+  /** Edits the person's newest message, which may still be unsent. @param {Box} box */
+  editLast(box) {
+    const unsent = box.unsent.messages.filter(one => Unsent.isNew(one) && !one.refused).pop();
+    if (unsent) return box.answer({ kind: "message_edited", number: 0, id: unsent.id, name: "", text: unsent.edit ?? unsent.text });
+    const own = [...box.lines?.children ?? []].reverse().find(line => !Lines.isRemoved(line) && Lines.isOwn(line));
+    if (own) this.edit(/** @type {HTMLElement} */ (own));
   }
 
   /** @param {HTMLElement} line */
   async remove(line) {
-    const answer = await Ask.show({ title: "Remove this message?", yes: "Remove", isBad: true,
-      text: "Its text and reactions disappear for everybody. This cannot be undone." });
-    if (answer === null) return;
-    this.hide();
-    this.send("message_removed", line, "");
+    if (await Box.mayRemove(Lines.text(line))) this.boxOf(line).change("message_removed", Lines.number(line), "");
   }
 
   /** @param {HTMLElement} line @param {string} text @param {string} done */
@@ -250,10 +146,7 @@ class Actions {
     this.noting = setTimeout(() => { this.note.textContent = ""; }, Actions.NOTE_MS);
   }
 
-  /** @type {number | undefined} */
-  noting = undefined;
-
   /** The server has refused a command other than a message or an edit.
    * @param {Message} message @param {string} sentence */
-  refused({ about }, sentence) { this.tell(sentence, document.getElementById(`m-${about}`)); }
+  refused({ about }, sentence) { this.tell(sentence, Lines.find(about).pop()); }
 }

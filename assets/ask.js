@@ -7,40 +7,31 @@ class Ask {
    * @param {object} question
    * @param {string} question.title
    * @param {string} [question.text]    what happens
-   * @param {string} question.yes       name of the button that does it
+   * @param {string} [question.quote]   the message that it is about
+   * @param {string} [question.yes]     name of the button that does it; without it, only "Close"
    * @param {boolean} [question.isBad]  it cannot be undone
    * @param {string} [question.refused] why the last try failed
-   * @param {{label: string, value: string, max: number, choices?: string[]}} [question.field]
+   * @param {{label: string, value: string, max: number}} [question.field]
    * @returns {Promise<string | null>}
    */
-  static show({ title, text = "", yes, isBad = false, refused = "", field }) {
+  static show({ title, text = "", quote = "", yes = "", isBad = false, refused = "", field }) {
     const dialog = document.createElement("dialog"), form = document.createElement("form");
     const heading = Ask.add(form, "h2", title);
     heading.id = "ask-title";
     dialog.setAttribute("aria-labelledby", heading.id);
     dialog.className = "ask";
     form.method = "dialog";
+    if (quote) Ask.add(form, "blockquote", quote, "excerpt");
     if (text) Ask.add(form, "p", text);
     const input = document.createElement("input");
     if (field) {
-      const choices = Ask.add(form, "div", "", "choices");
-      for (const choice of field.choices ?? []) {
-        const button = /** @type {HTMLButtonElement} */ (Ask.add(choices, "button", choice, "re"));
-        button.type = "button"; // Enter in the field must not click it
-        button.onclick = () => {
-          input.value = choice;
-          form.requestSubmit();
-        };
-      }
       Object.assign(input, { type: "text", ariaLabel: field.label, value: field.value, maxLength: field.max, autocomplete: "off" });
       form.append(input);
     }
     if (refused) Ask.add(form, "p", refused, "refusal").role = "alert";
     const buttons = Ask.add(form, "div", "", "row");
-    const cancel = /** @type {HTMLButtonElement} */ (Ask.add(buttons, "button", "Cancel", "quiet"));
-    cancel.type = "button";
-    cancel.onclick = () => dialog.close();
-    Ask.add(buttons, "button", yes, isBad ? "bad" : "");
+    const cancel = Ask.button(buttons, yes ? "Cancel" : "Close", () => dialog.close(), "quiet");
+    if (yes) Ask.add(buttons, "button", yes, isBad ? "bad" : "");
     dialog.append(form);
     document.body.append(dialog);
     const before = /** @type {HTMLElement | null} */ (document.activeElement);
@@ -67,5 +58,17 @@ class Ask {
     element.className = className;
     parent.append(element);
     return element;
+  }
+
+  /** @param {Element} parent @param {string} name @param {(() => void) | null} onclick
+   * @param {string} [className]  "icon i-NAME" shows that icon instead of the name */
+  static button(parent, name, onclick, className = "") {
+    const isIcon = className.startsWith("icon ");
+    const button = Object.assign(Ask.add(parent, "button", isIcon ? "" : name, isIcon ? "" : className), { type: "button", onclick });
+    if (isIcon) {
+      button.ariaLabel = button.title = name;
+      Ask.add(button, "span", "", className).ariaHidden = "true";
+    }
+    return button;
   }
 }

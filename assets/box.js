@@ -1,33 +1,44 @@
-// The message box, and the messages that are still being sent.
+// A message box: the room's, or that of the open thread. It keeps drafts, replies and edits.
 /* exported Box */
 
 /**
  * What the text in the box is about: a message that it answers, or replaces. `text` is the text
  * before an edit. For a reply it is empty, so that the browser stores nobody else's words.
- * @typedef {{kind: string, number: number, name: string, text: string}} About
+ * `id` is set if the edit began while the message was unsent. Until it is sent, `number` is 0.
+ * @typedef {{kind: string, number: number, name: string, text: string, id?: string}} About
  */
 
 class Box {
+  static PARTS = {
+    room: { area: "textarea#compose", lines: "#messages", about: "#answering", unsent: "#outgoing" },
+    thread: { area: "textarea#reply", lines: "#replies", about: "#reply-answering", unsent: "#reply-outgoing" },
+  };
+
   /**
+   * @param {"room" | "thread"} kind
    * @param {object} world
    * @param {Store} world.store
    * @param {string} world.person         prefix of this person's keys in the store
    * @param {() => void} world.onTyping   called at most once every TYPING_MS
    * @param {Outbox} world.outbox
    */
-  constructor({ store, person, onTyping, outbox }) {
+  constructor(kind, { store, person, onTyping, outbox }) {
+    this.isThread = kind === "thread";
+    this.parts = Box.PARTS[kind];
     this.store = store;
     this.person = person;
     this.onTyping = onTyping;
     this.outbox = outbox;
-    /** @type {HTMLTextAreaElement | null} null if the page has no message box */
+    this.unsent = new Unsent(this);
+    /** @type {HTMLTextAreaElement | null} null if the page has no such box */
     this.area = null;
     /** @type {string | undefined} path of the open room; undefined before the first page */
     this.room = undefined;
+    /** @type {number | undefined} number of the open thread */
+    this.thread = undefined;
     this.typedAt = 0;
-    /** @type {Element | null} the element that show() has filled */
-    this.list = null;
-    this.ids = ""; // of the messages in it
+    /** @type {Promise<unknown> | null} the text to edit has been requested */
+    this.loading = null;
     // Release 0.2.0 stored the text that a reply quotes.
     for (const { key, about } of this.abouts) {
       if (about.kind !== "message_edited" && about.text) store.setItem(key, JSON.stringify({ ...about, text: "" }));
@@ -53,29 +64,34 @@ class Box {
 
   static TYPING_MS = 2000;
 
+  get place() { return this.isThread ? `${this.room}#${this.thread}` : this.room; }
+  get lines() { return document.querySelector(this.parts.lines); }
+  get inRoom() { return /** @type {HTMLInputElement | null | undefined} */ (this.area?.form?.querySelector("[name=in_room]")); }
+  get isEditing() { return this.about?.kind === "message_edited"; }
+
   /** An edit has a draft of its own, so that the room's draft is there again afterwards. */
   get key() {
     const { about } = this;
-    return `${this.person} draft ${this.room}${about?.kind === "message_edited" ? ` ${about.number}` : ""}`;
+    return `${this.person} draft ${this.place}${about?.kind === "message_edited" ? ` ${about.id ?? about.number}` : ""}`;
   }
 
-  get aboutKey() { return `${this.person} about ${this.room}`; }
+  get aboutKey() { return `${this.person} about ${this.place}`; }
   /** @returns {About | null} */
   get about() { return JSON.parse(this.store.getItem(this.aboutKey) ?? "null"); }
 
-  /** The replies and edits that were begun in any room.
+  /** The replies and edits that were begun in any room or thread.
    * @returns {{key: string, room: string, about: About}[]} */
   get abouts() {
     const start = `${this.person} about `;
-    return this.store.keys(start).map(key => ({ key, room: key.slice(start.length), about: JSON.parse(this.store.getItem(key) ?? "{}") }));
+    return this.store.keys(start).map(key => ({ key, room: key.slice(start.length).split("#")[0], about: JSON.parse(this.store.getItem(key) ?? "{}") }));
   }
 
   /** Ends the replies to a removed message, and deletes its edits. The text of a reply stays in the
    * box. @param {number} number */
   forget(number) {
-    for (const { key, room, about } of this.abouts) {
+    for (const { key, about } of this.abouts) {
       if (about.number !== number) continue;
-      this.store.removeItem(`${this.person} draft ${room} ${number}`);
+      this.store.removeItem(`${key.replace(" about ", " draft ")} ${about.id ?? number}`);
       this.store.removeItem(key);
     }
     for (const message of this.outbox.messages) {
@@ -83,6 +99,35 @@ class Box {
     }
     this.write();
     this.showAbout();
+  }
+
+  /** Gives the edit of an unsent message its number. @param {string} id @param {number} number */
+  sent(id, number) {
+    for (const { key, about } of this.abouts) if (about.id === id) this.store.setItem(key, JSON.stringify({ ...about, number }));
+  }
+
+  /** Begins an edit at once, so that keys typed before its text arrives belong to it. Resolves to
+   * false if the text is not available.
+   * @param {number} number @param {Promise<string | undefined>} source */
+  async edit(number, source) {
+    const about = { kind: "message_edited", number, name: "", text: "" };
+    this.answer(about);
+    const { key, aboutKey } = this;
+    this.loading = source;
+    const text = await source, typed = this.store.getItem(key) ?? "";
+    if (this.loading !== source) return true; // cancelled
+    this.loading = null;
+    if (text === undefined) {
+      this.store.removeItem(key);
+      this.store.removeItem(aboutKey);
+      this.text += typed;
+      this.showAbout();
+    } else if (this.store.getItem(aboutKey)) { // else the message was removed
+      this.store.setItem(aboutKey, JSON.stringify({ ...about, text }));
+      this.store.setItem(key, text + typed);
+      this.write();
+    }
+    return text !== undefined;
   }
 
   /** Begins an answer or an edit. @param {About} about */
@@ -98,36 +143,36 @@ class Box {
 
   /** Ends it. The text of an answer stays in the box. */
   cancel() {
-    if (this.about?.kind === "message_edited") this.text = "";
+    if (this.isEditing) this.text = "";
+    this.loading = null;
     this.store.removeItem(this.aboutKey);
     this.write();
     this.showAbout();
   }
 
-  /** Shows above the box what the text is about. */
+  /** Shows what the text is about: above the box, on its button, and at an edited message. */
   showAbout() {
-    const { about } = this, place = document.querySelector("#answering");
-    if (!place) return;
+    const { about, isEditing, lines } = this, place = document.querySelector(this.parts.about);
+    const button = this.area?.form?.querySelector("button:not([type=button])"), word = isEditing ? "Save" : "Send";
+    if (button && button.textContent !== word) button.textContent = word;
+    const edited = isEditing ? Lines.find(about?.number).find(line => line.parentElement === lines) : undefined;
+    for (const line of lines?.querySelectorAll(".editing") ?? []) if (line !== edited) line.classList.remove("editing");
+    edited?.classList.toggle("editing", true);
     const shown = about ? Box.describeAbout(about) : "";
-    if ((place.firstElementChild?.textContent ?? "") === shown) return;
+    if (!place || (place.firstElementChild?.textContent ?? "") === shown) return;
     place.replaceChildren();
     if (!about) return;
-    const words = document.createElement("span"), end = document.createElement("button");
-    words.textContent = shown;
-    end.type = "button";
-    end.className = "quiet";
-    end.textContent = "Cancel";
-    end.onclick = () => {
+    Ask.add(place, "span", shown);
+    Ask.button(place, "Cancel", () => {
       this.cancel();
       this.area?.focus();
-    };
-    place.append(words, end);
+    }, "quiet");
   }
 
   /** A reply quotes its message only while the page has it. @param {About} about */
   static describeAbout({ kind, number, name }) {
     if (kind === "message_edited") return "Editing your message";
-    const line = document.getElementById(`m-${number}`);
+    const [line] = Lines.find(number);
     return line ? `Replying to ${name}: ${Lines.text(line).slice(0, 200)}` : `Replying to ${name}`;
   }
 
@@ -156,17 +201,28 @@ class Box {
   /** Call this after each change of the page. It may show another room, and the client may have
    * changed the box's text. */
   settle() {
-    const area = /** @type {HTMLTextAreaElement | null} */ (document.querySelector("textarea#compose"));
-    const room = area?.form ? new URL(area.form.action).pathname : "";
-    const isFirst = this.room === undefined, isEntered = room !== this.room;
+    const area = /** @type {HTMLTextAreaElement | null} */ (document.querySelector(this.parts.area));
+    const form = area && (/** @type {HTMLFormElement | null} */ (document.querySelector("#compose-form")) ?? area.form);
+    const { place } = this, isFirst = this.room === undefined, hadArea = !!this.area;
     const typed = isFirst && area ? area.value : ""; // before this script was loaded
     this.area = area;
-    this.room = room;
+    this.room = form ? new URL(form.action).pathname : "";
+    this.thread = Number(area?.form?.dataset.thread) || undefined;
+    const isEntered = place !== this.place;
     if (area && typed && typed !== this.text) this.text = [this.text, typed].filter(Boolean).join("\n");
     if (isEntered || area?.value !== this.text) this.write();
+    if (isEntered && this.inRoom) this.inRoom.checked = false;
     this.showAbout();
-    const isBusy = document.activeElement?.matches("input, textarea:not(#compose)");
-    if (area && isEntered && !isBusy && !Box.isTouched()) area.focus({ preventScroll: true });
+    this.unsent.show();
+    if (!isEntered || Box.isTouched()) return;
+    // After a patch, Early returns the focus to where it was. So a thread takes it afterwards.
+    if (this.isThread && (area || hadArea)) setTimeout(() => Box.enter(this.area ?? document.querySelector("#compose")));
+    else Box.enter(area);
+  }
+
+  /** Focuses a box, unless the user writes in another field. @param {HTMLElement | null} area */
+  static enter(area) {
+    if (!document.activeElement?.matches("input, textarea:not(#compose)")) area?.focus({ preventScroll: true });
   }
 
   /** Is it a device without a mouse? Most of them have no Shift key either. */
@@ -183,11 +239,15 @@ class Box {
 
   /** @param {KeyboardEvent} event */
   onKey(event) {
-    if (Box.isLost(event)) this.area?.focus({ preventScroll: true });
+    const { target, key } = event, isInThread = target instanceof Element && !!target.closest("#panel:has(#reply)");
+    if (Box.isLost(event) && isInThread === this.isThread) this.area?.focus({ preventScroll: true });
     const isComposing = event.isComposing || event.keyCode === 229; // Enter ends the composition
-    if (event.target === this.area && event.key === "Escape" && !isComposing && this.about) this.cancel();
-    if (event.target === this.area && /^Page(Up|Down)$/.test(event.key)) this.page(event);
-    if (event.target !== this.area || event.key !== "Enter" || event.shiftKey || isComposing || Box.isTouched()) return;
+    if (!this.area || target !== this.area || isComposing || event.defaultPrevented) return;
+    if (key === "Escape" && this.about) this.cancel();
+    else if (key === "Escape" && this.isThread) /** @type {HTMLElement | null} */ (document.querySelector("#panel .close"))?.click();
+    if (/^Page(Up|Down)$/.test(key)) this.page(event);
+    Format.onKey(event, this.area);
+    if (key !== "Enter" || event.shiftKey || Box.isTouched()) return;
     event.preventDefault();
     event.stopPropagation();
     this.send();
@@ -195,7 +255,7 @@ class Box {
 
   /** Turns a page of the log, unless the box itself has more than one. @param {KeyboardEvent} event */
   page(event) {
-    const { area } = this, log = document.querySelector("#log");
+    const { area } = this, log = Lines.scroller(this.lines);
     if (!area || !log || event.shiftKey || area.scrollHeight > area.clientHeight) return;
     event.preventDefault();
     log.scrollBy({ top: (event.key === "PageUp" ? -0.9 : 0.9) * log.clientHeight });
@@ -210,17 +270,40 @@ class Box {
   }
 
   send() {
-    const text = this.text.replace(/^[\r\n]+/, "").trimEnd();
-    const { about } = this;
+    const { about, loading, thread, inRoom } = this, text = this.text.replace(/^[\r\n]+/, "").trimEnd();
+    this.area?.focus({ preventScroll: true });
+    if (loading) return void loading.then(() => { if (this.isEditing) this.send(); });
+    if (about?.kind === "message_edited") return void this.save(about, text);
     this.text = "";
     this.typedAt = 0;
-    this.area?.focus({ preventScroll: true });
-    if (!text && about?.kind !== "message_edited") return;
+    if (!text) return;
     this.cancel();
-    const isSame = about?.kind === "message_edited" && text === about.text;
-    if (text && !isSame) this.outbox.add(this.room ?? "", text, about ? { kind: about.kind, about: about.number } : {});
-    if (about?.kind === "message_edited") return;
-    document.querySelector("#log")?.scrollTo({ top: 0 }); // its end
+    this.outbox.add(this.room ?? "", text, { kind: about?.kind, about: about?.number, thread, in_room: thread ? !!inRoom?.checked : undefined });
+    if (inRoom) inRoom.checked = false;
+    const log = Lines.scroller(this.lines);
+    log?.scrollTo({ top: log.scrollHeight });
+  }
+
+  /** Ends an edit. Without a text, it offers to remove the message.
+   * @param {About} about @param {string} text */
+  async save({ number, id, text: before }, text) {
+    if (!text && !await Box.mayRemove(before)) return;
+    const about = this.about?.number || number, unsent = this.outbox.find(id);
+    this.cancel();
+    if (text === before && text) return;
+    if (unsent && text) this.outbox.change(unsent, text);
+    else if (unsent) this.outbox.withdraw(unsent);
+    else if (about) this.change(text ? "message_edited" : "message_removed", about, text);
+    else this.text += text; // another tab has withdrawn the message
+  }
+
+  /** @param {string} kind @param {number} about @param {string} text */
+  change(kind, about, text) { this.outbox.add(this.room ?? "", text, { kind, about, panel: this.thread }); }
+
+  /** @param {string} quote */
+  static async mayRemove(quote) {
+    return null !== await Ask.show({ title: "Remove this message?", quote, yes: "Remove", isBad: true,
+      text: "Its text and reactions disappear for everybody. This cannot be undone." });
   }
 
   /** Adds keys that were typed before the box was there. @param {string} keys  "\n" is Enter */
@@ -238,67 +321,5 @@ class Box {
     if (!this.text.trim() || Date.now() - this.typedAt < Box.TYPING_MS) return;
     this.typedAt = Date.now();
     this.onTyping();
-  }
-
-  /** Shows this room's unsent messages after the log. When a message appears in the log, it has a
-   * class with the last digits of its id, and is no longer shown here. */
-  show() {
-    const log = document.querySelector("#messages");
-    const list = document.querySelector("#outgoing");
-    if (!list) return;
-    const lines = this.outbox.messages.filter(({ id, room }) => room === this.room && !log?.querySelector(`.c-${id.slice(-8)}`));
-    const ids = lines.map(({ id, refused }) => id + refused).join();
-    if (list === this.list && ids === this.ids) return; // the user may be clicking a button in it
-    this.list = list;
-    this.ids = ids;
-    list.replaceChildren(...lines.map(message => this.line(message)));
-    const last = log?.lastElementChild, first = list.querySelector(".m:not(.change)");
-    if (first && !(last && Lines.isOwn(last))) Box.addHead(first);
-  }
-
-  /** Adds the sender's name and picture, without which the line would belong to the person above.
-   * @param {Element} line */
-  static addHead(line) {
-    const own = Lines.me && document.querySelector(`#messages .first.${Lines.me} .ava`);
-    const picture = own ? own.cloneNode(true) : null;
-    const head = document.createElement("div"), name = document.createElement("span");
-    head.className = "meta";
-    name.className = "who";
-    name.textContent = Lines.name(Lines.me) || "You";
-    head.append(name);
-    line.classList.add("first");
-    line.prepend(...picture ? [picture] : [], head);
-  }
-
-  /** @param {Message} message */
-  static describe({ kind, text }) {
-    if (kind === "message_edited") return `Your edit: ${text}`;
-    if (kind === "reaction_changed") return `Your reaction ${text.slice(1)}`;
-    return kind === "message_removed" ? "Removing your message" : `New description: ${text}`;
-  }
-
-  /** @param {Message} message */
-  line(message) {
-    const item = document.createElement("li"), body = document.createElement("div");
-    const isMessage = (message.kind ?? "message_sent") === "message_sent";
-    item.className = isMessage ? "m" : "m change"; // a change appears only if it takes long
-    body.className = "body";
-    body.textContent = isMessage ? message.text : Box.describe(message);
-    item.append(body);
-    if (!message.refused) return item;
-    const edit = document.createElement("button"), why = document.createElement("span");
-    why.className = "err";
-    why.textContent = message.refused;
-    edit.type = "button";
-    edit.textContent = "Edit";
-    edit.onclick = () => {
-      const { kind = "message_sent", about } = message;
-      if (about) this.answer({ kind, number: about, name: "a message", text: "" });
-      this.text = [message.text, this.text].filter(Boolean).join("\n");
-      this.outbox.drop(message);
-      this.area?.focus();
-    };
-    item.append(why, edit);
-    return item;
   }
 }

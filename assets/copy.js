@@ -35,12 +35,12 @@
   };
 
   document.addEventListener("copy", event => {
-    const { target, clipboardData } = event, selection = getSelection(), list = document.querySelector("#messages");
+    const { target, clipboardData } = event, selection = getSelection(), lists = [...document.querySelectorAll(Lines.LISTS)];
     const isField = target instanceof Element && target.matches("textarea, input");
-    if (isField || !clipboardData || !list || !selection?.rangeCount || selection.isCollapsed) return;
+    if (isField || !clipboardData || !selection?.rangeCount || selection.isCollapsed) return;
     const range = selection.getRangeAt(0), common = range.commonAncestorContainer;
     const place = common instanceof Element ? common : common.parentElement;
-    if (!place || !range.intersectsNode(list)) return;
+    if (!place || !lists.some(list => range.intersectsNode(list))) return;
     const part = /** @type {Element} */ (place.cloneNode());
     part.append(range.cloneContents());
     // A selection often ends at the beginning of the next message, before its text.

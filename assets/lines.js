@@ -1,12 +1,28 @@
-// Reads the messages in the log: who wrote one, what it says, and who reacted.
+// Reads the messages on the page: who wrote one, and what it says.
 /* exported Lines */
 
 class Lines {
+  /** The room's messages, and those of the open thread. */
+  static LISTS = ":is(#messages, #replies)";
+  static ALL = `${Lines.LISTS} > li`;
+
   /** The class of this reader's own name (side_add_mark on the server). */
   static get me() { return /** @type {HTMLElement | null} */ (document.querySelector("#missed"))?.dataset.me ?? ""; }
 
   /** @param {EventTarget | null} target @returns {HTMLElement | null} the message around an element */
-  static of(target) { return target instanceof Element ? target.closest("#messages > li") : null; }
+  static of(target) { return target instanceof Element ? target.closest(Lines.ALL) : null; }
+
+  /** A message can be in the room and in the thread. @param {number} [number] */
+  static find(number) { return [...document.querySelectorAll(`#m-${number}, #t-${number}`)]; }
+
+  /** The line of a message from the outbox, once it has arrived. Its class has the end of the id.
+   * @param {string} id @param {ParentNode | null} [list] */
+  static sent(id, list = document) { return list?.querySelector(`.c-${id.slice(-8)}`); }
+
+  /** @param {Element | null} element @returns {Element | null} the box that scrolls it */
+  static scroller(element) {
+    return !element || /auto|scroll/.test(getComputedStyle(element).overflowY) ? element : Lines.scroller(element.parentElement);
+  }
 
   /** @param {Element} line */
   static number(line) { return Number(line.id.slice(2)); }
@@ -35,7 +51,7 @@ class Lines {
   }
 
   /** Parts of a message that are not its text. */
-  static OTHER = ".day, .ava, .meta, .m > time, .sr, .edited, .reactions, .more";
+  static OTHER = ".day, .ava, .meta, .m > time, .sr, .edited, .reactions, .more, .pinned, .thread, pre > :is(em, button)";
   /** Parts that begin and end a line. */
   static BLOCKS = ".body, .clip, .quote, blockquote, pre, ul, ol, li";
 
@@ -75,32 +91,24 @@ class Lines {
   /** Replies may quote a removed message. The server sends only the newest of them again.
    * @param {number} number */
   static forget(number) {
-    for (const quote of document.querySelectorAll(`#messages .quote[href$="/${number}"]`)) quote.textContent = "a removed message";
+    for (const quote of document.querySelectorAll(`${Lines.LISTS} .quote[href$="/${number}"]`)) quote.textContent = "a removed message";
   }
 
   /** Drops the lines of the messages up to this one, and the quotes of them. @param {number} last */
   static cut(last) {
-    for (const line of document.querySelectorAll("#messages > li")) if (Number(line.id.slice(2)) <= last) line.remove();
-    for (const quote of document.querySelectorAll("#messages .quote"))
+    for (const line of document.querySelectorAll(Lines.ALL)) if (Lines.number(line) <= last) line.remove();
+    for (const quote of document.querySelectorAll(`${Lines.LISTS} .quote`))
       if (Number(quote.getAttribute("href")?.split("/").pop()) <= last) quote.textContent = "a removed message";
   }
 
   /** The name of the person with this class, if the page shows it. @param {string} mark */
   static name(mark) {
-    return mark && document.querySelector(`.people .${mark} .name, #messages .first.${mark} .who`)?.textContent;
+    return mark && document.querySelector(`.people .${mark} .name, ${Lines.LISTS} .first.${mark} .who`)?.textContent;
   }
 
-  /** @param {Element} reaction */
-  static emoji(reaction) { return reaction.textContent?.replace(/ \d+$/, "") ?? ""; }
-
-  /** "You, Kari and 2 others" @param {Element} reaction */
-  static people(reaction) {
-    const count = Number(/\d+$/.exec(reaction.textContent ?? "")?.[0]);
-    const marks = [...reaction.classList].filter(mark => mark !== "re");
-    const names = marks.map(mark => (mark === Lines.me ? "You" : Lines.name(mark))).filter(Boolean);
-    names.sort((a, b) => Number(b === "You") - Number(a === "You"));
-    const others = count - names.length;
-    if (others) names.push(names.length ? `${others} other${others === 1 ? "" : "s"}` : `${others} ${others === 1 ? "person" : "people"}`);
-    return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+  /** Marks the messages that mention the reader. Their private style has the classes of their name. */
+  static tint() {
+    const mine = [...document.querySelectorAll("#lt style")].flatMap(style => style.textContent?.match(/\.w-[0-9a-f]{4}\b/g) ?? []);
+    for (const mention of document.querySelectorAll(`${Lines.ALL}:not(.for-me) :is(${[".to-all", ...mine].join()})`)) Lines.of(mention)?.classList.add("for-me");
   }
 }

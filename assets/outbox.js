@@ -12,6 +12,11 @@
  * @property {string} text
  * @property {string} [kind]    type of the event that it makes; missing = message_sent
  * @property {number} [about]   number of the message that it changes or replies to
+ * @property {number} [thread]  the thread that it is written in
+ * @property {boolean} [in_room] a message in a thread also appears in the room
+ * @property {number} [panel]   a change was made in this thread; only the page uses it
+ * @property {boolean} [isTried] it was sent at least once, so the server may have it
+ * @property {string} [edit]    its new text, sent as an edit once its number is known
  * @property {string} [refused] the reason, if the server refused it for good
  *
  * @typedef {{number?: number, refused?: string, wait?: number}} Answer  docs/liveview.md
@@ -21,14 +26,18 @@ class Outbox {
   static PATIENCE_MS = 10_000; // without a reply, the message is sent again after this time
   static LEASE_MS = 15_000;    // if the sending tab is silent for this long, another one takes over
   static FRAME_MAX = 64_000;   // bytes; the server closes the connection after 64 KiB
+  static WATCH_MS = 86_400_000; // a withdrawn message is removed if it appears within this time
 
   /** @param {Store} store @param {string} person  prefix of this person's keys in the store */
   constructor(store, person) {
     this.store = store;
     this.start = `${person} message `;
     this.sender = `${person} sender`;
+    this.withdrawn = `${person} withdrawn `;
     this.tab = Math.random().toString(36).slice(2);
     this.onChange = () => {};
+    /** @type {(message: Message, number: number) => void} */
+    this.onSent = () => {};
     /** Called when the server refuses something that the message box cannot show.
      * @type {(message: Message, sentence: string) => void} */
     this.onRefused = () => {};
@@ -73,16 +82,53 @@ class Outbox {
    * @param {Message} message */
   static isText({ kind = "message_sent" }) { return kind === "message_sent" || kind === "message_edited"; }
 
-  /** @param {string} room @param {string} text @param {{kind?: string, about?: number}} [more] */
+  /** @param {string} room @param {string} text @param {Partial<Message>} [more] */
   add(room, text, more = {}) {
     /** @type {Message} */
-    const message = { id: this.newId(), room, text: Outbox.clean(text), ...more };
+    const message = { id: this.newId(), ...more, room, text: Outbox.clean(text) };
     if (new TextEncoder().encode(JSON.stringify(message)).length > Outbox.FRAME_MAX) {
       message.refused = `That message is too long: ${[...text].length} characters.`;
     }
     this.store.setItem(this.sender, `${this.tab} ${Date.now()}`); // the tab in use sends
     this.keep(message);
     this.send();
+  }
+
+  /** Returns the stored message, which the user may have changed or withdrawn. @param {string} [id] */
+  find(id) { return this.messages.find(message => message.id === id); }
+
+  /** Gives an unsent message a new text. An id that the server may have must keep its text.
+   * @param {Message} message @param {string} text */
+  change(message, text) {
+    if (message.isTried) this.keep({ ...message, edit: text });
+    else this.add(message.room, text, { ...message, edit: undefined, refused: undefined });
+  }
+
+  /** Stops sending a message. An earlier try may still succeed, so its id is kept for `arrived`.
+   * @param {Message} message */
+  withdraw({ id, room }) {
+    const message = this.find(id);
+    if (!message || message.isTried) this.store.setItem(this.withdrawn + id, JSON.stringify({ room, at: Date.now() }));
+    if (message) this.drop(message);
+  }
+
+  /** Removes the withdrawn messages that have arrived after all.
+   * @param {(id: string) => number | undefined} numberOf */
+  arrived(numberOf) {
+    for (const key of this.store.keys(this.withdrawn)) {
+      const { room, at } = JSON.parse(this.store.getItem(key) ?? "{}"), about = numberOf(key.slice(this.withdrawn.length));
+      if (about || Date.now() - at > Outbox.WATCH_MS) this.store.removeItem(key);
+      if (about) this.add(room, "", { kind: "message_removed", about });
+    }
+  }
+
+  /** @param {Message} message @param {number} number */
+  accept(message, number) {
+    const edit = this.find(message.id)?.edit;
+    this.drop(message);
+    this.onSent(message, number);
+    if (edit) this.add(message.room, edit, { kind: "message_edited", about: number, panel: message.thread });
+    this.arrived(id => (id === message.id ? number : undefined));
   }
 
   /** Removes NULs and replaces invalid characters, which a box can contain. @param {string} text */
@@ -111,7 +157,7 @@ class Outbox {
 
   /** @param {Message} message @param {string} refused */
   refuse(message, refused) {
-    if (Outbox.isText(message)) return this.keep({ ...message, refused });
+    if (Outbox.isText(message)) return this.keep({ ...message, refused, isTried: false });
     this.drop(message);
     this.onRefused(message, refused);
   }
@@ -123,11 +169,13 @@ class Outbox {
     this.isSending = true;
     let patience = Outbox.PATIENCE_MS;
     for (let message; this.ask && (message = next()) && this.maySend();) {
-      const answer = await this.ask(message, patience);
+      const asked = this.ask({ ...message, edit: undefined, isTried: undefined }, patience);
+      if (!message.isTried) this.keep({ ...message, isTried: true });
+      const answer = await asked, stored = this.find(message.id);
       patience = answer ? Outbox.PATIENCE_MS : 2 * patience; // the network may be slow
-      if (answer?.number) this.drop(message);
+      if (answer?.number) this.accept(message, answer.number);
       // The user may have removed the message in another tab meanwhile.
-      if (answer?.refused && next()?.id === message.id) this.refuse(message, answer.refused);
+      if (answer?.refused && stored) this.refuse(stored, answer.refused);
       if (answer?.wait) await new Promise(done => { setTimeout(done, answer.wait); });
     }
     this.isSending = false;

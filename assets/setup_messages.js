@@ -1,11 +1,24 @@
 // Writing messages, and what people can do with them.
-const box = new Box({ store, person, outbox, onTyping: () => { if (outbox.ask) say.push("typing", {}); } });
-const actions = new Actions({ box, outbox, markUnread, source: number => new Promise(resolve => {
-  if (!outbox.ask) return resolve(undefined);
-  say.push("source", { room: box.room, number }).receive("ok", ({ text }) => resolve(text)).receive("timeout", () => resolve(undefined));
-}) });
+const boxWorld = { store, person, outbox, onTyping: () => { if (outbox.ask) say.push("typing", {}); } };
+const box = new Box("room", boxWorld), replyBox = new Box("thread", boxWorld), boxes = [box, replyBox];
+
+/** Resolves to the server's reply about a message, or to {} without one.
+ * @param {string} event @param {number} number @returns {Promise<any>} */
+const askAbout = (event, number) => new Promise(resolve => {
+  if (!outbox.ask) return resolve({});
+  say.push(event, { room: Actions.room, number }, PATIENCE_MS).receive("ok", resolve).receive("timeout", () => resolve({}));
+});
+const reactions = new Reactions(async number => (await askAbout("reactors", number)).reactions ?? []);
+const actions = new Actions({ boxes, reactions, markUnread, open: path => live.js().patch(path),
+  source: async number => (await askAbout("source", number)).text });
+const messageBar = new MessageBar(actions);
+new LineKeys(actions, messageBar);
 say.on("removed", ({ number }) => forget(number));
-outbox.onChange = () => box.show();
+outbox.onChange = () => { for (const one of boxes) one.unsent.show(); };
+outbox.onSent = ({ id }, number) => {
+  box.sent(id, number);
+  for (const one of boxes) one.showAbout();
+};
 outbox.onRefused = (message, sentence) => {
   if (message.kind === "room_described") describe.ask(message.text, sentence);
   else actions.refused(message, sentence);
@@ -13,9 +26,9 @@ outbox.onRefused = (message, sentence) => {
 
 /** Deletes all that this browser has of a removed message. @param {number} number */
 function forget(number) {
-  const wasAbout = box.about?.number === number;
+  const wasAbout = boxes.some(one => one.about?.number === number);
   Lines.forget(number);
-  box.forget(number);
+  for (const one of boxes) one.forget(number);
   notices.forget(number);
   if (wasAbout) actions.tell("That message was removed.");
 }
@@ -26,7 +39,7 @@ const RECHECK_MS = 60_000;
 
 async function forgetRemoved() {
   const held = new Map([...notices.shown].map(([number, { room }]) => [number, room]));
-  for (const { room, about } of box.abouts) held.set(about.number, room);
+  for (const { room, about } of box.abouts) if (about.number) held.set(about.number, room);
   for (const { kind, about, room } of outbox.messages) if (about && kind === "message_edited") held.set(about, room);
   for (const [number, room] of held) {
     if (!outbox.ask) return;
@@ -36,12 +49,20 @@ async function forgetRemoved() {
 }
 setInterval(forgetRemoved, RECHECK_MS);
 
-const showBox = () => {
-  box.settle();
-  box.show();
+// All readers get the same HTML of a message. What needs a script, or differs between readers, is
+// added here.
+const showMessages = () => {
+  for (const one of boxes) one.settle();
+  Lines.tint();
+  actions.addButtons();
+  outbox.arrived(id => Number(Lines.sent(id)?.id.slice(2)));
 };
-hooks.start.push(showBox);
+hooks.start.push(showMessages);
 hooks.joined.push(forgetRemoved);
-hooks.afterPatch.push(showBox);
-// A message that has the focus keeps it, and with it the place of somebody without a mouse.
-hooks.beforeUpdate.push((from, to) => { if (from === document.activeElement && from.matches("#messages > li")) to.setAttribute("tabindex", "-1"); });
+hooks.afterPatch.push(showMessages);
+hooks.afterFrame.push(() => messageBar.place());
+hooks.beforeUpdate.push((from, to) => {
+  // A message that has the focus keeps it, and with it the place of somebody without a mouse.
+  if (from === document.activeElement && from.matches(Lines.ALL)) to.setAttribute("tabindex", "-1");
+  if (from === replyBox.inRoom) /** @type {HTMLInputElement} */ (to).checked = replyBox.inRoom.checked;
+});

@@ -1,0 +1,77 @@
+// Shows the unsent messages of a box below its log, until they appear in the log.
+/* exported Unsent */
+
+class Unsent {
+  /** @param {Box} box */
+  constructor(box) {
+    this.box = box;
+    /** @type {Element | null} the element that show() has filled */
+    this.list = null;
+    this.shown = ""; // what is in it
+  }
+
+  get messages() {
+    const { outbox, room, thread, lines } = this.box;
+    return outbox.messages.filter(one => one.room === room && (one.thread ?? one.panel) === thread && !Lines.sent(one.id, lines));
+  }
+
+  /** @param {Message} message */
+  static isNew({ kind = "message_sent" }) { return kind === "message_sent"; }
+
+  show() {
+    const list = document.querySelector(this.box.parts.unsent);
+    if (!list) return;
+    const { messages } = this, shown = JSON.stringify(messages.map(({ id, refused, text, edit }) => [id, refused, edit ?? text]));
+    if (list === this.list && shown === this.shown) return; // the user may be clicking a button in it
+    this.list = list;
+    this.shown = shown;
+    list.replaceChildren();
+    for (const message of messages) this.addLine(list, message);
+    const last = this.box.lines?.lastElementChild, first = list.querySelector(".m:not(.change)");
+    if (first && !(last && Lines.isOwn(last))) Unsent.addHead(first);
+  }
+
+  /** Adds the sender's name and picture, without which the line would belong to the person above.
+   * @param {Element} line */
+  static addHead(line) {
+    const own = Lines.me && document.querySelector(`${Lines.LISTS} .first.${Lines.me} .ava`), head = Ask.add(line, "div", "", "meta");
+    Ask.add(head, "span", Lines.name(Lines.me) || "You", "who");
+    line.classList.add("first");
+    line.prepend(...own ? [own.cloneNode(true)] : [], head);
+  }
+
+  /** @param {Message} message */
+  static describe({ kind, text, edit }) {
+    return {
+      message_edited: `Your edit: ${text}`,
+      reaction_changed: `Your reaction ${text.slice(1)}`,
+      message_removed: "Removing your message",
+      message_pinned: text === "yes" ? "Pinning a message" : "Unpinning a message",
+      room_described: `New description: ${text}`,
+    }[kind ?? ""] ?? edit ?? text;
+  }
+
+  /** @param {Element} list @param {Message} message */
+  addLine(list, message) {
+    const { box } = this, isNew = Unsent.isNew(message);
+    const item = Ask.add(list, "li", "", isNew ? "m unsent" : "m unsent change"); // a change appears only if it takes long
+    Ask.add(item, "div", Unsent.describe(message), "body");
+    const state = Ask.add(item, "div", "", "why");
+    Ask.add(state, "span", message.refused ?? "Not sent yet", message.refused && "err");
+    if (!isNew && !message.refused) return;
+    const withdraw = () => {
+      if (box.about?.id === message.id) box.cancel();
+      box.outbox.withdraw(message);
+      box.area?.focus();
+    };
+    Ask.button(state, "Edit", () => {
+      const { kind = "message_sent", about, text, edit } = message;
+      withdraw();
+      if (about) box.answer({ kind, number: about, name: "a message", text: "" });
+      else if (box.isEditing) box.cancel();
+      if (box.inRoom) box.inRoom.checked = !!message.in_room;
+      box.text = [edit ?? text, box.text].filter(Boolean).join("\n");
+    });
+    Ask.button(state, "Discard", withdraw);
+  }
+}
