@@ -3,6 +3,7 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "live/channel.h"
+#include "live/reactors.h"
 
 enum { REPLY_MAX = 2048 };
 
@@ -127,28 +128,55 @@ static void on_say(struct channel *channel, const struct request *request, uint3
     channel->host->say(channel->host->owner, channel, saying, &command);
 }
 
-/* {"room":"/lobby","number":48214} */
-static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
+static void reply_ok(struct channel *channel, const struct request *request, struct slice response)
+{
+    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", response);
+}
+
+/* Reads {"room":"/lobby","number":48214}. Returns NULL if it is invalid, or if the user may not read
+ * the room. */
+static struct room_access *read_place(struct channel *channel, const struct json *payload,
+                                      uint64_t *number)
 {
     struct live_route address;
-    struct room_access *room = NULL;
+    int64_t given = 0;
+    if (!json_to_i64(json_get(payload, "number"), &given) || given <= 0 ||
+        channel_find(channel, json_slice(json_get(payload, "room")), &address) != LIVE_FOUND)
+        return NULL;
+    *number = (uint64_t)given;
+    return room_access_new(live_accounts(channel->host), live_catalog(channel->host),
+                           &channel->session.principal, live_route_room(&address));
+}
+
+static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
     struct buf text, response;
-    int64_t number = 0;
+    uint64_t number = 0;
+    struct room_access *room = wait_ms > 0 ? NULL : read_place(channel, request->payload, &number);
     buf_init(&text, CHAT_TEXT_MAX);
     buf_init(&response, 8 * CHAT_TEXT_MAX);
     buf_add_char(&response, '{');
-    if (wait_ms == 0 && json_to_i64(json_get(request->payload, "number"), &number) && number > 0 &&
-        channel_find(channel, json_slice(json_get(request->payload, "room")), &address) ==
-            LIVE_FOUND)
-        room = room_access_new(live_accounts(channel->host), live_catalog(channel->host),
-                               &channel->session.principal, live_route_room(&address));
-    if (room != NULL && channel->host->source(channel->host->owner, room, (uint64_t)number, &text))
+    if (room != NULL && channel->host->source(channel->host->owner, room, number, &text))
         json_add_text(&response, "text", buf_slice(&text));
     room_access_unref(room);
     buf_add_char(&response, '}');
-    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
+    reply_ok(channel, request, buf_slice(&response));
     buf_close(&response);
     buf_close(&text);
+}
+
+static void on_reactors(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct buf response;
+    uint64_t number = 0;
+    struct room_access *room = wait_ms > 0 ? NULL : read_place(channel, request->payload, &number);
+    buf_init(&response, RESPONSE_MAX);
+    buf_add(&response, slice_of("{\"reactions\":["));
+    if (room != NULL) reactors_add(&response, channel, room, number);
+    room_access_unref(room);
+    buf_add(&response, slice_of("]}"));
+    reply_ok(channel, request, buf_slice(&response));
+    buf_close(&response);
 }
 
 /* {"text":"ka"} */
@@ -168,7 +196,7 @@ static void on_complete(struct channel *channel, const struct request *request, 
         json_add_text(&response, "name", account_name(found));
     }
     buf_add_char(&response, '}');
-    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
+    reply_ok(channel, request, buf_slice(&response));
     buf_close(&response);
 }
 
@@ -232,12 +260,14 @@ void say_receive(struct channel *channel, const struct request *request)
         on_say(channel, request, wait_ms);
     } else if (slice_is(request->event, "source")) {
         on_source(channel, request, wait_ms);
+    } else if (slice_is(request->event, "reactors")) {
+        on_reactors(channel, request, wait_ms);
     } else if (slice_is(request->event, "complete")) {
         on_complete(channel, request, wait_ms);
     } else {
         if (slice_is(request->event, "typing") && wait_ms == 0) on_typing(channel);
         if (slice_is(request->event, "look") && wait_ms == 0) on_look(channel, request);
         if (slice_is(request->event, "follow") && wait_ms == 0) on_follow(channel, request);
-        channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", slice_of("{}"));
+        reply_ok(channel, request, slice_of("{}"));
     }
 }

@@ -1,0 +1,14 @@
+/* The names of the people who reacted to a message, for the topic "say".
+ *
+ * A reaction keeps only sender ids. With accounts, each id has a name. An open cluster has no table
+ * of names, so some are missing there. One web thread.
+ */
+#pragma once
+#include "live/channel.h"
+
+enum { REACTORS_NAMED_MAX = 50 }; /* for one emoji */
+
+/* Adds {"emoji":"👍","names":["Kari"],"count":3} for each reaction, with commas between them. Adds
+ * nothing unless the room has a message with this number. */
+void reactors_add(struct buf *out, const struct channel *channel, const struct room_access *room,
+                  uint64_t number);
