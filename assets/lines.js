@@ -21,7 +21,7 @@ class Lines {
 
   /** @param {Element | null} element @returns {Element | null} the box that scrolls it */
   static scroller(element) {
-    return !element || /auto|scroll/.test(getComputedStyle(element).overflowY) ? element : Lines.scroller(element.parentElement);
+    return !element?.parentElement || /auto|scroll/.test(getComputedStyle(element).overflowY) ? element : Lines.scroller(element.parentElement);
   }
 
   /** @param {Element} line */
