@@ -72,10 +72,19 @@ else()
 endif()
 target_include_directories(livetea_llhttp SYSTEM INTERFACE ${LLHTTP_INCLUDE})
 
-# The stock browser clients, in the versions of package-lock.json. scripts/setup fetches their npm
-# packages. Without a network, -DLIVETEA_CLIENTS=DIR names a folder with the two files.
+# The stock browser clients, the icons and the emoji, in the versions of package-lock.json.
+# scripts/setup fetches their npm packages. Without a network, -DLIVETEA_CLIENTS=DIR names a folder
+# with the four packages, or with just these parts of them.
 set(LIVETEA_CLIENTS ${CMAKE_SOURCE_DIR}/node_modules CACHE PATH
-    "Folder with phoenix.min.js and phoenix_live_view.min.js, or with their npm packages")
+    "Folder with phoenix.min.js, phoenix_live_view.min.js, emoji.json and icons/, or with their npm packages")
+find_file(emoji_json emoji.json PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES emoji-datasource NO_DEFAULT_PATH NO_CACHE)
+if(NOT emoji_json)
+    message(FATAL_ERROR "emoji.json of emoji-datasource is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
+endif()
+find_path(lucide_icons search.svg PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES lucide-static/icons icons NO_DEFAULT_PATH NO_CACHE)
+if(NOT lucide_icons)
+    message(FATAL_ERROR "The folder icons of lucide-static is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
+endif()
 file(READ package-lock.json lock)
 string(JSON LIVETEA_CLIENT_VERSION GET "${lock}" packages node_modules/phoenix_live_view version)
 foreach(client phoenix phoenix_live_view)

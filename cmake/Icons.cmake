@@ -3,7 +3,7 @@
 set(names)
 foreach(user ${USERS})
     file(READ ${user} text)
-    string(REGEX MATCHALL "[ \"]i-[a-z][a-z0-9-]+" found "${text}")
+    string(REGEX MATCHALL "[ \"]i-[a-z][a-z0-9-]*" found "${text}")
     list(TRANSFORM found REPLACE "^.i-" "")
     list(APPEND names ${found})
 endforeach()

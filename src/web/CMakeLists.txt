@@ -14,7 +14,7 @@ file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*.js ${CMAKE_SOURCE_DIR}/src/pa
 set(ICONS_CSS ${CMAKE_CURRENT_BINARY_DIR}/icons.css)
 add_custom_command(
     OUTPUT ${ICONS_CSS}
-    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${ICONS_CSS} -DICONS=${LIVETEA_CLIENTS}/lucide-static/icons
+    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${ICONS_CSS} -DICONS=${lucide_icons}
         "-DUSERS=${ICON_USERS}" -P ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
     DEPENDS ${ICON_USERS} ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
     COMMENT "Collecting the icons" VERBATIM)

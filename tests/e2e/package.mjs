@@ -39,6 +39,8 @@ function buildArchive() {
   for (const name of ['phoenix', 'phoenix_live_view']) {
     fs.copyFileSync(path.join(top, `node_modules/${name}/priv/static/${name}.min.js`), path.join(clients, `${name}.min.js`));
   }
+  fs.copyFileSync(path.join(top, 'node_modules/emoji-datasource/emoji.json'), path.join(clients, 'emoji.json'));
+  fs.cpSync(path.join(top, 'node_modules/lucide-static/icons'), path.join(clients, 'icons'), { recursive: true });
   // An isolated network proves that nothing is downloaded, but only root can create one. `nice`
   // lets other tests go first.
   const offline = ['-n', '19', ...(process.getuid() === 0 ? ['unshare', '--net'] : []), 'cmake'];
@@ -140,8 +142,12 @@ describe('the Debian package', () => {
   });
 
   test('needs no npm: setup fetches the clients from the registry that npm is set to, and takes no other files', async t => {
-    const names = ['phoenix', 'phoenix_live_view'];
-    const archives = new Map(names.map(name => [name, run('tar', ['-cz', '-C', path.join(top, 'node_modules'), name], { encoding: 'buffer' })]));
+    const parts = { 'lucide-static': ['LICENSE', 'icons'], 'emoji-datasource': ['LICENSE', 'emoji.json'] };
+    const names = ['phoenix', 'phoenix_live_view', ...Object.keys(parts)];
+    const needed = name => parts[name]?.map(part => `${name}/${part}`) ?? [name];
+    // As in npm's archives, all files are in the folder "package".
+    const archives = new Map(names.map(name => [name, run('tar', ['-cz', '-C', path.join(top, 'node_modules'), `--transform=s,^${name},package,`,
+      ...needed(name), ...(parts[name] ? [`${name}/README.md`] : [])], { encoding: 'buffer' })]));
     const lock = JSON.parse(fs.readFileSync(path.join(source, 'package-lock.json'), 'utf8'));
     const entry = name => lock.packages[`node_modules/${name}`];
     const writeLock = () => fs.writeFileSync(path.join(source, 'package-lock.json'), `${JSON.stringify(lock, null, 2)}\n`);
@@ -164,7 +170,8 @@ describe('the Debian package', () => {
     const { code, out } = await setup();
     assert.equal(code, 0, out);
     assert.deepEqual(asked, names.map(name => `/npm/${name}/-/${name}-${entry(name).version}.tgz`));
-    for (const name of names) run('diff', ['-r', path.join(top, 'node_modules', name), path.join(source, 'node_modules', name)]);
+    for (const part of names.flatMap(needed)) run('diff', ['-r', path.join(top, 'node_modules', part), path.join(source, 'node_modules', part)]);
+    for (const name of Object.keys(parts)) assert.deepEqual(fs.readdirSync(path.join(source, 'node_modules', name)).sort(), parts[name]);
 
     entry('phoenix').integrity = entry('phoenix_live_view').integrity;
     writeLock();
