@@ -1,11 +1,23 @@
-// Lists to choose from, and keys that are typed while a page opens.
-const early = new Early(keys => box.type(keys));
-new People({
-  findLogin: text => new Promise(resolve => {
+// Lists to choose from, keys for the whole page, and keys that are typed while a page opens.
+{
+  /** Resolves to the reply, or to {} without a connection.
+   * @param {string} event @param {object} payload @returns {Promise<any>} */
+  const request = (event, payload) => new Promise(resolve => {
     if (!outbox.ask) return resolve({});
-    say.push("complete", { text }).receive("ok", resolve).receive("timeout", () => resolve({}));
-  }),
-  openDirect: person => push("direct", person, () => {}),
-});
+    say.push(event, payload).receive("ok", resolve).receive("error", () => resolve({})).receive("timeout", () => resolve({}));
+  });
+  /** The list of all rooms is no live page. A link to it reaches the node that serves this one.
+   * @param {string} href */
+  const go = href => {
+    if (!href.startsWith("/-/rooms")) return live.js().patch(href);
+    const link = document.body.appendChild(Options.make("a", { href }));
+    link.click();
+    link.remove();
+  };
+  const directory = new Directory(request), { options } = new Completion(directory);
+  new Shortcuts({ go, finder: new Finder({ directory, go, early: new Early(keys => box.type(keys)) }) });
+  new People(who => push("direct", who, () => {}));
+  Emoji.world = { store, person, request };
 
-hooks.afterFrame.push(() => early.show());
+  hooks.beforeUpdate.push((from, to) => { if (from === options.field) options.describe(to); });
+}

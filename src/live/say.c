@@ -3,6 +3,8 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "live/channel.h"
+#include "live/directory.h"
+#include "live/emoji_list.h"
 #include "live/reactors.h"
 
 enum { REPLY_MAX = 2048 };
@@ -46,7 +48,8 @@ void say_responded(struct saying *saying, const struct say_response *result)
             info.room = result->command->room;
             info.text = result->command->text;
         }
-        if (result->number != 0 && channel->live != NULL) live_inform(channel->live, NULL, &info);
+        if (result->number != 0 && channel->live != NULL && is_conversation_kind(info.command))
+            live_inform(channel->live, NULL, &info);
         reply(channel, &saying->join_ref, &saying->ref, result);
     }
     mem_free(saying);
@@ -93,6 +96,19 @@ static bool read_kind(struct command *command, const struct json *payload)
            (event_find_kind(name, &command->kind) && is_conversation_kind(command->kind));
 }
 
+/* Passes a command to the host. say_responded answers the request. */
+static void submit(struct channel *channel, const struct request *request,
+                   const struct command *command)
+{
+    struct saying *saying = mem_new(sizeof *saying);
+    *saying = (struct saying){.channel = channel, .next = channel->sayings};
+    live_ref_set(&saying->join_ref, request->join_ref);
+    live_ref_set(&saying->ref, request->ref);
+    channel->sayings = saying;
+    channel->sayings_count++;
+    channel->host->say(channel->host->owner, channel, saying, command);
+}
+
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
 static void on_say(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
@@ -119,13 +135,7 @@ static void on_say(struct channel *channel, const struct request *request, uint3
         return;
     }
     command.room = live_route_room(&address);
-
-    struct saying *saying = mem_new(sizeof *saying);
-    *saying = (struct saying){
-        .channel = channel, .next = channel->sayings, .join_ref = join_ref, .ref = ref};
-    channel->sayings = saying;
-    channel->sayings_count++;
-    channel->host->say(channel->host->owner, channel, saying, &command);
+    submit(channel, request, &command);
 }
 
 static void reply_ok(struct channel *channel, const struct request *request, struct slice response)
@@ -179,7 +189,7 @@ static void on_reactors(struct channel *channel, const struct request *request, 
     buf_close(&response);
 }
 
-/* {"text":"ka"} */
+/* {"text":"ka"}. Only pages of earlier releases send it. */
 static void on_complete(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
     struct slice typed = json_slice(json_get(request->payload, "text"));
@@ -198,6 +208,80 @@ static void on_complete(struct channel *channel, const struct request *request, 
     buf_add_char(&response, '}');
     reply_ok(channel, request, buf_slice(&response));
     buf_close(&response);
+}
+
+/* The user's account, or NULL in an open cluster. */
+static const struct account *user_of(const struct channel *channel)
+{
+    const struct principal *principal = &channel->session.principal;
+    if (principal->kind != PRINCIPAL_ACCOUNT) return NULL;
+    return accounts_find(live_accounts(channel->host), &principal->id);
+}
+
+/* {"text":"ka"} */
+static void on_find(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct directory_query query = {.accounts = live_accounts(channel->host),
+                                    .catalog = live_catalog(channel->host),
+                                    .reader = user_of(channel),
+                                    .typed = json_slice(json_get(request->payload, "text"))};
+    struct buf response;
+    if (channel->live != NULL && channel->live->state == LIVE_MOUNTED)
+        room_id_of(&query.room, live_route_room(&channel->live->address));
+    buf_init(&response, RESPONSE_MAX);
+    buf_add_char(&response, '{');
+    if (wait_ms == 0 && query.reader != NULL) {
+        directory_add_rooms(&response, &query);
+        directory_add_people(&response, &query);
+    }
+    buf_add_char(&response, '}');
+    reply_ok(channel, request, buf_slice(&response));
+    buf_close(&response);
+}
+
+static void open_direct(struct channel *channel, const struct request *request,
+                        const struct account *user, const struct account *other)
+{
+    struct command command = {.kind = EVENT_ROOM_CREATED};
+    struct id_list people;
+    struct buf key, body;
+    uint8_t random[10];
+    buf_init(&key, ROOM_MAX);
+    buf_init(&body, CHAT_TEXT_MAX);
+    directory_add_direct(&key, &people, user, other);
+    id_list_add(&body, &people);
+    command.room = buf_slice(&key);
+    command.text = buf_slice(&body);
+    channel->host->random(channel->host->owner, random, sizeof random);
+    command_id_make(&command.id, channel->host->wall_ms(channel->host->owner), random);
+    if (catalog_find(live_catalog(channel->host), command.room) != NULL)
+        reply_ok(channel, request, slice_of("{\"exists\":true}"));
+    else
+        submit(channel, request, &command);
+    buf_close(&body);
+    buf_close(&key);
+}
+
+/* {"login":"kari"} */
+static void on_direct(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct slice login = json_slice(json_get(request->payload, "login"));
+    const struct account *user = user_of(channel), *other = NULL;
+    bool is_busy = wait_ms > 0 || channel->sayings_count >= EVENTS_PENDING_MAX;
+    if (!is_busy && user != NULL && login.len > 0)
+        other = accounts_find_login(live_accounts(channel->host), login);
+    if (other != NULL)
+        open_direct(channel, request, user, other);
+    else
+        reply_ok(channel, request, slice_of("{}"));
+}
+
+/* The list is as large as a page, so it counts as a join. */
+static void on_emoji(struct channel *channel, const struct request *request)
+{
+    bool may = channel_take(channel, &channel->joins_full_ms, CHANNEL_JOINS_MAX,
+                            CHANNEL_JOIN_EVERY_MS) == 0;
+    reply_ok(channel, request, slice_from(may ? (const char *)emoji_list : "{}"));
 }
 
 static void on_typing(struct channel *channel)
@@ -262,6 +346,12 @@ void say_receive(struct channel *channel, const struct request *request)
         on_source(channel, request, wait_ms);
     } else if (slice_is(request->event, "reactors")) {
         on_reactors(channel, request, wait_ms);
+    } else if (slice_is(request->event, "find")) {
+        on_find(channel, request, wait_ms);
+    } else if (slice_is(request->event, "direct")) {
+        on_direct(channel, request, wait_ms);
+    } else if (slice_is(request->event, "emoji")) {
+        on_emoji(channel, request);
     } else if (slice_is(request->event, "complete")) {
         on_complete(channel, request, wait_ms);
     } else {

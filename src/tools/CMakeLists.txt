@@ -1,6 +1,8 @@
-# Programs that run during the build. They link none of the product's libraries.
+# Programs that run during the build. Of the product's libraries they may link only base.
 add_executable(livetea_embed embed.c)
 target_link_libraries(livetea_embed PRIVATE livetea_compiler PkgConfig::ZLIB PkgConfig::BROTLI PkgConfig::CRYPTO)
+add_executable(livetea_emoji emoji.c)
+target_link_libraries(livetea_emoji PRIVATE livetea_compiler livetea_base)
 add_executable(livetea_heexc heexc.c heexc_blocks.c heexc_source.c heexc_write.c)
 target_link_libraries(livetea_heexc PRIVATE livetea_compiler)
 target_include_directories(livetea_heexc PRIVATE ${CMAKE_SOURCE_DIR}/src)

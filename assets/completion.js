@@ -1,0 +1,161 @@
+// Completes @people, #rooms and :emoji: in message boxes, and handles their emoji button.
+/* exported Completion */
+
+class Completion {
+  /** @param {Directory} directory */
+  constructor(directory) {
+    this.directory = directory;
+    /** @type {Options<Choice>} each value is the text to insert */
+    this.options = new Options("complete", "Suggestions", choice => this.choose(choice));
+    this.options.list.popover = "manual";
+    document.body.append(this.options.list); // outside the part that the server updates
+    /** @type {HTMLTextAreaElement | null} */
+    this.area = null;
+    this.word = ""; // that the list is for, with its sign
+    this.before = ""; // the text up to the cursor, when the list was made
+    this.dismissed = ""; // the same up to the sign of a word whose list was closed with Escape
+    this.waiting = 0; // answers that the server still owes
+    this.hasEnter = false; // it was pressed meanwhile
+    addEventListener("keydown", event => this.onKey(event), true);
+    document.addEventListener("input", event => this.onInput(/** @type {InputEvent} */ (event)));
+    document.addEventListener("focusout", () => this.close());
+    document.addEventListener("selectionchange", () => this.check());
+    addEventListener("resize", () => this.check());
+    document.addEventListener("click", async ({ target }) => {
+      const button = target instanceof Element && target.closest(".add-emoji"), area = button && button.closest(".box")?.querySelector("textarea");
+      const emoji = area && await Emoji.choose(button);
+      if (emoji) Completion.replace(area, area.selectionStart, area.selectionEnd, emoji);
+    });
+  }
+
+  /** Unlike setRangeText, this can be undone with Ctrl+Z.
+   * @param {HTMLTextAreaElement} area @param {number} start @param {number} end @param {string} text */
+  static replace(area, start, end, text) {
+    area.focus({ preventScroll: true });
+    area.setSelectionRange(start, end);
+    document.execCommand("insertText", false, text);
+  }
+
+  /** Does the text end in code or in a URL? @param {string} text */
+  static isLiteral(text) { return /`|(:\/\/|www\.)\S*$/.test(text.replace(/(`+)[^]*?\1/g, " ")); }
+
+  get typed() { return this.area?.value.slice(0, this.area.selectionEnd) ?? ""; }
+
+  /** @param {InputEvent} event */
+  onInput({ target, data, isComposing }) {
+    if (!(target instanceof HTMLTextAreaElement && target.closest(".box"))) return;
+    this.options.field = this.area = target;
+    const before = this.before = this.typed, isText = !Completion.isLiteral(before);
+    // A colon after a letter, a digit or a colon is part of a time or an address. One letter after
+    // it is a smiley such as :D.
+    const word = isText && /(?:(?<!\w)[@#][^\s@#]*|(?<![\p{L}\p{N}:]):[\w+-]{2,})$/u.exec(before)?.[0] || "";
+    const name = isText && !isComposing && data?.endsWith(":") && /(?<![\p{L}\p{N}:]):([\w+-]+):$/u.exec(before)?.[1];
+    if (!word) this.dismissed = "";
+    this.word = this.dismissed === before.slice(0, before.length - word.length + 1) ? "" : word;
+    this.show();
+    if (name) this.convert(target, name);
+    if (this.word[0] === ":" && !Emoji.all.length) this.wait(Emoji.load());
+    if (/^[@#]/.test(this.word) && People.haveAccounts) this.wait(this.directory.find(word.slice(1)));
+  }
+
+  /** Replaces a name that was typed in full. The user may type on while the emoji load.
+   * @param {HTMLTextAreaElement} area @param {string} name */
+  convert(area, name) {
+    const code = `:${name}:`, tail = area.selectionEnd - code.length;
+    this.wait(Emoji.load().then(() => {
+      // Earlier names may have become emoji meanwhile, so the name may be further left now.
+      const choice = Emoji.named(name.toLowerCase()), at = area.value.lastIndexOf(code, tail);
+      if (!choice || at < 0 || area !== document.activeElement || Completion.isLiteral(area.value.slice(0, at))) return;
+      const rest = area.value.length - area.selectionEnd;
+      Completion.replace(area, at, at + code.length, Emoji.use(choice));
+      area.setSelectionRange(area.value.length - rest, area.value.length - rest);
+    }));
+  }
+
+  /** @param {Promise<unknown>} answer */
+  async wait(answer) {
+    this.waiting++;
+    await answer;
+    this.waiting--;
+    this.show(true);
+    if (!this.waiting) this.passEnter();
+  }
+
+  /** @returns {Choice[]} */
+  list() {
+    const { word, directory } = this, wanted = Options.fold(word.slice(1));
+    if (word[0] === ":") return Emoji.find(word.slice(1), 1.5);
+    // The title of a private room is no link, and other readers may not know it.
+    /** @type {Choice[]} */
+    const all = word[0] === "#" ? directory.rooms.filter(({ path }) => path[1] !== "~").map(({ name }) => ({ value: `#${name}`, icon: "i-hash", label: name })) : [
+      ...directory.people.map(({ name, login }) => ({ value: `@${login ?? name}`, icon: "sign person", label: name, detail: login && `@${login}` })),
+      { value: "@all", icon: "i-at-sign", label: "all", detail: "everybody in this room" }];
+    // "#1" is a number far more often than the start of a room's second word.
+    return Options.best(all, ({ value, label }) => value.toLowerCase() === word.toLowerCase() ? 5 :
+      Math.max(Options.rank(label, wanted), Options.rank(value.slice(1), wanted)), /^#\d|^.[-_.]/.test(word) ? 4 : 2);
+  }
+
+  show(isLate = false) {
+    this.options.show(this.word ? this.list().slice(0, 8) : [], isLate);
+    this.check();
+  }
+
+  close() {
+    this.word = "";
+    this.show();
+  }
+
+  /** Places the list above its box, or closes it if the cursor has left the word. */
+  check() {
+    const { list, chosen } = this.options;
+    if (this.word && (this.typed !== this.before || !this.area?.isConnected)) return this.close();
+    const place = chosen && this.area?.closest(".box")?.getBoundingClientRect();
+    list.togglePopover(!!place);
+    if (place) Object.assign(list.style, { left: `${place.left}px`, top: `${place.top - 6}px`, maxWidth: `${place.width}px`, maxHeight: `${place.top - 14}px` });
+  }
+
+  /** @param {Choice} choice */
+  choose(choice) {
+    const { area, word, before } = this;
+    if (!area) return;
+    const text = word[0] === ":" ? Emoji.use(choice) : choice.value, hasBlank = area.value[before.length] === " ";
+    Completion.replace(area, before.length - word.length, before.length + Number(hasBlank), `${text} `);
+  }
+
+  /** Presses the Enter key that has waited for the server. */
+  passEnter() {
+    if (!this.hasEnter) return;
+    this.hasEnter = false;
+    this.area?.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true }));
+  }
+
+  /** @param {KeyboardEvent} event */
+  onKey(event) {
+    if (event.target !== this.area || Chooser.isComposing(event)) return;
+    this.passEnter();
+    this.check();
+    if (!this.use(event)) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  }
+
+  /** Returns true if the key is for the list. @param {KeyboardEvent} event */
+  use(event) {
+    const { key, shiftKey } = event, { options, word, before } = this, { chosen } = options;
+    if (key === "Enter" && !shiftKey) {
+      // A name that is complete needs no second Enter, and a lone "#" is just a character.
+      if (chosen && (chosen.value === word || (word === "#" && !options.isMoved))) return false;
+      if (!chosen && this.waiting && event.isTrusted && !Box.isTouched()) return this.hasEnter = true;
+    }
+    if (!chosen) return false;
+    if (key === "Escape") {
+      this.dismissed = before.slice(0, before.length - word.length + 1);
+      this.close();
+    } else if (key === "Tab" && !shiftKey) {
+      this.choose(chosen);
+    } else {
+      return options.onKey(event);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,41 @@
+// The rooms and people that lists can offer: those on the page, and those that the server has found.
+/* exported Directory */
+
+/** @typedef {{name: string, path: string, login?: string}} Entry */
+
+class Directory {
+  /** @param {(event: string, payload: object) => Promise<any>} request */
+  constructor(request) {
+    this.request = request;
+    /** @type {{rooms?: Entry[], people?: Entry[]}} the server's last answer */
+    this.found = {};
+    this.asked = 0;
+  }
+
+  /** The rooms in the page's own list, in its order. */
+  static get listed() {
+    return [...document.querySelectorAll('li[id^="/"]')].map(row => ({
+      path: row.id,
+      name: (row.querySelector(".name bdi") ?? row.querySelector(".name"))?.textContent ?? "",
+      isDirect: !!row.querySelector(".person"),
+      isUnread: getComputedStyle(row).getPropertyValue("--w").trim() === "700",
+      isOpen: decodeURI(row.id) === decodeURI(`/${location.pathname.split("/")[1]}`),
+    }));
+  }
+
+  /** @returns {(Entry & {isDirect?: boolean, isUnread?: boolean, isOpen?: boolean})[]} */
+  get rooms() { return [...Directory.listed, ...this.found.rooms ?? []]; }
+
+  /** An open cluster has no list of people, so there they are those who are here or wrote lately.
+   * @returns {Entry[]} */
+  get people() {
+    if (People.haveAccounts) return this.found.people ?? [];
+    return [...document.querySelectorAll(".people .name, .m .who:not(#outgoing *)")].reverse().map(({ textContent }) => ({ name: textContent ?? "", path: "" }));
+  }
+
+  /** Asks the server for more. @param {string} text */
+  async find(text) {
+    const asked = ++this.asked, found = await this.request("find", { text });
+    if (asked === this.asked) this.found = found;
+  }
+}

@@ -1,0 +1,106 @@
+// Ctrl+K: a dialog that opens a room, a direct conversation or the search.
+/* exported Finder */
+
+/** @typedef {Choice & {login?: string, act?: () => void}} Destination  its value is a path */
+
+class Finder {
+  /**
+   * @param {object} world
+   * @param {Directory} world.directory
+   * @param {Early} world.early
+   * @param {(path: string) => void} world.go
+   */
+  constructor({ directory, early, go }) {
+    this.directory = directory;
+    this.early = early;
+    this.go = go;
+    /** @type {Options<Destination>} */
+    this.options = new Options("found", "Rooms and people", choice => this.choose(choice));
+    this.field = Chooser.field(this.options, `Find a room${People.haveAccounts ? " or a person" : ""}, or search`);
+    this.field.oninput = () => this.find();
+    this.refusal = Options.make("p", { className: "refusal", role: "alert" });
+    /** @type {HTMLDialogElement | undefined} */
+    this.dialog = undefined;
+    /** @type {Promise<void> | undefined} until the server has answered */
+    this.finding = undefined;
+    // The link and the home page's field are there for browsers without JavaScript.
+    for (const type of ["click", "input"]) addEventListener(type, event => {
+      const opener = event.target instanceof Element && event.target.closest(".find, #room");
+      if (!opener) return;
+      event.preventDefault();
+      event.stopPropagation();
+      this.open(opener instanceof HTMLInputElement ? opener.value : "");
+      if (opener instanceof HTMLInputElement) opener.value = "";
+    }, true);
+  }
+
+  /** Names that no room can have, because routes begin with them (src/chat/room.c). */
+  static RESERVED = /^(api|assets|cluster|favicon\.ico|livez?|metrics|readyz|rooms|robots\.txt|session|status)$/;
+
+  open(text = "", refusal = "") {
+    const { field, options } = this;
+    if (this.dialog?.open) return;
+    field.value = text;
+    this.directory.found = {};
+    this.dialog = Chooser.open("finder", "Find", [Chooser.head(field), this.refusal, options.list], event => event.target === field && options.onKey(event));
+    this.find();
+    this.refusal.textContent = refusal;
+  }
+
+  get typed() { return this.field.value.trim().replace(/^[#@]/, ""); }
+
+  find() {
+    this.refusal.textContent = "";
+    this.options.show(this.list());
+    if (!People.haveAccounts) return;
+    const finding = this.finding = this.directory.find(this.typed).then(() => {
+      if (finding !== this.finding) return;
+      this.finding = undefined;
+      this.options.show(this.list(), true);
+    });
+  }
+
+  /** @returns {Destination[]} */
+  list() {
+    const { typed, directory } = this, text = this.field.value.trim(), wanted = Options.fold(typed);
+    const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@")).map(({ name, path, isDirect, isUnread, isOpen }) => ({
+      value: path, label: name, icon: isDirect ? "sign person" : path[1] === "~" ? "sign lock" : "i-hash", detail: isUnread && !isOpen ? "unread" : "", isOpen }));
+    const people = text[0] === "#" ? [] : directory.people.filter(({ login }) => login).map(({ name, path, login }) => ({
+      value: path, label: name, icon: "sign person", detail: `@${login}`, login }));
+    /** @param {Destination & {isOpen?: boolean}} choice */
+    const rank = ({ label, login, detail, isOpen }) => {
+      if (!wanted) return isOpen ? 1 : detail === "unread" ? 3 : 2;
+      return Math.max(Options.rank(label, wanted), login ? Options.rank(login, wanted) : 0);
+    };
+    /** @type {Destination[]} */
+    const list = Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);
+    const name = typed.normalize().toLowerCase().replace(/\s+/g, "-"), query = encodeURIComponent(name);
+    const isFree = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}_.-]{0,63}$/u.test(name) && !Finder.RESERVED.test(name) && text[0] !== "@" &&
+      !rooms.some(({ label }) => label === name);
+    // An open cluster's page lists only the most active rooms, so the room may exist.
+    if (isFree && !People.haveAccounts) list.push({ value: `/${query}`, icon: "i-plus", label: `Create or open #${name}` });
+    if (isFree && People.haveAccounts) list.push({ value: `/-/rooms?q=${query}`, icon: "i-plus", label: `Create #${name}` });
+    if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search", label: `Search messages for “${text}”` });
+    if (!Box.isTouched() && (!text || Options.rank("keyboard shortcuts keys", wanted) > 1))
+      list.push({ value: "keys", icon: "i-keyboard", label: "Keyboard shortcuts", detail: Shortcuts.name("Ctrl+/"), act: Shortcuts.show });
+    return list;
+  }
+
+  /** @param {Destination} choice */
+  async choose(choice) {
+    const { options, early, finding } = this;
+    this.dialog?.close();
+    if (choice.act) return choice.act();
+    // Keys that follow are meant for the room's message box.
+    early.hold();
+    // Enter was faster than the server, which may know a match that the page does not have.
+    if (finding && !options.isMoved && choice === options.choices[0] && choice.value.startsWith("/-/")) {
+      await finding;
+      choice = options.choices[0];
+    }
+    const { login, value } = choice, answer = login ? await this.directory.request("direct", { login }) : { exists: true };
+    if (answer.exists || answer.number) return this.go(value);
+    early.drop(); // they must not reach the room that is still open
+    this.open(this.field.value, answer.refused ?? "That conversation cannot be opened right now. Try again.");
+  }
+}

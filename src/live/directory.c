@@ -1,0 +1,165 @@
+#include "live/directory.h"
+
+#include "base/json.h"
+#include "base/text.h"
+#include "chat/accounts.h"
+
+enum { FOLDED_MAX = 4 * ROOM_TITLE_MAX };
+enum rank { RANK_NONE, RANK_INSIDE, RANK_WORD, RANK_START, RANK_WHOLE };
+
+struct found {
+    const void *item;
+    unsigned rank;
+    struct slice name; /* decides between equal ranks */
+};
+
+struct ranking {
+    struct buf wanted, name;                    /* both folded */
+    struct found best[DIRECTORY_FOUND_MAX + 1]; /* sorted; the last place is spare */
+    size_t count;
+};
+
+static void ranking_init(struct ranking *ranking, struct slice typed)
+{
+    ranking->count = 0;
+    buf_init(&ranking->wanted, FOLDED_MAX);
+    buf_init(&ranking->name, FOLDED_MAX);
+    text_fold_bare(&ranking->wanted, text_beginning(typed, ROOM_TITLE_MAX));
+}
+
+static void ranking_close(struct ranking *ranking)
+{
+    buf_close(&ranking->wanted);
+    buf_close(&ranking->name);
+}
+
+static bool is_separator(char c)
+{
+    return c == ' ' || c == '-' || c == '_' || c == '.';
+}
+
+/* All separators match each other, so that "tea house" finds tea-house. */
+static bool begins(struct slice name, struct slice wanted)
+{
+    for (size_t i = 0; i < wanted.len; i++) {
+        if (name.at[i] != wanted.at[i] && !(is_separator(name.at[i]) && is_separator(wanted.at[i])))
+            return false;
+    }
+    return true;
+}
+
+static enum rank rank_of(struct ranking *ranking, struct slice raw)
+{
+    struct slice wanted = buf_slice(&ranking->wanted);
+    enum rank rank = RANK_NONE;
+    if (wanted.len == 0) return RANK_START;
+    buf_reset(&ranking->name);
+    text_fold_bare(&ranking->name, raw);
+    struct slice name = buf_slice(&ranking->name);
+    for (size_t at = 0; at + wanted.len <= name.len; at++) {
+        if (!begins(slice_skip(name, at), wanted)) continue;
+        if (at == 0) return name.len == wanted.len ? RANK_WHOLE : RANK_START;
+        if (is_separator(name.at[at - 1])) return RANK_WORD;
+        rank = RANK_INSIDE;
+    }
+    return rank;
+}
+
+static bool is_better(const struct found *a, const struct found *b)
+{
+    if (a->rank != b->rank) return a->rank > b->rank;
+    int order = memcmp(a->name.at, b->name.at, slice_first(a->name, b->name.len).len);
+    return order != 0 ? order < 0 : a->name.len < b->name.len;
+}
+
+static void offer(struct ranking *ranking, struct found found)
+{
+    size_t place = ranking->count;
+    if (found.rank == RANK_NONE || found.name.len == 0) return;
+    for (; place > 0 && is_better(&found, &ranking->best[place - 1]); place--)
+        ranking->best[place] = ranking->best[place - 1];
+    ranking->best[place] = found;
+    if (ranking->count < DIRECTORY_FOUND_MAX) ranking->count++;
+}
+
+static void begin_item(struct buf *out, struct slice name, struct slice path)
+{
+    json_add_key(out, NULL);
+    buf_add_char(out, '{');
+    json_add_text(out, "name", name);
+    json_add_text(out, "path", path);
+}
+
+void directory_add_rooms(struct buf *out, const struct directory_query *query)
+{
+    struct ranking ranking;
+    const struct room_card *card;
+    ranking_init(&ranking, query->typed);
+    for (size_t place = 0; (card = catalog_next(query->catalog, &place)) != NULL;) {
+        if (card->state.is_archived || card_is_direct(card)) continue;
+        if (room_is_private(card->key) && account_membership(query->reader, &card->id) == NULL)
+            continue;
+        offer(&ranking, (struct found){card, rank_of(&ranking, card->name), card->name});
+    }
+    json_add_key(out, "rooms");
+    buf_add_char(out, '[');
+    for (size_t i = 0; i < ranking.count; i++) {
+        card = ranking.best[i].item;
+        begin_item(out, card->name, card->path);
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+    ranking_close(&ranking);
+}
+
+void directory_add_direct(struct buf *key, struct id_list *people, const struct account *one,
+                          const struct account *other)
+{
+    struct room_id id;
+    people->count = 0;
+    id_list_put(people, &one->id);
+    id_list_put(people, &other->id);
+    room_id_of_direct(&id, people->ids, people->count);
+    room_key_add_private(key, &id);
+}
+
+static unsigned rank_person(struct ranking *ranking, const struct account *account,
+                            const struct room_id *room)
+{
+    enum rank by_login = rank_of(ranking, slice_from(account->login));
+    enum rank by_name = rank_of(ranking, account_name(account));
+    enum rank rank = by_login > by_name ? by_login : by_name;
+    if (rank == RANK_NONE) return 0;
+    return 2 * (unsigned)rank + (account_membership(account, room) != NULL ? 1U : 0U);
+}
+
+static void add_person(struct buf *out, const struct account *account, const struct account *reader)
+{
+    struct id_list people;
+    struct buf path;
+    buf_init(&path, ROOM_MAX);
+    buf_add_char(&path, '/');
+    directory_add_direct(&path, &people, reader, account);
+    begin_item(out, account_name(account), buf_slice(&path));
+    json_add_text(out, "login", slice_from(account->login));
+    buf_add_char(out, '}');
+    buf_close(&path);
+}
+
+void directory_add_people(struct buf *out, const struct directory_query *query)
+{
+    struct ranking ranking;
+    ranking_init(&ranking, query->typed);
+    for (size_t i = 0; i < accounts_count(query->accounts); i++) {
+        const struct account *account = accounts_at(query->accounts, i);
+        if (!account_is_person(account) || !account->is_active) continue;
+        offer(&ranking, (struct found){account, rank_person(&ranking, account, &query->room),
+                                       slice_from(account->login)});
+    }
+    json_add_key(out, "people");
+    buf_add_char(out, '[');
+    for (size_t i = 0; i < ranking.count; i++)
+        add_person(out, ranking.best[i].item, query->reader);
+    buf_add_char(out, ']');
+    ranking_close(&ranking);
+}

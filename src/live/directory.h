@@ -1,0 +1,26 @@
+/* Finds rooms and people by a part of their names, for the lists that a page offers while the user
+ * types. Only a cluster with accounts has tables of them. Pure.
+ */
+#pragma once
+#include "chat/catalog.h"
+
+enum { DIRECTORY_FOUND_MAX = 8 }; /* rooms, and as many people */
+
+struct directory_query {
+    const struct accounts *accounts;
+    const struct catalog *catalog;
+    const struct account *reader;
+    struct slice typed;  /* case and accents are ignored; empty matches all */
+    struct room_id room; /* its members come first */
+};
+
+/* Adds the member "rooms":[{"name","path"}], best first. A private room is listed only for its
+ * members. Archived rooms and direct conversations are not listed. */
+void directory_add_rooms(struct buf *out, const struct directory_query *query);
+/* Adds "people":[{"login","name","path"}], best first. The path is that of the reader's direct
+ * conversation with the person, which may not exist yet. */
+void directory_add_people(struct buf *out, const struct directory_query *query);
+
+/* Lists the people of the direct conversation between two accounts, and appends its key. */
+void directory_add_direct(struct buf *key, struct id_list *people, const struct account *one,
+                          const struct account *other);
