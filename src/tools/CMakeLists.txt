@@ -1,5 +1,6 @@
 # Programs that run during the build. Of the product's libraries they may link only base.
-add_executable(livetea_embed embed.c)
+add_executable(livetea_embed embed.c shorten.c)
+target_include_directories(livetea_embed PRIVATE ${CMAKE_SOURCE_DIR}/src)
 target_link_libraries(livetea_embed PRIVATE livetea_compiler PkgConfig::ZLIB PkgConfig::BROTLI PkgConfig::CRYPTO)
 add_executable(livetea_emoji emoji.c)
 target_link_libraries(livetea_emoji PRIVATE livetea_compiler livetea_base)

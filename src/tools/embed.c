@@ -2,9 +2,8 @@
  *
  *     livetea_embed OUTPUT.c name=path[+path]... ...
  *
- * Files joined by + are served as one, so that a page never gets parts of two releases. From these
- * and from the stylesheet, comments on lines of their own and indentation are removed, which makes
- * them a quarter smaller.
+ * Files joined by + are served as one, so that a page never gets parts of two releases. These
+ * and the stylesheets are shortened (shorten.h).
  *
  * Each file is stored as it is and compressed with gzip and brotli, unless that makes it larger.
  * The gzip data has no time, so equal input gives equal output. The hash is the first 16 hex digits
@@ -20,6 +19,8 @@
 #include <zlib.h>
 
 #include <openssl/sha.h>
+
+#include "tools/shorten.h"
 
 enum { HASH_DIGITS = 16, FILE_MAX = 16 * 1024 * 1024, GZIP_WINDOW = 15 + 16, COLUMNS = 24 };
 
@@ -53,46 +54,19 @@ static void read_file(struct bytes *bytes, const char *path)
     bytes->len += len;
 }
 
-/* Removes indentation, line comments, and block comments that end at the end of a line, if nothing
- * precedes them. */
-static void shorten(struct bytes *bytes)
-{
-    const unsigned char *end = bytes->at + bytes->len;
-    unsigned char *out = bytes->at;
-    bool is_inside = false;
-    for (const unsigned char *line = bytes->at; line < end;) {
-        const unsigned char *newline = memchr(line, '\n', (size_t)(end - line));
-        const unsigned char *next = newline == NULL ? end : newline + 1;
-        const unsigned char *word = line;
-        while (word < next && *word == ' ')
-            word++;
-        size_t len = (size_t)(next - word);
-        bool is_line = !is_inside && len > 2 && memcmp(word, "//", 2) == 0;
-        bool is_block = is_inside || (len > 2 && memcmp(word, "/*", 2) == 0);
-        bool ends = len > 2 && memcmp(next - 3, "*/\n", 3) == 0;
-        bool has_end = len > 2 && memmem(word, len, "*/", 2) != NULL;
-        if (is_block && !is_inside && has_end && !ends)
-            is_block = false; /* code follows on this line */
-        if (!is_line && !is_block) {
-            memmove(out, word, len);
-            out += len;
-        }
-        is_inside = is_block && !ends;
-        line = next;
-    }
-    bytes->len = (size_t)(out - bytes->at);
-}
-
 /* Reads the files one after the other. */
 static struct bytes read_files(char *paths)
 {
     struct bytes bytes = bytes_new(FILE_MAX);
-    bool is_ours = strchr(paths, '+') != NULL || strstr(paths, ".css") != NULL;
+    bool is_style = strstr(paths, ".css") != NULL, is_joined = strchr(paths, '+') != NULL;
     char *rest = paths;
     bytes.len = 0;
     for (const char *path; (path = strsep(&rest, "+")) != NULL;)
         read_file(&bytes, path);
-    if (is_ours) shorten(&bytes);
+    if (is_style)
+        bytes.len = shorten_style((char *)bytes.at);
+    else if (is_joined)
+        bytes.len = shorten_script((char *)bytes.at);
     return bytes;
 }
 

@@ -214,7 +214,7 @@ describe('in an open cluster', () => {
     await view.close();
   });
 
-  test('row 11: the server names those who reacted, also after they have left', limit, async () => {
+  test('row 11: the server names those who reacted and have left, if they wrote nearby', limit, async () => {
     const { number } = await node.post('ops', 'Lunch?');
     for (const name of ['Ola', 'Per']) {
       const view = await visit(node.url, '/ops', { name });
@@ -223,9 +223,8 @@ describe('in an open cluster', () => {
       await view.close();
     }
     const view = await visit(node.url, '/lobby');
-    const { reactions } = await tell(view, 'reactors', { room: '/ops', number });
-    reactions[0].names.sort();
-    assert.deepEqual(reactions, [{ emoji: '👍', names: ['Ola', 'Per'], count: 2 }]);
+    await becomes(async () => (await tell(view, 'reactors', { room: '/ops', number })).reactions.map(one => ({ ...one, names: one.names.sort() })),
+      [{ emoji: '👍', names: ['Ola', 'Per'], count: 2 }]);
     for (const payload of [{ room: '/lobby', number }, { room: '/ops', number: 2 ** 53 - 1 }, { room: '/ops', number: -1 }, {}])
       assert.deepEqual(await tell(view, 'reactors', payload), { reactions: [] });
     await view.close();
@@ -248,6 +247,18 @@ describe('in an open cluster', () => {
     await tab.page.getByRole('option', { name: 'Keyboard shortcuts' }).click();
     await tab.page.getByRole('dialog', { name: 'Keyboard shortcuts' }).getByRole('button', { name: 'Close' }).click();
     await hasNoDialog();
+  });
+
+  test('the shortened stylesheet has the rules of its sources', limit, async () => {
+    const files = ['livetea.css', ...fs.readdirSync(`${top}/assets/styles`).sort().map(name => `styles/${name}`)];
+    const texts = [files.map(file => fs.readFileSync(`${top}/assets/${file}`, 'utf8')).join(''), await (await fetch(`${node.url}/assets/livetea.css`)).text()];
+    // Values with var() keep their spelling.
+    const [written, served] = await tab.page.evaluate(both => both.map(text => {
+      const sheet = new CSSStyleSheet();
+      sheet.replaceSync(text);
+      return [...sheet.cssRules].map(({ cssText }) => cssText.replace(/\s+/g, ' ').replace(/([,:]) /g, '$1'));
+    }), texts);
+    assert.deepEqual(served.slice(0, written.length), written);
   });
 
   test('on a phone, taps choose', limit, async () => {
@@ -330,7 +341,7 @@ describe('with accounts', () => {
   test('row 11: only members learn of a private room, and who reacted there', limit, async () => {
     const { number } = await tomas.say('a secret'), room = `/${secret}`;
     await react(tomas, room, number, '+🎉');
-    assert.deepEqual(await tell(tomas, 'reactors', { room, number }), { reactions: [{ emoji: '🎉', names: ['Tomás Silva'], count: 1 }] });
+    await becomes(() => tell(tomas, 'reactors', { room, number }), { reactions: [{ emoji: '🎉', names: ['Tomás Silva'], count: 1 }] });
     assert.deepEqual((await tell(tomas, 'find', { text: 'SECRET' })).rooms, [{ name: 'Plans in secret', path: room }]);
     const kari = await (await new Guest(node).signIn('kari')).view();
     for (const where of [room, '/lobby']) assert.deepEqual(await tell(kari, 'reactors', { room: where, number }), { reactions: [] });

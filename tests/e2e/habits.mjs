@@ -59,7 +59,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind
 
   test('the page itself never scrolls', limit, async () => {
     await tab.type('@Maj');
-    await tab.page.locator('.complete', { hasText: 'Tab: @Maja' }).waitFor();
+    await tab.page.locator('#complete', { hasText: 'Maja' }).waitFor();
     const { height, visible, top } = await tab.page.evaluate(() => {
       const { scrollHeight: height, clientHeight: visible, scrollTop: top } = document.documentElement;
       return { height, visible, top };

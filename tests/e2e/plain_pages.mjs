@@ -7,6 +7,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import zlib from 'node:zlib';
+import { parse } from 'acorn';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster, top } from '../lib/cluster.mjs';
 import { attribute, element, escape, tags, textOf } from '../lib/html.mjs';
@@ -339,6 +340,13 @@ describe('assets', () => {
     }
     const unversioned = await get('/assets/app.js');
     assert.doesNotMatch(unversioned.headers['cache-control'] ?? '', /immutable/);
+  });
+
+  test('the shortened script has the syntax tree of its sources', async () => {
+    const treesOf = text => parse(text, { ecmaVersion: 'latest' }).body
+      .map(statement => JSON.stringify(statement, (key, value) => (key === 'start' || key === 'end' ? undefined : value)));
+    const sources = fs.readdirSync(`${top}/assets`).filter(name => name.endsWith('.js') && name !== 'account.js').map(name => `${top}/assets/${name}`);
+    assert.deepEqual(treesOf((await get('/assets/app.js')).text).sort(), sources.flatMap(file => treesOf(fs.readFileSync(file, 'utf8'))).sort());
   });
 
   test('no path reaches a file that is not built in (S-14)', async () => {
