@@ -51,6 +51,7 @@ class Actions {
     }
     for (const code of document.querySelectorAll(`${Lines.LISTS} pre`)) {
       if (code.querySelector("button")) continue;
+      code.setAttribute("tabindex", "0"); // so that keys can scroll long lines
       code.prepend(Object.assign(Ask.button(code, "Copy code", null, "icon i-copy"), { tabIndex: -1, ariaLive: "off" }));
     }
   }

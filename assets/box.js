@@ -272,7 +272,7 @@ class Box {
   send() {
     const { about, loading, thread, inRoom } = this, text = this.text.replace(/^[\r\n]+/, "").trimEnd();
     this.area?.focus({ preventScroll: true });
-    if (loading) return void loading.then(() => { if (this.isEditing) this.send(); });
+    if (loading && this.isEditing) return void loading.then(() => { if (this.isEditing) this.send(); });
     if (about?.kind === "message_edited") return void this.save(about, text);
     this.text = "";
     this.typedAt = 0;

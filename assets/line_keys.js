@@ -37,13 +37,15 @@ class LineKeys {
 
   /** @param {HTMLElement} line @param {HTMLElement} target @param {string} key */
   fromLine(line, target, key) {
-    const parts = [line, ...line.querySelectorAll("a, button, summary")], at = parts.indexOf(target);
+    const parts = [line, ...line.querySelectorAll("a, button, summary, pre")], at = parts.indexOf(target);
     if (key === "Escape") return this.fieldOf(line);
     if (key === "ArrowUp") return line.previousElementSibling ?? line;
     if (key === "ArrowDown") return line.nextElementSibling ?? this.fieldOf(line);
-    if (at < 0) return null; // wide code, which the arrow keys scroll
-    if (key === "ArrowLeft" || key === "ArrowRight") return parts[at + (key === "ArrowLeft" ? -1 : 1)] ?? target;
-    if (at > 0) return null;
+    // In wide code these keys first scroll to its edge.
+    const { scrollLeft, scrollWidth, clientWidth } = target, isCode = target.matches("pre");
+    if (key === "ArrowLeft") return !(isCode && scrollLeft > 0) && (parts[at - 1] ?? line);
+    if (key === "ArrowRight") return !(isCode && scrollLeft + clientWidth < scrollWidth - 1) && (parts[at + 1] ?? target);
+    if (target !== line) return null;
     if (key === "Shift+Tab") return line.closest("[tabindex='0']");
     if (key !== "Tab" && key !== "Enter") return null;
     this.bar.show(line);

@@ -6,7 +6,7 @@ const box = new Box("room", boxWorld), replyBox = new Box("thread", boxWorld), b
  * @param {string} event @param {number} number @returns {Promise<any>} */
 const askAbout = (event, number) => new Promise(resolve => {
   if (!outbox.ask) return resolve({});
-  say.push(event, { room: Actions.room, number }, PATIENCE_MS).receive("ok", resolve).receive("timeout", () => resolve({}));
+  say.push(event, { room: Actions.room, number }).receive("ok", resolve).receive("timeout", () => resolve({}));
 });
 const reactions = new Reactions(async number => (await askAbout("reactors", number)).reactions ?? []);
 const actions = new Actions({ boxes, reactions, markUnread, open: path => live.js().patch(path),

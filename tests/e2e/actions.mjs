@@ -114,7 +114,7 @@ async function formats(tab) {
 test('row 3: lifting the finger after a long press does nothing', limit, async () => {
   const tab = await browser.visit(node.url, '/lobby', { name: 'Ola', ...phone });
   const { room, numbers } = await enter(tab, [...Array(12).fill('one\ntwo\nthree'), 'My dog died'], node.url), number = numbers.at(-1);
-  await react(room, number, '😢', 'Per');
+  await react(room, number, '😢', 'Maja');
   await line(tab, number).locator('.re').waitFor();
   const session = await tab.context.newCDPSession(tab.page), { y } = await line(tab, number).boundingBox();
   const hold = async () => {
@@ -132,7 +132,7 @@ test('row 3: lifting the finger after a long press does nothing', limit, async (
   await tab.page.locator('dialog').waitFor({ state: 'detached' });
   await hold();
   await item(tab, 'Who reacted').tap();
-  await tab.page.getByRole('dialog').getByText('Per').waitFor();
+  await tab.page.getByRole('dialog').getByText(/😢\sMaja/).waitFor();
   await tab.context.close();
 });
 
@@ -161,7 +161,10 @@ test('row 10: the keys lead through the messages, and the toolbar follows', limi
 
 test('row 11: everybody sees who reacted, with the mouse or the keys', limit, async () => {
   const { room, numbers: [number] } = await enter(kari, ['Tea?']);
-  for (const name of ['Per', 'Siri']) await react(room, number, '👍', name);
+  for (const name of ['Per', 'Siri']) { // who are not on this page
+    await node.post('elsewhere', 'hello', { sender: name });
+    await react(room, number, '👍', name);
+  }
   const reaction = line(kari, number).locator('.re'), tip = text => kari.page.locator('.tip', { hasText: text }).waitFor();
   await reaction.filter({ hasText: '2' }).hover();
   await tip(/^(Per and Siri|Siri and Per) reacted with 👍$/);
@@ -174,7 +177,7 @@ test('row 11: everybody sees who reacted, with the mouse or the keys', limit, as
   await tip(/^You, (Per and Siri|Siri and Per) reacted/);
   await press(kari, 'ArrowRight', 'Enter');
   await kari.page.keyboard.type('rocket');
-  await kari.page.getByRole('option', { name: /^rocket$/ }).waitFor();
+  await kari.page.getByRole('option', { name: ':rocket:' }).waitFor();
   await press(kari, 'Enter');
   await reaction.filter({ hasText: '🚀 1' }).waitFor();
 });
@@ -223,6 +226,17 @@ test('row 18: two spellings of an emoji have one counter, and words are refused'
   }
 });
 
+test('row 20: a namesake with another surname is not mentioned', limit, async () => {
+  const priya = await browser.visit(node.url, '/namesakes', { name: 'Priya Nair' });
+  await node.post('namesakes', 'hello', { sender: 'Priya Patel' });
+  for (const text of ['@Priya Patel: tea?', '@Priya Nair: coffee?']) await node.post('namesakes', text, { sender: 'Maja' });
+  const notices = () => priya.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].text);
+  await priya.sees('@Priya Nair: coffee?');
+  await until('she is notified', () => notices().length);
+  assert.deepEqual([notices(), await priya.page.locator('.for-me .mention').allInnerTexts()], [['@Priya Nair: coffee?'], ['@Priya Nair']]);
+  await priya.context.close();
+});
+
 test('row 21: an edit is marked, and an emptied one offers to remove the message', limit, async () => {
   await enter(kari);
   await kari.say('a mistake');
@@ -243,14 +257,15 @@ test('row 21: an edit is marked, and an emptied one offers to remove the message
 });
 
 test('a mention tints its row, a colour is no room, and code can be copied without its language', limit, async () => {
-  const { numbers } = await enter(kari, ['@Kari is #fff right?', '@Ola look', '@all tea', '```python\nprint(1)\n  # tea\n```']);
+  const code = `print(1)\n  #${' tea'.repeat(40)}`;
+  const { numbers } = await enter(kari, ['@Kari is #fff right?', '@Ola look', '@all tea', ['```python', code, '```'].join('\n')]);
   assert.deepEqual(await kari.page.locator('.for-me').evaluateAll(all => all.map(one => one.id)), [`m-${numbers[0]}`, `m-${numbers[2]}`]);
   assert.equal(await line(kari, numbers[0]).locator('a').count(), 0);
   await button(kari, 'Copy code').click();
   await accessible(kari, 'mentions and code');
   await kari.box.focus();
   await press(kari, 'Control+v');
-  assert.equal(await kari.text, 'print(1)\n  # tea');
+  assert.equal(await kari.text, code);
   await kari.box.fill('');
 });
 

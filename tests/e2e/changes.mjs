@@ -24,13 +24,17 @@ after(async () => {
 const line = (tab, number) => tab.page.locator(`#m-${number}`);
 const shows = (tab, number, selector, text) => line(tab, number).locator(selector, text === undefined ? {} : { hasText: text }).first().waitFor();
 const button = (tab, name) => tab.page.locator('.actions').getByRole('button', { name, exact: true });
+const item = (tab, name) => tab.page.getByRole('menuitem', { name, exact: true });
 const newest = async tab => Number((await tab.messages()).at(-1).id.slice(2));
 
-/* Moves the mouse to a message and clicks a button of its toolbar. */
+/* Moves the mouse to a message and clicks a button of its toolbar, or a row of its menu. */
 async function act(tab, number, name) {
   await tab.page.mouse.move(5, 5);
   await line(tab, number).hover();
-  await button(tab, name).click();
+  if (name === 'Reply' && await tab.page.locator('[data-threads]').count()) name = 'Quote';
+  const isInMenu = !/^(React|Reply)/.test(name);
+  await button(tab, isInMenu ? 'More actions' : name).click();
+  if (isInMenu) await item(tab, name).click();
 }
 
 async function write(tab, text) {
@@ -78,24 +82,27 @@ const story = (title, prepare) => describe(title, () => {
   test('only authors have buttons to edit and remove', limit, async () => {
     await maja.page.mouse.move(5, 5);
     await line(maja, number).hover();
-    await button(maja, 'Reply').waitFor();
-    for (const name of ['Edit', 'Remove']) assert.equal(await button(maja, name).isVisible(), false, name);
+    await button(maja, 'More actions').click();
+    await item(maja, 'Copy link').waitFor();
+    for (const name of ['Edit', 'Remove']) assert.equal(await item(maja, name).isVisible(), false, name);
+    await maja.page.keyboard.press('Escape');
   });
 
   test('a reaction counts once for each person, who can take it back', limit, async () => {
-    const reaction = tab => line(tab, number).locator('.re', { hasText: '🎉' });
-    await act(maja, number, 'React with 🎉');
-    await everybody(tab => shows(tab, number, '.re', '🎉 1'));
+    const reaction = tab => line(tab, number).locator('.re', { hasText: '😂' });
+    await act(maja, number, 'React with 😂');
+    await everybody(tab => shows(tab, number, '.re', '😂 1'));
     await reaction(ola).click();
-    await everybody(tab => shows(tab, number, '.re', '🎉 2'));
+    await everybody(tab => shows(tab, number, '.re', '😂 2'));
     const look = tab => reaction(tab).evaluate(element => getComputedStyle(element).getPropertyValue('--own'));
     assert.deepEqual([await look(kari), await look(maja), await look(ola)], ['', '1', '1']);
     await reaction(kari).hover();
-    assert.match(await reaction(kari).getAttribute('title'), /^(Maja and Ola|Ola and Maja)$/);
+    await kari.page.locator('.tip', { hasText: /^(Maja and Ola|Ola and Maja) reacted/ }).waitFor();
     await reaction(maja).click();
-    await everybody(tab => shows(tab, number, '.re', '🎉 1'));
+    await everybody(tab => shows(tab, number, '.re', '😂 1'));
     await act(ola, number, 'React with another emoji');
-    await write(ola, '🍵');
+    await ola.page.keyboard.type('tea');
+    await ola.page.getByRole('option', { name: ':tea:' }).click();
     await everybody(tab => shows(tab, number, '.re', '🍵 1'));
   });
 
@@ -290,20 +297,20 @@ describe('the toolbar', () => {
     await tab.page.locator('#outgoing').getByRole('button', { name: 'Edit' }).click();
     assert.equal((await tab.text).length, 4001);
     await tab.page.keyboard.press('Escape');
-    await act(tab, number, 'React with another emoji');
-    await write(tab, 'tea');
+    /* global outbox */
+    await tab.page.evaluate(about => outbox.add('/toolbar', '+tea', { kind: 'reaction_changed', about }), number); // no button sends this
     await tab.page.locator('.note', { hasText: 'A reaction must be an emoji.' }).waitFor();
   });
 
   test('a reaction changes nothing else in the message, so screen readers do not read it again', limit, async () => {
-    await line(tab, number).evaluate(item => {
+    await line(tab, number).evaluate(element => {
       window.changed = [];
       new MutationObserver(records => {
         for (const { target, addedNodes } of records) window.changed.push(...[...addedNodes].map(node => node.textContent), target.nodeName === '#text' ? target.data : '');
-      }).observe(item, { subtree: true, childList: true, characterData: true });
+      }).observe(element, { subtree: true, childList: true, characterData: true });
     });
-    await act(tab, number, 'React with 👀');
-    await shows(tab, number, '.re', '👀 1');
+    await act(tab, number, 'React with ❤️');
+    await shows(tab, number, '.re', '❤️ 1');
     assert.deepEqual((await tab.page.evaluate(() => window.changed)).filter(text => text.includes('second')), []);
     assert.equal(await line(tab, number).locator('.reactions').getAttribute('aria-live'), 'off');
   });
@@ -313,9 +320,9 @@ describe('the toolbar', () => {
     const session = await touched.context.newCDPSession(touched.page);
     const { x, y, height } = await line(touched, number).boundingBox();
     await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: x + 90, y: y + height / 2 }] });
-    await button(touched, 'Copy text').waitFor();
+    await item(touched, 'Copy text').waitFor();
     await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-    await button(touched, 'React with 👍').tap();
+    await touched.page.getByRole('button', { name: 'React with 👍' }).tap();
     await shows(touched, number, '.re', '👍 1');
     await touched.context.close();
   });
