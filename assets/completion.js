@@ -29,7 +29,8 @@ class Completion {
   }
 
   /** Unlike setRangeText, this can be undone with Ctrl+Z.
-   * @param {HTMLTextAreaElement} area @param {number} start @param {number} end @param {string} text */
+   * @param {HTMLTextAreaElement} area @param {number} start @param {number} end
+   * @param {string} text */
   static replace(area, start, end, text) {
     area.focus({ preventScroll: true });
     area.setSelectionRange(start, end);
@@ -85,10 +86,10 @@ class Completion {
   list() {
     const { word, directory } = this, wanted = Options.fold(word.slice(1));
     if (word[0] === ":") return Emoji.find(word.slice(1), 1.5);
-    // The title of a private room is no link, and other readers may not know it.
+    // A private room cannot be linked, and other readers must not learn its title.
     /** @type {Choice[]} */
     const all = word[0] === "#" ? directory.rooms.filter(({ path }) => path[1] !== "~").map(({ name }) => ({ value: `#${name}`, icon: "i-hash", label: name })) : [
-      ...directory.people.map(({ name, login }) => ({ value: `@${login ?? name}`, icon: "sign person", label: name, detail: login && `@${login}` })),
+      ...directory.people.map(({ name, login }) => ({ value: `@${login ?? name}`, icon: "i-user", label: name, detail: login && `@${login}` })),
       { value: "@all", icon: "i-at-sign", label: "all", detail: "everybody in this room" }];
     // "#1" is a number far more often than the start of a room's second word.
     return Options.best(all, ({ value, label }) => value.toLowerCase() === word.toLowerCase() ? 5 :

@@ -1,4 +1,4 @@
-// The rooms and people that lists can offer: those on the page, and those that the server has found.
+// The rooms and people that lists can offer: those on the page, and those from the server.
 /* exported Directory */
 
 /** @typedef {{name: string, path: string, login?: string}} Entry */
@@ -14,12 +14,12 @@ class Directory {
 
   /** The rooms in the page's own list, in its order. */
   static get listed() {
-    return [...document.querySelectorAll('li[id^="/"]')].map(row => ({
-      path: row.id,
+    return [...document.querySelectorAll(".rooms a, .on-home li[id] > a")].map(row => ({
+      path: row.getAttribute("href") ?? "",
       name: (row.querySelector(".name bdi") ?? row.querySelector(".name"))?.textContent ?? "",
-      isDirect: !!row.querySelector(".person"),
+      isDirect: !!row.querySelector(".person, .i-user"),
       isUnread: getComputedStyle(row).getPropertyValue("--w").trim() === "700",
-      isOpen: decodeURI(row.id) === decodeURI(`/${location.pathname.split("/")[1]}`),
+      isOpen: row.hasAttribute("aria-current"),
     }));
   }
 

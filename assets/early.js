@@ -17,7 +17,8 @@ class Early {
       if (["patch", "redirect"].includes(detail.kind)) this.hold();
     });
     addEventListener("phx:page-loading-stop", event => {
-      if (/** @type {CustomEvent} */ (event).detail === this.loading) this.release(); // else only a part of it
+      // The client also reports parts of a page.
+      if (/** @type {CustomEvent} */ (event).detail === this.loading) this.release();
     });
   }
 

@@ -1,5 +1,5 @@
-// All standard emoji by name, and the dialog that chooses one. The list comes over the WebSocket when
-// it is first needed, because the node that served the page may be gone by then.
+// All standard emoji by name, and the dialog that chooses one. The list comes over the WebSocket
+// when it is first needed, because the node that served the page may be gone by then.
 /* exported Emoji */
 
 /** @typedef {{plain: string, names: string[], words: string, light: string, group: string, isDrawn: boolean}} EmojiEntry */
@@ -22,7 +22,8 @@ class Emoji {
       /** @type {Record<string, boolean>} */
       const versions = { "": true };
       Emoji.all = groups.flatMap(([group, ...lines]) => lines.map(line => {
-        const [plain, names, words = "", light = "", version = ""] = line.split("|"); // see src/tools/emoji.c
+        // src/tools/emoji.c describes the fields.
+        const [plain, names, words = "", light = "", version = ""] = line.split("|");
         return { plain, names: names.split(" "), words, light, group, isDrawn: versions[version] ??= Math.abs(width(plain) / width("🤖") - 1) < 0.15 };
       }));
     });

@@ -64,9 +64,9 @@ class Finder {
   list() {
     const { typed, directory } = this, text = this.field.value.trim(), wanted = Options.fold(typed);
     const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@")).map(({ name, path, isDirect, isUnread, isOpen }) => ({
-      value: path, label: name, icon: isDirect ? "sign person" : path[1] === "~" ? "sign lock" : "i-hash", detail: isUnread && !isOpen ? "unread" : "", isOpen }));
+      value: path, label: name, icon: isDirect ? "i-user" : path[1] === "~" ? "i-lock" : "i-hash", detail: isUnread && !isOpen ? "unread" : "", isOpen }));
     const people = text[0] === "#" ? [] : directory.people.filter(({ login }) => login).map(({ name, path, login }) => ({
-      value: path, label: name, icon: "sign person", detail: `@${login}`, login }));
+      value: path, label: name, icon: "i-user", detail: `@${login}`, login }));
     /** @param {Destination & {isOpen?: boolean}} choice */
     const rank = ({ label, login, detail, isOpen }) => {
       if (!wanted) return isOpen ? 1 : detail === "unread" ? 3 : 2;
@@ -79,7 +79,7 @@ class Finder {
       !rooms.some(({ label }) => label === name);
     // An open cluster's page lists only the most active rooms, so the room may exist.
     if (isFree && !People.haveAccounts) list.push({ value: `/${query}`, icon: "i-plus", label: `Create or open #${name}` });
-    if (isFree && People.haveAccounts) list.push({ value: `/-/rooms?q=${query}`, icon: "i-plus", label: `Create #${name}` });
+    if (isFree && People.haveAccounts) list.push({ value: `/-/rooms?create=${query}`, icon: "i-plus", label: `Create #${name}` });
     if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search", label: `Search messages for “${text}”` });
     if (!Box.isTouched() && (!text || Options.rank("keyboard shortcuts keys", wanted) > 1))
       list.push({ value: "keys", icon: "i-keyboard", label: "Keyboard shortcuts", detail: Shortcuts.name("Ctrl+/"), act: Shortcuts.show });

@@ -54,7 +54,8 @@ class Options {
   }
 
   /** The choices that reach the least rank, best first, and each value once.
-   * @template {Choice} C @param {C[]} all @param {(choice: C) => number} rank @param {number} [least] */
+   * @template {Choice} C @param {C[]} all @param {(choice: C) => number} rank
+   * @param {number} [least] */
   static best(all, rank, least = 1) {
     const seen = new Set();
     return all.map(choice => ({ choice, rank: rank(choice) })).filter(one => one.rank >= least).sort((a, b) => b.rank - a.rank)

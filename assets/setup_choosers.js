@@ -6,7 +6,7 @@
     if (!outbox.ask) return resolve({});
     say.push(event, payload).receive("ok", resolve).receive("error", () => resolve({})).receive("timeout", () => resolve({}));
   });
-  /** The list of all rooms is no live page. A link to it reaches the node that serves this one.
+  /** The form for a new room is not live. A link to it reaches the node that serves this page.
    * @param {string} href */
   const go = href => {
     if (!href.startsWith("/-/rooms")) return live.js().patch(href);

@@ -1,5 +1,5 @@
-# Writes a CSS rule for each class i-NAME in the files USERS, with Lucide's icon NAME from the folder
-# ICONS. So the stylesheet has only the icons that pages use. Run it with cmake -P.
+# Writes a CSS rule for each class i-NAME in the files USERS, with Lucide's icon NAME from the
+# folder ICONS. So the stylesheet has only the icons that pages use. Run it with cmake -P.
 set(names)
 foreach(user ${USERS})
     file(READ ${user} text)

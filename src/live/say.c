@@ -143,8 +143,8 @@ static void reply_ok(struct channel *channel, const struct request *request, str
     channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", response);
 }
 
-/* Reads {"room":"/lobby","number":48214}. Returns NULL if it is invalid, or if the user may not read
- * the room. */
+/* Reads {"room":"/lobby","number":48214}. Returns NULL if it is invalid, or if the user may not
+ * read the room. */
 static struct room_access *read_place(struct channel *channel, const struct json *payload,
                                       uint64_t *number)
 {

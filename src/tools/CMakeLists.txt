@@ -1,4 +1,4 @@
-# Programs that run during the build. Of the product's libraries they may link only base.
+# Programs that run during the build. They link no library of the product except base.
 add_executable(livetea_embed embed.c shorten.c)
 target_include_directories(livetea_embed PRIVATE ${CMAKE_SOURCE_DIR}/src)
 target_link_libraries(livetea_embed PRIVATE livetea_compiler PkgConfig::ZLIB PkgConfig::BROTLI PkgConfig::CRYPTO)

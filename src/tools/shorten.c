@@ -87,7 +87,7 @@ static bool expects_value(const struct text *text)
     return !is_word(last(text)) && !is_one_of(last(text), ")]\"'`");
 }
 
-/* A line break may end a statement, so it stays unless the statement clearly goes on or has ended. */
+/* A line break may end a statement, so it stays wherever that is possible. */
 static bool needs_gap(char before, char gap, char after)
 {
     if (before == '\0') return false;

@@ -1,5 +1,5 @@
-// The finder (Ctrl+K), completion, emoji, who reacted, and the keys for rooms. The cluster is open at
-// first, and gets accounts halfway.
+// The finder (Ctrl+K), completion, emoji, who reacted, and the keys for rooms. The cluster is open
+// at first, and gets accounts halfway.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
