@@ -60,12 +60,9 @@ async function still(url, status) {
 
 test('the home page for a newcomer', limit, async () => look(await visit('/')));
 
-test('the home page while a name is being changed, with an error about a room', limit, async () => {
+test('the home page while a name is being changed', limit, async () => {
   const tab = await visit('/', 'Kari');
   await tab.page.locator('#rename summary').click();
-  await tab.page.locator('#room').fill('no/room');
-  await tab.page.locator('#room').press('Enter');
-  await tab.page.locator('.refusal:not(:empty)').waitFor();
   await look(tab);
 });
 

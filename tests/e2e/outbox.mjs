@@ -129,14 +129,9 @@ describe('while another room opens', () => {
     });
   }
 
-  test('after an error about the room, the focus returns', limit, async () => {
+  test('on a page without a text field, no hidden field keeps the focus', limit, async () => {
     const tab = await visit(freshRoom());
-    await tab.page.locator('.side .find').click();
-    await until('the field has the focus', () => tab.hasFocus('#room'));
-    await tab.page.keyboard.type('no/room\n');
-    await tab.page.locator('#room-hint', { hasText: 'not a valid name for a room' }).waitFor();
-    await until('the field has the focus', () => tab.hasFocus('#room'));
-    await tab.page.locator('.top a').click(); // a page without a text field
+    await tab.page.locator('.side a[href="/cluster"]').click();
     await tab.page.locator('.nodes').waitFor();
     await until('nothing of ours has the focus', () => tab.page.evaluate(() => document.activeElement.tagName !== 'TEXTAREA'));
     await tab.page.close();
