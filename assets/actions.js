@@ -40,7 +40,7 @@ class Actions {
   /** @param {Element} line */
   boxOf(line) { return this.boxes.find(box => box.lines === line.parentElement) ?? this.boxes[0]; }
 
-  /** Adds the buttons inside messages. They are no tab stops: LineKeys leads to them. */
+  /** Adds the buttons inside messages. Tab skips them, and LineKeys leads to them. */
   addButtons() {
     for (const reaction of document.querySelectorAll(`${Lines.LISTS} .re:not([aria-pressed])`)) {
       Object.assign(reaction, { tabIndex: -1, ariaPressed: reaction.classList.contains(Lines.me) });

@@ -34,7 +34,8 @@ class Format {
   static replace(area, start, end, open, text, close) {
     const all = open + text + close;
     area.setSelectionRange(start, end);
-    document.execCommand(all ? "insertText" : "delete", false, all); // unlike setRangeText, it can be undone
+    // Unlike setRangeText, this can be undone.
+    document.execCommand(all ? "insertText" : "delete", false, all);
     area.setSelectionRange(start + open.length, start + open.length + text.length);
   }
 }

@@ -22,7 +22,7 @@ class Unsent {
     const list = document.querySelector(this.box.parts.unsent);
     if (!list) return;
     const { messages } = this, shown = JSON.stringify(messages.map(({ id, refused, text, edit }) => [id, refused, edit ?? text]));
-    if (list === this.list && shown === this.shown) return; // the user may be clicking a button in it
+    if (list === this.list && shown === this.shown) return; // the user may be clicking in it
     this.list = list;
     this.shown = shown;
     list.replaceChildren();
@@ -54,7 +54,8 @@ class Unsent {
   /** @param {Element} list @param {Message} message */
   addLine(list, message) {
     const { box } = this, isNew = Unsent.isNew(message);
-    const item = Ask.add(list, "li", "", isNew ? "m unsent" : "m unsent change"); // a change appears only if it takes long
+    // A change appears only if it takes long.
+    const item = Ask.add(list, "li", "", isNew ? "m unsent" : "m unsent change");
     Ask.add(item, "div", Unsent.describe(message), "body");
     const state = Ask.add(item, "div", "", "why");
     Ask.add(state, "span", message.refused ?? "Not sent yet", message.refused && "err");

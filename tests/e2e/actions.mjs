@@ -120,9 +120,10 @@ test('row 3: lifting the finger after a long press does nothing', limit, async (
   const hold = async () => {
     await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: 195, y: y + 20 }] });
     await tab.page.getByText('Copy text').waitFor();
+    // Whether lifting clicks depends on the browser's own time for a long press. So always click.
+    await tab.page.evaluate(top => addEventListener('pointerup', () => document.elementFromPoint(195, top).click(), { once: true }), y + 20);
     await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-    // Whether lifting clicks depends on the browser's own time for a long press.
-    await tab.page.evaluate(top => document.elementFromPoint(195, top).click(), y + 20);
+    await tab.drawn();
     assert.equal(await tab.page.locator('dialog[open] blockquote').innerText({ timeout: 2000 }), 'Maja: My dog died');
   };
   await hold();
@@ -256,7 +257,7 @@ test('row 21: an edit is marked, and an emptied one offers to remove the message
   assert.deepEqual([await kari.page.locator('#send').innerText(), await kari.page.locator('.editing').count()], ['Send', 0]);
 });
 
-test('a mention tints its row, a colour is no room, and code can be copied without its language', limit, async () => {
+test('a mention tints its row, #fff is not a link, and code can be copied without its language', limit, async () => {
   const code = `print(1)\n  #${' tea'.repeat(40)}`;
   const { numbers } = await enter(kari, ['@Kari is #fff right?', '@Ola look', '@all tea', ['```python', code, '```'].join('\n')]);
   assert.deepEqual(await kari.page.locator('.for-me').evaluateAll(all => all.map(one => one.id)), [`m-${numbers[0]}`, `m-${numbers[2]}`]);

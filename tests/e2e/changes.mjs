@@ -298,7 +298,7 @@ describe('the toolbar', () => {
     assert.equal((await tab.text).length, 4001);
     await tab.page.keyboard.press('Escape');
     /* global outbox */
-    await tab.page.evaluate(about => outbox.add('/toolbar', '+tea', { kind: 'reaction_changed', about }), number); // no button sends this
+    await tab.page.evaluate(about => outbox.add('/toolbar', '+tea', { kind: 'reaction_changed', about }), number);
     await tab.page.locator('.note', { hasText: 'A reaction must be an emoji.' }).waitFor();
   });
 
