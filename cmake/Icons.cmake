@@ -1,9 +1,9 @@
-# Writes a CSS rule for each class i-NAME in the files USERS, with Lucide's icon NAME from the folder
-# ICONS. So the stylesheet has only the icons that pages use. Run it with cmake -P.
+# Writes a CSS rule for each class i-NAME in the files USERS, with Lucide's icon NAME from the
+# folder ICONS. So the stylesheet has only the icons that pages use. Run it with cmake -P.
 set(names)
 foreach(user ${USERS})
     file(READ ${user} text)
-    string(REGEX MATCHALL "[ \"]i-[a-z][a-z0-9-]+" found "${text}")
+    string(REGEX MATCHALL "[ \"]i-[a-z][a-z0-9-]*" found "${text}")
     list(TRANSFORM found REPLACE "^.i-" "")
     list(APPEND names ${found})
 endforeach()

@@ -3,6 +3,9 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "live/channel.h"
+#include "live/directory.h"
+#include "live/emoji_list.h"
+#include "live/reactors.h"
 
 enum { REPLY_MAX = 2048 };
 
@@ -46,7 +49,8 @@ void say_responded(struct saying *saying, const struct say_response *result)
             info.text = result->command->text;
             if (info.command == EVENT_MESSAGE_SENT) info.thread = result->command->thread;
         }
-        if (result->number != 0 && channel->live != NULL) live_inform(channel->live, NULL, &info);
+        if (result->number != 0 && channel->live != NULL && is_conversation_kind(info.command))
+            live_inform(channel->live, NULL, &info);
         reply(channel, &saying->join_ref, &saying->ref, result);
     }
     mem_free(saying);
@@ -103,6 +107,19 @@ static void read_thread(struct command *command, const struct json *payload)
     command->is_broadcast = json_to_bool(json_get(payload, "in_room"), false);
 }
 
+/* Passes a command to the host. say_responded answers the request. */
+static void submit(struct channel *channel, const struct request *request,
+                   const struct command *command)
+{
+    struct saying *saying = mem_new(sizeof *saying);
+    *saying = (struct saying){.channel = channel, .next = channel->sayings};
+    live_ref_set(&saying->join_ref, request->join_ref);
+    live_ref_set(&saying->ref, request->ref);
+    channel->sayings = saying;
+    channel->sayings_count++;
+    channel->host->say(channel->host->owner, channel, saying, command);
+}
+
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
 static void on_say(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
@@ -130,40 +147,61 @@ static void on_say(struct channel *channel, const struct request *request, uint3
         return;
     }
     command.room = live_route_room(&address);
-
-    struct saying *saying = mem_new(sizeof *saying);
-    *saying = (struct saying){
-        .channel = channel, .next = channel->sayings, .join_ref = join_ref, .ref = ref};
-    channel->sayings = saying;
-    channel->sayings_count++;
-    channel->host->say(channel->host->owner, channel, saying, &command);
+    submit(channel, request, &command);
 }
 
-/* {"room":"/lobby","number":48214} */
-static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
+static void reply_ok(struct channel *channel, const struct request *request, struct slice response)
+{
+    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", response);
+}
+
+/* Reads {"room":"/lobby","number":48214}. Returns NULL if it is invalid, or if the user may not
+ * read the room. */
+static struct room_access *read_place(struct channel *channel, const struct json *payload,
+                                      uint64_t *number)
 {
     struct live_route address;
-    struct room_access *room = NULL;
+    int64_t given = 0;
+    if (!json_to_i64(json_get(payload, "number"), &given) || given <= 0 ||
+        channel_find(channel, json_slice(json_get(payload, "room")), &address) != LIVE_FOUND)
+        return NULL;
+    *number = (uint64_t)given;
+    return room_access_new(live_accounts(channel->host), live_catalog(channel->host),
+                           &channel->session.principal, live_route_room(&address));
+}
+
+static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
     struct buf text, response;
-    int64_t number = 0;
+    uint64_t number = 0;
+    struct room_access *room = wait_ms > 0 ? NULL : read_place(channel, request->payload, &number);
     buf_init(&text, CHAT_TEXT_MAX);
     buf_init(&response, 8 * CHAT_TEXT_MAX);
     buf_add_char(&response, '{');
-    if (wait_ms == 0 && json_to_i64(json_get(request->payload, "number"), &number) && number > 0 &&
-        channel_find(channel, json_slice(json_get(request->payload, "room")), &address) ==
-            LIVE_FOUND)
-        room = room_access_new(live_accounts(channel->host), live_catalog(channel->host),
-                               &channel->session.principal, live_route_room(&address));
-    if (room != NULL && channel->host->source(channel->host->owner, room, (uint64_t)number, &text))
+    if (room != NULL && channel->host->source(channel->host->owner, room, number, &text))
         json_add_text(&response, "text", buf_slice(&text));
     room_access_unref(room);
     buf_add_char(&response, '}');
-    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
+    reply_ok(channel, request, buf_slice(&response));
     buf_close(&response);
     buf_close(&text);
 }
 
-/* {"text":"ka"} */
+static void on_reactors(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct buf response;
+    uint64_t number = 0;
+    struct room_access *room = wait_ms > 0 ? NULL : read_place(channel, request->payload, &number);
+    buf_init(&response, RESPONSE_MAX);
+    buf_add(&response, slice_of("{\"reactions\":["));
+    if (room != NULL) reactors_add(&response, channel, room, number);
+    room_access_unref(room);
+    buf_add(&response, slice_of("]}"));
+    reply_ok(channel, request, buf_slice(&response));
+    buf_close(&response);
+}
+
+/* {"text":"ka"}. Only pages of earlier releases send it. */
 static void on_complete(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
     struct slice typed = json_slice(json_get(request->payload, "text"));
@@ -180,8 +218,82 @@ static void on_complete(struct channel *channel, const struct request *request, 
         json_add_text(&response, "name", account_name(found));
     }
     buf_add_char(&response, '}');
-    channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", buf_slice(&response));
+    reply_ok(channel, request, buf_slice(&response));
     buf_close(&response);
+}
+
+/* The user's account, or NULL in an open cluster. */
+static const struct account *user_of(const struct channel *channel)
+{
+    const struct principal *principal = &channel->session.principal;
+    if (principal->kind != PRINCIPAL_ACCOUNT) return NULL;
+    return accounts_find(live_accounts(channel->host), &principal->id);
+}
+
+/* {"text":"ka"} */
+static void on_find(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct directory_query query = {.accounts = live_accounts(channel->host),
+                                    .catalog = live_catalog(channel->host),
+                                    .reader = user_of(channel),
+                                    .typed = json_slice(json_get(request->payload, "text"))};
+    struct buf response;
+    if (channel->live != NULL && channel->live->state == LIVE_MOUNTED)
+        room_id_of(&query.room, live_route_room(&channel->live->address));
+    buf_init(&response, RESPONSE_MAX);
+    buf_add_char(&response, '{');
+    if (wait_ms == 0 && query.reader != NULL) {
+        directory_add_rooms(&response, &query);
+        directory_add_people(&response, &query);
+    }
+    buf_add_char(&response, '}');
+    reply_ok(channel, request, buf_slice(&response));
+    buf_close(&response);
+}
+
+static void open_direct(struct channel *channel, const struct request *request,
+                        const struct account *user, const struct account *other)
+{
+    struct command command = {.kind = EVENT_ROOM_CREATED};
+    struct id_list people;
+    struct buf key, body;
+    uint8_t random[10];
+    buf_init(&key, ROOM_MAX);
+    buf_init(&body, CHAT_TEXT_MAX);
+    directory_add_direct(&key, &people, user, other);
+    id_list_add(&body, &people);
+    command.room = buf_slice(&key);
+    command.text = buf_slice(&body);
+    channel->host->random(channel->host->owner, random, sizeof random);
+    command_id_make(&command.id, channel->host->wall_ms(channel->host->owner), random);
+    if (catalog_find(live_catalog(channel->host), command.room) != NULL)
+        reply_ok(channel, request, slice_of("{\"exists\":true}"));
+    else
+        submit(channel, request, &command);
+    buf_close(&body);
+    buf_close(&key);
+}
+
+/* {"login":"kari"} */
+static void on_direct(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    struct slice login = json_slice(json_get(request->payload, "login"));
+    const struct account *user = user_of(channel), *other = NULL;
+    bool is_busy = wait_ms > 0 || channel->sayings_count >= EVENTS_PENDING_MAX;
+    if (!is_busy && user != NULL && login.len > 0)
+        other = accounts_find_login(live_accounts(channel->host), login);
+    if (other != NULL)
+        open_direct(channel, request, user, other);
+    else
+        reply_ok(channel, request, slice_of("{}"));
+}
+
+/* The list is as large as a page, so it counts as a join. */
+static void on_emoji(struct channel *channel, const struct request *request)
+{
+    bool may = channel_take(channel, &channel->joins_full_ms, CHANNEL_JOINS_MAX,
+                            CHANNEL_JOIN_EVERY_MS) == 0;
+    reply_ok(channel, request, slice_from(may ? (const char *)emoji_list : "{}"));
 }
 
 static void on_typing(struct channel *channel)
@@ -244,12 +356,20 @@ void say_receive(struct channel *channel, const struct request *request)
         on_say(channel, request, wait_ms);
     } else if (slice_is(request->event, "source")) {
         on_source(channel, request, wait_ms);
+    } else if (slice_is(request->event, "reactors")) {
+        on_reactors(channel, request, wait_ms);
+    } else if (slice_is(request->event, "find")) {
+        on_find(channel, request, wait_ms);
+    } else if (slice_is(request->event, "direct")) {
+        on_direct(channel, request, wait_ms);
+    } else if (slice_is(request->event, "emoji")) {
+        on_emoji(channel, request);
     } else if (slice_is(request->event, "complete")) {
         on_complete(channel, request, wait_ms);
     } else {
         if (slice_is(request->event, "typing") && wait_ms == 0) on_typing(channel);
         if (slice_is(request->event, "look") && wait_ms == 0) on_look(channel, request);
         if (slice_is(request->event, "follow") && wait_ms == 0) on_follow(channel, request);
-        channel_reply(channel, request->join_ref, request->ref, say_topic, "ok", slice_of("{}"));
+        reply_ok(channel, request, slice_of("{}"));
     }
 }

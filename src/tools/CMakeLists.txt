@@ -1,6 +1,9 @@
-# Programs that run during the build. They link none of the product's libraries.
-add_executable(livetea_embed embed.c)
+# Programs that run during the build. They link no library of the product except base.
+add_executable(livetea_embed embed.c shorten.c)
+target_include_directories(livetea_embed PRIVATE ${CMAKE_SOURCE_DIR}/src)
 target_link_libraries(livetea_embed PRIVATE livetea_compiler PkgConfig::ZLIB PkgConfig::BROTLI PkgConfig::CRYPTO)
+add_executable(livetea_emoji emoji.c)
+target_link_libraries(livetea_emoji PRIVATE livetea_compiler livetea_base)
 add_executable(livetea_heexc heexc.c heexc_blocks.c heexc_source.c heexc_write.c)
 target_link_libraries(livetea_heexc PRIVATE livetea_compiler)
 target_include_directories(livetea_heexc PRIVATE ${CMAKE_SOURCE_DIR}/src)

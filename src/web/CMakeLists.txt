@@ -1,7 +1,7 @@
 # The built-in files are made by livetea_embed (src/tools) from assets/ and from npm packages.
 set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
 
-# First the classes, then the connection, then the scripts that use both, in the order of their hooks.
+# The classes, the connection, and then the scripts that use both, in the order of their hooks.
 file(GLOB CLASSES CONFIGURE_DEPENDS ${ASSETS}/*.js)
 list(FILTER CLASSES EXCLUDE REGEX "/(account|app|start|setup_[a-z]+)\\.js$")
 set(SCRIPTS app setup_reading setup_messages setup_shell setup_choosers start)
@@ -14,7 +14,7 @@ file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*.js ${CMAKE_SOURCE_DIR}/src/pa
 set(ICONS_CSS ${CMAKE_CURRENT_BINARY_DIR}/icons.css)
 add_custom_command(
     OUTPUT ${ICONS_CSS}
-    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${ICONS_CSS} -DICONS=${LIVETEA_CLIENTS}/lucide-static/icons
+    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${ICONS_CSS} -DICONS=${lucide_icons}
         "-DUSERS=${ICON_USERS}" -P ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
     DEPENDS ${ICON_USERS} ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
     COMMENT "Collecting the icons" VERBATIM)
