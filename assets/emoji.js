@@ -44,7 +44,7 @@ class Emoji {
   /** @param {EmojiEntry} entry @param {string} tone @returns {Choice} */
   static choice({ plain, light, names }, tone, name = names[0]) {
     const value = tone && light ? light.replaceAll("🏻", tone) : plain;
-    return { value, sign: value, label: `:${name}:`, spoken: name.replaceAll("_", " ") };
+    return { value, sign: value, label: `:${name}:` };
   }
 
   /** The emoji with exactly this name. @param {string} name */

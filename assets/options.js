@@ -9,7 +9,6 @@
  * @property {string} [sign]    a character or an emoji before the label
  * @property {string} [icon]    or the class of an icon
  * @property {string} [detail]
- * @property {string} [spoken]  replaces label and detail for screen readers
  * @property {string} [group]   a heading above the option
  */
 
@@ -71,7 +70,7 @@ class Options {
     const { make } = Options, kept = isLate && this.isMoved && this.chosen?.value;
     this.isMoved &&= isLate;
     this.choices = choices;
-    this.rows = choices.map(({ sign = "", icon, label, detail, spoken = null }, i) => make("li", { id: `${this.list.id}-${i}`, role: "option", ariaLabel: spoken },
+    this.rows = choices.map(({ sign = "", icon, label, detail }, i) => make("li", { id: `${this.list.id}-${i}`, role: "option" },
       make("i", { className: icon ? `icon ${icon}` : "", ariaHidden: "true" }, sign), make("bdi", {}, label), ...detail ? [make("small", {}, detail)] : []));
     this.list.replaceChildren(...choices.flatMap(({ group }, i) => group ? [make("li", { ariaHidden: "true" }, group), this.rows[i]] : this.rows[i]));
     this.list.scrollTop = 0;
