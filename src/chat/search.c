@@ -49,18 +49,12 @@ static bool has_optional(struct slice text)
     return has;
 }
 
-/* Folds a text as the word was, which is compared with it. `out` is empty. */
-static void fold_like(struct buf *out, const struct search_word *word, struct slice text)
+static void drop_optional(struct buf *out, size_t from)
 {
-    size_t kept = 0;
-    if (word->is_bare) {
-        text_fold_bare(out, text);
-        return;
-    }
-    text_fold(out, text);
-    if (!has_optional(buf_slice(out))) return;
     char *at = out->at;
-    for (size_t i = 0, len = out->len; i < len; i++) {
+    size_t kept = from;
+    if (!has_optional(slice_skip(buf_slice(out), from))) return;
+    for (size_t i = from, len = out->len; i < len; i++) {
         if (may_be_optional(at[i]) && i + 1 < len &&
             is_optional((uint32_t)(at[i] & 0x1F) << 6 | (uint32_t)(at[i + 1] & 0x3F)))
             i++;
@@ -70,12 +64,46 @@ static void fold_like(struct buf *out, const struct search_word *word, struct sl
     buf_truncate(out, kept);
 }
 
-static struct search_word keep_folded(struct search *search, struct slice text)
+/* Drops all signs that may format a text, and turns each run of white space into one blank. The
+ * phrase loses the same signs, so it does not matter which of them really format something. */
+static void drop_formatting(struct buf *out, size_t from)
 {
-    struct search_word word = {.is_bare = text_is_ascii(text)};
+    char *at = out->at;
+    size_t kept = from;
+    for (size_t i = from, len = out->len; i < len; i++) {
+        char c = at[i];
+        if ((unsigned char)c < ' ') c = ' ';
+        if (c == '*' || c == '_' || c == '~' || c == '`') continue;
+        if ((c == ' ' || c == '>') && kept > 0 && at[kept - 1] == ' ') continue;
+        at[kept++] = c;
+    }
+    buf_truncate(out, kept);
+}
+
+/* Appends a text, folded as the word was that is compared with it. */
+static void fold_like(struct buf *out, const struct search_word *word, struct slice text)
+{
+    size_t from = out->len;
+    if (word->is_bare) {
+        text_fold_bare(out, text);
+    } else {
+        text_fold(out, text);
+        drop_optional(out, from);
+    }
+    if (word->is_phrase) drop_formatting(out, from);
+}
+
+static struct search_word keep_folded(struct search *search, struct slice text, bool is_phrase)
+{
+    struct search_word word = {.is_bare = text_is_ascii(text), .is_phrase = is_phrase};
     struct buf folded;
     buf_init(&folded, FOLD_FACTOR * SEARCH_BYTES_MAX);
     fold_like(&folded, &word, text);
+    if (is_phrase && slice_trim(buf_slice(&folded)).len == 0) { /* it has only such signs */
+        word.is_phrase = false;
+        buf_reset(&folded);
+        fold_like(&folded, &word, text);
+    }
     word.text = keep(search, buf_slice(&folded));
     buf_close(&folded);
     return word;
@@ -101,19 +129,27 @@ static struct slice with_plain_signs(char out[SEARCH_BYTES_MAX], struct slice te
     return slice_make(out, len);
 }
 
-enum filter { FILTER_NONE, FILTER_FROM, FILTER_IN, FILTER_SINCE, FILTER_UNTIL };
+enum filter {
+    FILTER_NONE,
+    FILTER_FROM,
+    FILTER_IN,
+    FILTER_SINCE, /* this and the later ones take a day */
+    FILTER_AFTER,
+    FILTER_UNTIL,
+    FILTER_BEFORE
+};
 
-/* Removes "from:" or the like from the text. Phones begin it with a capital letter. */
+/* Removes "from:" or the like from the text. Phones begin it with a capital letter. Without a value
+ * it is a word, unless it needs a day: then the user gets an error instead of no results. */
 static enum filter take_filter(struct slice *text)
 {
-    static const char *const names[] = {[FILTER_FROM] = "from:",
-                                        [FILTER_IN] = "in:",
-                                        [FILTER_SINCE] = "since:",
-                                        [FILTER_UNTIL] = "until:"};
-    for (enum filter i = FILTER_FROM; i <= FILTER_UNTIL; i++) {
+    static const char *const names[] = {
+        [FILTER_FROM] = "from:",   [FILTER_IN] = "in:",       [FILTER_SINCE] = "since:",
+        [FILTER_AFTER] = "after:", [FILTER_UNTIL] = "until:", [FILTER_BEFORE] = "before:"};
+    for (enum filter i = FILTER_FROM; i <= FILTER_BEFORE; i++) {
         size_t len = strlen(names[i]);
-        if (text->len <= len || text->at[len] == ' ' || strncasecmp(text->at, names[i], len) != 0)
-            continue;
+        if (text->len < len || strncasecmp(text->at, names[i], len) != 0) continue;
+        if (i < FILTER_SINCE && (text->len == len || text->at[len] == ' ')) continue;
         *text = slice_skip(*text, len);
         return i;
     }
@@ -136,33 +172,39 @@ static bool read_day(struct slice text, int64_t *day_ms)
     return text.len == 10 && clock_parse_rfc3339(slice_make(whole, (size_t)len), day_ms);
 }
 
-/* Returns NULL, or what is wrong with the value. */
-static const char *set_filter(struct search *search, enum filter filter, struct slice value)
+/* These return NULL, or what is wrong with the value. */
+static const char *set_day(struct search *search, enum filter filter, struct slice value)
+{
+    int64_t day_ms;
+    if (!read_day(value, &day_ms))
+        return "That is not a day. Write year, month and day, as in before:2026-12-24.";
+    if (filter == FILTER_AFTER || filter == FILTER_UNTIL) day_ms += DAY_MS;
+    if (filter == FILTER_SINCE || filter == FILTER_AFTER)
+        search->since_ms = day_ms;
+    else
+        search->until_ms = day_ms;
+    return NULL;
+}
+
+static const char *set_room(struct search *search, struct slice value)
 {
     struct buf room;
-    bool is_room;
-    switch (filter) {
-    case FILTER_FROM:
-        if (slice_starts(value, slice_of("@"))) value = slice_skip(value, 1);
-        search->from = keep_folded(search, value);
-        return NULL;
-    case FILTER_IN:
-        buf_init(&room, ROOM_MAX);
-        if (slice_starts(value, slice_of("#"))) value = slice_skip(value, 1);
-        is_room = text_room(&room, value) || room_key_add(&room, value);
-        search->room = keep(search, buf_slice(&room));
-        buf_close(&room);
-        return is_room ? NULL : chat_rejection_message(CHAT_ROOM_INVALID);
-    case FILTER_SINCE:
-        if (read_day(value, &search->since_ms)) return NULL;
-        return "A day is written as 2026-12-24.";
-    case FILTER_UNTIL:
-        if (!read_day(value, &search->until_ms)) return "A day is written as 2026-12-24.";
-        search->until_ms += DAY_MS;
-        return NULL;
-    case FILTER_NONE:
-    default: return NULL;
-    }
+    buf_init(&room, ROOM_MAX);
+    if (slice_starts(value, slice_of("#"))) value = slice_skip(value, 1);
+    bool is_room = text_room(&room, value) || room_key_add(&room, value);
+    search->room = keep(search, buf_slice(&room));
+    buf_close(&room);
+    return is_room ? NULL : chat_rejection_message(CHAT_ROOM_INVALID);
+}
+
+static const char *set_filter(struct search *search, enum filter filter, struct slice value)
+{
+    if (filter == FILTER_IN) return set_room(search, value);
+    if (filter != FILTER_FROM) return set_day(search, filter, value);
+    search->is_from_me = value.len == 2 && strncasecmp(value.at, "me", 2) == 0;
+    if (slice_starts(value, slice_of("@"))) value = slice_skip(value, 1);
+    search->from = keep_folded(search, value, false);
+    return NULL;
 }
 
 int search_parse(struct search *search, struct slice text, struct errmsg *errmsg)
@@ -177,12 +219,13 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
     text = slice_trim(with_plain_signs(copy, text));
     for (; text.len > 0 && wrong == NULL; text = slice_trim(text)) {
         enum filter filter = take_filter(&text);
+        bool is_phrase = slice_starts(text, slice_of("\""));
         struct slice word = next_word(&text);
         if (filter != FILTER_NONE) {
             wrong = set_filter(search, filter, word);
             continue;
         }
-        struct search_word folded = keep_folded(search, word);
+        struct search_word folded = keep_folded(search, word, is_phrase);
         if (folded.text.len == 0) continue;
         if (search->words_count == SEARCH_WORDS_MAX) {
             wrong = "Search for at most eight words.";
@@ -199,6 +242,16 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
     return ERR_FORMAT;
 }
 
+void search_set_reader(struct search *search, const struct sender_id *reader,
+                       const struct accounts *accounts, const struct catalog *catalog)
+{
+    const struct room_card *card =
+        catalog_find_typed(catalog, accounts_find(accounts, reader), search->room);
+    if (card != NULL) search->room = card->key;
+    search->accounts = accounts;
+    search->me = *reader;
+}
+
 /* ---- matching ---- */
 
 /* Returns the offset of the word in the text, or text.len. */
@@ -210,11 +263,11 @@ static size_t place_of(struct slice text, struct slice word)
 
 bool search_has_words(const struct search *search, struct slice text, struct buf *scratch)
 {
-    for (int is_bare = 0; is_bare < 2; is_bare++) {
+    for (int way = 0; way < 4; way++) { /* each way to fold is needed at most once */
         buf_reset(scratch);
         for (size_t i = 0; i < search->words_count; i++) {
             const struct search_word *word = &search->words[i];
-            if (word->is_bare != is_bare) continue;
+            if (word->is_bare + 2 * word->is_phrase != way) continue;
             if (scratch->len == 0) fold_like(scratch, word, text);
             if (place_of(buf_slice(scratch), word->text) == scratch->len) return false;
         }
@@ -222,8 +275,15 @@ bool search_has_words(const struct search *search, struct slice text, struct buf
     return true;
 }
 
-/* Folding changes lengths. So this finds the word in the folded text, and then folds the text again
- * unit by unit to see which units those bytes came from. */
+/* Folding changes lengths. So the next two functions find a word in the folded text, and then fold
+ * the text again unit by unit to see which units those bytes came from. */
+static size_t fold_unit(struct buf *out, const struct search_word *word, struct slice rest)
+{
+    size_t len = text_fold_unit(rest);
+    fold_like(out, word, slice_first(rest, len));
+    return len;
+}
+
 struct slice search_first(const struct search *search, struct slice text)
 {
     struct buf folded;
@@ -234,16 +294,37 @@ struct slice search_first(const struct search *search, struct slice text)
     fold_like(&folded, word, text);
     size_t place = place_of(buf_slice(&folded), word->text);
     bool is_found = place < folded.len;
-    for (size_t done = 0; is_found && done < place + word->text.len && end < text.len;) {
-        struct slice rest = slice_skip(text, end), unit = slice_first(rest, text_fold_unit(rest));
-        if (done <= place) start = end;
-        buf_reset(&folded);
-        fold_like(&folded, word, unit);
-        done += folded.len;
-        end += unit.len;
+    buf_reset(&folded);
+    while (is_found && folded.len < place + word->text.len && end < text.len) {
+        if (folded.len <= place) start = end;
+        end += fold_unit(&folded, word, slice_skip(text, end));
     }
     buf_close(&folded);
     return slice_skip(slice_first(text, end), start);
+}
+
+static void mark_word(const struct search_word *word, struct slice text, bool *is_marked)
+{
+    struct buf whole, again;
+    buf_init(&whole, FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
+    buf_init(&again, FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
+    fold_like(&whole, word, text);
+    size_t place = place_of(buf_slice(&whole), word->text);
+    for (size_t at = 0, len; at < text.len && place < whole.len; at += len) {
+        len = fold_unit(&again, word, slice_skip(text, at));
+        if (again.len > place) memset(is_marked + at, true, len);
+        size_t end = place + word->text.len;
+        if (again.len >= end)
+            place = end + place_of(slice_skip(buf_slice(&whole), end), word->text);
+    }
+    buf_close(&whole);
+    buf_close(&again);
+}
+
+void search_mark(const struct search *search, struct slice text, bool *is_marked)
+{
+    for (size_t i = 0; i < search->words_count; i++)
+        mark_word(&search->words[i], text, is_marked);
 }
 
 static bool is_by(struct author author, const struct search_word *from, struct buf *scratch)
@@ -261,6 +342,7 @@ bool search_allows(const struct search *search, const struct event *event, struc
     if (search->room.len > 0 && !slice_equal(event->room, search->room)) return false;
     int64_t wall_ms = zone_wall_ms(search->zone, event->at_ms);
     if (wall_ms < search->since_ms || wall_ms >= search->until_ms) return false;
+    if (search->is_from_me) return sender_id_equal(&event->sender_id, &search->me);
     return search->from.text.len == 0 ||
            is_by(accounts_author(search->accounts, event), &search->from, scratch);
 }

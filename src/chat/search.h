@@ -1,11 +1,13 @@
 /* What somebody searches for, and whether a message is that. Pure.
  *
  *   tea time          both words, in any order and as parts of words
- *   "tea time"        this phrase
+ *   "tea time"        this phrase, also across line breaks and marks that format it
  *   from:Kari         by this sender: the beginning of a name, or of a word in it, or a login
  *   from:"Ola Nord"   the same for several words
+ *   from:me           by the person who searches
  *   in:lobby          in this room
  *   since:2026-12-01  on this day or later, until:2026-12-24 on this day or earlier
+ *   after:2026-12-01  later than this day, before:2026-12-24 earlier than this day
  *
  * Case does not matter. A word in ASCII also finds accented letters: "cafe" finds "café", but not
  * the other way round. A word may be any part of a text, so scripts without blanks between words
@@ -16,22 +18,26 @@
 #include "base/err.h"
 #include "base/zone.h"
 #include "chat/accounts.h"
+#include "chat/catalog.h"
 
 enum { SEARCH_WORDS_MAX = 8, SEARCH_BYTES_MAX = 512 };
 
 struct search_word {
     struct slice text; /* folded */
     bool is_bare;      /* written in ASCII: text_fold_bare */
+    bool is_phrase;    /* written in quotes: formatting does not count */
 };
 
 struct search {
     struct search_word words[SEARCH_WORDS_MAX];
     size_t words_count;
     struct search_word from; /* its text may be empty, like the room */
+    bool is_from_me;
+    struct sender_id me; /* the person who searches */
     struct slice room;
     int64_t since_ms, until_ms; /* since_ms <= time < until_ms, on the wall clock of `zone` */
     struct zone zone; /* of the reader. search_parse sets UTC, and the caller may change it */
-    const struct accounts *accounts; /* for `from` and the read check; the caller sets them */
+    const struct accounts *accounts; /* for `from` and the read check */
     char bytes[4 * SEARCH_BYTES_MAX];
     size_t used;
 };
@@ -39,9 +45,15 @@ struct search {
 /* Returns 0, or ERR_FORMAT with a sentence for the user. `search` must not be copied. */
 int search_parse(struct search *search, struct slice text, struct errmsg *errmsg);
 
+/* Sets who searches, and finds the room that they mean. The tables must outlive the search. */
+void search_set_reader(struct search *search, const struct sender_id *reader,
+                       const struct accounts *accounts, const struct catalog *catalog);
+
 /* Does the text have all the words? Uses `scratch`. */
 bool search_has_words(const struct search *search, struct slice text, struct buf *scratch);
 /* Is the message from the sender, the room and the days? Uses `scratch`. */
 bool search_allows(const struct search *search, const struct event *event, struct buf *scratch);
 /* The first place with the first word in the text of a message that was found. May be empty. */
 struct slice search_first(const struct search *search, struct slice text);
+/* Sets is_marked[i] for each byte of the text that is in one of the words. */
+void search_mark(const struct search *search, struct slice text, bool *is_marked);

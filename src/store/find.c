@@ -57,12 +57,36 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     return scan->rv == 0 && scan->found < finding->limit && !is_late(scan);
 }
 
-int event_reader_find(struct event_reader *reader, const struct finding *finding, uint64_t *next)
+static struct scan scan_back(struct event_reader *reader, const struct finding *finding)
 {
     struct scan scan = {.reader = reader, .finding = finding};
     buf_init(&scan.scratch, 4 * (size_t)CHAT_TEXT_MAX);
     int rv = event_reader_back(reader, finding->before, on_row, &scan);
-    *next = scan.next <= 1 ? 0 : scan.next;
     buf_close(&scan.scratch);
-    return rv == 0 ? scan.rv : rv;
+    if (scan.next <= 1) scan.next = 0;
+    if (rv != 0) scan.rv = rv;
+    return scan;
+}
+
+int event_reader_find(struct event_reader *reader, const struct finding *finding, uint64_t *next)
+{
+    struct scan scan = scan_back(reader, finding);
+    *next = scan.next;
+    return scan.rv;
+}
+
+int event_reader_find_slice(struct event_reader *reader, struct finding *finding)
+{
+    struct finding slice = *finding;
+    uint64_t end_ns = clock_ns() + (uint64_t)FIND_SLICE_MS * 1000000;
+    if (end_ns < slice.deadline_ns) slice.deadline_ns = end_ns;
+    struct scan scan = scan_back(reader, &slice);
+    finding->before = scan.next;
+    finding->limit -= scan.found;
+    return scan.rv;
+}
+
+bool finding_is_over(const struct finding *finding)
+{
+    return finding->before == 0 || finding->limit == 0 || clock_ns() >= finding->deadline_ns;
 }

@@ -8,6 +8,11 @@
 #include "chat/search.h"
 #include "store/event_store.h"
 
+enum {
+    FIND_SLICE_MS = 100, /* one read of the store, so that others get their turn */
+    FIND_WAIT_MS = 1000  /* a whole search, unless the caller says otherwise */
+};
+
 struct finding {
     const struct principal *principal; /* other rooms are skipped before any word is compared */
     const struct search *search;
@@ -21,3 +26,7 @@ struct finding {
 /* Any thread, between event_reader_begin and event_reader_end. Sets `next` to the value of `before`
  * that continues the search, or to 0 if it has reached the first event. Returns 0 or ERR_DATA. */
 int event_reader_find(struct event_reader *reader, const struct finding *finding, uint64_t *next);
+/* The same for at most FIND_SLICE_MS. Then changes `finding` so that another call continues. */
+int event_reader_find_slice(struct event_reader *reader, struct finding *finding);
+/* After a slice: has it reached the first event, the limit or the deadline? */
+bool finding_is_over(const struct finding *finding);

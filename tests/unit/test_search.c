@@ -96,6 +96,11 @@ static void words_are_found_in_every_script(void **state)
                  {"kettle until:1970-01-01", "2 1"},
                  {"kettle since:yesterday", "invalid"},
                  {"kettle until:yesterday", "invalid"},
+                 {"kettle before:1970-01-02", "2 1"},
+                 {"kettle before:1970-01-01", ""},
+                 {"kettle after:1970-01-01", ""},
+                 {"kettle before:2026-02-30", "invalid"},
+                 {"kettle after: 2026-02-01", "invalid"},
                  {"don’t", "7"},
                  {"don't", "7"},
                  {"in:straße", "7"},
@@ -191,6 +196,34 @@ static void the_place_of_a_word_is_known_in_every_script(void **state)
     }
 }
 
+static void every_word_is_marked_and_phrases_ignore_formatting(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *words, *text, *marks;
+    } cases[] = {{"tea time", "Tea, TIME, tea", "###  ####  ###"},
+                 {"aa", "aaaaa", "#### "},
+                 {"cafe", "Café x", "#####  "},
+                 {"\"note: retro\"", "**Note:** retro", "  #############"},
+                 {"\"a_b c\"", "`a_b`\n> c", " ########"},
+                 {"\"**\"", "a**", " ##"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct search search;
+        struct buf scratch;
+        struct slice text = slice_from(cases[i].text);
+        bool is_marked[32] = {false};
+        char marks[32] = {0};
+        buf_init(&scratch, 4096);
+        assert_int_equal(search_parse(&search, slice_from(cases[i].words), NULL), 0);
+        assert_true(search_has_words(&search, text, &scratch));
+        search_mark(&search, text, is_marked);
+        for (size_t k = 0; k < text.len; k++)
+            marks[k] = is_marked[k] ? '#' : ' ';
+        assert_string_equal(marks, cases[i].marks);
+        buf_close(&scratch);
+    }
+}
+
 static void a_search_can_be_continued(void **state)
 {
     struct fixture *fixture = *state;
@@ -271,6 +304,7 @@ int main(void)
         STORE_TEST(a_name_is_found_by_each_of_its_words),
         STORE_TEST(days_are_those_of_the_reader),
         STORE_TEST(the_place_of_a_word_is_known_in_every_script),
+        STORE_TEST(every_word_is_marked_and_phrases_ignore_formatting),
         STORE_TEST(a_search_can_be_continued),
         STORE_TEST(a_late_search_stops_after_a_few_long_messages),
         STORE_TEST(only_the_newest_text_is_found),
