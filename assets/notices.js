@@ -1,20 +1,20 @@
-// Browser notifications while the tab is in the background: for mentions, and for all messages of
-// the rooms that the reader has chosen. The server sends them whichever room is open. They show the
-// text without formatting.
+// Browser notifications while no tab of the chat has the focus: for mentions, and for all messages
+// of the rooms that the reader has chosen with the bell. The server sends them whichever page is
+// open. They show the text without formatting.
 /* exported Notices */
 
 /** @typedef {{number: number, room: string, sender: string, text: string, title?: string}} Notice
  * room: a path. title: of the room, with accounts; empty for a direct conversation */
 
 class Notices {
-  static WAIT_MS = 300; // for another tab to report that it is visible
+  static WAIT_MS = 300; // for another tab to report that it has the focus
   static SHOWN_MAX = 20; // open notifications; one more closes the oldest
 
   /**
    * @param {object} world
    * @param {Store} world.store
    * @param {string} world.person                      prefix of this person's keys in the store
-   * @param {(room: string) => void} world.open
+   * @param {(path: string) => void} world.open
    * @param {(rooms: string[]) => void} world.onFollow  gets the rooms whose messages all notify
    */
   constructor({ store, person, open, onFollow }) {
@@ -24,15 +24,11 @@ class Notices {
     this.onFollow = onFollow;
     this.room = "";
     this.told = new Set(); // message numbers; the server repeats unread ones on a new connection
-    this.seen = new Set(); // message numbers that a visible tab has shown
+    this.seen = new Set(); // message numbers that a tab with the focus has shown
     /** @type {Map<number, {room: string, notification?: Notification}>} open, or about to be */
     this.shown = new Map();
     this.tabs = new BroadcastChannel("livetea notices");
     this.tabs.onmessage = ({ data }) => this.seen.add(data);
-    this.button = document.createElement("button");
-    this.button.type = "button";
-    this.button.className = "chip";
-    this.button.onclick = () => this.choose();
     /** @type {Element | null} */
     this.place = null;
     addEventListener("storage", ({ key }) => { if (key?.startsWith(this.start)) this.follow(); });
@@ -47,12 +43,13 @@ class Notices {
   get isPossible() { return isSecureContext && "Notification" in window && !Box.isTouched(); }
   get wantsAll() { return this.store.getItem(this.start + this.room) !== null; }
 
-  async choose() {
-    if (Notification.permission === "default") await Notification.requestPermission();
-    else if (this.wantsAll) this.store.removeItem(this.start + this.room);
-    else this.store.setItem(this.start + this.room, "all");
+  /** @param {boolean} wantsAll */
+  async choose(wantsAll) {
+    if (wantsAll) this.store.setItem(this.start + this.room, "all");
+    else this.store.removeItem(this.start + this.room);
     this.follow();
-    if (this.place) this.draw(this.place);
+    if (Notification.permission === "default") await Notification.requestPermission();
+    this.update();
   }
 
   /** Call this after each change of the page. */
@@ -63,25 +60,37 @@ class Notices {
     this.place = place;
   }
 
-  /** Draws the button. Do not call this at each change: Chromium blocks the page while it reads
-   * the permission.
-   * @param {Element} place */
+  /** Draws the bell and its menu. @param {Element} place */
   draw(place) {
-    if (!this.isPossible || Notification.permission === "denied") return;
-    const [text, title] = Notification.permission === "default"
-      ? ["Notify me of mentions", "While this tab is in the background"]
-      : this.wantsAll ? ["Notifies: all messages", "Click for mentions only"] : ["Notifies: mentions", "Click for all messages in this room"];
-    if (this.button.textContent !== text) this.button.textContent = text;
-    this.button.title = title;
-    if (!this.button.isConnected) place.append(this.button);
+    if (!this.isPossible) return;
+    place.innerHTML = `<button class="tool" popovertarget="bell" title="Notifications" aria-label="Notifications"><span aria-hidden="true"></span></button>
+<fieldset id="bell" class="drop" popover><legend>Notify me in this room of</legend>
+<label><input type="radio" name="notify"> Mentions and replies</label><label><input type="radio" name="notify"> All messages</label><p role="status"></p></fieldset>`;
+    for (const [i, radio] of place.querySelectorAll("input").entries()) radio.onclick = () => this.choose(i === 1);
+    place.querySelector("#bell")?.addEventListener("beforetoggle", () => this.update());
+    this.update();
+  }
+
+  /** Do not call this at each change: Chromium blocks the page while it reads the permission. */
+  update() {
+    const { permission } = Notification, isOn = permission === "granted";
+    const icon = document.querySelector("#notify span"), note = document.querySelector("#bell p");
+    if (!icon || !note) return;
+    icon.className = !isOn ? "icon i-bell-off" : this.wantsAll ? "icon i-bell-ring" : "icon i-bell";
+    note.textContent = { granted: "While you work in another window.", default: "Notifications are off. Choose one, and your browser asks you.",
+      denied: "Your browser blocks notifications. Allow them in its settings for this site." }[permission];
+    for (const [i, radio] of document.querySelectorAll("#bell input").entries()) {
+      Object.assign(radio, { checked: isOn && this.wantsAll === (i === 1), disabled: permission === "denied" });
+    }
   }
 
   /** @param {Notice} notice */
   async tell({ number, room, sender, text, title = `#${decodeURIComponent(room.slice(1))}` }) {
     if (this.told.has(number)) return;
     this.told.add(number);
-    if (!document.hidden) this.tabs.postMessage(number);
-    if (!document.hidden || !this.isPossible || Notification.permission !== "granted") return;
+    const isWatched = !document.hidden && document.hasFocus();
+    if (isWatched) this.tabs.postMessage(number);
+    if (isWatched || !this.isPossible || Notification.permission !== "granted") return;
     this.shown.set(number, { room });
     if (this.shown.size > Notices.SHOWN_MAX) this.forget([...this.shown.keys()][0]);
     await new Promise(done => { setTimeout(done, Notices.WAIT_MS); });
@@ -93,7 +102,7 @@ class Notices {
     notification.onclick = () => {
       window.focus();
       notification.close();
-      this.open(room);
+      this.open(`${room}/${number}`);
     };
   }
 

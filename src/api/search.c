@@ -7,20 +7,12 @@
 #include "chat/event_json.h"
 #include "node/worker/web_thread.h"
 
-enum {
-    SLICE_MS = 100,
-    WAIT_DEFAULT_MS = 1000,
-    WAIT_MAX_MS = 5000,
-    RESULTS_DEFAULT = 20,
-    RESULTS_MAX = 100,
-    BODY_MAX = 4 * 1024 * 1024
-};
+enum { WAIT_MAX_MS = 5000, RESULTS_DEFAULT = 20, RESULTS_MAX = 100, BODY_MAX = 4 * 1024 * 1024 };
 
 static bool on_found(void *owner, const struct event *event, struct slice bytes)
 {
     struct searching *searching = owner;
     (void)bytes;
-    searching->found++;
     searching->add_result(searching, event);
     return true;
 }
@@ -28,21 +20,16 @@ static bool on_found(void *owner, const struct event *event, struct slice bytes)
 static void read_slice(void *owner, struct event_reader *reader, int status)
 {
     struct searching *searching = owner;
-    struct finding *finding = &searching->finding;
-    size_t before = searching->found;
     searching->status = status;
     if (status != 0) return;
-    uint64_t slice_end = clock_ns() + (uint64_t)SLICE_MS * 1000000;
-    finding->deadline_ns = slice_end < searching->deadline_ns ? slice_end : searching->deadline_ns;
-    searching->status = event_reader_find(reader, finding, &searching->next);
-    finding->before = searching->next;
-    finding->limit -= searching->found - before;
+    searching->status = event_reader_find_slice(reader, &searching->finding);
+    searching->next = searching->finding.before;
 }
 
 void searching_free(struct searching *searching)
 {
     buf_close(&searching->body);
-    buf_close(&searching->words);
+    mem_free(searching->request);
     mem_free(searching);
 }
 
@@ -76,19 +63,20 @@ static void respond(struct searching *searching)
     searching_free(searching);
 }
 
+static void run(struct searching *searching);
+
 static void on_slice(void *owner)
 {
     struct searching *searching = owner;
-    bool is_over = searching->status != 0 || searching->next == 0 ||
-                   searching->finding.limit == 0 || clock_ns() >= searching->deadline_ns ||
+    bool is_over = searching->status != 0 || finding_is_over(&searching->finding) ||
                    searching->ctx->conn == NULL;
     if (is_over)
         respond(searching);
     else
-        searching_run(searching);
+        run(searching);
 }
 
-void searching_run(struct searching *searching)
+static void run(struct searching *searching)
 {
     struct request_context *ctx = searching->ctx;
     if (background_search(ctx->thread->background, context_ip(ctx), read_slice, on_slice,
@@ -116,33 +104,45 @@ static bool read_number(const struct http_request *request, const char *name, ui
     return is_good;
 }
 
-const char *searching_read(struct searching *searching, const struct http_request *request,
-                           struct errmsg *errmsg)
+void searching_start(struct searching *searching, uint64_t before, size_t limit, uint64_t wait_ms)
 {
-    uint64_t limit = RESULTS_DEFAULT, wait_ms = WAIT_DEFAULT_MS, before = 0;
-    if (!http_query_get(request, "q", &searching->words))
-        return "The parameter 'q' is missing: the words to search for.";
-    if (search_parse(&searching->search, buf_slice(&searching->words), errmsg) != 0)
-        return errmsg->text;
+    const struct request_context *ctx = searching->ctx;
+    search_set_reader(&searching->search, &ctx->caller.principal.id, ctx->accounts, ctx->catalog);
+    searching->finding = (struct finding){.principal = &ctx->caller.principal,
+                                          .search = &searching->search,
+                                          .before = before,
+                                          .limit = limit,
+                                          .deadline_ns = clock_ns() + wait_ms * 1000000,
+                                          .on_found = on_found,
+                                          .owner = searching};
+    run(searching);
+}
+
+/* These two return NULL, or what is wrong with the parameters. */
+static const char *read_words(struct search *search, const struct http_request *request,
+                              struct errmsg *errmsg)
+{
+    const char *wrong = NULL;
+    struct buf words;
+    buf_init(&words, 2 * SEARCH_BYTES_MAX);
+    if (!http_query_get(request, "q", &words))
+        wrong = "The parameter 'q' is missing: the words to search for.";
+    else if (search_parse(search, buf_slice(&words), errmsg) != 0)
+        wrong = errmsg->text;
+    buf_close(&words);
+    return wrong;
+}
+
+static const char *start_as_asked(struct searching *searching, const struct http_request *request)
+{
+    uint64_t limit = RESULTS_DEFAULT, wait_ms = FIND_WAIT_MS, before = 0;
     if (!read_number(request, "limit", 1, RESULTS_MAX, &limit))
         return "The parameter 'limit' must be 1 to 100.";
     if (!read_number(request, "wait_ms", 0, WAIT_MAX_MS, &wait_ms))
         return "The parameter 'wait_ms' must be 0 to 5000.";
     if (!read_number(request, "before", 1, UINT64_MAX, &before))
         return "The parameter 'before' must be a number.";
-    const struct request_context *ctx = searching->ctx;
-    const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
-    const struct room_card *card =
-        catalog_find_typed(ctx->catalog, account, searching->search.room);
-    if (card != NULL) searching->search.room = card->key;
-    searching->search.accounts = ctx->accounts;
-    searching->finding = (struct finding){.principal = &searching->ctx->caller.principal,
-                                          .search = &searching->search,
-                                          .before = before,
-                                          .limit = (size_t)limit,
-                                          .on_found = on_found,
-                                          .owner = searching};
-    searching->deadline_ns = clock_ns() + wait_ms * 1000000;
+    searching_start(searching, before, (size_t)limit, wait_ms);
     return NULL;
 }
 
@@ -151,7 +151,6 @@ struct searching *searching_new(struct request_context *ctx)
     struct searching *searching = mem_new(sizeof *searching);
     searching->ctx = ctx;
     buf_init(&searching->body, BODY_MAX);
-    buf_init(&searching->words, 2 * SEARCH_BYTES_MAX);
     return searching;
 }
 
@@ -162,14 +161,12 @@ void handle_search(struct request_context *ctx, const struct http_request *reque
     (void)match;
     if (access_is_old(ctx)) return;
     struct searching *searching = searching_new(ctx);
-    const char *wrong = searching_read(searching, request, &errmsg);
-    if (wrong != NULL) {
-        context_error(ctx, 400, "bad_parameter", wrong);
-        searching_free(searching);
-        return;
-    }
     searching->add_result = add_json;
     searching->respond = respond_json;
     buf_add(&searching->body, slice_of("{\"results\":["));
-    searching_run(searching);
+    const char *wrong = read_words(&searching->search, request, &errmsg);
+    if (wrong == NULL) wrong = start_as_asked(searching, request);
+    if (wrong == NULL) return;
+    context_error(ctx, 400, "bad_parameter", wrong);
+    searching_free(searching);
 }

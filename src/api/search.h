@@ -13,22 +13,17 @@
 
 struct searching {
     struct request_context *ctx;
+    struct http_request *request; /* a copy for `respond`, or NULL; freed with the search */
     struct search search;
     struct finding finding;
-    uint64_t deadline_ns;
     uint64_t next;
-    size_t found;
-    struct buf body; /* the response so far: JSON or, for the page, HTML */
+    struct buf body; /* the response so far */
     int status;
-    struct buf words; /* as they were written */
     void (*add_result)(struct searching *searching, const struct event *message); /* on the pool */
     void (*respond)(struct searching *searching);
 };
 
 struct searching *searching_new(struct request_context *ctx);
 void searching_free(struct searching *searching);
-/* Reads the parameters. Returns NULL, or what is wrong with them. */
-const char *searching_read(struct searching *searching, const struct http_request *request,
-                           struct errmsg *errmsg);
-/* Set add_result and respond first. Frees `searching` after the response. */
-void searching_run(struct searching *searching);
+/* Set search, add_result and respond first. Frees `searching` after the response. */
+void searching_start(struct searching *searching, uint64_t before, size_t limit, uint64_t wait_ms);

@@ -22,7 +22,8 @@ void live_ref_set(struct live_ref *ref, struct slice text)
 
 bool live_route_equal(const struct live_route *a, const struct live_route *b)
 {
-    return a->view == b->view &&
+    /* The same words again mean that the reader wants new results. */
+    return a->view == b->view && a->words_len == 0 && b->words_len == 0 &&
            slice_equal(slice_make(a->room, a->room_len), slice_make(b->room, b->room_len));
 }
 

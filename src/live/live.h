@@ -35,13 +35,40 @@ struct live_ref { /* the client's reference for a request */
 /* For a form that was sent without JavaScript: it is not known whether its message was accepted. */
 enum { LIVE_HINT_UNKNOWN = -1 };
 
+enum { LIVE_WORDS_MAX = 256, LIVE_FOUND_MAX = 20 };
+
 struct live_route { /* the page at a path */
     const struct view *view;
-    size_t page;         /* its place in the host's table of pages, unless it shows a room */
-    char room[ROOM_MAX]; /* its key; only for a room's page */
+    size_t page;             /* its place in the host's table of pages, unless it shows a room */
+    union {                  /* no page has both, and each open page keeps its route */
+        char room[ROOM_MAX]; /* its key; only for a room's page */
+        char words[LIVE_WORDS_MAX]; /* "?in=lobby&q=tea" as "in:lobby tea"; only for other pages */
+    };
     uint8_t room_len;
-    uint64_t number; /* of the message that the page opens at; 0 = the newest ones */
-    int hint;        /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
+    bool has_bad_words; /* they were too long or not UTF-8, and are left out */
+    uint16_t words_len; /* including scope_len */
+    uint16_t scope_len; /* of "in:lobby " */
+    uint64_t before;    /* a search begins below this number; 0 = at the newest event */
+    uint64_t number;    /* of the message that the page opens at; 0 = the newest ones */
+    int hint;           /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
+};
+
+static inline struct slice live_route_words(const struct live_route *route)
+{
+    return slice_make(route->words, route->words_len);
+}
+
+/* Must the host search the history before it opens this page? */
+static inline bool live_route_searches(const struct live_route *route)
+{
+    return route->view->searches && route->words_len > route->scope_len;
+}
+
+struct live_found {                   /* the result of such a search */
+    bool is_searched;                 /* false if the history could not be read */
+    uint64_t numbers[LIVE_FOUND_MAX]; /* of messages, newest first */
+    size_t count;
+    uint64_t next; /* the value of `before` that continues the search; 0 = it is complete */
 };
 
 static inline struct slice live_route_room(const struct live_route *route)
@@ -67,6 +94,8 @@ struct live_host {
     struct accounts *const *accounts;
     struct catalog *const *catalog;
     struct mentions *mentions;
+    /* The result for the search page that is mounted next, which empties it. May be NULL. */
+    struct live_found *found;
     struct buf *words; /* a second, small buffer for titles and addresses */
 
     /* Sends a text frame whose payload comes in pieces. Takes its own reference to each piece. Must

@@ -54,6 +54,7 @@ struct view {
     const char *name;
     const struct template *template;
     size_t page_size;
+    bool searches; /* the words of its address are a search of the history */
 
     void (*mount)(struct live *live, void *page);
     void (*unmount)(struct live *live, void *page); /* may be NULL */

@@ -1,9 +1,10 @@
 livetea_layer(pages
     SOURCES
-        additions.c arena.c belonging.c bodies.c cluster.c home.c inbox.c line.c lists.c
-        mentions.c missed.c my_rooms.c pages.c room.c room_shared.c search.c sidebar.c table.c
-        unread.c visitor.c when.c
+        additions.c arena.c belonging.c bodies.c cluster.c excerpt.c home.c inbox.c line.c lists.c
+        mentions.c missed.c my_rooms.c pages.c result.c room.c room_shared.c rooms.c search.c
+        sidebar.c table.c unread.c visitor.c when.c
         markup/blocks.c markup/markup.c markup/names.c markup/spans.c markup/url.c
     BELOW live chat base
     USES m)
-livetea_template(livetea_pages home.heex room.heex cluster.heex mentions.heex)
+livetea_template(livetea_pages home.heex room.heex cluster.heex mentions.heex rooms.heex
+    search.heex)

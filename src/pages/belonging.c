@@ -1,7 +1,9 @@
 #include "pages/belonging.h"
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "pages/markup/markup.h"
+#include "pages/room_shared.h"
 
 enum { OUTSIDERS_MAX = 10, NAMES_CHECKED_MAX = 50, TEXT_MAX = 4096 };
 
@@ -174,6 +176,19 @@ static const char *readers_of(const struct room_card *card)
            "a copy of each message.";
 }
 
+static void fill_head(struct belonging_view *view, const struct live *live, struct arena *arena)
+{
+    const struct room_shared *shared = live->topic->shared;
+    struct buf text;
+    buf_init(&text, MARKUP_MAX);
+    buf_add(&text, slice_of("/-/search?in="));
+    text_escape_url(&text, live_route_room(&live->address));
+    view->search = keep(arena, &text);
+    if (shared->state.description.len > 0) markup_html(&text, shared->state.description, NULL);
+    view->description.text = keep(arena, &text);
+    buf_close(&text);
+}
+
 void belonging_fill(struct belonging_view *view, const struct belonging *belonging,
                     const struct live *live, struct arena *arena)
 {
@@ -181,6 +196,7 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
     struct buf text;
     *view = (struct belonging_view){.shown.name = live_route_room(&live->address),
                                     .readers = readers_of(card)};
+    fill_head(view, live, arena);
     buf_init(&text, TEXT_MAX);
     if (card != NULL && card_is_direct(card)) buf_add(&text, slice_of("your conversation with "));
     belonging_add_title(&text, live);

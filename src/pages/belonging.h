@@ -12,6 +12,8 @@ struct belonging {               /* part of the room page's model */
 struct belonging_view { /* the template's fields; the texts are in the arena */
     struct my_room shown;
     struct slice details; /* the path of the room's settings; empty in an open cluster */
+    struct slice search;  /* the path of the search in this room */
+    struct html description;
     struct slice start, placeholder, outsiders;
     struct slice deactivated; /* the name of such a person in a direct conversation */
     const char *readers;

@@ -1,5 +1,6 @@
 /* The home page: the form for the reader's name, the list of rooms, and the form to open one. */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/mem.h"
 #include "base/text.h"
@@ -15,8 +16,10 @@ enum { WORDS_MAX = 64 };
 /* ---- model ---- */
 
 struct home_room {
-    struct slice name, path, mark, when, sender, last, here;
-    const char *sign, *kind; /* only with accounts: see struct my_room */
+    struct slice id; /* "home/lobby": the sidebar has the path as its id */
+    struct slice name, path, mark, when, here;
+    struct slice sender, last; /* the last message; or no sender, and the description */
+    const char *sign, *kind;   /* only with accounts: see struct my_room */
 };
 
 struct home_section {
@@ -27,9 +30,10 @@ struct home_section {
 
 struct home_shared {
     struct sidebar sidebar;
+    struct sidebar all; /* with more rooms: for the list, and for its unread counts */
     struct slice ui_title;
     struct zone zone;
-    struct home_room *rooms; /* in sidebar.arena */
+    struct home_room *rooms; /* in all.arena */
     size_t rooms_count;
 };
 
@@ -47,6 +51,7 @@ static void *home_shared_new(const struct shared_options *options)
     shared->ui_title = options->ui_title;
     shared->zone = options->zone;
     sidebar_init(&shared->sidebar, slice_of("/"), slice_of(""));
+    sidebar_init(&shared->all, slice_of("/"), slice_of(""));
     return shared;
 }
 
@@ -55,7 +60,15 @@ static void home_shared_free(void *shared_at)
     struct home_shared *shared = shared_at;
     if (shared == NULL) return;
     sidebar_close(&shared->sidebar);
+    sidebar_close(&shared->all);
     mem_free(shared);
+}
+
+static struct slice id_of(struct slice path, struct arena *arena)
+{
+    char *id = arena_take(arena, sizeof "home" + path.len);
+    snprintf(id, sizeof "home" + path.len, "home%.*s", (int)path.len, path.at);
+    return slice_from(id);
 }
 
 static void make_room(struct home_shared *shared, struct home_room *room,
@@ -64,14 +77,15 @@ static void make_room(struct home_shared *shared, struct home_room *room,
     const struct overview_room *from = sidebar_room->listed;
     *room = (struct home_room){
         .name = sidebar_room->name, .path = sidebar_room->path, .mark = sidebar_room->mark};
+    room->id = id_of(room->path, &shared->all.arena);
     when_add_short(scratch, from->last_at_ms, shared->sidebar.overview->made_at_ms, shared->zone);
-    room->when = arena_keep(&shared->sidebar.arena, buf_slice(scratch));
+    room->when = arena_keep(&shared->all.arena, buf_slice(scratch));
     buf_reset(scratch);
     room->sender = slice_make(from->sender, from->sender_len);
     room->last = slice_make(from->preview, from->preview_len);
     if (from->here > 0) {
         buf_printf(scratch, "%" PRIu32 " here", from->here);
-        room->here = arena_keep(&shared->sidebar.arena, buf_slice(scratch));
+        room->here = arena_keep(&shared->all.arena, buf_slice(scratch));
         buf_reset(scratch);
     }
 }
@@ -80,13 +94,14 @@ static bool home_shared_lists(void *shared_at, struct lists *lists)
 {
     struct home_shared *shared = shared_at;
     struct buf scratch;
-    sidebar_make(&shared->sidebar, lists, LIST_ROOMS_MAX);
+    sidebar_update(&shared->sidebar, lists);
+    sidebar_make(&shared->all, lists, LIST_ROOMS_MAX);
     buf_init(&scratch, WORDS_MAX);
-    shared->rooms_count = shared->sidebar.rooms_count;
+    shared->rooms_count = shared->all.rooms_count;
     shared->rooms =
-        arena_take(&shared->sidebar.arena, (shared->rooms_count + 1) * sizeof *shared->rooms);
+        arena_take(&shared->all.arena, (shared->rooms_count + 1) * sizeof *shared->rooms);
     for (size_t i = 0; i < shared->rooms_count; i++) {
-        make_room(shared, &shared->rooms[i], &shared->sidebar.rooms[i], &scratch);
+        make_room(shared, &shared->rooms[i], &shared->all.rooms[i], &scratch);
     }
     buf_close(&scratch);
     return true;
@@ -176,13 +191,20 @@ static struct home_room own_room(const struct my_room *from, const struct live *
                                  struct arena *arena)
 {
     const struct room_card *card = from->card;
-    struct home_room room = {.name = from->name,
+    struct home_room room = {.id = id_of(from->path, arena),
+                             .name = from->name,
                              .path = from->path,
                              .mark = from->classes,
                              .sign = from->sign,
                              .kind = from->kind};
     struct buf text;
-    if (card->messages == card->state.gone_seq) return room;
+    struct room_key key = room_key_of_id(&card->id);
+    /* Somebody who has never opened a room learns more from its description. */
+    bool is_new = card->state.description.len > 0 && reader_position(live, &key) == 0;
+    if (is_new || card->messages == card->state.gone_seq) {
+        room.last = card->state.description;
+        return room;
+    }
     buf_init(&text, PREVIEW_MAX);
     when_add_short(&text, card->last_at_ms, live->host->wall_ms(live->host->owner), live->zone);
     room.when = arena_keep(arena, buf_slice(&text));
@@ -219,7 +241,7 @@ static void home_view_render(struct render *r, const void *page, const void *at)
         return;
     }
     struct home_page view = {.strip_class = slice_of("strip")};
-    visitor_fill(&view.v, &model->visitor, &shared->sidebar, slice_of(""));
+    visitor_fill(&view.v, &model->visitor, &shared->all, slice_of(""));
     fill_sections(&view, model->visitor.live);
     if (model->room_state == ROOM_INVALID) {
         view.room_hint = slice_from(chat_rejection_message((enum chat_rejection)model->rejection));

@@ -24,14 +24,14 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     room->card = card;
     room->name = card->name;
     room->path = card->path;
-    room->sign = is_private ? "sign lock" : "sign hash";
+    room->sign = is_private ? "sign icon i-lock" : "sign hash";
     room->kind = is_private ? ", private" : "";
     if (!card_is_direct(card)) return;
     struct buf title;
     buf_init(&title, DIRECT_PEOPLE_MAX * (NAME_MAX_BYTES + 8));
     card_add_title(&title, card, live_accounts(live->host), &live->session->principal.id);
     room->name = arena_keep(arena, text_beginning(buf_slice(&title), TITLE_SHOWN_MAX));
-    room->sign = "sign person";
+    room->sign = "sign icon i-user";
     room->kind = "";
     buf_close(&title);
 }
@@ -149,7 +149,10 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
 {
     static const struct my_section empty[] = {
         {.title = "Starred"},
-        {.title = "Rooms", .add_path = "/-/rooms", .add_label = "Browse or create rooms"},
+        {.title = "Rooms",
+         .add_path = "/-/rooms",
+         .add_label = "Browse or create rooms",
+         .add_link = "patch"},
         {.title = "Direct messages", .add_path = "/-/people", .add_label = "New direct message"}};
     struct gathering all = gather_all(mine, live, account);
     if (all.count > MY_ROOMS_SHOWN_MAX) {

@@ -25,6 +25,7 @@ struct my_room {
 
 struct my_section {
     const char *title, *add_path, *add_label;
+    const char *add_link;        /* "patch" if that page is live, else NULL */
     const struct my_room *rooms; /* by name */
     size_t rooms_count;
 };

@@ -12,7 +12,8 @@
 
 /* The pages that show no room: name, and a second path or NULL. Each is at /-/NAME, because no room
  * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c. */
-#define PAGE_TABLE(X) X(home, "/") X(cluster, "/cluster") X(mentions, NULL)
+#define PAGE_TABLE(X) \
+    X(home, "/") X(cluster, "/cluster") X(mentions, NULL) X(search, "/rooms") X(rooms, NULL)
 
 /* Finds the view for a path ("/lobby?e=too_fast", still encoded). Returns LIVE_ELSEWHERE and sets
  * `to` if the room's name is not in its canonical form ("/Lobby"). Returns LIVE_NOWHERE for

@@ -1,94 +1,184 @@
-#include "pages/search.h"
-
+/* The search page: /-/search?q=WORDS, with "in=ROOM" for one room and "before=NUMBER" for older
+ * results. The host has searched before it mounts the page (struct live_found). */
 #include "base/text.h"
-#include "chat/room.h"
-#include "pages/sidebar.h"
-#include "pages/when.h"
+#include "pages/pages.h"
+#include "pages/result.h"
+#include "pages/visitor.h"
 
-enum { SHOWN_BEFORE = 80, SHOWN_BYTES = 300 /* of a message, around the first word */ };
+enum { SCOPES_MAX = 5 };
 
-static void add(struct buf *out, const char *markup)
+/* ---- model ---- */
+
+struct search_model {
+    struct visitor visitor;
+    struct search search;
+    struct live_found found;
+    struct errmsg error; /* its text may be empty */
+};
+
+static void *search_shared_new(const struct shared_options *options)
 {
-    buf_add(out, slice_from(markup));
+    return side_shared_new("/-/search", options->ui_title);
 }
 
-void results_begin(struct buf *out, struct slice query, const char *error)
+static void search_mount(struct live *live, void *page)
 {
-    add(out,
-        "<div class=\"app on-home\"><main class=\"main\"><div class=\"page\"><div class=\"narrow\">"
-        "<header class=\"top\"><h1>Search</h1>"
-        "<a class=\"chip\" href=\"/\">All rooms</a></header><form class=\"field\" "
-        "action=\"/rooms\" role=\"search\">"
-        "<label class=\"sr\" for=\"q\">Search all messages</label><div class=\"row\">"
-        "<input type=\"search\" id=\"q\" name=\"q\" maxlength=\"500\" required autofocus "
-        "placeholder=\"Search all messages\" value=\"");
-    buf_add_html(out, query);
-    add(out,
-        "\"><button>Search</button></div><small>Also: \"exact words\", from:Kari, in:lobby, "
-        "since:2026-12-01, until:2026-12-24</small></form><p class=\"refusal\" role=\"status\">");
-    if (error != NULL) buf_add_html(out, slice_from(error));
-    add(out, "</p><ul class=\"list results\">");
+    struct search_model *model = page;
+    visitor_mount(&model->visitor, live, side_shared_of(live));
+    if (live->address.has_bad_words)
+        errmsg_set(&model->error, "Search for at most %d bytes of text.", (int)LIVE_WORDS_MAX);
+    if (!live_route_searches(&live->address) || live->host->found == NULL) return;
+    model->found = *live->host->found;
+    *live->host->found = (struct live_found){.is_searched = false};
+    if (search_parse(&model->search, live_route_words(&live->address), &model->error) == 0 &&
+        !model->found.is_searched)
+        errmsg_set(&model->error, "The history cannot be read at the moment. Search again.");
 }
 
-/* Moves a place in valid UTF-8 back to the start of a code point. */
-static size_t at_point(struct slice text, size_t place)
+static void search_unmount(struct live *live, void *page)
 {
-    while (place > 0 && place < text.len && ((unsigned char)text.at[place] & 0xC0) == 0x80)
-        place--;
-    return place;
+    struct search_model *model = page;
+    (void)live;
+    visitor_unmount(&model->visitor);
 }
 
-static void add_excerpt(struct buf *out, const struct search *search, struct slice text)
+static enum live_reply search_handle_event(struct live *live, void *page, struct slice event,
+                                           const struct params *params)
 {
-    struct slice found = search_first(search, text);
-    size_t place = found.len == 0 ? 0 : (size_t)(found.at - text.at);
-    size_t from = place > SHOWN_BEFORE ? at_point(text, place - SHOWN_BEFORE) : 0;
-    size_t to = from + SHOWN_BYTES < text.len ? at_point(text, from + SHOWN_BYTES) : text.len;
-    if (place + found.len > to) found.len = 0;
-    if (from > 0) add(out, "… ");
-    if (found.len > 0) {
-        buf_add_html(out, slice_make(text.at + from, place - from));
-        add(out, "<mark>");
-        buf_add_html(out, found);
-        add(out, "</mark>");
-        from = place + found.len;
+    (void)live;
+    (void)page;
+    (void)event;
+    (void)params;
+    return LIVE_REPLY; /* a new search is a patch */
+}
+
+/* ---- view ---- */
+
+struct search_scope { /* the same search in one room */
+    struct slice title, path, current;
+};
+
+struct search_page {
+    struct visitor_view v;
+    struct slice strip, strip_class;
+    struct slice words, room;         /* the fields "q" and "in" */
+    struct slice everywhere, further; /* paths; `further` may be empty */
+    struct slice is_everywhere;       /* "true" or empty */
+    bool is_empty;
+    const char *error, *note;
+    struct result rows[LIVE_FOUND_MAX];
+    struct search_scope scopes[SCOPES_MAX];
+    size_t rows_count, scopes_count;
+};
+
+#define search_shared side_shared
+#include "search.heex.h"
+
+static struct slice words_of(const struct live_route *address)
+{
+    return slice_skip(live_route_words(address), address->scope_len);
+}
+
+static struct slice path_of(struct search_page *view, struct slice room, uint64_t before)
+{
+    struct buf path;
+    buf_init(&path, HTTP_LINE_MAX);
+    buf_add(&path, slice_of("/-/search?q="));
+    text_escape_url(&path, view->words);
+    if (room.len > 0) buf_add(&path, slice_of("&in="));
+    text_escape_url(&path, room);
+    if (before != 0) {
+        buf_add(&path, slice_of("&before="));
+        buf_add_u64(&path, before);
     }
-    buf_add_html(out, slice_make(text.at + from, to - from));
-    if (to < text.len) add(out, " …");
+    struct slice kept = arena_keep(&view->v.mine.arena, buf_slice(&path));
+    buf_close(&path);
+    return kept;
 }
 
-void results_add(struct buf *out, const struct search *search, const struct event *event,
-                 struct slice text, struct slice room, int64_t now_ms)
+static void add_scope(struct search_page *view, const struct live *live, struct slice room)
 {
-    add(out, "<li><a href=\"");
-    side_add_path(out, event->room);
-    buf_add_char(out, '/');
-    buf_add_u64(out, event->number);
-    add(out, "\"><b class=\"name\"><bdi>");
-    buf_add_html(out, accounts_author(search->accounts, event).name);
-    add(out, "</bdi></b><span class=\"when\">");
-    if (!room_is_private(event->room)) add(out, "# ");
-    add(out, "<bdi>");
-    buf_add_html(out, room);
-    add(out, "</bdi>, ");
-    when_add_short(out, event->at_ms, now_ms, search->zone);
-    add(out, "</span><span class=\"last\" dir=\"auto\">");
-    add_excerpt(out, search, text);
-    add(out, "</span></a></li>");
+    struct search_scope scope = {.path = path_of(view, room, 0)};
+    struct buf title;
+    for (size_t i = 0; i < view->scopes_count; i++)
+        if (slice_equal(view->scopes[i].path, scope.path)) return;
+    buf_init(&title, HTTP_LINE_MAX);
+    result_add_room(&title, live, room);
+    scope.title = arena_keep(&view->v.mine.arena, buf_slice(&title));
+    if (slice_equal(room, view->room)) scope.current = slice_of("true");
+    if (view->scopes_count < SCOPES_MAX) view->scopes[view->scopes_count++] = scope;
+    buf_close(&title);
 }
 
-void results_end(struct buf *out, struct slice query, size_t count, uint64_t next)
+/* Offers the rooms of the newest results, unless the search is about one room already. */
+static void fill_scopes(struct search_page *view, const struct search_model *model)
 {
-    add(out, "</ul><p class=\"none\">");
-    if (next != 0) {
-        if (count == 0) add(out, "Nothing yet in the newest messages. ");
-        add(out, "<a href=\"/rooms?before=");
-        buf_add_u64(out, next);
-        add(out, "&amp;q=");
-        text_escape_url(out, query);
-        add(out, "\">Search further back</a>");
-    } else if (query.len > 0) {
-        add(out, count == 0 ? "Nothing was found." : "These are all.");
+    view->everywhere = path_of(view, slice_of(""), 0);
+    if (view->room.len > 0)
+        add_scope(view, model->visitor.live, view->room);
+    else
+        view->is_everywhere = slice_of("true");
+    for (size_t i = 0; model->search.room.len == 0 && i < view->rows_count; i++)
+        add_scope(view, model->visitor.live, view->rows[i].key);
+}
+
+static void fill_rows(struct search_page *view, const struct search_model *model)
+{
+    const struct live_found *found = &model->found;
+    if (!found->is_searched) return;
+    for (size_t i = 0; i < found->count; i++) {
+        view->rows_count += result_make(&view->rows[view->rows_count], model->visitor.live,
+                                        found->numbers[i], &model->search, &view->v.mine.arena);
     }
-    add(out, "</p></div></div></main></div>");
+    if (found->next != 0) view->further = path_of(view, view->room, found->next);
+    if (found->next == 0)
+        view->note = view->rows_count == 0 ? "Nothing was found." : "These are all.";
+    else if (view->rows_count == 0)
+        view->note = "Nothing yet in the newest messages.";
 }
+
+static void search_view_render(struct render *r, const void *page, const void *shared)
+{
+    const struct search_model *model = page;
+    if (model == NULL) {
+        search_render(r, NULL, shared);
+        return;
+    }
+    const struct live_route *address = &model->visitor.live->address;
+    struct slice scope = slice_first(live_route_words(address), address->scope_len);
+    struct search_page view = {.strip_class = slice_of("strip"),
+                               .words = words_of(address),
+                               .is_empty = words_of(address).len == 0,
+                               .room = slice_trim(slice_skip(scope, strlen("in:"))),
+                               .error = model->error.text};
+    visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
+    fill_rows(&view, model);
+    fill_scopes(&view, model);
+    search_render(r, &view, shared);
+    visitor_view_close(&view.v);
+}
+
+static void search_title(struct buf *out, const void *page, const void *shared)
+{
+    const struct search_model *model = page;
+    struct slice words = words_of(&model->visitor.live->address);
+    (void)shared;
+    visitor_add_count(out, &model->visitor);
+    buf_add(out, words.len > 0 ? slice_of("Search: ") : slice_of("Search"));
+    buf_add(out, words);
+}
+
+static const struct view search_view = {
+    .name = "search",
+    .template = &search_template,
+    .page_size = sizeof(struct search_model),
+    .searches = true,
+    .mount = search_mount,
+    .unmount = search_unmount,
+    .handle_event = search_handle_event,
+    .render = search_view_render,
+    .title = search_title,
+};
+
+const struct page search_page = {&search_view, search_shared_new, side_shared_free,
+                                 side_shared_lists};

@@ -193,3 +193,24 @@ bool sidebar_update(struct sidebar *sidebar, struct lists *lists)
         take(sidebar, lists, SIDEBAR_ROOMS_MAX); /* for the numbers of unread messages */
     return is_news;
 }
+
+/* ---- pages that share only the sidebar ---- */
+
+void *side_shared_new(const char *path, struct slice ui_title)
+{
+    struct side_shared *shared = mem_new(sizeof *shared);
+    shared->ui_title = ui_title;
+    sidebar_init(&shared->sidebar, slice_from(path), slice_of(""));
+    return shared;
+}
+
+void side_shared_free(void *shared)
+{
+    sidebar_close(&((struct side_shared *)shared)->sidebar);
+    mem_free(shared);
+}
+
+bool side_shared_lists(void *shared, struct lists *lists)
+{
+    return sidebar_update(&((struct side_shared *)shared)->sidebar, lists);
+}

@@ -36,6 +36,32 @@ static int hint_of(struct slice query)
     return CHAT_ACCEPTED;
 }
 
+/* Reads "in", "q" and "before". */
+static void read_words(struct slice query, struct live_route *address)
+{
+    struct params params;
+    struct buf words;
+    params_init(&params);
+    params_read_form(&params, query);
+    buf_init(&words, LIVE_WORDS_MAX);
+    if (params_get(&params, "in").len > 0) {
+        buf_add(&words, slice_of("in:"));
+        buf_add(&words, params_get(&params, "in"));
+        buf_add_char(&words, ' ');
+    }
+    size_t scope_len = words.len;
+    buf_add(&words, slice_trim(params_get(&params, "q")));
+    address->has_bad_words = words.overflowed || params.is_broken;
+    if (!address->has_bad_words && words.len > 0) {
+        memcpy(address->words, words.at, words.len);
+        address->words_len = (uint16_t)words.len;
+        address->scope_len = (uint16_t)scope_len;
+    }
+    if (!slice_to_u64(params_get(&params, "before"), &address->before)) address->before = 0;
+    buf_close(&words);
+    params_close(&params);
+}
+
 static enum live_find find_room(struct slice segment, struct live_route *address, struct buf *to)
 {
     enum live_find found = LIVE_NOWHERE;
@@ -78,6 +104,7 @@ enum live_find pages_find(struct slice path, struct live_route *address, struct 
             continue;
         address->view = pages[i]->view;
         address->page = i;
+        if (i == PAGE_search || i == PAGE_rooms) read_words(query, address);
         return LIVE_FOUND;
     }
     segment = slice_skip(segment, 1);

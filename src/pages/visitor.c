@@ -86,6 +86,7 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .may_rename = name.len > 0 && principal->kind == PRINCIPAL_VISITOR,
         .is_login = is_login,
         .is_account = principal->kind == PRINCIPAL_ACCOUNT,
+        .is_visitor = name.len > 0 && principal->kind != PRINCIPAL_ACCOUNT,
         .is_admin = principal->is_admin,
     };
     my_rooms_make(&view->mine, visitor->live, sidebar);

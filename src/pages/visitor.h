@@ -31,10 +31,17 @@ struct visitor_view {
     struct slice csrf, name, name_given, name_hint, trigger;
     bool has_name, may_rename, is_login; /* a login has a fixed name */
     bool is_account, is_admin;
+    bool is_visitor; /* has a name, but no account */
     struct my_rooms mine;
     struct html style; /* the <style> element */
     struct buf style_text;
 };
+
+/* The sidebar of a page whose shared model is a struct side_shared. */
+static inline const struct sidebar *side_shared_of(const struct live *live)
+{
+    return &((const struct side_shared *)live->topic->shared)->sidebar;
+}
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar);
 void visitor_unmount(struct visitor *visitor);

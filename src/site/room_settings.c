@@ -71,7 +71,7 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
     view->about = card->state.is_default ? "A public room. Newcomers join it by themselves."
                                          : "A public room. Everybody with an account can read it.";
     if (room_is_private(card->key)) {
-        view->sign = "sign lock";
+        view->sign = "sign icon i-lock";
         view->about = "A private room. Only its members can see it.";
         view->leaving = "You cannot read this room afterwards, unless a member adds you again.";
     }
@@ -80,7 +80,7 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
     buf_reset(text);
     card_add_title(text, card, page->ctx->accounts, &page->ctx->caller.principal.id);
     view->title = form_page_keep(page, text);
-    view->sign = "sign person";
+    view->sign = "sign icon i-user";
     view->about = "A direct conversation. Only these people can read it, and nobody can be added.";
 }
 

@@ -1,52 +1,55 @@
-/* The search page: GET /rooms?q=WORDS. */
+/* Runs the search of a GET for the search page, so that it also works without JavaScript. The page
+ * is pages/search.c. */
 #include "api/search.h"
 
-#include "base/clock.h"
-#include "chat/changes.h"
-#include "pages/search.h"
+#include "node/worker/viewers.h"
+#include "pages/pages.h"
 #include "site/site_internal.h"
 
-static void add_html(struct searching *searching, const struct event *message)
+/* searching->body collects the numbers. */
+static void add_number(struct searching *searching, const struct event *message)
 {
-    const struct request_context *ctx = searching->ctx;
-    const struct room_card *card = catalog_find(ctx->catalog, message->room);
-    struct changes changes;
-    struct buf room;
-    if (!changes_read(&changes, message->changes)) return;
-    buf_init(&room, HTTP_LINE_MAX);
-    if (card != NULL && card_is_direct(card))
-        card_add_title(&room, card, ctx->accounts, &ctx->caller.principal.id);
-    else
-        buf_add(&room, card == NULL ? message->room : card->name);
-    results_add(&searching->body, &searching->search, message, changes_text(&changes, message),
-                buf_slice(&room), clock_wall_ms());
-    buf_close(&room);
+    buf_append(&searching->body, &message->number, sizeof message->number);
 }
 
-static void respond_html(struct searching *searching)
+static void respond_page(struct searching *searching)
 {
-    struct request_context *ctx = searching->ctx;
-    results_end(&searching->body, buf_slice(&searching->words), searching->found, searching->next);
-    site_respond(ctx->api->site, ctx, 200, "Search", buf_slice(&searching->body));
+    struct live_found *found = viewers_host(searching->ctx->thread->viewers)->found;
+    *found = (struct live_found){.is_searched = true,
+                                 .count = searching->body.len / sizeof *found->numbers,
+                                 .next = searching->next};
+    if (found->count > 0) memcpy(found->numbers, searching->body.at, searching->body.len);
+    handle_page(searching->ctx, searching->request, NULL);
+    /* If the page has to wait, it offers to search again. No other page may get this result. */
+    *found = (struct live_found){.is_searched = false};
 }
 
-static void search(struct request_context *ctx, const struct http_request *request)
+static bool start_search(struct request_context *ctx, const struct http_request *request,
+                         const struct live_route *address)
 {
-    struct errmsg errmsg;
     struct searching *searching = searching_new(ctx);
-    const char *wrong = searching_read(searching, request, &errmsg);
-    bool is_asked = searching->words.len > 0; /* otherwise somebody has only opened the page */
-    searching->add_result = add_html;
-    searching->respond = respond_html;
-    searching->search.zone = site_zone(ctx->api->site, request);
-    results_begin(&searching->body, buf_slice(&searching->words), is_asked ? wrong : NULL);
-    if (wrong == NULL) {
-        searching_run(searching);
-        return;
+    if (search_parse(&searching->search, live_route_words(address), NULL) != 0) {
+        searching_free(searching);
+        return false; /* the page shows the reason */
     }
-    buf_reset(&searching->words); /* nothing was searched */
-    respond_html(searching);
-    searching_free(searching);
+    searching->search.zone = site_zone(ctx->api->site, request);
+    searching->request = http_request_copy(request);
+    searching->add_result = add_number;
+    searching->respond = respond_page;
+    searching_start(searching, address->before, LIVE_FOUND_MAX, FIND_WAIT_MS);
+    return true;
+}
+
+void handle_named_page(struct request_context *ctx, const struct http_request *request,
+                       const struct route_match *match)
+{
+    struct site *site = ctx->api->site;
+    struct live_route address;
+    buf_reset(&site->text);
+    bool searches = pages_find(request->target, &address, &site->text) == LIVE_FOUND &&
+                    live_route_searches(&address);
+    if (searches && site_is_closed(site, ctx, request)) return;
+    if (!searches || !start_search(ctx, request, &address)) handle_page(ctx, request, match);
 }
 
 void handle_rooms_page(struct request_context *ctx, const struct http_request *request,
@@ -54,6 +57,6 @@ void handle_rooms_page(struct request_context *ctx, const struct http_request *r
 {
     if (ctx->method == HTTP_METHOD_POST)
         handle_form(ctx, request, match);
-    else if (!site_is_closed(ctx->api->site, ctx, request))
-        search(ctx, request);
+    else
+        handle_named_page(ctx, request, match);
 }

@@ -2,7 +2,7 @@
  *
  *   site.c     the pages
  *   forms.c    the forms, for browsers without JavaScript
- *   search.c   the search page
+ *   search.c   the search for a GET of the search page
  *   form_page.c, sign_in.c, oidc.c, settings.c, admin.c    the pages about accounts
  *   rooms.c, room_settings.c    the pages that manage rooms
  *   upgrade.c  the upgrade to a WebSocket

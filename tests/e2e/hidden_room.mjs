@@ -28,7 +28,7 @@ const found = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(mat
 const verbs = { READS: 'GET', WRITES: 'POST', PUTS: 'PUT', PATCHES: 'PATCH', DELETES: 'DELETE' };
 const routes = [...source('src/api').matchAll(/X\(ROUTE_\w+,\s*"([^"]+)",([^,]+),/g)].flatMap(([, pattern, methods]) =>
   found(methods, /ROUTE_(\w+)/g).map(name => ({ method: verbs[name], pattern })));
-const pages = found(source('src/pages').match(/#define PAGE_TABLE.*/)[0], /X\((\w+),/g);
+const pages = found(source('src/pages').match(/#define PAGE_TABLE(.*\\\n)*.*/)[0], /X\((\w+),/g);
 const viewEvents = found(source('src/pages'), /slice_is\(event, "(\w+)"\)/g);
 const sayEvents = found(source('src/live'), /slice_is\(request->event, "(\w+)"\)/g).filter(name => !name.startsWith('phx_'));
 const kinds = found(source('src/chat'), /X\(EVENT_\w+,\s*"(\w+)"/g);
@@ -145,7 +145,7 @@ function bodiesOf(where, who) {
 
 /* Sends every route's requests with these methods. Resolves to the findings. */
 async function walkRoutes(who, methods) {
-  const queries = ['', '?q=needle', '?q=TITLE', '?q=needle+in:KEY', '?q=needle+in:TITLE', '?kinds=all', '?kinds=all&room=KEY', '?after=0', '?before=999'];
+  const queries = ['', '?q=needle', '?q=TITLE', '?q=needle+in:KEY', '?q=needle+in:TITLE', '?q=needle&in=KEY', '?kinds=all', '?kinds=all&room=KEY', '?after=0', '?before=999'];
   const findings = [];
   for (const { method, pattern } of routes.filter(route => methods.includes(route.method))) {
     const isForm = method !== 'GET' && !pattern.startsWith('/api/');
@@ -182,7 +182,7 @@ const publicPages = ['/lobby', ...pages.map(name => `/-/${name}`)];
  * burst, beyond which the node ignores some. Resolves to the findings. */
 async function walkSockets(who, sentKinds) {
   const findings = [];
-  for (const where of [...publicPages, '/KEY', '/KEY/NUMBER', '/lobby/NUMBER']) {
+  for (const where of [...publicPages, '/-/search?q=needle', '/KEY', '/KEY/NUMBER', '/lobby/NUMBER']) {
     for (const target of where === '/lobby' ? ['/KEY', '/lobby'] : ['/KEY']) {
       findings.push(...await check(`socket of ${where} for ${target} TITLE`, async room => {
         const view = await join(who, fill(where, room)), replies = [view.reply];

@@ -64,7 +64,7 @@ test('people with a name see the rooms first; newcomers see an introduction', li
   await tab.giveName('Kari');
   assert.equal(await tab.page.locator('.slogan').count(), 0);
   await tab.page.locator('.list li').first().waitFor({ state: 'visible' });
-  assert.ok((await place(tab, '.list li')).top < 250);
+  assert.ok((await place(tab, '.list li')).top < 300);
   await tab.context.close();
 });
 
@@ -124,7 +124,7 @@ test('an error about a room is next to its field, even with many rooms', limit, 
 
 test('the head of a room says who is here, also on a phone', limit, async () => {
   const [kari, ola] = [await visit('/people', 'Kari', phone), await visit('/people', 'Ola')];
-  await kari.page.locator('.head .about', { hasText: '2 here now: Kari and Ola' }).waitFor({ state: 'visible' });
+  await kari.page.getByRole('button', { name: '2 here now: Kari and Ola' }).waitFor({ state: 'visible' });
   await kari.context.close();
   await ola.context.close();
 });
@@ -281,29 +281,6 @@ test('the cluster page draws no curve without measurements', limit, async () => 
   });
   await tab.context.close();
 });
-test('Ctrl+K finds a room from anywhere', limit, async () => {
-  for (const room of ['tea-house', 'garden']) await say(room, ['hello']);
-  const tab = await visit('/lobby', 'Kari');
-  await tab.mark();
-  await tab.page.keyboard.press('Control+k');
-  await until('the field has the focus', () => tab.hasFocus('#room'));
-  await tab.page.keyboard.type('House');
-  const shown = () => tab.page.locator('.list li:visible b').allInnerTexts();
-  await until('only one room is listed', async () => (await shown()).join() === '# tea-house');
-  await tab.page.keyboard.press('ArrowDown');
-  await tab.page.keyboard.press('Enter');
-  await until('the room is open', async () => await tab.path() === '/tea-house');
-  await tab.sees('hello');
-  await tab.page.keyboard.press('Control+k');
-  await until('the field has the focus', () => tab.hasFocus('#room'));
-  assert.ok((await shown()).length > 1, 'all rooms are listed again');
-  await tab.page.keyboard.type('New Room');
-  await tab.page.keyboard.press('Enter');
-  await until('the room is open', async () => await tab.path() === '/new-room');
-  await tab.assertSamePage();
-  await tab.context.close();
-});
-
 
 test('@Pri and Tab complete a name', limit, async () => {
   await say('names', ['hello'], 'Priya Sharma');

@@ -42,7 +42,7 @@ test('the page shows results as text, with the way to each message', async () =>
   assert.match(page, /href="\/lobby\/\d+"/);
   assert.match(page, /&lt;b&gt;<mark>kettle<\/mark>&lt;\/b&gt; is on &amp; ready/);
   assert.match((await request(`${node.url}/rooms`)).text, /type="search"/);
-  assert.match(page, /href="\/">All rooms</);
+  assert.match(page, /<nav class="side"/);
   assert.match((await request(`${node.url}/rooms?q=${encodeURIComponent('"><script>')}`)).text, /value="&quot;&gt;&lt;script&gt;"/);
   assert.match((await request(`${node.url}/rooms?q=missing`)).text, /Nothing was found/);
 });

@@ -181,7 +181,7 @@ describe('with accounts', () => {
   });
 
   test('Enter in the list of rooms opens the match; a search for people keeps the chosen ones', limit, async () => {
-    await kari.page.keyboard.press('Control+k');
+    await kari.page.click('.side .brand');
     await kari.page.fill('#room', 'ola');
     await kari.page.keyboard.press('Enter');
     await heading(kari, 'Ola H');

@@ -56,6 +56,18 @@ struct later *background_later(struct background *background, uint32_t ms, void 
     return later;
 }
 
+int background_search(struct background *background, struct slice address,
+                      void (*run)(void *owner, struct event_reader *reader, int status),
+                      void (*done)(void *owner), void *owner)
+{
+    (void)background;
+    (void)address;
+    (void)run;
+    (void)done;
+    (void)owner;
+    return ERR_BUSY;
+}
+
 void background_cancel(struct later *later)
 {
     struct later **at = &fixture.laters;

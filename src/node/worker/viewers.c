@@ -17,6 +17,7 @@
 #include "pages/inbox.h"
 #include "pages/markup/names.h"
 #include "pages/pages.h"
+#include "store/find.h"
 
 struct viewer {
     uint64_t id;
@@ -54,6 +55,7 @@ struct viewers {
     uint64_t join_ns;          /* time to open a view, smoothed */
     uv_idle_t idle;            /* active while views are in `queued` or `to_tell` */
     struct buf scratch, words; /* see struct live_host */
+    struct live_found found;   /* the same */
     uint64_t turn_ms;          /* loop time of the turn that joins_in_turn counts */
 };
 
@@ -126,9 +128,97 @@ static void on_room_ready(struct room_waiter *waiter, int status)
     opened(viewer);
 }
 
+struct page_search { /* runs on the pool, and may outlive its view */
+    struct viewers *viewers;
+    uint64_t viewer;
+    struct principal principal;
+    struct accounts *accounts; /* both with a reference */
+    struct catalog *catalog;
+    struct search search;
+    struct finding finding;
+    struct live_found found;
+};
+
+static bool take_found(void *owner, const struct event *message, struct slice bytes)
+{
+    struct live_found *found = owner;
+    (void)bytes;
+    found->numbers[found->count++] = message->number;
+    return true;
+}
+
+static void search_slice(void *owner, struct event_reader *reader, int status)
+{
+    struct page_search *job = owner;
+    job->found.is_searched = status == 0 && event_reader_find_slice(reader, &job->finding) == 0;
+    job->found.next = job->finding.before;
+}
+
+static void end_search(struct page_search *job, struct viewer *viewer)
+{
+    if (viewer != NULL) {
+        job->viewers->found = job->found;
+        opened(viewer);
+    }
+    accounts_unref(job->accounts);
+    catalog_unref(job->catalog);
+    mem_free(job);
+}
+
+static void on_searched(void *owner);
+
+static void search_on(struct page_search *job, struct viewer *viewer)
+{
+    struct slice ip = conn_ip(viewer->live->channel->connection);
+    if (background_search(job->viewers->thread->background, ip, search_slice, on_searched, job) !=
+        0)
+        end_search(job, viewer);
+}
+
+static void on_searched(void *owner)
+{
+    struct page_search *job = owner;
+    struct viewer *viewer = viewers_find(job->viewers, job->viewer);
+    if (viewer == NULL || !job->found.is_searched || finding_is_over(&job->finding))
+        end_search(job, viewer);
+    else
+        search_on(job, viewer);
+}
+
+/* The page opens with its results, so that it stays as it is when it moves to another node. */
+static void open_search(struct viewer *viewer)
+{
+    const struct live *live = viewer->live;
+    const struct web_thread *thread = viewer->viewers->thread;
+    struct page_search *job = mem_new(sizeof *job);
+    *job = (struct page_search){.viewers = viewer->viewers,
+                                .viewer = viewer->id,
+                                .principal = live->session->principal,
+                                .accounts = accounts_ref(thread->accounts),
+                                .catalog = catalog_ref(thread->catalog)};
+    if (search_parse(&job->search, live_route_words(&live->address), NULL) != 0) {
+        end_search(job, viewer); /* the page shows the reason */
+        return;
+    }
+    search_set_reader(&job->search, &job->principal.id, job->accounts, job->catalog);
+    job->search.zone = live->zone;
+    job->finding = (struct finding){.principal = &job->principal,
+                                    .search = &job->search,
+                                    .before = live->address.before,
+                                    .limit = LIVE_FOUND_MAX,
+                                    .deadline_ns = clock_ns() + (uint64_t)FIND_WAIT_MS * 1000000,
+                                    .on_found = take_found,
+                                    .owner = &job->found};
+    search_on(job, viewer);
+}
+
 static void open_room(struct viewer *viewer)
 {
     const struct live_route *address = &viewer->live->address;
+    if (live_route_searches(address)) {
+        open_search(viewer);
+        return;
+    }
     if (!shows_room(viewer)) {
         opened(viewer);
         return;
@@ -644,6 +734,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .mentions = thread->mentions,
                                        .scratch = &viewers->scratch,
                                        .words = &viewers->words,
+                                       .found = &viewers->found,
                                        .frame = host_frame,
                                        .send_frame = host_send_frame,
                                        .send = host_send,

@@ -1,0 +1,9 @@
+/* The part of a message that a list shows: formatted, with the words of a search marked.
+ *
+ * It has only inline elements and no links, because the whole row is a link. Pure.
+ */
+#pragma once
+#include "chat/search.h"
+
+/* Appends HTML. The element around it must preserve white space. `search` may be NULL. */
+void excerpt_add(struct buf *out, struct slice text, const struct search *search);

@@ -1,0 +1,67 @@
+#include "pages/result.h"
+
+#include "chat/changes.h"
+#include "pages/additions.h"
+#include "pages/excerpt.h"
+#include "pages/when.h"
+
+enum { SCRATCH_MAX = 32 * 1024 }; /* an excerpt whose style changes with each byte */
+
+static struct slice keep(struct arena *arena, struct buf *text)
+{
+    struct slice kept = arena_keep(arena, buf_slice(text));
+    buf_reset(text);
+    return kept;
+}
+
+void result_add_room(struct buf *out, const struct live *live, struct slice key)
+{
+    const struct accounts *accounts = live_accounts(live->host);
+    const struct room_card *card = catalog_find(live_catalog(live->host), key);
+    if (card != NULL && may_read_room(accounts, &live->session->principal, card->key)) {
+        card_add_title(out, card, accounts, &live->session->principal.id);
+        return;
+    }
+    buf_add_char(out, '#');
+    buf_add(out, key);
+}
+
+static void describe(struct result *result, struct live *live, const struct event *message,
+                     struct arena *arena)
+{
+    struct buf text;
+    buf_init(&text, HTTP_LINE_MAX);
+    buf_add(&text, slice_of("result-"));
+    buf_add_u64(&text, message->number);
+    result->id = keep(arena, &text);
+    additions_add_address(&text, message->room, message->number);
+    result->path = keep(arena, &text);
+    result->sender = arena_keep(arena, accounts_author(live_accounts(live->host), message).name);
+    result->key = arena_keep(arena, message->room);
+    result_add_room(&text, live, message->room);
+    result->room = keep(arena, &text);
+    when_add_short(&text, message->at_ms, live_wall_ms(live), live->zone);
+    result->when = keep(arena, &text);
+    buf_close(&text);
+}
+
+bool result_make(struct result *result, struct live *live, uint64_t number,
+                 const struct search *search, struct arena *arena)
+{
+    struct message message;
+    struct changes changes;
+    struct buf html;
+    if (!live->host->message(live->host->owner, &live->session->principal, number, &message))
+        return false;
+    bool is_there = changes_read(&changes, message.event.changes) && !changes.is_removed;
+    buf_init(&html, SCRATCH_MAX);
+    if (is_there) {
+        excerpt_add(&html, changes_text(&changes, &message.event), search);
+        if (html.overflowed) buf_reset(&html);
+        *result = (struct result){.text.text = keep(arena, &html), .classes = ""};
+        describe(result, live, &message.event, arena);
+    }
+    buf_close(&html);
+    message_drop(&message);
+    return is_there;
+}

@@ -1,0 +1,23 @@
+/* A message in a list of search results or mentions. results.heex renders such a list.
+ *
+ * Pages keep only numbers, and read the messages for each rendering. So a message disappears when
+ * it is removed, or when the reader loses its room.
+ */
+#pragma once
+#include "chat/search.h"
+#include "live/live.h"
+#include "pages/arena.h"
+
+struct result { /* the texts are in the arena */
+    struct slice id, path, sender, when;
+    struct slice key, room; /* of its room: the key, and the title for this reader */
+    struct html text;
+    const char *classes;
+    bool is_unread;
+};
+
+/* Returns false if the reader cannot see this message. `search` may be NULL. */
+bool result_make(struct result *result, struct live *live, uint64_t number,
+                 const struct search *search, struct arena *arena);
+/* Adds the title of a room that the reader may read, and otherwise only its key. */
+void result_add_room(struct buf *out, const struct live *live, struct slice key);

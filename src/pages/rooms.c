@@ -1,0 +1,223 @@
+/* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS. */
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "pages/pages.h"
+#include "pages/visitor.h"
+#include "pages/when.h"
+
+enum { ROWS_MAX = 200, FOLDED_MAX = 16 * 1024 };
+
+/* ---- model ---- */
+
+struct rooms_model {
+    struct visitor visitor;
+    struct room_id ids[ROWS_MAX]; /* chosen once, so that no message moves a room */
+    size_t count;
+    const char *error;
+};
+
+static void *rooms_shared_new(const struct shared_options *options)
+{
+    return side_shared_new("/-/rooms", options->ui_title);
+}
+
+static bool may_read(const struct live *live, const struct room_card *card)
+{
+    return card != NULL &&
+           may_read_room(live_accounts(live->host), &live->session->principal, card->key);
+}
+
+static bool has_words(struct slice text, const struct buf *folded_words, struct buf *scratch)
+{
+    if (folded_words->len == 0) return true;
+    buf_reset(scratch);
+    text_fold_bare(scratch, text);
+    return scratch->len > 0 &&
+           memmem(scratch->at, scratch->len, folded_words->at, folded_words->len) != NULL;
+}
+
+static int by_activity(const void *left, const void *right)
+{
+    const struct room_card *a = *(const struct room_card *const *)left;
+    const struct room_card *b = *(const struct room_card *const *)right;
+    if (a->last_number == b->last_number) return id_compare(&a->id, &b->id);
+    return a->last_number > b->last_number ? -1 : 1;
+}
+
+static void choose_rooms(struct rooms_model *model, const struct live *live)
+{
+    const struct room_card *card, **cards = NULL;
+    size_t count = 0;
+    struct buf words, scratch;
+    buf_init(&words, FOLDED_MAX);
+    buf_init(&scratch, FOLDED_MAX);
+    text_fold_bare(&words, live_route_words(&live->address));
+    for (size_t place = 0; (card = catalog_next(live_catalog(live->host), &place)) != NULL;) {
+        if (card_is_direct(card) || !may_read(live, card)) continue;
+        if (!has_words(card->name, &words, &scratch) &&
+            !has_words(card->state.description, &words, &scratch))
+            continue;
+        if ((count & (count - 1)) == 0) cards = mem_grow(cards, (2 * count + 1) * sizeof(void *));
+        cards[count++] = card;
+    }
+    if (count > 0) qsort(cards, count, sizeof(void *), by_activity);
+    for (; model->count < count && model->count < ROWS_MAX; model->count++)
+        model->ids[model->count] = cards[model->count]->id;
+    mem_free(cards);
+    buf_close(&words);
+    buf_close(&scratch);
+}
+
+/* ---- update ---- */
+
+static void rooms_mount(struct live *live, void *page)
+{
+    struct rooms_model *model = page;
+    visitor_mount(&model->visitor, live, side_shared_of(live));
+    if (live_account(live) == NULL)
+        live_navigate(live, slice_of("/")); /* an open cluster lists all its rooms there */
+    else if (!live->address.has_bad_words)
+        choose_rooms(model, live);
+}
+
+static void rooms_unmount(struct live *live, void *page)
+{
+    struct rooms_model *model = page;
+    (void)live;
+    visitor_unmount(&model->visitor);
+}
+
+static enum live_reply rooms_handle_event(struct live *live, void *page, struct slice event,
+                                          const struct params *params)
+{
+    const struct room_card *card =
+        catalog_find(live_catalog(live->host), params_get(params, "room"));
+    struct buf body;
+    (void)page;
+    if (!slice_is(event, "join") || !may_read(live, card)) return LIVE_REPLY;
+    buf_init(&body, 2 * sizeof(struct sender_id));
+    buf_add_hex(&body, &live->session->principal.id, sizeof(struct sender_id));
+    live_command(live, EVENT_MEMBERS_ADDED, card->key, buf_slice(&body));
+    buf_close(&body);
+    return LIVE_LATER;
+}
+
+static void rooms_handle_info(struct live *live, void *page, const struct live_info *info)
+{
+    struct rooms_model *model = page;
+    if (info->kind != LIVE_RESPONDED) return;
+    const struct room_card *card = catalog_find(live_catalog(live->host), info->room);
+    if (info->outcome == LIVE_ACCEPTED && card != NULL)
+        live_navigate(live, card->path);
+    else if (info->outcome == LIVE_REJECTED)
+        model->error = chat_rejection_message(info->rejection);
+    else
+        model->error = "It is not known whether that was done. Try again in a moment.";
+}
+
+/* ---- view ---- */
+
+struct rooms_row {
+    struct my_room room;
+    struct slice key, settings, detail;
+    const char *badge;
+    bool may_join;
+};
+
+struct rooms_page {
+    struct visitor_view v;
+    struct slice strip, strip_class;
+    struct slice words, login, create;
+    const char *error, *note;
+    struct rooms_row *rows;
+    size_t rows_count;
+};
+
+#define rooms_shared side_shared
+#include "rooms.heex.h"
+
+static struct slice keep(struct arena *arena, struct buf *text)
+{
+    struct slice kept = arena_keep(arena, buf_slice(text));
+    buf_reset(text);
+    return kept;
+}
+
+static struct rooms_row row_of(struct live *live, const struct room_card *card, struct arena *arena,
+                               struct buf *text)
+{
+    bool is_member = account_membership(live_account(live), &card->id) != NULL;
+    struct rooms_row row = {.key = card->key,
+                            .detail = card->state.description,
+                            .may_join = !is_member && !card->state.is_archived};
+    my_room_describe(&row.room, live, card, arena);
+    if (is_member) row.badge = room_is_private(card->key) ? "private" : "joined";
+    if (card->state.is_archived) row.badge = "archived";
+    buf_add(text, slice_of("/-/rooms"));
+    buf_add(text, card->path);
+    row.settings = keep(arena, text);
+    if (row.detail.len > 0 || card->messages == card->state.gone_seq) return row;
+    buf_add(text, slice_of("Last message: "));
+    when_add_short(text, card->last_at_ms, live_wall_ms(live), live->zone);
+    row.detail = keep(arena, text);
+    return row;
+}
+
+static void fill(struct rooms_page *view, const struct rooms_model *model)
+{
+    struct live *live = model->visitor.live;
+    struct arena *arena = &view->v.mine.arena;
+    struct buf text;
+    buf_init(&text, HTTP_LINE_MAX);
+    view->words = live_route_words(&live->address);
+    view->login = slice_from(live->session->principal.login);
+    buf_add(&text, slice_of("/-/rooms?create="));
+    text_escape_url(&text, view->words);
+    view->create = keep(arena, &text);
+    view->rows = arena_take(arena, (model->count + 1) * sizeof *view->rows);
+    for (size_t i = 0; i < model->count; i++) {
+        const struct room_card *card = catalog_find_id(live_catalog(live->host), &model->ids[i]);
+        if (may_read(live, card)) view->rows[view->rows_count++] = row_of(live, card, arena, &text);
+    }
+    if (view->rows_count == 0) view->note = "Nothing was found.";
+    if (model->count == ROWS_MAX) view->note = "There may be more. Type a name to find it.";
+    buf_close(&text);
+}
+
+static void rooms_view_render(struct render *r, const void *page, const void *shared)
+{
+    const struct rooms_model *model = page;
+    if (model == NULL) {
+        rooms_render(r, NULL, shared);
+        return;
+    }
+    struct rooms_page view = {.strip_class = slice_of("strip"), .error = model->error};
+    visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
+    fill(&view, model);
+    rooms_render(r, &view, shared);
+    visitor_view_close(&view.v);
+}
+
+static void rooms_title(struct buf *out, const void *page, const void *shared)
+{
+    const struct rooms_model *model = page;
+    (void)shared;
+    visitor_add_count(out, &model->visitor);
+    buf_add(out, slice_of("Browse rooms"));
+}
+
+static const struct view rooms_view = {
+    .name = "rooms",
+    .template = &rooms_template,
+    .page_size = sizeof(struct rooms_model),
+    .mount = rooms_mount,
+    .unmount = rooms_unmount,
+    .handle_event = rooms_handle_event,
+    .handle_info = rooms_handle_info,
+    .render = rooms_view_render,
+    .title = rooms_title,
+};
+
+const struct page rooms_page = {&rooms_view, rooms_shared_new, side_shared_free, side_shared_lists};
