@@ -118,6 +118,7 @@ void excerpt_add(struct buf *out, struct slice text, const struct search *search
     struct visible visible = {.style = 0};
     buf_init(&visible.text, VISIBLE_MAX);
     buf_init(&visible.styles, VISIBLE_MAX);
+    if (search == NULL) text = text_beginning(text, 4 * SHOWN_BYTES); /* the rest is never shown */
     parts_read(text, NULL, take_part, &visible);
     struct slice all = buf_slice(&visible.text);
     size_t start = start_of(all, search);
