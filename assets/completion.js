@@ -56,7 +56,7 @@ class Completion {
     this.show();
     if (name) this.convert(target, name);
     if (this.word[0] === ":" && !Emoji.all.length) this.wait(Emoji.load());
-    if (/^[@#]/.test(this.word) && People.haveAccounts) this.wait(this.directory.find(word.slice(1)));
+    if (this.word[0] === "#" || (this.word[0] === "@" && People.haveAccounts)) this.wait(this.directory.find(word.slice(1)));
   }
 
   /** Replaces a name that was typed in full. The user may type on while the emoji load.

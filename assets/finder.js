@@ -52,7 +52,6 @@ class Finder {
   find() {
     this.refusal.textContent = "";
     this.options.show(this.list());
-    if (!People.haveAccounts) return;
     const finding = this.finding = this.directory.find(this.typed).then(() => {
       if (finding !== this.finding) return;
       this.finding = undefined;
@@ -94,7 +93,7 @@ class Finder {
     // Keys that follow are meant for the room's message box.
     early.hold();
     // Enter was faster than the server, which may know a match that the page does not have.
-    if (finding && !options.isMoved && choice === options.choices[0] && choice.value.startsWith("/-/")) {
+    if (finding && !options.isMoved && choice === options.choices[0] && /plus|search/.test(choice.icon ?? "")) {
       await finding;
       choice = options.choices[0];
     }

@@ -112,6 +112,29 @@ void directory_add_rooms(struct buf *out, const struct directory_query *query)
     ranking_close(&ranking);
 }
 
+void directory_add_open_rooms(struct buf *out, const struct live_host *host, struct slice typed)
+{
+    struct ranking ranking;
+    struct slice name;
+    struct buf path;
+    ranking_init(&ranking, typed);
+    buf_init(&path, 3 * ROOM_MAX + 1);
+    for (size_t place = 0; (name = host->room_at(host->owner, place)).len > 0; place++)
+        offer(&ranking, (struct found){NULL, rank_of(&ranking, name), name});
+    json_add_key(out, "rooms");
+    buf_add_char(out, '[');
+    for (size_t i = 0; i < ranking.count; i++) {
+        buf_reset(&path);
+        buf_add_char(&path, '/');
+        text_escape_url(&path, ranking.best[i].name);
+        begin_item(out, ranking.best[i].name, buf_slice(&path));
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+    buf_close(&path);
+    ranking_close(&ranking);
+}
+
 void directory_add_direct(struct buf *key, struct id_list *people, const struct account *one,
                           const struct account *other)
 {

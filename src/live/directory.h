@@ -1,8 +1,9 @@
 /* Finds rooms and people by a part of their names, for the lists that a page offers while the user
- * types. Only a cluster with accounts has tables of them. Pure.
+ * types. An open cluster has no table of people. Pure.
  */
 #pragma once
 #include "chat/catalog.h"
+#include "live/live.h"
 
 enum { DIRECTORY_FOUND_MAX = 8 }; /* rooms, and as many people */
 
@@ -17,6 +18,8 @@ struct directory_query {
 /* Adds the member "rooms":[{"name","path"}], best first. A private room is listed only for its
  * members. Archived rooms and direct conversations are not listed. */
 void directory_add_rooms(struct buf *out, const struct directory_query *query);
+/* The same for an open cluster, from the rooms that the host lists. */
+void directory_add_open_rooms(struct buf *out, const struct live_host *host, struct slice typed);
 /* Adds "people":[{"login","name","path"}], best first. The path is that of the reader's direct
  * conversation with the person, which may not exist yet. */
 void directory_add_people(struct buf *out, const struct directory_query *query);

@@ -148,9 +148,12 @@ struct live_host {
 
     /* Adds the newest text of a message as it was typed. Returns false if there is none. */
     bool (*source)(void *owner, const struct room_access *room, uint64_t number, struct buf *out);
-    /* Finds a message in any room that the principal may read. The caller drops it. */
+    /* Finds a message or a public reaction that the principal may read. The caller drops it. */
     bool (*message)(void *owner, const struct principal *principal, uint64_t number,
                     struct message *message);
+
+    /* The name of one of the most active public rooms, or an empty one after the last. */
+    struct slice (*room_at)(void *owner, size_t place);
 
     int64_t (*wall_ms)(void *owner);
     uint64_t (*now_ms)(void *owner); /* monotonic */

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 
-/* Where an open cluster looks for names: messages around this one, and the page's readers. */
+/* Where an open cluster looks for names: messages and reactions nearby, and the page's readers. */
 enum { EVENTS_BEFORE = 20, EVENTS_AFTER = 80, READERS_MAX = 200 };
 
 struct named {

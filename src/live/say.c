@@ -245,6 +245,9 @@ static void on_find(struct channel *channel, const struct request *request, uint
     if (wait_ms == 0 && query.reader != NULL) {
         directory_add_rooms(&response, &query);
         directory_add_people(&response, &query);
+    } else if (wait_ms == 0 && !accounts_enabled(query.accounts) &&
+               channel->host->room_at != NULL) {
+        directory_add_open_rooms(&response, channel->host, query.typed);
     }
     buf_add_char(&response, '}');
     reply_ok(channel, request, buf_slice(&response));

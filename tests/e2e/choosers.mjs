@@ -214,11 +214,10 @@ describe('in an open cluster', () => {
     await view.close();
   });
 
-  test('row 11: the server names those who reacted and have left, if they wrote nearby', limit, async () => {
+  test('row 11: the server names those who reacted and have left', limit, async () => {
     const { number } = await node.post('ops', 'Lunch?');
     for (const name of ['Ola', 'Per']) {
       const view = await visit(node.url, '/ops', { name });
-      await view.say('Yes');
       await react(view, '/ops', number, '+👍');
       await view.close();
     }
@@ -276,6 +275,16 @@ describe('in an open cluster', () => {
       await tab.page.getByRole('option', { name: 'ops' }).tap();
       await reaches('/ops');
     });
+  });
+
+  test('row 4: the server adds rooms that the sidebar does not list', limit, async () => {
+    await node.post('quiet-corner', 'hello');
+    await Promise.all(Array.from({ length: 50 }, (_, i) => node.post(`busy-${i}`, 'hello')));
+    await until('the sidebar is full', async () => await tab.page.locator('.rooms a[href^="/busy-"]').count() >= 49);
+    await press('Control+k');
+    await type('corner\n');
+    await reaches('/quiet-corner');
+    for (const room of ['lobby', 'ops']) await node.post(room, 'still here', { sender: 'Tomás Silva' });
   });
 
   test('rows 4 and 12 in Firefox', limit, async () => {

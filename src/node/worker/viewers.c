@@ -549,12 +549,22 @@ struct room_of {
     const struct web_thread *thread;
     const struct principal *principal;
     struct room_access *access;
+    uint64_t number;
+    struct message *reaction;
+    bool is_reaction;
 };
 
 static bool take_room_of(void *owner, const struct event *event, struct slice bytes)
 {
     struct room_of *found = owner;
-    (void)bytes;
+    found->is_reaction = event->kind == EVENT_REACTION_CHANGED && !room_is_private(event->room) &&
+                         event->number == found->number;
+    if (found->is_reaction) {
+        struct shared *copy = shared_copy(bytes);
+        message_keep(found->reaction, copy, event);
+        shared_unref(copy);
+        return false;
+    }
     found->access = web_thread_room(found->thread, found->principal, event->room);
     return false;
 }
@@ -563,7 +573,8 @@ static bool host_message(void *owner, const struct principal *principal, uint64_
                          struct message *message)
 {
     const struct web_thread *thread = ((const struct viewers *)owner)->thread;
-    struct room_of found = {.thread = thread, .principal = principal};
+    struct room_of found = {
+        .thread = thread, .principal = principal, .number = number, .reaction = message};
     struct feed feed = {.accounts = thread->accounts,
                         .next = number,
                         .limit = 1,
@@ -575,7 +586,14 @@ static bool host_message(void *owner, const struct principal *principal, uint64_
     bool is_found =
         found.access != NULL && rooms_read(thread->rooms, found.access, number, message);
     room_access_unref(found.access);
-    return is_found;
+    return is_found || found.is_reaction;
+}
+
+static struct slice host_room_at(void *owner, size_t place)
+{
+    const struct overview *overview = ((const struct viewers *)owner)->thread->overview;
+    if (overview == NULL || place >= overview->rooms_count) return slice_of("");
+    return slice_make(overview->rooms[place].name, overview->rooms[place].name_len);
 }
 
 /* ---- history ---- */
@@ -763,6 +781,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .say = host_say,
                                        .source = host_source,
                                        .message = host_message,
+                                       .room_at = host_room_at,
                                        .wall_ms = host_wall_ms,
                                        .now_ms = host_now_ms,
                                        .random = host_random};
