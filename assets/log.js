@@ -1,207 +1,204 @@
-// Loads older messages, and keeps the reader's place among them.
+// Loads messages as the reader comes near them, and keeps the reader's place among them.
+//
+// The log may have holes: it can show the messages around an old one, and then the newest. The line
+// after a hole is an edge. When an edge comes near, the messages there are loaded from the side
+// that the reader sees. The server puts each page at the top, and this script moves it into place.
 //
 // When a page joins again, it gets the room's newest messages, and the stock client removes all
-// others. If the reader has scrolled up, this script puts them back, loads those between the two,
-// and then the old ones again, because they may have changed.
-//
-// A page at /room/123 begins with the messages around that one. The newest ones follow after an
-// edge. When the edge comes near, the messages there are loaded from the side that the reader sees.
+// others. If the reader has scrolled up, this script puts them back. Then it loads them again,
+// because they may have changed.
 //
 // The client walks over the whole page at each change. So this script removes the oldest messages
 // when there are many and the reader is at the newest. They are loaded again when needed.
 /* exported Log */
 
+/** @typedef {"older" | "newer" | "around"} Load */
+
 class Log {
   static RETRY_MS = 1000; // after a busy node returned no messages
-  static AHEAD_PX = 200;
-  static EDGE_PX = 1500; // so that nobody scrolls past the edge before the messages are there
+  static AHEAD_SCREENS = 2;
+  static AHEAD_PX = 200; // at the room's end, where most readers never scroll
   static FAR_PX = 80; // from the newest message, a button appears that leads back
   static LINES_MAX = 200;
   static LINES_KEPT = 100;
-  static PAGE = 50; // messages that the server sends at once
 
-  /** @param {(id: string, done: () => void, event?: "older" | "newer") => void} load  requests the
-   * messages before that one, or those from it on */
-  constructor(load) {
-    this.load = load;
-    this.isLoading = false;
+  /**
+   * @param {object} world
+   * @param {(event: Load, id: string, done: () => void) => void} world.request
+   * @param {() => boolean} world.isLive  is the page connected, and not on its way elsewhere?
+   * @param {() => void} world.onRoom     another room has opened
+   * @param {() => void} world.onIdle     the next request can be sent
+   */
+  constructor(world) {
+    this.world = world;
+    /** @type {{before: number, isAnswered: boolean} | undefined} the request under way.
+     * before: the line that its page will end at, or 0 */
+    this.asked = undefined;
     /** @type {Element[]} the lines before a change of the page */
-    this.lines = [];
+    this.held = [];
     /** @type {{line: Element, top: number} | undefined} the topmost visible line, if isUp */
     this.place = undefined;
-    /** @type {Element[]} lines with missing messages above them */
-    this.gaps = [];
-    this.isPlace = !!document.querySelector("#later"); // the page has not joined yet
-    /** @type {Element | undefined} first line after the edge */
-    this.edge = undefined;
-    this.emptyCount = 0; // replies without new messages at the edge
-    /** @type {Element | undefined} the lines above this one may have changed */
-    this.stale = undefined;
-    this.day = document.createElement("div"); // of the first line after the edge
-    this.day.className = "day";
-    this.day.append(document.createElement("span"));
-    /** @type {string | null | undefined} */
-    this.room = this.isPlace ? document.querySelector(".head h1")?.textContent : undefined;
+    /** @type {Set<Element>} lines that may have missing messages above them */
+    this.edges = new Set();
+    /** @type {Set<Element>} lines that may have changed while the page was not connected */
+    this.stale = new Set();
+    this.isPlace = !!document.querySelector("#later"); // at /room/123, and not joined yet
+    this.room = this.shownRoom;
+    this.page = ""; // the range of the last page that the server sent
     this.gone = 0; // the room's messages up to this number were deleted
     this.isUp = false; // the reader has scrolled up
     /** @type {string | undefined} id of the room's first line, if cut() has removed it */
     this.start = undefined;
-    document.addEventListener("scroll", () => {
-      this.isUp = (this.log?.scrollTop ?? 0) < 0;
-      this.mark();
-      this.more();
-    }, { capture: true, passive: true });
-    // To follow the link would add an entry to the browser's history.
-    document.addEventListener("click", event => {
-      if (!(event.target instanceof Element && event.target.closest(".jump"))) return;
-      event.preventDefault();
-      this.log?.scrollTo({ top: 0 });
-    });
     // A request of an earlier connection will not be answered.
-    addEventListener("phx:page-loading-stop", () => {
-      this.isLoading = false;
-      this.more();
+    addEventListener("phx:page-loading-stop", event => {
+      if (/** @type {CustomEvent} */ (event).detail.kind !== "patch") this.asked = undefined;
     });
   }
 
-  get log() { return document.querySelector("#log"); }
+  get log() { return document.getElementById("log"); }
   get list() { return document.querySelector("#messages"); }
+  get lines() { return [...this.list?.children ?? []]; }
   get top() { return this.log?.getBoundingClientRect().top ?? 0; }
+  /** On a phone, a panel may cover the log. */
+  get isShown() { return !!this.log?.checkVisibility({ visibilityProperty: true }); }
+  /** Nodes of release 0.2.0 do not name the room in the log. */
+  get shownRoom() { return this.log && (this.log.dataset.room ?? document.querySelector(".head h1")?.textContent); }
+
+  /** The topmost visible line, and its distance from the upper edge of the log. */
+  get topmost() {
+    const { top } = this, line = this.lines.find(one => one.getBoundingClientRect().bottom > top);
+    return line && { line, top: line.getBoundingClientRect().top - top };
+  }
+
+  /** Scrolls a line to this distance from the upper edge. @param {Element} line @param {number} top */
+  put(line, top) {
+    const { log } = this, by = Math.round(line.getBoundingClientRect().top - this.top - top);
+    if (log && by) log.scrollTop += by;
+    this.scrolled();
+  }
+
+  toEnd() {
+    this.log?.scrollTo({ top: 0 });
+    this.scrolled();
+  }
+
+  scrolled() {
+    const at = this.log?.scrollTop ?? 0;
+    if (!this.isShown) return;
+    this.isUp = at < 0;
+    document.documentElement.classList.toggle("up", at < -Log.FAR_PX);
+  }
 
   /** Call this before each change of the page. */
   hold() {
-    this.lines = [...this.list?.children ?? []];
-    const isHeld = this.isUp || this.isPlace, top = isHeld ? this.top : 0;
-    const line = isHeld ? this.lines.find(one => one.getBoundingClientRect().bottom > top) : undefined;
-    this.place = line && { line, top: line.getBoundingClientRect().top };
+    this.held = this.lines;
+    if (!this.isUp && !this.isPlace) this.place = undefined;
+    else if (this.isShown) this.place = this.topmost;
   }
 
   /** Call this after each change of the page. */
   restore() {
-    const { list, lines, log, place } = this;
-    const room = document.querySelector(".head h1")?.textContent;
-    const first = list?.firstElementChild;
-    if (room !== this.room) {
-      this.gaps = [];
-      this.start = this.stale = undefined;
-      this.setEdge(undefined);
-      // The client keeps the element of the room before, which the reader may have scrolled up.
-      if (log && this.room) log.scrollTop = 0; // its end
-    }
-    else if (list && first && lines.length) this.mend(list, first);
-    const gone = Number(log?.getAttribute("data-gone") ?? 0);
-    if (gone !== this.gone) Lines.cut(gone);
-    this.gone = gone;
-    this.room = room;
+    const { held, log, place, shownRoom } = this, { from, to, gone = 0 } = log?.dataset ?? {};
+    const isRoom = shownRoom !== this.room, page = `${from} ${to}`;
+    if (isRoom) this.enter();
+    else if (held[0]?.isConnected === false) this.putBack();
+    else if (this.asked && (page !== this.page || held[0] !== this.lines[0])) this.merge(Number(from), Number(to));
+    if (Number(gone) !== this.gone) Lines.cut(Number(gone));
+    this.gone = Number(gone);
+    this.page = page;
     this.isPlace = false;
-    if (log && place?.line.isConnected) log.scrollTop += place.line.getBoundingClientRect().top - place.top;
+    for (const set of [this.edges, this.stale]) for (const line of set) if (!line.isConnected) set.delete(line);
+    Days.addTo(this.edges);
+    this.mark();
+    if (!isRoom && place?.line.isConnected && this.isShown) this.put(place.line, place.top);
   }
 
-  /** Puts back lines that the client has removed, and fills gaps.
-   * @param {Element} list @param {Element} first */
-  mend(list, first) {
-    const { lines, gaps } = this;
-    const at = lines.indexOf(first);
-    if (!lines[0].isConnected) {
-      if (!this.place) return;
-      list.prepend(...(at > 0 ? lines.slice(0, at) : lines));
-      if (at > 0) this.stale = first;
-      else if (this.isPlace) this.setEdge(first);
-      else gaps.push(first);
-    } else if (this.edge && this.isLoadingEdge && at < 0) {
-      const all = [...list.children], fresh = all.slice(0, all.indexOf(lines[0]));
-      this.edge.before(...fresh);
-      if (this.isLoadingEdge === "older") this.setEdge(fresh[0]);
-      this.emptyCount = -1;
-    } else if (gaps.length && at < 0) { // the client has put the older messages at the top
-      const all = [...list.children];
-      const fresh = all.slice(0, all.indexOf(lines[0]));
-      gaps.pop()?.before(...fresh);
-      gaps.push(fresh[0]);
+  enter() {
+    this.room = this.shownRoom;
+    this.start = this.asked = this.place = undefined;
+    this.toEnd(); // the client keeps the element of the room before
+    this.world.onRoom();
+  }
+
+  /** Puts back the older lines that a join has removed. */
+  putBack() {
+    const { lines, held } = this, [first] = lines;
+    for (const line of lines) this.edges.delete(line);
+    if (!this.place || !first) return;
+    const older = held.filter(line => Lines.number(line) < Lines.number(first));
+    first.before(...older);
+    if (older.length && !held.includes(first)) this.edges.add(first);
+    if (!this.isPlace) for (const line of older) this.stale.add(line);
+  }
+
+  /** Moves a page from the top to its place, and updates the edges.
+   * @param {number} from @param {number} to  its first and last message; NaN from release 0.2.0 */
+  merge(from, to) {
+    const { held, asked, edges, lines } = this, fresh = held.length ? lines.slice(0, lines.indexOf(held[0])) : lines;
+    if (!asked) return;
+    asked.isAnswered = true;
+    if (fresh.length && held.length) edges.add(held[0]);
+    for (const line of fresh) {
+      const next = held.find(one => Lines.number(one) > Lines.number(line));
+      if (next !== held[0]) this.list?.insertBefore(line, next ?? null);
     }
+    const isInside = (/** @type {Element} */ line) => Lines.number(line) >= from && Lines.number(line) <= to;
+    const page = this.lines.filter(line => isInside(line) || fresh.includes(line) || Lines.number(line) === asked.before);
+    for (const line of page.slice(1)) edges.delete(line);
+    for (const line of page.filter(isInside)) this.stale.delete(line);
+    if (fresh.includes(page[0]) && page[0].previousElementSibling) edges.add(page[0]);
   }
 
-  /** @type {"older" | "newer" | undefined} the request at the edge that is being answered */
-  isLoadingEdge = undefined;
-
-  /** The first line after the edge names its day, because the line above it is not the one before.
-   * @param {Element | undefined} line */
-  setEdge(line) {
-    const time = line?.querySelector("time");
-    this.edge = line;
-    this.day.remove();
-    if (!time || line?.querySelector(".day")) return;
-    Days.write(this.day.children[0], time);
-    line?.prepend(this.day);
+  /** Requests a page, unless another one is on its way.
+   * @param {Load} event @param {string} id @param {(isAnswered: boolean) => void} [done] */
+  load(event, id, done) {
+    if (this.asked || !this.world.isLive()) return;
+    const asked = { before: event === "older" ? Number(id.slice(2)) : 0, isAnswered: false };
+    this.asked = asked;
+    this.world.request(event, id, () => setTimeout(() => {
+      if (this.asked !== asked) return;
+      const isAnswered = asked.isAnswered || (!!asked.before && this.isAtStart());
+      done?.(isAnswered);
+      setTimeout(() => {
+        if (this.asked === asked) this.asked = undefined;
+        this.world.onIdle();
+      }, isAnswered ? 0 : Log.RETRY_MS);
+    }));
   }
 
-  /** Loads messages at the edge if it is near. */
-  bridge() {
-    const { log, edge } = this, above = edge?.previousElementSibling;
-    if (!log || !edge?.isConnected || !above) return false;
-    const { top, bottom } = log.getBoundingClientRect(), at = edge.getBoundingClientRect().top;
-    if (at < top - Log.EDGE_PX || at > bottom + Log.EDGE_PX) return false;
-    this.isLoading = true;
-    this.isLoadingEdge = at > top ? "newer" : "older"; // is a line above the edge in sight?
-    this.load(this.isLoadingEdge === "newer" ? above.id : edge.id, () => {
-      this.isLoading = false;
-      this.isLoadingEdge = undefined;
-      // A busy node returns nothing, so only the second empty reply means that none are missing.
-      if (++this.emptyCount > 1) this.setEdge(undefined);
-      setTimeout(() => this.more(), this.emptyCount ? Log.RETRY_MS : 0);
-    }, this.isLoadingEdge);
-    return true;
+  /** Requests the messages that the reader is coming near, or else those that may have changed. */
+  more() {
+    const { log } = this, first = this.list?.firstElementChild;
+    if (!log || this.asked || !this.isShown) return;
+    const { top, bottom, height } = log.getBoundingClientRect();
+    const ahead = this.isUp ? Log.AHEAD_SCREENS * height : Log.AHEAD_PX;
+    for (const edge of this.edges) {
+      const at = edge.getBoundingClientRect().top, above = edge.previousElementSibling;
+      if (above && at > top - ahead && at < bottom + ahead) return at > top ? this.load("newer", above.id) : this.load("older", edge.id);
+    }
+    const isNear = !first || first.getBoundingClientRect().bottom > top - ahead, [stale] = this.stale;
+    if (isNear && !this.isAtStart()) this.load("older", first?.id ?? "");
+    else if (stale) this.load("newer", stale.id, isAnswered => isAnswered && this.stale.delete(stale));
   }
 
-  /** Loads the lines above `stale` again, a page at a time. */
-  renew() {
-    const { stale } = this, lines = [...this.list?.children ?? []], at = stale ? lines.indexOf(stale) : -1;
-    if (!stale || at < 1) return false;
-    this.isLoading = true;
-    this.load(stale.id, () => {
-      this.stale = lines[at - Log.PAGE];
-      this.isLoading = false;
-      setTimeout(() => this.more());
-    });
-    return true;
-  }
-
-  /** Removes the oldest lines if there are too many. The first one that stays names its sender. */
+  /** Removes the oldest lines if there are too many. The first one that stays names its sender, and
+   * is too far up to be loaded again at once. */
   cut() {
-    const lines = [...this.list?.children ?? []];
-    if (lines.length > Log.LINES_MAX && !this.isUp && !this.gaps.length && !this.edge) {
-      if (this.isAtStart()) this.start = lines[0].id;
-      const end = lines.findIndex((line, i) => i >= lines.length - Log.LINES_KEPT && line.querySelector(".who"));
-      for (const line of lines.slice(0, Math.max(end, 0))) line.remove();
-    }
+    const { lines } = this;
+    if (lines.length <= Log.LINES_MAX || this.isUp || this.asked) return;
+    const far = this.isShown ? this.top - Log.AHEAD_PX : Infinity;
+    const first = lines.slice(0, 1 - Log.LINES_KEPT).reverse().find(line => line.querySelector(".who") && line.getBoundingClientRect().bottom < far);
+    if (this.isAtStart()) this.start = lines[0].id;
+    while (first?.previousElementSibling) first.previousElementSibling.remove();
     this.mark();
   }
 
-  /** Sets classes for the stylesheet. */
-  mark() {
-    const { classList } = document.documentElement;
-    classList.toggle("cut", !this.isAtStart());
-    classList.toggle("up", (this.log?.scrollTop ?? 0) < -Log.FAR_PX);
-  }
+  /** The stylesheet hides the start of the room while lines below it are missing. */
+  mark() { document.documentElement.classList.toggle("cut", !this.isAtStart()); }
 
   /** Is the room's first message on the page? The server only knows that it was there once. */
   isAtStart() {
-    return !!document.querySelector("#log .start") && (!this.start || this.start === this.list?.firstElementChild?.id);
-  }
-
-  /** Requests messages to fill a gap, or older ones if the first line is almost in sight. */
-  more() {
-    const first = this.list?.firstElementChild, gap = this.gaps.at(-1);
-    if (!first || this.isLoading) return;
-    if (!gap && (this.renew() || this.bridge())) return;
-    const isFar = first.getBoundingClientRect().bottom < this.top - Log.AHEAD_PX;
-    if (!gap && (isFar || this.isAtStart())) return;
-    this.isLoading = true;
-    this.load((gap ?? first).id, () => {
-      const isNew = gap ? gap !== this.gaps.at(-1) : first !== this.list?.firstElementChild;
-      if (gap && !isNew) this.stale = this.gaps.pop();
-      this.isLoading = false;
-      setTimeout(() => this.more(), isNew || gap ? 0 : Log.RETRY_MS);
-    });
+    const first = this.list?.firstElementChild, start = Number(this.start?.slice(2) ?? 0);
+    return !!document.querySelector("#log .start") && (start <= this.gone || this.start === first?.id);
   }
 }

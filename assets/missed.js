@@ -2,40 +2,34 @@
 /* exported Missed */
 
 class Missed {
-  constructor() {
-    this.reached = ""; // id of the missed message that was in sight
-    this.isSeeking = false;
+  /** @param {() => void} onClick */
+  constructor(onClick) {
+    this.reached = 0; // number of the missed message that was in sight
     this.button = document.createElement("button");
     this.button.type = "button";
     this.button.onclick = () => {
-      this.isSeeking = true;
-      this.seek();
+      document.getElementById("log")?.focus({ preventScroll: true }); // the button disappears
+      onClick();
     };
-    document.addEventListener("scroll", () => this.show(), { capture: true, passive: true });
   }
 
-  get place() { return /** @type {HTMLElement | null} */ (document.querySelector("#missed")); }
+  get place() { return document.getElementById("missed"); }
 
-  /** Number of the message below the "New" line, or 0. */
+  /** Number of the message below the "New" line; 0 = there is no line, or it is not loaded. */
   get line() { return Number(this.place?.dataset.line) || 0; }
+  get count() { return Number(this.place?.dataset.count) || 0; }
 
-  /** Call this after each change of the page and while the user scrolls. */
-  show() {
-    const { place, line, button } = this, log = document.querySelector("#log");
+  /** Call this after each change of the page and while the user scrolls.
+   * @param {boolean} isBusy  the log is on its way to another place */
+  show(isBusy) {
+    const { place, line, count, button } = this, log = document.querySelector("#log");
     if (!place || !log) return;
-    if (this.isSeeking) this.seek();
-    const count = Number(place.dataset.count) || 0, item = document.getElementById(`m-${line}`);
-    if (item && item.getBoundingClientRect().bottom > log.getBoundingClientRect().top) this.reached = item.id;
-    const text = item?.id === this.reached || !count ? "" : `${count} new message${count === 1 ? "" : "s"} ↑`;
+    const item = document.getElementById(`m-${line}`);
+    if (!isBusy && item && item.getBoundingClientRect().bottom > log.getBoundingClientRect().top) this.reached = line;
+    const isOver = isBusy || !count || (line && line === this.reached);
+    const text = isOver ? "" : `${count} new message${count === 1 ? "" : "s"}${item ? " ↑" : ""}`;
     if (button.textContent !== text) button.textContent = text;
     if (!text) button.remove();
     else if (!button.isConnected) place.append(button);
-  }
-
-  /** Scrolls to the missed message, or to the top, which loads older ones. */
-  seek() {
-    const item = document.getElementById(`m-${this.line}`), first = document.querySelector("#messages > li");
-    this.isSeeking = !item && !document.querySelector("#log .start");
-    (item ?? first)?.scrollIntoView({ block: item ? "center" : "start" });
   }
 }

@@ -1,76 +1,115 @@
-// Reports which messages of the open room the reader has seen.
+// Reports which messages of the open room the reader has seen: those in sight while the window has
+// the focus. The server uses that for the unread counts and the "New" line on all of this person's
+// pages.
 //
-// While the newest message is in sight, it sends that message's number, else 0. The server uses it
-// for the unread counts and the "New" line on all of this person's pages.
+// `look` has the number of the newest message while that is in sight, else 0. Further up, `read`
+// has the lowest message that was in sight.
 /* exported Reading */
 
 class Reading {
   static EVERY_MS = 1000;
   static END_PX = 40; // the newest message counts as seen within this distance
 
-  /** @param {(state: {number: number, away: boolean}) => void} tell */
-  constructor(tell) {
-    this.tell = tell;
-    this.told = ""; // the last report on this connection
+  /**
+   * @param {object} world
+   * @param {Log} world.log
+   * @param {() => boolean} world.isBusy  is the log on its way to its place?
+   * @param {() => boolean} world.isLive
+   * @param {(state: {number: number, away: boolean}) => void} world.look
+   * @param {(id: string) => void} world.read
+   */
+  constructor(world) {
+    this.world = world;
+    this.told = ""; // the last `look` in this room, on this connection
     this.toldAt = 0;
-    this.unreadAt = ""; // the room in which the reader has marked a message as unread
+    this.lowest = 0; // number of the lowest message that was in sight
+    this.toldLowest = 0;
+    this.keepsUnread = false; // the reader has marked a message of this room as unread
     /** @type {number | undefined} */
     this.timer = undefined;
-    /** @type {{number: number, away: boolean} | undefined} the next report, while it waits */
+    /** @type {{number: number, away: boolean} | undefined} the next `look`, while it waits */
     this.due = undefined;
-    const look = () => this.look();
-    for (const type of ["visibilitychange", "scroll"]) document.addEventListener(type, look, { capture: true, passive: true });
-    addEventListener("focus", look);
     // The server applies a report to the open room, so send it before a link or the Back button
     // opens another one.
-    for (const type of ["phx:page-loading-start", "popstate"]) addEventListener(type, () => this.flush());
+    for (const type of ["phx:page-loading-start", "popstate", "pagehide"]) addEventListener(type, () => this.flush());
   }
+
+  get isAway() { return document.hidden || !document.hasFocus() || !this.world.log.isShown; }
+  get isReading() { return !this.isAway && !this.keepsUnread && !this.world.isBusy(); }
 
   /** Number of the newest message if it is in sight, else 0. */
   get number() {
-    const log = document.querySelector("#log"), last = document.querySelector("#messages")?.lastElementChild;
-    if (this.unreadAt !== location.pathname.split("/")[1]) this.unreadAt = "";
-    if (!log || !last || this.unreadAt || document.hidden || log.scrollTop < -Reading.END_PX) return 0;
-    return Number(last.id.slice(2));
+    const { log, list } = this.world.log, last = list?.lastElementChild;
+    return log && last && this.isReading && log.scrollTop >= -Reading.END_PX ? Lines.number(last) : 0;
+  }
+
+  /** Number of the lowest message whose end is in sight, or 0. A hole in sight ends the search. */
+  get inSight() {
+    const { log, lines, edges } = this.world.log;
+    if (!log || !this.isReading) return 0;
+    const { top, bottom } = log.getBoundingClientRect();
+    const below = lines.find(line => {
+      const box = line.getBoundingClientRect();
+      return box.bottom > bottom + 1 || (edges.has(line) && box.top > top);
+    });
+    const line = below ? below.previousElementSibling : lines.at(-1);
+    return line ? Lines.number(line) : 0;
   }
 
   /** Nothing counts as seen until the reader opens another room, also on a new connection. */
   keepUnread() {
     this.due = undefined;
-    this.unreadAt = location.pathname.split("/")[1];
+    this.lowest = 0;
+    this.keepsUnread = true;
     this.look();
+  }
+
+  /** Call this when another room has opened. */
+  enter() {
+    this.due = undefined;
+    this.lowest = 0;
+    this.keepsUnread = false;
+    this.begin();
   }
 
   /** Call this on a new connection. */
   begin() {
     this.told = "";
-    this.look();
+    this.toldAt = this.toldLowest = 0;
   }
 
+  /** Call this whenever other messages may be in sight. */
   look() {
-    const state = { number: this.number, away: document.hidden };
-    const wait = this.toldAt + Reading.EVERY_MS - Date.now();
+    const state = { number: this.number, away: this.isAway };
+    if (!state.number) this.lowest = Math.max(this.lowest, this.inSight);
     clearTimeout(this.timer);
-    if (!state.number) this.flush();
-    if (JSON.stringify(state) === this.told) return;
-    if (state.number && wait > 0 && wait <= Reading.EVERY_MS) {
-      this.due = state;
-      this.timer = setTimeout(() => this.look(), wait);
-    } else {
+    if (!this.world.isLive()) return;
+    if (this.due && !state.number) this.send(this.due);
+    const isNews = JSON.stringify(state) !== this.told;
+    if (isNews && !state.number) {
+      this.flush();
       this.send(state);
-    }
+    } else if (isNews) this.due = state;
+    const wait = this.toldAt + Reading.EVERY_MS - Date.now();
+    if (wait > 0 && wait <= Reading.EVERY_MS) this.timer = setTimeout(() => this.look(), wait);
+    else this.flush();
   }
 
-  /** Sends the waiting report now, because the reader has seen the messages before looking away. */
+  /** Sends the waiting reports now, because the reader has seen the messages before looking away. */
   flush() {
     if (this.due) this.send(this.due);
+    if (this.lowest <= this.toldLowest || !this.world.isLive()) return;
+    this.toldLowest = this.lowest;
+    this.toldAt = Date.now();
+    this.world.read(`m-${this.lowest}`);
   }
 
   /** @param {{number: number, away: boolean}} state */
   send(state) {
     this.due = undefined;
     this.told = JSON.stringify(state);
-    this.toldAt = Date.now();
-    this.tell(state);
+    if (state.number) this.toldAt = Date.now();
+    this.toldLowest = Math.max(this.toldLowest, state.number);
+    this.world.look(state);
   }
 }

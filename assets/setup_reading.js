@@ -1,30 +1,72 @@
 // Scrolling, and what the reader has seen.
-/* exported markUnread */
-const log = new Log((id, done, event = "older") => push(event, { id }, done));
-const reading = new Reading(state => { if (outbox.ask) say.push("look", state); });
-const missed = new Missed();
+/* exported markUnread, links */
+
+/** After Back, the address is already the next page's while the last one is still shown. */
+const isLeaving = () => /** @type {any} */ (live).hasPendingLink();
+const isLive = () => !!document.querySelector("#lt.phx-connected") && !isLeaving();
+
+/** @type {Log} */
+const log = new Log({ isLive, request: (event, id, done) => push(event, { id }, done), onIdle: showLog, onRoom: () => {
+  places.enter();
+  reading.enter();
+} });
+/** @type {Missed} */
+const missed = new Missed(() => places.toUnread());
+const places = new Places({ log, missed, isLive, isLeaving });
+const reading = new Reading({
+  log,
+  isLive,
+  isBusy: () => places.isBusy,
+  look: state => { if (outbox.ask) say.push("look", state); },
+  read: id => push("read", { id }, () => {}),
+});
 const days = new Days();
-const links = new Links({ nodes: nodes.length ? nodes : [location.origin], serving });
+const links = new Links({ nodes: nodes.length ? nodes : [location.origin], serving, open: path => {
+  if (live.isConnected()) live.js().patch(path);
+  return live.isConnected() || places.lead(path);
+} });
+
 /** @param {string} id */
 function markUnread(id) {
   reading.keepUnread();
   push("mark_unread", { id }, () => {});
 }
 
-hooks.start.push(() => missed.show(), () => links.show());
-hooks.joined.push(() => reading.begin());
+function showLog() {
+  places.show();
+  days.fit();
+  missed.show(places.isBusy);
+  reading.look();
+  if (!places.isBusy || !log.list?.firstElementChild) log.more();
+}
+
+/** Waits for the end of a patch, because one within a room may change nothing on the page. */
+function showLogSoon() { requestAnimationFrame(isLeaving() ? showLogSoon : showLog); }
+
+document.addEventListener("scroll", ({ target }) => {
+  if (target !== log.log) return;
+  log.scrolled();
+  places.scrolled();
+  showLog();
+}, { capture: true, passive: true });
+document.addEventListener("visibilitychange", showLog);
+for (const type of ["focus", "blur", "resize"]) addEventListener(type, showLog);
+for (const type of ["phx:page-loading-stop", "popstate"]) addEventListener(type, () => requestAnimationFrame(showLogSoon));
+
+hooks.start.push(showLog);
+hooks.joined.push(() => {
+  reading.begin();
+  reading.look();
+});
 hooks.params.push(() => ({
   read: reading.number,
   line: missed.line,
-  seen: Number(document.querySelector("#messages")?.lastElementChild?.id.slice(2)) || 0,
+  seen: Number(log.list?.lastElementChild?.id.slice(2)) || 0,
 }));
 hooks.beforePatch.push(() => log.hold());
 hooks.afterPatch.push(() => log.restore());
 hooks.afterFrame.push(() => {
-  log.cut();
+  if (!places.isBusy) log.cut();
   days.show();
-  links.show();
-  missed.show();
-  reading.look();
-  log.more();
+  showLog();
 });

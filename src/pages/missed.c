@@ -3,13 +3,45 @@
 #include "pages/inbox.h"
 #include "pages/unread.h"
 
-/* Returns 0 if the message is not among the page's newest ones. */
+bool missed_find(const struct live *live, uint64_t number, struct message *message)
+{
+    const struct live_host *host = live->host;
+    if (host->message == NULL ||
+        !host->message(host->owner, &live->session->principal, number, message))
+        return false;
+    if (slice_equal(message->event.room, live_route_room(&live->address))) return true;
+    message_drop(message);
+    return false;
+}
+
+static bool is_last_line(const struct room_shared *shared, uint64_t number)
+{
+    return shared->lines_count > 0 && shared->lines[shared->lines_count - 1].number == number;
+}
+
+/* Returns the seq up to which somebody has read who sees this message, or 0 if the message is not
+ * among the page's newest ones. The last line also stands for later messages that have no line. */
 static uint64_t seq_of(const struct room_shared *shared, uint64_t number)
 {
+    if (is_last_line(shared, number)) return shared->seq;
     for (size_t i = shared->lines_count; i > 0; i--) {
         if (shared->lines[i - 1].number == number) return shared->lines[i - 1].seq;
     }
     return 0;
+}
+
+/* Returns the number of the first line at or after seq `from`. Returns 0 if there is none, or if it
+ * may be older than these lines. They may be in either order. */
+static uint64_t line_from(const struct room_shared *shared, uint64_t from, bool is_at_start)
+{
+    uint64_t number = 0;
+    bool is_covered = is_at_start;
+    for (size_t i = 0; i < shared->lines_count; i++) {
+        const struct line *line = &shared->lines[i];
+        is_covered |= line->seq <= from;
+        if (line->seq >= from && (number == 0 || line->number < number)) number = line->number;
+    }
+    return is_covered ? number : 0;
 }
 
 /* Returns the open room's counts. They may already include newer messages than the page. */
@@ -29,13 +61,12 @@ static void put_line(struct missed *missed, const struct live *live,
     while (removals_has(&room.removals, room.messages, from))
         from++;
     if (from == 0 || from > shared->seq) return;
+    if (shared->lines_count > 0 && from > shared->lines[shared->lines_count - 1].seq) return;
     uint64_t count = shared->seq + 1 - from;
     missed->from = from;
     missed->count = count - removals_from(&room.removals, room.messages, from) +
                     removals_from(&room.removals, room.messages, shared->seq + 1);
-    missed->at = 0;
-    size_t lines = shared->lines_count;
-    if (count <= lines) missed->at = shared->lines[lines - count].number;
+    missed->at = line_from(shared, from, false);
 }
 
 static uint64_t unseen_from(const struct live *live)
@@ -73,7 +104,10 @@ void missed_begin(struct missed *missed, struct live *live, const struct room_sh
         uint64_t seen = is_back ? seq_of(shared, live->read) : 0;
         if (seen > 0) reader_saw(live, seen);
         if (!is_back) begin_first_visit(live, shared);
-        reader_set_looks(live, live->is_patch || !live->has_say);
+        /* The script reports later. Until then, assume that a room that is read opens at its end. */
+        bool is_at_end =
+            live->is_patch && live->address.number == 0 && unseen_from(live) > shared->seq;
+        reader_set_looks(live, is_at_end || !live->has_say);
     }
     put_line(missed, live, shared, unseen_from(live));
     if (is_back && live->line > 0) *missed = (struct missed){.from = 1, .at = live->line};
@@ -93,9 +127,31 @@ void missed_looked(struct missed *missed, struct live *live, const struct room_s
 {
     uint64_t seen = info->number == 0 ? 0 : seq_of(shared, info->number);
     missed->is_away = info->is_away;
+    missed->looked = info->number;
     bool awaits_first = shared->seq == 0 && !info->is_away; /* has no number to report */
     reader_set_looks(live, info->number > 0 || awaits_first);
     if (seen > 0) reader_saw(live, seen);
+}
+
+void missed_read(struct live *live, const struct room_shared *shared, uint64_t number)
+{
+    struct message message;
+    uint64_t seen = seq_of(shared, number);
+    if (seen == 0 && missed_find(live, number, &message)) {
+        seen = message.event.seq;
+        message_drop(&message);
+    }
+    if (seen > 0) reader_saw(live, seen);
+}
+
+/* Messages without a line do not change what the script reports. Whoever sees the end has missed
+ * none of them. */
+static void pass_lineless(const struct missed *missed, struct live *live,
+                          const struct room_shared *shared)
+{
+    bool is_at_end =
+        shared->lines_count == 0 ? missed->looked > 0 : is_last_line(shared, missed->looked);
+    if (is_at_end && missed->looked < shared->newest) reader_saw(live, shared->seq);
 }
 
 void missed_look(struct missed *missed, struct live *live, const struct room_shared *shared)
@@ -109,8 +165,11 @@ void missed_look(struct missed *missed, struct live *live, const struct room_sha
         missed_end(missed);
         put_line(missed, live, shared, from);
     }
+    if (reader_looks(live)) {
+        pass_lineless(missed, live, shared);
+        return;
+    }
     from = unseen_from(live);
-    if (reader_looks(live)) return;
     struct sidebar_room room = open_room(live, shared);
     bool is_unseen = missed->count > 0 && missed->from >= from;
     if (is_unseen && removals_has(&room.removals, room.messages, missed->from)) missed_end(missed);
@@ -118,15 +177,13 @@ void missed_look(struct missed *missed, struct live *live, const struct room_sha
     if (is_free) put_line(missed, live, shared, from);
 }
 
-void missed_older(struct missed *missed, const struct message *messages, size_t count)
+void missed_older(struct missed *missed, const struct room_shared *history, bool is_at_start)
 {
-    for (size_t i = 0; i < count && missed->at == 0; i++) {
-        if (messages[i].event.seq == missed->from) missed->at = messages[i].event.number;
-    }
+    if (missed->from != 0 && missed->at == 0)
+        missed->at = line_from(history, missed->from, is_at_start);
 }
 
 void missed_end(struct missed *missed)
 {
-    bool is_away = missed->is_away;
-    *missed = (struct missed){.is_away = is_away};
+    missed->from = missed->at = missed->count = 0;
 }

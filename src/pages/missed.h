@@ -15,23 +15,29 @@
 #include "pages/room_shared.h"
 
 struct missed {
-    uint64_t from;  /* seq of the first missed message; 0 = no line */
-    uint64_t at;    /* number of that message; 0 = the page has not loaded it yet */
-    uint64_t count; /* messages below the line when it appeared, without removed ones */
-    bool is_away;   /* the page is hidden */
+    uint64_t from;   /* seq of the first missed message; 0 = no line */
+    uint64_t at;     /* number of that message; 0 = the page has not loaded it yet */
+    uint64_t count;  /* messages below the line when it appeared, without removed ones */
+    uint64_t looked; /* number of the newest message while it is in sight, else 0 */
+    bool is_away;    /* the page is hidden or lacks the focus, or something covers the messages */
 };
+
+/* Finds a message of the open room. The caller drops it. */
+bool missed_find(const struct live *live, uint64_t number, struct message *message);
 
 /* Call this when the room is opened. */
 void missed_begin(struct missed *missed, struct live *live, const struct room_shared *shared);
 /* Marks the room as unread from this message on, and moves the line there. */
 void missed_mark_unread(struct missed *missed, struct live *live, const struct room_shared *shared,
                         const struct event *message);
-/* Call this when the page's script reports which message is in sight. */
+/* Call this when the page's script reports whether the newest message is in sight. */
 void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
                    const struct live_info *info);
+/* Call this when the script reports the lowest message in sight, above the room's end. */
+void missed_read(struct live *live, const struct room_shared *shared, uint64_t number);
 /* Call this when new messages may have come. */
 void missed_look(struct missed *missed, struct live *live, const struct room_shared *shared);
 /* Call this when older messages were loaded. */
-void missed_older(struct missed *missed, const struct message *messages, size_t count);
+void missed_older(struct missed *missed, const struct room_shared *history, bool is_at_start);
 /* Removes the line. */
 void missed_end(struct missed *missed);

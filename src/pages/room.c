@@ -15,6 +15,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "live/history.h"
 #include "pages/additions.h"
 #include "pages/belonging.h"
 #include "pages/missed.h"
@@ -26,7 +27,8 @@ enum {
     QUIET_MS = 1000,
     SOON_MS = 20,            /* a wake may come this much too early */
     WAIT_MAX_MS = 10 * 1000, /* longer than any time that is set here */
-    STYLE_MORE_MAX = 512
+    STYLE_MORE_MAX = 512,
+    AROUND_AHEAD = PAGE_MESSAGES - 15 /* the page around a message has 15 earlier ones */
 };
 
 /* ---- model ---- */
@@ -42,6 +44,7 @@ struct chat_model {
     char *hint;             /* the error for a message of the form, or NULL */
     char *draft;            /* the text of "send_message" until it is accepted, or NULL */
     struct room_shared *history; /* the page of older messages that is being sent */
+    uint64_t page_from, page_to; /* numbers of the first and last message of the latest such page */
     uint32_t draft_len;
     uint16_t hint_len;
     uint16_t older_asked; /* requested pages of older messages that have not come yet */
@@ -233,31 +236,59 @@ static void mark_unread(struct live *live, struct chat_model *model, const struc
     struct message message;
     uint64_t number;
     if (live_account(live) == NULL || !read_number(params, &number) ||
-        !live->host->message(live->host->owner, &live->session->principal, number, &message))
+        !missed_find(live, number, &message))
         return;
-    if (slice_equal(message.event.room, live_route_room(&live->address)))
-        missed_mark_unread(&model->missed, live, shared_of(live), &message.event);
+    missed_mark_unread(&model->missed, live, shared_of(live), &message.event);
     message_drop(&message);
 }
 
-/* Loads the messages before the one in `id`, or those from it on. */
-static enum live_reply older(struct live *live, struct chat_model *model,
-                             const struct params *params, unsigned ahead)
+static enum live_reply load(struct live *live, struct chat_model *model, uint64_t number,
+                            unsigned ahead)
 {
-    uint64_t number;
-    if (!read_number(params, &number) || number + ahead <= 1) return LIVE_REPLY;
     if (model->older_asked < UINT16_MAX) model->older_asked++;
     live_history(live, number, ahead);
     return LIVE_LATER;
+}
+
+/* Loads the messages before the one in `id`, or those from it on. An empty id is the newest. */
+static enum live_reply older(struct live *live, struct chat_model *model,
+                             const struct params *params, unsigned ahead)
+{
+    uint64_t number = shared_of(live)->newest;
+    if (params_get(params, "id").len > 0 && !read_number(params, &number)) return LIVE_REPLY;
+    return number == 0 || number + ahead <= 1 ? LIVE_REPLY : load(live, model, number, ahead);
+}
+
+/* Loads the messages around the one in `id`, or without an id around the "New" line. */
+static enum live_reply around(struct live *live, struct chat_model *model,
+                              const struct params *params)
+{
+    struct message message;
+    uint64_t number, from = model->missed.from;
+    if (!read_number(params, &number))
+        return from == 0 ? LIVE_REPLY : load(live, model, from, AROUND_AHEAD | HISTORY_BY_SEQ);
+    bool is_there =
+        number > shared_of(live)->state.gone_number && missed_find(live, number, &message);
+    set_hint(model, is_there ? slice_of("") : slice_of("That message is not in this room."));
+    if (!is_there) {
+        model->page_from = model->page_to = number; /* so the script does not ask again */
+        return LIVE_REPLY;
+    }
+    message_drop(&message);
+    return load(live, model, number, AROUND_AHEAD);
 }
 
 static enum live_reply chat_handle_event(struct live *live, void *page, struct slice event,
                                          const struct params *params)
 {
     struct chat_model *model = page;
+    uint64_t number;
     if (slice_is(event, "send_message")) return send_message(live, model, params);
     if (slice_is(event, "older")) return older(live, model, params, 0);
     if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
+    if (slice_is(event, "around")) return around(live, model, params);
+    if (slice_is(event, "read") && read_number(params, &number))
+        missed_read(live, shared_of(live), number);
     if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
     if (slice_is(event, "mark_unread")) mark_unread(live, model, params);
     return belonging_handle_event(&model->belonging, live, event, params) ? LIVE_LATER : LIVE_REPLY;
@@ -285,12 +316,14 @@ static void on_history(struct live *live, struct chat_model *model, const struct
     }
     if (info->reached_start) model->at_start = true;
     if (info->messages_count == 0) return;
-    missed_older(&model->missed, info->messages, info->messages_count);
+    model->page_from = info->messages[info->messages_count - 1].event.number;
+    model->page_to = info->messages[0].event.number;
 
     int64_t now = live_wall_ms(live);
     room_shared_free(model->history);
     model->history =
         room_shared_history(shared, live->zone, info->messages, info->messages_count, now);
+    missed_older(&model->missed, model->history, info->reached_start);
     live_stream(live, model->history, 0);
     model->quiet = true;
     model->loud_at_ms = now + QUIET_MS;
@@ -320,7 +353,8 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
             on_responded(model, info);
         break;
     case LIVE_SAID:
-        missed_end(&model->missed);
+        set_hint(model, slice_of(""));
+        if (info->command == EVENT_MESSAGE_SENT) missed_end(&model->missed);
         belonging_sent(&model->belonging, live, info);
         break;
     case LIVE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
@@ -345,7 +379,7 @@ struct room_page { /* the template's fields, for a single rendering */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
     struct visitor_view v;
-    uint64_t line, missed;
+    uint64_t line, missed, page_from, page_to;
     bool at_start, may_write;
     char nonce_text[COMMAND_ID_TEXT];
     char strip_text[2 * NODE_NAME_MAX + 96];
@@ -400,7 +434,7 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
                    "border-top:2px solid var(--new);margin:10px 0 -12px}",
                    model->missed.at);
     }
-    if (place != 0) {
+    if (place != 0 && model->visitor.live->state == LIVE_DEAD) { /* else assets/places.js */
         buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
                    place);
     }
@@ -441,6 +475,8 @@ static void fill(struct room_page *view, const struct chat_model *model,
         .at_start = model->at_start,
         .line = model->missed.at,
         .missed = model->missed.count,
+        .page_from = model->page_from,
+        .page_to = model->page_to,
     };
     buf_init(&view->me_text, PERSON_MARK + 8);
     side_add_mark(&view->me_text, &model->visitor.live->session->principal.id);

@@ -1,5 +1,7 @@
 #include "node/worker/history_page.h"
 
+#include "live/history.h"
+
 /* Takes the next older message. Stops at a gap, where the store does not have all messages yet. */
 static bool take_older(void *owner, const struct event *event, struct slice bytes)
 {
@@ -42,23 +44,27 @@ static void finish(void *owner)
 }
 
 /* Returns the place of the message in the cache, or recent->count if it is not there. */
-static size_t place_of(const struct recent_messages *recent, uint64_t number)
+static size_t place_of(const struct recent_messages *recent, uint64_t wanted, bool is_seq)
 {
     size_t place = 0;
-    while (place < recent->count && recent_at(recent, place)->event.number != number)
-        place++;
+    for (; place < recent->count; place++) {
+        const struct event *event = &recent_at(recent, place)->event;
+        if ((is_seq ? event->seq : event->number) == wanted) break;
+    }
     return place;
 }
 
 void history_page_read(struct history_page *page, const struct recent_messages *recent)
 {
     struct background *background = page->thread->background;
-    size_t place = place_of(recent, page->number);
+    bool is_seq = (page->ahead & HISTORY_BY_SEQ) != 0;
+    size_t place = place_of(recent, page->number, is_seq);
     bool is_recent = place < recent->count;
     room_access_ref(page->room);
     page->count = 0;
     page->is_busy = false;
-    page->before_seq = 0;
+    page->ahead &= ~(unsigned)HISTORY_BY_SEQ;
+    page->before_seq = is_seq ? page->number + page->ahead : 0;
     page->gone_seq = recent->gone_seq;
     if (is_recent) {
         size_t left = recent->count - place;

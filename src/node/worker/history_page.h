@@ -15,7 +15,8 @@ struct history_page {
     struct web_thread *thread;
     struct room_access *room; /* history_page_read takes a reference of its own */
     uint64_t number;          /* of the given message */
-    unsigned ahead;  /* how many messages to include from that one on; 0 = only those before it */
+    unsigned ahead;  /* how many messages to include from that one on; 0 = only those before it.
+                      * May have the flag HISTORY_BY_SEQ (live/history.h) */
     struct slice ip; /* the client's; only needed during history_page_read */
     /* Called once, in a later turn of the loop. The messages are released when it returns; it may
      * free this struct. */
