@@ -27,6 +27,7 @@ class Log {
    * @param {(event: Load, id: string, done: () => void) => void} world.request
    * @param {() => boolean} world.isLive  is the page connected, and not on its way elsewhere?
    * @param {() => void} world.onRoom     another room has opened
+   * @param {() => void} world.onSkip     a join has replaced all lines by newer ones
    * @param {() => void} world.onIdle     the next request can be sent
    */
   constructor(world) {
@@ -36,7 +37,8 @@ class Log {
     this.asked = undefined;
     /** @type {Element[]} the lines before a change of the page */
     this.held = [];
-    /** @type {{line: Element, top: number} | undefined} the topmost visible line, if isUp */
+    /** @type {{line: Element, top: number} | undefined} the topmost visible line, and where
+     * it is on the screen, if isUp */
     this.place = undefined;
     /** @type {Set<Element>} lines that may have missing messages above them */
     this.edges = new Set();
@@ -64,10 +66,10 @@ class Log {
   /** Nodes of release 0.2.0 do not name the room in the log. */
   get shownRoom() { return this.log && (this.log.dataset.room ?? document.querySelector(".head h1")?.textContent); }
 
-  /** The topmost visible line, and its distance from the upper edge of the log. */
+  /** The topmost visible line. */
   get topmost() {
-    const { top } = this, line = this.lines.find(one => one.getBoundingClientRect().bottom > top);
-    return line && { line, top: line.getBoundingClientRect().top - top };
+    const { top } = this;
+    return this.lines.find(line => line.getBoundingClientRect().bottom > top);
   }
 
   /** Scrolls a line to this distance from the upper edge. @param {Element} line @param {number} top */
@@ -93,7 +95,10 @@ class Log {
   hold() {
     this.held = this.lines;
     if (!this.isUp && !this.isPlace) this.place = undefined;
-    else if (this.isShown) this.place = this.topmost;
+    else if (this.isShown) {
+      const line = this.topmost;
+      this.place = line && { line, top: line.getBoundingClientRect().top };
+    }
   }
 
   /** Call this after each change of the page. */
@@ -110,7 +115,7 @@ class Log {
     for (const set of [this.edges, this.stale]) for (const line of set) if (!line.isConnected) set.delete(line);
     Days.addTo(this.edges);
     this.mark();
-    if (!isRoom && place?.line.isConnected && this.isShown) this.put(place.line, place.top);
+    if (!isRoom && place?.line.isConnected && this.isShown) this.put(place.line, place.top - this.top);
   }
 
   enter() {
@@ -124,6 +129,7 @@ class Log {
   putBack() {
     const { lines, held } = this, [first] = lines;
     for (const line of lines) this.edges.delete(line);
+    if (!this.place && !held.includes(first)) this.world.onSkip();
     if (!this.place || !first) return;
     const older = held.filter(line => Lines.number(line) < Lines.number(first));
     first.before(...older);

@@ -18,6 +18,7 @@ class Missed {
   /** Number of the message below the "New" line; 0 = there is no line, or it is not loaded. */
   get line() { return Number(this.place?.dataset.line) || 0; }
   get count() { return Number(this.place?.dataset.count) || 0; }
+  get isReached() { return !!this.line && this.line === this.reached; }
 
   /** Call this after each change of the page and while the user scrolls.
    * @param {boolean} isBusy  the log is on its way to another place */
@@ -26,7 +27,7 @@ class Missed {
     if (!place || !log) return;
     const item = document.getElementById(`m-${line}`);
     if (!isBusy && item && item.getBoundingClientRect().bottom > log.getBoundingClientRect().top) this.reached = line;
-    const isOver = isBusy || !count || (line && line === this.reached);
+    const isOver = isBusy || !count || this.isReached;
     const text = isOver ? "" : `${count} new message${count === 1 ? "" : "s"}${item ? " ↑" : ""}`;
     if (button.textContent !== text) button.textContent = text;
     if (!text) button.remove();

@@ -75,6 +75,9 @@ class Places {
   /** Call this when another room has opened. */
   enter() { this.isEntering = this.wantsUnread = true; }
 
+  /** Call this when a page that followed the room has missed more than a join shows. */
+  skip() { this.wantsUnread ||= !!this.missed.count && !this.missed.isReached; }
+
   toUnread() {
     this.stop();
     this.wantsUnread = true;
@@ -121,7 +124,7 @@ class Places {
       log.put(line, Places.ABOVE_PX);
       // Only a log at its very end follows new messages.
       if ((log.log?.scrollTop ?? 0) > -Log.FAR_PX) log.toEnd();
-    } else if (missed.count && this.request(missed.line ? `m-${missed.line}` : "")) return;
+    } else if ((missed.count || missed.line) && this.request(missed.line ? `m-${missed.line}` : "")) return;
     if (this.isLive()) this.stop();
   }
 
@@ -168,8 +171,9 @@ class Places {
   }
 
   save() {
-    const { log } = this, { line, top } = (log.isUp && log.topmost) || {};
+    const { log } = this, line = log.isUp ? log.topmost : undefined;
     if (this.isBusy || this.isLeaving() || !log.isShown) return;
-    history.replaceState({ ...history.state, place: { number: line ? Lines.number(line) : 0, top } }, "");
+    const place = line ? { number: Lines.number(line), top: line.getBoundingClientRect().top - log.top } : { number: 0 };
+    history.replaceState({ ...history.state, place }, "");
   }
 }

@@ -6,10 +6,16 @@ const isLeaving = () => /** @type {any} */ (live).hasPendingLink();
 const isLive = () => !!document.querySelector("#lt.phx-connected") && !isLeaving();
 
 /** @type {Log} */
-const log = new Log({ isLive, request: (event, id, done) => push(event, { id }, done), onIdle: showLog, onRoom: () => {
-  places.enter();
-  reading.enter();
-} });
+const log = new Log({
+  isLive,
+  request: (event, id, done) => push(event, { id }, done),
+  onRoom: () => {
+    places.enter();
+    reading.enter();
+  },
+  onSkip: () => places.skip(),
+  onIdle: showLog,
+});
 /** @type {Missed} */
 const missed = new Missed(() => places.toUnread());
 const places = new Places({ log, missed, isLive, isLeaving });

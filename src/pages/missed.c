@@ -110,7 +110,10 @@ void missed_begin(struct missed *missed, struct live *live, const struct room_sh
         reader_set_looks(live, is_at_end || !live->has_say);
     }
     put_line(missed, live, shared, unseen_from(live));
-    if (is_back && live->line > 0) *missed = (struct missed){.from = 1, .at = live->line};
+    /* A page that was at the end, and has missed more than it shows now, gets a new line. */
+    bool has_skipped = live->read > 0 && missed->count >= PAGE_MESSAGES;
+    if (is_back && live->line > 0 && !has_skipped)
+        *missed = (struct missed){.from = 1, .at = live->line};
     missed_look(missed, live, shared);
 }
 

@@ -431,7 +431,7 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
         buf_printf(&more,
                    "#m-%" PRIu64 "::before{content:\"New\";grid-column:1/-1;text-align:right;"
                    "color:var(--new);font-size:.74rem;line-height:18px;font-weight:700;"
-                   "border-top:2px solid var(--new);margin:10px 0 -12px}",
+                   "border-top:2px solid var(--new);margin:10px 0 -4px}",
                    model->missed.at);
     }
     if (place != 0 && model->visitor.live->state == LIVE_DEAD) { /* else assets/places.js */

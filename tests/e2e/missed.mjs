@@ -236,25 +236,6 @@ describe('missed messages', () => {
     await b.page.close();
   });
 
-  test('if more was missed than the page shows, a button leads to the line', limit, async () => {
-    const room = freshRoom();
-    await fill(room, 2);
-    const a = await enter(room);
-    await hasTitle(a, `#${room}`);
-    await isRead(a);
-    await a.page.goto('about:blank');
-    for (let i = 1; i <= 120; i++) await post(room, `missed ${i}`);
-    await a.open(`${one.url}/${room}`);
-    await a.page.getByRole('button', { name: '120 new messages' }).click();
-    await hasLine(a, 'missed 1');
-    await until('it is in sight', () => a.page.locator('#messages li', { hasText: /missed 1$/ }).evaluate(item => {
-      const { top, bottom } = item.getBoundingClientRect();
-      return top >= 0 && bottom <= innerHeight;
-    }));
-    await a.page.getByRole('button', { name: '120 new messages' }).waitFor({ state: 'detached' });
-    await a.page.close();
-  });
-
   test('on a phone, the way back shows what is unread in other rooms', limit, async () => {
     const [here, there] = [freshRoom(), freshRoom()];
     await fill(there, 1);

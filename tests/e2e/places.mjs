@@ -42,12 +42,12 @@ const equals = (what, read, wanted) => until(`${what} is ${wanted}`, async () =>
   throw new Error(`it is ${is}`);
 });
 
-/* The messages whose end is in sight, with their distance from the upper edge of the log. */
+/* The messages whose end is in sight, with their place on the screen. */
 const inSight = tab => tab.page.locator('#log').evaluate(log => {
   const { top, bottom } = log.getBoundingClientRect();
   return [...log.querySelectorAll('#messages > li')].map(line => [line, line.getBoundingClientRect()])
     .filter(([, box]) => box.bottom > top && box.bottom <= bottom + 1)
-    .map(([line, box]) => ({ number: Number(line.id.slice(2)), top: Math.round(box.top - top) }));
+    .map(([line, box]) => ({ number: Number(line.id.slice(2)), top: Math.round(box.top) }));
 });
 const shows = (tab, number) => until(`message ${number} is in sight`, async () => (await inSight(tab)).some(line => line.number === number));
 /* Firefox has lines at fractions of a pixel. */
@@ -68,8 +68,8 @@ const sign = (tab, room, kind) => tab.page.locator(`.side a[href="/${room}"] .${
 const titleCount = async tab => Number(/^\((\d+)/.exec(await tab.title)?.[1] ?? 0);
 const hasUnread = (tab, count) => equals('the count in the title', () => titleCount(tab), count);
 /* Waits until exactly the messages below those in sight are unread. */
-const hasReadInSight = async (tab, numbers, mentions = 0) =>
-  hasUnread(tab, mentions + numbers.length - 1 - numbers.indexOf((await inSight(tab)).at(-1).number));
+const hasReadInSight = async (tab, numbers) =>
+  hasUnread(tab, numbers.length - 1 - numbers.indexOf((await inSight(tab)).at(-1).number));
 const setFocus = (tab, hasFocus) => tab.page.evaluate(has => {
   document.hasFocus = () => has;
   dispatchEvent(new Event(has ? 'focus' : 'blur'));
@@ -147,16 +147,17 @@ test('row 8: a page load on a phone finds the first of 600 unread with one reque
   await tab.context.close();
 });
 
-test('row 8: a mention further down stays unread until it is seen, also after the node has died', limit, async () => {
+test('row 8: a mention further down stays unread until it is seen, also after the node has died', limit, async context => {
+  context.after(() => (cluster.up.includes(one) ? undefined : one.start().ready()));
   const tab = (await reader('later')).expectsLoss();
   const numbers = [...await fill('later', 59), (await one.post('later', 'tea, @Kari?')).number, ...(await fill('later', 30)).slice(1)];
   await enter(tab, 'later');
   await shows(tab, numbers[1]);
-  await hasReadInSight(tab, numbers, 1);
+  await hasReadInSight(tab, numbers);
   const [place] = await inSight(tab), since = Date.now();
   await one.kill();
   await tab.backSince(since);
-  await hasReadInSight(tab, numbers, 1);
+  await hasReadInSight(tab, numbers);
   await isAt(tab, place);
   assert.equal(await sign(tab, 'later', 'badge'), 1);
   await until('the mention is in sight', async () => {
@@ -164,9 +165,9 @@ test('row 8: a mention further down stays unread until it is seen, also after th
     return (await inSight(tab)).some(line => line.number === numbers[60]);
   });
   await hasReadInSight(tab, numbers);
+  assert.equal(await sign(tab, 'later', 'badge'), 0);
   assert.deepEqual((await tab.messages()).slice(3).map(({ id }) => Number(id.slice(2))), numbers.slice(1));
   await tab.context.close();
-  await one.start().ready();
 });
 
 test('row 2: nothing is read in a window without the focus, or while the log is covered', limit, async () => {
@@ -201,6 +202,17 @@ test('row 8: a tab that was hidden goes back to the first message that it has mi
   const numbers = await fill('hidden', 40);
   await hasUnread(tab, 40);
   await turn(false);
+  await shows(tab, numbers[1]);
+  await hasReadInSight(tab, numbers);
+  await tab.context.close();
+});
+
+test('row 8: a page that was offline for long goes on at the first message that it has missed', limit, async () => {
+  const tab = await reader('asleep');
+  await enter(tab, 'asleep');
+  await tab.page.evaluate(() => new Promise(done => { window.liveSocket.socket.disconnect(done); }));
+  const numbers = await fill('asleep', 80);
+  await tab.page.evaluate(() => window.liveSocket.socket.connect());
   await shows(tab, numbers[1]);
   await hasReadInSight(tab, numbers);
   await tab.context.close();

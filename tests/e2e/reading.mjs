@@ -119,11 +119,13 @@ test('§11.80 a reader of older messages keeps the place when the connection is 
 
   await one.kill();
   await post(count + 1, count + 60); // more than a join sends
-  await until('all that came meanwhile is there, and the rest still is', async () => {
-    const all = await ids();
-    return all.length > 110 && all.every((id, i) => i === 0 || id === all[i - 1] + 1);
-  }, 30_000);
+  await tab.sees(`message ${count + 60}`, 30_000);
   assert.deepEqual(await place(before_.id), before_);
+  await until('all that came meanwhile is there, and the rest still is', async () => {
+    const all = await ids(), hole = all.findIndex((id, i) => i > 0 && id !== all[i - 1] + 1);
+    if (hole > 0) await tab.page.locator(`#m-${all[hole - 1]}`).evaluate(line => line.scrollIntoView());
+    return all.length > 110 && hole < 0;
+  }, 30_000);
   await until('the first message is there', async () => {
     await scrollUp();
     return (await tab.texts())[0] === 'message 1';

@@ -246,7 +246,7 @@ static void older_messages_for_a_replaced_page_are_dropped(void **state)
 static void an_invalid_position_for_older_messages_is_ignored(void **state)
 {
     (void)state;
-    static const char *const ids[] = {"m-1", "m-", "36", "m-x", "m-99999999999999999999", ""};
+    static const char *const ids[] = {"m-1", "m-", "36", "m-x", "m-99999999999999999999"};
     join();
     for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
         char frame[256];
@@ -258,6 +258,32 @@ static void an_invalid_position_for_older_messages_is_ignored(void **state)
         assert_true(sent_has("\"response\":{}"));
     }
     assert_null(site.fake.requests);
+}
+
+static void an_empty_position_for_older_messages_is_the_newest(void **state)
+{
+    (void)state;
+    join();
+    event("older", "id=");
+    assert_null(site.fake.requests);
+    say(&maja, "x", 7, 0);
+    event("older", "id=");
+    assert_int_equal(site.fake.requests->number, 1007);
+}
+
+static void the_new_line_is_above_the_next_message_that_has_a_line(void **state)
+{
+    (void)state;
+    for (uint64_t seq = 10; seq <= 40; seq += 10)
+        say(&maja, "x", seq, 0);
+    fake_host_read(&site.fake, slice_of("lobby"), 15);
+    join_as(&kari, "/lobby", ",\"say\":true");
+    assert_true(sent_has("#m-1020::before"));
+    event("read", "id=m-1030");
+    assert_int_equal(site.fake.positions[0].seq, 31);
+    event("read", "id=m-1020");
+    event("read", "id=m-999999");
+    assert_int_equal(site.fake.positions[0].seq, 31);
 }
 
 static void other_people_do_not_change_a_draft(void **state)
@@ -343,6 +369,8 @@ int main(void)
         PAGE_TEST(older_messages_are_shown_above_the_others),
         PAGE_TEST(older_messages_for_a_replaced_page_are_dropped),
         PAGE_TEST(an_invalid_position_for_older_messages_is_ignored),
+        PAGE_TEST(an_empty_position_for_older_messages_is_the_newest),
+        PAGE_TEST(the_new_line_is_above_the_next_message_that_has_a_line),
         PAGE_PROMISE("P8", other_people_do_not_change_a_draft),
         PAGE_TEST(a_join_has_the_style_nonce_of_its_page),
         PAGE_TEST(today_becomes_yesterday),
