@@ -1,5 +1,5 @@
-// Catches keys that are typed while another room opens. An invisible field keeps them until the
-// room's message box is there. The page has that field only meanwhile.
+// Catches keys that are typed while another room or a thread opens. An invisible field keeps them
+// until its message box is there. The page has that field only meanwhile.
 /* exported Early */
 
 class Early {
@@ -32,7 +32,8 @@ class Early {
 
   /** Gives the keys to the message box. Without one, the focus returns to where it was. */
   release() {
-    const { field, isHeld } = this, { value } = field, area = /** @type {HTMLElement | null} */ (document.querySelector("textarea#compose"));
+    const { field, isHeld } = this, { value } = field;
+    const area = document.getElementById("reply") ?? document.getElementById("panel-log") ?? document.querySelector("textarea#compose");
     this.drop();
     if (!area || !(isHeld || value)) return;
     area.focus({ preventScroll: true });

@@ -15,7 +15,7 @@
     link.remove();
   };
   const directory = new Directory(request), { options } = new Completion(directory);
-  new Shortcuts({ go, finder: new Finder({ directory, go, early: new Early(keys => box.type(keys)) }) });
+  new Shortcuts({ go, finder: new Finder({ directory, go, early: new Early(keys => (replyBox.area ? replyBox : box).type(keys)) }) });
   new People(who => push("direct", who, () => {}));
   Emoji.world = { store, person, request };
 

@@ -479,10 +479,10 @@ void live_command(struct live *live, enum event_kind kind, struct slice room, st
     live->host->dispatch(live->host->owner, live, waiting(live), &command);
 }
 
-void live_history(struct live *live, uint64_t number, unsigned ahead)
+void live_history(struct live *live, struct live_history wanted)
 {
     if (live->state == LIVE_DEAD) return;
-    live->host->history(live->host->owner, live, waiting(live), number, ahead);
+    live->host->history(live->host->owner, live, waiting(live), wanted);
 }
 
 void live_wake(struct live *live, uint32_t ms)

@@ -46,14 +46,14 @@ struct live_route { /* the page at a path */
         char words[LIVE_WORDS_MAX]; /* "?in=lobby&q=tea" as "in:lobby tea"; only for other pages */
     };
     uint8_t room_len;
-    bool has_bad_words; /* they were too long or not UTF-8, and are left out */
-    uint16_t words_len; /* including scope_len */
-    uint16_t scope_len; /* of "in:lobby " */
-    uint64_t before;    /* a search begins below this number; 0 = at the newest event */
-    uint64_t number;    /* of the message that the page opens at; 0 = the newest ones */
+    bool has_bad_words;    /* they were too long or not UTF-8, and are left out */
+    uint16_t words_len;    /* including scope_len */
+    uint16_t scope_len;    /* of "in:lobby " */
+    uint64_t before;       /* a search begins below this number; 0 = at the newest event */
+    uint64_t number;       /* of the message that the page opens at; 0 = the newest ones */
     uint64_t panel_number; /* PANEL_THREAD: of any message in the thread */
     enum live_panel panel;
-    int hint;           /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
+    int hint; /* of a form without JavaScript: enum chat_rejection or LIVE_HINT_UNKNOWN */
 };
 
 static inline struct slice live_route_words(const struct live_route *route)
@@ -84,6 +84,12 @@ static inline void live_route_set_room(struct live_route *route, struct slice ro
     memcpy(route->room, room.at, room.len);
     route->room_len = (uint8_t)room.len;
 }
+
+struct live_history { /* which page of a room's messages: the PAGE_MESSAGES before one message */
+    uint64_t number;  /* of that message, or 0 */
+    uint64_t seq;     /* of it, if its number is unknown */
+    unsigned ahead;   /* the page ends this many messages later */
+};
 
 enum live_find { LIVE_FOUND, LIVE_NOWHERE, LIVE_ELSEWHERE /* the browser must load `to` */ };
 
@@ -127,12 +133,11 @@ struct live_host {
 
     /* The results of these two come later through live_inform(live, ref, info), unless the live has
      * ended. `ref` belongs to the event that is being handled; copy it. Its len is 0 if no reply is
-     * expected. The command has no sender yet, and its slices are borrowed. For `history`, see
-     * live_history. */
+     * expected. The command has no sender yet, and its slices are borrowed. */
     void (*dispatch)(void *owner, struct live *live, const struct live_ref *ref,
                      const struct command *command);
-    void (*history)(void *owner, struct live *live, const struct live_ref *ref, uint64_t number,
-                    unsigned ahead);
+    void (*history)(void *owner, struct live *live, const struct live_ref *ref,
+                    struct live_history wanted);
     /* Sends LIVE_WOKEN after `ms`. Each live has one such timer; a new call replaces it. */
     void (*wake)(void *owner, struct live *live, uint32_t ms);
     void (*typing)(void *owner, struct live *live);
@@ -148,7 +153,10 @@ struct live_host {
 
     /* Adds the newest text of a message as it was typed. Returns false if there is none. */
     bool (*source)(void *owner, const struct room_access *room, uint64_t number, struct buf *out);
-    /* Finds a message or a public reaction that the principal may read. The caller drops it. */
+    /* Finds a stored event of any kind that the principal may read. The caller drops it. */
+    bool (*event)(void *owner, const struct principal *principal, uint64_t number,
+                  struct message *event);
+    /* The same for a message, with its changes. */
     bool (*message)(void *owner, const struct principal *principal, uint64_t number,
                     struct message *message);
 
@@ -213,9 +221,8 @@ struct live {
 void live_dispatch(struct live *live, struct slice text, const struct command_id *id);
 /* Sends another command under a new id. LIVE_RESPONDED follows for both. */
 void live_command(struct live *live, enum event_kind kind, struct slice room, struct slice body);
-/* Requests the PAGE_MESSAGES messages before message `number` of the live's room. `ahead`: the page
- * ends that many messages later. */
-void live_history(struct live *live, uint64_t number, unsigned ahead);
+/* LIVE_HISTORY follows. */
+void live_history(struct live *live, struct live_history wanted);
 void live_wake(struct live *live, uint32_t ms); /* LIVE_WOKEN comes once; a new call replaces it */
 void live_typing(struct live *live);
 

@@ -39,7 +39,7 @@ static void know_senders(struct known *known, const struct channel *channel, uin
     uint64_t first = number > EVENTS_BEFORE ? number - EVENTS_BEFORE : 1;
     for (uint64_t at = first; at < number + EVENTS_AFTER; at++) {
         struct message *message = &known->messages[known->messages_count];
-        if (!host->message(host->owner, &channel->session.principal, at, message)) continue;
+        if (!host->event(host->owner, &channel->session.principal, at, message)) continue;
         known->messages_count++;
         know(known, &message->event.sender_id, message->event.sender);
     }

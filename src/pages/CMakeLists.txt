@@ -6,5 +6,5 @@ livetea_layer(pages
         markup/blocks.c markup/markup.c markup/names.c markup/spans.c markup/url.c
     BELOW live chat base
     USES m)
-livetea_template(livetea_pages home.heex room.heex cluster.heex mentions.heex rooms.heex
+livetea_template(livetea_pages home.heex room.heex cluster.heex mentions.heex threads.heex rooms.heex
     search.heex)

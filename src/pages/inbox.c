@@ -65,9 +65,7 @@ static bool take(void *owner, const struct mention *mention)
     /* In an open cluster, a name's target has both kinds. */
     if (!reading->is_following && mention->is_only_in_thread != reading->is_for_threads)
         return true;
-    struct inbox_item item = {.mention = *mention,
-                              .is_unread = is_unread(reading, mention),
-                              .is_named = !reading->is_following};
+    struct inbox_item item = {.mention = *mention, .is_unread = is_unread(reading, mention)};
     /* If all of the target's mentions are in one room, the older ones are read, too. */
     bool is_of_one_room = mention->is_private || (reading->is_for_room && reading->account != NULL);
     if (!item.is_unread && !reading->has_read)
@@ -88,7 +86,7 @@ static int by_room(const void *left, const void *right)
     if (order != 0) return order;
     if (a->mention.number != b->mention.number)
         return a->mention.number < b->mention.number ? -1 : 1;
-    return a->is_unread != b->is_unread ? b->is_unread - a->is_unread : b->is_named - a->is_named;
+    return b->is_unread - a->is_unread;
 }
 
 static void sort(struct inbox *inbox)
@@ -142,7 +140,8 @@ void inbox_read(struct inbox *inbox, const struct live *live, bool has_read)
     sort(inbox);
 }
 
-void inbox_read_threads(struct inbox *inbox, const struct live *live, bool has_read)
+static void add_replies(struct inbox *inbox, const struct live *live, bool has_read,
+                        bool has_followed)
 {
     struct mentions *mentions = live->host->mentions;
     const struct sender_id *id = &live->session->principal.id;
@@ -153,15 +152,25 @@ void inbox_read_threads(struct inbox *inbox, const struct live *live, bool has_r
                               .has_read = has_read,
                               .is_for_threads = true};
     uint64_t ways[NAME_WAYS] = {0};
-    *inbox = (struct inbox){.count = 0};
     if (reading.account == NULL && reading.from == 0) return;
     if (reading.account == NULL) name_ways(ways, session_name(live->session), slice_of(""));
     for (size_t i = 0; i < NAME_WAYS; i++)
         if (ways[i] != 0) mentions_each(mentions, ways[i], take, &reading);
     mentions_each(mentions, mention_target_in_threads(id, true), take, &reading);
     reading.is_following = true;
-    mentions_each(mentions, mention_target_in_threads(id, false), take, &reading);
+    if (has_followed) mentions_each(mentions, mention_target_in_threads(id, false), take, &reading);
     sort(inbox);
+}
+
+void inbox_read_threads(struct inbox *inbox, const struct live *live, bool has_read)
+{
+    *inbox = (struct inbox){.count = 0};
+    add_replies(inbox, live, has_read, true);
+}
+
+void inbox_add_named_replies(struct inbox *inbox, const struct live *live)
+{
+    add_replies(inbox, live, true, false);
 }
 
 void inbox_close(struct inbox *inbox)

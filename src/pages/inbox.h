@@ -12,7 +12,6 @@
 struct inbox_item {
     struct mention mention;
     bool is_unread;
-    bool is_named; /* it is not just in a thread that the reader has written in */
 };
 
 struct inbox {
@@ -28,6 +27,8 @@ void inbox_begin(const struct live *live, uint64_t number);
 void inbox_read(struct inbox *inbox, const struct live *live, bool has_read);
 /* The same for replies in threads. */
 void inbox_read_threads(struct inbox *inbox, const struct live *live, bool has_read);
+/* Appends the replies in threads that name the reader, read or not. */
+void inbox_add_named_replies(struct inbox *inbox, const struct live *live);
 void inbox_close(struct inbox *inbox);
 /* Returns how many items are of this room, and sets `first` to the place of the first one. */
 size_t inbox_of_room(const struct inbox *inbox, const struct room_key *room, size_t *first);

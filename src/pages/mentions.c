@@ -12,31 +12,6 @@ static void *mentions_shared_new(const struct shared_options *options)
     return side_shared_new("/-/mentions", options->ui_title);
 }
 
-/* ---- update; the model is a struct visitor ---- */
-
-static void mentions_mount(struct live *live, void *page)
-{
-    visitor_mount(page, live, side_shared_of(live));
-}
-
-static void mentions_unmount(struct live *live, void *page)
-{
-    (void)live;
-    visitor_unmount(page);
-}
-
-static enum live_reply mentions_handle_event(struct live *live, void *page, struct slice event,
-                                             const struct params *params)
-{
-    (void)page;
-    (void)params;
-    if (slice_is(event, "read_all") && live->session->principal.name_len > 0)
-        my_rooms_mark_read(live, side_shared_of(live));
-    return LIVE_REPLY;
-}
-
-/* ---- view ---- */
-
 struct mentions_page {
     struct visitor_view v;
     struct slice strip, strip_class;
@@ -59,6 +34,7 @@ static void fill_rows(struct mentions_page *view, struct live *live)
 {
     struct inbox inbox;
     inbox_read(&inbox, live, true);
+    inbox_add_named_replies(&inbox, live);
     if (inbox.count > 0) qsort(inbox.items, inbox.count, sizeof *inbox.items, by_urgency);
     view->has_more = inbox.count > ROWS_MAX && inbox.items[ROWS_MAX].is_unread;
     for (size_t i = 0; i < inbox.count && i < ROWS_MAX; i++) {
@@ -97,9 +73,9 @@ static const struct view mentions_view = {
     .name = "mentions",
     .template = &mentions_template,
     .page_size = sizeof(struct visitor),
-    .mount = mentions_mount,
-    .unmount = mentions_unmount,
-    .handle_event = mentions_handle_event,
+    .mount = visitor_page_mount,
+    .unmount = visitor_page_unmount,
+    .handle_event = visitor_page_handle_event,
     .render = mentions_view_render,
     .title = mentions_title,
 };

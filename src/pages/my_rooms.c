@@ -1,5 +1,6 @@
 #include "pages/my_rooms.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -252,6 +253,27 @@ static uint64_t see_open_room(const struct inbox *inbox, const struct live *live
     return count;
 }
 
+/* Marks the link below the first message of each thread in the open room that has unread replies.
+ * Returns the unread replies of all rooms. */
+static uint64_t count_threads(struct my_rooms *mine, const struct live *live)
+{
+    struct room_key room;
+    size_t first = 0;
+    uint64_t before = 0;
+    inbox_read_threads(&mine->threads, live, false);
+    if (mine->threads.count == 0) return 0;
+    add_rule(&mine->css, slice_of("to-threads"), 0, mine->threads.count);
+    room_key_of(&room, live_route_room(&live->address));
+    size_t count = inbox_of_room(&mine->threads, &room, &first);
+    for (size_t i = first; i < first + count; i++) {
+        uint64_t thread = mine->threads.items[i].mention.thread;
+        if (thread != before)
+            buf_printf(&mine->css, "#m-%" PRIu64 "{--replies-new:inline}", thread);
+        before = thread;
+    }
+    return mine->threads.count;
+}
+
 void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sidebar *sidebar)
 {
     const struct account *account = live_account(live);
@@ -272,16 +294,26 @@ void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sideba
     uint64_t elsewhere = mine->inbox.count - see_open_room(&mine->inbox, live);
     uint64_t mentions = reader_looks(live) ? elsewhere : mine->inbox.count;
     if (mentions > 0) add_rule(&mine->css, slice_of("to-mentions"), 0, mentions);
+    uint64_t replies = count_threads(mine, live);
+    elsewhere += replies;
     if (elsewhere > 0 || counting.unread > counting.open_only) /* on phones, above a room */
         add_rule(&mine->css, slice_of("back"), counting.unread - counting.open_only, elsewhere);
-    reader_set_title_count(live, counting.unread + mentions);
+    reader_set_title_count(live, counting.unread + mentions + replies);
 }
 
 void my_rooms_close(struct my_rooms *mine)
 {
     buf_close(&mine->css);
     inbox_close(&mine->inbox);
+    inbox_close(&mine->threads);
     arena_drop(&mine->arena);
+}
+
+static uint64_t newest_of(const struct inbox *inbox, uint64_t number)
+{
+    for (size_t i = 0; i < inbox->count; i++)
+        if (inbox->items[i].mention.since > number) number = inbox->items[i].mention.since;
+    return number;
 }
 
 void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
@@ -300,8 +332,6 @@ void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
             reader_mark_read(live, &room.key, room.messages);
         }
     }
-    for (size_t i = 0; i < mine.inbox.count; i++)
-        if (mine.inbox.items[i].mention.since > number) number = mine.inbox.items[i].mention.since;
-    live_mark(live, &marker_of_all, number + 1);
+    live_mark(live, &marker_of_all, newest_of(&mine.threads, newest_of(&mine.inbox, number)) + 1);
     my_rooms_close(&mine);
 }

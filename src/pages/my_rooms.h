@@ -34,7 +34,8 @@ struct my_rooms {
     struct my_section sections[3]; /* none in an open cluster */
     size_t sections_count;
     struct buf css;
-    struct inbox inbox; /* the unread mentions */
+    struct inbox inbox;   /* the unread mentions */
+    struct inbox threads; /* the unread replies */
     struct arena arena;
 };
 

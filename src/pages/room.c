@@ -28,7 +28,8 @@ enum {
     QUIET_MS = 1000,
     SOON_MS = 20,            /* a wake may come this much too early */
     WAIT_MAX_MS = 10 * 1000, /* longer than any time that is set here */
-    STYLE_MORE_MAX = 512
+    STYLE_MORE_MAX = 512,
+    AROUND_AHEAD = PAGE_MESSAGES - 15 /* the page around a message has 15 earlier ones */
 };
 
 /* ---- model ---- */
@@ -45,6 +46,7 @@ struct chat_model {
     char *hint;             /* the error for a message of the form, or NULL */
     char *draft;            /* the text of "send_message" until it is accepted, or NULL */
     struct room_shared *history; /* the page of older messages that is being sent */
+    uint64_t page_from, page_to; /* numbers of the first and last message of the latest such page */
     uint32_t draft_len;
     uint16_t hint_len;
     uint16_t older_asked; /* requested pages of older messages that have not come yet */
@@ -239,10 +241,9 @@ static void mark_unread(struct live *live, struct chat_model *model, const struc
     struct message message;
     uint64_t number;
     if (live_account(live) == NULL || !read_number(params, &number) ||
-        !live->host->message(live->host->owner, &live->session->principal, number, &message))
+        !missed_find(live, number, &message))
         return;
-    if (slice_equal(message.event.room, live_route_room(&live->address)))
-        missed_mark_unread(&model->missed, live, shared_of(live), &message.event);
+    missed_mark_unread(&model->missed, live, shared_of(live), &message.event);
     message_drop(&message);
 }
 
@@ -253,25 +254,54 @@ static void thread_seen(struct live *live, const struct chat_model *model,
     if (slice_to_u64(params_get(params, "number"), &number)) panel_saw(&model->panel, live, number);
 }
 
-/* Loads the messages before the one in `id`, or those from it on. */
+static enum live_reply load(struct live *live, struct chat_model *model, struct live_history wanted)
+{
+    if (model->older_asked < UINT16_MAX) model->older_asked++;
+    live_history(live, wanted);
+    return LIVE_LATER;
+}
+
+/* Loads the messages before the one in `id`, or those from it on. An empty id is the newest. */
 static enum live_reply older(struct live *live, struct chat_model *model,
                              const struct params *params, unsigned ahead)
 {
-    uint64_t number;
-    if (!read_number(params, &number) || number + ahead <= 1) return LIVE_REPLY;
-    if (model->older_asked < UINT16_MAX) model->older_asked++;
-    live_history(live, number, ahead);
-    return LIVE_LATER;
+    uint64_t number = shared_of(live)->newest;
+    if (params_get(params, "id").len > 0 && !read_number(params, &number)) return LIVE_REPLY;
+    if (number == 0 || number + ahead <= 1) return LIVE_REPLY;
+    return load(live, model, (struct live_history){.number = number, .ahead = ahead});
+}
+
+/* Loads the messages around the one in `id`, or without an id around the "New" line. */
+static enum live_reply around(struct live *live, struct chat_model *model,
+                              const struct params *params)
+{
+    struct message message;
+    uint64_t number, from = model->missed.from;
+    struct live_history wanted = {.seq = from, .ahead = AROUND_AHEAD};
+    if (!read_number(params, &number)) return from == 0 ? LIVE_REPLY : load(live, model, wanted);
+    bool is_there =
+        number > shared_of(live)->state.gone_number && missed_find(live, number, &message);
+    set_hint(model, is_there ? slice_of("") : slice_of("That message is not in this room."));
+    if (!is_there) {
+        model->page_from = model->page_to = number; /* so the script does not ask again */
+        return LIVE_REPLY;
+    }
+    message_drop(&message);
+    return load(live, model, (struct live_history){.number = number, .ahead = AROUND_AHEAD});
 }
 
 static enum live_reply chat_handle_event(struct live *live, void *page, struct slice event,
                                          const struct params *params)
 {
     struct chat_model *model = page;
+    uint64_t number;
     if (slice_is(event, "send_message")) return send_message(live, model, params);
     if (slice_is(event, "older")) return older(live, model, params, 0);
     if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
     if (slice_is(event, "thread_seen")) thread_seen(live, model, params);
+    if (slice_is(event, "around")) return around(live, model, params);
+    if (slice_is(event, "read") && read_number(params, &number))
+        missed_read(live, shared_of(live), number);
     if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
     if (slice_is(event, "mark_unread")) mark_unread(live, model, params);
     return belonging_handle_event(&model->belonging, live, event, params) ? LIVE_LATER : LIVE_REPLY;
@@ -299,12 +329,14 @@ static void on_history(struct live *live, struct chat_model *model, const struct
     }
     if (info->reached_start) model->at_start = true;
     if (info->messages_count == 0) return;
-    missed_older(&model->missed, info->messages, info->messages_count);
+    model->page_from = info->messages[info->messages_count - 1].event.number;
+    model->page_to = info->messages[0].event.number;
 
     int64_t now = live_wall_ms(live);
     room_shared_free(model->history);
     model->history =
         room_shared_history(shared, live->zone, info->messages, info->messages_count, now);
+    missed_older(&model->missed, model->history, info->reached_start);
     live_stream(live, model->history, 0);
     model->quiet = true;
     model->loud_at_ms = now + QUIET_MS;
@@ -336,7 +368,8 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
     case LIVE_PATCHED:
     case LIVE_CHANGED: panel_update(&model->panel, live); break;
     case LIVE_SAID:
-        if (info->thread == 0) missed_end(&model->missed);
+        set_hint(model, slice_of(""));
+        if (info->command == EVENT_MESSAGE_SENT && info->thread == 0) missed_end(&model->missed);
         if (info->thread != 0 && info->thread == model->panel.thread)
             panel_wrote(&model->panel, live);
         belonging_sent(&model->belonging, live, info);
@@ -366,7 +399,7 @@ struct room_page { /* the template's fields, for a single rendering */
     struct panel panel; /* a copy, which owns nothing */
     struct slice earlier_replies, later_replies;
     bool may_reply;
-    uint64_t line, missed;
+    uint64_t line, missed, page_from, page_to;
     bool at_start, may_write;
     char nonce_text[COMMAND_ID_TEXT];
     char strip_text[2 * NODE_NAME_MAX + 96];
@@ -418,10 +451,10 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
         buf_printf(&more,
                    "#m-%" PRIu64 "::before{content:\"New\";grid-column:1/-1;text-align:right;"
                    "color:var(--new);font-size:.74rem;line-height:18px;font-weight:700;"
-                   "border-top:2px solid var(--new);margin:10px 0 -12px}",
+                   "border-top:2px solid var(--new);margin:10px 0 -4px}",
                    model->missed.at);
     }
-    if (place != 0) {
+    if (place != 0 && model->visitor.live->state == LIVE_DEAD) { /* else assets/places.js */
         buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
                    place);
     }
@@ -434,9 +467,11 @@ static void fill_steps(struct room_page *view, const struct room_shared *shared)
 {
     buf_init(&view->earlier_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
     buf_init(&view->later_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
-    if (!shared->is_place || shared->lines_count == 0) return;
+    /* Replies in threads may have pushed the room's own messages out of the cache. */
+    if (!shared->is_place && (shared->lines_count >= PAGE_MESSAGES || view->at_start)) return;
     if (!view->at_start)
-        additions_add_address(&view->earlier_text, shared->room, shared->lines[0].number);
+        additions_add_address(&view->earlier_text, shared->room,
+                              shared->lines_count > 0 ? shared->lines[0].number : shared->newest);
     if (shared->has_later) additions_add_address(&view->later_text, shared->room, shared->newest);
     view->earlier = buf_slice(&view->earlier_text);
     view->later = buf_slice(&view->later_text);
@@ -481,6 +516,8 @@ static void fill(struct room_page *view, const struct chat_model *model,
         .at_start = model->at_start,
         .line = model->missed.at,
         .missed = model->missed.count,
+        .page_from = model->page_from,
+        .page_to = model->page_to,
     };
     buf_init(&view->me_text, PERSON_MARK + 8);
     side_add_mark(&view->me_text, &model->visitor.live->session->principal.id);
@@ -492,7 +529,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (topic->state.gone_seq > 0) view->room.readers = "Earlier messages were deleted.";
     view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
-    fill_steps(view, shared);
+    fill_steps(view, topic);
     fill_panel(view, &model->panel, shared->room);
     fill_back(view, shared->room, model->visitor.live->address.number);
     fill_strip(view, model);

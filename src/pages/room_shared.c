@@ -19,10 +19,13 @@ void *room_shared_new(const struct shared_options *options)
     shared->ui_title = options->ui_title;
     shared->zone = options->zone;
     shared->bodies = options->bodies;
-    buf_init(&path, CHAT_PATH_MAX);
+    buf_init(&path, sizeof shared->path_bytes);
     side_add_path(&path, shared->room);
+    size_t path_len = path.len;
+    buf_add(&path, slice_of("/pins"));
     memcpy(shared->path_bytes, path.at, path.len);
-    sidebar_init(&shared->sidebar, slice_make(shared->path_bytes, path.len), shared->room);
+    shared->pins_path = slice_make(shared->path_bytes, path.len);
+    sidebar_init(&shared->sidebar, slice_first(shared->pins_path, path_len), shared->room);
     buf_close(&path);
     buf_init(&shared->kept_text, KEPT_MAX);
     buf_init(&shared->scratch, LINE_HTML_MAX);

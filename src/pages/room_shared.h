@@ -21,10 +21,11 @@ struct room_shared {
     bool has_about;           /* the head shows the retention time, the description or the people */
     bool has_threads;         /* and pins: the cluster has data format 3 */
     uint64_t pins;
-    uint32_t retention_s; /* that applies here; 0 until it is known */
+    struct slice pins_path; /* begins with the room's path */
+    uint32_t retention_s;   /* that applies here; 0 until it is known */
     struct buf kept_text;
     struct slice kept; /* "Kept for 30 days", or empty */
-    char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX];
+    char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX + sizeof "/pins"];
     struct zone zone;
     struct bodies *bodies; /* belongs to the room; NULL for a page of older messages */
     struct line *lines;    /* oldest first: the newest PAGE_MESSAGES, then the fresh ones */

@@ -110,3 +110,26 @@ void visitor_add_count(struct buf *title, const struct visitor *visitor)
 {
     pages_add_unread(title, reader_title_count(visitor->live));
 }
+
+/* ---- a page whose whole model is a struct visitor ---- */
+
+void visitor_page_mount(struct live *live, void *page)
+{
+    visitor_mount(page, live, side_shared_of(live));
+}
+
+void visitor_page_unmount(struct live *live, void *page)
+{
+    (void)live;
+    visitor_unmount(page);
+}
+
+enum live_reply visitor_page_handle_event(struct live *live, void *page, struct slice event,
+                                          const struct params *params)
+{
+    (void)page;
+    (void)params;
+    if (slice_is(event, "read_all") && live->session->principal.name_len > 0)
+        my_rooms_mark_read(live, side_shared_of(live));
+    return LIVE_REPLY;
+}

@@ -54,3 +54,9 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
 void visitor_view_close(struct visitor_view *view);
 /* Adds "(3) " with the number of unread messages in the last view, or nothing. */
 void visitor_add_count(struct buf *title, const struct visitor *visitor);
+
+/* For struct view, if a struct visitor is the page's whole model. They handle "read_all". */
+void visitor_page_mount(struct live *live, void *page);
+void visitor_page_unmount(struct live *live, void *page);
+enum live_reply visitor_page_handle_event(struct live *live, void *page, struct slice event,
+                                          const struct params *params);

@@ -100,7 +100,7 @@ static void host_say(void *owner, const struct channel *channel, struct saying *
 }
 
 static void host_history(void *owner, struct live *live, const struct live_ref *ref,
-                         uint64_t number, unsigned ahead)
+                         struct live_history wanted)
 {
     (void)ahead;
     add_request(owner, REQUEST_HISTORY, live, ref)->number = number;

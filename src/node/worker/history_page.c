@@ -32,6 +32,14 @@ static bool go_ahead(void *owner, const struct event *event, struct slice bytes)
     return true;
 }
 
+static bool take_number(void *owner, const struct event *event, struct slice bytes)
+{
+    struct history_page *page = owner;
+    (void)bytes;
+    page->number = event->number;
+    return false;
+}
+
 static void read_store(void *owner, struct event_reader *reader, int status)
 {
     struct history_page *page = owner;
@@ -39,6 +47,8 @@ static void read_store(void *owner, struct event_reader *reader, int status)
     page->is_busy = status != 0;
     if (status != 0) return;
     if (page->oldest_seq == 0) {
+        if (page->seq != 0)
+            event_reader_before(reader, page->room, page->seq + 1, 1, take_number, page);
         if (event_reader_one(reader, page->room, page->number, &event, NULL) != 0) return;
         page->oldest_seq = event.seq;
         event_reader_after(reader, page->room, page->number - 1, SIZE_MAX, go_ahead, page);
@@ -60,18 +70,20 @@ static void finish(void *owner)
 }
 
 /* Returns the place of the message in the cache, or recent->count if it is not there. */
-static size_t place_of(const struct recent_messages *recent, uint64_t number)
+static size_t place_of(const struct recent_messages *recent, const struct history_page *page)
 {
     size_t place = 0;
-    while (place < recent->count && recent_at(recent, place)->event.number != number)
-        place++;
+    for (; place < recent->count; place++) {
+        const struct event *event = &recent_at(recent, place)->event;
+        if (event->number == page->number || event->seq == page->seq) break;
+    }
     return place;
 }
 
 /* Returns false if the store must go on, because the cache has nothing to show there. */
 static bool read_cache(struct history_page *page, const struct recent_messages *recent)
 {
-    size_t place = place_of(recent, page->number);
+    size_t place = place_of(recent, page);
     if (place == recent->count) return false;
     page->oldest_seq = recent_at(recent, place)->event.seq;
     while (place < recent->count && go_ahead(page, &recent_at(recent, place)->event, slice_of("")))

@@ -545,48 +545,41 @@ static bool host_source(void *owner, const struct room_access *room, uint64_t nu
     return has_text;
 }
 
-struct room_of {
-    const struct web_thread *thread;
-    const struct principal *principal;
-    struct room_access *access;
-    uint64_t number;
-    struct message *reaction;
-    bool is_reaction;
-};
-
-static bool take_room_of(void *owner, const struct event *event, struct slice bytes)
+static bool keep_event(void *owner, const struct event *event, struct slice bytes)
 {
-    struct room_of *found = owner;
-    found->is_reaction = event->kind == EVENT_REACTION_CHANGED && !room_is_private(event->room) &&
-                         event->number == found->number;
-    if (found->is_reaction) {
-        struct shared *copy = shared_copy(bytes);
-        message_keep(found->reaction, copy, event);
-        shared_unref(copy);
-        return false;
-    }
-    found->access = web_thread_room(found->thread, found->principal, event->room);
+    struct shared *copy = shared_copy(bytes);
+    message_keep(owner, copy, event);
+    shared_unref(copy);
     return false;
+}
+
+static bool host_event(void *owner, const struct principal *principal, uint64_t number,
+                       struct message *event)
+{
+    const struct web_thread *thread = ((const struct viewers *)owner)->thread;
+    struct feed feed = {.accounts = thread->accounts,
+                        .next = number,
+                        .limit = 1,
+                        .on_event = keep_event,
+                        .owner = event};
+    event->bytes = NULL;
+    if (event_reader_begin(thread->reader, NULL) != 0) return false;
+    (void)event_reader_feed(thread->reader, principal, &feed);
+    event_reader_end(thread->reader);
+    return event->bytes != NULL;
 }
 
 static bool host_message(void *owner, const struct principal *principal, uint64_t number,
                          struct message *message)
 {
     const struct web_thread *thread = ((const struct viewers *)owner)->thread;
-    struct room_of found = {
-        .thread = thread, .principal = principal, .number = number, .reaction = message};
-    struct feed feed = {.accounts = thread->accounts,
-                        .next = number,
-                        .limit = 1,
-                        .on_event = take_room_of,
-                        .owner = &found};
-    if (event_reader_begin(thread->reader, NULL) != 0) return false;
-    (void)event_reader_feed(thread->reader, principal, &feed);
-    event_reader_end(thread->reader);
-    bool is_found =
-        found.access != NULL && rooms_read(thread->rooms, found.access, number, message);
-    room_access_unref(found.access);
-    return is_found || found.is_reaction;
+    struct message stored;
+    if (!host_event(owner, principal, number, &stored)) return false;
+    struct room_access *access = web_thread_room(thread, principal, stored.event.room);
+    message_drop(&stored);
+    bool is_found = access != NULL && rooms_read(thread->rooms, access, number, message);
+    room_access_unref(access);
+    return is_found;
 }
 
 static struct slice host_room_at(void *owner, size_t place)
@@ -618,15 +611,16 @@ static void on_older(struct history_page *page)
 }
 
 static void host_history(void *owner, struct live *live, const struct live_ref *ref,
-                         uint64_t number, unsigned ahead)
+                         struct live_history wanted)
 {
     struct viewers *viewers = owner;
     const struct viewer *viewer = live->host_data;
     struct history *history = mem_new(sizeof *history);
     *history = (struct history){.page = {.thread = viewers->thread,
                                          .room = viewer->access,
-                                         .number = number,
-                                         .ahead = ahead,
+                                         .number = wanted.number,
+                                         .seq = wanted.seq,
+                                         .ahead = wanted.ahead,
                                          .ip = conn_ip(live->channel->connection),
                                          .on_read = on_older},
                                 .viewers = viewers,
@@ -780,6 +774,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .read_up_to = host_read_up_to,
                                        .say = host_say,
                                        .source = host_source,
+                                       .event = host_event,
                                        .message = host_message,
                                        .room_at = host_room_at,
                                        .wall_ms = host_wall_ms,

@@ -1,0 +1,64 @@
+// The panel beside a room (src/pages/panel.h): scrolls it to its place, keeps the reader's place in
+// it, and reports which replies of a thread were in sight while the window had the focus.
+/* exported Panel */
+
+class Panel {
+  static END_PX = 40; // within this distance the panel follows new replies
+
+  /** @param {(number: number) => void} tell  gets the lowest message that was in sight */
+  constructor(tell) {
+    this.tell = tell;
+    this.shown = ""; // which panel, at which message
+    this.told = 0;
+    this.isAtEnd = false;
+    /** @type {{id: string, top: number} | undefined} the lowest line in sight before a change */
+    this.place = undefined;
+    document.addEventListener("scroll", ({ target }) => { if (target === this.log) this.look(); }, { capture: true, passive: true });
+    addEventListener("focus", () => this.look());
+    // A message box and the messages have their own use for Escape.
+    document.addEventListener("keydown", event => {
+      const { target } = event, panel = this.element;
+      if (event.key !== "Escape" || event.defaultPrevented || !(target instanceof Element) || target.matches("textarea")) return;
+      if (panel?.contains(target)) /** @type {HTMLElement} */ (panel.querySelector(".close")).click();
+    });
+  }
+
+  get element() { return document.getElementById("panel"); }
+  get log() { return document.getElementById("panel-log"); }
+
+  /** The lowest line whose end is in sight. */
+  get lowest() {
+    const bottom = this.log?.getBoundingClientRect().bottom ?? 0;
+    return [...document.querySelectorAll("#replies > li")].filter(line => line.getBoundingClientRect().bottom <= bottom + 1).pop();
+  }
+
+  /** Call this before each change of the page. */
+  hold() {
+    const { log } = this, line = log && this.lowest;
+    this.isAtEnd = !!log && log.scrollHeight - log.scrollTop - log.clientHeight < Panel.END_PX && !log.querySelector(".later");
+    this.place = line ? { id: line.id, top: line.getBoundingClientRect().top } : undefined;
+  }
+
+  /** Call this after each change of the page. */
+  show() {
+    const { element, log, place } = this, { thread, focus } = element?.dataset ?? {};
+    const shown = element ? `${thread} ${focus}` : "", isNew = shown.split(" ")[0] !== this.shown.split(" ")[0];
+    const held = place && document.getElementById(place.id), wanted = document.getElementById(`t-${focus}`);
+    if (log && shown !== this.shown && wanted) log.scrollTop += wanted.getBoundingClientRect().top - log.getBoundingClientRect().top - log.clientHeight / 4;
+    else if (log && thread && (shown !== this.shown || (this.isAtEnd && !this.isAway))) log.scrollTop = log.scrollHeight;
+    else if (log && isNew) log.scrollTop = 0;
+    else if (log && held) log.scrollTop += held.getBoundingClientRect().top - place.top;
+    this.shown = shown;
+    if (isNew) this.begin();
+  }
+
+  get isAway() { return document.hidden || !document.hasFocus(); }
+
+  /** Call this on a new connection. */
+  begin() { this.told = 0; }
+
+  look() {
+    const line = this.element?.dataset.thread && !this.isAway && this.lowest, number = line ? Lines.number(line) : 0;
+    if (number > this.told && live.isConnected()) this.tell(this.told = number);
+  }
+}
