@@ -218,10 +218,11 @@ static enum chat_rejection judge_state(const struct chat *chat, const struct com
 {
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
-    if (has_too_many_pins(chat, command)) return CHAT_PINS_FULL;
-    return is_deletion_kind(command->kind)
-               ? deletion_judge(chat, chat_find_room(chat, command->room), command)
-               : room_judge(chat, command);
+    if (is_deletion_kind(command->kind))
+        return deletion_judge(chat, chat_find_room(chat, command->room), command);
+    rejection = room_judge(chat, command);
+    if (rejection != CHAT_ACCEPTED) return rejection;
+    return has_too_many_pins(chat, command) ? CHAT_PINS_FULL : CHAT_ACCEPTED;
 }
 
 static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)

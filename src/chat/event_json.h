@@ -2,9 +2,10 @@
  * is exported.
  *
  *   both      "number","index","room","seq","id","sender_id","sender","text","at", and "reply_to"
- *             if the message quotes another one. "login" if the sender has a person's account
- *   message   the newest text, with "edited_at" if it was edited, and "reactions". A removed one
- *             has an empty text and "removed":true
+ *             if the message quotes another one. "login" if the sender has a person's account.
+ *             "thread" and "in_room" for a reply in a thread
+ *   message   the newest text, with "edited_at" if it was edited, "reactions", "replies" and
+ *             "pinned". A removed one has an empty text and "removed":true
  *   line      the text as it was sent, "salt" if the event has one, and the "digest" of the history
  *             up to here. Other kinds than message_sent have their "type", and "about" (kinds.h);
  *             "text" is their body. An erased event has "removed":true and "hash" instead of its

@@ -167,6 +167,7 @@ static inline bool is_secret_kind(enum event_kind kind)
 /* May an event of this kind lack its body? */
 static inline bool is_erasable_kind(enum event_kind kind)
 {
+    if (kind == EVENT_MESSAGE_PINNED) return false;
     return is_conversation_kind(kind) || is_secret_kind(kind) || kind == EVENT_LOGIN_SET ||
            kind == EVENT_NAME_SET || kind == EVENT_IDENTITY_LINKED || kind == EVENT_ROOM_RENAMED;
 }

@@ -112,13 +112,14 @@ struct slice room_state_name(const struct room_state *state, struct slice key)
     return key;
 }
 
-/* A removal keeps its body, because verify compares it with the removed message. */
+/* A removal keeps its body, because verify compares it with the removed message. So does a pin: a
+ * node that fetches events from before the cut must count the same pins as the others. */
 bool room_state_hides(const struct room_state *state, const struct event *event)
 {
     if (event->kind == EVENT_ROOM_DESCRIBED || event->kind == EVENT_ROOM_RENAMED)
         return event->number < state->deleted_number;
-    return (is_message(event) || (is_change(event) && !is_removal(event))) &&
-           event->seq <= state->gone_seq;
+    if (is_removal(event) || event->kind == EVENT_MESSAGE_PINNED) return false;
+    return (is_message(event) || is_change(event)) && event->seq <= state->gone_seq;
 }
 
 static void add_part(struct buf *out, struct slice part)

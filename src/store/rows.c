@@ -240,19 +240,27 @@ static int put_commands(struct rows *rows, const struct event_store *store, MDB_
 
 /* ---- changes of messages and rooms ---- */
 
+/* Returns LMDB's code, like all functions here. */
+static int get_event(const struct event_store *store, MDB_txn *txn, size_t number,
+                     struct event *event)
+{
+    MDB_val key = val_of(&number, sizeof number);
+    MDB_val data;
+    int rv = mdb_get(txn, store->events, &key, &data);
+    if (rv != 0) return rv;
+    return event_decode(event, slice_of_val(&data), NULL) == 0 ? 0 : MDB_CORRUPTED;
+}
+
 /* Removes the body of an event. */
 static int erase(const struct event_store *store, MDB_txn *txn, uint64_t number)
 {
     struct event event;
     size_t wanted = number;
     MDB_val key = val_of(&wanted, sizeof wanted);
-    MDB_val data;
-    int rv = mdb_get(txn, store->events, &key, &data);
-    if (rv != 0) return rv;
-    if (event_decode(&event, slice_of_val(&data), NULL) != 0) return MDB_CORRUPTED;
-    if (event.is_erased) return 0;
+    int rv = get_event(store, txn, number, &event);
+    if (rv != 0 || event.is_erased) return rv;
     struct shared *bytes = event_erase(&event);
-    data = val_of(bytes->bytes, bytes->len);
+    MDB_val data = val_of(bytes->bytes, bytes->len);
     rv = mdb_put(txn, store->events, &key, &data, 0);
     shared_unref(bytes);
     return rv;
@@ -314,25 +322,25 @@ static int put_message_change(const struct event_store *store, MDB_txn *txn,
     return rv;
 }
 
-/* Adds a reply to its thread's first message, or takes it out. */
+/* Adds a reply to its thread's first message, or takes it out. An erased edit takes it out, too,
+ * because a backup may end before the removal. */
 static int put_thread_change(const struct event_store *store, MDB_txn *txn,
                              const struct event *event)
 {
     char at[STREAM_KEY_MAX];
-    struct event first;
+    struct event first, reply = {.thread = event->thread};
     struct slice old = {NULL, 0};
-    size_t wanted = event->thread;
-    MDB_val key = val_of(&wanted, sizeof wanted);
-    MDB_val data;
-    int rv = mdb_get(txn, store->events, &key, &data);
+    bool is_erased_edit = event->kind == EVENT_MESSAGE_EDITED && event->is_erased;
+    int rv = is_erased_edit ? get_event(store, txn, event->about, &reply) : 0;
+    if (rv != 0 || reply.thread == 0) return rv;
+    rv = get_event(store, txn, reply.thread, &first);
     if (rv != 0) return rv;
-    if (event_decode(&first, slice_of_val(&data), NULL) != 0 || first.thread != 0)
-        return MDB_CORRUPTED;
-    key = val_of(at, stream_key(at, event->room, first.seq));
-    rv = get_changes(store, txn, &key, event->thread, &old);
+    if (first.thread != 0) return MDB_CORRUPTED;
+    MDB_val key = val_of(at, stream_key(at, event->room, first.seq));
+    rv = get_changes(store, txn, &key, first.number, &old);
     if (rv != 0) return rv;
     struct shared *value = changes_apply_to_thread(old, event);
-    rv = put_changes(store, txn, &key, event->thread, value);
+    rv = put_changes(store, txn, &key, first.number, value);
     shared_unref(value);
     return rv;
 }
@@ -508,7 +516,7 @@ int accounts_table_read(MDB_txn *txn, struct accounts **accounts)
 static int put_change(struct rows *rows, const struct event_store *store, MDB_txn *txn,
                       const struct rows_change *change)
 {
-    int rv = change->event.thread != 0 ? put_thread_change(store, txn, &change->event) : 0;
+    int rv = put_thread_change(store, txn, &change->event);
     if (rv != 0 || is_message(&change->event)) return rv;
     if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
     rv = is_deletion_kind(change->event.kind) ? put_deletions(store, txn, &change->event) : 0;

@@ -153,6 +153,27 @@ static int check_removed(struct verify *verify, const struct event *event)
                                "its digest is not the one that it had when it was removed");
 }
 
+/* The first message of a thread lists a reply until that is removed, or the first message is gone. */
+static int check_listed(struct verify *verify, const struct event *reply, bool is_removed)
+{
+    const struct event_walk *walk = &verify->walk;
+    char stream[STREAM_KEY_MAX];
+    struct event first;
+    struct slice bytes;
+    struct changes changes = {.replies_count = 0};
+    if (event_get(walk->store, walk->txn, reply->thread, &first, &bytes) != 0 ||
+        !is_message(&first) || first.thread != 0 || !slice_equal(first.room, reply->room))
+        return bad_event(verify->damage, reply->number, verify->errmsg,
+                         "its thread does not begin with a message of its room");
+    if (event_is_hidden(walk->store, walk->txn, &first)) return 0;
+    struct slice key = slice_make(stream, stream_key(stream, first.room, first.seq));
+    int rv = look_for(verify, key, first.number, &changes);
+    bool is_listed = changes_replies_before(&changes, reply->number + 1) >
+                     changes_replies_before(&changes, reply->number);
+    if (rv != 0 || is_listed != is_removed) return rv;
+    return bad_row(verify, first.number, "has other replies to event %" PRIu64, first.number);
+}
+
 static int look_for_both(void *owner, const struct event *event, struct errmsg *errmsg)
 {
     struct verify *verify = owner;
@@ -174,6 +195,8 @@ static int look_for_both(void *owner, const struct event *event, struct errmsg *
         rv = bad_event(verify->damage, event->number, verify->errmsg,
                        "it was deleted, but its text is still there");
     if (is_message(event)) verify->messages++;
+    if (rv == 0 && is_message(event) && event->thread != 0)
+        rv = check_listed(verify, event, changes.is_removed);
     if (rv == 0 && event->kind == EVENT_MESSAGE_REMOVED) rv = check_removed(verify, event);
     if (rv != 0) return rv;
     turn_to(verify, verify->walk.store->commands, "commands");

@@ -1,4 +1,4 @@
-/* Edits, removals and reactions: the rules of the chat, and the value that keeps them. */
+/* Edits, removals, reactions, threads and pins: their rules, and the value that keeps them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,6 +11,7 @@
 #include "chat/room.h"
 #include "store/about.h"
 #include "store/read_all.h"
+#include "store/wipe.h"
 #include "store_fixture.h"
 
 static struct command change(const struct fixture *fixture, enum event_kind kind, uint64_t about,
@@ -588,6 +589,460 @@ static void an_operator_removes_a_reaction_of_all_people(void **state)
     check_sound(fixture);
 }
 
+/* ---- threads and pins ---- */
+
+static const struct principal author = {.kind = PRINCIPAL_VISITOR, .id = {{1}}};
+
+/* Completes the command as the first node does, and returns its verdict. */
+static enum chat_rejection look_up(struct fixture *fixture, struct command *command)
+{
+    static struct about_text from_store;
+    enum chat_rejection rejection;
+    struct event_reader *reader = begin_reading(fixture);
+    about_find_thread(reader, command);
+    assert_int_equal(about_check(reader, &author, command, &from_store, &rejection), 0);
+    event_reader_close(reader);
+    return rejection;
+}
+
+/* Lets the first node and the leader judge. If both accept, applies and stores the command. */
+static enum chat_rejection submit(struct fixture *fixture, struct command command)
+{
+    enum chat_rejection rejection = look_up(fixture, &command);
+    if (rejection == CHAT_ACCEPTED) rejection = chat_judge(&fixture->chat, &command);
+    if (rejection != CHAT_ACCEPTED) return rejection;
+    apply(fixture, &command, fixture->count / 2 + 1);
+    append(fixture, fixture->count, 1);
+    return CHAT_ACCEPTED;
+}
+
+static struct command reply_to(const struct fixture *fixture, uint64_t thread)
+{
+    struct command command = change(fixture, EVENT_MESSAGE_SENT, 0, "a reply");
+    command.thread = thread;
+    return command;
+}
+
+static uint64_t must_reply(struct fixture *fixture, uint64_t thread)
+{
+    assert_int_equal(submit(fixture, reply_to(fixture, thread)), CHAT_ACCEPTED);
+    return fixture->count;
+}
+
+static void must(struct fixture *fixture, enum event_kind kind, uint64_t about, const char *text)
+{
+    assert_int_equal(submit(fixture, change(fixture, kind, about, text)), CHAT_ACCEPTED);
+}
+
+/* Stores the messages 1 to `count`, in data format 3. */
+static void begin_messages(struct fixture *fixture, size_t count)
+{
+    fixture->chat.format = 3;
+    for (size_t i = 0; i < count; i++)
+        make(fixture, EVENT_MESSAGE_SENT, 0, "hello");
+    append(fixture, 1, count);
+}
+
+static void must_as_operator(struct fixture *fixture, enum event_kind kind, uint64_t about,
+                             const char *text)
+{
+    struct command command = change(fixture, kind, about, text);
+    command.sender = slice_of(OPERATOR_NAME);
+    command.sender_id = principal_named(PRINCIPAL_OPERATOR, command.sender).id;
+    command.about_seq = 0;
+    command.at_ms += 60 * 1000;
+    apply(fixture, &command, fixture->count / 2 + 1);
+    append(fixture, fixture->count, 1);
+}
+
+static struct event event_at(const struct fixture *fixture, uint64_t number)
+{
+    struct event event;
+    assert_int_equal(event_decode(&event, shared_slice(fixture->events[number - 1]), NULL), 0);
+    return event;
+}
+
+static const char *expected_threads;
+
+static void add_thread(struct buf *out, uint64_t number, const struct changes *changes)
+{
+    for (uint32_t i = 0; i < changes->replies_count; i++) {
+        if (i == 0) buf_printf(out, "%u:", (unsigned)number);
+        buf_printf(out, "%u%c", (unsigned)changes_reply(changes, i).number,
+                   i + 1 < changes->replies_count ? ',' : ' ');
+    }
+}
+
+static void check_threads(struct fixture *fixture, const struct chat *restored)
+{
+    const struct chat_room *live = chat_find_room(&fixture->chat, slice_of("tea"));
+    const struct chat_room *room = chat_find_room(restored, slice_of("tea"));
+    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+    struct event_reader *reader = begin_reading(fixture);
+    struct buf found;
+    buf_init(&found, 1024);
+    for (uint64_t number = 1; number <= fixture->count; number++) {
+        struct event event = event_at(fixture, number);
+        if (!is_message(&event)) continue;
+        struct changes changes = stored(reader, number, &event);
+        add_thread(&found, number, &changes);
+        assert_int_equal(changes.is_pinned, room_state_has_pin(&state, number));
+    }
+    event_reader_close(reader);
+    buf_add(&found, slice_of("pins"));
+    for (size_t i = 0; i < room_state_pins(&state); i++)
+        buf_printf(&found, " %u", (unsigned)room_state_pin(&state, i));
+    buf_add_char(&found, '\0');
+    assert_string_equal(found.at, expected_threads);
+    buf_close(&found);
+    assert_true(room->last_at_ms == live->last_at_ms && room->run == live->run);
+    assert_int_equal(removals_from(&room->removals, room->seq, 1),
+                     removals_from(&live->removals, live->seq, 1));
+}
+
+/* "1:3,4 pins 2": message 1 has the replies 3 and 4, and message 2 is pinned. */
+static void expect_threads(struct fixture *fixture, const char *threads)
+{
+    expected_threads = threads;
+    check_through_restarts(fixture, check_threads);
+}
+
+static void a_first_message_lists_its_standing_replies(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_messages(fixture, 2);
+    must_reply(fixture, 1);
+    must_reply(fixture, 2);
+    must_reply(fixture, 3); /* a reply stands for its thread */
+    must(fixture, EVENT_MESSAGE_EDITED, 1, "edited");
+    must(fixture, EVENT_REACTION_CHANGED, 1, "+\U0001F44D");
+    must(fixture, EVENT_MESSAGE_EDITED, 3, "edited");
+    expect_threads(fixture, "1:3,5 2:4 pins");
+    must(fixture, EVENT_MESSAGE_REMOVED, 3, "");
+    must(fixture, EVENT_MESSAGE_REMOVED, 4, "");
+    expect_threads(fixture, "1:5 pins");
+    append(fixture, 1, fixture->count); /* raft applies the entries again */
+    expect_threads(fixture, "1:5 pins");
+}
+
+static void a_thread_outlives_its_first_message(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_messages(fixture, 2);
+    must_reply(fixture, 1);
+    must(fixture, EVENT_MESSAGE_REMOVED, 1, "");
+    must(fixture, EVENT_MESSAGE_REMOVED, 2, "");
+    must_reply(fixture, 1);
+    expect_threads(fixture, "1:3,6 pins");
+    assert_int_equal(submit(fixture, reply_to(fixture, 2)), CHAT_REMOVED);
+    must(fixture, EVENT_MESSAGE_REMOVED, 3, "");
+    must(fixture, EVENT_MESSAGE_REMOVED, 6, "");
+    assert_int_equal(submit(fixture, reply_to(fixture, 6)), CHAT_REMOVED);
+}
+
+static void a_thread_needs_a_message_of_its_room_and_format_3(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    begin_messages(fixture, 1);
+    must(fixture, EVENT_MESSAGE_EDITED, 1, "edited");
+    must_reply(fixture, 1);
+    assert_int_equal(submit(fixture, reply_to(fixture, 2)), CHAT_NO_MESSAGE);
+    assert_int_equal(submit(fixture, reply_to(fixture, UINT64_MAX)), CHAT_NO_MESSAGE);
+    struct command bad[] = {reply_to(fixture, 1),
+                            reply_to(fixture, 0),
+                            reply_to(fixture, 1),
+                            reply_to(fixture, 9),
+                            change(fixture, EVENT_MESSAGE_PINNED, 1, "yes"),
+                            change(fixture, EVENT_MESSAGE_PINNED, 1, "maybe"),
+                            change(fixture, EVENT_MESSAGE_PINNED, 0, "yes")};
+    bad[0].is_v3 = bad[4].is_v3 = false;
+    bad[1].is_broadcast = true;
+    bad[2].kind = EVENT_MESSAGE_EDITED;
+    for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
+        assert_int_equal(chat_apply(&fixture->chat, &bad[i], 9, &event), CHAT_INVALID);
+    for (uint64_t number = 1; number <= 3; number += 2) {
+        struct command elsewhere = reply_to(fixture, number);
+        elsewhere.room = slice_of("cake");
+        assert_int_equal(submit(fixture, elsewhere), CHAT_NO_MESSAGE);
+    }
+}
+
+static void only_a_reply_in_the_room_counts_as_unread(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_messages(fixture, 1);
+    const struct chat_room *room = chat_find_room(&fixture->chat, slice_of("tea"));
+    must_reply(fixture, 1);
+    must(fixture, EVENT_REACTION_CHANGED, 2, "+\U0001F44D");
+    struct command loud = reply_to(fixture, 1);
+    loud.is_broadcast = true;
+    assert_int_equal(submit(fixture, loud), CHAT_ACCEPTED);
+    assert_true(removals_has(&room->removals, 3, 2) && !removals_has(&room->removals, 3, 3));
+    assert_int_equal(event_at(fixture, 4).previous_at_ms, event_at(fixture, 1).at_ms);
+    must_reply(fixture, 1);
+    expect_threads(fixture, "1:2,4,5 pins");
+    must(fixture, EVENT_MESSAGE_SENT, 0, "next");
+    assert_int_equal(event_at(fixture, 6).run, 0);
+}
+
+static void a_retried_reply_must_name_the_same_place(void **state)
+{
+    struct fixture *fixture = *state;
+    struct chat restored;
+    begin_messages(fixture, 2);
+    struct command same = reply_to(fixture, 1), others[] = {same, same, same};
+    others[0].thread = 2;
+    others[1].thread = 0;
+    others[2].is_broadcast = true;
+    assert_int_equal(submit(fixture, same), CHAT_ACCEPTED);
+    struct command removal = change(fixture, EVENT_MESSAGE_REMOVED, must_reply(fixture, 1), "");
+    removal.id = id_of(1000);
+    assert_int_equal(look_up(fixture, &removal), CHAT_ACCEPTED);
+    assert_int_equal(submit(fixture, removal), CHAT_ACCEPTED);
+    chat_init(&restored, &store_limits);
+    assert_int_equal(event_store_restore(fixture->store, &restored, NULL), 0);
+    for (int step = 0; step < 2; step++) {
+        const struct chat *chat = step == 0 ? &fixture->chat : &restored;
+        assert_int_equal(chat_judge(chat, &same), CHAT_DUPLICATE);
+        assert_int_equal(chat_judge(chat, &removal), CHAT_DUPLICATE);
+        for (size_t i = 0; i < 3; i++)
+            assert_int_equal(chat_judge(chat, &others[i]), CHAT_ID_USED);
+    }
+    chat_close(&restored);
+}
+
+static void two_nodes_cannot_both_add_the_last_reply(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    struct chat restored;
+    begin_messages(fixture, 1);
+    for (size_t i = 1; i < REPLIES_MAX; i++) {
+        struct command command = reply_to(fixture, 1);
+        apply(fixture, &command, fixture->count / 2 + 1);
+    }
+    append(fixture, 2, REPLIES_MAX - 1);
+    struct command late = reply_to(fixture, 1);
+    late.id = id_of(5000);
+    assert_int_equal(look_up(fixture, &late), CHAT_ACCEPTED);
+    must_reply(fixture, 1);
+    chat_init(&restored, &store_limits);
+    assert_int_equal(event_store_restore(fixture->store, &restored, NULL), 0);
+    assert_int_equal(chat_apply(&restored, &late, 0, &event), CHAT_SEARCH_AGAIN);
+    chat_close(&restored);
+    assert_int_equal(chat_apply(&fixture->chat, &late, 0, &event), CHAT_SEARCH_AGAIN);
+    assert_int_equal(look_up(fixture, &late), CHAT_THREAD_FULL);
+    must(fixture, EVENT_MESSAGE_REMOVED, 500, "");
+    must_reply(fixture, 1);
+    check_sound(fixture);
+}
+
+static struct shared *apply_from(const struct fixture *fixture, struct shared *value,
+                                 uint64_t number)
+{
+    for (; number <= fixture->count; number++) {
+        struct event event = event_at(fixture, number);
+        struct shared *before = value;
+        value = event.thread != 0 ? changes_apply_to_thread(shared_slice_or_empty(before), &event)
+                                  : changes_apply(shared_slice_or_empty(before), &event);
+        shared_unref(before);
+    }
+    return value;
+}
+
+static void the_last_events_can_be_applied_to_a_thread_again(void **state)
+{
+    struct fixture *fixture = *state;
+    struct changes changes;
+    begin_messages(fixture, 1);
+    must_reply(fixture, 1);
+    must(fixture, EVENT_MESSAGE_PINNED, 1, "yes");
+    must_reply(fixture, 1);
+    must(fixture, EVENT_MESSAGE_EDITED, 1, "edited");
+    must_reply(fixture, 1);
+    must(fixture, EVENT_MESSAGE_REMOVED, 4, "");
+    struct shared *once = apply_from(fixture, NULL, 2);
+    for (uint64_t number = 2; number <= fixture->count; number++) {
+        struct shared *twice = apply_from(fixture, shared_ref(once), number);
+        assert_true(slice_equal(shared_slice(twice), shared_slice(once)));
+        shared_unref(twice);
+    }
+    size_t replies_len = 2 + 2 * (8 + sizeof(struct sender_id));
+    for (size_t cut = 1; cut < replies_len; cut++)
+        assert_false(changes_read(&changes, slice_make(once->bytes, once->len - cut)));
+    shared_unref(once);
+}
+
+static void the_bytes_and_the_digest_of_a_reply_have_its_thread(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    begin_messages(fixture, 2);
+    const struct event reply = event_at(fixture, must_reply(fixture, 1));
+    const struct digest previous = event_at(fixture, 2).digest;
+    struct event others[] = {reply, reply, reply, reply};
+    others[0].thread = 2;
+    others[1].is_broadcast = true;
+    others[2].thread = 3; /* these two are invalid */
+    others[3].is_v3 = false;
+    assert_true(event_follows(&reply, &previous) && event_format(&reply) == 3);
+    for (size_t i = 0; i < 4; i++) {
+        struct shared *bytes = event_encode(&others[i]);
+        assert_int_equal(event_decode(&event, shared_slice(bytes), NULL), i < 2 ? 0 : ERR_FORMAT);
+        assert_true(i >= 2 || (event.thread == others[i].thread && event.is_broadcast == (i == 1)));
+        assert_false(event_follows(&others[i], &previous));
+        shared_unref(bytes);
+    }
+}
+
+static void a_command_carries_its_thread(void **state)
+{
+    struct fixture *fixture = *state;
+    struct command command = reply_to(fixture, 7), read;
+    command.is_broadcast = true;
+    for (int step = 0; step < 3; step++) {
+        struct buf out;
+        if (step > 0) command.kind = step == 1 ? EVENT_MESSAGE_REMOVED : EVENT_ACCOUNT_CREATED;
+        buf_init(&out, 1024);
+        command_encode(&out, &command);
+        struct slice rest = buf_slice(&out);
+        assert_int_equal(command_decode(&read, &rest, NULL), step == 0 ? 0 : ERR_FORMAT);
+        assert_true(step > 0 || (read.thread == 7 && read.is_broadcast && rest.len == 0));
+        buf_close(&out);
+    }
+}
+
+static void a_pin_lasts_until_it_or_its_message_is_removed(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_messages(fixture, 3);
+    must(fixture, EVENT_ROOM_DESCRIBED, 0, "tea");
+    const uint64_t numbers[] = {2, 1, 3, must_reply(fixture, 1), 2};
+    for (size_t i = 0; i < 5; i++)
+        must(fixture, EVENT_MESSAGE_PINNED, numbers[i], "yes");
+    must(fixture, EVENT_MESSAGE_EDITED, 2, "edited");
+    expect_threads(fixture, "1:5 pins 1 3 5 2");
+    must(fixture, EVENT_MESSAGE_PINNED, 3, "no");
+    must(fixture, EVENT_MESSAGE_PINNED, 3, "no");
+    must(fixture, EVENT_MESSAGE_REMOVED, 1, "");
+    must(fixture, EVENT_MESSAGE_REMOVED, 5, "");
+    expect_threads(fixture, "pins 2");
+    assert_int_equal(submit(fixture, change(fixture, EVENT_MESSAGE_PINNED, 1, "yes")),
+                     CHAT_REMOVED);
+    const struct chat_room *room = chat_find_room(&fixture->chat, slice_of("tea"));
+    assert_true(slice_is(room_state_read(shared_slice(room->state)).description, "tea"));
+}
+
+static void a_room_has_a_limited_number_of_pins(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    begin_messages(fixture, PINS_MAX + 1);
+    for (uint64_t number = 1; number <= PINS_MAX; number++)
+        must(fixture, EVENT_MESSAGE_PINNED, number, "yes");
+    struct command late = change(fixture, EVENT_MESSAGE_PINNED, PINS_MAX + 1, "yes");
+    assert_int_equal(chat_judge(&fixture->chat, &late), CHAT_PINS_FULL);
+    assert_int_equal(chat_apply(&fixture->chat, &late, 0, &event), CHAT_SEARCH_AGAIN);
+    must(fixture, EVENT_MESSAGE_PINNED, 7, "yes");
+    must(fixture, EVENT_MESSAGE_REMOVED, 8, "");
+    must(fixture, EVENT_MESSAGE_PINNED, PINS_MAX + 1, "yes");
+    check_sound(fixture);
+}
+
+static void wipe_all(struct fixture *fixture)
+{
+    struct wipe wipe = {.removed = 0};
+    struct errmsg errmsg;
+    int rv;
+    while ((rv = wipe_step(&wipe, fixture->store, &errmsg)) == ERR_BUSY) {}
+    assert_int_equal(rv, 0);
+}
+
+static void expire_first_message(struct fixture *fixture)
+{
+    must_as_operator(fixture, EVENT_ROOM_RETENTION_SET, 0, "1s");
+    must_as_operator(fixture, EVENT_MESSAGES_EXPIRED, 1, "1 5000");
+}
+
+static void a_cut_ends_threads_and_pins(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    begin_messages(fixture, 2);
+    must_reply(fixture, 1);
+    must_reply(fixture, 2);
+    for (uint64_t number = 1; number <= 3; number++)
+        must(fixture, EVENT_MESSAGE_PINNED, number, "yes");
+    struct command late = reply_to(fixture, 1);
+    late.id = id_of(1000);
+    expire_first_message(fixture);
+    assert_int_equal(chat_apply(&fixture->chat, &late, 0, &event), CHAT_GONE);
+    assert_int_equal(submit(fixture, reply_to(fixture, 3)), CHAT_REMOVED);
+    expect_threads(fixture, "2:4 pins 2 3");
+    wipe_all(fixture);
+    must(fixture, EVENT_MESSAGE_REMOVED, 3, "");
+    expect_threads(fixture, "2:4 pins 2");
+
+    must_as_operator(fixture, EVENT_ROOM_DELETED, 0, "");
+    late.thread = 2;
+    assert_int_equal(chat_apply(&fixture->chat, &late, 0, &event), CHAT_GONE);
+    wipe_all(fixture);
+    expect_threads(fixture, "pins");
+}
+
+static bool take_copy(void *owner, const struct event *event, struct slice bytes)
+{
+    struct fixture *copy = owner;
+    assert_int_equal(chat_take(&copy->chat, event, NULL), 0);
+    copy->events[copy->count++] = shared_copy(bytes);
+    return true;
+}
+
+/* Adds the next events, as a node gets them from a peer. */
+static void copy_events(struct fixture *copy, struct fixture *fixture, size_t count)
+{
+    uint64_t first = copy->count + 1;
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(event_reader_from(reader, first, count, take_copy, copy), 0);
+    event_reader_close(reader);
+    append(copy, first, count);
+}
+
+/* Otherwise the copy would count fewer pins than the others, and apply a pin that they refuse. */
+static void a_copy_from_before_a_cut_has_the_pins_of_that_time(void **state)
+{
+    struct fixture *fixture = *state, *copy;
+    begin_messages(fixture, 1);
+    must(fixture, EVENT_MESSAGE_PINNED, 1, "yes");
+    expire_first_message(fixture);
+    wipe_all(fixture);
+    assert_int_equal(store_setup((void **)&copy), 0);
+    copy_events(copy, fixture, 2);
+    const struct chat_room *room = chat_find_room(&copy->chat, slice_of("tea"));
+    struct room_state copied = room_state_read(shared_slice_or_empty(room->state));
+    bool has_pin = room_state_has_pin(&copied, 1);
+    store_teardown((void **)&copy);
+    assert_true(has_pin);
+}
+
+/* A reply may be removed while a backup is read. The backup then ends before the removal. */
+static void a_reply_that_comes_without_its_text_is_not_listed(void **state)
+{
+    struct fixture *fixture = *state, *copy;
+    begin_messages(fixture, 1);
+    for (int i = 0; i < 3; i++)
+        must_reply(fixture, 1);
+    must(fixture, EVENT_MESSAGE_EDITED, 2, "edited");
+    assert_int_equal(store_setup((void **)&copy), 0);
+    copy_events(copy, fixture, 2);
+    must(fixture, EVENT_MESSAGE_REMOVED, 2, "");
+    must(fixture, EVENT_MESSAGE_REMOVED, 3, "");
+    copy_events(copy, fixture, 3);
+    expect_threads(copy, "1:4 pins");
+    store_teardown((void **)&copy);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -609,6 +1064,20 @@ int main(void)
         STORE_TEST(a_history_with_erased_descriptions_can_be_copied),
         STORE_TEST(a_variation_selector_makes_no_second_reaction),
         STORE_TEST(an_operator_removes_a_reaction_of_all_people),
+        STORE_TEST(a_first_message_lists_its_standing_replies),
+        STORE_TEST(a_thread_outlives_its_first_message),
+        STORE_TEST(a_thread_needs_a_message_of_its_room_and_format_3),
+        STORE_TEST(only_a_reply_in_the_room_counts_as_unread),
+        STORE_TEST(a_retried_reply_must_name_the_same_place),
+        STORE_TEST(two_nodes_cannot_both_add_the_last_reply),
+        STORE_TEST(the_last_events_can_be_applied_to_a_thread_again),
+        STORE_TEST(the_bytes_and_the_digest_of_a_reply_have_its_thread),
+        STORE_TEST(a_command_carries_its_thread),
+        STORE_TEST(a_pin_lasts_until_it_or_its_message_is_removed),
+        STORE_TEST(a_room_has_a_limited_number_of_pins),
+        STORE_TEST(a_cut_ends_threads_and_pins),
+        STORE_TEST(a_copy_from_before_a_cut_has_the_pins_of_that_time),
+        STORE_TEST(a_reply_that_comes_without_its_text_is_not_listed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -256,6 +256,28 @@ static void missing_and_extra_rows_of_derived_tables_are_found(void **state)
     assert_sound(fixture);
 }
 
+static void a_reply_that_its_thread_lacks_is_found(void **state)
+{
+    struct fixture *fixture = *state;
+    char key[64];
+    struct command reply = {.room = slice_of("tea"),
+                            .sender = slice_of("Maja"),
+                            .text = slice_of("a reply"),
+                            .thread = 1,
+                            .id = id_of(2),
+                            .unseen_up_to = 1,
+                            .salt = {.is_set = true},
+                            .is_v3 = true};
+    say(fixture, "tea", "hello");
+    apply(fixture, &reply, 1);
+    append(fixture, 1, 2);
+    event_store_close(fixture->store);
+    fixture->store = NULL;
+    assert_sound(fixture);
+    change_number(fixture, "streams", stream_key(key, "tea", 1), 1);
+    assert_damage(fixture, 1, true, "streams has other replies to event 1");
+}
+
 /* Removes the row of a room. The caller restores it. */
 static void read_room(const struct fixture *fixture, const char *room, char out[48])
 {
@@ -611,6 +633,7 @@ int main(void)
         DAMAGE_TEST(heads_that_skip_a_number_can_be_used),
         DAMAGE_TEST(a_value_can_have_more_pages_than_it_needs),
         DAMAGE_PROMISE("P12", the_owner_of_a_store_learns_of_damage_first),
+        STORE_TEST(a_reply_that_its_thread_lacks_is_found),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
