@@ -141,6 +141,7 @@ paths:
           description: |
             `id_used`: the id belongs to another command. `too_many_reactions`: the message has 20
             kinds, or 500 people chose this one. `too_many_edits`: it was edited 1,000 times.
+            `too_many_pins`: the room has 50 pinned messages.
             `not_yet`: the cluster needs `livetea finish-upgrade` first. `archived`: the room is
             read-only. For a room's settings also `room_exists`, `too_many_names`, `no_default` and
             `direct_conversation`
@@ -214,6 +215,14 @@ paths:
           in: query
           description: Only messages with a lower number
           schema: {type: integer, format: int64, minimum: 0}
+        - name: thread
+          in: query
+          description: Only the thread that has this message. Removed replies are left out
+          schema: {type: integer, format: int64, minimum: 1}
+        - name: pinned
+          in: query
+          description: Only pinned messages. Not with `thread` or `wait`
+          schema: {type: boolean, enum: [true]}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
         - $ref: '#/components/parameters/wait'
       responses:
@@ -250,7 +259,8 @@ paths:
         '409':
           description: |
             `id_used`: the id belongs to another message. `not_yet`: replies need `livetea
-            finish-upgrade` first. `archived`: the room is read-only. Nothing was done
+            finish-upgrade` first. `too_many_replies`: the thread has 1,000 replies. `archived`: the
+            room is read-only. Nothing was done
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '410':
           description: '`removed`: the message that it replies to was removed'
@@ -283,8 +293,9 @@ paths:
     patch:
       tags: [Chat]
       operationId: editMessage
-      summary: Change the text of one's own message
-      security: [{program: []}]
+      summary: Change the text of one's own message, or pin or unpin any message
+      description: In an open cluster, only pinning works without a token.
+      security: [{}, {program: []}]
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Edit'}}}
@@ -379,7 +390,7 @@ paths:
           description: |
             `all`, or some of `message_sent`, `message_edited`, `message_removed`,
             `reaction_changed`, `reaction_removed`, `room_described`, `description_removed`,
-            `messages_expired`, `room_deleted`,
+            `message_pinned`, `messages_expired`, `room_deleted`,
             `account_created`, `token_set` and `account_deactivated`, separated by commas.
             With `all` and without `room`, no number is missing. But with accounts, the events about
             accounts and about managing rooms are left out, unless the cluster's secret requests `all`
@@ -1313,6 +1324,8 @@ components:
           maxLength: 64
           description: A UUID, or any text. Makes it safe to send the message again
         reply_to: {type: integer, format: int64, minimum: 1, description: Number of a message in this room}
+        thread: {type: integer, format: int64, minimum: 1, description: 'Number of the message that begins its thread, or of a reply there'}
+        in_room: {type: boolean, description: 'With `thread`: pages show it in the room, too'}
       example: {sender: cron, text: backup is done, id: backup-2026-11-25}
     By:
       type: object
@@ -1322,10 +1335,11 @@ components:
       example: {id: change-17}
     Edit:
       type: object
-      required: [text]
+      description: It has either `text` or `pinned`
       properties:
         sender: {type: string}
         text: {type: string, description: The new text}
+        pinned: {type: boolean}
         id: {type: string, minLength: 1, maxLength: 64}
       example: {text: backup is done, id: change-17}
     Description:
@@ -1390,6 +1404,10 @@ components:
         text: *text
         at: &time {type: string, format: date-time}
         reply_to: &reply_to {type: integer, format: int64, minimum: 1, description: Number of the message that it quotes}
+        thread: &thread {type: integer, format: int64, minimum: 1, description: Number of the first message of the thread that it replies in}
+        in_room: &in_room {type: boolean, enum: [true], description: 'Pages show this reply in the room, too'}
+        replies: {type: integer, minimum: 1, description: 'The count of replies in its thread, without removed ones'}
+        pinned: {type: boolean, enum: [true]}
         edited_at: {type: string, format: date-time, description: When its text was last changed}
         removed: &removed {type: boolean, enum: [true], description: It was removed; `text` is empty}
         reactions:
@@ -1408,7 +1426,8 @@ components:
           enum: [message_edited, message_removed, reaction_changed, reaction_removed, room_described,
             description_removed, account_created, token_set, account_deactivated, room_created,
             room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
-            messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended]
+            messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
+            message_pinned]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}
@@ -1423,10 +1442,13 @@ components:
           description: |
             Of a message, an edit or a description: the text. `reaction_changed`: `+` or `-` and the
             emoji. `message_removed`: the message's digest. `reaction_removed`: the emoji.
+            `message_pinned`: `yes` or `no`.
             `account_created`: `bot`, the time of its creation in milliseconds, and its name.
             `token_set` always has `removed` and `hash` instead of a text
         at: *time
         reply_to: *reply_to
+        thread: *thread
+        in_room: *in_room
         about: {type: integer, format: int64, minimum: 1, description: Number of the message or description that it changes}
         account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
         v: {type: integer, enum: [3], description: The event follows the rules of data format 3 (formats.md)}

@@ -1,4 +1,4 @@
-/* A single message, its reactions, and the description of a room:
+/* A single message, its pin and reactions, and the description of a room:
  *
  *     GET, PATCH, DELETE  /api/rooms/:room/messages/:number
  *     PUT, DELETE         /api/rooms/:room/messages/:number/reactions/:emoji
@@ -9,8 +9,7 @@
 #include "api/messages.h"
 #include "api/rejection.h"
 #include "api/send.h"
-#include "base/mem.h"
-#include "node/worker/web_thread.h"
+#include "base/json.h"
 
 /* Reads the message's number from the path. If it is invalid, responds and returns false. */
 static bool take_number(struct request_context *ctx, const struct route_match *match,
@@ -21,34 +20,7 @@ static bool take_number(struct request_context *ctx, const struct route_match *m
     return false;
 }
 
-struct look { /* at a message that this node may lack */
-    struct request_context *ctx;
-    uint64_t number;
-};
-
-static void respond_with(struct request_context *ctx, uint64_t number)
-{
-    messages_respond(ctx, ctx->room,
-                     &(struct api_query){.is_single = true,
-                                         .has_after = true,
-                                         .after = number - 1,
-                                         .has_before = number < UINT64_MAX,
-                                         .before = number + 1,
-                                         .limit = 1});
-}
-
-static void on_barrier(void *owner, int status)
-{
-    struct look *look = owner;
-    if (status == 0 || status == ERR_BUSY) /* ERR_BUSY: it has all, but not on disk yet */
-        respond_with(look->ctx, look->number);
-    else
-        rejection_outdated(look->ctx, status);
-    mem_free(look);
-}
-
-/* Responds with the message as it is now. If its number is higher than any that this node has,
- * another node may have accepted it a moment ago. */
+/* Responds with the message as it is now. */
 static void read_message(struct request_context *ctx, const struct http_request *request,
                          struct slice name, uint64_t number)
 {
@@ -60,13 +32,23 @@ static void read_message(struct request_context *ctx, const struct http_request 
     if (ctx->room == NULL) {
         bool is_private = room_access_refusal(ctx->accounts, name) == CHAT_NO_ROOM;
         rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE, 0);
-    } else if (number <= ctx->thread->applied) {
-        respond_with(ctx, number);
-    } else {
-        struct look *look = mem_new(sizeof *look);
-        *look = (struct look){.ctx = ctx, .number = number};
-        web_thread_barrier(ctx->thread, on_barrier, look);
+        return;
     }
+    messages_respond(ctx, &(struct api_query){.is_single = true,
+                                              .has_after = true,
+                                              .after = number - 1,
+                                              .has_before = number < UINT64_MAX,
+                                              .before = number + 1,
+                                              .limit = 1});
+}
+
+/* A PATCH changes either the text or the pin. */
+static enum event_kind kind_of_patch(const struct http_request *request)
+{
+    struct json *body = NULL;
+    bool is_pin = json_parse(&body, request->body, NULL) == 0 && json_get(body, "pinned") != NULL;
+    json_free(body);
+    return is_pin ? EVENT_MESSAGE_PINNED : EVENT_MESSAGE_EDITED;
 }
 
 /* ---- the routes ---- */
@@ -74,9 +56,9 @@ static void read_message(struct request_context *ctx, const struct http_request 
 void handle_message(struct request_context *ctx, const struct http_request *request,
                     const struct route_match *match)
 {
-    struct api_target target = {.kind = EVENT_MESSAGE_EDITED, .room = match->values[0]};
+    struct api_target target = {.kind = EVENT_MESSAGE_REMOVED, .room = match->values[0]};
     if (!take_number(ctx, match, &target.about)) return;
-    if (ctx->method == HTTP_METHOD_DELETE) target.kind = EVENT_MESSAGE_REMOVED;
+    if (ctx->method == HTTP_METHOD_PATCH) target.kind = kind_of_patch(request);
     if (ctx->method == HTTP_METHOD_DELETE || ctx->method == HTTP_METHOD_PATCH)
         api_send(ctx, request, &target);
     else

@@ -6,10 +6,13 @@
 #include "base/mem.h"
 #include "chat/event_json.h"
 #include "node/worker/rooms.h"
+#include "store/threads.h"
 
 enum {
     PAGE_BYTES_MAX = 2 * 1024 * 1024, /* bytes at which no more messages are added */
     OPEN_MAX_MS = 5000,               /* for the domain thread to deliver the newest messages */
+    STORE_MAX_MS = 2000,              /* for the store to get the events that a selection needs */
+    STORE_STEP_MS = 5,                /* between checks whether it has them */
     WAIT_STEP_MS = 500                /* between checks whether the wait must end */
 };
 
@@ -31,7 +34,10 @@ struct reading {
     uint64_t recent_first_seq; /* descending: the first seq in memory when the store was asked */
     uint64_t gone_number;      /* a list leaves out the messages up to this one */
     bool has_next, is_full, has_gap;
-    int status; /* result of reading the store */
+    int status;         /* result of reading the store */
+    uint64_t needed;    /* a selection waits until the store has this event */
+    uint64_t needed_ms; /* and gives up at this time */
+    bool has_news;      /* messages have arrived since `needed` was set */
 };
 
 /* ---- the page ---- */
@@ -39,6 +45,12 @@ struct reading {
 static bool is_upwards(const struct reading *reading)
 {
     return reading->query.has_after;
+}
+
+/* Does the page have only some of the room's messages? Their seqs have gaps then. */
+static bool is_selection(const struct reading *reading)
+{
+    return reading->query.thread != 0 || reading->query.is_pinned;
 }
 
 static void page_reset(struct reading *reading)
@@ -57,7 +69,7 @@ static bool page_add(struct reading *reading, const struct event *event)
         reading->is_full = true;
         return false;
     }
-    if (reading->has_next && event->seq != reading->next_seq) {
+    if (reading->has_next && event->seq != reading->next_seq && !is_selection(reading)) {
         reading->has_gap = true;
         return false;
     }
@@ -264,6 +276,91 @@ static void on_store_read(void *owner)
     wait_or_respond(reading);
 }
 
+static void start_read(struct reading *reading,
+                       void (*run)(void *owner, struct event_reader *reader, int status),
+                       void (*done)(void *owner))
+{
+    struct request_context *ctx = reading->ctx;
+    if (background_read(ctx->thread->background, context_ip(ctx), run, done, reading) != 0)
+        fail(reading, 503, "busy",
+             "Too many requests are reading the history. Try again in a moment.");
+}
+
+/* ---- a thread, or the pinned messages ---- */
+
+static int add_selected(struct reading *reading, struct event_reader *reader,
+                        const struct message_numbers *numbers)
+{
+    const struct api_query *query = &reading->query;
+    for (size_t i = 0; i < numbers->count; i++) {
+        struct event event;
+        uint64_t number = numbers->all[is_upwards(reading) ? i : numbers->count - 1 - i];
+        if (is_upwards(reading) ? number <= query->after
+                                : query->has_before && number >= query->before)
+            continue;
+        int rv = event_reader_one(reader, reading->room, number, &event, NULL);
+        if (rv != 0 || !page_add(reading, &event)) return rv;
+    }
+    return 0;
+}
+
+static void read_selection(void *owner, struct event_reader *reader, int status)
+{
+    struct reading *reading = owner;
+    struct message_numbers numbers;
+    if (status == 0 && reading->query.is_pinned)
+        status = threads_list_pins(&numbers, reader, reading->room);
+    else if (status == 0)
+        status = threads_list(&numbers, reader, reading->room, reading->query.thread);
+    reading->status = status == 0 ? add_selected(reading, reader, &numbers) : status;
+}
+
+static void look(struct reading *reading);
+static bool may_wait(const struct reading *reading);
+
+static void on_selection_read(void *owner)
+{
+    struct reading *reading = owner;
+    context_update(reading->ctx);
+    if (reading->status == ERR_NOT_FOUND) {
+        fail(reading, 404, chat_rejection_code(CHAT_NO_MESSAGE),
+             chat_rejection_message(CHAT_NO_MESSAGE));
+    } else if (reading->status != 0) {
+        fail(reading, 500, "unreadable", "The history could not be read.");
+    } else if (reading->count == 0 && reading->has_news && may_wait(reading)) {
+        look(reading);
+    } else {
+        wait_or_respond(reading);
+    }
+}
+
+static void wait_for_store(void *owner)
+{
+    struct reading *reading = owner;
+    struct web_thread *thread = reading->ctx->thread;
+    uint64_t stored;
+    reading->later = NULL;
+    if (newest_stored(&thread->newest_stored, uv_now(&thread->loop), &stored) != 0 ||
+        stored >= reading->needed)
+        start_read(reading, read_selection, on_selection_read);
+    else if (thread->is_draining || clock_ms() >= reading->needed_ms)
+        fail(reading, 503, "busy", "The history is being written. Try again in a moment.");
+    else
+        reading->later =
+            background_later(thread->background, STORE_STEP_MS, wait_for_store, reading);
+}
+
+static void select_messages(struct reading *reading)
+{
+    if (reading->later != NULL) background_cancel(reading->later);
+    page_reset(reading);
+    reading->state = READING_STORE;
+    reading->needed = reading->ctx->thread->applied;
+    reading->needed_ms = clock_ms() + STORE_MAX_MS;
+    reading->has_news = false;
+    wait_for_store(reading);
+}
+
 /* ---- opening the room, looking, waiting ---- */
 
 static void look(struct reading *reading)
@@ -272,15 +369,14 @@ static void look(struct reading *reading)
     if (!reading->query.is_single)
         reading->gone_number = room_recent(reading->waiter.room)->gone_number;
     if (reading->query.after < reading->gone_number) reading->query.after = reading->gone_number;
-    if (page_from_recent(reading, room_recent(reading->waiter.room))) {
+    if (is_selection(reading)) {
+        select_messages(reading);
+    } else if (page_from_recent(reading, room_recent(reading->waiter.room))) {
         wait_or_respond(reading);
-        return;
+    } else {
+        reading->state = READING_STORE;
+        start_read(reading, read_store, on_store_read);
     }
-    reading->state = READING_STORE;
-    if (background_read(reading->ctx->thread->background, context_ip(reading->ctx), read_store,
-                        on_store_read, reading) != 0)
-        fail(reading, 503, "busy",
-             "Too many requests are reading the history. Try again in a moment.");
 }
 
 static void on_wait_step(void *owner);
@@ -332,6 +428,7 @@ static struct reading *reading_of(struct room_waiter *waiter)
 static void on_messages(struct room_waiter *waiter)
 {
     struct reading *reading = reading_of(waiter);
+    reading->has_news = true;
     if (reading->state == READING_WAITS) look(reading);
 }
 
@@ -354,8 +451,7 @@ static void on_open_too_long(void *owner)
     fail(reading, 503, "busy", "This node is busy. Try again in a moment.");
 }
 
-void messages_respond(struct request_context *ctx, struct room_access *room,
-                      const struct api_query *query)
+static void open_room(struct request_context *ctx, const struct api_query *query)
 {
     struct web_thread *thread = ctx->thread;
     struct reading *reading = mem_new(sizeof *reading);
@@ -364,9 +460,38 @@ void messages_respond(struct request_context *ctx, struct room_access *room,
     reading->deadline_ms = clock_ms() + query->wait_ms;
     reading->waiter.on_ready = on_ready;
     reading->waiter.on_messages = on_messages;
-    reading->room = room_access_ref(room);
+    reading->room = room_access_ref(ctx->room);
     buf_init(&reading->text, 2 * (size_t)PAGE_BYTES_MAX);
     /* Set the time limit first: rooms_open may finish the request before it returns. */
     reading->later = background_later(thread->background, OPEN_MAX_MS, on_open_too_long, reading);
-    rooms_open(thread->rooms, &reading->waiter, room);
+    rooms_open(thread->rooms, &reading->waiter, reading->room);
+}
+
+struct early { /* a request about a message that this node may lack */
+    struct request_context *ctx;
+    struct api_query query;
+};
+
+static void on_barrier(void *owner, int status)
+{
+    struct early *early = owner;
+    if (status == 0 || status == ERR_BUSY) /* ERR_BUSY: it has all, but not on disk yet */
+        open_room(early->ctx, &early->query);
+    else
+        rejection_outdated(early->ctx, status);
+    mem_free(early);
+}
+
+/* If the query names a message with a higher number than any that this node has, another node may
+ * have accepted it a moment ago. */
+void messages_respond(struct request_context *ctx, const struct api_query *query)
+{
+    uint64_t named = query->is_single ? query->after + 1 : query->thread;
+    if (named <= ctx->thread->applied) {
+        open_room(ctx, query);
+        return;
+    }
+    struct early *early = mem_new(sizeof *early);
+    *early = (struct early){.ctx = ctx, .query = *query};
+    web_thread_barrier(ctx->thread, on_barrier, early);
 }

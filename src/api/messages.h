@@ -8,12 +8,13 @@
  * messages are missing between the two. If so, the response ends before them, or is 503 `busy`. A
  * large answer may stop before `limit`; the client then asks for what follows.
  *
+ * thread=N and pinned=true select some of the messages. Such a page comes from the store alone,
+ * once that has all events that this thread knows of.
+ *
  * One web thread.
  */
 #pragma once
 #include "api/parameters.h"
-#include "chat/room_access.h"
 
-/* Answers now or later. Takes its own reference to `room`. */
-void messages_respond(struct request_context *ctx, struct room_access *room,
-                      const struct api_query *query);
+/* Answers now or later, with messages of ctx->room. */
+void messages_respond(struct request_context *ctx, const struct api_query *query);

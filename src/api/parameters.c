@@ -56,6 +56,17 @@ static bool parse_room(struct slice text, struct api_query *query)
     return is_good;
 }
 
+static const char *take_filter(struct api_query *query, struct slice name, struct slice value)
+{
+    if (query->thread != 0 || query->is_pinned) return "cannot follow \"thread\" or \"pinned\".";
+    if (slice_is(name, "pinned")) {
+        query->is_pinned = slice_is(value, "true");
+        return query->is_pinned ? NULL : "must be true.";
+    }
+    bool is_number = slice_to_u64(value, &query->thread) && query->thread > 0;
+    return is_number ? NULL : "must be the number of a message.";
+}
+
 static const char *take_parameter(struct api_query *query, struct slice name, struct slice value,
                                   enum web_route route)
 {
@@ -78,6 +89,8 @@ static const char *take_parameter(struct api_query *query, struct slice name, st
         if (!parse_kinds(value, &query->kinds)) return "must be all, or types with commas between.";
     } else if (slice_is(name, "room") && is_events) {
         if (!parse_room(value, query)) return "must be the name of a room.";
+    } else if ((slice_is(name, "thread") || slice_is(name, "pinned")) && !is_events) {
+        return take_filter(query, name, value);
     } else if (slice_is(name, "wait")) {
         if (!parse_wait(value, &query->wait_ms)) return "must be 0 to 30s.";
     } else {
@@ -102,6 +115,10 @@ int api_query_parse(struct api_query *query, struct slice text, enum web_route r
         if (problem == NULL) continue;
         char quoted[96];
         errmsg_set(errmsg, "The parameter %s %s", log_quote(quoted, sizeof quoted, name), problem);
+        return ERR_FORMAT;
+    }
+    if (query->wait_ms > 0 && query->is_pinned) {
+        errmsg_set(errmsg, "The parameter \"wait\" cannot wait for pins.");
         return ERR_FORMAT;
     }
     if (query->wait_ms == 0 || query->has_after) return 0;

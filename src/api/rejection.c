@@ -26,7 +26,8 @@ int rejection_status(enum chat_rejection rejection)
         [CHAT_NOT_MEMBER] = 404,     [CHAT_ROOM_EXISTS] = 409,  [CHAT_ROOMS_FULL] = 409,
         [CHAT_RENAMES_FULL] = 409,   [CHAT_ARCHIVED] = 409,     [CHAT_MEMBERSHIPS_FULL] = 409,
         [CHAT_IS_DIRECT] = 409,      [CHAT_NO_DEFAULT] = 409,   [CHAT_NOT_MANAGER] = 403,
-        [CHAT_NEEDS_PERSON] = 403,   [CHAT_PURGES_FULL] = 409};
+        [CHAT_NEEDS_PERSON] = 403,   [CHAT_PURGES_FULL] = 409,  [CHAT_THREAD_FULL] = 409,
+        [CHAT_PINS_FULL] = 409};
     return statuses[rejection] == 0 ? 422 : statuses[rejection];
 }
 

@@ -235,5 +235,5 @@ void handle_messages(struct request_context *ctx, const struct http_request *req
         context_error(ctx, 404, "no_room",
                       chat_rejection_message(room_access_refusal(ctx->accounts, room)));
     else
-        messages_respond(ctx, ctx->room, &query);
+        messages_respond(ctx, &query);
 }

@@ -15,7 +15,9 @@ static const char *allowed(enum event_kind kind, struct errmsg *out)
 {
     const char *member = event_kinds[kind].member;
     if (kind == EVENT_MESSAGE_SENT)
-        errmsg_set(out, "'sender', 'text', 'id' and 'reply_to'");
+        errmsg_set(out, "'sender', 'text', 'id', 'reply_to', 'thread' and 'in_room'");
+    else if (kind == EVENT_MESSAGE_PINNED)
+        errmsg_set(out, "'sender', 'pinned' and 'id'");
     else if (member == NULL)
         errmsg_set(out, "'sender' and 'id'");
     else
@@ -23,16 +25,54 @@ static const char *allowed(enum event_kind kind, struct errmsg *out)
     return out->text;
 }
 
-static int parse_reply(struct api_post *post, const struct json *value, struct errmsg *errmsg)
+/* These parse one member, if the body has it, and count it in `known`. */
+
+static int parse_number(uint64_t *number, const struct json *body, const char *name, size_t *known,
+                        struct errmsg *errmsg)
 {
-    int64_t number = 0;
-    if (value == NULL) return 0;
-    if (json_to_i64(value, &number) && number > 0) {
-        post->reply_to = (uint64_t)number;
-        return 0;
+    int64_t value = 0;
+    if (json_get(body, name) == NULL) return 0;
+    if (!json_to_i64(json_get(body, name), &value) || value <= 0) {
+        errmsg_set(errmsg, "The body's member '%s' must be the number of a message.", name);
+        return ERR_FORMAT;
     }
-    errmsg_set(errmsg, "The body's member 'reply_to' must be the number of a message.");
+    *number = (uint64_t)value;
+    ++*known;
+    return 0;
+}
+
+static int parse_flag(bool *flag, const struct json *body, const char *name, size_t *known,
+                      struct errmsg *errmsg)
+{
+    const struct json *value = json_get(body, name);
+    if (value == NULL) return 0;
+    *flag = json_to_bool(value, false);
+    if (*flag != json_to_bool(value, true)) {
+        errmsg_set(errmsg, "The body's member '%s' must be true or false.", name);
+        return ERR_FORMAT;
+    }
+    ++*known;
+    return 0;
+}
+
+static int parse_message(struct api_post *post, const struct json *body, size_t *known,
+                         struct errmsg *errmsg)
+{
+    int rv = parse_number(&post->reply_to, body, "reply_to", known, errmsg);
+    if (rv == 0) rv = parse_number(&post->thread, body, "thread", known, errmsg);
+    if (rv == 0) rv = parse_flag(&post->is_in_room, body, "in_room", known, errmsg);
+    if (rv != 0 || !post->is_in_room || post->thread != 0) return rv;
+    errmsg_set(errmsg, "The body's member 'in_room' needs 'thread'.");
     return ERR_FORMAT;
+}
+
+static int parse_pin(struct api_post *post, const struct json *body, size_t *known,
+                     struct errmsg *errmsg)
+{
+    bool is_pinned = false;
+    int rv = parse_flag(&is_pinned, body, "pinned", known, errmsg);
+    post->text = slice_from(is_pinned ? "yes" : "no");
+    return rv;
 }
 
 int api_post_parse(struct api_post *post, enum event_kind kind, const struct json *body,
@@ -59,10 +99,10 @@ int api_post_parse(struct api_post *post, enum event_kind kind, const struct jso
         known++;
         if (places[i] == &post->id) post->has_id = true;
     }
-    if (kind == EVENT_MESSAGE_SENT) {
-        if (parse_reply(post, json_get(body, "reply_to"), errmsg) != 0) return ERR_FORMAT;
-        known += post->reply_to != 0;
-    }
+    if (kind == EVENT_MESSAGE_SENT && parse_message(post, body, &known, errmsg) != 0)
+        return ERR_FORMAT;
+    if (kind == EVENT_MESSAGE_PINNED && parse_pin(post, body, &known, errmsg) != 0)
+        return ERR_FORMAT;
     if (json_count(body) == known) return 0;
     errmsg_set(errmsg, "The body may contain %s, and nothing else.", allowed(kind, &members));
     return ERR_FORMAT;
@@ -224,6 +264,8 @@ static void take_post(struct request_context *ctx, const struct api_target *targ
         .command = {.kind = target->kind,
                     .room = target->room,
                     .about = target->kind == EVENT_MESSAGE_SENT ? post->reply_to : target->about,
+                    .thread = post->thread,
+                    .is_broadcast = post->is_in_room,
                     .text = target->reaction.len > 0 ? target->reaction : post->text},
         .has_id = post->has_id,
         .on_response = on_response,

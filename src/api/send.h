@@ -1,5 +1,5 @@
-/* Sends the commands of API clients: messages, edits, removals, reactions and descriptions of
- * rooms. Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the
+/* Sends the commands of API clients: messages, edits, removals, reactions, pins and descriptions
+ * of rooms. Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the
  * others.
  *
  * The response is final (2xx, 404, 409, 410, 422), or nothing was done (400, 401, 403, 415, 429,
@@ -29,8 +29,9 @@ void api_send(struct request_context *ctx, const struct http_request *request,
 
 struct api_post { /* the slices point into the parsed body */
     struct slice sender, text, id;
-    uint64_t reply_to; /* 0 = the message is not a reply */
-    bool has_id;
+    uint64_t reply_to; /* the message that it quotes, or 0 */
+    uint64_t thread;   /* a message of the thread that it is in, or 0 */
+    bool has_id, is_in_room;
 };
 
 struct json;

@@ -14,6 +14,7 @@ livetea_layer(store
         rebuild.c
         rows.c
         sweep.c
+        threads.c
         verify.c
         webhook_cursors.c
         wipe.c

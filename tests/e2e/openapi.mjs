@@ -94,6 +94,9 @@ describe('a cluster answers as described', () => {
     const params = { number };
     await api.ask(node, `POST ${messages}`, 201, { body: { sender: 'cron', text: 'second', reply_to: number } });
     await api.ask(node, `POST ${messages}`, 404, { body: { sender: 'cron', text: 'x', reply_to: 999_999 } });
+    await api.ask(node, `POST ${messages}`, 201, { body: { sender: 'Ola', text: 'third', thread: number, in_room: true } });
+    await api.ask(node, `PATCH ${one}`, 200, { params, body: { sender: 'Ola', pinned: true } });
+    for (const query of [`thread=${number}`, 'pinned=true']) await api.ask(node, `GET ${messages}`, 200, { query });
     await api.ask(node, `PATCH ${one}`, 200, { ...own, params, body: { text: 'first', id: 'edit' } });
     await api.ask(node, `PATCH ${one}`, 409, { ...own, params, body: { text: 'last', id: 'edit' } });
     await api.ask(node, `PATCH ${one}`, 422, { ...own, params, body: { text: '' } });
