@@ -1,4 +1,4 @@
-/* The commands that write: `send`, `edit`, `remove`, `react` and `describe`. */
+/* The commands that write: `send`, `edit`, `remove`, `react`, `pin` and `describe`. */
 #include <string.h>
 
 #include "base/json.h"
@@ -27,23 +27,48 @@ static int add_message(struct write_request *write)
 
 /* ---- send ---- */
 
-enum { SEND_AS = WRITE_REQUEST_OPTIONS, SEND_REPLY, SEND_SPLIT };
+enum { SEND_AS = WRITE_REQUEST_OPTIONS, SEND_REPLY, SEND_THREAD, SEND_IN_ROOM, SEND_SPLIT };
 static const struct option_spec send_options[] = {
-    WRITE_REQUEST_OPTION_ROWS, [SEND_AS] = AS_ROW,
+    WRITE_REQUEST_OPTION_ROWS,
+    [SEND_AS] = AS_ROW,
     [SEND_REPLY] = {.name = "reply-to",
                     .argument = "N",
                     .help = "The number of the message that this one answers."},
+    [SEND_THREAD] = {.name = "thread",
+                     .argument = "N",
+                     .help = "Send it into the thread of message N."},
+    [SEND_IN_ROOM] = {.name = "in-room", .help = "With --thread: show it in the room, too."},
     [SEND_SPLIT] = {.name = "split", .help = "Send a long text as several messages."}};
 
-/* Sends the text as one message or, with --split, as several. `reply_to`: 0 = no reply. */
-static int send_text(struct write_request *write, uint64_t reply_to)
+struct placing { /* of a new message; 0 = no such message */
+    uint64_t reply_to, thread;
+    bool is_in_room;
+};
+
+static int take_placing(const struct write_request *write, struct placing *placing)
+{
+    const char *reply = write->more[SEND_REPLY - WRITE_REQUEST_OPTIONS];
+    const char *thread = write->more[SEND_THREAD - WRITE_REQUEST_OPTIONS];
+    placing->is_in_room = write->more[SEND_IN_ROOM - WRITE_REQUEST_OPTIONS] != NULL;
+    if (placing->is_in_room && thread == NULL)
+        return cli_usage_error(write->admin.cli, "send", "--in-room needs --thread");
+    int code = reply == NULL ? 0 : write_request_take_number(write, reply, &placing->reply_to);
+    if (code != 0 || thread == NULL) return code;
+    return write_request_take_number(write, thread, &placing->thread);
+}
+
+/* Sends the text as one message or, with --split, as several. */
+static int send_text(struct write_request *write, const struct placing *placing)
 {
     struct slice rest = buf_slice(&write->text);
     struct slice text = write->is_split ? split_next(&rest, CHAT_TEXT_CODE_POINTS_MAX) : rest;
     int code;
     do {
         json_add_text(&write->body, "text", text);
-        if (reply_to != 0 && write->part == 0) json_add_u64(&write->body, "reply_to", reply_to);
+        if (placing->reply_to != 0 && write->part == 0)
+            json_add_u64(&write->body, "reply_to", placing->reply_to);
+        if (placing->thread != 0) json_add_u64(&write->body, "thread", placing->thread);
+        if (placing->is_in_room) json_add_bool(&write->body, "in_room", true);
         code = write_request_send(write, "POST");
         if (code != 0 || !write->is_split) break;
         write->part++;
@@ -61,19 +86,18 @@ static int send_text(struct write_request *write, uint64_t reply_to)
 static int run_send(const struct cli *cli, int argc, char *const *argv)
 {
     struct write_request write;
-    uint64_t reply_to = 0;
+    struct placing placing = {.reply_to = 0};
     int code = write_request_open(&write, cli, &send_command, 2, argc, argv);
     write.sender = write.more[SEND_AS - WRITE_REQUEST_OPTIONS];
-    const char *reply = write.more[SEND_REPLY - WRITE_REQUEST_OPTIONS];
     write.is_split = write.more[SEND_SPLIT - WRITE_REQUEST_OPTIONS] != NULL;
     if (!write.is_split) write.too_long_hint = "Use --split to send it as several messages.";
     if (code == 0) code = write_request_take_sender(&write);
-    if (code == 0 && reply != NULL) code = write_request_take_number(&write, reply, &reply_to);
+    if (code == 0) code = take_placing(&write, &placing);
     if (code == 0) code = write_request_take_text(&write, write.words[1]);
     if (code == 0) {
         write_request_add_room(&write.path, write.words[0]);
         buf_add(&write.path, slice_of("/messages"));
-        code = send_text(&write, reply_to);
+        code = send_text(&write, &placing);
     }
     write_request_close(&write);
     return code;
@@ -81,7 +105,7 @@ static int run_send(const struct cli *cli, int argc, char *const *argv)
 
 const struct cli_command send_command = {
     .name = "send",
-    .arguments = "ROOM [TEXT] [--as NAME] [--id KEY] [--reply-to N] [--split]",
+    .arguments = "ROOM [TEXT] [--as NAME] [--id KEY] [--reply-to N] [--thread N] [--split]",
     .summary = "sends one message: TEXT, or standard input",
     .help = "Prints the message's number once a majority of the nodes has stored it.\n"
             "Removes colour codes and other control characters from standard input. With --split,\n"
@@ -227,6 +251,41 @@ const struct cli_command react_command = {
     .options = react_options,
     .options_count = sizeof react_options / sizeof *react_options,
     .run = run_react};
+
+/* ---- pin ---- */
+
+enum { PIN_AS = WRITE_REQUEST_OPTIONS, PIN_UNDO };
+static const struct option_spec pin_options[] = {
+    WRITE_REQUEST_OPTION_ROWS, [PIN_AS] = AS_ROW,
+    [PIN_UNDO] = {.name = "undo", .help = "Unpin the message. Needs a token."}};
+
+static int run_pin(const struct cli *cli, int argc, char *const *argv)
+{
+    struct write_request write;
+    int code = write_request_open(&write, cli, &pin_command, 2, argc, argv);
+    bool is_undo = write.more[PIN_UNDO - WRITE_REQUEST_OPTIONS] != NULL;
+    write.sender = write.more[PIN_AS - WRITE_REQUEST_OPTIONS];
+    if (code == 0) code = add_message(&write);
+    if (code == 0 && is_undo && write.bearer.token[0] == '\0')
+        code = cli_usage_error(cli, "pin", "--undo needs a token: use --token-file");
+    if (code == 0) code = write_request_take_sender(&write);
+    if (code == 0) {
+        write.done = is_undo ? "The message was unpinned." : "The message was pinned.";
+        json_add_bool(&write.body, "pinned", !is_undo);
+        code = write_request_send(&write, "PATCH");
+    }
+    write_request_close(&write);
+    return code;
+}
+
+const struct cli_command pin_command = {
+    .name = "pin",
+    .arguments = "ROOM NUMBER [--as NAME] [--undo]",
+    .summary = "pins a message to its room",
+    .help = "A room has up to 50 pins. 'livetea tail ROOM --pinned' prints them.\n" EXIT_WORDS,
+    .options = pin_options,
+    .options_count = sizeof pin_options / sizeof *pin_options,
+    .run = run_pin};
 
 /* ---- describe ---- */
 

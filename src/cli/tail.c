@@ -13,7 +13,17 @@
 
 enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_S = 1, LINES_DEFAULT = 50 };
 
-enum { TAIL_NODE, TAIL_FOLLOW, TAIL_LINES, TAIL_ALL, TAIL_OUTPUT, TAIL_CHANGES, TAIL_TOKEN };
+enum {
+    TAIL_NODE,
+    TAIL_FOLLOW,
+    TAIL_LINES,
+    TAIL_ALL,
+    TAIL_OUTPUT,
+    TAIL_CHANGES,
+    TAIL_THREAD,
+    TAIL_PINNED,
+    TAIL_TOKEN
+};
 static const struct option_spec tail_options[] = {
     [TAIL_NODE] = {.name = "node",
                    .letter = 'n',
@@ -32,6 +42,8 @@ static const struct option_spec tail_options[] = {
                      .help = "Text, or JSON with one object per line. Default: text."},
     [TAIL_CHANGES] = {.name = "changes",
                       .help = "Print numbers and marks, and with -f also edits and removals."},
+    [TAIL_THREAD] = {.name = "thread", .argument = "N", .help = "Only the thread of message N."},
+    [TAIL_PINNED] = {.name = "pinned", .help = "Only pinned messages."},
     [TAIL_TOKEN] = BEARER_OPTION_ROW};
 
 struct reading {
@@ -40,10 +52,23 @@ struct reading {
     uint64_t lines;  /* how many of the newest messages are still to be read */
     uint64_t before; /* they have smaller numbers than this; 0 = no limit */
     uint64_t after;  /* number of the last message that was printed */
-    bool follow, all, is_json, is_quiet;
+    uint64_t thread; /* --thread; 0 = not given */
+    bool follow, all, is_json, is_quiet, is_pinned;
     bool changes;   /* --changes */
-    bool has_marks; /* show which messages were edited or removed */
+    bool has_marks; /* show which messages were edited, removed, pinned or in a thread */
 };
+
+static int check_reading(const struct cli *cli, const struct reading *reading)
+{
+    const char *problem = NULL;
+    if (reading->room == NULL)
+        problem = "the room is missing";
+    else if (reading->is_pinned && (reading->follow || reading->thread != 0))
+        problem = "--pinned cannot be used with -f or --thread";
+    else if (reading->thread != 0 && reading->follow && reading->changes)
+        problem = "--thread cannot be used with -f --changes";
+    return problem == NULL ? 0 : cli_usage_error(cli, "tail", "%s", problem);
+}
 
 static int read_reading(const struct cli *cli, int argc, char *const *argv, struct reading *reading)
 {
@@ -54,9 +79,7 @@ static int read_reading(const struct cli *cli, int argc, char *const *argv, stru
     for (;;) {
         switch (options_next(&options, tail_options, sizeof tail_options / sizeof *tail_options,
                              &value, &errmsg)) {
-        case OPTIONS_END:
-            if (reading->room == NULL) return cli_usage_error(cli, "tail", "the room is missing");
-            return 0;
+        case OPTIONS_END: return check_reading(cli, reading);
         case OPTIONS_BAD: return cli_usage_error(cli, "tail", "%s", errmsg.text);
         case OPTIONS_WORD:
             if (reading->room != NULL)
@@ -68,6 +91,12 @@ static int read_reading(const struct cli *cli, int argc, char *const *argv, stru
         case TAIL_FOLLOW: reading->follow = true; break;
         case TAIL_ALL: reading->all = true; break;
         case TAIL_CHANGES: reading->changes = true; break;
+        case TAIL_PINNED: reading->is_pinned = true; break;
+        case TAIL_THREAD:
+            if (!slice_to_u64(slice_from(value), &reading->thread) || reading->thread == 0)
+                return cli_usage_error(cli, "tail", "--thread '%s': must be a message's number",
+                                       value);
+            break;
         case TAIL_LINES:
             if (!slice_to_u64(slice_from(value), &reading->lines) ||
                 reading->lines > API_MESSAGES_MAX) {
@@ -112,9 +141,14 @@ static void copy_reactions(struct buf *out, const struct json *reactions)
     buf_add_char(out, ']');
 }
 
+static bool has_flag(const struct json *message, const char *key)
+{
+    return json_to_bool(json_get(message, key), false);
+}
+
 static bool is_removed(const struct json *message)
 {
-    return json_to_bool(json_get(message, "removed"), false);
+    return has_flag(message, "removed");
 }
 
 static void add_json(struct buf *out, const struct json *message)
@@ -132,6 +166,10 @@ static void add_json(struct buf *out, const struct json *message)
     copy_text(out, message, "at");
     if (json_get(message, "about") != NULL) copy_number(out, message, "about");
     if (json_get(message, "reply_to") != NULL) copy_number(out, message, "reply_to");
+    if (json_get(message, "thread") != NULL) copy_number(out, message, "thread");
+    if (has_flag(message, "in_room")) json_add_bool(out, "in_room", true);
+    if (json_get(message, "replies") != NULL) copy_number(out, message, "replies");
+    if (has_flag(message, "pinned")) json_add_bool(out, "pinned", true);
     if (json_get(message, "edited_at") != NULL) copy_text(out, message, "edited_at");
     if (is_removed(message)) json_add_bool(out, "removed", true);
     copy_reactions(out, json_get(message, "reactions"));
@@ -152,9 +190,19 @@ static const char *mark_of(const struct json *message)
     return is_edit || json_get(message, "edited_at") != NULL ? " (edited)" : "";
 }
 
+static void add_marks(struct buf *out, const struct json *message, const struct reading *reading)
+{
+    unsigned long long thread = number_of(message, "thread");
+    unsigned long long replies = number_of(message, "replies");
+    buf_add(out, slice_from(mark_of(message)));
+    if (thread != 0 && reading->thread == 0) buf_printf(out, " (in thread %llu)", thread);
+    if (replies != 0) buf_printf(out, " (%llu %s)", replies, replies == 1 ? "reply" : "replies");
+    if (has_flag(message, "pinned") && !reading->is_pinned) buf_add(out, slice_of(" (pinned)"));
+}
+
 /* "TIME SENDER: TEXT". Indents all lines but the first, so that a text cannot pass for another
- * message. Programs expect just that, so only a terminal and --changes get marks for edited and
- * removed messages. --changes also puts the message's number before the sender. */
+ * message. Programs expect just that, so only a terminal and --changes get marks, such as
+ * "(edited)". --changes also puts the message's number before the sender. */
 static void add_text(struct buf *out, const struct json *message, const struct reading *reading)
 {
     struct slice text = json_slice(json_get(message, "text"));
@@ -166,7 +214,7 @@ static void add_text(struct buf *out, const struct json *message, const struct r
                    (unsigned long long)(about != 0 ? about : number_of(message, "number")));
     buf_add(out, slice_from(is_removal ? " removed by " : " "));
     text_add_plain(out, json_slice(json_get(message, "sender")));
-    if (reading->has_marks) buf_add(out, slice_from(mark_of(message)));
+    if (reading->has_marks) add_marks(out, message, reading);
     bool has_text = !is_removal && !(reading->has_marks && is_removed(message));
     if (has_text) buf_add_char(out, ':');
     for (const char *before = " "; has_text && text.len > 0; before = "\n    ") {
@@ -214,6 +262,9 @@ static int ask_messages(struct client *client, struct reading *reading, enum par
     } else {
         write_request_add_room(&path, reading->room);
         buf_add(&path, slice_of("/messages?"));
+        if (reading->thread != 0)
+            buf_printf(&path, "thread=%llu&", (unsigned long long)reading->thread);
+        if (reading->is_pinned) buf_add(&path, slice_of("pinned=true&"));
     }
     if (part == PART_NEWEST) {
         buf_printf(&path, "limit=%llu", (unsigned long long)reading->lines);
@@ -351,7 +402,7 @@ static int run_tail(const struct cli *cli, int argc, char *const *argv)
 
 const struct cli_command tail_command = {
     .name = "tail",
-    .arguments = "ROOM [-f] [--lines N] [--all] [-o text|json] [--changes]",
+    .arguments = "ROOM [-f] [--lines N] [--all] [-o text|json] [--changes] [--thread N]",
     .summary = "prints a room's messages, and with -f also new ones",
     .help = "-f --changes needs the right to read the history, which a node's own machine has.\n"
             "Exit: 0 done, 1 refused, 4 no node could be reached.",

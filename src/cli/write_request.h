@@ -1,5 +1,5 @@
-/* What `send`, `edit`, `remove`, `react` and `describe` have in common: the options, the sender or
- * its token, and a request that may be repeated with the same id. One thread.
+/* What `send`, `edit`, `remove`, `react`, `pin` and `describe` have in common: the options, the
+ * sender or its token, and a request that may be repeated with the same id. One thread.
  */
 #pragma once
 #include "chat/ids.h"
@@ -31,7 +31,7 @@ enum {
 
 enum {
     WRITE_REQUEST_WORDS_MAX = 3,
-    WRITE_REQUEST_MORE_MAX = 3,
+    WRITE_REQUEST_MORE_MAX = 5,
     WRITE_REQUEST_PATH_MAX = 4096,
     WRITE_REQUEST_INPUT_MAX = 1024 * 1024, /* bytes of standard input */
     WRITE_REQUEST_WAIT_MAX_S = 60          /* total wait of one request for the rate limit */
