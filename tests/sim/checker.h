@@ -14,6 +14,9 @@
  *               TOO_MANY: a message has too many kinds of reactions. WRONG_STATE: a node has
  *               something else than follows from R, such as a reaction that counts twice.
  *               WRONG_REFUSAL: R does not have the reason of a refusal
+ *   threads     WRONG_THREAD: a thread begins at a reply or in another room, or a node's first
+ *               message does not list exactly its standing replies, in order. WRONG_PIN: a node's
+ *               message or room has other pins than follow from R
  *   accounts    DEACTIVATED: the sender's account is deactivated or erased. FORBIDDEN: the sender
  *               has no account, lacks the role, or signs in with a replaced password.
  *               LINK_OVERUSED: somebody joins by an invitation that is used up, has ended, or gives
@@ -54,6 +57,8 @@
     X(TOO_MANY)          \
     X(WRONG_STATE)       \
     X(WRONG_REFUSAL)     \
+    X(WRONG_THREAD)      \
+    X(WRONG_PIN)         \
     X(DEACTIVATED)       \
     X(FORBIDDEN)         \
     X(LINK_OVERUSED)     \
@@ -86,6 +91,8 @@ enum checker_kind {
     REMOVES,
     REACTS,
     TAKES_BACK,
+    PINS,
+    UNPINS,
     DESCRIBES,
     ADDS_BOT,
     /* about a room, with accounts */
@@ -152,7 +159,9 @@ struct checker_line { /* of a log */
     uint64_t text;   /* hash of its text; 0: it has none, or it was erased */
     unsigned room;
     enum checker_kind kind;
-    uint64_t about; /* number of the message that it changes or answers */
+    uint64_t about;  /* number of the message that it changes or answers */
+    uint64_t thread; /* number of the first message of its thread, or of the removed reply's */
+    bool is_broadcast;
     unsigned client, emoji;
     unsigned account; /* the client whose account it changes */
     uint64_t link;    /* number of the invitation or the password that it names */
@@ -166,7 +175,17 @@ struct checker_line { /* of a log */
      * store has erased it. An invitation has checker_invitation, a session 1, and both have 0 after
      * their end. Other lines about a person have checker_person. */
     uint64_t state;
+    uint64_t replies; /* the same for a message: checker_replies of those that it lists */
+    unsigned pins;    /* CHECKER_PINNED if the message is marked, and its room lists it */
 };
+
+enum { CHECKER_MARKED = 1, CHECKER_LISTED = 2, CHECKER_PINNED = 3 };
+
+/* Adds a reply to the hash of those before it. The order counts. */
+static inline uint64_t checker_replies(uint64_t before, uint64_t number, unsigned client)
+{
+    return (before + number + ((uint64_t)client << 32)) * UINT64_C(0x100000001b3);
+}
 
 static const uint64_t checker_removed = 1;
 

@@ -11,6 +11,10 @@ struct message { /* or a description or a room's name; other events have an unus
     uint64_t *reactions; /* checker_reaction of each, in any order */
     unsigned reactions_count, people[CHECKER_EMOJIS];
     uint32_t missed; /* bits: emojis that it did not have at a time when it was full */
+    uint64_t replies;
+    bool is_pinned;
+    bool was_closed;   /* at some time it was removed and had no replies */
+    unsigned standing; /* replies */
 };
 
 static void react(struct message *message, const struct checker_line *line)
@@ -47,13 +51,50 @@ static unsigned count_kinds(struct message *message)
     return count;
 }
 
+static const struct checker_line *message_at(const struct checker_line *lines, size_t count,
+                                             uint64_t number, unsigned room)
+{
+    if (number == 0 || number > count) return NULL;
+    const struct checker_line *line = &lines[number - 1];
+    return line->kind == SAYS && line->room == room ? line : NULL;
+}
+
 /* Returns the message that the line is about, or NULL. */
 static const struct checker_line *target_of(const struct checker_line *lines, size_t count,
                                             const struct checker_line *line)
 {
-    if (line->about == 0 || line->about > count) return NULL;
-    const struct checker_line *target = &lines[line->about - 1];
-    return target->kind == SAYS && target->room == line->room ? target : NULL;
+    return message_at(lines, count, line->about, line->room);
+}
+
+/* Returns the first message of the line's thread, or NULL. */
+static const struct checker_line *first_of(const struct checker_line *lines, size_t count,
+                                           const struct checker_line *line)
+{
+    const struct checker_line *named = message_at(lines, count, line->thread, line->room);
+    return named == NULL || named->thread == 0
+               ? named
+               : message_at(lines, count, named->thread, line->room);
+}
+
+static void note_closed(struct message *message)
+{
+    message->was_closed |= message->state == checker_removed && message->standing == 0;
+}
+
+/* Takes a reply, or the removal of one. */
+static void follow_thread(struct checker *checker, struct message *messages,
+                          const struct checker_line *lines, const struct checker_line *line)
+{
+    const struct checker_line *first = first_of(lines, line->number - 1, line);
+    if (first == NULL || first->number != line->thread) {
+        checker_found(checker, CHECKER_WRONG_THREAD, "%" PRIu64 " is in the thread of %" PRIu64,
+                      line->number, line->thread);
+    } else if (line->kind == SAYS) {
+        messages[line->thread].standing++;
+    } else {
+        messages[line->thread].standing--;
+        note_closed(&messages[line->thread]);
+    }
 }
 
 static bool needs_author(const struct checker_line *line)
@@ -83,6 +124,9 @@ static void change(struct checker *checker, struct message *messages,
             message->state += message->reactions[i];
     }
     if (line->kind == REMOVES) message->state = checker_removed;
+    if (line->kind == PINS || line->kind == UNPINS || line->kind == REMOVES)
+        message->is_pinned = line->kind == PINS;
+    note_closed(message);
     if (line->kind == REACTS || line->kind == TAKES_BACK) react(message, line);
     if (count_kinds(message) > CHECKER_EMOJIS_MAX)
         checker_found(checker, CHECKER_TOO_MANY, "%" PRIu64 " on %" PRIu64, line->number,
@@ -103,9 +147,15 @@ struct message *changes_replay(struct checker *checker, const struct checker_lin
         if (line->kind == DESCRIBES) described[line->room % ROOMS_MAX] = line->text;
         if (line->kind == RENAMES) named[line->room % ROOMS_MAX] = line;
         if (line->about != 0) change(checker, messages, lines, line);
+        if (line->thread != 0) follow_thread(checker, messages, lines, line);
     }
     for (size_t i = 0; i < count; i++) {
         const struct checker_line *line = &lines[i], *name = named[line->room % ROOMS_MAX];
+        if (line->kind == SAYS && line->thread != 0 && line->thread <= i &&
+            messages[i + 1].state != checker_removed) {
+            uint64_t *replies = &messages[line->thread].replies;
+            *replies = checker_replies(*replies, line->number, line->client);
+        }
         if (line->kind == DESCRIBES) messages[i + 1].state = described[line->room % ROOMS_MAX];
         if (line->kind != RENAMES || name == NULL) continue;
         bool is_erased = is_private_room(line->room) && line != name;
@@ -124,10 +174,19 @@ void changes_free(struct message *messages, size_t count)
 void changes_compare(struct checker *checker, const struct message *messages, unsigned node,
                      const struct checker_line *lines, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
-        if (!is_about_person(lines[i].kind) && lines[i].state != messages[i + 1].state)
+    for (size_t i = 0; i < count; i++) {
+        const struct checker_line *line = &lines[i];
+        const struct message *message = &messages[i + 1];
+        if (!is_about_person(line->kind) && line->state != message->state)
             checker_found(checker, CHECKER_WRONG_STATE, "node %u has another state of %" PRIu64,
-                          node, lines[i].number);
+                          node, line->number);
+        if (line->replies != message->replies)
+            checker_found(checker, CHECKER_WRONG_THREAD, "node %u has other replies to %" PRIu64,
+                          node, line->number);
+        if (line->pins != (message->is_pinned ? CHECKER_PINNED : 0u))
+            checker_found(checker, CHECKER_WRONG_PIN, "node %u has the pin of %" PRIu64 " as %u",
+                          node, line->number, line->pins);
+    }
 }
 
 void changes_judge(struct checker *checker, const struct message *messages,
@@ -136,7 +195,10 @@ void changes_judge(struct checker *checker, const struct message *messages,
 {
     const struct checker_line *target = target_of(lines, count, command);
     bool is_right = reason == CHECKER_NO_MESSAGE;
-    if (target != NULL) {
+    const struct checker_line *first = first_of(lines, count, command);
+    if (first != NULL) {
+        is_right = reason == CHECKER_REMOVED && messages[first->number].was_closed;
+    } else if (target != NULL) {
         const struct message *message = &messages[command->about];
         is_right = (reason == CHECKER_REMOVED && message->state == checker_removed) ||
                    (reason == CHECKER_NOT_YOURS && needs_author(command) &&

@@ -1,5 +1,5 @@
-/* What the history makes of each message: edits, removals, reactions and descriptions of rooms. A
- * second, simple implementation of the chat's rules, for the checker. */
+/* What the history makes of each message: edits, removals, reactions, threads and pins, and the
+ * descriptions of rooms. A second, simple implementation of the chat's rules, for the checker. */
 #pragma once
 #include "checker.h"
 

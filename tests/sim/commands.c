@@ -49,16 +49,19 @@ static int search(struct taken *taken, struct command_response *response)
     command->unseen_up_to = 0;
     if (event_reader_begin(computer->reader, &meta) != 0)
         return command_is_plain(command) ? ERR_NOT_FOUND : ERR_BUSY;
+    about_find_thread(computer->reader, command);
+    uint64_t named = command->about > command->thread ? command->about : command->thread;
+    uint32_t format = command->thread != 0 || command->kind == EVENT_MESSAGE_PINNED ? 3 : 2;
     int rv = event_reader_command(computer->reader, &command->id, &number);
     if (rv == ERR_NOT_FOUND) command->unseen_up_to = meta.number;
     if (rv == 0) rv = event_reader_get(computer->reader, number, &event, NULL);
     if (rv == 0) {
         rejection = is_same(&event, command) ? CHAT_ACCEPTED : CHAT_ID_USED;
-    } else if (computer->dir.format < 2 && !command_is_plain(command)) {
+    } else if (computer->dir.format < format && !command_is_plain(command)) {
         rejection = CHAT_NOT_YET;
-    } else if (command->about > meta.number ||
-               (command->about != 0 && about_check(computer->reader, &principal, command,
-                                                   &taken->text, &rejection) != 0)) {
+    } else if (named > meta.number ||
+               (named != 0 && about_check(computer->reader, &principal, command, &taken->text,
+                                          &rejection) != 0)) {
         rv = ERR_BUSY;
     }
     event_reader_end(computer->reader);

@@ -24,6 +24,7 @@ const enum event_kind deed_kinds[CHECKER_KINDS] = {
     [SAYS] = EVENT_MESSAGE_SENT,           [EDITS] = EVENT_MESSAGE_EDITED,
     [REMOVES] = EVENT_MESSAGE_REMOVED,     [REACTS] = EVENT_REACTION_CHANGED,
     [TAKES_BACK] = EVENT_REACTION_CHANGED, [DESCRIBES] = EVENT_ROOM_DESCRIBED,
+    [PINS] = EVENT_MESSAGE_PINNED,         [UNPINS] = EVENT_MESSAGE_PINNED,
     [ADDS_BOT] = EVENT_ACCOUNT_CREATED,    [CREATES] = EVENT_ROOM_CREATED,
     [RENAMES] = EVENT_ROOM_RENAMED,        [ARCHIVES] = EVENT_ROOM_ARCHIVED,
     [ADDS_MEMBERS] = EVENT_MEMBERS_ADDED,  [REMOVES_MEMBER] = EVENT_MEMBER_REMOVED,
@@ -83,8 +84,11 @@ static uint64_t read_people(struct slice body)
 
 struct checker_line users_line(const struct event *event)
 {
-    struct checker_line line = {
-        .number = event->number, .kind = kind_of(event), .about = event->about};
+    struct checker_line line = {.number = event->number,
+                                .kind = kind_of(event),
+                                .about = event->about,
+                                .thread = event->thread,
+                                .is_broadcast = event->is_broadcast};
     if (is_about_person(line.kind)) read_body(&line, event);
     if (names_people(line.kind)) line.people = read_people(event->body);
     bool has_text =
@@ -92,6 +96,7 @@ struct checker_line users_line(const struct event *event)
     if (has_text && !event->is_erased) line.text = hash_text(event->body);
     if (line.kind == REACTS) line.emoji = emoji_of(event->body);
     if (line.kind == REACTS && event->body.at[0] == '-') line.kind = TAKES_BACK;
+    if (line.kind == PINS && !slice_is(event->body, "yes")) line.kind = UNPINS;
     line.room = event->room.len == 0 ? event->account.bytes[0] % ROOMS : rooms_number(event->room);
     memcpy(&line.client, event->sender_id.bytes, sizeof line.client);
     memcpy(&line.id, event->id.bytes, sizeof line.id);
@@ -117,13 +122,33 @@ static uint64_t state_of(const struct event *message)
     return state;
 }
 
+static void add_thread(struct checker_line *line, const struct chat_room *room,
+                       const struct event *message)
+{
+    struct changes changes;
+    struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+    if (!changes_read(&changes, message->changes)) return;
+    line->pins = (changes.is_pinned ? CHECKER_MARKED : 0u) |
+                 (room_state_has_pin(&state, message->number) ? CHECKER_LISTED : 0u);
+    for (uint32_t i = 0; i < changes.replies_count; i++) {
+        struct thread_reply reply = changes_reply(&changes, i);
+        line->replies =
+            checker_replies(line->replies, reply.number, client_of_id(&reply.sender_id));
+    }
+}
+
 /* The domain thread keeps the changes of each room's last message, too. */
 static bool is_same_in_chat(const struct chat_room *room, const struct event *message)
 {
-    struct slice kept = {NULL, 0};
+    struct slice kept = shared_slice_or_empty(room->last_changes);
+    struct changes of_chat, of_store;
     if (room->last_number != message->number || room->last == NULL) return true;
-    if (room->last_changes != NULL) kept = shared_slice(room->last_changes);
-    return slice_equal(kept, message->changes);
+    if (!is_only_in_thread(message)) return slice_equal(kept, message->changes);
+    /* Only the store's value has a flag for that. */
+    struct event in_chat = *message;
+    in_chat.changes = kept;
+    return changes_read(&of_chat, kept) && changes_read(&of_store, message->changes) &&
+           of_chat.is_pinned == of_store.is_pinned && state_of(&in_chat) == state_of(message);
 }
 
 static uint64_t account_state(const struct chat *chat, const struct event *event)
@@ -162,8 +187,8 @@ void users_add_states(const struct chat *chat, struct event_reader *reader,
             lines[i].state = accounts_find(chat->accounts, &event.account) != NULL;
         if (is_about_person(lines[i].kind)) lines[i].state = account_state(chat, &event);
         if (lines[i].kind != SAYS) continue;
-        if (event_reader_message(reader, lines[i].number, &event, NULL) == 0 &&
-            is_same_in_chat(room, &event))
-            lines[i].state = state_of(&event);
+        if (event_reader_message(reader, lines[i].number, &event, NULL) != 0) continue;
+        if (is_same_in_chat(room, &event)) lines[i].state = state_of(&event);
+        add_thread(&lines[i], room, &event);
     }
 }

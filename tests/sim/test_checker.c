@@ -256,6 +256,15 @@ static void changes_follow_the_rules(void **state)
     expect_changes(good, 8, states, CHECKER_WRONG_STATE);
 }
 
+static void threads_and_pins_that_a_node_lacks(void **state)
+{
+    const struct checker_line reply = {.kind = SAYS, .room = ROOM, .thread = 1, .client = OTHER};
+    const struct checker_line pins[] = {about(1, PINS, OTHER), about(1, UNPINS, CLIENT)};
+    expect_changes(&reply, 1, NULL, CHECKER_WRONG_THREAD);
+    expect_changes(pins, 1, NULL, CHECKER_WRONG_PIN);
+    expect_changes(pins, 2, NULL, CHECKER_ERRORS);
+}
+
 static void changes_against_the_rules(void **state)
 {
     struct checker_line many[CHECKER_EMOJIS_MAX + 1];
@@ -412,6 +421,7 @@ int main(void)
         cmocka_unit_test(accounts_against_the_rules),
         cmocka_unit_test(only_members_write_and_read),
         PROMISE("P10", no_recovery),
+        cmocka_unit_test(threads_and_pins_that_a_node_lacks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -101,6 +101,8 @@ static void write_text(const struct deed *deed, char *out, size_t size)
                  (char)(0x80 + deed->emoji));
     else
         snprintf(out, size, "c%u-%u", client_of(deed->id), sequence_of(deed->id));
+    if (deed->kind == PINS || deed->kind == UNPINS)
+        snprintf(out, size, "%s", deed->kind == PINS ? "yes" : "no");
     if (deed->kind == REMOVES) out[0] = '\0';
     if (deed->kind == ADDS_BOT) snprintf(out, size, "bot 1 bot-%u-%u", deed->room, deed->emoji);
 }
@@ -124,7 +126,9 @@ static void on_arrived(struct process_event *event, bool is_dropped)
                               .room = rooms_key(deed->room),
                               .sender = slice_from(sender),
                               .text = slice_from(text),
-                              .about = deed->about};
+                              .about = deed->about,
+                              .thread = deed->thread,
+                              .is_broadcast = deed->is_broadcast};
     if (deed->kind == ADDS_BOT) { /* it gets no token, so it can be added again */
         command.room = slice_of("");
         command.account = (struct sender_id){{(uint8_t)deed->room, (uint8_t)deed->emoji, [15] = 1}};
@@ -249,10 +253,12 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
     static const struct {
         unsigned up_to; /* percent */
         enum checker_kind kind;
-        bool is_reply;
-    } shares[] = {{50, SAYS, false},      {60, SAYS, true},      {70, EDITS, false},
-                  {78, REMOVES, false},   {91, REACTS, false},   {96, TAKES_BACK, false},
-                  {99, DESCRIBES, false}, {100, ADDS_BOT, false}};
+        bool is_reply, is_in_thread;
+    } shares[] = {
+        {36, SAYS, false, false},       {43, SAYS, true, false},      {58, SAYS, false, true},
+        {66, EDITS, false, false},      {76, REMOVES, false, false},  {86, REACTS, false, false},
+        {90, TAKES_BACK, false, false}, {94, PINS, false, false},     {96, UNPINS, false, false},
+        {99, DESCRIBES, false, false},  {100, ADDS_BOT, false, false}};
     const struct users *users = client->users;
     struct schedule *schedule = &users->simulation->schedule;
     struct deed deed = {.id = id, .room = client->room};
@@ -272,6 +278,10 @@ static struct deed choose_deed(const struct client *client, uint64_t id)
     if ((deed.kind != SAYS && deed.kind != DESCRIBES && deed.kind != ADDS_BOT) ||
         shares[place].is_reply)
         deed.about = choose_message(users, client, deed.room, is_own);
+    if (shares[place].is_in_thread) {
+        deed.thread = choose_message(users, client, deed.room, false);
+        deed.is_broadcast = draw_chance(schedule, 25);
+    }
     return deed;
 }
 
@@ -385,6 +395,7 @@ static void denied(const struct users *users, const struct deed *deed, enum chec
                                       .room = deed->room,
                                       .kind = deed->kind,
                                       .about = deed->about,
+                                      .thread = deed->thread,
                                       .client = client_of(deed->id),
                                       .emoji = deed->emoji};
     checker_denied(users->simulation->checker, reason, &line);

@@ -11,7 +11,8 @@ struct deed { /* what a command does */
     uint64_t id;
     enum checker_kind kind;
     unsigned room, emoji;
-    uint64_t about;
+    uint64_t about, thread;
+    bool is_broadcast;
     bool has_account;                /* the client sends it without a name */
     bool is_by_operator;             /* the client sends it with the operator's id */
     unsigned account, inviter, uses; /* see struct checker_line for these */
