@@ -45,7 +45,6 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     if (event->is_broadcast) json_add_bool(out, "in_room", true);
     if (is_account_kind(event->kind))
         add_hex(out, "account", &event->account, sizeof event->account);
-    if (event->is_v3) json_add_u64(out, "v", 3);
 }
 
 void event_json_add(struct buf *out, const struct event *message, const struct accounts *accounts)
@@ -60,15 +59,16 @@ void event_json_add(struct buf *out, const struct event *message, const struct a
 void event_json_add_line(struct buf *out, const struct event *event,
                          const struct accounts *accounts)
 {
-    if (event->is_erased || is_secret_kind(event->kind)) {
+    bool has_body = !event->is_erased && !is_secret_kind(event->kind);
+    add_members(out, event, has_body ? event->body : slice_of(""), accounts);
+    if (event->is_v3) json_add_u64(out, "v", 3);
+    if (!has_body) {
         struct digest hash;
         event_body_hash(&hash, event);
-        add_members(out, event, slice_of(""), accounts);
         json_add_bool(out, "removed", true);
         add_hex(out, "hash", hash.bytes, sizeof hash.bytes);
-    } else {
-        add_members(out, event, event->body, accounts);
-        if (event->salt.is_set) add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
+    } else if (event->salt.is_set) {
+        add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
     }
     add_hex(out, "digest", event->digest.bytes, sizeof event->digest.bytes);
     buf_add(out, slice_of("}\n"));

@@ -32,6 +32,8 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_MESSAGE_REMOVED, KNOWN, ""},
                  {EVENT_REACTION_CHANGED, ANYBODY, "+\u2764"},
                  {EVENT_REACTION_CHANGED, KNOWN, "-\u2764"},
+                 {EVENT_MESSAGE_PINNED, ANYBODY, "yes"},
+                 {EVENT_MESSAGE_PINNED, KNOWN, "no"},
                  {EVENT_ROOM_DESCRIBED, ANYBODY, ""},
                  {EVENT_REACTION_REMOVED, OPERATOR, ""},
                  {EVENT_DESCRIPTION_REMOVED, OPERATOR, ""},
