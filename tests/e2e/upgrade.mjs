@@ -120,6 +120,10 @@ describe('what format 3 added', () => {
     const { description, messages } = await mustAskRoom(node, 'GET', 'ops/messages');
     assert.equal(description, 'What the machines say');
     assert.deepEqual(messages[0].reactions, [{ emoji: '👍', count: 1 }]);
+    const selected = async query => (await mustAskRoom(node, 'GET', `ops/messages?${query}`)).messages;
+    const [first, ...replies] = await selected(`thread=${messages[0].number}`);
+    assert.deepEqual(replies.map(({ text, in_room }) => [text, in_room]), [['in the thread', undefined], ['in the room, too', true]]);
+    assert.deepEqual((await selected('pinned=true')).map(({ number }) => number), [first.number]);
     assert.deepEqual((await node.admin('GET', 'programs')).value.programs.map(({ name }) => name), ['deploy']);
     const edit = async token => (await askRoom(node, 'PATCH', `ops/messages/${messages[0].number}`, { token, body: { text: 'edited' } })).status;
     assert.deepEqual([await edit(tokens.deploy), await edit(tokens.retired)], [hasTokens ? 200 : 401, 401]);
@@ -261,6 +265,12 @@ describe('a rolling upgrade under load', needsOld, () => {
     await allWrite();
     assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT], 'finish-upgrade waits for all members');
     await change(one, undefined);
+  });
+
+  test('threads and pins wait for finish-upgrade', limit, async () => {
+    const asked = [await askRoom(one, 'POST', 'ops/messages', { token, body: { text: 'a reply', thread: posted[0] } }),
+      await askRoom(one, 'PATCH', `ops/messages/${posted[0]}`, { token, body: { pinned: true } })];
+    assert.deepEqual(asked.map(({ status, value }) => [status, value.error]), [[409, 'not_yet'], [409, 'not_yet']]);
   });
 
   test('P1 P3: after finish-upgrade the old token works, and nothing is lost', limit, async () => {

@@ -98,6 +98,7 @@ static void read_post(const struct json *body, enum event_kind kind)
         return;
     }
     FUZZ_HOLDS(text_valid(post.sender) && text_valid(post.text) && text_valid(post.id));
+    FUZZ_HOLDS(post.thread != 0 || !post.is_in_room);
     FUZZ_HOLDS(post.has_id || post.id.len == 0);
 }
 

@@ -45,6 +45,7 @@ static void read_command(struct slice bytes)
         FUZZ_HOLDS(command_decode(&again, &rest, &errmsg) == 0 && rest.len == 0);
         FUZZ_HOLDS(slice_equal(again.text, command.text) && again.address == command.address);
         FUZZ_HOLDS(command_id_equal(&again.id, &command.id));
+        FUZZ_HOLDS(again.thread == command.thread && again.is_broadcast == command.is_broadcast);
         buf_close(&out);
     }
 }
@@ -64,6 +65,8 @@ static void read_event(struct slice bytes)
     FUZZ_HOLDS(slice_equal(again.body, event.body) && slice_equal(again.room, event.room));
     FUZZ_HOLDS(slice_equal(again.sender, event.sender));
     FUZZ_HOLDS(again.salt.is_set == event.salt.is_set && again.is_erased == event.is_erased);
+    FUZZ_HOLDS(again.thread == event.thread && again.is_broadcast == event.is_broadcast);
+    FUZZ_HOLDS(event.thread == 0 ? !event.is_broadcast : event.thread < event.number);
     FUZZ_HOLDS(!event.is_erased || event.body.len == 0);
     shared_unref(encoded);
 }

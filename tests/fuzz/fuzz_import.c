@@ -34,11 +34,17 @@ static struct slice digest_of(struct chat *chat, struct slice line, char text[33
     if (is_event) {
         command.room = said.room;
         command.sender = said.sender;
-        command.text = message_text(&said);
+        command.kind = said.kind;
+        command.about = said.about;
+        command.about_seq = said.about == 0 ? 0 : said.seq;
+        command.text = said.body;
         command.sender_id = said.sender_id;
         command.id = said.id;
         command.at_ms = said.at_ms;
         command.salt = said.salt;
+        command.thread = said.thread;
+        command.is_broadcast = said.is_broadcast;
+        command.is_v3 = said.is_v3 || event_kinds[said.kind].format >= 3;
         is_event = said.at_ms >= chat->at_ms &&
                    chat_apply(chat, &command, said.index, &event) == CHAT_APPLIED;
     }
