@@ -1,5 +1,5 @@
-/* Sends the commands of API clients: messages, edits, removals, reactions, pins and descriptions
- * of rooms. Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the
+/* Sends the commands of API clients: messages, edits, removals, reactions, pins and descriptions of
+ * rooms. Answers {"number","index","at"} after the commit, with 201 for a message and 200 for the
  * others.
  *
  * The response is final (2xx, 404, 409, 410, 422), or nothing was done (400, 401, 403, 415, 429,

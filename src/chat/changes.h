@@ -1,13 +1,13 @@
-/* What became of a message after it was sent: edits, its removal, reactions, a pin, and the replies in its thread.
+/* What became of a message after it was sent: edits, its removal, reactions, a pin and replies.
  *
- * Each event that changes a message has the message's number in `about`, or in `thread`. Applied in order, these
- * events give the message's changes, a value that the event store, the domain thread and the web
- * threads keep next to the message. Somebody who reacts twice counts once. If the last events are
- * applied a second time, the value stays the same.
+ * Each event that changes a message has the message's number in `about`, or in `thread`. Applied in
+ * order, these events give the message's changes, a value that the event store, the domain thread
+ * and the web threads keep next to the message. Somebody who reacts twice counts once. If the last
+ * events are applied a second time, the value stays the same.
  *
- * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread) | time of the last edit i64
- * | edits u16, their numbers u64 each | length of the newest text u32, text | reactions u8, each:
- * length of the emoji u8, emoji, people u16, their sender ids 16 bytes each
+ * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread)
+ * | time of the last edit i64 | edits u16, their numbers u64 each | length of the newest text u32,
+ * text | reactions u8, each: length of the emoji u8, emoji, people u16, their sender ids 16 each
  * | only if there are any: replies u16, each: its number u64, its sender id 16. Pure.
  */
 #pragma once
@@ -83,7 +83,7 @@ struct shared *changes_apply(struct slice before, const struct event *event);
 /* The same for the first message of event->thread, which gains or loses a reply. */
 struct shared *changes_apply_to_thread(struct slice before, const struct event *event);
 
-/* Adds the members of the API: "replies", and "removed" or "pinned", "edited_at" and "reactions". */
+/* Adds the members of the API: "replies", "pinned", "removed", "edited_at" and "reactions". */
 void changes_add_json(struct buf *out, const struct changes *changes);
 
 /* The text that a message shows now. */

@@ -19,8 +19,9 @@
  * WINDOW_EVENTS events. If events between the two were searched by neither, all nodes get
  * CHAT_SEARCH_AGAIN, and the first node searches again.
  *
- * A message can take a limited number of edits, reactions and replies. The first node counts them up to
- * `unseen_up_to`. If later ones may have used up the rest, the result is CHAT_SEARCH_AGAIN, too.
+ * A message can take a limited number of edits, reactions and replies. The first node counts them
+ * up to `unseen_up_to`. If later ones may have used up the rest, the result is CHAT_SEARCH_AGAIN,
+ * too.
  *
  * The rate limit is a token bucket for each sender. An anonymous API client can use any name, so
  * its name counts separately for each IP address. A bot has a higher limit for each room. An

@@ -54,8 +54,8 @@ struct command {
     uint64_t about_seq;    /* the seq of that message */
     uint64_t thread;       /* see struct event. The first node has checked that message, too */
     bool is_broadcast;
-    /* The command only counts if the message, or a reply's thread, has fewer changes than this after unseen_up_to.
-     * 0 = any number. */
+    /* The command only counts if the message, or a reply's thread, has fewer changes than this
+     * after unseen_up_to. 0 = any number. */
     uint64_t changes_left;
     int64_t at_ms;    /* the leader's wall clock when it accepted the command; 0 before */
     bool retried;     /* it may be in the log already; then the rate limit has a reserve */

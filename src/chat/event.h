@@ -92,7 +92,7 @@ static inline bool is_message(const struct event *event)
 }
 
 /* A reply in a thread is a message of its room, with the next seq. So programs that know no threads
- * get it like any other. But the room's page leaves it out, and it does not make the room unread. */
+ * get it like any other. But the room's page leaves it out, and it does not count as unread. */
 static inline bool is_only_in_thread(const struct event *message)
 {
     return message->thread != 0 && !message->is_broadcast;

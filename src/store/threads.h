@@ -1,4 +1,4 @@
-/* Reads the messages of a thread, or a room's pinned ones, for somebody who may read the room.
+/* Reads the messages of a thread, or a room's pinned ones. The caller may read the room.
  *
  * Call these between event_reader_begin and event_reader_end, on any thread. They return 0 or an
  * error of the reader.

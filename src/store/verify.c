@@ -153,7 +153,7 @@ static int check_removed(struct verify *verify, const struct event *event)
                                "its digest is not the one that it had when it was removed");
 }
 
-/* The first message of a thread lists a reply until that is removed, or the first message is gone. */
+/* A first message lists each reply until that is removed, or the first message is gone. */
 static int check_listed(struct verify *verify, const struct event *reply, bool is_removed)
 {
     const struct event_walk *walk = &verify->walk;
