@@ -81,6 +81,17 @@ test('a room that is open in memory counts replies, too', limit, async () => {
   assert.deepEqual(await counts(), [undefined, undefined]);
 });
 
+test('a purge takes replies out of their threads, and ends pins', limit, async () => {
+  const first = await say('purged', 'first');
+  const { number } = await mustAskRoom(node, 'POST', 'purged/messages', { body: { sender: 'spammer', text: 'spam', thread: first } });
+  const kept = await say('purged', 'a reply', { thread: first });
+  await pin('purged', number);
+  await cluster.level();
+  await outputOf(cluster.cli(['purge', 'spammer', '--yes']));
+  await until('the pin has ended', async () => (await list('purged', 'pinned=true')).length === 0);
+  assert.deepEqual(await numbers('purged', `thread=${first}`), [first, kept]);
+});
+
 test('a long poll of a thread ends only with a reply', limit, async () => {
   const first = await say('polls', 'first');
   const waiting = list('polls', `thread=${first}&after=${first}&wait=20s`, cluster.nodes[1]);
