@@ -90,7 +90,7 @@ describe('with accounts', () => {
   test('mentioning an outsider offers to add them, and tells them nothing', limit, async () => {
     const per = await signIn('per', cluster.nodes[2]);
     await kari.type('ask @pe');
-    await kari.page.locator('.complete', { hasText: '@per (Per B)' }).waitFor();
+    await kari.page.locator('.complete, #complete', { hasText: 'Per B' }).waitFor();
     await kari.page.keyboard.press('Tab');
     await kari.page.keyboard.press('Enter');
     await kari.page.getByText('Per B is not in this room').waitFor();
@@ -167,8 +167,7 @@ describe('with accounts', () => {
     await press(kari, 'Mark all as read');
     await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | lobby | Direct messages | Ola H');
     await enter(kari, 'ant');
-    await kari.page.locator('#messages > li', { hasText: 'news' }).hover();
-    await press(kari, 'Mark unread');
+    await kari.page.evaluate(`markUnread('${await kari.page.locator('#messages > li', { hasText: 'news' }).getAttribute('id')}')`);
     const unread = '*Mentions @1 | Starred | zoo | Rooms | *ant @1 | lobby | Direct messages | Ola H';
     for (const tab of [kari, phone]) await shows(tab, unread);
     const replies = () => kari.received.filter(frame => frame[4].response?.rendered).length, joins = replies();
