@@ -12,6 +12,9 @@ static enum chat_rejection judge(const struct principal *principal, const struct
     struct changes changes;
     if (!slice_equal(message->room, command->room)) return CHAT_NO_MESSAGE;
     command->about_seq = message->seq;
+    /* A backup may have ended before the removal that takes an erased message's pin. */
+    if (command->kind == EVENT_MESSAGE_PINNED && slice_is(command->text, "no"))
+        return CHAT_ACCEPTED;
     if (!changes_read(&changes, message->changes) || changes.is_removed) return CHAT_REMOVED;
     if (!may_change_message(principal, command, message)) return CHAT_NOT_YOURS;
     if (command->kind == EVENT_REACTION_REMOVED)

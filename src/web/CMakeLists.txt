@@ -1,7 +1,7 @@
 # The built-in files are made by livetea_embed (src/tools) from assets/ and from npm packages.
 set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
 
-# The classes, the connection, and then the scripts that use both, in the order of their hooks.
+# The classes, the connection, and then the scripts that use both.
 file(GLOB CLASSES CONFIGURE_DEPENDS ${ASSETS}/*.js)
 list(FILTER CLASSES EXCLUDE REGEX "/(account|app|start|setup_[a-z]+)\\.js$")
 set(SCRIPTS app setup_reading setup_messages setup_shell setup_choosers start)

@@ -145,7 +145,8 @@ function bodiesOf(where, who) {
 
 /* Sends every route's requests with these methods. Resolves to the findings. */
 async function walkRoutes(who, methods) {
-  const queries = ['', '?q=needle', '?q=TITLE', '?q=needle+in:KEY', '?q=needle+in:TITLE', '?q=needle&in=KEY', '?kinds=all', '?kinds=all&room=KEY', '?after=0', '?before=999'];
+  const queries = ['', '?q=needle', '?q=TITLE', '?q=needle+in:KEY', '?q=needle+in:TITLE', '?q=needle&in=KEY', '?kinds=all', '?kinds=all&room=KEY', '?after=0', '?before=999',
+    '?thread=NUMBER', '?pinned=true'];
   const findings = [];
   for (const { method, pattern } of routes.filter(route => methods.includes(route.method))) {
     const isForm = method !== 'GET' && !pattern.startsWith('/api/');

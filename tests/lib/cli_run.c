@@ -23,10 +23,11 @@ void run_with(struct run *run, const struct fake_answer *responses, size_t answe
               const char *const *words)
 {
     static const struct cli_command *const commands[] = {
-        &members_command,        &transfer_command, &drain_command,  &backup_command,
-        &finish_upgrade_command, &bots_command,     &send_command,   &status_command,
-        &tail_command,           &edit_command,     &remove_command, &react_command,
-        &describe_command};
+        &members_command, &transfer_command,       &drain_command,
+        &backup_command,  &finish_upgrade_command, &bots_command,
+        &send_command,    &status_command,         &tail_command,
+        &edit_command,    &remove_command,         &react_command,
+        &pin_command,     &describe_command};
     char place[64];
     char *argv[16] = {NULL}, user[] = "USER=kari", *environment[] = {place, user, NULL};
     int argc = 0;

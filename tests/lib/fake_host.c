@@ -102,8 +102,7 @@ static void host_say(void *owner, const struct channel *channel, struct saying *
 static void host_history(void *owner, struct live *live, const struct live_ref *ref,
                          struct live_history wanted)
 {
-    (void)ahead;
-    add_request(owner, REQUEST_HISTORY, live, ref)->number = number;
+    add_request(owner, REQUEST_HISTORY, live, ref)->number = wanted.number;
 }
 
 static bool host_source(void *owner, const struct room_access *room, uint64_t number,

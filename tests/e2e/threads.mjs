@@ -1,0 +1,279 @@
+// Threads and pins in the browser. threads_api.mjs tests them for programs.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { Browser } from '../lib/browser.mjs';
+import { Cluster } from '../lib/cluster.mjs';
+import { addPerson, Guest, must, operate, password, startTeam } from '../lib/team.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(60_000) };
+const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
+let browser;
+
+before(async () => { browser = await Browser.start(); }, limit);
+after(() => browser?.stop(), limit);
+
+const equals = (what, read, wanted) => until(`${what} is ${JSON.stringify(wanted)}`, async () => {
+  const is = JSON.stringify(await read());
+  if (is === JSON.stringify(wanted)) return true;
+  throw new Error(`it is ${is}`);
+});
+const beside = tab => tab.page.evaluate('[...document.querySelectorAll("#replies > li")].map(Lines.text)');
+const inRoom = tab => tab.page.evaluate('[...document.querySelectorAll("#messages > li")].map(Lines.text)');
+const patch = (tab, path) => tab.page.evaluate(to => window.liveSocket.js().patch(to), path);
+const badge = (tab, link) => tab.page.locator(`.side ${link} .badge`).evaluate(element =>
+  (getComputedStyle(element).display === 'none' ? 0 : Number(getComputedStyle(element, '::before').content.replace(/\D/g, ''))));
+const isMarkedNew = (tab, number) => tab.page.locator(`#m-${number} .thread b`).evaluate(link => getComputedStyle(link, '::after').display !== 'none');
+const isInSight = (tab, selector) => tab.page.locator(selector).evaluate(line => {
+  const { left, top, height } = line.getBoundingClientRect();
+  return line.contains(document.elementFromPoint(left + 30, top + height / 2));
+});
+const setFocus = (tab, hasFocus) => tab.page.evaluate(has => {
+  document.hasFocus = () => has;
+  dispatchEvent(new Event(has ? 'focus' : 'blur'));
+}, hasFocus);
+
+async function act(tab, line, name, item) {
+  await tab.page.mouse.move(0, 0);
+  await tab.page.locator(line).hover();
+  await tab.page.getByRole('toolbar').getByRole('button', { name }).click();
+  if (item) await tab.page.getByRole('menuitem', { name: item, exact: true }).click();
+}
+
+/* Calls `post` 20 at a time. Resolves to the numbers in order. */
+async function many(count, post) {
+  const numbers = [];
+  while (numbers.length < count) {
+    const some = Array.from({ length: Math.min(20, count - numbers.length) }, (_, i) => post(numbers.length + i));
+    numbers.push(...await Promise.all(some));
+  }
+  return numbers.sort((a, b) => a - b);
+}
+
+describe('in an open cluster', () => {
+  let cluster, one, two, three;
+  const post = async (room, text, more = {}) => (await must(one, `POST /api/rooms/${room}/messages`, null, { sender: 'Maja', text, ...more })).number;
+
+  before(async () => {
+    cluster = await Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] });
+    [one, two, three] = cluster.nodes;
+    const first = await post('lobby', 'hello');
+    await until('the cluster has threads', () => post('lobby', 'a reply', { thread: first }));
+  }, limit);
+  after(() => cluster?.down(), limit);
+
+  for (const kind of ['chromium', 'firefox']) {
+    test(`${kind}: a message starts a thread, and the room shows only who replied`, limit, async () => {
+      const own = kind === 'firefox' ? await Browser.start({ kind }) : browser, room = `plan-${kind}`;
+      const first = await post(room, 'Lunch?');
+      const ola = await browser.visit(two.url, `/${room}`, { name: 'Ola' }), kari = await own.visit(one.url, `/${room}`, { name: 'Kari' });
+      try {
+        await kari.mark();
+        await kari.type('a draft');
+        await act(kari, `#m-${first}`, 'Reply in thread');
+        await kari.page.keyboard.type('Yes, at noon\n'); // before the thread is there
+        await equals('the thread', () => beside(kari), ['Lunch?', 'Yes, at noon']);
+        assert.equal(await kari.path(), `/${room}/thread/${first}`);
+        await equals('the link', () => ola.page.locator(`#m-${first} .thread > :not(.ava)`).allInnerTexts(), ['1 reply', 'Kari']);
+        await kari.page.getByLabel('Also send to the room').check();
+        await kari.page.locator('#reply').click();
+        await kari.page.keyboard.type('Everybody is welcome\n');
+        await equals('the room', () => inRoom(ola), ['Lunch?', 'Everybody is welcome']);
+        await ola.page.getByRole('link', { name: 'Replied in a thread' }).click();
+        await equals('the thread', () => beside(ola), ['Lunch?', 'Yes, at noon', 'Everybody is welcome']);
+        await kari.page.keyboard.press('Escape');
+        await kari.page.locator('#panel').waitFor({ state: 'detached' });
+        await until('the room has the focus', () => kari.hasFocus());
+        assert.equal(await kari.text, 'a draft');
+        await kari.assertSamePage();
+      } finally {
+        for (const tab of [ola, kari]) await tab.context.close();
+        if (own !== browser) await own.stop();
+      }
+    });
+  }
+
+  test('edits, reactions and removals reach the thread, also if its first message is old', limit, async () => {
+    const first = await post('old', 'Long ago');
+    await many(210, i => post('old', `message ${i}`));
+    const kari = await browser.visit(one.url, `/old/thread/${first}`, { name: 'Kari' }), ola = await browser.visit(two.url, `/old/${first}`);
+    await kari.page.locator('#reply').pressSequentially('one\ntwo\n');
+    await equals('the link', () => ola.page.locator(`#m-${first} .thread b`).innerText(), '2 replies');
+    await ola.page.locator(`#m-${first} .thread`).click();
+    await kari.page.keyboard.press('ArrowUp');
+    await equals('the edit', () => kari.page.locator('#reply').inputValue(), 'two');
+    await kari.page.keyboard.type('!\n');
+    await equals('the thread', () => beside(ola), ['Long ago', 'one', 'two!']);
+    await act(kari, '#replies > li:nth-child(2)', 'React with 👍');
+    await ola.page.locator('#replies .re').waitFor();
+    await act(kari, '#replies > li:nth-child(2)', 'More actions', 'Remove');
+    await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+    await equals('the thread', () => beside(ola), ['Long ago', 'two!']);
+    await equals('the link', () => ola.page.locator(`#m-${first} .thread b`).innerText(), '1 reply');
+    assert.equal(await isInSight(ola, `#m-${first}`), true, 'the room has kept its place');
+    for (const tab of [ola, kari]) await tab.context.close();
+  });
+
+  test('a long thread hides neither the room nor its own replies', limit, async () => {
+    const earlier = await many(60, i => post('long', `message ${i}`)), first = earlier.at(-1);
+    const replies = await many(260, i => post('long', `reply ${i}`, { thread: first }));
+    const tab = await browser.visit(two.url, '/long');
+    await equals('the link', () => tab.page.locator(`#m-${first} .thread b`).innerText(), '260 replies');
+    await until('the room is loaded to its start', async () => {
+      await tab.page.locator('#log').evaluate(log => log.scrollBy({ top: -2000 }));
+      return (await tab.messages()).length === 60;
+    });
+    assert.deepEqual((await tab.messages()).map(({ id }) => id), earlier.map(number => `m-${number}`));
+    await tab.open(`${two.url}/long/${replies[100]}`); // as from a search or a notification
+    await until('that reply is in sight', () => isInSight(tab, `#t-${replies[100]}`));
+    const seen = new Set();
+    for (const name of ['Show earlier replies', 'Show later replies']) {
+      for (const link = tab.page.getByRole('link', { name }); await link.count();) {
+        const shown = await beside(tab);
+        await link.click();
+        await until('other replies are shown', async () => `${await beside(tab)}` !== `${shown}`);
+        for (const text of await beside(tab)) seen.add(text);
+      }
+    }
+    assert.equal(seen.size, 261);
+    assert.match((await new Guest(two).open('/long')).html, /Earlier messages/);
+    await tab.context.close();
+  });
+
+  test('on a phone the thread covers the room, and Back returns to the same place', limit, async () => {
+    const numbers = await many(40, i => post('phone', `message ${i}`)), first = numbers[10];
+    await post('phone', 'a reply', { thread: first });
+    const tab = await browser.visit(one.url, '/phone', { name: 'Kari', ...phone }), line = tab.page.locator(`#m-${first}`);
+    await line.evaluate(element => element.scrollIntoView({ block: 'center' }));
+    const { y } = await line.boundingBox();
+    await line.locator('.thread').tap();
+    await equals('the width', async () => (await tab.page.locator('#panel').boundingBox()).width, 390);
+    await tab.accessible();
+    await tab.page.goBack();
+    await equals('the place', async () => (await line.boundingBox())?.y, y);
+    await tab.context.close();
+  });
+
+  test('without JavaScript, people read a thread and reply', limit, async () => {
+    const first = await post('plain', 'Who is there?');
+    await post('plain', 'Not me', { thread: first });
+    const named = await browser.visit(one.url, '/plain', { name: 'Kari' });
+    const { page, context } = await browser.tab({ javaScriptEnabled: false, storageState: await named.context.storageState() });
+    await page.goto(`${one.url}/plain`);
+    await page.getByRole('link', { name: '1 reply' }).click();
+    await page.fill('#reply', '<b>I am</b>');
+    await page.locator('#reply-form').getByRole('button', { name: 'Send' }).click();
+    await page.locator('#replies').getByText('<b>I am</b>').waitFor();
+    assert.equal(await page.locator('#messages > li').count(), 1);
+    await page.goto(`${one.url}/lobby/thread/${first}`);
+    await page.getByText('There is no such thread in this room.').waitFor();
+    for (const each of [context, named.context]) await each.close();
+  });
+
+  test('pins are listed from the head, for everybody, until their message is removed', limit, async () => {
+    const kari = await browser.visit(one.url, '/rules', { name: 'Kari' }), ola = await browser.visit(two.url, '/rules', { name: 'Ola' });
+    for (const text of ['Be kind', 'Rinse the pot']) await kari.say(text);
+    await ola.page.getByRole('link', { name: 'pinned messages' }).click();
+    await ola.page.getByText('Nothing is pinned yet').waitFor();
+    for (const place of [1, 2]) await act(kari, `#messages > li:nth-child(${place})`, 'More actions', 'Pin');
+    await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
+    await equals('the head', () => kari.page.locator('.head .pins').textContent(), '2 pinned messages');
+    await ola.accessible();
+    await act(ola, '#replies > li:first-child', 'More actions', 'Unpin');
+    await equals('the marks', () => kari.page.locator('#messages .pinned').count(), 1);
+    await act(kari, '#messages > li:first-child', 'More actions', 'Remove');
+    await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+    await ola.page.getByText('Nothing is pinned yet').waitFor();
+    for (const tab of [ola, kari]) await tab.context.close();
+  });
+
+  test('an open thread and its draft survive the death of their node', limit, async () => {
+    const first = await post('storm', 'Still there?');
+    const tab = (await browser.visit(three.url, '/storm', { name: 'Kari' })).expectsLoss();
+    await patch(tab, `/storm/thread/${first}`);
+    await tab.page.locator('#reply').pressSequentially('half a ');
+    await three.kill();
+    await tab.page.keyboard.type('thought\n');
+    await post('storm', 'from elsewhere', { thread: first });
+    await equals('the thread', async () => (await beside(tab)).sort(), ['Still there?', 'from elsewhere', 'half a thought']);
+    assert.deepEqual(await inRoom(tab), ['Still there?']);
+    await tab.context.close();
+  });
+});
+
+describe('with accounts', () => {
+  let cluster, node, kari;
+  const tokens = {};
+  const post = async (who, room, text, more = {}) => (await must(node, `POST /api/rooms/${room}/messages`, tokens[who], { text, ...more })).number;
+
+  before(async () => {
+    cluster = await startTeam();
+    [node] = cluster.nodes;
+    for (const login of ['kari', 'ola', 'maja']) tokens[login] = await addPerson(cluster, login);
+    for (const name of ['ops', 'other']) await must(node, 'POST /api/rooms', tokens.kari, { name });
+    kari = (await browser.tab()).expectsLoss();
+    await kari.page.goto(`${node.url}/-/sign-in`);
+    await kari.page.fill('[name=login]', 'kari');
+    await kari.page.fill('[name=password]', password);
+    await kari.page.keyboard.press('Enter');
+    await kari.connected();
+  }, limit);
+  after(async () => {
+    await kari?.context.close();
+    await cluster?.down();
+  }, limit);
+
+  test('those who took part are told, and only the thread in sight reads its replies', limit, async () => {
+    const hers = await post('kari', 'ops', 'Deploy today?'), theirs = await post('ola', 'ops', 'Who has the key?');
+    await kari.open(`${node.url}/ops`);
+    await patch(kari, '/other');
+    await post('maja', 'ops', 'I have, @all', { thread: theirs });
+    const reply = await post('ola', 'ops', 'Yes', { thread: hers });
+    await equals('the threads', () => badge(kari, '.to-threads'), 1);
+    assert.deepEqual(kari.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].number), [reply]);
+    await equals('the title', () => kari.title, '(1) #other - Live Tea'); // the room is not unread
+    await cluster.stop(node);
+    await node.start();
+    await kari.open(`${node.url}/ops`);
+    await until('her thread is marked', () => isMarkedNew(kari, hers));
+    assert.equal(await isMarkedNew(kari, theirs), false);
+    await kari.page.locator('.side .to-threads').click();
+    await kari.page.getByRole('link', { name: /1 new.*Deploy today.*Yes/ }).waitFor();
+    await kari.accessible();
+    await kari.page.locator('.results a').click();
+    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await kari.accessible();
+    await setFocus(kari, false);
+    await post('ola', 'ops', 'At three', { thread: hers });
+    await equals('the threads', () => badge(kari, '.to-threads'), 1);
+    await setFocus(kari, true);
+    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+  });
+
+  test('a mention in a thread of a private room waits, and goes with the membership', limit, async () => {
+    const { room } = await must(node, 'POST /api/rooms', tokens.ola, { name: 'secret', private: true });
+    await must(node, `PUT /api/rooms/${room}/members/kari`, tokens.ola);
+    const first = await post('ola', room, 'The plan'), reply = await post('ola', room, 'What do you think, @kari?', { thread: first });
+    await kari.open(`${node.url}/-/mentions`);
+    await kari.page.locator('.results a', { hasText: 'What do you think' }).click();
+    await until('the reply is in sight', () => isInSight(kari, `#t-${reply}`));
+    await must(node, `DELETE /api/rooms/${room}/members/kari`, tokens.ola);
+    await equals('the page', () => kari.path(), '/');
+    for (const path of ['/-/threads', '/-/mentions']) {
+      await kari.open(node.url + path);
+      assert.doesNotMatch(await kari.page.content(), /The plan|What do you think/);
+    }
+  });
+
+  test('replies move into the room when retention deletes their first message', limit, async () => {
+    await must(node, 'POST /api/rooms', tokens.kari, { name: 'brief' });
+    const first = await post('kari', 'brief', 'Soon gone');
+    await kari.open(`${node.url}/brief/thread/${first}`);
+    await operate(cluster, 'PUT /api/rooms/brief/retention', { retention: '3s' });
+    await until('the thread is gone', async () => {
+      await post('ola', 'brief', 'still talking', { thread: first }).catch(() => {});
+      return kari.page.getByText('There is no such thread').isVisible();
+    }, 30_000, 300);
+    await kari.page.getByText('From a thread that was deleted').first().waitFor();
+  });
+});
