@@ -104,7 +104,7 @@ void missed_begin(struct missed *missed, struct live *live, const struct room_sh
         uint64_t seen = is_back ? seq_of(shared, live->read) : 0;
         if (seen > 0) reader_saw(live, seen);
         if (!is_back) begin_first_visit(live, shared);
-        /* The script reports later. Until then, assume that a room that is read opens at its end. */
+        /* Until the script reports, assume that a room without news opens at its end. */
         bool is_at_end =
             live->is_patch && live->address.number == 0 && unseen_from(live) > shared->seq;
         reader_set_looks(live, is_at_end || !live->has_say);
@@ -147,7 +147,7 @@ void missed_read(struct live *live, const struct room_shared *shared, uint64_t n
     if (seen > 0) reader_saw(live, seen);
 }
 
-/* Messages without a line do not change what the script reports. Whoever sees the end has missed
+/* Messages without a line do not change what the script reports. A reader at the end has missed
  * none of them. */
 static void pass_lineless(const struct missed *missed, struct live *live,
                           const struct room_shared *shared)
