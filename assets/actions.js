@@ -37,8 +37,8 @@ class Actions {
   static get haveThreads() { return !!document.querySelector("[data-threads]"); }
   static get replyName() { return Actions.haveThreads ? "Reply in thread" : "Reply"; }
 
-  /** @param {Element} line */
-  boxOf(line) { return this.boxes.find(box => box.lines === line.parentElement) ?? this.boxes[0]; }
+  /** The list of pins has no box, so it uses the room's. @param {Element} line */
+  boxOf(line) { return this.boxes.find(box => box.area && box.lines === line.parentElement) ?? this.boxes[0]; }
 
   /** Adds the buttons inside messages. Tab skips them, and LineKeys leads to them. */
   addButtons() {
@@ -67,7 +67,7 @@ class Actions {
       [hasThreads, "Quote", () => this.quote(line)],
       [hasThreads, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
       [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
-      [People.haveAccounts && !box.isThread, "Mark unread", () => this.markUnread(line.id)],
+      [People.haveAccounts && !line.closest("#panel"), "Mark unread", () => this.markUnread(line.id)],
       [true, "Copy text", () => this.copy(line, Lines.text(line), "Text copied.")],
       [true, "Copy link", () => this.copy(line, link, "Link copied.")],
       [isOwn || (mayWrite && document.querySelector("[data-admin]")), "Remove", () => this.remove(line)],

@@ -61,7 +61,7 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
     char *at = bytes->bytes + sizeof *card;
     *card = (struct room_card){.version = version,
                                .messages = room->seq,
-                               .removals = room->removals,
+                               .uncounted = room->uncounted,
                                .last_number = room->last_number,
                                .last_at_ms = last.number != 0 ? last.at_ms : room->last_at_ms,
                                .last_sender_id = room->last_sender_id};

@@ -9,8 +9,8 @@
  */
 #pragma once
 #include "chat/account.h"
-#include "chat/removals.h"
 #include "chat/room.h"
+#include "chat/uncounted.h"
 
 enum { CARD_TEXT_MAX = 120 }; /* bytes */
 
@@ -22,7 +22,7 @@ struct room_card { /* the slices point into the card's own memory */
     struct slice path; /* "/lobby" */
     struct room_state state;
     uint64_t messages;
-    struct removals removals;
+    struct uncounted uncounted;
     /* ---- of the last message ---- */
     uint64_t last_number;
     int64_t last_at_ms;

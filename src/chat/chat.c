@@ -193,7 +193,7 @@ static bool is_removed(const struct chat *chat, const struct command *command)
         return true;
     if (command->about == 0 || command->kind == EVENT_MESSAGES_EXPIRED) return false;
     const struct chat_room *room = chat_find_room(chat, command->room);
-    if (room != NULL && command->about_seq != 0 && command->about_seq <= room->removals.gone_seq)
+    if (room != NULL && command->about_seq != 0 && command->about_seq <= room->uncounted.gone_seq)
         return true;
     HASH_FIND(hh, chat->removed, &command->about, sizeof command->about, removed);
     return removed != NULL && removed->number >= chat->window.first;
@@ -420,7 +420,7 @@ static void follow_state(struct chat *chat, struct chat_room *room)
     if (!room_is_private(chat_room_name(room)))
         chat->public_count = chat->public_count + room->is_deleted - is_deleted;
     room->is_deleted = is_deleted;
-    room->removals.gone_seq = state.gone_seq;
+    room->uncounted.gone_seq = state.gone_seq;
     if (room->last == NULL || room->seq > state.gone_seq) return;
     shared_unref(room->last_changes);
     room->last_changes = shared_copy(changes_of_removed());
@@ -438,13 +438,13 @@ static void update_room(struct chat *chat, const struct event *event)
         if (!is_only_in_thread(event)) room->last_at_ms = event->at_ms;
         room->last_sender_id = event->sender_id;
         room->run = run_after(event);
-        removals_set(&room->removals, event->seq, event->seq,
-                     event->is_erased || is_only_in_thread(event));
+        uncounted_set(&room->uncounted, event->seq, event->seq,
+                      event->is_erased || is_only_in_thread(event));
         make_newest(chat, room);
     }
     remember_change(chat, event);
     if (event->kind == EVENT_MESSAGE_REMOVED)
-        removals_set(&room->removals, room->seq, event->seq, true);
+        uncounted_set(&room->uncounted, room->seq, event->seq, true);
     bool has_new_state = room_state_follows(room->state, event);
     if (has_new_state) room->state = room_state_apply(room->state, event, &replaced);
     if (is_new || has_new_state) follow_state(chat, room);

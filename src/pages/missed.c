@@ -44,7 +44,7 @@ static struct sidebar_room open_room(const struct live *live, const struct room_
 {
     const struct room_card *card = catalog_find(live_catalog(live->host), shared->room);
     if (card == NULL) return *sidebar_open_room(&shared->sidebar);
-    return (struct sidebar_room){.messages = card->messages, .removals = card->removals};
+    return (struct sidebar_room){.messages = card->messages, .uncounted = card->uncounted};
 }
 
 static void put_line(struct missed *missed, const struct live *live,
@@ -53,14 +53,14 @@ static void put_line(struct missed *missed, const struct live *live,
     struct sidebar_room room = open_room(live, shared);
     uint64_t gone_seq = shared->state.gone_seq;
     if (from != 0 && from <= gone_seq) from = gone_seq + 1;
-    while (removals_has(&room.removals, room.messages, from))
+    while (uncounted_has(&room.uncounted, room.messages, from))
         from++;
     if (from == 0 || from > shared->seq) return;
     if (shared->lines_count > 0 && from > shared->lines[shared->lines_count - 1].seq) return;
     uint64_t count = shared->seq + 1 - from;
     missed->from = from;
-    missed->count = count - removals_from(&room.removals, room.messages, from) +
-                    removals_from(&room.removals, room.messages, shared->seq + 1);
+    missed->count = count - uncounted_from(&room.uncounted, room.messages, from) +
+                    uncounted_from(&room.uncounted, room.messages, shared->seq + 1);
     missed->at = line_from(shared, from, false);
 }
 
@@ -170,7 +170,8 @@ void missed_look(struct missed *missed, struct live *live, const struct room_sha
     from = unseen_from(live);
     struct sidebar_room room = open_room(live, shared);
     bool is_unseen = missed->count > 0 && missed->from >= from;
-    if (is_unseen && removals_has(&room.removals, room.messages, missed->from)) missed_end(missed);
+    if (is_unseen && uncounted_has(&room.uncounted, room.messages, missed->from))
+        missed_end(missed);
     bool is_free = missed->from == 0 || (missed->is_away && missed->from < from);
     if (is_free) put_line(missed, live, shared, from);
 }

@@ -216,10 +216,10 @@ static void count_room(struct counting *counting, const struct sidebar_room *roo
     bool is_followed =
         is_open_cluster || (membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0);
     if (is_followed && from != 0 && room->messages >= from)
-        unread = room->messages + 1 - from - removals_from(&room->removals, room->messages, from);
+        unread = room->messages + 1 - from - uncounted_from(&room->uncounted, room->messages, from);
     /* A room that was never opened stands out, but has no number. */
     bool is_new =
-        is_followed && position == 0 && room->messages > room->removals.gone_seq &&
+        is_followed && position == 0 && room->messages > room->uncounted.gone_seq &&
         (!is_open_cluster || (counting->from != 0 && room->last_number >= counting->from));
     if (mentions == 0 && unread == 0 && !is_new) return;
     add_rule(&counting->mine->css, room->mark, unread, mentions);
@@ -234,7 +234,7 @@ static struct sidebar_room as_sidebar_room(const struct my_room *room)
                                  .mark = slice_first(room->classes, ROOM_MARK),
                                  .key = room_key_of_id(&room->card->id),
                                  .messages = room->card->messages,
-                                 .removals = room->card->removals};
+                                 .uncounted = room->card->uncounted};
 }
 
 /* Returns the mentions in the open room. If it is in sight, that reads those that edits added. */

@@ -5,7 +5,7 @@
  * shared sidebar.
  *
  * The order depends on names alone, and the counts are rules in the reader's private style. So a
- * message changes only that style. Removed messages do not count (chat/removals.h).
+ * message changes only that style. Removed messages do not count (chat/uncounted.h).
  */
 #pragma once
 #include "pages/inbox.h"

@@ -9,7 +9,7 @@
 #include "base/shared.h"
 #include "chat/deletions.h"
 #include "chat/ids.h"
-#include "chat/removals.h"
+#include "chat/uncounted.h"
 #include "cluster/status.h"
 
 enum {
@@ -28,7 +28,7 @@ struct overview_room { /* a public one; sorted by activity, newest first */
     char text[OVERVIEW_TEXT_MAX];    /* beginning of that message, with controls as blanks */
     char preview[OVERVIEW_TEXT_MAX]; /* the same without formatting marks (pages/markup/markup.h) */
     uint64_t messages, last_number;
-    struct removals removals;
+    struct uncounted uncounted;
     int64_t last_at_ms;
     uint32_t here; /* people in the room */
 };

@@ -477,11 +477,14 @@ static void fill_steps(struct room_page *view, const struct room_shared *shared)
     view->later = buf_slice(&view->later_text);
 }
 
-static void fill_back(struct room_page *view, struct slice room, uint64_t number)
+static void fill_back(struct room_page *view, const struct live_route *address)
 {
-    buf_init(&view->back_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
-    if (number != 0) additions_add_address(&view->back_text, room, number);
-    view->back = number == 0 ? view->path : buf_slice(&view->back_text);
+    struct slice room = live_route_room(address);
+    buf_init(&view->back_text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
+    if (address->number != 0) additions_add_address(&view->back_text, room, address->number);
+    if (address->panel == PANEL_THREAD)
+        thread_marks_add_address(&view->back_text, room, address->panel_number);
+    view->back = view->back_text.len == 0 ? view->path : buf_slice(&view->back_text);
 }
 
 static struct slice reply_address(struct room_page *view, struct slice room, uint64_t number)
@@ -531,7 +534,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, topic);
     fill_panel(view, &model->panel, shared->room);
-    fill_back(view, shared->room, model->visitor.live->address.number);
+    fill_back(view, &model->visitor.live->address);
     fill_strip(view, model);
 }
 

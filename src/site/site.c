@@ -255,15 +255,6 @@ bool site_lacks_room(struct request_context *ctx, struct slice typed)
     return true;
 }
 
-void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,
-                  struct slice html)
-{
-    buf_reset(&site->html);
-    buf_reset(&site->headers);
-    buf_add(&site->html, html);
-    respond_plain(site, ctx, status, slice_from(title));
-}
-
 struct zone site_zone(const struct site *site, const struct http_request *request)
 {
     const struct config *config = site->thread->config;

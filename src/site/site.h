@@ -24,9 +24,6 @@ void site_send_to_sign_in(struct request_context *ctx, const struct http_request
 /* Responds with 503, because this node cannot tell whether the browser's session is valid. */
 void site_respond_behind(struct request_context *ctx, const struct http_request *request);
 
-/* Responds with a page that is not live. `html`: the content of its body. */
-void site_respond(struct site *site, struct request_context *ctx, int status, const char *title,
-                  struct slice html);
 /* Responds and returns true if this node is not ready for new visitors. */
 bool site_is_closed(struct site *site, struct request_context *ctx,
                     const struct http_request *request);

@@ -261,7 +261,7 @@ static int read_room_before(struct event_reader *reader, struct slice room, uint
     return code;
 }
 
-static int read_removals(struct event_reader *reader, struct chat_room *room)
+static int read_uncounted(struct event_reader *reader, struct chat_room *room)
 {
     assert(reader->open);
     MDB_cursor *cursor = NULL;
@@ -269,12 +269,12 @@ static int read_removals(struct event_reader *reader, struct chat_room *room)
     MDB_val data;
     int rv = open_before(reader, chat_room_name(room), 0, &cursor);
     if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_GET_CURRENT);
-    for (int i = 0; i < REMOVALS_MAX && rv == 0 && is_of_room(&key, chat_room_name(room)); i++) {
+    for (int i = 0; i < UNCOUNTED_MAX && rv == 0 && is_of_room(&key, chat_room_name(room)); i++) {
         struct changes changes;
         if (data.mv_size > 8) { /* most messages have no changes */
             if (!changes_read(&changes, slice_skip(slice_of_val(&data), 8))) rv = MDB_CORRUPTED;
-            removals_set(&room->removals, room->seq, stream_key_seq(&key),
-                         changes.is_removed || changes.is_only_in_thread);
+            uncounted_set(&room->uncounted, room->seq, stream_key_seq(&key),
+                          changes.is_removed || changes.is_only_in_thread);
         }
         if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_PREV);
     }
@@ -426,9 +426,9 @@ int event_reader_room_before(struct event_reader *reader, struct slice room, uin
                   "the events of a room cannot be read");
 }
 
-int event_reader_removals(struct event_reader *reader, struct chat_room *room)
+int event_reader_uncounted(struct event_reader *reader, struct chat_room *room)
 {
-    return report(reader, read_removals(reader, room), "the messages of a room cannot be read");
+    return report(reader, read_uncounted(reader, room), "the messages of a room cannot be read");
 }
 
 int event_reader_room_after(struct event_reader *reader, struct slice room, uint64_t after,

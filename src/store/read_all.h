@@ -46,8 +46,8 @@ int event_reader_room_after(struct event_reader *reader, struct slice room, uint
 int event_reader_message(struct event_reader *reader, uint64_t number, struct event *event,
                          struct slice *bytes);
 
-/* Sets room->removals by the room's newest messages. Reads no events, so it is fast. */
-int event_reader_removals(struct event_reader *reader, struct chat_room *room);
+/* Sets room->uncounted by the room's newest messages. Reads no events, so it is fast. */
+int event_reader_uncounted(struct event_reader *reader, struct chat_room *room);
 
 /* Reads a room's state (chat/room.h). */
 int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state);

@@ -136,7 +136,8 @@ function pathsOf(pattern, who) {
 function bodiesOf(where, who) {
   const manages = where.includes('KEY');
   if (where.startsWith('/api/')) {
-    return ['{}', '{"text":"hello","reply_to":NUMBER}', ...(manages ? ['{"text":"hello"}', '{"text":""}', '{"description":"hello"}',
+    return ['{}', '{"text":"hello","reply_to":NUMBER}', '{"text":"hello","thread":NUMBER}', '{"pinned":true}',
+      ...(manages ? ['{"text":"hello"}', '{"text":""}', '{"description":"hello"}',
       '{"name":"hello"}', '{"archived":true}', '{"default":true}', '{"starred":true}', '{"keep":"1s","confirm":true}', '{"confirm":true}', '{"colour":"red"}', '{'] : [])];
   }
   return ['room=KEY&back=/KEY&message=hello', 'room=TITLE', ...(manages ? ['do=change&name=hello', 'do=change&archived=true',

@@ -232,8 +232,9 @@ describe('with accounts', () => {
     await equals('the threads', () => badge(kari, '.to-threads'), 1);
     assert.deepEqual(kari.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].number), [reply]);
     await equals('the title', () => kari.title, '(1) #other - Live Tea'); // the room is not unread
-    await cluster.stop(node);
+    await node.stop();
     await node.start();
+    await cluster.ready();
     await kari.open(`${node.url}/ops`);
     await until('her thread is marked', () => isMarkedNew(kari, hers));
     assert.equal(await isMarkedNew(kari, theirs), false);
@@ -269,7 +270,7 @@ describe('with accounts', () => {
     await must(node, 'POST /api/rooms', tokens.kari, { name: 'brief' });
     const first = await post('kari', 'brief', 'Soon gone');
     await kari.open(`${node.url}/brief/thread/${first}`);
-    await operate(cluster, 'PUT /api/rooms/brief/retention', { retention: '3s' });
+    await operate(cluster, 'POST /api/rooms/brief/retention', { keep: '3s', confirm: true });
     await until('the thread is gone', async () => {
       await post('ola', 'brief', 'still talking', { thread: first }).catch(() => {});
       return kari.page.getByText('There is no such thread').isVisible();

@@ -36,7 +36,7 @@ target_compile_definitions(test_account_history PRIVATE
     FIXTURE="${CMAKE_SOURCE_DIR}/tests/fixtures/accounts-3.mdb")
 livetea_unit(permissions chat base)
 livetea_unit(chat chat base)
-livetea_unit(removals chat)
+livetea_unit(uncounted chat)
 livetea_unit(read_model chat base)
 livetea_unit(changes store_fixture)
 livetea_unit(search store_fixture)

@@ -360,20 +360,20 @@ static void a_room_knows_its_removed_messages_also_after_a_restart(void **state)
     say_many(fixture, 500);
     struct chat_room *room = chat_find_room(&fixture->chat, slice_of("tea"));
     uint64_t last = room->seq;
-    assert_true(last > REMOVALS_MAX);
+    assert_true(last > UNCOUNTED_MAX);
     removes(fixture, room->last_number);
-    removes(fixture, 2); /* older than the newest REMOVALS_MAX */
+    removes(fixture, 2); /* older than the newest UNCOUNTED_MAX */
     removes(fixture, 488);
     say(fixture, "tea", "next");
-    assert_true(removals_has(&room->removals, room->seq, last));
-    assert_int_equal(removals_from(&room->removals, room->seq, 1), 2);
+    assert_true(uncounted_has(&room->uncounted, room->seq, last));
+    assert_int_equal(uncounted_from(&room->uncounted, room->seq, 1), 2);
 
     struct chat restored;
     append(fixture, 1, fixture->count);
     chat_init(&restored, &store_limits);
     assert_int_equal(event_store_restore(fixture->store, &restored, NULL), 0);
-    assert_memory_equal(&chat_find_room(&restored, slice_of("tea"))->removals, &room->removals,
-                        sizeof room->removals);
+    assert_memory_equal(&chat_find_room(&restored, slice_of("tea"))->uncounted, &room->uncounted,
+                        sizeof room->uncounted);
     chat_close(&restored);
 }
 
@@ -696,8 +696,8 @@ static void check_threads(struct fixture *fixture, const struct chat *restored)
     assert_string_equal(found.at, expected_threads);
     buf_close(&found);
     assert_true(room->last_at_ms == live->last_at_ms && room->run == live->run);
-    assert_int_equal(removals_from(&room->removals, room->seq, 1),
-                     removals_from(&live->removals, live->seq, 1));
+    assert_int_equal(uncounted_from(&room->uncounted, room->seq, 1),
+                     uncounted_from(&live->uncounted, live->seq, 1));
 }
 
 /* "1:3,4 pins 2": message 1 has the replies 3 and 4, and message 2 is pinned. */
@@ -778,7 +778,7 @@ static void only_a_reply_in_the_room_counts_as_unread(void **state)
     struct command loud = reply_to(fixture, 1);
     loud.is_broadcast = true;
     assert_int_equal(submit(fixture, loud), CHAT_ACCEPTED);
-    assert_true(removals_has(&room->removals, 3, 2) && !removals_has(&room->removals, 3, 3));
+    assert_true(uncounted_has(&room->uncounted, 3, 2) && !uncounted_has(&room->uncounted, 3, 3));
     assert_int_equal(event_at(fixture, 4).previous_at_ms, event_at(fixture, 1).at_ms);
     must_reply(fixture, 1);
     expect_threads(fixture, "1:2,4,5 pins");

@@ -111,7 +111,7 @@ static void nobody_gets_a_notice_of_a_removed_message(void **state)
 {
     (void)state;
     add_room("ops", 7, "Maja");
-    removals_set(&fixture.overview->rooms[0].removals, 10, 10, true);
+    uncounted_set(&fixture.overview->rooms[0].uncounted, 10, 10, true);
     assert_string_equal(told(), "");
 }
 

@@ -188,7 +188,7 @@ static void show_removed(uint64_t messages, uint64_t first, uint64_t last)
     struct overview *overview = new_overview(&bytes);
     add_room(overview, "lobby", messages, 1000 + messages);
     for (uint64_t seq = first; seq <= last; seq++)
-        removals_set(&overview->rooms[0].removals, messages, seq, true);
+        uncounted_set(&overview->rooms[0].uncounted, messages, seq, true);
     show_overview(bytes);
 }
 

@@ -29,7 +29,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
     struct changes changes;
     *out = (struct overview_room){.messages = room->seq,
                                   .last_number = room->last_number,
-                                  .removals = room->removals,
+                                  .uncounted = room->uncounted,
                                   .last_at_ms = room->last_at_ms,
                                   .name_len = room->name_len,
                                   .here = (uint32_t)presence_count(presence, chat_room_name(room))};

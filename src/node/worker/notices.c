@@ -61,11 +61,11 @@ static bool is_followed(const struct followed *followed, const struct room_id *r
 }
 
 static bool is_unread(const struct live *live, const struct room_id *room, uint64_t messages,
-                      const struct removals *removals)
+                      const struct uncounted *uncounted)
 {
     struct room_key key = room_key_of_id(room);
     return marker_seq(live_read_up_to(live, &key)) <= messages &&
-           !removals_has(removals, messages, messages);
+           !uncounted_has(uncounted, messages, messages);
 }
 
 static void tell_listed(const struct live *live, const struct overview_room *room)
@@ -78,7 +78,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
     struct room_id id;
     room_id_of(&id, notice.room);
     if (is_followed(live->channel->followed, &id) &&
-        is_unread(live, &id, room->messages, &room->removals) &&
+        is_unread(live, &id, room->messages, &room->uncounted) &&
         !slice_equal(notice.sender, session_name(live->session)))
         tell(live, &notice);
 }
@@ -86,7 +86,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
 static void tell_card(const struct live *live, const struct room_card *card)
 {
     if (card == NULL || card->last_number <= live->channel->followed->number ||
-        !is_unread(live, &card->id, card->messages, &card->removals) ||
+        !is_unread(live, &card->id, card->messages, &card->uncounted) ||
         sender_id_equal(&card->last_sender_id, &live->session->principal.id))
         return;
     tell(live, &(struct notice){.number = card->last_number,
