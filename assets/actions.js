@@ -59,15 +59,16 @@ class Actions {
   /** The rows of a message's menu. @param {HTMLElement} line @returns {[string, () => void][]} */
   menu(line) {
     const box = this.boxOf(line), number = Lines.number(line), mayWrite = !!box.area, isOwn = mayWrite && Lines.isOwn(line);
+    const hasBox = box.lines === line.parentElement; // the room's box may be hidden behind the pins
     const hasThreads = mayWrite && Actions.haveThreads, isPinned = !!line.querySelector(".pinned");
     const link = `${location.origin}${Actions.room}${box.isThread ? "/thread" : ""}/${number}`;
     /** @type {[unknown, string, () => void][]} */
     const rows = [
-      [isOwn, "Edit", () => this.edit(line)],
-      [hasThreads, "Quote", () => this.quote(line)],
+      [isOwn && hasBox, "Edit", () => this.edit(line)],
+      [hasThreads && hasBox, "Quote", () => this.quote(line)],
       [hasThreads, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
       [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
-      [People.haveAccounts && !line.closest("#panel"), "Mark unread", () => this.markUnread(line.id)],
+      [People.haveAccounts && hasBox && !box.isThread, "Mark unread", () => this.markUnread(line.id)],
       [true, "Copy text", () => this.copy(line, Lines.text(line), "Text copied.")],
       [true, "Copy link", () => this.copy(line, link, "Link copied.")],
       [isOwn || (mayWrite && document.querySelector("[data-admin]")), "Remove", () => this.remove(line)],

@@ -216,7 +216,8 @@ class Box {
     this.unsent.show();
     if (!isEntered || Box.isTouched()) return;
     // After a patch, Early returns the focus to where it was. So a thread takes it afterwards.
-    if (this.isThread && (area || hadArea)) setTimeout(() => Box.enter(this.area ?? document.querySelector("#compose")));
+    // If it ends while somebody types, the rest must not go to the room.
+    if (this.isThread && (area || hadArea)) setTimeout(() => Box.enter(this.area ?? document.getElementById("panel-log") ?? document.querySelector("#compose")));
     else Box.enter(area);
   }
 
@@ -232,14 +233,14 @@ class Box {
    * message box. @param {KeyboardEvent} event */
   static isLost(event) {
     const { target, key } = event;
-    if (!(target instanceof Element) || target.closest("input, textarea, dialog")) return false;
+    if (!(target instanceof Element) || target.closest("input:not([name=in_room]), textarea, dialog")) return false;
     const hasModifier = (event.ctrlKey || event.metaKey || event.altKey) && !event.getModifierState("AltGraph");
     return hasModifier ? key === "v" && !event.altKey : key.length === 1 && key !== " ";
   }
 
   /** @param {KeyboardEvent} event */
   onKey(event) {
-    const { target, key } = event, isInThread = target instanceof Element && !!target.closest("#panel:has(#reply)");
+    const { target, key } = event, isInThread = target instanceof Element && !!target.closest("#panel");
     if (Box.isLost(event) && isInThread === this.isThread) this.area?.focus({ preventScroll: true });
     const isComposing = event.isComposing || event.keyCode === 229; // Enter ends the composition
     if (!this.area || target !== this.area || isComposing || event.defaultPrevented) return;

@@ -48,8 +48,8 @@ class Completion {
     this.options.field = this.area = target;
     const before = this.before = this.typed, isText = !Completion.isLiteral(before);
     // A colon after a letter, a digit or a colon is part of a time or an address. One letter after
-    // it is a smiley such as :D.
-    const word = isText && /(?:(?<!\w)[@#][^\s@#]*|(?<![\p{L}\p{N}:]):[\w+-]{2,})$/u.exec(before)?.[0] || "";
+    // it is a smiley such as :D or :-D. A name may go on with a surname.
+    const word = isText && /(?:(?<!\w)(?:@[^\s@#]+ \p{Lu}|[@#])[^\s@#]*|(?<![\p{L}\p{N}:]):(?!-\D)[\w+-]{2,})$/u.exec(before)?.[0] || "";
     const name = isText && !isComposing && data?.endsWith(":") && /(?<![\p{L}\p{N}:]):([\w+-]+):$/u.exec(before)?.[1];
     if (!word) this.dismissed = "";
     this.word = this.dismissed === before.slice(0, before.length - word.length + 1) ? "" : word;

@@ -57,10 +57,10 @@ class Emoji {
   static find(typed, least) {
     const { tone, recent } = Emoji.habits, wanted = Options.fold(typed), parts = wanted.split(" ");
     return Options.best(Emoji.all.filter(({ isDrawn }) => isDrawn).map(entry => {
-      const ranks = entry.names.map(name => Options.rank(name, wanted)), best = Math.max(...ranks);
+      const ranks = entry.names.map(name => Math.max(Options.rank(name, wanted), Options.rank(name, parts.join("")))), best = Math.max(...ranks);
       const name = entry.names[ranks.indexOf(best)], words = `${entry.names.join(" ")} ${entry.words}`;
       const choice = Emoji.choice(entry, tone, name);
-      const rank = [entry.plain, choice.value].includes(typed) ? 4 : best > 1 ? best : parts.every(part => Options.rank(words, part) > 1) ? 1.6 : best;
+      const rank = [entry.plain, choice.value].some(one => Reactions.isSame(one, typed)) ? 4 : best > 1 ? best : parts.every(part => Options.rank(words, part) > 1) ? 1.6 : best;
       return { ...choice, rank: rank && rank + (recent.includes(name) ? 0.4 : 0) };
     }), ({ rank }) => rank, least);
   }
@@ -68,7 +68,7 @@ class Emoji {
   /** The recent emoji, and then all in their groups. */
   static browse() {
     const { tone, recent } = Emoji.habits, all = Emoji.all.filter(({ isDrawn }) => isDrawn);
-    return [...recent.flatMap(name => Emoji.named(name) ?? []).map((choice, i) => ({ ...choice, group: i ? "" : "Recent" })),
+    return [...Options.best(recent.flatMap(name => Emoji.named(name) ?? []), () => 1).map((choice, i) => ({ ...choice, group: i ? "" : "Recent" })),
       ...all.map((entry, i) => ({ ...Emoji.choice(entry, tone), group: entry.group === all[i - 1]?.group ? "" : entry.group }))];
   }
 

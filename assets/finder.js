@@ -73,6 +73,10 @@ class Finder {
     };
     /** @type {Destination[]} */
     const list = Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);
+    for (const link of wanted ? document.querySelectorAll(".side :is(.to-mentions, .to-threads)") : []) {
+      const label = link.querySelector(".name")?.textContent ?? "";
+      if (Options.rank(label, wanted) > 2) list.push({ value: link.getAttribute("href") ?? "", icon: "i-arrow-right", label });
+    }
     const name = typed.normalize().toLowerCase().replace(/\s+/g, "-"), query = encodeURIComponent(name);
     const isFree = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}_.-]{0,63}$/u.test(name) && !Finder.RESERVED.test(name) && text[0] !== "@" &&
       !rooms.some(({ label }) => label === name);

@@ -32,8 +32,9 @@ class LineKeys {
     return key === "Escape" && line;
   }
 
-  /** Without a name there is a field for it, and an archived room has none. @param {Element} line */
-  fieldOf(line) { return this.actions.boxOf(line).area ?? document.querySelector("#compose") ?? Lines.scroller(line); }
+  /** Without a name there is a field for it, and the pins and an archived room have none.
+   * @param {Element} line */
+  fieldOf(line) { return document.querySelector(line.closest("#panel") ? "#reply" : "#compose") ?? Lines.scroller(line); }
 
   /** @param {HTMLElement} line @param {HTMLElement} target @param {string} key */
   fromLine(line, target, key) {
@@ -55,6 +56,7 @@ class LineKeys {
   /** @param {HTMLElement} target @param {string} key */
   fromOutside(target, key) {
     if (target.id === "log" && key === "ArrowUp") return document.querySelector("#messages > li:last-child");
+    if (target.id === "panel-log" && /^Arrow(Up|Down)$/.test(key)) return target.querySelector(`#replies > :${key === "ArrowUp" ? "last" : "first"}-child`);
     for (const box of this.actions.boxes) {
       if (target === box.area && key === "ArrowUp" && !box.text && !box.about) {
         this.actions.editLast(box);

@@ -4,6 +4,7 @@
 
 class Panel {
   static END_PX = 40; // within this distance the panel follows new replies
+  static EVERY_MS = 100; // between reports while it scrolls
 
   /** @param {(number: number) => void} tell  gets the lowest message that was in sight */
   constructor(tell) {
@@ -11,9 +12,11 @@ class Panel {
     this.shown = ""; // which panel, at which message
     this.told = 0;
     this.isAtEnd = false;
+    /** @type {number | undefined} */
+    this.timer = undefined;
     /** @type {{id: string, top: number} | undefined} the lowest line in sight before a change */
     this.place = undefined;
-    document.addEventListener("scroll", ({ target }) => { if (target === this.log) this.look(); }, { capture: true, passive: true });
+    document.addEventListener("scroll", ({ target }) => { if (target === this.log) this.lookSoon(); }, { capture: true, passive: true });
     addEventListener("focus", () => this.look());
     // A message box and the messages have their own use for Escape.
     document.addEventListener("keydown", event => {
@@ -48,6 +51,9 @@ class Panel {
     else if (log && thread && (shown !== this.shown || (this.isAtEnd && !this.isAway))) log.scrollTop = log.scrollHeight;
     else if (log && isNew) log.scrollTop = 0;
     else if (log && held) log.scrollTop += held.getBoundingClientRect().top - place.top;
+    // After writing, the reader has left the reply in the address. The next join must not return.
+    const address = `${Actions.room}/thread/${thread}`;
+    if (thread && !focus && !isNew && shown !== this.shown && location.pathname !== address) setTimeout(() => live.js().patch(address, { replace: true }));
     this.shown = shown;
     if (isNew) this.begin();
   }
@@ -57,8 +63,15 @@ class Panel {
   /** Call this on a new connection. */
   begin() { this.told = 0; }
 
+  lookSoon() {
+    this.timer ??= setTimeout(() => {
+      this.timer = undefined;
+      this.look();
+    }, Panel.EVERY_MS);
+  }
+
   look() {
     const line = this.element?.dataset.thread && !this.isAway && this.lowest, number = line ? Lines.number(line) : 0;
-    if (number > this.told && live.isConnected()) this.tell(this.told = number);
+    if (number && number !== this.told && live.isConnected()) this.tell(this.told = number);
   }
 }

@@ -158,7 +158,7 @@ class Places {
   /** A reader at the end has left the message in the address behind. A reload must not return. */
   dropNumber() {
     const [, room, number] = Places.MESSAGE.exec(location.pathname) ?? [], { log } = this;
-    if (!room || log.isUp || document.getElementById(`t-${number}`)) return;
+    if (!room || log.isUp || document.getElementById("panel")) return;
     if ((document.getElementById(`m-${number}`)?.getBoundingClientRect().bottom ?? 0) > log.top) return;
     history.replaceState({ ...history.state, place: { number: 0 } }, "", room);
     this.path = room;

@@ -26,6 +26,7 @@ const reading = new Reading({
   look: state => { if (outbox.ask) say.push("look", state); },
   read: id => push("read", { id }, () => {}),
 });
+const scrolls = new Scrolls(isLeaving);
 const days = new Days();
 const links = new Links({ nodes: nodes.length ? nodes : [location.origin], serving, open: path => {
   if (live.isConnected()) live.js().patch(path);
@@ -39,6 +40,7 @@ function markUnread(id) {
 }
 
 function showLog() {
+  scrolls.show();
   places.show();
   days.fit();
   missed.show(places.isBusy);

@@ -283,6 +283,20 @@ const struct account *accounts_find_name(const struct accounts *accounts, struct
     return NULL;
 }
 
+const struct account *accounts_find_person(const struct accounts *accounts, struct slice name)
+{
+    const struct account *found = NULL;
+    uint64_t look = look_of(name);
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        if (accounts->entries[i].name_look != look) continue;
+        const struct account *account = accounts_at(accounts, i);
+        if (!account_is_person(account) || !account->is_active) continue;
+        if (found != NULL) return NULL;
+        found = account;
+    }
+    return found;
+}
+
 static bool has_word(const char *words, struct slice beginning)
 {
     for (; words != NULL; words = strchr(words, ' ')) {

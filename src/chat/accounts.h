@@ -52,6 +52,8 @@ const struct account *accounts_complete(const struct accounts *accounts, struct 
 /* May this sender use this name? Only an active bot may use its name, or one that looks like it. */
 bool accounts_allow(const struct accounts *accounts, struct slice name,
                     const struct sender_id *sender_id);
+/* Finds the only active person whose display name looks like `name`. */
+const struct account *accounts_find_person(const struct accounts *accounts, struct slice name);
 /* Does this person's display name look like another account's name or login? */
 bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *id);
 

@@ -75,6 +75,7 @@ static void drop_formatting(struct buf *out, size_t from)
         if ((unsigned char)c < ' ') c = ' ';
         if (c == '*' || c == '_' || c == '~' || c == '`') continue;
         if ((c == ' ' || c == '>') && kept > 0 && at[kept - 1] == ' ') continue;
+        if (c == '>' && kept == from) continue;
         at[kept++] = c;
     }
     buf_truncate(out, kept);
@@ -140,8 +141,9 @@ enum filter {
 };
 
 /* Removes "from:" or the like from the text. Phones begin it with a capital letter. Without a value
- * it is a word, unless it needs a day: then the user gets an error instead of no results. */
-static enum filter take_filter(struct slice *text)
+ * it is a word, unless it needs a day: then the user gets an error instead of no results. Release
+ * 0.2.0 searched for words such as "before:hook", so those stay words. */
+static enum filter take_filter(struct search *search, struct slice *text)
 {
     static const char *const names[] = {
         [FILTER_FROM] = "from:",   [FILTER_IN] = "in:",       [FILTER_SINCE] = "since:",
@@ -150,6 +152,11 @@ static enum filter take_filter(struct slice *text)
         size_t len = strlen(names[i]);
         if (text->len < len || strncasecmp(text->at, names[i], len) != 0) continue;
         if (i < FILTER_SINCE && (text->len == len || text->at[len] == ' ')) continue;
+        bool has_digit = text->len > len && text->at[len] >= '0' && text->at[len] <= '9';
+        if ((i == FILTER_AFTER || i == FILTER_BEFORE) && !has_digit) {
+            search->may_lack_day = true;
+            break;
+        }
         *text = slice_skip(*text, len);
         return i;
     }
@@ -176,8 +183,7 @@ static bool read_day(struct slice text, int64_t *day_ms)
 static const char *set_day(struct search *search, enum filter filter, struct slice value)
 {
     int64_t day_ms;
-    if (!read_day(value, &day_ms))
-        return "That is not a day. Write year, month and day, as in before:2026-12-24.";
+    if (!read_day(value, &day_ms)) return SEARCH_NO_DAY;
     if (filter == FILTER_AFTER || filter == FILTER_UNTIL) day_ms += DAY_MS;
     if (filter == FILTER_SINCE || filter == FILTER_AFTER)
         search->since_ms = day_ms;
@@ -218,7 +224,7 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
     }
     text = slice_trim(with_plain_signs(copy, text));
     for (; text.len > 0 && wrong == NULL; text = slice_trim(text)) {
-        enum filter filter = take_filter(&text);
+        enum filter filter = take_filter(search, &text);
         bool is_phrase = slice_starts(text, slice_of("\""));
         struct slice word = next_word(&text);
         if (filter != FILTER_NONE) {

@@ -22,6 +22,8 @@
 
 enum { SEARCH_WORDS_MAX = 8, SEARCH_BYTES_MAX = 512 };
 
+#define SEARCH_NO_DAY "That is not a day. Write year, month and day, as in before:2026-12-24."
+
 struct search_word {
     struct slice text; /* folded */
     bool is_bare;      /* written in ASCII: text_fold_bare */
@@ -33,6 +35,7 @@ struct search {
     size_t words_count;
     struct search_word from; /* its text may be empty, like the room */
     bool is_from_me;
+    bool may_lack_day;   /* a word begins with "before:" or "after:" */
     struct sender_id me; /* the person who searches */
     struct slice room;
     int64_t since_ms, until_ms; /* since_ms <= time < until_ms, on the wall clock of `zone` */

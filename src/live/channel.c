@@ -312,7 +312,9 @@ static void on_event(struct channel *channel, const struct request *request)
         params_read_form(&params, json_slice(value));
     else
         params_read_json(&params, value);
-    if (event.len == 0 || params.is_broken)
+    /* Pages without a room read messages for each rendering, which costs about as much as a join. */
+    if (event.len == 0 || params.is_broken ||
+        (channel->live->address.room_len == 0 && !may_open(channel)))
         reply_ok(channel, request);
     else
         live_event(channel->live, &ref, event, &params);

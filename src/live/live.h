@@ -191,8 +191,8 @@ struct live {
     bool has_say;        /* the page's script sends messages over the topic "say" */
     struct zone zone;    /* the reader's time zone */
     struct live_route address;
-    uint64_t
-        thread; /* set by the page: it shows this thread, and wants LIVE_CHANGED for it; or 0 */
+    uint64_t thread;               /* the page shows this thread, or 0; the page sets it */
+    bool is_panel_stale;           /* that thread or the pins have changed; LIVE_LISTS follows */
     const struct session *session; /* belongs to the channel, or to the request if LIVE_DEAD */
     struct topic *topic;           /* NULL while OPENING */
     struct live *next_reader, *prev_reader;

@@ -314,7 +314,8 @@ static void on_look(struct channel *channel, const struct request *request)
     int64_t number;
     if (json_to_i64(json_get(request->payload, "number"), &number) && number > 0)
         info.number = (uint64_t)number;
-    if (channel->live != NULL) live_inform(channel->live, NULL, &info);
+    if (channel->live != NULL && channel->live->address.room_len > 0)
+        live_inform(channel->live, NULL, &info);
 }
 
 /* {"rooms":["/lobby","/ops"]} */

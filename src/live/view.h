@@ -31,7 +31,6 @@ enum live_info_kind {
     LIVE_LOOKED,       /* the page's script reported which message is in sight */
     LIVE_LISTS,        /* rooms, people, nodes or the reader's read markers have changed */
     LIVE_PATCHED,      /* live->address has changed, but not its room */
-    LIVE_CHANGED,      /* something in the thread or the pins beside the room may have changed */
     LIVE_WOKEN         /* the time of live_wake is over */
 };
 

@@ -93,7 +93,8 @@ static void take_name(void *owner, struct slice name)
 
 static void find_outsiders(struct belonging *belonging, const struct live *live, struct slice text)
 {
-    static const struct names logins = {.has_logins = true};
+    struct full_names full = {.accounts = live_accounts(live->host)};
+    const struct names logins = {.has_logins = true, .full = &full};
     struct outsiders outsiders = {.accounts = live_accounts(live->host), .card = card_of(live)};
     if (outsiders.card == NULL || card_is_direct(outsiders.card)) return;
     markup_mentions(text, &logins, take_name, &outsiders);

@@ -74,7 +74,9 @@ static void add_markup(struct buf *out, const struct event *event, struct slice 
 {
     struct names names;
     bool has_names = slice_find(text, '@') < text.len || slice_find(text, '#') < text.len;
+    struct full_names full = {.accounts = bodies_accounts(bodies)};
     if (has_names) find_names(&names, bodies, event->room);
+    names.full = &full;
     markup_html(out, text, has_names ? &names : NULL);
 }
 

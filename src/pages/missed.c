@@ -120,6 +120,16 @@ void missed_mark_unread(struct missed *missed, struct live *live, const struct r
     missed->at = message->number;
 }
 
+/* Messages without a line do not change what the script reports. A reader at the end has missed
+ * none of them. */
+static void pass_lineless(const struct missed *missed, struct live *live,
+                          const struct room_shared *shared)
+{
+    bool is_at_end =
+        shared->lines_count == 0 ? missed->looked > 0 : is_last_line(shared, missed->looked);
+    if (is_at_end && missed->looked < shared->newest) reader_saw(live, shared->seq);
+}
+
 void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
                    const struct live_info *info)
 {
@@ -129,6 +139,7 @@ void missed_looked(struct missed *missed, struct live *live, const struct room_s
     bool awaits_first = shared->seq == 0 && !info->is_away; /* has no number to report */
     reader_set_looks(live, info->number > 0 || awaits_first);
     if (seen > 0) reader_saw(live, seen);
+    if (reader_looks(live)) pass_lineless(missed, live, shared);
 }
 
 void missed_read(struct live *live, const struct room_shared *shared, uint64_t number)
@@ -140,16 +151,6 @@ void missed_read(struct live *live, const struct room_shared *shared, uint64_t n
         message_drop(&message);
     }
     if (seen > 0) reader_saw(live, seen);
-}
-
-/* Messages without a line do not change what the script reports. A reader at the end has missed
- * none of them. */
-static void pass_lineless(const struct missed *missed, struct live *live,
-                          const struct room_shared *shared)
-{
-    bool is_at_end =
-        shared->lines_count == 0 ? missed->looked > 0 : is_last_line(shared, missed->looked);
-    if (is_at_end && missed->looked < shared->newest) reader_saw(live, shared->seq);
 }
 
 void missed_look(struct missed *missed, struct live *live, const struct room_shared *shared)

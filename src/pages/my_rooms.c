@@ -254,7 +254,7 @@ static uint64_t see_open_room(const struct inbox *inbox, const struct live *live
 }
 
 /* Marks the link below the first message of each thread in the open room that has unread replies.
- * Returns the unread replies of all rooms. */
+ * The open thread reads the mentions that edits added. Returns the unread replies of all rooms. */
 static uint64_t count_threads(struct my_rooms *mine, const struct live *live)
 {
     struct room_key room;
@@ -265,8 +265,12 @@ static uint64_t count_threads(struct my_rooms *mine, const struct live *live)
     add_rule(&mine->css, slice_of("to-threads"), 0, mine->threads.count);
     room_key_of(&room, live_route_room(&live->address));
     size_t count = inbox_of_room(&mine->threads, &room, &first);
+    room = marker_of_edits(room);
     for (size_t i = first; i < first + count; i++) {
-        uint64_t thread = mine->threads.items[i].mention.thread;
+        const struct mention *mention = &mine->threads.items[i].mention;
+        uint64_t thread = mention->thread;
+        if (thread == live->thread && mention->since != mention->number)
+            live_mark(live, &room, mention->since + 1);
         if (thread != before)
             buf_printf(&mine->css, "#m-%" PRIu64 "{--replies-new:inline}", thread);
         before = thread;

@@ -5,9 +5,14 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "chat/marker.h"
+#include "pages/inbox.h"
 #include "pages/unread.h"
 
-enum { SHOWN_MAX = PAGE_MESSAGES + 1, CONTEXT = 5 /* replies above the one that is wanted */ };
+enum {
+    SHOWN_MAX = PAGE_MESSAGES + 1,
+    CONTEXT = 5,    /* replies above the one that is wanted */
+    KEPT_ABOVE = 35 /* replies above the lowest one in sight, more than fit a screen */
+};
 static_assert((int)PINS_MAX <= (int)SHOWN_MAX, "all pins are shown");
 
 struct found { /* the messages to show, in order */
@@ -97,12 +102,24 @@ static uint64_t find_thread(const struct live *live)
     return thread;
 }
 
-/* Somebody who opens a thread for the first time reads it from its end, like a room. */
+/* Somebody who opens a thread for the first time has missed what waits for them there. */
+static uint64_t first_waiting(const struct live *live)
+{
+    struct inbox inbox;
+    uint64_t number = 0;
+    inbox_read_threads(&inbox, live, false);
+    for (size_t i = inbox.count; i > 0; i--)
+        if (inbox.items[i - 1].mention.thread == live->thread)
+            number = inbox.items[i - 1].mention.number;
+    inbox_close(&inbox);
+    return number;
+}
+
 static uint64_t find_unread(const struct live *live, const struct changes *changes)
 {
     struct room_key marker = marker_of_thread(live->thread);
     uint64_t position = reader_position(live, &marker);
-    if (position == 0) return 0;
+    if (position == 0) return first_waiting(live);
     for (uint32_t i = changes_replies_before(changes, position); i < changes->replies_count; i++) {
         struct thread_reply reply = changes_reply(changes, i);
         if (!sender_id_equal(&reply.sender_id, &live->session->principal.id)) return reply.number;
@@ -110,20 +127,41 @@ static uint64_t find_unread(const struct live *live, const struct changes *chang
     return 0;
 }
 
+/* The place of the reply that is `above` replies before this message, or 0. */
+static uint32_t place_above(const struct changes *changes, uint64_t number, uint32_t above)
+{
+    uint32_t place = changes_replies_before(changes, number);
+    return place > above ? place - above : 0;
+}
+
+/* The place of the first reply to show. It never takes away what the reader has in sight. */
+static uint32_t first_place(const struct panel *panel, const struct changes *changes)
+{
+    uint32_t newest = place_above(changes, UINT64_MAX, PAGE_MESSAGES), first = newest;
+    if (panel->from != 0) {
+        uint32_t kept = place_above(changes, panel->looked, KEPT_ABOVE);
+        first = changes_replies_before(changes, panel->from);
+        if (kept > first) first = kept;
+    } else if (panel->focus != 0) {
+        first = place_above(changes, panel->focus, CONTEXT);
+    }
+    return first < newest ? first : newest;
+}
+
 static void find_replies(struct found *found, struct panel *panel, const struct room_shared *shared,
                          const struct changes *changes)
 {
-    uint32_t count = changes->replies_count,
-             first = count > PAGE_MESSAGES ? count - PAGE_MESSAGES : 0;
-    uint32_t wanted = panel->from == 0 ? count : changes_replies_before(changes, panel->from);
-    if (wanted < first + CONTEXT) first = wanted > CONTEXT ? wanted - CONTEXT : 0;
+    uint32_t count = changes->replies_count, first = first_place(panel, changes);
     uint32_t end = first + PAGE_MESSAGES < count ? first + PAGE_MESSAGES : count;
-    if (end == count) panel->from = 0; /* from now on, the lines follow new replies */
     for (uint32_t i = first; i < end; i++)
         find(found, shared, changes_reply(changes, i).number);
-    uint32_t step = PAGE_MESSAGES - 2 * CONTEXT; /* so that the pages overlap */
+    panel->from = first < count ? changes_reply(changes, first).number : panel->thread;
+    /* The page of that reply ends where this one begins. */
     panel->earlier =
-        first == 0 ? 0 : changes_reply(changes, first > step ? first - step : 0).number;
+        first == 0
+            ? 0
+            : changes_reply(changes, place_above(changes, panel->from, PAGE_MESSAGES - CONTEXT))
+                  .number;
     panel->later = end == count ? 0 : changes_reply(changes, end).number;
 }
 
@@ -151,9 +189,10 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
                                 .thread = live->thread,
                                 .wanted = wanted,
                                 .first_unread = find_unread(live, &changes)};
-        panel->from = panel->focus = wanted != live->thread ? wanted : panel->first_unread;
+        panel->focus = wanted != live->thread ? wanted : panel->first_unread;
     }
-    panel->takes_replies = !changes.is_removed || changes.replies_count > 0;
+    /* The box stays when the first message is removed, because somebody may be typing in it. */
+    panel->takes_replies |= !changes.is_removed || changes.replies_count > 0;
     find_replies(&found, panel, shared, &changes);
     if (panel->earlier != 0) { /* the first message is above those */
         message_drop(&found.messages[0]);
@@ -165,6 +204,7 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
 void panel_update(struct panel *panel, struct live *live)
 {
     const struct live_route *address = &live->address;
+    live->is_panel_stale = false;
     live->thread = address->panel == PANEL_PINS ? 0 : find_thread(live);
     if (address->panel == PANEL_PINS)
         show_pins(panel, live);
@@ -175,10 +215,15 @@ void panel_update(struct panel *panel, struct live *live)
         panel_close(panel);
 }
 
-void panel_saw(const struct panel *panel, struct live *live, uint64_t number)
+void panel_saw(struct panel *panel, struct live *live, uint64_t number)
 {
-    for (size_t i = 0; panel->is_thread && i < panel->lines_count; i++)
-        if (panel->lines[i].number == number) reader_saw_thread(live, panel->thread, number);
+    size_t place = 0;
+    while (place < panel->lines_count && panel->lines[place].number != number)
+        place++;
+    if (!panel->is_thread || place == panel->lines_count) return;
+    reader_saw_thread(live, panel->thread, number);
+    panel->looked = number;
+    if (panel->later != 0 && place + CONTEXT >= panel->lines_count) panel_update(panel, live);
 }
 
 void panel_wrote(struct panel *panel, struct live *live)

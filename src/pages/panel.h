@@ -1,9 +1,9 @@
 /* The panel beside a room: a thread, or the pinned messages. Part of the room page's model.
  *
  * Few readers have the same thread open, so its messages are private holes, rendered for each of
- * them whenever one changes. A thread shows up to PAGE_MESSAGES replies. Its
- * address says which: around the reply that it names, else from the first unread one, else the
- * newest. Links lead to the others, so all of it works without JavaScript.
+ * them when one changes. A thread shows up to PAGE_MESSAGES replies: at first from the one that its
+ * address names, else from the first unread one, else the newest. They move on as the reader does.
+ * Links lead to the others, so all of it works without JavaScript.
  */
 #pragma once
 #include "pages/room_shared.h"
@@ -16,19 +16,20 @@ struct panel {
     const char *nothing;     /* a sentence instead of lines, or NULL */
     uint64_t thread;         /* number of the first message; 0 = there is no such thread */
     uint64_t wanted;         /* the message that the address names */
-    uint64_t from;           /* the lines begin at this reply or earlier; 0 = they are the newest */
+    uint64_t from;           /* the first reply that is shown; 0 = none yet */
+    uint64_t looked;         /* the lowest message in sight; 0 = unknown */
     uint64_t first_unread;   /* the reply below the "New" line, or 0 */
     uint64_t focus;          /* the message to scroll to; 0 = the end */
     uint64_t earlier, later; /* the nearest replies that are not shown, or 0 */
     bool takes_replies;
 };
 
-/* Shows what live->address names now. Call it after a mount, LIVE_PATCHED and LIVE_CHANGED. */
+/* Shows what live->address names now. Call it after a mount or LIVE_PATCHED, and if it is stale. */
 void panel_update(struct panel *panel, struct live *live);
 void panel_close(struct panel *panel);
 
-/* The reader has seen the open thread up to this message. */
-void panel_saw(const struct panel *panel, struct live *live, uint64_t number);
+/* This is the lowest message of the open thread that the reader has in sight. */
+void panel_saw(struct panel *panel, struct live *live, uint64_t number);
 /* The reader has written in the open thread, and wants to see its end. */
 void panel_wrote(struct panel *panel, struct live *live);
 /* Adds the "New" line and the mark of the wanted reply to the reader's private style. */

@@ -247,8 +247,7 @@ static void mark_unread(struct live *live, struct chat_model *model, const struc
     message_drop(&message);
 }
 
-static void thread_seen(struct live *live, const struct chat_model *model,
-                        const struct params *params)
+static void thread_seen(struct live *live, struct chat_model *model, const struct params *params)
 {
     uint64_t number;
     if (slice_to_u64(params_get(params, "number"), &number)) panel_saw(&model->panel, live, number);
@@ -365,8 +364,7 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
         else
             on_responded(model, info);
         break;
-    case LIVE_PATCHED:
-    case LIVE_CHANGED: panel_update(&model->panel, live); break;
+    case LIVE_PATCHED: panel_update(&model->panel, live); break;
     case LIVE_SAID:
         set_hint(model, slice_of(""));
         if (info->command == EVENT_MESSAGE_SENT && info->thread == 0) missed_end(&model->missed);
@@ -381,7 +379,10 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
         model->older_stale = model->older_asked;
         missed_look(&model->missed, live, shared_of(live));
         break;
-    case LIVE_LISTS: missed_look(&model->missed, live, shared_of(live)); break;
+    case LIVE_LISTS:
+        missed_look(&model->missed, live, shared_of(live));
+        if (live->is_panel_stale) panel_update(&model->panel, live);
+        break;
     case LIVE_WOKEN: on_woken(live, model); break;
     default: break;
     }

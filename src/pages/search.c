@@ -130,6 +130,7 @@ static void fill_rows(struct search_page *view, const struct search_model *model
         view->rows_count += result_make(&view->rows[view->rows_count], model->visitor.live,
                                         found->numbers[i], &model->search, &view->v.mine.arena);
     }
+    if (view->rows_count == 0 && model->search.may_lack_day) view->error = SEARCH_NO_DAY;
     if (found->next != 0) view->further = path_of(view, view->room, found->next);
     if (found->next == 0)
         view->note = view->rows_count == 0 ? "Nothing was found." : "These are all.";

@@ -188,11 +188,21 @@ static void filter(struct read_markers *markers, size_t bucket,
     buf_truncate(records, kept);
 }
 
+/* People open far more threads than rooms, so a thread's position counts as 75 days older. It still
+ * outlasts those of readers without a name. */
+static int64_t strength_of(const char *record)
+{
+    struct room_key key;
+    memcpy(&key, record + PERSON_SIZE, sizeof key);
+    return (int64_t)last_day_of(record) -
+           (marker_is_of_thread(&key) ? READ_KEPT_FIRST_DAYS - READ_KEPT_NAMELESS_DAYS - 1 : 0);
+}
+
 /* Positions compare by their last day. Between equal days the key decides, so that all nodes drop
  * the same ones. */
 static bool is_weaker(const char *a, const char *b)
 {
-    if (last_day_of(a) != last_day_of(b)) return last_day_of(a) < last_day_of(b);
+    if (strength_of(a) != strength_of(b)) return strength_of(a) < strength_of(b);
     return memcmp(a, b, KEY_SIZE) < 0;
 }
 

@@ -35,7 +35,7 @@ const setFocus = (tab, hasFocus) => tab.page.evaluate(has => {
 
 async function act(tab, line, name, item) {
   await tab.page.mouse.move(0, 0);
-  await tab.page.locator(line).hover();
+  await tab.page.locator(line).hover({ position: { x: 20, y: 12 } });
   await tab.page.getByRole('toolbar').getByRole('button', { name }).click();
   if (item) await tab.page.getByRole('menuitem', { name: item, exact: true }).click();
 }
@@ -126,18 +126,62 @@ describe('in an open cluster', () => {
     assert.deepEqual((await tab.messages()).map(({ id }) => id), earlier.map(number => `m-${number}`));
     await tab.open(`${two.url}/long/${replies[100]}`); // as from a search or a notification
     await until('that reply is in sight', () => isInSight(tab, `#t-${replies[100]}`));
-    const seen = new Set();
-    for (const name of ['Show earlier replies', 'Show later replies']) {
-      for (const link = tab.page.getByRole('link', { name }); await link.count();) {
-        const shown = await beside(tab);
-        await link.click();
-        await until('other replies are shown', async () => `${await beside(tab)}` !== `${shown}`);
-        for (const text of await beside(tab)) seen.add(text);
-      }
+    const seen = new Set(), note = async () => { for (const text of await beside(tab)) seen.add(text); };
+    for (const link = tab.page.getByRole('link', { name: 'Show earlier replies' }); await link.count();) {
+      const [top] = await beside(tab);
+      await link.click();
+      await until('earlier replies are shown', async () => (await beside(tab))[0] !== top);
     }
-    assert.equal(seen.size, 261);
+    await until('scrolling has led through all replies', async () => {
+      await note();
+      await tab.page.locator('#panel-log').evaluate(log => log.scrollBy({ top: 2000 }));
+      return seen.size === 261;
+    });
     assert.match((await new Guest(two).open('/long')).html, /Earlier messages/);
     await tab.context.close();
+  });
+
+  test('a room is read although only replies are among its newest messages', limit, async () => {
+    await post('buried', 'read');
+    const tab = await browser.visit(one.url, '/buried', { name: 'Kari' });
+    await patch(tab, '/lobby');
+    const first = await post('buried', 'unread');
+    await many(210, i => post('buried', `reply ${i}`, { thread: first }));
+    await equals('the title', () => tab.title, '(1) #lobby - Live Tea');
+    await tab.open(`${two.url}/buried`);
+    await until('the page has reported it', () => tab.named('look').some(frame => frame[4].number === first));
+    await patch(tab, '/lobby');
+    await equals('the title', () => tab.title, '#lobby - Live Tea');
+    await tab.context.close();
+  });
+
+  test('smileys stay, and typing goes on after a tick and after a removal', limit, async () => {
+    const ola = await browser.visit(one.url, '/typing', { name: 'Ola' });
+    for (const text of ['secret', 'Question']) await ola.say(text);
+    const [secret, question] = (await ola.messages()).map(({ id }) => Number(id.slice(2)));
+    const first = await post('typing', 'About that', { reply_to: secret });
+    const kari = await browser.visit(two.url, '/typing', { name: 'Kari' });
+    const remove = async number => {
+      await act(ola, `#m-${number}`, 'More actions', 'Remove');
+      await ola.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+      await kari.page.locator(`#m-${number} .gone`).waitFor();
+    };
+    await patch(kari, `/typing/thread/${question}`);
+    await kari.page.locator('#reply').pressSequentially('half a ');
+    await remove(question);
+    await kari.page.keyboard.type('reply\n');
+    await kari.page.locator('#reply-outgoing', { hasText: /half a reply.*was removed/ }).waitFor();
+    await patch(kari, `/typing/thread/${first}`);
+    await kari.page.locator(`#t-${first}`).waitFor();
+    await kari.page.getByLabel('Also send to the room').check();
+    await kari.page.keyboard.type('nice :-D\n');
+    await equals('the last message', async () => (await inRoom(ola)).at(-1), 'nice :-D');
+    await many(210, i => post('typing', `reply ${i}`, { thread: secret }));
+    await remove(secret);
+    await ola.say('one more diff');
+    await kari.sees('one more diff');
+    assert.doesNotMatch(await kari.page.locator('#panel').innerText(), /secret/);
+    for (const tab of [ola, kari]) await tab.context.close();
   });
 
   test('on a phone the thread covers the room, and Back returns to the same place', limit, async () => {
@@ -179,7 +223,10 @@ describe('in an open cluster', () => {
     await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
     await equals('the head', () => kari.page.locator('.head .pins').textContent(), '2 pinned messages');
     await ola.accessible();
-    await act(ola, '#replies > li:first-child', 'More actions', 'Unpin');
+    await ola.page.locator('#panel-log').focus();
+    for (const key of ['ArrowDown', 'Enter']) await ola.page.keyboard.press(key);
+    await ola.page.getByRole('button', { name: 'More actions' }).press('Enter');
+    await ola.page.getByRole('menuitem', { name: 'Unpin' }).press('Enter');
     await equals('the marks', () => kari.page.locator('#messages .pinned').count(), 1);
     await act(kari, '#messages > li:first-child', 'More actions', 'Remove');
     await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
@@ -249,6 +296,55 @@ describe('with accounts', () => {
     await equals('the threads', () => badge(kari, '.to-threads'), 1);
     await setFocus(kari, true);
     await equals('the threads', () => badge(kari, '.to-threads'), 0);
+  });
+
+  test('a thread opens at its first unread reply, and stays under its reader', limit, async () => {
+    const first = await post('kari', 'ops', 'Any ideas?');
+    await kari.open(`${node.url}/other`);
+    const replies = await many(70, i => post('ola', 'ops', `idea ${i}`, { thread: first }));
+    await equals('the threads', () => badge(kari, '.to-threads'), 70);
+    await kari.page.keyboard.press('Control+k');
+    await kari.page.keyboard.type('threads\n');
+    await kari.page.getByRole('link', { name: /70 new/ }).click();
+    await until('the first one is in sight', () => isInSight(kari, `#t-${replies[0]}`));
+    await until('some are read', async () => await badge(kari, '.to-threads') < 70);
+    const unread = await badge(kari, '.to-threads');
+    await many(12, i => post('ola', 'ops', `more ${i}`, { thread: first }));
+    await equals('the threads', () => badge(kari, '.to-threads'), unread + 12);
+    assert.ok(unread > 30 && await isInSight(kari, `#t-${replies[0]}`));
+    const top = () => kari.page.locator('#panel-log').evaluate(log => log.scrollTop);
+    await kari.page.locator('#panel-log').evaluate(log => log.scrollTo({ top: 77 }));
+    await kari.page.locator('.side a[href="/other"]').click();
+    await kari.page.locator('#panel').waitFor({ state: 'detached' });
+    await kari.page.goBack();
+    await equals('the place', top, 77);
+    await kari.page.locator('#reply').pressSequentially('Thanks\n');
+    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+  });
+
+  test('a mention that an edit adds to a reply is read in its thread', limit, async () => {
+    const first = await post('ola', 'ops', 'Plans'), reply = await post('ola', 'ops', 'Monday', { thread: first });
+    await kari.open(`${node.url}/ops/thread/${first}`);
+    await until('she has seen it', () => kari.events('thread_seen').some(frame => frame[4].value.number === `${reply}`));
+    await patch(kari, '/other');
+    await must(node, `PATCH /api/rooms/ops/messages/${reply}`, tokens.ola, { text: 'Monday, @kari' });
+    await equals('the threads', () => badge(kari, '.to-threads'), 1);
+    await patch(kari, `/ops/thread/${first}`);
+    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+  });
+
+  test('row 20: a full name means that person, and not the one with such a login', limit, async () => {
+    const other = await addPerson(cluster, 'patel', { name: 'Kari Patel' }), notices = () => kari.received.filter(frame => frame[3] === 'notice');
+    await kari.open(`${node.url}/other`);
+    const told = notices().length;
+    await post('ola', 'ops', '@Kari Patel: tea?');
+    const hers = (await must(node, 'POST /api/rooms/ops/messages', other, { text: '@kari Please come' })).number;
+    await equals('her notices', () => notices().slice(told).map(frame => frame[4].number), [hers]);
+    assert.match((await (await new Guest(node).signIn('patel')).open('/-/mentions')).html, /tea\?/);
+    await kari.page.keyboard.type('@Kari Pa');
+    await kari.page.getByRole('option', { name: /Kari Patel/ }).waitFor();
+    await kari.page.keyboard.press('Enter');
+    assert.equal(await kari.text, '@patel ');
   });
 
   test('a mention in a thread of a private room waits, and goes with the membership', limit, async () => {

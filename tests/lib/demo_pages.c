@@ -104,7 +104,6 @@ static void room_handle_info(struct live *live, void *self, const struct live_in
     case LIVE_LOOKED:
     case LIVE_STREAM_RESET: return;
     case LIVE_PATCHED:
-    case LIVE_CHANGED:
     case LIVE_LISTS: page->unread++; return;
     case LIVE_WOKEN: page->notice = slice_of(""); return;
     }

@@ -351,6 +351,18 @@ static void a_person_has_a_limited_number_of_rooms(void **state)
     assert_int_equal(up_to(markers, &ann, &tea), 1);
 }
 
+static void threads_do_not_push_out_rooms(void **state)
+{
+    struct read_markers *markers = *state;
+    markers_raise(markers, &ann, true, &tea, 7);
+    markers_set_day(markers, TODAY + 30);
+    for (unsigned i = 1; i <= 2 * READ_ROOMS_MAX; i++) {
+        struct room_key key = marker_of_thread(i);
+        markers_raise(markers, &ann, true, &key, 1);
+    }
+    assert_int_equal(up_to(markers, &ann, &tea), 7);
+}
+
 static void an_account_keeps_all_its_positions(void **state)
 {
     struct read_markers *markers = *state;
@@ -407,6 +419,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(dropped_positions_do_not_return, setup, teardown),
         cmocka_unit_test_setup_teardown(invented_ids_push_out_each_other, setup, teardown),
         cmocka_unit_test_setup_teardown(an_account_keeps_all_its_positions, setup, teardown),
+        cmocka_unit_test_setup_teardown(threads_do_not_push_out_rooms, setup, teardown),
         cmocka_unit_test_setup_teardown(marking_as_unread_wins_over_what_was_read_before, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(a_shorter_history_lowers_positions, setup, teardown),

@@ -100,7 +100,7 @@ static void words_are_found_in_every_script(void **state)
                  {"kettle before:1970-01-01", ""},
                  {"kettle after:1970-01-01", ""},
                  {"kettle before:2026-02-30", "invalid"},
-                 {"kettle after: 2026-02-01", "invalid"},
+                 {"kettle after:hook", ""},
                  {"don’t", "7"},
                  {"don't", "7"},
                  {"in:straße", "7"},

@@ -41,6 +41,7 @@ struct mention_scan {
     struct step step;
     uint64_t next; /* the first event that is not read */
     struct names names;
+    struct full_names full;
 };
 
 /* ---- one event, on the pool ---- */
@@ -174,6 +175,8 @@ static void take_text(struct mention_scan *scan, const struct event *event, stru
     room_id_of(&finding.mention.room, event->room);
     add_thread(&finding);
     if (is_message(event)) add_fixed(&finding);
+    scan->full = (struct full_names){.accounts = scan->step.accounts};
+    scan->names.full = &scan->full;
     if (slice_find(event->body, '@') < event->body.len)
         markup_mentions(event->body, &scan->names, take_name, &finding);
     mentions_set(scan->mentions, &finding.mention, &finding.targets);

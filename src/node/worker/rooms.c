@@ -334,7 +334,8 @@ static void room_send_changes(struct rooms *rooms, struct room *room)
         if (message != NULL)
             send_changed(rooms, room, message);
         else if (!send_older(rooms, room, &changed))
-            room->changed[left++] = changed; /* rooms_sweep tries again */
+            room->changed[left++] = changed;               /* rooms_sweep tries again */
+        if (changed.has_new_text) tell_change(room, NULL); /* a panel may quote it */
         if (changed.has_new_text) send_replies(rooms, room, changed.number);
         if (changed.is_removed) tell_removed(room, changed.number);
     }

@@ -128,13 +128,20 @@ static void on_room_ready(struct room_waiter *waiter, int status)
     opened(viewer);
 }
 
+/* The page renders its panel again in a later turn, once for all changes until then. */
 static void on_room_change(struct room_waiter *waiter, const struct event *message)
 {
-    struct live *live = ((struct viewer *)((char *)waiter - offsetof(struct viewer, waiter)))->live;
-    bool is_in_thread = live->thread != 0 && (message == NULL || message->number == live->thread ||
-                                              message->thread == live->thread);
-    if (is_in_thread || live->address.panel == PANEL_PINS)
-        live_inform(live, NULL, &(struct live_info){.kind = LIVE_CHANGED});
+    struct viewer *viewer = (struct viewer *)((char *)waiter - offsetof(struct viewer, waiter));
+    struct live *live = viewer->live;
+    if (live->thread == 0 && live->address.panel != PANEL_PINS) return;
+    struct room_state state = room_state_of(waiter->room);
+    bool is_shown =
+        message == NULL ||
+        (live->thread == 0 ? room_state_has_pin(&state, message->number)
+                           : message->number == live->thread || message->thread == live->thread);
+    if (!is_shown) return;
+    live->is_panel_stale = true;
+    page_markers_refresh(&viewer->viewers->markers, &viewer->reading);
 }
 
 struct page_search { /* runs on the pool, and may outlive its view */

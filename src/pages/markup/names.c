@@ -150,7 +150,11 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
     memset(ways, 0, NAME_WAYS * sizeof *ways);
     if (name.len == 0) return;
     ways[0] = name_hash(login.len > 0 ? login : name);
-    if (login.len > 0 || slice_find(name, ' ') == name.len) return;
+    if (slice_find(name, ' ') == name.len) return;
+    if (login.len > 0) {
+        ways[1] = name_hash(name);
+        return;
+    }
     if (first.len > 0) ways[1] = name_hash(first);
     while (name.len > 0) {
         uint32_t point = text_next(&name);
@@ -172,6 +176,7 @@ bool name_is_everybody(struct slice name)
 const struct account *name_find_person(const struct accounts *accounts, struct slice name)
 {
     char login[LOGIN_MAX];
+    if (slice_find(name, ' ') < name.len) return accounts_find_person(accounts, name);
     if (name.len > sizeof login) return NULL;
     for (size_t i = 0; i < name.len; i++)
         login[i] = (unsigned char)name.at[i] < 0x80 ? (char)simple((uint32_t)name.at[i]) : ' ';
@@ -194,10 +199,22 @@ static size_t login_len(struct slice text)
     return text_kind(first_point(slice_skip(text, len))) == TEXT_LETTER ? 0 : len;
 }
 
+/* "@Priya Patel" means her, and not somebody else whose login is priya. */
+static size_t full_name_len(struct full_names *full, struct slice text)
+{
+    size_t first = word_len(text, in_people);
+    if (full == NULL || first == 0 || !slice_starts(slice_skip(text, first), slice_of(" ")))
+        return 0;
+    size_t second = word_len(slice_skip(text, first + 1), in_people), len = first + 1 + second;
+    if (second == 0 || len > NAME_MAX_BYTES || full->looked_up++ >= FULL_NAMES_MAX) return 0;
+    return accounts_find_person(full->accounts, slice_first(text, len)) == NULL ? 0 : len;
+}
+
 size_t names_person(const struct names *names, struct slice text)
 {
     size_t len = names == NULL ? 0 : longest_known(&names->people, '@', text, in_known_people);
-    if (names != NULL && names->has_logins) len = login_len(text);
+    if (names != NULL && names->has_logins) len = full_name_len(names->full, text);
+    if (names != NULL && names->has_logins && len == 0) len = login_len(text);
     if (len > 0) return len;
     if (text.len > 0 && text.at[0] >= '0' && text.at[0] <= '9') return 0; /* "@5 pm" */
     len = word_len(text, in_people);

@@ -19,9 +19,20 @@ struct name_set { /* all zero = empty */
     uint16_t longest; /* code points */
 };
 
+struct account;
+struct accounts;
+
+enum { FULL_NAMES_MAX = 16 }; /* lookups for one message, each among all accounts */
+
+struct full_names { /* for one message */
+    const struct accounts *accounts;
+    unsigned looked_up;
+};
+
 struct names { /* the names known in a room */
     struct name_set people, rooms;
-    bool has_logins; /* people are mentioned by their logins */
+    bool has_logins;         /* people are mentioned by their logins */
+    struct full_names *full; /* and by a display name of two words; may be NULL */
 };
 
 /* Does nothing if the set has NAMES_MAX names already. */
@@ -33,16 +44,14 @@ size_t names_room(const struct names *names, struct slice text);
 
 uint64_t name_hash(struct slice name);
 
-/* The hashes of the ways to mention somebody: the login, or without one Ola Nordmann, Ola and
- * OlaNordmann. Unused ones are 0. */
+/* The hashes of the ways to mention somebody: the login and Ola Nordmann, or without a login also
+ * Ola and OlaNordmann. Unused ones are 0. */
 enum { NAME_WAYS = 3 };
 void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login);
 
 /* Is it "all", "channel", "everyone" or "here"? */
 bool name_is_everybody(struct slice name);
 
-struct account;
-struct accounts;
 /* Finds the active person whom this name after an "@" means, or returns NULL. */
 const struct account *name_find_person(const struct accounts *accounts, struct slice name);
 
