@@ -1,114 +1,151 @@
-// Makes pictures of all pages for reviews of their design:
+// Makes pictures of all pages and overlays for reviews of their design: on a desktop and a phone,
+// light and dark. Prints what axe-core finds serious in them. This is not a test.
 //
-//     node tests/e2e/pictures.mjs OUTDIR
-//
-// Uses a cluster of three with a few rooms, on desktop and phone, light and dark. This is not a
-// test.
+//     node tests/e2e/pictures.mjs OUTDIR [PATTERN]    only the pictures whose names match
 import fs from 'node:fs';
 import path from 'node:path';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { newTab, startCompany } from '../lib/tea_company.mjs';
 import { until } from '../lib/wait.mjs';
 
-const out = process.argv[2];
+const [out, pattern = ''] = process.argv.slice(2);
 if (!out) {
-  console.error('usage: node tests/e2e/pictures.mjs OUTDIR');
+  console.error('usage: node tests/e2e/pictures.mjs OUTDIR [PATTERN]');
   process.exit(2);
 }
 fs.mkdirSync(out, { recursive: true });
 
-const shapes = [
-  { shape: 'desk', viewport: { width: 1280, height: 800 } },
-  { shape: 'wide', viewport: { width: 2560, height: 1300 } },
-  { shape: 'phone', viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 }];
-const schemes = ['light', 'dark'];
-
-const talk = [
-  ['Maja', 'Good morning. Is the kettle on?'],
-  ['Ola', 'It is. **Oolong** today, and there is *some* ~~sencha~~ left.'],
-  ['Ola', 'Steep it for three minutes:\n\n```\n90 degrees, 3 min\nthen 85 degrees, 4 min\n```'],
-  ['Kari', '> Is the kettle on?\n\nIt has been on since six.'],
-  ['Kari', 'Three things to do:\n\n- rinse the pot\n- count the cups\n- read https://example.org/tea?leaves=green'],
-  ['Maja', 'A line\nand another line, with `code` in it, for @Kari'],
-  ['Ingeborg Aleksandersen-Kristoffersen', 'averyveryverylongwordwithoutanyspace'.repeat(6)],
-  ['Ola', '\u{1F375}\u{1F375}'],
-  ['Maja', Array.from({ length: 40 }, (_, i) => `line ${i + 1} of a long message`).join('\n')],
-  ['Ola', 'Right. See you at four.'],
-  ['Kari', '<b>no markup</b> & "quotes"']];
-
-const cluster = await Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] });
+const desk = { viewport: { width: 1440, height: 900 } };
+const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const browser = await Browser.start();
-const [one, two, three] = cluster.nodes;
-const say = (room, sender, text) => one.post(room, text, { sender });
+let made = 0, faults = 0;
 
-/* Makes a picture for each shape and colour scheme. `see` waits for the content. */
-async function pictures(name, { base = one.url, where = '/', as, shapesOf = shapes, see = async () => {}, isLive = true }) {
-  for (const { shape, ...options } of shapesOf) {
-    for (const scheme of schemes) {
-      const tab = await browser.tab({ ...options, colorScheme: scheme });
-      if (isLive) {
-        await tab.open(base + where);
-        if (as) await tab.giveName(as);
-      } else {
-        tab.expected.push(/status of 404/);
-        await tab.page.goto(base + where);
-      }
-      await see(tab);
-      await tab.page.screenshot({ path: path.join(out, `${name}-${shape}-${scheme}.png`) });
-      await tab.context.close();
+const isPhone = tab => tab.page.viewportSize().width === phone.viewport.width;
+const shows = selector => tab => tab.page.locator(selector).first().waitFor();
+
+function report(error) {
+  faults++;
+  console.log(error.message);
+}
+
+async function shoot(tab, name) {
+  for (const colorScheme of ['light', 'dark']) {
+    const file = `${name}-${tab.page.viewportSize().width}-${colorScheme}.png`;
+    await tab.page.emulateMedia({ colorScheme });
+    await tab.page.screenshot({ path: path.join(out, file) });
+    await tab.accessible(file).catch(report);
+    made++;
+  }
+}
+
+/* Opens `url` in each tab. Then takes the steps, and the pictures. */
+async function pictures(tabs, name, url, ...steps) {
+  if (!new RegExp(pattern).test(name)) return;
+  await Promise.all(tabs.map(async tab => {
+    try {
+      await tab.page.goto(url);
+      if (await tab.page.locator('[data-phx-main]').count()) await tab.connected();
+      for (const step of steps) await step(tab);
+      await shoot(tab, name);
+    } catch (error) {
+      report(new Error(`${name}: ${error.message}`));
     }
+  }));
+}
+
+const click = selector => tab => tab.page.locator(selector).first().click();
+const press = key => tab => tab.page.keyboard.press(key);
+const type = text => tab => tab.page.keyboard.type(text);
+const write = text => async tab => {
+  await tab.box.fill('');
+  await tab.type(text);
+};
+const resize = width => tab => tab.page.setViewportSize({ ...desk.viewport, width });
+
+async function openMenu(tab) {
+  const line = tab.page.locator('#messages > li').last();
+  await line.scrollIntoViewIfNeeded();
+  if (isPhone(tab)) {
+    const session = await tab.context.newCDPSession(tab.page), { y } = await line.boundingBox();
+    await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: 300, y: y + 20 }] });
+    await shows('.sheet')(tab);
+    await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+  } else {
+    await line.hover();
+    await tab.page.getByRole('button', { name: 'More actions' }).click();
   }
 }
 
+async function loseConnection(tab) {
+  await tab.page.evaluate(() => { window.liveSocket.socket.reconnectTimer.timerCalc = () => 60_000; });
+  await tab.cut();
+  await shows('.strip.lost:visible')(tab);
+}
+
+async function firstVisit(strangers) {
+  const cluster = await Cluster.start({ nodes: 1 }), [node] = cluster.nodes;
+  try {
+    await node.post('lobby', 'Good morning. Is the kettle on?', { sender: 'Maja' });
+    await node.post('garden', 'The mint needs water.', { sender: 'Ola' });
+    await pictures(strangers, 'open-home', node.url);
+    await pictures(strangers, 'open-room', `${node.url}/lobby`);
+    await pictures(strangers, 'open-empty-room', `${node.url}/a-new-room`, tab => tab.giveName('Kari'));
+  } finally {
+    await cluster.down();
+  }
+}
+
+async function pages(tabs, { node: { url }, thread, direct }) {
+  const paths = { home: '/', threads: '/-/threads', mentions: '/-/mentions', room: '/launch', thread: `/launch/thread/${thread}`,
+    direct: `/${direct}`, 'not-joined': '/garden', search: '/-/search?q=sencha', rooms: '/-/rooms',
+    cluster: '/cluster', settings: '/-/settings', admin: '/-/admin', invitations: '/-/admin?show=invitations' };
+  for (const [name, where] of Object.entries(paths)) await pictures(tabs, name, url + where);
+  await pictures(tabs, 'pins', `${url}/launch`, click('.head .pins'), shows('#panel'));
+  await pictures(tabs, 'pins-none', `${url}/design`, click('.head .pins'), shows('#panel'));
+  await pictures(tabs, 'room-settings', `${url}/launch`, click('.head h1 a'), shows('.forms'));
+  for (const width of [1100, 900]) {
+    for (const name of ['room', 'thread']) await pictures([tabs[0]], name, url + paths[name], resize(width));
+  }
+  await resize(desk.viewport.width)(tabs[0]);
+}
+
+async function overlays(tabs, room) {
+  await pictures(tabs, 'finder', room, press('Control+k'), type('s'), shows('.finder [role=option]'));
+  await pictures(tabs, 'emoji', room, click('.add-emoji'), shows('#emoji [role=option]'),
+    tab => tab.page.locator('.emoji input').fill('heart')); // axe-core needs minutes for all emoji
+  await pictures(tabs, 'keys', room, press('Control+/'), shows('.shortcuts'));
+  await pictures([tabs[0]], 'bell', room, click('#notify button')); // phones have no bell
+  await pictures(tabs, 'menu', room, openMenu);
+  await pictures(tabs, 'completion', room, write('Thank you, @m'), shows('#complete [role=option]'));
+  await pictures(tabs, 'edit', room, write(''), press('ArrowUp'), shows('.editing'));
+  for (const tab of tabs) if (await tab.page.locator('.editing').count()) await click('#answering button')(tab);
+}
+
+async function outages(tabs, { cluster, node, thread }) {
+  const places = { room: `${node.url}/launch`, thread: `${node.url}/launch/thread/${thread}` };
+  for (const [name, url] of Object.entries(places)) await pictures(tabs, `lost-${name}`, url, loseConnection);
+  await cluster.nodes[2].kill();
+  await pictures(tabs, 'degraded-cluster', `${node.url}/cluster`, shows('.card.down'));
+  await cluster.nodes[1].kill();
+  await until('the last node has noticed', async () => (await node.status()).cluster.health === 'no_majority');
+  for (const [name, url] of Object.entries(places)) await pictures(tabs, `no-majority-${name}`, url, shows('.strip.on.bad:visible'));
+  await pictures(tabs, 'no-majority-cluster', `${node.url}/cluster`);
+}
+
+const strangers = [await newTab(browser, desk), await newTab(browser, phone)];
+await firstVisit(strangers);
+const company = await startCompany();
 try {
-  for (const [sender, text] of [['Ola', 'Who waters the plants?'], ['Maja', 'I do, on Mondays.']]) await say('garden', sender, text);
-  await say('night-shift', 'Kari', 'All quiet.');
-  for (const [sender, text] of talk) await say('lobby', sender, text);
-
-  const maja = await browser.visit(two.url, '/lobby', { name: 'Maja' });
-  const ola = await browser.visit(three.url, '/lobby', { name: 'Ola' });
-  const here = tab => tab.page.locator('.people .name', { hasText: 'Ola' }).waitFor({ state: 'attached' });
-  await pictures('home-first', { see: tab => tab.page.locator('.list').waitFor() });
-  await pictures('home', { as: 'Kari' });
-  // Kari visits the lobby first, so that it can have unread messages.
-  await pictures('room', { where: '/garden', as: 'Kari', see: async tab => {
-    await tab.page.locator('.side a[href="/lobby"]').evaluate(link => link.click());
-    await here(tab);
-    await ola.box.fill('');
-    await ola.type('typing');
-    await tab.page.locator('.hint .typing').waitFor();
-    await say('garden', 'Ola', 'And on Tuesdays?');
-    await tab.page.locator('.side .rooms li', { hasText: 'garden' }).waitFor({ state: 'attached' });
-    await until('one is unread', async () => /^\(\d+\)/.test(await tab.title));
-  } });
-  await pictures('room-scrolled', { where: '/lobby', as: 'Kari', see: async tab => {
-    await tab.page.locator('#log').evaluate(log => { log.scrollTop = -600; });
-    await tab.page.locator('.jump a').waitFor();
-  } });
-  await pictures('room-nameless', { where: '/lobby' });
-  await pictures('room-empty', { where: '/a-new-room', as: 'Kari' });
-  await pictures('not-found', { where: '/no/such/page', isLive: false });
-  await pictures('cluster', { where: '/cluster', see: tab => tab.page.locator('.nodes section').nth(2).waitFor() });
-
-  await maja.context.close();
-  await ola.context.close();
-  await three.kill();
-  await pictures('cluster-degraded', { where: '/cluster', see: tab => tab.page.locator('.state p', { hasText: '2 of 3 nodes are up' }).waitFor() });
-  for (const { shape, ...options } of shapes) {
-    const tab = (await browser.visit(two.url, '/lobby', { name: 'Kari', ...options, colorScheme: shape === 'desk' ? 'light' : 'dark' })).expectsLoss();
-    await tab.page.evaluate(() => { window.liveSocket.socket.reconnectTimer.timerCalc = () => 60_000; });
-    await tab.cut();
-    await tab.page.locator('.strip.lost').waitFor();
-    await tab.page.screenshot({ path: path.join(out, `room-reconnecting-${shape}.png`) });
-    await tab.context.close();
-  }
-  await two.kill();
-  await until('the last node has noticed', async () => (await one.status()).cluster.health === 'no_majority');
-  const strip = tab => tab.page.locator('.strip.bad', { hasText: 'Reading only.' }).waitFor();
-  await pictures('room-noquorum', { where: '/lobby', as: 'Kari', see: strip });
-  await pictures('cluster-noquorum', { where: '/cluster', see: tab => tab.page.locator('.state p', { hasText: '1 of 3 nodes is up' }).waitFor() });
+  const tabs = [await company.signIn(browser, 'kari', desk), await company.signIn(browser, 'kari', phone)];
+  await pictures(strangers, 'sign-in', `${company.node.url}/-/sign-in`);
+  for (const tab of strangers) await tab.context.close();
+  await pages(tabs, company);
+  await overlays(tabs, `${company.node.url}/launch`);
+  await outages(tabs, company);
 } finally {
-  await browser.stop().catch(error => console.error(error.message));
-  await cluster.down();
+  await browser.stop().catch(report);
+  await company.cluster.down();
 }
-console.log(`${fs.readdirSync(out).filter(name => name.endsWith('.png')).length} pictures in ${out}`);
+console.log(`${made} pictures in ${out}, ${faults} faults`);
+process.exitCode = faults ? 1 : 0;

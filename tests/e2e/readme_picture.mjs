@@ -1,43 +1,54 @@
-// Makes the README's picture of a room on a real cluster:
+// Makes the README's pictures, docs/room.png and docs/phone.png, on a real cluster:
 //
 //     node tests/e2e/readme_picture.mjs
 import path from 'node:path';
 import { Browser } from '../lib/browser.mjs';
-import { Cluster } from '../lib/cluster.mjs';
-import { pause, until } from '../lib/wait.mjs';
+import { startCompany } from '../lib/tea_company.mjs';
+import { until } from '../lib/wait.mjs';
 
-const out = path.join(import.meta.dirname, '../../docs/room.png');
-const talk = [
-  ['Maja', 'Good morning! The new tea house opens on Friday. Who brings what?'],
-  ['Ola', 'I bring the *big* kettle and twelve cups.'],
-  ['Ingrid', '> Who brings what?\nOolong and a sencha. Steep the second one like this:\n```\n70 degrees, 2 minutes\n80 degrees, 1 minute\n```'],
-  ['Maja', 'Lovely. The list so far:\n- kettle and cups: @Ola\n- tea: @Ingrid\n- cake: nobody yet, @Kari?'],
-  ['deploy', 'tea-house 1.4 is live on **all three** machines'],
-  ['Ola', 'I pulled the plug of one of them meanwhile. Did anybody notice?'],
-];
+const docs = path.join(import.meta.dirname, '../../docs');
+// At these heights no line of text is cut off at the top.
+const desk = { width: 1280, height: 768 }, phone = { width: 390, height: 612 };
+const company = await startCompany(), browser = await Browser.start();
+const room = `${company.node.url}/launch`, thread = `${room}/thread/${company.thread}`;
 
-const cluster = await Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] });
-const browser = await Browser.start();
-try {
-  const [one, two] = cluster.nodes;
-  for (const room of ['ops', 'garden', 'tea-house']) await one.post(room, 'first', { sender: 'Ola' });
-  for (const [sender, text] of talk) await one.post('lobby', text, { sender });
-  const shape = { viewport: { width: 1120, height: 830 }, deviceScaleFactor: 1.5, colorScheme: 'light' };
-  const kari = await browser.visit(one.url, '/ops', { name: 'Kari', ...shape });
-  for (const room of ['garden', 'lobby']) {
-    await kari.page.locator('#messages').getByText('first').waitFor();
-    await pause(1500); // long enough to count as read
-    await kari.open(`${one.url}/${room}`);
+/* Scrolls to the room's end and waits until that counts as read. */
+async function read(tab) {
+  await tab.open(room);
+  await until('the room is read', () => tab.page.evaluate(() => {
+    document.getElementById('log').scrollTop = 0;
+    return getComputedStyle(document.querySelector('[id="/launch"] .badge')).display === 'none';
+  }));
+}
+
+async function makeDesktop() {
+  const kari = await company.signIn(browser, 'kari', { viewport: desk, deviceScaleFactor: 1.25 });
+  await read(kari);
+  await kari.open(thread);
+  await kari.page.locator('#reply').fill('Lovely, thank you');
+  await until('the others are here', async () => /^3/.test(await kari.page.locator('#here').innerText()));
+  await kari.page.screenshot({ path: path.join(docs, 'room.png') });
+}
+
+async function makePhones() {
+  const kari = await company.signIn(browser, 'kari', { viewport: phone, hasTouch: true, isMobile: true }), screens = [];
+  for (const [url, colorScheme] of [[company.node.url, 'light'], [room, 'light'], [thread, 'dark']]) {
+    await kari.page.emulateMedia({ colorScheme });
+    await kari.open(url);
+    await kari.drawn();
+    screens.push(`<img src="data:image/png;base64,${(await kari.page.screenshot()).toString('base64')}">`);
   }
-  for (const name of ['Maja', 'Ola', 'Ingrid']) await browser.visit(two.url, '/lobby', { name });
-  await one.post('ops', 'The backup of tonight is done.', { sender: 'backup' });
-  await one.post('garden', 'The mint needs water.', { sender: 'Ingrid' });
-  await kari.page.locator('.people .name', { hasText: 'Ingrid' }).waitFor();
-  await until('the unread rooms are marked', async () => /^\(2/.test(await kari.title));
-  await kari.type('No. Cake is on me');
-  await kari.drawn();
-  await kari.page.screenshot({ path: out });
+  const { page } = await browser.tab({ viewport: { width: 1400, height: 800 } });
+  await page.setContent(`<style>body { margin: 0 } div { display: flex; gap: 32px; width: fit-content; padding: 4px }
+    img { width: ${phone.width}px; border-radius: 20px; box-shadow: 0 0 0 2px #8f8775 }</style><div>${screens.join('')}</div>`);
+  await page.locator('div').screenshot({ path: path.join(docs, 'phone.png'), omitBackground: true });
+}
+
+try {
+  for (const login of ['mei', 'ola']) await (await company.signIn(browser, login)).open(room);
+  await makeDesktop();
+  await makePhones();
 } finally {
   await browser.stop();
-  await cluster.down();
+  await company.cluster.down();
 }
