@@ -106,6 +106,7 @@ class Actions {
     const box = this.boxOf(line), number = Lines.number(line);
     // The server does not have the text of an unsent edit.
     const unsent = box.outbox.messages.filter(one => one.kind === "message_edited" && one.about === number && !one.refused).pop();
+    line.scrollIntoView({ block: "nearest" });
     const isBegun = await box.edit(number, unsent ? Promise.resolve(unsent.text) : this.source(number));
     if (!isBegun) this.tell("This message cannot be edited now. Try again in a moment.", line);
   }

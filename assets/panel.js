@@ -27,6 +27,8 @@ class Panel {
   }
 
   get element() { return document.getElementById("panel"); }
+  /** The number of its first message; 0 for the pins. */
+  get thread() { return Number(this.element?.dataset.thread ?? 0); }
   get log() { return document.getElementById("panel-log"); }
 
   /** The lowest line whose end is in sight. */
@@ -44,7 +46,7 @@ class Panel {
 
   /** Call this after each change of the page. */
   show() {
-    const { element, log, place } = this, { thread, focus } = element?.dataset ?? {};
+    const { element, log, place } = this, { thread } = this, focus = Number(element?.dataset.focus);
     const shown = element ? `${thread} ${focus}` : "", isNew = shown.split(" ")[0] !== this.shown.split(" ")[0];
     const held = place && document.getElementById(place.id), wanted = document.getElementById(`t-${focus}`);
     if (log && shown !== this.shown && wanted) log.scrollTop += wanted.getBoundingClientRect().top - log.getBoundingClientRect().top - log.clientHeight / 4;
@@ -71,7 +73,7 @@ class Panel {
   }
 
   look() {
-    const line = this.element?.dataset.thread && !this.isAway && this.lowest, number = line ? Lines.number(line) : 0;
+    const line = this.thread && !this.isAway && this.lowest, number = line ? Lines.number(line) : 0;
     if (number && number !== this.told && live.isConnected()) this.tell(this.told = number);
   }
 }

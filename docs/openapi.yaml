@@ -1167,6 +1167,15 @@ paths:
       - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
       - {name: number, in: path, required: true, schema: {type: integer, format: int64}, example: 1}
     get: {tags: [Pages], summary: A room around one of its messages, responses: *page}
+  /{room}/thread/{number}:
+    parameters:
+      - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
+      - {name: number, in: path, required: true, schema: {type: integer, format: int64}, example: 1}
+    get: {tags: [Pages], summary: A room with the thread of this message, responses: *page}
+  /{room}/pins:
+    parameters:
+      - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
+    get: {tags: [Pages], summary: A room with its pinned messages, responses: *page}
   /rooms:
     get: {tags: [Pages], summary: Search in all rooms, responses: *page}
     post: {tags: [Pages], summary: Open a room by its name, responses: *form}

@@ -166,8 +166,8 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         leave_queue(propose, proposal);
         DL_APPEND(propose->in_flight, proposal);
         /* The next command must be judged after this one is applied. */
-        enum event_kind kind = proposal->command.kind;
-        if (!is_conversation_kind(kind) || kind == EVENT_MESSAGE_PINNED) break;
+        if (!is_conversation_kind(proposal->command.kind)) break;
+        if (proposal->command.kind == EVENT_MESSAGE_PINNED) break;
     }
     return count;
 }

@@ -100,6 +100,7 @@
       handle_room_settings)                                                                        \
     X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_named_page)                        \
     X(ROUTE_THREAD_PAGE, "/:room/thread/:number", ROUTE_READS, FOR_BROWSERS, handle_page)          \
+    X(ROUTE_PINS_PAGE, "/:room/pins", ROUTE_READS, FOR_BROWSERS, handle_page)                      \
     X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_BROWSERS, handle_page)                       \
     X(ROUTE_ROOM, "/:room", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_room)
 

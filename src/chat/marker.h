@@ -48,7 +48,7 @@ enum { MARKER_THREAD_TAG = 0x7e54c9 };
 
 static inline struct room_key marker_of_thread(uint64_t thread)
 {
-    struct room_key key;
+    struct room_key key = {{0}};
     little_store((char *)key.bytes,
                  (uint64_t)MARKER_THREAD_TAG << MARKER_SEQ_BITS | marker_seq(thread),
                  sizeof key.bytes);

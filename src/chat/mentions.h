@@ -63,7 +63,8 @@ void mentions_set(struct mentions *mentions, const struct mention *mention,
                   struct mention_targets *targets);
 /* Returns false if the message mentions nobody. */
 bool mentions_remove(struct mentions *mentions, uint64_t number);
-/* The same for all messages of a room up to this number, and their threads. Looks at the whole index. */
+/* The same for all messages of a room up to this number, and their threads. Looks at the
+ * whole index. */
 bool mentions_cut(struct mentions *mentions, const struct room_id *room, uint64_t number);
 
 /* Calls `take` for the target's mentions, newest first, until it returns false. It runs under the

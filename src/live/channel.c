@@ -312,7 +312,7 @@ static void on_event(struct channel *channel, const struct request *request)
         params_read_form(&params, json_slice(value));
     else
         params_read_json(&params, value);
-    /* Pages without a room read messages for each rendering, which costs about as much as a join. */
+    /* Pages without a room read messages for each rendering, so it costs like a join. */
     if (event.len == 0 || params.is_broken ||
         (channel->live->address.room_len == 0 && !may_open(channel)))
         reply_ok(channel, request);

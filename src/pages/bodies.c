@@ -26,7 +26,8 @@ static bool is_long(struct slice text)
 
 struct bodies bodies_for(const struct bodies *bodies, const struct message *messages, size_t count)
 {
-    struct bodies older = bodies == NULL ? (struct bodies){.ring = NULL} : *bodies;
+    struct bodies older = {.shown_in = IN_ROOM};
+    if (bodies != NULL) older = *bodies;
     older.ring = NULL;
     older.overview = NULL;
     older.older = messages;

@@ -12,9 +12,6 @@ static enum chat_rejection judge(const struct principal *principal, const struct
     struct changes changes;
     if (!slice_equal(message->room, command->room)) return CHAT_NO_MESSAGE;
     command->about_seq = message->seq;
-    /* A backup may have ended before the removal that takes an erased message's pin. */
-    if (command->kind == EVENT_MESSAGE_PINNED && slice_is(command->text, "no"))
-        return CHAT_ACCEPTED;
     if (!changes_read(&changes, message->changes) || changes.is_removed) return CHAT_REMOVED;
     if (!may_change_message(principal, command, message)) return CHAT_NOT_YOURS;
     if (command->kind == EVENT_REACTION_REMOVED)
@@ -77,6 +74,17 @@ static int check_thread(struct event_reader *reader, struct command *command,
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }
 
+/* A backup may have ended before the removal that takes an erased message's pin. */
+static bool takes_stray_pin(struct event_reader *reader, const struct command *command)
+{
+    struct slice value;
+    if (command->kind != EVENT_MESSAGE_PINNED || !slice_is(command->text, "no") ||
+        event_reader_room_state(reader, command->room, &value) != 0)
+        return false;
+    struct room_state state = room_state_read(value);
+    return room_state_has_pin(&state, command->about);
+}
+
 static int check_message(struct event_reader *reader, const struct principal *principal,
                          struct command *command, struct about_text *text,
                          enum chat_rejection *rejection)
@@ -87,6 +95,7 @@ static int check_message(struct event_reader *reader, const struct principal *pr
     int rv = is_for_description ? ERR_NOT_FOUND
                                 : event_reader_message(reader, command->about, &event, NULL);
     *rejection = rv == 0 ? judge(principal, &event, command, text) : CHAT_NO_MESSAGE;
+    if (*rejection == CHAT_REMOVED && takes_stray_pin(reader, command)) *rejection = CHAT_ACCEPTED;
     if (rv == ERR_NOT_FOUND && is_removal && principal->kind == PRINCIPAL_OPERATOR)
         rv = check_description(reader, command, rejection);
     return rv == ERR_NOT_FOUND ? 0 : rv;

@@ -117,7 +117,7 @@ describe('in an open cluster', () => {
   test('a long thread hides neither the room nor its own replies', limit, async () => {
     const earlier = await many(60, i => post('long', `message ${i}`)), first = earlier.at(-1);
     const replies = await many(260, i => post('long', `reply ${i}`, { thread: first }));
-    const tab = await browser.visit(two.url, '/long');
+    const tab = await browser.visit(two.url, '/long', { name: 'Kari' });
     await equals('the link', () => tab.page.locator(`#m-${first} .thread b`).innerText(), '260 replies');
     await until('the room is loaded to its start', async () => {
       await tab.page.locator('#log').evaluate(log => log.scrollBy({ top: -2000 }));
@@ -137,6 +137,8 @@ describe('in an open cluster', () => {
       await tab.page.locator('#panel-log').evaluate(log => log.scrollBy({ top: 2000 }));
       return seen.size === 261;
     });
+    await tab.page.locator('#reply').pressSequentially('the last word\n');
+    await equals('the address', () => tab.path(), `/long/thread/${first}`);
     assert.match((await new Guest(two).open('/long')).html, /Earlier messages/);
     await tab.context.close();
   });
@@ -222,6 +224,8 @@ describe('in an open cluster', () => {
     for (const place of [1, 2]) await act(kari, `#messages > li:nth-child(${place})`, 'More actions', 'Pin');
     await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
     await equals('the head', () => kari.page.locator('.head .pins').textContent(), '2 pinned messages');
+    await ola.open(`${two.url}/rules/pins`);
+    await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
     await ola.accessible();
     await ola.page.locator('#panel-log').focus();
     for (const key of ['ArrowDown', 'Enter']) await ola.page.keyboard.press(key);

@@ -2,9 +2,9 @@
  * or around it. They come from the room's cache in memory or, if it does not reach that far, from
  * the event store.
  *
- * It leaves out the replies that only a thread shows. Apart from these it has no gaps: it ends early at a message that the store does not have yet. So an empty page
- * does not mean that the room begins there; ask history_page_reached_start. Call these functions on
- * the web thread that shows the room.
+ * It leaves out the replies that only a thread shows. Apart from these it has no gaps: it ends
+ * early at a message that the store does not have yet. So an empty page does not mean that the room
+ * begins there; ask history_page_reached_start. Call these functions on the room's web thread.
  */
 #pragma once
 #include "chat/read_model.h"

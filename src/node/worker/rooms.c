@@ -316,6 +316,7 @@ static void send_replies(struct rooms *rooms, struct room *room, uint64_t number
         const struct message *message = recent_at(&room->recent, i);
         if (message->event.about == number) send_changed(rooms, room, message);
     }
+    tell_change(room, NULL); /* a panel may have an older one */
 }
 
 static void tell_removed(const struct room *room, uint64_t number)
@@ -334,8 +335,7 @@ static void room_send_changes(struct rooms *rooms, struct room *room)
         if (message != NULL)
             send_changed(rooms, room, message);
         else if (!send_older(rooms, room, &changed))
-            room->changed[left++] = changed;               /* rooms_sweep tries again */
-        if (changed.has_new_text) tell_change(room, NULL); /* a panel may quote it */
+            room->changed[left++] = changed; /* rooms_sweep tries again */
         if (changed.has_new_text) send_replies(rooms, room, changed.number);
         if (changed.is_removed) tell_removed(room, changed.number);
     }

@@ -563,13 +563,13 @@ static bool keep_event(void *owner, const struct event *event, struct slice byte
 static bool host_event(void *owner, const struct principal *principal, uint64_t number,
                        struct message *event)
 {
+    *event = (struct message){.bytes = NULL};
     const struct web_thread *thread = ((const struct viewers *)owner)->thread;
     struct feed feed = {.accounts = thread->accounts,
                         .next = number,
                         .limit = 1,
                         .on_event = keep_event,
                         .owner = event};
-    event->bytes = NULL;
     if (event_reader_begin(thread->reader, NULL) != 0) return false;
     (void)event_reader_feed(thread->reader, principal, &feed);
     event_reader_end(thread->reader);
