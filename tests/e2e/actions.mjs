@@ -6,6 +6,7 @@ import { Browser } from '../lib/browser.mjs';
 import { BrowserLink } from '../lib/browser_link.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { Keys } from '../lib/keyboard.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
 import { ask, must } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -52,7 +53,7 @@ async function enter(tab, texts = [], base = link.url) {
 
 async function openMenu(tab, target) {
   await tab.page.mouse.move(5, 5);
-  await target.hover();
+  await target.hover({ position: { x: 10, y: 10 } }); // in a thread, the toolbar may cover its middle
   await button(tab, 'More actions').click();
 }
 
@@ -124,7 +125,7 @@ test('row 3: lifting the finger after a long press does nothing', limit, async (
     await tab.page.evaluate(top => addEventListener('pointerup', () => document.elementFromPoint(195, top).click(), { once: true }), y + 20);
     await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
     await tab.drawn();
-    assert.equal(await tab.page.locator('dialog[open] blockquote').innerText({ timeout: 2000 }), 'Maja: My dog died');
+    assert.equal(await tab.page.locator('dialog[open] blockquote').innerText(), 'Maja: My dog died');
   };
   await hold();
   assert.deepEqual(tab.named('say'), []);
@@ -144,7 +145,7 @@ test('row 7: Up right after Enter edits the message just sent', limit, async () 
   link.latency = 150;
   await keys.type('just sent\n');
   await press(kari, 'ArrowUp');
-  assert.equal(await kari.text, 'just sent');
+  await until('the box has the text', async () => await kari.text === 'just sent');
   await keys.type('!\n'); // before the server has answered
   await hasTexts(kari, ['before', 'just sent!']);
   await keys.type('third\n');
@@ -273,17 +274,18 @@ test('a mention tints its row, #fff is not a link, and code can be copied withou
 test('keys format the text in the box, and can be undone', limit, () => formats(kari));
 
 test('a thread has a box of its own', limit, async () => {
-  const { numbers: [number] } = await enter(kari, ['Tea?']), reply = kari.page.locator('#reply');
-  await disconnect(kari);
-  const open = thread => kari.page.evaluate(async shown => {
-    document.querySelector('#panel')?.remove();
-    document.body.insertAdjacentHTML('afterbegin', `<aside id="panel" data-threads><button class="close">Close</button>
-      <ol id="replies">${document.querySelector('#messages').innerHTML.replace('id="m-', 'id="t-')}</ol><ol id="reply-outgoing"></ol><div id="reply-answering"></div>
-      <form id="reply-form" data-thread="${shown}"><div class="box"><textarea id="reply"></textarea><button>Send</button></div><input type="checkbox" name="in_room"></form></aside>`);
-    document.querySelector('#panel .close').onclick = () => { window.isClosed = true; };
-    /* global showMessages */
-    showMessages();
-  }, thread);
+  const { numbers: [number, other] } = await enter(kari, ['Tea?', 'Coffee?']), reply = kari.page.locator('#reply');
+  // What she writes stays unsent, but the page can still open threads.
+  await kari.page.evaluate(() => {
+    const { socket } = window.liveSocket, push = socket.push.bind(socket);
+    socket.push = frame => frame.event === 'say' || push(frame);
+  });
+  const open = async thread => {
+    await kari.page.mouse.move(5, 5);
+    await line(kari, thread).hover({ position: { x: 10, y: 10 } });
+    await button(kari, 'Reply in thread').click();
+    await kari.page.locator(`#reply-form[data-thread="${thread}"]`).waitFor();
+  };
   await kari.type('for the room');
   await open(number);
   await until('it has the focus', () => kari.hasFocus('#reply'));
@@ -299,18 +301,19 @@ test('a thread has a box of its own', limit, async () => {
   await openMenu(kari, kari.page.locator(`#t-${number}`));
   await item(kari, 'Quote').click();
   assert.match(await kari.page.locator('#reply-answering').innerText(), /Replying to Maja: Tea\?/);
+  const patches = kari.named('live_patch').length;
   await press(kari, 'Escape');
-  assert.equal(await kari.page.evaluate(() => window.isClosed), undefined);
+  assert.deepEqual([await kari.page.locator('#reply-answering').textContent(), kari.named('live_patch').length], ['', patches]);
   await press(kari, 'Escape');
-  assert.equal(await kari.page.evaluate(() => window.isClosed), true);
-  await open(number + 1);
+  await kari.page.locator('#panel').waitFor({ state: 'detached' });
+  await open(other);
   assert.deepEqual([await reply.inputValue(), await kari.page.locator('.unsent').count()], ['', 0]);
   await open(number);
   assert.deepEqual([await reply.inputValue(), await kari.text], ['a draft', 'for the room']);
   await kari.page.evaluate(() => localStorage.clear());
 });
 
-test('firefox: row 10, and the keys that format', limit, async () => {
+test('firefox: row 10, and the keys that format', { ...limit, ...onlyInAll }, async () => {
   const firefox = await Browser.start({ kind: 'firefox' });
   try {
     const tab = await firefox.visit(node.url, '/lobby', { name: 'Ola Firefox' });

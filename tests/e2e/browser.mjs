@@ -389,8 +389,10 @@ describe('between rooms', () => {
   test('the page shows who is here and who is typing, on any node', limit, async () => {
     const room = freshRoom();
     const [a, b] = [await enter(room), await enter(room, { name: 'Maja', node: two })];
-    await a.page.locator('.people .name', { hasText: 'Maja' }).waitFor();
+    await a.page.locator('.people .name', { hasText: 'Maja' }).waitFor({ state: 'attached' });
+    await b.page.locator('.head .present').click();
     await b.page.locator('.people .name', { hasText: 'Kari' }).waitFor();
+    await b.page.keyboard.press('Escape');
     // The hint is visible only for a while after each keystroke.
     await until('Kari reads that Maja is typing', async () => {
       if (/Maja is typing/.test(await a.hint)) return true;

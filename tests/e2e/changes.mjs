@@ -135,13 +135,15 @@ const story = (title, prepare) => describe(title, () => {
     await act(kari, await newest(kari), 'Remove');
     await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
     const list = await browser.visit(cluster.up[0].url, '/');
-    await list.page.locator('.list li[id="/tea-house"] .last', { hasText: 'Kari: This message was removed.' }).waitFor();
+    await list.page.locator('.list li[id="home/tea-house"] .last', { hasText: 'Kari: This message was removed.' }).waitFor();
     await list.context.close();
   });
 
   test('the head of the room shows its description', limit, async () => {
     const text = `Kettles and cups, ${title}`;
-    await maja.page.getByRole('button', { name: 'Describe' }).click();
+    const hasOne = await maja.page.locator('.head .topic').count() > 0; // from the story before
+    if (hasOne) await maja.page.locator('.head .topic').click();
+    await maja.page.getByRole('button', { name: hasOne ? 'Edit description' : 'Add a description' }).click();
     await maja.page.getByRole('dialog').getByLabel('Description').fill(text);
     await maja.page.keyboard.press('Enter');
     await everybody(tab => tab.page.locator('.head .topic', { hasText: text }).waitFor());

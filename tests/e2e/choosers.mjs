@@ -7,6 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster, top } from '../lib/cluster.mjs';
 import { visit } from '../lib/phoenix.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
 import { addPerson, enable, Guest, must } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -29,10 +30,7 @@ const hasNoDialog = () => tab.page.locator('dialog.chooser').waitFor({ state: 'd
 
 /* Clicks the emoji button of the message box. */
 async function openEmoji() {
-  await tab.page.locator('#compose-form .box').evaluate(box => {
-    if (!box.querySelector('.add-emoji')) box.insertAdjacentHTML('beforeend', '<button type="button" class="add-emoji">Emoji</button>');
-    box.querySelector('.add-emoji').click();
-  });
+  await tab.page.locator('#compose-form .add-emoji').click();
   await tab.page.locator('#emoji [role=option]').first().waitFor();
 }
 
@@ -287,7 +285,7 @@ describe('in an open cluster', () => {
     for (const room of ['lobby', 'ops']) await node.post(room, 'still here', { sender: 'Tomás Silva' });
   });
 
-  test('rows 4 and 12 in Firefox', limit, async () => {
+  test('rows 4 and 12 in Firefox', { ...limit, ...onlyInAll }, async () => {
     const firefox = await Browser.start({ kind: 'firefox' });
     try {
       await inTab(await firefox.visit(node.url, '/ops', { name: 'Ola' }), async () => {

@@ -592,7 +592,11 @@ describe('older messages and other rooms', () => {
       assert.equal(reply.status, 'ok', String(id));
       assert.deepEqual(view.numbers, all, String(id));
     }
-    assert.deepEqual(await view.push('older', {}), { status: 'ok', response: {} });
+    // No id is like an empty one, which means the newest message.
+    const withoutId = await view.push('older', {});
+    assert.equal(withoutId.status, 'ok');
+    assert.deepEqual(JSON.stringify(withoutId).match(/(?<="0":"m-)\d+/g).map(Number).reverse(), all.slice(-51, -1));
+    assert.deepEqual(view.numbers, all);
     await view.close();
   });
 

@@ -1,7 +1,7 @@
 // The most important actions in Chromium and Firefox: enter a room, give a name, send, read on
 // another node, continue after a node's death. People in both browsers share a room.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -67,6 +67,55 @@ for (const person of people) {
     assert.equal(page.url(), url);
   });
 }
+
+// Other files test these in Chromium, and with LIVETEA_ALL=1 in Firefox. Here it is running already.
+describe('firefox', () => {
+  let tab;
+  const press = async (...keys) => { for (const key of keys) await tab.page.keyboard.press(key); };
+  const reaches = room => tab.page.locator(`#compose-form[action="/${room}"]`).waitFor();
+  const find = async (text, room) => {
+    await press('Control+k');
+    await tab.page.keyboard.type(`${text}\n`);
+    await reaches(room);
+  };
+  /* The distance of a message from the top of the log, or null if it is out of sight. */
+  const place = number => tab.page.locator(`#m-${number}`).evaluate(line => {
+    const log = line.closest('#log').getBoundingClientRect(), { top, bottom } = line.getBoundingClientRect();
+    return bottom > log.top && bottom <= log.bottom + 1 ? top - log.top : null;
+  });
+  const post = async text => (await people[1].node.post('garden', text, { sender: 'Tomás Silva' })).number;
+
+  before(() => { ({ tab } = people[1]); });
+
+  test('rows 4, 10 and 12: keys find a room, complete a name and an emoji, and react', limit, async () => {
+    const number = await post('Roses?');
+    await tab.page.locator('.side a[href="/garden"]').waitFor();
+    await find('gard', 'garden');
+    await tab.type('@silva\n:tada:');
+    await until('both are completed', async () => await tab.text === '@Tomás Silva 🎉');
+    await tab.box.fill('');
+    await press('Shift+Tab', 'Enter', 'Enter');
+    await tab.page.locator(`#m-${number} .re`, { hasText: '👍 1' }).waitFor();
+    await press('Escape');
+    await find('lob', 'lobby');
+  });
+
+  test('rows 8 and 14: a room opens at the first unread message, and Back returns to the same place', limit, async () => {
+    const numbers = [];
+    for (let i = 0; i < 20; i++) numbers.push(await post('one\ntwo\nthree\nfour'));
+    await find('gard', 'garden');
+    await until('the first unread message is in sight', async () => await place(numbers[0]) !== null);
+    await until('the rest is unread', async () => /^\(\d+\)/.test(await tab.title));
+    await tab.page.locator('#log').evaluate(log => log.scrollBy({ top: 300 }));
+    await tab.drawn();
+    const top = await place(numbers[6]);
+    assert.notEqual(top, null);
+    await find('lob', 'lobby');
+    await tab.page.evaluate(() => history.back());
+    await until('the place is the same', async () => Math.abs(await place(numbers[6]) - top) <= 1);
+    await find('lob', 'lobby');
+  });
+});
 
 for (const { kind, ...person } of people) {
   test(`${kind}: the page's node is killed, and the draft is sent from another`, limit, async context => {

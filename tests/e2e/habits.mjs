@@ -30,21 +30,32 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind
   const log = () => tab.page.locator('#log');
   const scrollUp = () => log().evaluate(element => { element.scrollTop = -600; });
   const line = text => tab.page.locator('#messages > li', { hasText: text });
-  /* Moves the mouse to a message and clicks a button of its toolbar. */
+  /* Moves the mouse to a message and clicks a reaction in its toolbar, or a row of its menu. */
   const act = async (text, name) => {
     await tab.page.mouse.move(5, 5);
     await line(text).hover({ position: { x: 150, y: 10 } });
-    await tab.page.locator('.actions').getByRole('button', { name, exact: true }).click();
+    const isInMenu = !name.startsWith('React');
+    await tab.page.locator('.actions').getByRole('button', { name: isInMenu ? 'More actions' : name, exact: true }).click();
+    if (isInMenu) await tab.page.getByRole('menuitem', { name, exact: true }).click();
   };
 
   test('a room opens at its newest message, however far up the reader was in the last one', limit, async () => {
-    const ways = [() => tab.page.locator(`.rooms a[href="/ops-${kind}"]`).click(), () => tab.page.goBack()];
-    for (const [i, leave] of ways.entries()) {
-      await scrollUp();
-      await leave();
-      await tab.sees(`${['ops', 'tea'][i]} 40\nand more`);
+    const click = room => tab.page.locator(`.rooms a[href="/${room}-${kind}"]`).click();
+    const isAtEnd = async room => {
+      await tab.sees(`${room} 40\nand more`);
       await until('the newest message is in sight', () => log().evaluate(element => element.scrollTop === 0));
+    };
+    for (const room of ['ops', 'tea']) {
+      await scrollUp();
+      await click(room);
+      await isAtEnd(room);
     }
+    // Back returns to where the reader was in that room: here its end.
+    await click('ops');
+    await isAtEnd('ops');
+    await scrollUp();
+    await tab.page.goBack();
+    await isAtEnd('tea');
   });
 
   test('Page Up and Page Down scroll the log while the focus is in the message box', limit, async () => {
@@ -72,7 +83,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind
     'a click on a message': () => line('tea 39').click({ position: { x: 150, y: 10 } }),
     'a reaction': () => act('tea 39', 'React with 👍'),
     'a dialog': async () => {
-      await tab.page.getByRole('button', { name: 'Describe' }).click();
+      await tab.page.getByRole('button', { name: 'Add a description' }).click();
       await tab.page.keyboard.press('Escape');
     },
   };
@@ -100,7 +111,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind
     await remove.click();
     await remove.waitFor({ state: 'detached' });
     assert.equal(await tab.hasFocus(), true);
-    await act('tea 38', 'Reply');
+    await act('tea 38', 'Quote');
     await tab.page.locator('#answering', { hasText: 'tea 38' }).waitFor();
     await tab.page.keyboard.press('Escape');
   });
@@ -114,7 +125,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind
       await act(quoted, 'React with 👍');
       await one.post(`copy-${kind}`, list, { sender: 'Maja' });
       await one.post(`copy-${kind}`, 'That is *all*.', { sender: 'Maja' });
-      await act('That is all.', 'Reply');
+      await act('That is all.', 'Quote');
       await tab.type('Thank you!');
       await tab.page.keyboard.press('Enter');
       await line('Thank you!').locator('.quote').waitFor();

@@ -67,7 +67,7 @@ describe('missed messages', () => {
   /* This test must be the first one. */
   test('the first message of a new chat is new to people who opened its room before', limit, async () => {
     const room = freshRoom(), a = await enter(room);
-    await a.page.locator('.side a.find').click();
+    await a.page.locator('.side .brand').click();
     await hasTitle(a, 'Rooms');
     await post(room, 'first');
     await shows(a, `.list a[href="/${room}"]`, '1');
@@ -137,7 +137,7 @@ describe('missed messages', () => {
     await b.page.addInitScript(() => Object.defineProperty(document, 'hidden', { configurable: true, get: () => true }));
     await b.open(`${one.url}/${full}`);
     await hasTitle(b, `#${full}`);
-    await a.page.locator('.side a.find').click();
+    await a.page.locator('.side .brand').click();
     await hasTitle(a, 'Rooms');
     for (const room of [empty, full]) await post(room, 'first');
     await shows(a, `.list a[href="/${empty}"]`, '1');
@@ -266,19 +266,25 @@ describe('missed messages', () => {
     await a.connected();
     const notices = () => a.page.evaluate(() => window.notices.map(({ title, body }) => `${title}: ${body}`));
     const mentions = count => until('the page has heard of it', () => a.received.filter(([, , , event]) => event === 'notice').length >= count);
+    const choose = async name => {
+      await a.page.getByRole('button', { name: 'Notifications' }).click();
+      await a.page.getByRole('radio', { name }).click();
+      await a.page.getByText('While you work in another window').waitFor();
+      await a.page.keyboard.press('Escape');
+    };
     await turn(a, true);
     await post(there, '@Kari, too early');
     await mentions(1);
-    await a.page.getByRole('button', { name: 'Notify me of mentions' }).click();
-    await a.page.getByRole('button', { name: 'Notifies: mentions' }).waitFor();
+    await choose('Mentions and replies');
     await post(there, '@Karin is somebody else');
-    await post(there, '@kari: <b>tea</b>?');
+    const { number } = await post(there, '@kari: <b>tea</b>?');
     await until('there is a notification', async () => (await notices()).length > 0);
     assert.deepEqual(await notices(), [`Maja in #${there}: @kari: <b>tea</b>?`]);
     // Both rooms notify about all messages. One of them is open.
-    await a.page.getByRole('button', { name: 'Notifies: mentions' }).click();
+    await choose('All messages');
     await a.page.locator(`.side a[href="/${other}"]`).click();
-    await a.page.getByRole('button', { name: 'Notifies: mentions' }).click();
+    await a.page.locator(`#compose-form[action="/${other}"]`).waitFor();
+    await choose('All messages');
     for (const [i, room] of [here, other].entries()) {
       await post(there, 'for others');
       await post(room, 'for **everybody**');
@@ -292,7 +298,7 @@ describe('missed messages', () => {
     assert.deepEqual((await notices()).slice(3), [`Maja in #${here}: and more`]);
     await a.page.evaluate(() => window.notices[0].notification.onclick());
     await a.sees('@kari: <b>tea</b>?');
-    assert.equal(await a.path(), `/${there}`);
+    assert.equal(await a.path(), `/${there}/${number}`);
     await a.page.close();
   });
 

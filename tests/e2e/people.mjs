@@ -72,7 +72,7 @@ test('the search shows and takes dates in the reader\'s time zone', limit, async
     await tab.page.locator('.seek').click();
     await tab.page.getByRole('searchbox').fill(`since:${day} until:${day}`);
     await tab.page.keyboard.press('Enter');
-    assert.equal(await tab.page.locator('.results .when').innerText(), `# tea, ${date}`);
+    assert.equal(await tab.page.locator('.results .when').innerText(), `#tea, ${date}`);
     await tab.context.close();
   }
 });

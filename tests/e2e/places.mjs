@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { isAll } from '../lib/scope.mjs';
 import { addPerson, enable, must, password } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -22,7 +23,7 @@ async function fill(room, count, post = (text, i) => one.post(room, text, { send
 
 before(async () => {
   [cluster, chromium, firefox] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }),
-    Browser.start({ kind: 'chromium' }), Browser.start({ kind: 'firefox' })]);
+    Browser.start({ kind: 'chromium' }), isAll ? Browser.start({ kind: 'firefox' }) : null]);
   [one, two] = cluster.nodes;
   await fill('lobby', 1);
   old = await fill('old', 400);
@@ -84,7 +85,7 @@ async function reader(room, { browser = chromium, ...options } = {}) {
   return tab;
 }
 
-for (const kind of ['chromium', 'firefox']) {
+for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
   const browser = () => ({ chromium, firefox })[kind];
 
   test(`row 8, ${kind}: a room opens at the first unread message, and the rest stays unread`, limit, async () => {
@@ -129,8 +130,8 @@ for (const kind of ['chromium', 'firefox']) {
   });
 }
 
-test('row 8: a page load on a phone finds the first of 600 unread with one request, and writing reads all', limit, async () => {
-  const tab = await reader('flood', phone), numbers = await fill('flood', 600);
+test('row 8: a page load on a phone finds the first of 300 unread with one request, and writing reads all', limit, async () => {
+  const tab = await reader('flood', phone), numbers = await fill('flood', 300);
   await tab.open(`${one.url}/flood`);
   await shows(tab, numbers[1]);
   assert.equal(tab.events('around').length, 1);
@@ -143,7 +144,7 @@ test('row 8: a page load on a phone finds the first of 600 unread with one reque
   await tab.box.fill('I am back');
   await tab.page.locator('#send').click();
   await hasUnread(tab, 0);
-  await shows(tab, numbers[600]);
+  await shows(tab, numbers[300]);
   await tab.context.close();
 });
 

@@ -26,7 +26,7 @@ const visit = (node, room, name) => browser.visit(node.link.url, `/${room}`, { n
 
 test('people on another node see that somebody types, until the message arrives', limit, async context => {
   const [kari, maja] = [await visit(one, 'typing', 'Kari'), await visit(two, 'typing', 'Maja')];
-  await kari.page.locator('.people .name', { hasText: 'Maja' }).waitFor();
+  await kari.page.locator('.people .name', { hasText: 'Maja' }).waitFor({ state: 'attached' });
   /* Records the hint and the time of each change. */
   await kari.page.evaluate(() => {
     window.said = [];
@@ -53,7 +53,7 @@ test('people on another node see that somebody types, until the message arrives'
 
 test('a new room says who is there, and is in the list', limit, async () => {
   const kari = await visit(one, 'brand-new', 'Kari');
-  await kari.page.locator('.head .about', { hasText: '1 here now' }).waitFor();
+  await kari.page.locator('.head .present', { hasText: '1 here now' }).waitFor();
   assert.equal(await kari.page.locator('.side .rooms a[aria-current=page]').getAttribute('href'), '/brand-new');
   assert.equal(await kari.hasFocus(), true);
   await kari.page.close();
@@ -76,14 +76,17 @@ test('a name can be given after a failover, even at another host name', limit, a
 test('after a failover, links within the chat lead to a node that is up, in the same tab', limit, async () => {
   await two.post('links', `see ${one.link.url}/lobby`, { sender: 'Maja' });
   const tabs = [];
-  for (const link of ['.seek', '#messages a']) tabs.push({ link, tab: (await visit(one, 'links', 'Kari')).expectsLoss() });
+  for (const [link, name] of [['.seek', 'Search'], ['#messages a', 'lobby']])
+    tabs.push({ link, name, tab: (await visit(one, 'links', 'Kari')).expectsLoss() });
   const since = Date.now();
   await one.kill();
-  for (const { link, tab } of tabs) {
+  for (const { link, name, tab } of tabs) {
     await tab.backSince(since);
     await tab.page.locator(link).click();
-    await until('the page is there', () => tab.page.evaluate(host => location.host !== host && location.pathname !== '/links', one.link.host));
-    await tab.page.getByRole('heading', { level: 1 }).first().waitFor();
+    await tab.page.getByRole('heading', { level: 1, name }).waitFor();
+    // The search opens over the page's connection, so its address keeps the host.
+    const host = link === '.seek' ? await tab.server() : await tab.page.evaluate(() => location.host);
+    assert.ok(cluster.up.some(node => node.link.host === host), host);
     await tab.page.close();
   }
   one.begin();

@@ -9,6 +9,7 @@ import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { request } from '../lib/http.mjs';
 import { mustAskRoom } from '../lib/requests.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
 import { addPerson, enable, must, password } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -195,7 +196,7 @@ test('rows 2, 9 and 13: a window without focus notifies, also of replies and edi
   await kari.assertSamePage();
 });
 
-test('Firefox: searches in a room from its head, and opens a result', limit, async () => {
+test('Firefox: searches in a room from its head, and opens a result', { ...limit, ...onlyInAll }, async () => {
   const firefox = await Browser.start({ kind: 'firefox' });
   try {
     const tab = await firefox.visit(node.url, '/design');

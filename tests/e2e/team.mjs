@@ -162,13 +162,18 @@ test('settings: the name, a token, the sessions and the password', limit, async 
 });
 
 test("an administrator removes another's message in the page, and a member cannot", limit, async () => {
-  const action = (tab, name) => tab.page.getByRole('button', { name, exact: true });
+  const action = (tab, name) => tab.page.getByRole('menuitem', { name, exact: true });
+  const openMenu = async (tab, text) => {
+    await line(tab, text).hover();
+    await tab.page.getByRole('button', { name: 'More actions' }).click();
+  };
   await at(ola, '/lobby');
   await ola.connected();
-  await line(ola, 'hello team').hover();
-  await action(ola, 'Reply').waitFor();
+  await openMenu(ola, 'hello team');
+  await action(ola, 'Quote').waitFor();
   assert.equal(await action(ola, 'Remove').isVisible(), false);
-  await line(kari, 'without scripts').hover();
+  await ola.page.keyboard.press('Escape');
+  await openMenu(kari, 'without scripts');
   await action(kari, 'Remove').click();
   await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
   await ola.sees('This message was removed.');

@@ -102,9 +102,9 @@ static void room_handle_info(struct live *live, void *self, const struct live_in
     case LIVE_SAID: page->unread = 0; return;
     case LIVE_HISTORY: room_history(live, page, info); return;
     case LIVE_LOOKED:
-    case LIVE_STREAM_RESET: return;
     case LIVE_PATCHED:
     case LIVE_CHANGED:
+    case LIVE_STREAM_RESET: return;
     case LIVE_LISTS: page->unread++; return;
     case LIVE_WOKEN: page->notice = slice_of(""); return;
     }

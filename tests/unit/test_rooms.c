@@ -66,7 +66,7 @@ static void the_head_shows_the_newest_description(void **state)
     (void)state;
     say(1, 10);
     add_event(EVENT_ROOM_DESCRIBED, 0, "kettles <and> cups");
-    assert_true(shows(">kettles &lt;and&gt; cups</span>"));
+    assert_true(shows(">kettles &lt;and&gt; cups</button>"));
     assert_int_equal(fixture.tree.children_count, 1);
     add_event(EVENT_ROOM_DESCRIBED, 0, "");
     assert_false(shows("kettles"));
