@@ -8,6 +8,8 @@ class Unsent {
     /** @type {Element | null} the element that show() has filled */
     this.list = null;
     this.shown = ""; // what is in it
+    /** @type {Map<string, number>} since when each of them is shown, by id */
+    this.since = new Map();
   }
 
   get messages() {
@@ -25,6 +27,7 @@ class Unsent {
     if (list === this.list && shown === this.shown) return; // the user may be clicking in it
     this.list = list;
     this.shown = shown;
+    this.since = new Map(messages.map(({ id }) => [id, this.since.get(id) ?? Date.now()]));
     list.replaceChildren();
     for (const message of messages) this.addLine(list, message);
     const last = this.box.lines?.lastElementChild, first = list.querySelector(".m:not(.change)");
@@ -59,6 +62,8 @@ class Unsent {
     Ask.add(item, "div", Unsent.describe(message), "body");
     const state = Ask.add(item, "div", "", "why");
     Ask.add(state, "span", message.refused ?? "Not sent yet", message.refused && "err");
+    // The stylesheet shows that after a delay, which must not begin again when the list changes.
+    for (const delay of item.getAnimations({ subtree: true })) delay.currentTime = Date.now() - (this.since.get(message.id) ?? 0);
     if (!isNew && !message.refused) return;
     const withdraw = () => {
       if (box.about?.id === message.id) box.cancel();

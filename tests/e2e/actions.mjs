@@ -53,7 +53,7 @@ async function enter(tab, texts = [], base = link.url) {
 
 async function openMenu(tab, target) {
   await tab.page.mouse.move(5, 5);
-  await target.hover({ position: { x: 10, y: 10 } }); // in a thread, the toolbar may cover its middle
+  await target.hover({ position: { x: 10, y: 10 } }); // the toolbar may cover its middle
   await button(tab, 'More actions').click();
 }
 
@@ -192,6 +192,7 @@ describe('row 16: an unsent message', () => {
     await disconnect(kari);
     await (await Keys.of(kari)).type('regret\ntpyo\n');
     await unsent('regret').getByRole('button', { name: 'Discard' }).click();
+    assert.equal(await unsent('tpyo').getByRole('button', { name: 'Edit' }).isVisible(), true, 'the other one keeps its buttons');
     await accessible(kari, 'an unsent message');
     await press(kari, 'Shift+Tab', 'Shift+Tab', 'Enter');
     assert.equal(await kari.text, 'tpyo');

@@ -68,7 +68,7 @@ for (const person of people) {
   });
 }
 
-// Other files test these in Chromium, and with LIVETEA_ALL=1 in Firefox. Here it is running already.
+// Other files test these in Chromium, and start a Firefox of their own only with LIVETEA_ALL=1.
 describe('firefox', () => {
   let tab;
   const press = async (...keys) => { for (const key of keys) await tab.page.keyboard.press(key); };
