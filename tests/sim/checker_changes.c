@@ -112,8 +112,7 @@ static void change(struct checker *checker, struct message *messages,
                       line->about);
         return;
     }
-    /* A removed message may be unpinned, because a backup can keep its pin (store/about.c). */
-    if (message->state == checker_removed && line->kind != UNPINS)
+    if (message->state == checker_removed)
         checker_found(checker, CHECKER_REMOVED, "%" PRIu64 " is about %" PRIu64, line->number,
                       line->about);
     if (needs_author(line) && target->client != line->client)
