@@ -67,25 +67,31 @@ static const char *take_filter(struct api_query *query, struct slice name, struc
     return is_number ? NULL : "must be the number of a message.";
 }
 
+static const char *take_bound(uint64_t *bound, bool *has_bound, struct slice value)
+{
+    if (*has_bound) return "is given twice.";
+    *has_bound = slice_to_u64(value, bound);
+    return *has_bound ? NULL : "must be a number.";
+}
+
+static const char *take_limit(struct api_query *query, struct slice value, bool is_events)
+{
+    uint64_t number, most = is_events ? API_EVENTS_MAX : API_MESSAGES_MAX;
+    if (!slice_to_u64(value, &number) || number < 1 || number > most)
+        return is_events ? "must be 1 to 10000." : "must be 1 to 500.";
+    query->limit = (uint32_t)number;
+    return NULL;
+}
+
 static const char *take_parameter(struct api_query *query, struct slice name, struct slice value,
                                   enum web_route route)
 {
-    uint64_t number;
     bool is_events = route == ROUTE_API_EVENTS;
-    if (slice_is(name, "after")) {
-        if (query->has_after) return "is given twice.";
-        if (!slice_to_u64(value, &query->after)) return "must be a number.";
-        query->has_after = true;
-    } else if (slice_is(name, "before") && !is_events) {
-        if (query->has_before) return "is given twice.";
-        if (!slice_to_u64(value, &query->before)) return "must be a number.";
-        query->has_before = true;
-    } else if (slice_is(name, "limit")) {
-        uint64_t most = is_events ? API_EVENTS_MAX : API_MESSAGES_MAX;
-        if (!slice_to_u64(value, &number) || number < 1 || number > most)
-            return is_events ? "must be 1 to 10000." : "must be 1 to 500.";
-        query->limit = (uint32_t)number;
-    } else if (slice_is(name, "kinds") && is_events) {
+    if (slice_is(name, "after")) return take_bound(&query->after, &query->has_after, value);
+    if (slice_is(name, "before") && !is_events)
+        return take_bound(&query->before, &query->has_before, value);
+    if (slice_is(name, "limit")) return take_limit(query, value, is_events);
+    if (slice_is(name, "kinds") && is_events) {
         if (!parse_kinds(value, &query->kinds)) return "must be all, or types with commas between.";
     } else if (slice_is(name, "room") && is_events) {
         if (!parse_room(value, query)) return "must be the name of a room.";

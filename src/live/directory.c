@@ -41,6 +41,7 @@ static bool is_separator(char c)
 /* All separators match each other, so that "tea house" finds tea-house. */
 static bool begins(struct slice name, struct slice wanted)
 {
+    if (name.at == NULL || name.len < wanted.len) return false;
     for (size_t i = 0; i < wanted.len; i++) {
         if (name.at[i] != wanted.at[i] && !(is_separator(name.at[i]) && is_separator(wanted.at[i])))
             return false;

@@ -7,5 +7,5 @@
 #pragma once
 #include <stddef.h>
 
-size_t shorten_script(char *text);
-size_t shorten_style(char *text);
+size_t shorten_script(char *script);
+size_t shorten_style(char *style);

@@ -133,6 +133,15 @@ static void change(struct checker *checker, struct message *messages,
                       line->about);
 }
 
+static void list_reply(struct message *messages, const struct checker_line *line, size_t number)
+{
+    if (line->kind != SAYS || line->thread == 0 || line->thread >= number ||
+        messages[number].state == checker_removed)
+        return;
+    uint64_t *replies = &messages[line->thread].replies;
+    *replies = checker_replies(*replies, line->number, line->client);
+}
+
 struct message *changes_replay(struct checker *checker, const struct checker_line *lines,
                                size_t count)
 {
@@ -151,11 +160,7 @@ struct message *changes_replay(struct checker *checker, const struct checker_lin
     }
     for (size_t i = 0; i < count; i++) {
         const struct checker_line *line = &lines[i], *name = named[line->room % ROOMS_MAX];
-        if (line->kind == SAYS && line->thread != 0 && line->thread <= i &&
-            messages[i + 1].state != checker_removed) {
-            uint64_t *replies = &messages[line->thread].replies;
-            *replies = checker_replies(*replies, line->number, line->client);
-        }
+        list_reply(messages, line, i + 1);
         if (line->kind == DESCRIBES) messages[i + 1].state = described[line->room % ROOMS_MAX];
         if (line->kind != RENAMES || name == NULL) continue;
         bool is_erased = is_private_room(line->room) && line != name;
