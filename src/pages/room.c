@@ -39,7 +39,7 @@ struct chat_model {
     struct command_id id; /* of the form's next message */
     struct missed missed;
     struct belonging belonging;
-    struct panel panel;
+    struct panel *panel;    /* NULL while it is closed */
     uint64_t awaited;       /* newest message that the page showed before, if this node lacked it */
     int64_t moved_until_ms; /* wall clock; until then the page says that it moved; 0 = never */
     int64_t loud_at_ms;     /* wall clock; then screen readers announce messages again; 0 = never */
@@ -125,6 +125,17 @@ static void show_posted(struct chat_model *model, int hint)
         set_hint(model, slice_from(chat_rejection_message((enum chat_rejection)hint)));
 }
 
+static void update_panel(struct live *live, struct chat_model *model)
+{
+    struct panel closed = {.is_open = false},
+                 *panel = model->panel != NULL ? model->panel : &closed;
+    panel_update(panel, live);
+    if (panel == &closed && closed.is_open) model->panel = mem_copy(&closed, sizeof closed);
+    if (panel->is_open) return;
+    mem_free(model->panel);
+    model->panel = NULL;
+}
+
 static void chat_mount(struct live *live, void *page)
 {
     struct chat_model *model = page;
@@ -134,7 +145,7 @@ static void chat_mount(struct live *live, void *page)
     live_new_id(live, &model->id);
     model->at_start = is_at_start(shared);
     missed_begin(&model->missed, live, shared);
-    panel_update(&model->panel, live);
+    update_panel(live, model);
     show_posted(model, live_hint(live));
     if (live->state == LIVE_DEAD) return;
 
@@ -151,7 +162,8 @@ static void chat_unmount(struct live *live, void *page)
     (void)live;
     visitor_unmount(&model->visitor);
     belonging_close(&model->belonging);
-    panel_close(&model->panel);
+    if (model->panel != NULL) panel_close(model->panel);
+    mem_free(model->panel);
     mem_free(model->hint);
     mem_free(model->draft);
     room_shared_free(model->history);
@@ -250,7 +262,8 @@ static void mark_unread(struct live *live, struct chat_model *model, const struc
 static void thread_seen(struct live *live, struct chat_model *model, const struct params *params)
 {
     uint64_t number;
-    if (slice_to_u64(params_get(params, "number"), &number)) panel_saw(&model->panel, live, number);
+    if (model->panel != NULL && slice_to_u64(params_get(params, "number"), &number))
+        panel_saw(model->panel, live, number);
 }
 
 static enum live_reply load(struct live *live, struct chat_model *model, struct live_history wanted)
@@ -364,12 +377,11 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
         else
             on_responded(model, info);
         break;
-    case LIVE_PATCHED: panel_update(&model->panel, live); break;
+    case LIVE_PATCHED: update_panel(live, model); break;
     case LIVE_SAID:
         set_hint(model, slice_of(""));
         if (info->command == EVENT_MESSAGE_SENT && info->thread == 0) missed_end(&model->missed);
-        if (info->thread != 0 && info->thread == model->panel.thread)
-            panel_wrote(&model->panel, live);
+        if (info->thread != 0 && info->thread == live->thread) panel_wrote(model->panel, live);
         belonging_sent(&model->belonging, live, info);
         break;
     case LIVE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
@@ -381,7 +393,7 @@ static void chat_handle_info(struct live *live, void *page, const struct live_in
         break;
     case LIVE_LISTS:
         missed_look(&model->missed, live, shared_of(live));
-        if (live->is_panel_stale) panel_update(&model->panel, live);
+        if (live->is_panel_stale) update_panel(live, model);
         break;
     case LIVE_WOKEN: on_woken(live, model); break;
     default: break;
@@ -397,7 +409,8 @@ struct room_page { /* the template's fields, for a single rendering */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
     struct visitor_view v;
-    struct panel panel; /* a copy, which owns nothing */
+    const struct panel *panel;
+    size_t panel_count; /* 0 or 1 */
     struct slice earlier_replies, later_replies;
     bool may_reply;
     uint64_t line, missed, page_from, page_to;
@@ -459,7 +472,7 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
         buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
                    place);
     }
-    panel_add_style(&more, &model->panel);
+    if (model->panel != NULL) panel_add_style(&more, model->panel);
     visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
     buf_close(&more);
 }
@@ -500,7 +513,8 @@ static struct slice reply_address(struct room_page *view, struct slice room, uin
 
 static void fill_panel(struct room_page *view, const struct panel *panel, struct slice room)
 {
-    view->panel = *panel;
+    view->panel = panel;
+    view->panel_count = 1;
     view->may_reply = view->may_write && panel->takes_replies;
     view->earlier_replies = reply_address(view, room, panel->earlier);
     view->later_replies = reply_address(view, room, panel->later);
@@ -534,7 +548,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, topic);
-    fill_panel(view, &model->panel, shared->room);
+    if (model->panel != NULL) fill_panel(view, model->panel, shared->room);
     fill_back(view, &model->visitor.live->address);
     fill_strip(view, model);
 }
