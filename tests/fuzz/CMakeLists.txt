@@ -63,7 +63,7 @@ livetea_fuzz(import 100 app)
 set(parsers base/repair.c chat/accounts.c chat/room.c api/slack.c api/slack_text.c base/buf.c base/clock.c base/err.c base/fold.c base/json.c
     base/mem.c base/text.c base/unseen.c chat/chat.c chat/search.c live/params.c pages/markup/blocks.c
     pages/table.c pages/lists.c pages/markup/markup.c pages/markup/names.c pages/pages.c pages/markup/spans.c
-    pages/markup/url.c web/http.c api/slack_body.c chat/split.c chat/mentions.c)
+    pages/markup/url.c web/http.c api/slack_body.c chat/split.c chat/mentions.c base/crypto.c)
 list(TRANSFORM parsers PREPEND ${CMAKE_SOURCE_DIR}/src/)
 add_executable(costs costs.c costs_table.c ${parsers})
 target_include_directories(costs PRIVATE

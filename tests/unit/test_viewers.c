@@ -148,6 +148,12 @@ struct topic *rooms_page_topic(struct rooms *rooms, size_t page, struct zone zon
     return room_topic(rooms, NULL, zone);
 }
 
+struct room_state room_state_of(const struct room *room)
+{
+    (void)room;
+    return (struct room_state){.is_archived = false};
+}
+
 const struct recent_messages *room_recent(const struct room *room)
 {
     (void)room;
