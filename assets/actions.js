@@ -1,4 +1,4 @@
-// What people can do with a message. MessageBar and Sheet offer it.
+// The actions on a message, such as react, edit and pin. MessageBar and Sheet offer them.
 /* exported Actions */
 
 class Actions {

@@ -1,4 +1,4 @@
-// Writing messages, and what people can do with them.
+// Writing messages, and the actions on them.
 const boxWorld = { store, person, outbox, onTyping: () => { if (outbox.ask) say.push("typing", {}); } };
 const box = new Box("room", boxWorld), replyBox = new Box("thread", boxWorld), boxes = [box, replyBox];
 

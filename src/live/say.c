@@ -201,27 +201,6 @@ static void on_reactors(struct channel *channel, const struct request *request, 
     buf_close(&response);
 }
 
-/* {"text":"ka"}. Only pages of earlier releases send it. */
-static void on_complete(struct channel *channel, const struct request *request, uint32_t wait_ms)
-{
-    struct slice typed = json_slice(json_get(request->payload, "text"));
-    const struct account *found = NULL;
-    struct room_id room = {{0}};
-    struct buf response;
-    if (channel->live != NULL && channel->live->state == LIVE_MOUNTED)
-        room_id_of(&room, live_route_room(&channel->live->address));
-    if (wait_ms == 0) found = accounts_complete(live_accounts(channel->host), typed, &room);
-    buf_init(&response, REPLY_MAX);
-    buf_add_char(&response, '{');
-    if (found != NULL) {
-        json_add_text(&response, "login", slice_from(found->login));
-        json_add_text(&response, "name", account_name(found));
-    }
-    buf_add_char(&response, '}');
-    reply_ok(channel, request, buf_slice(&response));
-    buf_close(&response);
-}
-
 /* The user's account, or NULL in an open cluster. */
 static const struct account *user_of(const struct channel *channel)
 {
@@ -368,8 +347,6 @@ void say_receive(struct channel *channel, const struct request *request)
         on_direct(channel, request, wait_ms);
     } else if (slice_is(request->event, "emoji")) {
         on_emoji(channel, request);
-    } else if (slice_is(request->event, "complete")) {
-        on_complete(channel, request, wait_ms);
     } else {
         if (slice_is(request->event, "typing") && wait_ms == 0) on_typing(channel);
         if (slice_is(request->event, "look") && wait_ms == 0) on_look(channel, request);

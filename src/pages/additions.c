@@ -74,8 +74,7 @@ void additions_add_quote(struct buf *out, const struct event *event, const struc
     bool is_gone =
         bodies == NULL || (bodies->recent != NULL && event->about <= bodies->recent->gone_number);
     const struct event *quoted = is_gone ? NULL : find_in_memory(bodies, event->about);
-    bool is_stored = quoted == NULL && !is_gone && bodies->find != NULL &&
-                     bodies->find(bodies->owner, event->about, &stored);
+    bool is_stored = quoted == NULL && bodies_find(bodies, event->about, &stored);
     add_quoted(out, is_stored ? &stored.event : quoted, bodies);
     if (is_stored) message_drop(&stored);
     add(out, "</a>");

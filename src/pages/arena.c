@@ -40,6 +40,13 @@ void *arena_take(struct arena *arena, size_t size)
     return take(arena, size, alignof(max_align_t));
 }
 
+struct slice arena_move(struct arena *arena, struct buf *text)
+{
+    struct slice kept = arena_keep(arena, buf_slice(text));
+    buf_reset(text);
+    return kept;
+}
+
 void arena_drop(struct arena *arena)
 {
     while (arena->last != NULL) {

@@ -15,6 +15,8 @@ struct arena { /* zeroed = empty */
 
 /* Returns a copy that is valid until arena_drop. */
 struct slice arena_keep(struct arena *arena, struct slice text);
+/* The same for a buffer's content. Empties the buffer. */
+struct slice arena_move(struct arena *arena, struct buf *text);
 /* Returns `size` zeroed bytes, aligned for any type. */
 void *arena_take(struct arena *arena, size_t size);
 void arena_drop(struct arena *arena);

@@ -132,13 +132,6 @@ void belonging_add_title(struct buf *out, const struct live *live)
     buf_add(out, live_route_room(&live->address));
 }
 
-static struct slice keep(struct arena *arena, struct buf *text)
-{
-    struct slice kept = arena_keep(arena, buf_slice(text));
-    buf_reset(text);
-    return kept;
-}
-
 static void add_outsiders(struct buf *out, const struct belonging *belonging,
                           const struct live *live, const struct room_card *card)
 {
@@ -184,9 +177,9 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
     buf_init(&text, MARKUP_MAX);
     buf_add(&text, slice_of("/-/search?in="));
     text_escape_url(&text, live_route_room(&live->address));
-    view->search = keep(arena, &text);
+    view->search = arena_move(arena, &text);
     if (shared->state.description.len > 0) markup_html(&text, shared->state.description, NULL);
-    view->description.text = keep(arena, &text);
+    view->description.text = arena_move(arena, &text);
     buf_close(&text);
 }
 
@@ -201,10 +194,10 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
     buf_init(&text, TEXT_MAX);
     if (card != NULL && card_is_direct(card)) buf_add(&text, slice_of("your conversation with "));
     belonging_add_title(&text, live);
-    view->start = keep(arena, &text);
+    view->start = arena_move(arena, &text);
     buf_add(&text, slice_of("Message "));
     belonging_add_title(&text, live);
-    view->placeholder = keep(arena, &text);
+    view->placeholder = arena_move(arena, &text);
     if (card != NULL) {
         my_room_describe(&view->shown, live, card, arena);
         view->deactivated = find_deactivated(live_accounts(live->host), card->state.people);
@@ -213,9 +206,9 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
             !view->is_archived && account_membership(live_account(live), &card->id) == NULL;
         buf_add(&text, slice_of("/-/rooms"));
         buf_add(&text, card->path);
-        view->details = keep(arena, &text);
+        view->details = arena_move(arena, &text);
         add_outsiders(&text, belonging, live, card);
-        view->outsiders = keep(arena, &text);
+        view->outsiders = arena_move(arena, &text);
     }
     buf_close(&text);
 }

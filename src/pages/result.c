@@ -7,13 +7,6 @@
 
 enum { SCRATCH_MAX = 32 * 1024 }; /* an excerpt whose style changes with each byte */
 
-static struct slice keep(struct arena *arena, struct buf *text)
-{
-    struct slice kept = arena_keep(arena, buf_slice(text));
-    buf_reset(text);
-    return kept;
-}
-
 void result_add_room(struct buf *out, const struct live *live, struct slice key)
 {
     const struct accounts *accounts = live_accounts(live->host);
@@ -33,15 +26,15 @@ static void describe(struct result *result, struct live *live, const struct even
     buf_init(&text, HTTP_LINE_MAX);
     buf_add(&text, slice_of("result-"));
     buf_add_u64(&text, message->number);
-    result->id = keep(arena, &text);
+    result->id = arena_move(arena, &text);
     additions_add_address(&text, message->room, message->number);
-    result->path = keep(arena, &text);
+    result->path = arena_move(arena, &text);
     result->sender = arena_keep(arena, accounts_author(live_accounts(live->host), message).name);
     result->key = arena_keep(arena, message->room);
     result_add_room(&text, live, message->room);
-    result->room = keep(arena, &text);
+    result->room = arena_move(arena, &text);
     when_add_short(&text, message->at_ms, live_wall_ms(live), live->zone);
-    result->when = keep(arena, &text);
+    result->when = arena_move(arena, &text);
     buf_close(&text);
 }
 
@@ -58,7 +51,7 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
     if (is_there) {
         excerpt_add(&html, changes_text(&changes, &message.event), search);
         if (html.overflowed) buf_reset(&html);
-        *result = (struct result){.text.text = keep(arena, &html), .classes = ""};
+        *result = (struct result){.text.text = arena_move(arena, &html), .classes = ""};
         describe(result, live, &message.event, arena);
     }
     buf_close(&html);

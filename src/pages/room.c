@@ -514,7 +514,7 @@ static struct slice reply_address(struct room_page *view, struct slice room, uin
 static void fill_panel(struct room_page *view, const struct panel *panel, struct slice room)
 {
     view->panel = panel;
-    view->panel_count = 1;
+    view->panel_count = panel->is_open;
     view->may_reply = view->may_write && panel->takes_replies;
     view->earlier_replies = reply_address(view, room, panel->earlier);
     view->later_replies = reply_address(view, room, panel->later);

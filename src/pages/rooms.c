@@ -78,7 +78,9 @@ static void rooms_mount(struct live *live, void *page)
     visitor_mount(&model->visitor, live, side_shared_of(live));
     if (live_account(live) == NULL)
         live_navigate(live, slice_of("/")); /* an open cluster lists all its rooms there */
-    else if (!live->address.has_bad_words)
+    else if (live->address.has_bad_words)
+        model->error = "That name is too long, or is not valid text.";
+    else
         choose_rooms(model, live);
 }
 
@@ -138,13 +140,6 @@ struct rooms_page {
 #define rooms_shared side_shared
 #include "rooms.heex.h"
 
-static struct slice keep(struct arena *arena, struct buf *text)
-{
-    struct slice kept = arena_keep(arena, buf_slice(text));
-    buf_reset(text);
-    return kept;
-}
-
 static struct rooms_row row_of(struct live *live, const struct room_card *card, struct arena *arena,
                                struct buf *text)
 {
@@ -157,11 +152,11 @@ static struct rooms_row row_of(struct live *live, const struct room_card *card, 
     if (card->state.is_archived) row.badge = "archived";
     buf_add(text, slice_of("/-/rooms"));
     buf_add(text, card->path);
-    row.settings = keep(arena, text);
+    row.settings = arena_move(arena, text);
     if (row.detail.len > 0 || card->messages == card->state.gone_seq) return row;
     buf_add(text, slice_of("Last message: "));
     when_add_short(text, card->last_at_ms, live_wall_ms(live), live->zone);
-    row.detail = keep(arena, text);
+    row.detail = arena_move(arena, text);
     return row;
 }
 
@@ -175,13 +170,13 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
     view->login = slice_from(live->session->principal.login);
     buf_add(&text, slice_of("/-/rooms?create="));
     text_escape_url(&text, view->words);
-    view->create = keep(arena, &text);
+    view->create = arena_move(arena, &text);
     view->rows = arena_take(arena, (model->count + 1) * sizeof *view->rows);
     for (size_t i = 0; i < model->count; i++) {
         const struct room_card *card = catalog_find_id(live_catalog(live->host), &model->ids[i]);
         if (may_read(live, card)) view->rows[view->rows_count++] = row_of(live, card, arena, &text);
     }
-    if (view->rows_count == 0) view->note = "Nothing was found.";
+    if (view->rows_count == 0 && model->error == NULL) view->note = "Nothing was found.";
     if (model->count == ROWS_MAX) view->note = "There may be more. Type a name to find it.";
     buf_close(&text);
 }

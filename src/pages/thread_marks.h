@@ -1,5 +1,5 @@
-/* What a message shows of threads and pins: that it is pinned, that it is a reply, and a link with
- * the number of its replies and who wrote them. Together at most LINE_THREAD_MAX bytes. Pure.
+/* A message's marks for threads and pins: "Pinned", "Replied in a thread", and the link that counts
+ * its replies and names their authors. Together at most LINE_THREAD_MAX bytes. Pure.
  */
 #pragma once
 #include "chat/changes.h"

@@ -1,4 +1,4 @@
-// What people do with messages: toolbar, menu, long press, keys, edits, unsent messages, reactions.
+// Actions on messages: toolbar, menu, long press, keys, edits, unsent messages, reactions.
 // "row N" names a fault that was found in a team's working day (issue 28).
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -276,7 +276,7 @@ test('keys format the text in the box, and can be undone', limit, () => formats(
 
 test('a thread has a box of its own', limit, async () => {
   const { numbers: [number, other] } = await enter(kari, ['Tea?', 'Coffee?']), reply = kari.page.locator('#reply');
-  // What she writes stays unsent, but the page can still open threads.
+  // Her messages stay unsent, but the page can still open threads.
   await kari.page.evaluate(() => {
     const { socket } = window.liveSocket, push = socket.push.bind(socket);
     socket.push = frame => frame.event === 'say' || push(frame);
