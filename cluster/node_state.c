@@ -95,6 +95,15 @@ uint64_t node_raft_durable(const struct node *node)
     return stored < committed ? stored : committed;
 }
 
+struct log_end node_log_end(const struct node *node)
+{
+    const struct raft_trail *trail = &node->raft.trail;
+    if (trail->front == trail->back)
+        return (struct log_end){.term = trail->snapshot.term, .index = trail->snapshot.index};
+    unsigned last = (trail->back + trail->size - 1) % trail->size;
+    return (struct log_end){.term = trail->records[last].term, .index = trail->records[last].index};
+}
+
 int node_event_at(const struct node *node, uint64_t number, struct event *event)
 {
     struct event_reader *reader;

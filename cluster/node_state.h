@@ -149,6 +149,7 @@ int node_event_at(const struct node *node, uint64_t number, struct event *event)
 const char *node_name_of(const struct node *node, uint64_t id);
 /* Is there a link to this node, so that it gets what we send? */
 bool node_reaches(const struct node *node, uint64_t id);
+struct log_end node_log_end(const struct node *node);
 /* Returns NULL if the list does not have the id. */
 const struct raft_server *node_server(const struct raft_configuration *list, uint64_t id);
 /* Is it a voter in the newest list of members? */

@@ -101,11 +101,7 @@ static void show_raft(const struct node *node, struct cluster_status *status)
     status->is_disk_full = guard->is_disk_full;
     status->is_map_full = node->fitness.map == DISK_IS_FULL;
     status->term = raft_current_term(raft);
-    status->last_index =
-        raft->trail.front == raft->trail.back
-            ? raft->trail.snapshot.index
-            : raft->trail.records[(raft->trail.back + raft->trail.size - 1) % raft->trail.size]
-                  .index;
+    status->last_index = node_log_end(node).index;
     status->stored_index = raft->last_stored;
     status->commit_index = raft_commit_index(raft);
     status->applied_index = fsm_decided(&node->fsm);

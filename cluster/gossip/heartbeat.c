@@ -97,16 +97,24 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_u8(out, mine->files.is_full);
     wire_put_u64(out, mine->pushes_sent);
     wire_put_u64(out, mine->pushes_failed);
+    wire_put_u64(out, mine->log_end.term);
+    wire_put_u64(out, mine->log_end.index);
 }
 
-static void take_files(struct wire *wire, struct files_status *files)
+/* The fields that release 0.2.0 does not send. */
+static void take_newer_fields(struct wire *wire, struct heartbeat *heartbeat)
 {
-    files->lacks_from = wire_get_u64(wire);
-    files->newest = wire_get_u64(wire);
-    files->bytes = wire_get_u64(wire);
-    files->lost = wire_get_u64(wire);
-    files->mended = wire_get_u64(wire);
-    files->is_full = wire_get_u8(wire) != 0;
+    heartbeat->last_backup_at_ms = (int64_t)wire_get_u64(wire);
+    heartbeat->files.lacks_from = wire_get_u64(wire);
+    heartbeat->files.newest = wire_get_u64(wire);
+    heartbeat->files.bytes = wire_get_u64(wire);
+    heartbeat->files.lost = wire_get_u64(wire);
+    heartbeat->files.mended = wire_get_u64(wire);
+    heartbeat->files.is_full = wire_get_u8(wire) != 0;
+    heartbeat->pushes_sent = wire_get_u64(wire);
+    heartbeat->pushes_failed = wire_get_u64(wire);
+    heartbeat->log_end.term = wire_get_u64(wire);
+    heartbeat->log_end.index = wire_get_u64(wire);
 }
 
 static void take_text(char *out, size_t size, struct slice text)
@@ -145,12 +153,7 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
         wire.failed = true;
     for (size_t i = 0; !wire.failed && i < heartbeat.hears_count; i++)
         heartbeat.hears[i] = wire_get_u64(&wire);
-    if (wire.rest.len > 0) heartbeat.last_backup_at_ms = (int64_t)wire_get_u64(&wire);
-    if (wire.rest.len > 0) take_files(&wire, &heartbeat.files);
-    if (wire.rest.len > 0) {
-        heartbeat.pushes_sent = wire_get_u64(&wire);
-        heartbeat.pushes_failed = wire_get_u64(&wire);
-    }
+    if (wire.rest.len > 0) take_newer_fields(&wire, &heartbeat);
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
     take_text(heartbeat.version, sizeof heartbeat.version, version);
     take_text(heartbeat.http, sizeof heartbeat.http, http);

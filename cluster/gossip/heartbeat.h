@@ -15,6 +15,7 @@
  *          | your term u64 | your stored index u64 | wall clock ms u64
  *          | hears u8, then a raft id u64 each | last backup ms u64 | files: lacks from u64,
  *          newest u64, bytes u64, lost u64, mended u64, is full u8 | pushes: sent u64, failed u64
+ *          | end of the log: term u64, index u64
  *
  * Release 0.2.0 ends before the last backup. New fields go to the end.
  *
@@ -45,6 +46,10 @@ struct progress_mark {
     uint64_t term, stored;
 };
 
+struct log_end { /* the last entry of a log, committed or not */
+    uint64_t term, index;
+};
+
 struct heartbeat { /* a node's status */
     uint64_t number, applied_index, term, leader;
     uint8_t state; /* raft's number: 1 follower, 2 candidate, 3 leader */
@@ -62,6 +67,7 @@ struct heartbeat { /* a node's status */
     int64_t last_backup_at_ms;       /* as in struct cluster_status */
     struct files_status files;
     uint64_t pushes_sent, pushes_failed; /* since its process started */
+    struct log_end log_end;              /* zeros from release 0.2.0 */
 };
 
 struct neighbour { /* what we know of another node */

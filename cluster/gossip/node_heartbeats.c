@@ -56,6 +56,7 @@ struct heartbeat node_own_heartbeat(const struct node *node)
     }
     if (node->raft_is_open) {
         heartbeat.stored_index = node_raft_durable(node);
+        heartbeat.log_end = node_log_end(node);
         heartbeat.applied_index = fsm_decided(&node->fsm);
         heartbeat.term = raft_current_term(&node->raft);
         heartbeat.leader = node->leadership.leader;

@@ -183,12 +183,21 @@ static const struct neighbour *unheard_voter(const struct node *node)
     return NULL;
 }
 
-/* Does a log that ends there have all entries that any voter has reported as committed? */
-static bool has_all_committed(const struct node *node, raft_index last)
+static bool is_newer(struct log_end one, struct log_end other)
+{
+    return one.term != other.term ? one.term > other.term : one.index > other.index;
+}
+
+/* Does a log that ends there have all that may be committed? It does if every voter would vote for
+ * it. What they report as committed is not enough, because a restart forgets that; but a node of
+ * release 0.2.0 reports nothing else. */
+static bool has_all_committed(const struct node *node, struct log_end end)
 {
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (node_votes(node, other->id) && other->last.stored_index > last) return false;
+        if (!node_votes(node, other->id)) continue;
+        if (is_newer(other->last.log_end, end) || other->last.stored_index > end.index)
+            return false;
     }
     return true;
 }
@@ -197,8 +206,9 @@ static bool has_all_committed(const struct node *node, raft_index last)
  * has everything. */
 static bool may_elect(const struct node *node, const struct raft_message *message)
 {
-    return message->type == RAFT_REQUEST_VOTE && unheard_voter(node) == NULL &&
-           has_all_committed(node, message->request_vote.last_log_index);
+    if (message->type != RAFT_REQUEST_VOTE || unheard_voter(node) != NULL) return false;
+    const struct raft_request_vote *vote = &message->request_vote;
+    return has_all_committed(node, (struct log_end){vote->last_log_term, vote->last_log_index});
 }
 
 bool node_may_receive(void *owner, const struct raft_message *message)
@@ -218,11 +228,19 @@ bool node_may_receive(void *owner, const struct raft_message *message)
     return now_ms - from->first_raft_ms >= (is_election ? VOTES_MS : HEARTBEAT_AWAY_MS);
 }
 
+/* A new leader does not know at once what is committed, so its log counts, too. */
+static bool has_caught_up(const struct node *node)
+{
+    const struct neighbour *leader = heartbeats_know(&node->heartbeats, node->leadership.leader);
+    return leader != NULL && node_is_up_to_date(node, 0) &&
+           !is_newer(leader->last.log_end, node_log_end(node));
+}
+
 static void check_copy(struct node *node, uint64_t now_ms)
 {
     const struct neighbour *unheard = unheard_voter(node);
-    bool is_whole = unheard == NULL && has_all_committed(node, raft_last_index(&node->raft));
-    if (is_whole || (!node_leads(node) && node_is_up_to_date(node, 0))) {
+    bool is_whole = unheard == NULL && has_all_committed(node, node_log_end(node));
+    if (is_whole || has_caught_up(node)) {
         log_info("the data directory was copied, and nothing is missing in it", "path=%s",
                  node->options.dir->path);
         node->history.is_copied = false;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *at)
@@ -32,11 +33,25 @@ static void copy_file(const char *from, const char *to)
     close(out);
 }
 
-/* The node replaces MEMBERS with a new file when it changes, so a second name keeps the old one,
- * with its inode. */
+/* Files that are created within one tick of the kernel's clock have the same time of birth. */
+static void wait_for_the_next_tick(void)
+{
+    struct timespec before, now;
+    clock_gettime(CLOCK_REALTIME_COARSE, &before);
+    do {
+        usleep(500);
+        clock_gettime(CLOCK_REALTIME_COARSE, &now);
+    } while (now.tv_nsec == before.tv_nsec);
+}
+
+/* A node recognizes a copy by the time of birth of MEMBERS. It replaces that file when it changes,
+ * so for an image a second name keeps the old one. */
 static void copy_one(const char *from, const char *to, const char *name, bool is_image)
 {
-    if (is_image && strcmp(name, "MEMBERS") == 0 && link(from, to) == 0) return;
+    if (strcmp(name, "MEMBERS") == 0) {
+        if (is_image && link(from, to) == 0) return;
+        wait_for_the_next_tick();
+    }
     copy_file(from, to);
 }
 

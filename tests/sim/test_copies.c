@@ -101,6 +101,42 @@ static void an_older_copy_of_a_leader_does_not_lead(void **state)
     }
 }
 
+/* Only the old leader has the last message. It restarts before it has heard that the copy had it
+ * too, and no longer knows that the message is committed. The third node lacks it, and may have a
+ * longer log from an earlier term. */
+static void a_copy_helps_to_elect_only_the_newest_log(void **state)
+{
+    for (unsigned round = 0; round < 16; round++) {
+        nodes_begin(3, 8192);
+        unsigned away = nodes_leader()->place;
+        simulation_isolate(&cluster, away, true);
+        struct message doomed[20];
+        for (unsigned i = 0; i < 20 * (round % 2); i++) {
+            message_init(&doomed[i], "never committed");
+            nodes_send(&cluster.computers[away], &doomed[i].request);
+        }
+        simulation_run(&cluster, 100);
+        computer_kill(&cluster.computers[away], false);
+        simulation_isolate(&cluster, away, false);
+        WAIT_FOR(nodes_leader() != NULL);
+        unsigned witness = nodes_leader()->place;
+        copy = &cluster.computers[nodes_follower()];
+        simulation_run(&cluster, 1000);
+        computer_save(copy, false);
+        write_some(1);
+        computer_kill(copy, false);
+        computer_kill(&cluster.computers[witness], false);
+        computer_put_back(copy);
+        computer_start(copy);
+        nodes_start(away);
+        simulation_run(&cluster, 5000 + 131 * round);
+        nodes_start(witness);
+        WAIT_FOR(nodes_are_level());
+        assert_int_equal(copy->applied, 1);
+        nodes_end(NULL);
+    }
+}
+
 /* Only one node has the last message, and knows that the image is old. It says so once, and then
  * it is away. */
 static void an_image_that_was_refused_does_not_vote_after_a_restart(void **state)
@@ -246,6 +282,7 @@ int main(void)
         PROMISE_WITH("P1", a_copy_does_not_vote_after_a_restart_either, nodes_three, nodes_end),
         PROMISE_WITH("P1", a_copy_that_is_a_moment_old_is_refused, nodes_three, nodes_end),
         PROMISE("P1", an_older_copy_of_a_leader_does_not_lead),
+        PROMISE("P1", a_copy_helps_to_elect_only_the_newest_log),
         PROMISE_WITH("P1", an_image_that_was_refused_does_not_vote_after_a_restart, nodes_three,
                      nodes_end),
         PROMISE_WITH("P1", a_second_machine_with_the_same_directory_is_left_alone, nodes_three,

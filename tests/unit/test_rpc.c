@@ -755,7 +755,8 @@ static void a_beat_says_what_it_was_given(void **state)
                              .hears = {2, 3},
                              .last_backup_at_ms = 1600000000000,
                              .files = {.lacks_from = 3, .is_full = true},
-                             .pushes_failed = 6};
+                             .pushes_failed = 6,
+                             .log_end = {.term = 3, .index = 12}};
     const struct progress_mark reached = {.term = 4, .stored = 11};
     struct buf buf;
     buf_init(&buf, 4096);
@@ -781,12 +782,11 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_int_equal(there->last.last_backup_at_ms, 1600000000000);
     assert_true(there->last.files.lacks_from == 3 && there->last.files.is_full);
     assert_int_equal(there->last.pushes_failed, 6);
-    size_t before_pushes = buf.len - 16, before_files = before_pushes - 41;
-    size_t released = before_files - 8; /* by 0.2.0 */
+    assert_true(there->last.log_end.term == 3 && there->last.log_end.index == 12);
+    size_t released = buf.len - 81; /* by 0.2.0 */
     for (size_t len = buf.len - 1; len > 0; len--) {
-        assert_int_equal(
-            heartbeat_decode(there, slice_make(buf.at, len), 4000000),
-            len == before_pushes || len == before_files || len == released ? 0 : ERR_FORMAT);
+        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
+                         len == released ? 0 : ERR_FORMAT);
     }
     assert_int_equal(there->last.last_backup_at_ms, 0);
     mine.version[0] = '\xff'; /* no text: it would stand in /status */
