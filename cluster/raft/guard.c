@@ -104,6 +104,7 @@ static void on_recv(struct raft_io *io, struct raft_message *message)
     struct guard *guard = guard_of(io);
     if (!guard_lets_in(guard, message)) return;
     unsigned short state = guard->raft->state;
+    guard->is_round_heard = true;
     if (message->type == RAFT_APPEND_ENTRIES_RESULT) guard_take_response(guard, message);
     if (message->type == RAFT_APPEND_ENTRIES) {
         guard->needs_no_response = message->append_entries.version == RAFT_CODEC_NO_RESPONSE;

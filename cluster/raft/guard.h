@@ -125,6 +125,7 @@ struct guard {
     raft_term leader_last_term;
     unsigned election_timeout; /* as configured, in ms */
     unsigned rounds;           /* terms that began since we last knew a leader */
+    bool is_round_heard;       /* a message has come since the last of them began */
     unsigned doublings;        /* of election_timeout, as raft uses it now */
     bool needs_no_response;    /* the message that raft is taking */
     raft_time waited_at; /* when entries last had to wait for a write of ours; 0: accepted since */

@@ -70,9 +70,9 @@ static bool has_silent_leader(const struct guard *guard)
 
 /* A round of an election needs four synchronous writes, one after another: the term and the vote on
  * the candidate, then on a voter. If they take longer than the timeout, every round fails. So later
- * rounds double it. With pre-votes a term begins only if a majority answers, so an outage does not
- * count. A node with a slow disk keeps some doublings, so that one write does not depose a
- * leader. */
+ * rounds double it. An outage must not count, or the first election after it would be late. raft
+ * asks for pre-votes only before the first round, so rounds in which nobody was heard are left out.
+ * A node with a slow disk keeps some doublings, so that one write does not depose a leader. */
 static void back_off(struct guard *guard, raft_id leader)
 {
     struct raft *raft = guard->raft;
@@ -81,8 +81,10 @@ static void back_off(struct guard *guard, raft_id leader)
         unsigned kept = guard_disk_is_slow(guard) ? GUARD_DOUBLINGS_KEPT : 0;
         if (guard->doublings > kept) guard->doublings = kept;
         guard->rounds = 0;
-    } else if (is_new_term && ++guard->rounds > GUARD_QUICK_ROUNDS) {
-        if (guard->doublings < GUARD_DOUBLINGS_MAX) guard->doublings++;
+    } else if (is_new_term && guard->is_round_heard) {
+        guard->is_round_heard = false;
+        if (++guard->rounds > GUARD_QUICK_ROUNDS && guard->doublings < GUARD_DOUBLINGS_MAX)
+            guard->doublings++;
     }
     unsigned timeout = guard->election_timeout << guard->doublings;
     if (timeout != raft->election_timeout) raft_set_election_timeout(raft, timeout);

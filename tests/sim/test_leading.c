@@ -123,6 +123,29 @@ static void a_lone_message_waits_for_no_heartbeat(void **state)
     }
 }
 
+static bool has_begun_a_term(unsigned place)
+{
+    const struct raft *raft = nodes_raft(place);
+    return raft->state == RAFT_CANDIDATE && !raft->candidate_state.in_pre_vote;
+}
+
+/* The network fails between the pre-vote and the vote, so the candidate begins term after term. */
+static void an_outage_during_an_election_does_not_slow_down_the_next(void **state)
+{
+    nodes_stop(nodes_leader()->place);
+    unsigned one = nodes_follower(), other = 0;
+    while (other == one || !cluster.computers[other].process.is_running)
+        other++;
+    WAIT_FOR(has_begun_a_term(one) || has_begun_a_term(other));
+    simulation_isolate(&cluster, one, true);
+    simulation_run(&cluster, 120 * 1000);
+    assert_int_equal(nodes_raft(one)->election_timeout, ELECTION_MS);
+    assert_int_equal(nodes_raft(other)->election_timeout, ELECTION_MS);
+    simulation_isolate(&cluster, one, false);
+    simulation_run(&cluster, 10 * 1000);
+    assert_non_null(nodes_leader());
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -131,6 +154,8 @@ int main(void)
         PROMISE_WITH("P1 P2", the_only_voter_leads_in_a_term_of_its_own, NULL, nodes_end),
         PROMISE_WITH("P3 P6 P10", a_new_leader_first_applies_the_old_terms_even_without_room,
                      nodes_three, nodes_end),
+        PROMISE_WITH("P10", an_outage_during_an_election_does_not_slow_down_the_next, nodes_three,
+                     nodes_end),
         cmocka_unit_test_setup_teardown(a_lone_message_waits_for_no_heartbeat, nodes_three,
                                         nodes_end),
     };
