@@ -13,7 +13,7 @@ import { postJson, request } from '../lib/http.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
-import { deadline, until } from '../lib/wait.mjs';
+import { deadline, pause, until } from '../lib/wait.mjs';
 
 const call = (name, ...args) => execFileSync(name, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 const limit = { timeout: deadline(120_000) };
@@ -48,6 +48,7 @@ async function writeDuring(work) {
         return sent.status === 201;
       }, 30_000, 200);
       said.push(text);
+      await pause(100);
     }
   })();
   try {
@@ -80,7 +81,8 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
 
   test('Install: a chat that survives one of its machines', limit, async () => {
     assert.match(await guide.follow('Install'), /All 3 nodes are up\. Any one may fail\./);
-    kari = await browser.visit('http://tea-1:4000', '/lobby', { name: 'Kari' });
+    kari = await browser.visit('http://tea-1:4000', '/lobby');
+    await kari.giveName('Kari');
     await kari.say('Tea?');
     const since = Date.now();
     named('tea-1').unplug();

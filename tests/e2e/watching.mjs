@@ -11,7 +11,7 @@ import { Cluster, freePorts, top } from '../lib/cluster.mjs';
 import { transferTo } from '../lib/members.mjs';
 import { alerts, Prometheus } from '../lib/prometheus.mjs';
 import { SmallDisk } from '../lib/small_disk.mjs';
-import { deadline, until } from '../lib/wait.mjs';
+import { deadline, pause, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const skip = Prometheus.isThere() ? false : 'prometheus is not installed';
@@ -144,7 +144,12 @@ describe('a monitored cluster', { skip }, () => {
     const fired = prometheus.fires('LiveTeaBehind', { peer: three.name }, 40_000);
     let isOver = false;
     fired.finally(() => { isOver = true; }).catch(() => {});
-    const write = async () => { while (!isOver) await one.post('lobby', 'more'); };
+    const write = async () => {
+      for (let sent = 0; !isOver; sent++) {
+        await one.post('lobby', 'more');
+        if (sent > 1200) await pause(50); // that is far enough ahead
+      }
+    };
     await Promise.all([fired, write(), write()]);
   });
 

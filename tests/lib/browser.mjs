@@ -13,7 +13,7 @@ import fs from 'node:fs';
 import zlib from 'node:zlib';
 import axe from 'axe-core';
 import { chromium, firefox } from 'playwright-core';
-import { nobodyLeads } from './phoenix.mjs';
+import { nobodyLeads, Page } from './phoenix.mjs';
 import { isAll } from './scope.mjs';
 import { deadline, until } from './wait.mjs';
 
@@ -111,12 +111,11 @@ export class Browser {
     return tab;
   }
 
-  /* Opens `path` on the node at `base`, and gives `name` there if it is set. */
+  /* Opens `path` on the node at `base`, as `name` if that is set. */
   async visit(base, path, { name, ...options } = {}) {
     const tab = await this.tab(options);
-    await tab.open(base + path);
-    if (name !== undefined) await tab.giveName(name);
-    return tab;
+    if (name !== undefined) await tab.takeName(base, name);
+    return tab.open(base + path);
   }
 
   /* Closes the browser. Throws if a page reported an unexpected error. */
@@ -174,6 +173,15 @@ export class Tab {
 
   connected(ms = 15_000) { return this.page.locator('#lt.phx-connected').waitFor({ state: 'attached', timeout: deadline(ms) }); }
 
+  /* Gets the cookie of a name without a page, which costs far less than giveName. */
+  async takeName(base, name) {
+    const direct = base.replace(/^http:\/\/[a-z][^:]*/, 'http://127.0.0.1'); // only the browser knows `hosts`
+    const cookie = (await this.context.cookies(base)).map(one => `${one.name}=${one.value}`).join('; ');
+    const [, key, value] = /^([^=]+)=(.*)$/.exec(await (await Page.open(direct, '/', { cookie })).takeName(name));
+    await this.context.addCookies([{ url: base, name: key, value, httpOnly: true, sameSite: 'Lax' }]);
+  }
+
+  /* Fills in the page's form for a name. */
   async giveName(name) {
     const before = this.loads;
     await this.page.locator('#name-form input[name=name]').fill(name);
@@ -192,7 +200,7 @@ export class Tab {
 
   /* The messages on the page as people read them, oldest first. */
   messages() {
-    return this.page.locator('#messages').evaluate(list => [...list.children].map(item => {
+    return this.page.evaluate(() => [...document.querySelector('#messages').children].map(item => {
       const body = item.querySelector('.body');
       // Skip the sender's name, which is there for screen readers only.
       const unseen = body.querySelector(':scope > .sr')?.innerText ?? '';
@@ -224,10 +232,12 @@ export class Tab {
     await this.page.keyboard.type(text);
   }
 
-  /* Types a message, sends it with Enter, and waits until it is on the page and
-   * the box is empty. */
+  /* Types a message, sends it with Enter, and waits until it is on the page and the box is empty.
+   * Each key costs a frame, so the default run inserts all but the first at once. */
   async say(text) {
-    await this.type(text);
+    const [first] = text, keys = isAll ? text : first;
+    await this.type(keys);
+    if (keys !== text) await this.page.keyboard.insertText(text.slice(keys.length));
     await this.page.keyboard.press('Enter');
     await this.isEmpty();
     await this.sees(text);

@@ -9,9 +9,9 @@ export const deadline = ms => (slow ? ms * 4 : ms);
 export const pause = ms => new Promise(resolve => setTimeout(resolve, ms));
 
 /* Calls `look` until it returns something true, and returns that. After `ms`, throws with `what`
- * and the last result or error. */
+ * and the last result or error. A long wait looks less often, to leave the cores to other tests. */
 export async function until(what, look, ms = 10_000, every = 25) {
-  const end = performance.now() + deadline(ms);
+  const begun = performance.now(), end = begun + deadline(ms);
   let last;
   for (;;) {
     try {
@@ -24,7 +24,7 @@ export async function until(what, look, ms = 10_000, every = 25) {
       const seen = last instanceof Error ? last.message : JSON.stringify(last);
       throw new Error(`waited ${deadline(ms)} ms in vain until ${what}; last: ${seen}`);
     }
-    await pause(every);
+    await pause(Math.max(every, Math.min((performance.now() - begun) / 4, 8 * every)));
   }
 }
 
