@@ -91,6 +91,16 @@ livetea_e2e(compose) # skipped where there are no namespaces
 livetea_e2e(setup) # skipped where there are no namespaces
 livetea_e2e(guide) # skipped where there are no namespaces
 
+# These install the Debian package, which is made once for all.
+set(packed ${CMAKE_CURRENT_BINARY_DIR}/packed)
+add_test(NAME e2e.pack
+    COMMAND sh -c [[rm -rf "$0" && cpack -B "$0"]] ${packed} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
+set_tests_properties(e2e.pack PROPERTIES LABELS e2e FIXTURES_SETUP packed COST 2000)
+foreach(name by_hand guide install setup slack_move)
+    set_tests_properties(e2e.${name} PROPERTIES FIXTURES_REQUIRED packed)
+    set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT LIVETEA_PACKED=${packed})
+endforeach()
+
 # In a browser, with the stock clients (tests/lib/browser.mjs); the longest first. These need much
 # CPU time. The locks let only a few run at once, so that they overlap with the tests that wait.
 cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)

@@ -6,10 +6,11 @@ import { program } from './cluster.mjs';
 
 export const buildDir = path.join(path.dirname(program), '../..');
 
-/* Makes the package in `dir`, from the files of `build`. Returns its path. */
+/* Makes the package in `dir`, from the files of `build`. Returns its path. Under ctest, several
+ * tests share the one in the folder LIVETEA_PACKED. */
 export function pack(dir, build = buildDir) {
-  const into = path.join(dir, 'package');
-  execFileSync('cpack', ['--config', path.join(build, 'CPackConfig.cmake'), '-B', into], { stdio: 'ignore' });
+  const packed = process.env.LIVETEA_PACKED, into = packed ?? path.join(dir, 'package');
+  if (!packed) execFileSync('cpack', ['--config', path.join(build, 'CPackConfig.cmake'), '-B', into], { stdio: 'ignore' });
   return path.join(into, fs.readdirSync(into).find(name => name.endsWith('.deb')));
 }
 
@@ -20,6 +21,6 @@ export function repack(file, dir, version, other) {
   if (other) fs.copyFileSync(other, path.join(tree, 'usr/bin/livetea'));
   const control = path.join(tree, 'DEBIAN/control');
   fs.writeFileSync(control, fs.readFileSync(control, 'utf8').replace(/^Version: .*/m, `Version: ${version}`));
-  execFileSync('dpkg-deb', ['-Zgzip', '-b', tree, to], { stdio: 'ignore' });
+  execFileSync('dpkg-deb', ['-Znone', '-b', tree, to], { stdio: 'ignore' });
   return to;
 }
