@@ -72,7 +72,9 @@ static bool has_silent_leader(const struct guard *guard)
  * the candidate, then on a voter. If they take longer than the timeout, every round fails. So later
  * rounds double it. An outage must not count, or the first election after it would be late. raft
  * asks for pre-votes only before the first round, so rounds in which nobody was heard are left out.
- * A node with a slow disk keeps some doublings, so that one write does not depose a leader. */
+ * So are rounds in which this node did not vote: its log may be the only one that can win, and it
+ * must not wait longer and longer behind a candidate that cannot. A node with a slow disk keeps
+ * some doublings, so that one write does not depose a leader. */
 static void back_off(struct guard *guard, raft_id leader)
 {
     struct raft *raft = guard->raft;
@@ -81,7 +83,7 @@ static void back_off(struct guard *guard, raft_id leader)
         unsigned kept = guard_disk_is_slow(guard) ? GUARD_DOUBLINGS_KEPT : 0;
         if (guard->doublings > kept) guard->doublings = kept;
         guard->rounds = 0;
-    } else if (is_new_term && guard->is_round_heard) {
+    } else if (is_new_term && guard->is_round_heard && raft->voted_for != 0) {
         guard->is_round_heard = false;
         if (++guard->rounds > GUARD_QUICK_ROUNDS && guard->doublings < GUARD_DOUBLINGS_MAX)
             guard->doublings++;

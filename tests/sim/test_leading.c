@@ -146,6 +146,30 @@ static void an_outage_during_an_election_does_not_slow_down_the_next(void **stat
     assert_non_null(nodes_leader());
 }
 
+/* A candidate whose log is too short begins term after term, and only the other node can win. */
+static void a_node_that_refuses_its_vote_keeps_its_timeout(void **state)
+{
+    unsigned leader = nodes_leader()->place, behind = nodes_follower();
+    unsigned ahead = 3 - leader - behind;
+    raft_id candidate = nodes_raft(behind)->id;
+    nodes_stop(behind);
+    nodes_write_many(leader, 1, "hello");
+    computer_kill(&cluster.computers[leader], false);
+    WAIT_FOR(nodes_raft(ahead)->state == RAFT_CANDIDATE);
+    for (unsigned round = 0; round < 6; round++) {
+        struct raft_message message = {.type = RAFT_REQUEST_VOTE,
+                                       .request_vote = {.version = 2,
+                                                        .term = nodes_raft(ahead)->current_term + 1,
+                                                        .candidate_id = candidate,
+                                                        .last_log_index = 1,
+                                                        .last_log_term = 1,
+                                                        .disrupt_leader = true}};
+        nodes_hear(ahead, candidate, &message);
+        assert_int_equal(nodes_raft(ahead)->current_term, message.request_vote.term);
+    }
+    assert_int_equal(nodes_raft(ahead)->election_timeout, ELECTION_MS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -156,6 +180,7 @@ int main(void)
                      nodes_three, nodes_end),
         PROMISE_WITH("P10", an_outage_during_an_election_does_not_slow_down_the_next, nodes_three,
                      nodes_end),
+        PROMISE_WITH("P10", a_node_that_refuses_its_vote_keeps_its_timeout, nodes_three, nodes_end),
         cmocka_unit_test_setup_teardown(a_lone_message_waits_for_no_heartbeat, nodes_three,
                                         nodes_end),
     };
