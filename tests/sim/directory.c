@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *at)
@@ -33,26 +32,26 @@ static void copy_file(const char *from, const char *to)
     close(out);
 }
 
-/* Files that are created within one tick of the kernel's clock have the same time of birth. */
-static void wait_for_the_next_tick(void)
+static bool are_born_together(const char *one, const char *other)
 {
-    struct timespec before, now;
-    clock_gettime(CLOCK_REALTIME_COARSE, &before);
-    do {
-        usleep(500);
-        clock_gettime(CLOCK_REALTIME_COARSE, &now);
-    } while (now.tv_nsec == before.tv_nsec);
+    struct statx a, b;
+    return statx(AT_FDCWD, one, 0, STATX_BTIME, &a) == 0 && (a.stx_mask & STATX_BTIME) != 0 &&
+           statx(AT_FDCWD, other, 0, STATX_BTIME, &b) == 0 &&
+           a.stx_btime.tv_sec == b.stx_btime.tv_sec && a.stx_btime.tv_nsec == b.stx_btime.tv_nsec;
 }
 
 /* A node recognizes a copy by the time of birth of MEMBERS. It replaces that file when it changes,
  * so for an image a second name keeps the old one. */
 static void copy_one(const char *from, const char *to, const char *name, bool is_image)
 {
-    if (strcmp(name, "MEMBERS") == 0) {
-        if (is_image && link(from, to) == 0) return;
-        wait_for_the_next_tick();
-    }
+    bool is_members = strcmp(name, "MEMBERS") == 0;
+    if (is_members && is_image && link(from, to) == 0) return;
     copy_file(from, to);
+    while (is_members && are_born_together(from, to)) { /* the kernel's clock is coarse */
+        usleep(500);
+        unlink(to);
+        copy_file(from, to);
+    }
 }
 
 static void copy_tree(const char *from, const char *to, bool is_image)

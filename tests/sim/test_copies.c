@@ -127,7 +127,8 @@ static void a_copy_helps_to_elect_only_the_newest_log(void **state)
         computer_kill(copy, false);
         computer_kill(&cluster.computers[witness], false);
         computer_put_back(copy);
-        computer_start(copy);
+        nodes_start(copy->place);
+        assert_true(copy->node->history.is_copied);
         nodes_start(away);
         simulation_run(&cluster, 5000 + 131 * round);
         nodes_start(witness);
