@@ -44,7 +44,7 @@ static int remove_paths(void **state)
 /* Writes the command's output to `said`. Returns its exit code. */
 static int run(const struct cli_command *command, const char *option, const char *path, FILE *said)
 {
-    char name[] = "--node-name=tea-1", value[2 * PATH_SIZE], *argv[] = {name, data, value};
+    char name[] = "--node-name=tea-1", value[3 * PATH_SIZE], *argv[] = {name, data, value};
     char *environment[] = {NULL};
     struct cli cli = {.in = stdin, .out = said, .err = said, .environment = environment};
     snprintf(value, sizeof value, "%s=%s", option, path);
