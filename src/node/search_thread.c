@@ -6,7 +6,9 @@
 #include "base/mem.h"
 
 enum {
-    SEARCH_NICE = 19, /* the filter may lag behind a burst of messages: searches scan the rest */
+    /* The filter may lag behind a burst of messages: searches scan the rest. With 19, a node on a
+     * busy machine waits many seconds for this thread when it stops. */
+    SEARCH_NICE = 10,
     IDLE_MS = 1000
 };
 
