@@ -113,6 +113,7 @@ describe('missed messages', () => {
       await hasTitle(a, `#${here}`);
       for (const text of ['one', 'two', 'three']) await post(here, `${text} ${i}`);
       await a.sees(`three ${i}`);
+      await a.drawn();
       await leave();
       await hasTitle(a, `#${there}`);
       await isRead(a);
