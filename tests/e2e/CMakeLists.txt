@@ -13,9 +13,10 @@ endif()
 
 # livetea_e2e(NAME): tests/e2e/NAME.mjs with the program of this build. Tests have their own
 # deadlines (tests/lib/wait.mjs). The timeout here is for tests that hang on much slower machines.
+# Without --test, node runs the file itself and starts no second process.
 function(livetea_e2e name)
     add_test(NAME e2e.${name}
-        COMMAND ${LIVETEA_NODE} --test --test-reporter=spec ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
+        COMMAND ${LIVETEA_NODE} --test-reporter=spec ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
     set_tests_properties(e2e.${name} PROPERTIES
         LABELS e2e
         TIMEOUT 1800

@@ -127,7 +127,7 @@ describe('HTML', () => {
   });
 });
 
-test('a test file ends although it leaves a connection open', async () => {
+for (const code of [0, 1]) test(`a test file that leaves a connection open ends with ${code}`, async () => {
   const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-'));
   const file = path.join(dir, 'e2e', 'open.mjs');
   fs.mkdirSync(path.dirname(file));
@@ -139,16 +139,17 @@ test('a test file ends although it leaves a connection open', async () => {
       const server = net.createServer(() => {});
       await new Promise(resolve => server.listen(0, '127.0.0.1', resolve));
       await new Promise(resolve => net.connect(server.address().port, '127.0.0.1', resolve));
+      if (${code}) throw new Error('on purpose');
     });
     after(() => console.error('the hook of the file runs'));`);
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  const child = spawn(process.execPath, ['--test', file], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, ['--test-reporter=spec', file], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   try {
     let said = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', text => { said += text; });
-    assert.equal(await within('end of the file', new Promise(resolve => child.on('close', resolve)), 30_000), 0);
+    assert.equal(await within('end of the file', new Promise(resolve => child.on('close', resolve)), 30_000), code);
     assert.match(said, /the hook of the file runs[^]*open\.mjs left something open: .*TCPSocketWrap/);
-    assert.match(said, /pass 1\n/);
+    assert.match(said, code ? /✖ connects/ : /✔ connects/);
   } finally {
     child.kill();
     fs.rmSync(dir, { recursive: true });

@@ -44,7 +44,7 @@ function buildArchive() {
   // An isolated network proves that nothing is downloaded, but only root can create one. `nice`
   // lets other tests go first.
   const offline = ['-n', '19', ...(process.getuid() === 0 ? ['unshare', '--net'] : []), 'cmake'];
-  run('nice', [...offline, '-G', 'Ninja', '-S', source, '-B', build, '-DCMAKE_BUILD_TYPE=Debug', '-DLIVETEA_TESTS=OFF', `-DLIVETEA_CLIENTS=${clients}`]);
+  run('nice', [...offline, '-G', 'Ninja', '-S', source, '-B', build, '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-g1', '-DLIVETEA_TESTS=OFF', `-DLIVETEA_CLIENTS=${clients}`]);
   run('nice', [...offline, '--build', build]);
 }
 
