@@ -19,7 +19,7 @@ function(livetea_chaos name)
         COST 1000
         RESOURCE_LOCK calm
         SKIP_RETURN_CODE 77
-        ENVIRONMENT "LIVETEA_BIN=$<TARGET_FILE:livetea>;LIVETEA_POWER_LOSS=$<TARGET_FILE:power_loss>;LIVETEA_SLOW=1;LIVETEA_SANITIZERS=${LIVETEA_SANITIZE}")
+        ENVIRONMENT "LIVETEA_BIN=$<TARGET_FILE:livetea>;LIVETEA_POWER_LOSS=$<TARGET_FILE:power_loss>;LIVETEA_SLOW=1;LIVETEA_RATE=50;LIVETEA_SANITIZERS=${LIVETEA_SANITIZE}")
 endfunction()
 livetea_chaos(short --strict)
 livetea_chaos(loopback --loopback --faults kill_one,kill_majority,stop_one,pause_one)

@@ -116,6 +116,12 @@ endforeach()
 
 # Start the longest tests first, so that none runs alone at the end.
 set_tests_properties(e2e.guide e2e.by_hand e2e.setup e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
+# These mostly wait, so they run beside the browsers.
+set_tests_properties(e2e.attacks e2e.gap e2e.push e2e.receivers e2e.watching PROPERTIES COST 250)
+# Only one cluster can have the fixtures' addresses. Without the lock, these would wait for each
+# other while the cores are idle.
+set_tests_properties(e2e.accounts e2e.backup e2e.deleting e2e.erased e2e.moderation e2e.team_switch e2e.upgrade
+    PROPERTIES RESOURCE_LOCK fixtures COST 260)
 # scripts/test runs this only with --all, or by its label.
 set_tests_properties(e2e.heartbeat PROPERTIES LABELS long)
 

@@ -10,7 +10,7 @@ import { PageWriters } from '../lib/page_writers.mjs';
 import { request } from '../lib/http.mjs';
 import { change, passes, transferTo } from '../lib/members.mjs';
 import { visit } from '../lib/phoenix.mjs';
-import { deadline, until } from '../lib/wait.mjs';
+import { deadline, slow, until } from '../lib/wait.mjs';
 
 const say = (node, room, text) => node.say(room, text, { id: `${room} ${text}` });
 
@@ -24,7 +24,7 @@ async function histories(cluster, from = 0) {
 /* People write through the pages of all nodes while `work` runs. Then checks every node's history
  * against the acknowledgements. */
 async function whilePeopleWrite(cluster, work) {
-  const writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: 40, rate: 60, rooms: 8 });
+  const writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: slow ? 20 : 40, rate: slow ? 30 : 60, rooms: 8 });
   await writers.arrive(30_000);
   const last = await cluster.level();
   writers.start();

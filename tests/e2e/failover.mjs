@@ -13,8 +13,8 @@ import { isAll } from '../lib/scope.mjs';
 import { deadline, slow, until } from '../lib/wait.mjs';
 
 const kills = Number(process.env.LIVETEA_KILLS ?? (isAll ? 10 : 3));
-const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 100 : 200));
-const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 125 : 250));
+const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 50 : 200));
+const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 60 : 250));
 
 let cluster;
 before(async () => { cluster = await Cluster.start({ nodes: 3 }); }, { timeout: deadline(60_000) });

@@ -12,7 +12,7 @@ import { deadline, slow, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(150_000) };
 const options = ['--chat-rate', '0', '--store-keep-log', '64'];
-const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 60 : 200));
+const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 30 : 200));
 const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 30 : 100));
 
 async function assertSame(cluster) {

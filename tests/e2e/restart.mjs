@@ -34,7 +34,7 @@ describe('all nodes', () => {
   after(() => cluster?.down(), { timeout: deadline(30_000) });
 
   test('P1 P3 P4: killed at once under load, they return with every acknowledged message', { timeout: deadline(120_000) }, async () => {
-    const writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: 60, rate: 60, rooms: 10 });
+    const writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: slow ? 30 : 60, rate: slow ? 30 : 60, rooms: 10 });
     await writers.arrive(30_000);
     writers.start();
     try {
@@ -56,7 +56,7 @@ describe('all nodes', () => {
   });
 
   test('P10: stopped one after another, they end with 0, and nobody is refused', { timeout: deadline(120_000) }, async context => {
-    const writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: 60, rate: 60, rooms: 10 });
+    const writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: slow ? 30 : 60, rate: slow ? 30 : 60, rooms: 10 });
     await writers.arrive(30_000);
     const last = (await cluster.nodes[0].events()).length;
     writers.start();

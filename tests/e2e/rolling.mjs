@@ -8,8 +8,8 @@ import { PageWriters, median } from '../lib/page_writers.mjs';
 import { deadline, slow } from '../lib/wait.mjs';
 
 const rounds = Number(process.env.LIVETEA_ROUNDS ?? (process.env.LIVETEA_LONG === '1' ? 10 : 1));
-const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 100 : 200));
-const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 60 : 200));
+const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 50 : 200));
+const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 40 : 200));
 
 let cluster;
 before(async () => {

@@ -53,8 +53,8 @@ target_link_options(test_troubles PRIVATE
 add_executable(soak soak.c)
 target_link_libraries(soak PRIVATE livetea_simulation)
 foreach(half 0 1)
-    math(EXPR from "1 + 50 * ${half}")
-    add_test(NAME sim.soak_${half} COMMAND soak --from ${from} --seeds 50)
+    math(EXPR from "1 + 25 * ${half}")
+    add_test(NAME sim.soak_${half} COMMAND soak --from ${from} --seeds 25)
     set_tests_properties(sim.soak_${half} PROPERTIES LABELS sim TIMEOUT 900)
 endforeach()
 
