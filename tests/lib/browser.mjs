@@ -175,7 +175,8 @@ export class Tab {
 
   /* Gets the cookie of a name without a page, which costs far less than giveName. */
   async takeName(base, name) {
-    const direct = base.replace(/^http:\/\/[a-z][^:]*/, 'http://127.0.0.1'); // only the browser knows `hosts`
+    // Only the browser knows `hosts`.
+    const direct = base.replace(/^http:\/\/[a-z][^:]*/, 'http://127.0.0.1');
     const cookie = (await this.context.cookies(base)).map(one => `${one.name}=${one.value}`).join('; ');
     const [, key, value] = /^([^=]+)=(.*)$/.exec(await (await Page.open(direct, '/', { cookie })).takeName(name));
     await this.context.addCookies([{ url: base, name: key, value, httpOnly: true, sameSite: 'Lax' }]);
