@@ -10,11 +10,16 @@
 /* A node that has just started is ready for clients before these links are up. */
 enum { LINKS_WAIT_MS = 3000 };
 
+/* Debian 12's libuv does not poll while a timer starts itself again with 0 ms. So after this long in
+ * one turn of the loop, the next step waits for a millisecond. */
+enum { TURN_MAX_MS = 5 };
+
 void files_wake(struct files *files)
 {
     if (files->is_due || files->is_stopping) return;
     files->is_due = true;
-    uv_timer_start(&files->timer, files->on_timer, 0, FILES_TICK_MS);
+    bool must_poll = clock_ms() > uv_now(files->options.loop) + TURN_MAX_MS;
+    uv_timer_start(&files->timer, files->on_timer, must_poll ? 1 : 0, FILES_TICK_MS);
 }
 
 bool files_reach(const struct files *files, const struct files_member *member)

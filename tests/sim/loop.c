@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/mem.h"
 #include "sockets.h"
 
@@ -162,6 +163,11 @@ static void on_timer(struct process_event *event, bool is_dropped)
     timer->u.reserved[0] = NULL;
     if (timer->repeat > 0) uv_timer_start(timer, timer->timer_cb, timer->repeat, timer->repeat);
     timer->timer_cb(timer);
+}
+
+uint64_t uv_now(const uv_loop_t *loop)
+{
+    return clock_ms();
 }
 
 int uv_timer_init(uv_loop_t *loop, uv_timer_t *timer)
