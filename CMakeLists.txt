@@ -13,13 +13,19 @@ set(CMAKE_C_STANDARD 17)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 
 option(LIVETEA_WERROR "Warnings are errors" OFF)
 option(LIVETEA_FUZZ "Build the fuzz targets (clang only)" OFF)
 option(LIVETEA_TESTS "Build the tests" ON)
 set(LIVETEA_SANITIZE "" CACHE STRING "Sanitizers, as given to -fsanitize=")
+
+# The address sanitizer's tables have so many pointers that relocating them slows every start down.
+if(LIVETEA_SANITIZE MATCHES "address")
+    set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
+else()
+    set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+endif()
 
 include(Dependencies)
 include(Compiler)

@@ -41,6 +41,7 @@ const showsCounters = /^\/(metrics|cluster|-\/cluster)\b/;
 // The insider is present only in the hidden rooms, and the herald writes only in public ones.
 let cluster, node, endpoint, insider, herald, friend, outsiders, robot, rooms, secrets, prepared;
 const delivered = [];
+const agent = new http.Agent({ keepAlive: true }); // a connection costs more than its request
 
 async function person(login, more) {
   const token = await addPerson(cluster, login, more), guest = await new Guest(node).signIn(login);
@@ -161,7 +162,7 @@ async function walkRoutes(who, methods) {
         const body = fill(content, room) + (isForm ? `&_csrf_token=${encodeURIComponent(who.page?.csrf)}` : '');
         const type = { 'content-type': isForm ? 'application/x-www-form-urlencoded' : 'application/json', 'content-length': body.length };
         const { status, headers, text } = await request(node.url + fill(where, room).replace('TOKEN', robot.token),
-          { method, body, headers: { ...proof, ...(body ? type : {}) } });
+          { method, body, agent, headers: { ...proof, ...(body ? type : {}) } });
         assert.ok(status < 500 && status !== 429, `${method} ${where}: ${status} ${text}`);
         return `${status} ${JSON.stringify({ ...headers, date: undefined, 'x-livetea-nonce': undefined })}\n${text}`;
       }, { isComparable: !showsCounters.test(where), mayNameInsider: listsPeople.test(where) }));

@@ -259,7 +259,7 @@ describe('a cluster answers as described', () => {
     test(`the example for ${name} sends, and continues to read after a restart`, limit, async () => {
       const program = path.join(top, 'deploy/examples', file);
       const run = args => {
-        const child = spawn(program, args, { env: { ...process.env, LIVETEA_NODE: node.url }, stdio: ['ignore', 'pipe', 'pipe'] });
+        const child = spawn(program, args, { env: { ...process.env, LIVETEA_NODE: node.url }, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
         child.said = '';
         for (const stream of [child.stdout, child.stderr]) stream.on('data', text => { child.said += text; });
         child.ended = new Promise(resolve => child.on('close', resolve));
@@ -284,7 +284,7 @@ describe('a cluster answers as described', () => {
       } catch (error) {
         throw new Error(`${error.message}\n${follower.said}`, { cause: error });
       } finally {
-        follower.kill();
+        process.kill(-follower.pid); // also the shell's curl, which would go on trying for minutes
         await follower.ended;
       }
       assert.equal(follower.said.match(/^20.* (.*): /gm).length, 3, follower.said);

@@ -24,8 +24,9 @@ describe('the files for Prometheus', { skip }, () => {
   };
   test('promtool accepts them', () => promtool('check', 'config', 'deploy/prometheus.yml'));
   test('each alert fires when it should, and not earlier', () => {
-    promtool('test', 'rules', 'tests/e2e/alerts.yml');
-    const tests = parse(read('tests/e2e/alerts.yml')).tests.flatMap(one => one.alert_rule_test);
+    const files = ['tests/e2e/alerts.yml', 'tests/e2e/alerts_hours.yml'];
+    promtool('test', 'rules', ...files);
+    const tests = files.flatMap(file => parse(read(file)).tests).flatMap(one => one.alert_rule_test);
     const fired = new Set(tests.filter(one => one.exp_alerts.length > 0).map(one => one.alertname));
     assert.deepEqual(alerts().map(rule => rule.alert).filter(name => !fired.has(name)), []);
   });

@@ -98,9 +98,11 @@ export class Browser {
   }
 
   /* Opens a tab with its own cookies, or with those of the tab `like`. A tab that `isPatient`
-   * keeps its connection however slow the node is. */
+   * keeps its connection however slow the node is. Spinners and typing dots cost 60 frames a
+   * second, so they stand still in the default run. */
   async tab({ like, isPatient, ...options } = {}) {
-    const context = like?.context ?? await this.driven.newContext({ viewport: { width: 1280, height: 800 }, ...options });
+    const context = like?.context ?? await this.driven.newContext({ viewport: { width: 1280, height: 800 },
+      reducedMotion: isAll ? 'no-preference' : 'reduce', ...options });
     context.setDefaultTimeout(deadline(15_000));
     const tab = new Tab(context, await context.newPage());
     tab.kind = this.kind;

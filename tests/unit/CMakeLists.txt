@@ -1,3 +1,8 @@
+# Optimising these files takes longer than running them.
+if(LIVETEA_SANITIZE)
+    add_compile_options(-O0)
+endif()
+
 # livetea_unit(MODULE library...): tests/unit/test_MODULE.c, linked with these of our libraries.
 function(livetea_unit module)
     add_executable(test_${module} test_${module}.c)
