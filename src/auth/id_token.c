@@ -15,11 +15,23 @@ static bool fits(const struct json *key, const char *member, const char *value)
     return json_get(key, member) == NULL || value == NULL || slice_is(text_of(key, member), value);
 }
 
+/* cjose aborts on a misplaced '=' in base64url. So it gets only these members, without padding. */
+static void add_public_key(struct buf *text, const struct json *key)
+{
+    static const char *const members[] = {"kty", "crv", "x", "y", "n", "e"};
+    buf_add_char(text, '{');
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+        struct slice value = text_of(key, members[i]);
+        json_add_text(text, members[i], slice_first(value, slice_find(value, '=')));
+    }
+    buf_add_char(text, '}');
+}
+
 static bool is_signed_with(cjose_jws_t *jws, const struct json *key)
 {
     struct buf text;
     buf_init(&text, KEY_MAX);
-    json_add_tree(&text, key);
+    add_public_key(&text, key);
     cjose_jwk_t *jwk = text.overflowed ? NULL : cjose_jwk_import(text.at, text.len, NULL);
     buf_close(&text);
     if (jwk == NULL) return false;
@@ -76,7 +88,8 @@ int id_token_read(struct json **claims, struct slice token, const struct id_toke
 {
     uint8_t *payload = NULL;
     size_t len = 0;
-    cjose_jws_t *jws = token.len == 0 ? NULL : cjose_jws_import(token.at, token.len, NULL);
+    bool is_unpadded = token.len > 0 && slice_find(token, '=') == token.len; /* as RFC 7515 says */
+    cjose_jws_t *jws = is_unpadded ? cjose_jws_import(token.at, token.len, NULL) : NULL;
     const char *wrong = "it is missing or not a signed JWT";
     *claims = NULL;
     if (jws != NULL) wrong = check_signature(jws, json_get(wanted->keys, "keys"));

@@ -326,7 +326,8 @@ describe('a provider that misbehaves', { skip }, () => {
       [claims => signJwt(claims, keys.RS256).replace(/[^.]+$/, ''), /none of the provider's keys|not a signed JWT/],
       [claims => signJwt(claims, keys.RS256).replace(/\..*\./, `.${part({ ...claims, sub: 'ola' })}.`), /none of the provider's keys/],
       [() => signJwt('{', keys.ES256), /not JSON/], [() => signJwt([], keys.ES256), /another issuer/],
-      ...[undefined, 7, '.', '..', 'a.b.c', 'a.b.c.d.e', `${part([])}.e30.e30`, 'x'.repeat(100_000)].map(text => [() => text, notSigned]),
+      ...[undefined, 7, '.', '..', 'a.b.c', 'a.b.c.d.e', `${part([])}.e30.e30`, 'e=.e30.AA', `${part({ alg: 'RS256' })}.e=.AA`,
+        `${part({ alg: 'RS256' })}.e30.A=`, 'x'.repeat(100_000)].map(text => [() => text, notSigned]),
     ]) {
       faults({ claims: member, idToken });
       await visitor().isRefused('kari', error);
@@ -343,7 +344,8 @@ describe('a provider that misbehaves', { skip }, () => {
       [{ token: (_, response) => { response.writeHead(302, { location: '/keys' }).end(); } }, /status 302/],
       [{ token: status(400, '{"error":"<b>"}') }, /answers &lt;b&gt;/],
       ...[{}, { keys: { a: 1 } }, { keys: [null, 7, [], { kty: 'RSA' }] }].map(value => [{ keys: () => value }, /none of the provider's keys/]),
-      ...[{ n: '' }, { n: '!' }, { n: 7 }, { e: undefined }, { use: 'enc' }].map(changes => [{ keys: key(changes) }, /none of the provider's keys/]),
+      ...[{ n: '' }, { n: '!' }, { n: 7 }, { n: 'A=' }, { e: undefined }, { use: 'enc' }]
+        .map(changes => [{ keys: key(changes) }, /none of the provider's keys/]),
     ]) {
       faults({ claims: member, ...some });
       await visitor().isRefused('kari', error);
@@ -354,6 +356,13 @@ describe('a provider that misbehaves', { skip }, () => {
     const old = makeKey('ES256', 'old'), fresh = makeKey('ES256', 'new');
     faults({ claims: claims => ({ ...member(claims), aud: ['another', 'rsa'], azp: 'rsa' }),
       keys: () => ({ keys: [old.public, fresh.public] }), idToken: claims => signJwt(claims, fresh, { kid: undefined }) });
+    await visitor().enters('kari');
+  });
+
+  test('a key may be padded, and only its public members count', async () => {
+    const { x, y } = keys.ES256.public;
+    faults({ claims: member, keys: () => ({ keys: [{ ...keys.ES256.public, x: `${x}=`, y: `${y}=`, d: `A=${'A'.repeat(41)}` }] }),
+      idToken: claims => signJwt(claims, keys.ES256) });
     await visitor().enters('kari');
   });
 
