@@ -22,6 +22,7 @@ static const char *const openers[] = {
     "li class=\"in2\"",
     "li class=\"in3\"",
     "span class=\"mention w-*\"",
+    "span class=\"mention to-all\"",
     "a href=\"http://*\" rel=\"noopener nofollow ugc\" target=\"_blank\"",
     "a href=\"https://*\" rel=\"noopener nofollow ugc\" target=\"_blank\"",
     "a href=\"mailto:*\" rel=\"noopener nofollow ugc\" target=\"_blank\"",
