@@ -10,8 +10,8 @@
 /* A node that has just started is ready for clients before these links are up. */
 enum { LINKS_WAIT_MS = 3000 };
 
-/* Debian 12's libuv does not poll while a timer starts itself again with 0 ms. So after this long in
- * one turn of the loop, the next step waits for a millisecond. */
+/* Debian 12's libuv does not poll while a timer starts itself again with 0 ms. So after this long
+ * in one turn of the loop, the next step waits for a millisecond. */
 enum { TURN_MAX_MS = 5 };
 
 void files_wake(struct files *files)

@@ -7,7 +7,8 @@ import { deadline, within } from './wait.mjs';
 // As from Node.js 20 on. Otherwise "localhost" may mean only ::1.
 net.setDefaultAutoSelectFamily(true);
 
-/* Sends a request on its own connection, or on one of `agent`. Resolves to {status, headers, text, bytes}. */
+/* Sends a request on its own connection, or on one of `agent`. Resolves to
+ * {status, headers, text, bytes}. */
 export function request(url, { method = 'GET', headers = {}, body, localAddress, agent = false, ms = 15_000 } = {}) {
   return within(`answer to ${method} ${url}`, new Promise((resolve, reject) => {
     const outgoing = http.request(url, { method, headers, localAddress, agent }, answer => {

@@ -9,6 +9,7 @@ enum { PARTS = 1000 };
 static uv_async_t request;
 static size_t parts_read;
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 int __wrap_event_reader_rows(struct event_reader *reader, uint64_t number,
                              bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
                              void *owner);
