@@ -1,4 +1,4 @@
-# Like alerts.yml, for alerts that take hours. A longer interval makes promtool 20 times as fast.
+# Like alerts.yml, for alerts that take hours. The longer interval saves promtool most steps.
 rule_files: [../../deploy/prometheus-rules.yml]
 evaluation_interval: 5m
 

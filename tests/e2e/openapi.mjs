@@ -284,7 +284,8 @@ describe('a cluster answers as described', () => {
       } catch (error) {
         throw new Error(`${error.message}\n${follower.said}`, { cause: error });
       } finally {
-        process.kill(-follower.pid); // also the shell's curl, which would go on trying for minutes
+        // End the whole process group, or the shell's curl retries for minutes.
+        if (follower.exitCode === null) process.kill(-follower.pid);
         await follower.ended;
       }
       assert.equal(follower.said.match(/^20.* (.*): /gm).length, 3, follower.said);

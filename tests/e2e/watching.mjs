@@ -1,5 +1,5 @@
 // The monitoring files of deploy/: a real Prometheus raises their alerts for a real cluster, and
-// the dashboard's queries work. alerts.yml tests the alerts that take too long here.
+// the dashboard's queries work. alerts*.yml test the alerts that take too long here.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-# Optimising these files takes longer than running them.
+# The tests compile about twice as fast without optimisation.
 if(LIVETEA_SANITIZE)
     add_compile_options(-O0)
 endif()

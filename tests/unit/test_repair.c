@@ -1,5 +1,6 @@
 /* The search for missing files shares its loop with uploads, downloads and the stop of the node.
- * The long history is made up here: each of its parts takes a millisecond to read. */
+ * The long history is made up here: each of its parts takes a millisecond to read. Only a libuv
+ * like Debian 12's can make this test fail. */
 #include "cluster/files/files.h"
 #include "store/read_all.h"
 #include "store_fixture.h"
