@@ -342,7 +342,8 @@ describe('joining', () => {
     await socket.close();
   });
 
-  test('§11.68 P9: a join that has seen newer messages waits for the node, at most two seconds', async () => {
+  test('§11.68 P9: a join that has seen newer messages waits for the node, or says that it lags', async () => {
+    // test_event_waits.c checks the limit of two seconds, in simulated time.
     // On a slow machine a join may exceed its time limit.
     const isSlow = since => performance.now() - since > 1_500;
     /* A heartbeat after the join is answered at once, before a join that has to wait. */
@@ -379,7 +380,6 @@ describe('joining', () => {
     const { joining, waits } = join(view, last + 1_000_000, start);
     await waits;
     assert.equal((await joining).status, 'ok');
-    assert.ok(performance.now() - start < deadline(5_000), 'two seconds at most');
     assert.match(view.htmlWithoutStreams(), /catching up/i);
     await view.close();
   });

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 #include <uv.h>
@@ -17,6 +18,7 @@
 #include "cluster/gossip/heartbeat.h"
 #include "cluster/net/rpc.h"
 #include "cluster/net/wire.h"
+#include "slow_names.h"
 
 struct end { /* one node's half */
     struct transport *transport;
@@ -176,15 +178,24 @@ static void frames_arrive_whole_and_in_order(void **state)
     assert_int_equal(a.frames, 0);
 }
 
-/* Most systems know localhost by two addresses; we listen on one of them. */
+/* The name has two addresses. The first is bound but does not listen, so it refuses. */
 static void all_addresses_of_a_name_are_tried(void **state)
 {
     (void)state;
-    char address[64];
-    snprintf(address, sizeof address, "n2=localhost:%d", transport_port(b.transport));
-    mesh_add(a.links, 2, address);
-    while (!is_up(&a, 2))
+    struct sockaddr_in deaf = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t len = sizeof deaf;
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    assert_true(fd >= 0);
+    assert_int_equal(bind(fd, (struct sockaddr *)&deaf, len), 0);
+    assert_int_equal(getsockname(fd, (struct sockaddr *)&deaf, &len), 0);
+    slow_names = (struct slow_names){.ports = {ntohs(deaf.sin_port), transport_port(b.transport)},
+                                     .count = 2};
+    mesh_add(a.links, 2, "n2=two.test:7000");
+    uint64_t deadline_ms = uv_now(&loop) + 30000; /* the mesh's retries keep the loop turning */
+    while (!is_up(&a, 2) && uv_now(&loop) < deadline_ms)
         uv_run(&loop, UV_RUN_ONCE);
+    close(fd);
+    assert_true(is_up(&a, 2));
 }
 
 static void without_a_link_a_frame_is_refused(void **state)
