@@ -3,6 +3,7 @@ if(NOT CMOCKA_FOUND)
     message(FATAL_ERROR "The tests need cmocka. ${LIVETEA_SETUP} (or -DLIVETEA_TESTS=OFF)")
 endif()
 
+include(Tiers)
 include_directories(lib) # promise.h
 add_subdirectory(lib)
 add_subdirectory(unit)
@@ -11,6 +12,7 @@ foreach(label golden sim e2e chaos bench fuzz)
         add_subdirectory(${label})
     endif()
 endforeach()
+livetea_check_promises()
 
 # The first report ends its process, so that the test fails.
 if(LIVETEA_SANITIZE MATCHES "thread")

@@ -18,9 +18,11 @@ function(livetea_chaos name)
         TIMEOUT 1800
         COST 1000
         RESOURCE_LOCK calm
-        SKIP_RETURN_CODE 77
         ENVIRONMENT "LIVETEA_BIN=$<TARGET_FILE:livetea>;LIVETEA_POWER_LOSS=$<TARGET_FILE:power_loss>;LIVETEA_SLOW=1;LIVETEA_RATE=50;LIVETEA_SANITIZERS=${LIVETEA_SANITIZE}")
 endfunction()
 livetea_chaos(short --strict)
 livetea_chaos(loopback --loopback --faults kill_one,kill_majority,stop_one,pause_one)
-set_tests_properties(chaos.loopback PROPERTIES LABELS long)
+livetea_tier(system chaos.short)
+livetea_tier(long chaos.loopback)
+
+livetea_label_tests()

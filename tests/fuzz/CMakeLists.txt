@@ -92,3 +92,6 @@ target_link_libraries(costs PRIVATE PkgConfig::JANSSON PkgConfig::UTF8PROC)
 add_dependencies(costs livetea_pages livetea_emoji_list) # for the files that the build generates
 add_test(NAME fuzz.costs COMMAND costs)
 set_tests_properties(fuzz.costs PROPERTIES LABELS fuzz TIMEOUT 600 COST 50) # or it ends last, alone
+livetea_tier(system fuzz.costs)
+
+livetea_label_tests()

@@ -9,3 +9,5 @@ foreach(transcript ${transcripts})
     add_test(NAME golden.${name} COMMAND golden_live ${transcript})
     set_tests_properties(golden.${name} PROPERTIES LABELS golden TIMEOUT 60)
 endforeach()
+
+livetea_label_tests()

@@ -260,10 +260,11 @@ export class Node {
 
   async *#pages({ after = 0, upTo = null, base = this.url, limit = 1000 } = {}) {
     const wait = slow ? 2000 : 500; // longer than the age of /status
+    const headers = this.cluster.hasAccounts ? { authorization: `Bearer ${this.cluster.token()}` } : {};
     let end = performance.now() + deadline(20_000);
     for (;;) {
       if (upTo !== null && after >= upTo) return;
-      const answer = await request(`${base}/api/events?after=${after}&limit=${limit}&wait=${wait}ms&kinds=all`, { ms: 30_000 });
+      const answer = await request(`${base}/api/events?after=${after}&limit=${limit}&wait=${wait}ms&kinds=all`, { ms: 30_000, headers });
       if (answer.status !== 200) throw new Error(`/api/events: ${answer.status} ${answer.text}`);
       const some = answer.text.split('\n').filter(Boolean).map(line => JSON.parse(line));
       if (some.length > 0) {
@@ -334,7 +335,7 @@ export class Cluster {
     const made = spawnSync(program, ['gen-secret']);
     if (made.status !== 0) throw new Error(`gen-secret failed: ${made.stderr}`);
     fs.writeFileSync(cluster.secretFile, made.stdout, { mode: 0o600 });
-    cluster.electionTimeout = slow ? '1000ms' : '300ms';
+    cluster.electionTimeout = process.env.LIVETEA_ELECTION_TIMEOUT ?? (slow ? '1000ms' : '300ms');
     cluster.heartbeat = slow ? '100ms' : '30ms';
     const ports = await freePorts(2 * nodes);
     cluster.nodes = Array.from({ length: nodes }, (_, i) => new Node(cluster, i + 1, ports[2 * i], ports[2 * i + 1]));

@@ -43,6 +43,7 @@ export async function must(...question) {
 export async function enable(cluster) {
   const link = await outputOf(cluster.cli(['accounts', 'enable']));
   for (const node of cluster.up) await until(`${node.name} has accounts`, async () => (await askOnce(node, 'GET /api/rooms')).status === 401);
+  cluster.hasAccounts = true;
   return link;
 }
 
@@ -62,6 +63,15 @@ export const signIn = async (node, login, word = password) => (await must(node, 
 export async function addPerson(cluster, login, more = {}) {
   await operate(cluster, 'POST /api/accounts', { login, password, ...more });
   return signIn(cluster.up[0], login);
+}
+
+/* Signs in through the form at `url`, and first creates an account for a new name. Resolves to the
+ * cookies. */
+export async function cookiesOf(cluster, name, url) {
+  const login = name.toLowerCase();
+  cluster.people ??= {};
+  await (cluster.people[login] ??= operate(cluster, 'POST /api/accounts', { login, name, password }).then(() => cluster.level()));
+  return (await new Guest({ url }).signIn(login)).cookie;
 }
 
 /* Waits until a page's socket is closed, and checks that its token cannot join again. */

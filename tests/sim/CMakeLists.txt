@@ -64,3 +64,5 @@ foreach(seed 1383 9302 14665 15480 20166 29928 31155 46438 57370 68235 70436 835
     add_test(NAME sim.seed_${seed} COMMAND soak --seed ${seed})
     set_tests_properties(sim.seed_${seed} PROPERTIES LABELS sim TIMEOUT 900)
 endforeach()
+
+livetea_label_tests()

@@ -203,3 +203,5 @@ foreach(layer base chat store cluster web live pages client cli webhooks config 
 endforeach()
 add_test(NAME unit.cycles COMMAND ${CMAKE_SOURCE_DIR}/scripts/check-cycles.sh ${layers})
 set_tests_properties(unit.cycles PROPERTIES LABELS unit)
+
+livetea_label_tests()
