@@ -63,6 +63,8 @@ endforeach()
 foreach(seed 1383 9302 14665 15480 20166 29928 31155 46438 57370 68235 70436 83548)
     add_test(NAME sim.seed_${seed} COMMAND soak --seed ${seed})
     set_tests_properties(sim.seed_${seed} PROPERTIES LABELS sim TIMEOUT 900)
+    livetea_tier(nodes sim.seed_${seed})
 endforeach()
 
+livetea_tier(nodes sim.mutations sim.copies sim.soak_1) # too long for core
 livetea_label_tests()
