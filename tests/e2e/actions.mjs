@@ -112,7 +112,7 @@ async function formats(tab) {
   await tab.box.fill('');
 }
 
-test('row 3: lifting the finger after a long press does nothing', limit, async () => {
+test('lifting the finger after a long press does nothing', limit, async () => {
   const tab = await browser.visit(node.url, '/lobby', { name: 'Ola', ...phone });
   const { room, numbers } = await enter(tab, [...Array(12).fill('one\ntwo\nthree'), 'My dog died'], node.url), number = numbers.at(-1);
   await react(room, number, '😢', 'Maja');
@@ -138,7 +138,7 @@ test('row 3: lifting the finger after a long press does nothing', limit, async (
   await tab.context.close();
 });
 
-test('row 7: Up right after Enter edits the message just sent', limit, async () => {
+test('Up right after Enter edits the message just sent', limit, async () => {
   await enter(kari);
   await kari.say('before');
   const keys = await Keys.of(kari);
@@ -159,9 +159,9 @@ test('row 7: Up right after Enter edits the message just sent', limit, async () 
   assert.equal(await kari.text, '');
 });
 
-test('row 10: the keys lead through the messages, and the toolbar follows', limit, () => walksWithKeys(kari));
+test('the keys lead through the messages, and the toolbar follows', limit, () => walksWithKeys(kari));
 
-test('row 11: everybody sees who reacted, with the mouse or the keys', limit, async () => {
+test('everybody sees who reacted, with the mouse or the keys', limit, async () => {
   const { room, numbers: [number] } = await enter(kari, ['Tea?']);
   for (const name of ['Per', 'Siri']) { // who are not on this page
     await node.post('elsewhere', 'hello', { sender: name });
@@ -184,7 +184,7 @@ test('row 11: everybody sees who reacted, with the mouse or the keys', limit, as
   await reaction.filter({ hasText: '🚀 1' }).waitFor();
 });
 
-describe('row 16: an unsent message', () => {
+describe('an unsent message', () => {
   const unsent = text => kari.page.locator('#outgoing li', { hasText: text });
 
   test('can be edited or discarded', limit, async () => {
@@ -216,7 +216,7 @@ describe('row 16: an unsent message', () => {
   });
 });
 
-test('row 18: two spellings of an emoji have one counter, and words are refused', limit, async () => {
+test('two spellings of an emoji have one counter, and words are refused', limit, async () => {
   const { room, numbers: [number] } = await enter(kari, ['Tea?']);
   await react(room, number, '❤', 'Ola');
   for (const text of ['123', 'привет']) assert.equal((await ask(node, reactionPath(room, number, text), null, { sender: 'Ola' })).value.error, 'invalid_reaction');
@@ -229,7 +229,7 @@ test('row 18: two spellings of an emoji have one counter, and words are refused'
   }
 });
 
-test('row 20: a namesake with another surname is not mentioned', limit, async () => {
+test('a namesake with another surname is not mentioned', limit, async () => {
   const priya = await browser.visit(node.url, '/namesakes', { name: 'Priya Nair' });
   await node.post('namesakes', 'hello', { sender: 'Priya Patel' });
   for (const text of ['@Priya Patel: tea?', '@Priya Nair: coffee?']) await node.post('namesakes', text, { sender: 'Maja' });
@@ -240,7 +240,7 @@ test('row 20: a namesake with another surname is not mentioned', limit, async ()
   await priya.context.close();
 });
 
-test('row 21: an edit is marked, and an emptied one offers to remove the message', limit, async () => {
+test('an edit is marked, and an emptied one offers to remove the message', limit, async () => {
   await enter(kari);
   await kari.say('a mistake');
   await openMenu(kari, line(kari, await newest(kari)));
@@ -314,7 +314,7 @@ test('a thread has a box of its own', limit, async () => {
   await kari.page.evaluate(() => localStorage.clear());
 });
 
-test('firefox: row 10, and the keys that format', { ...limit, ...onlyInAll }, async () => {
+test('firefox: the keys that lead through the messages, and those that format', { ...limit, ...onlyInAll }, async () => {
   const firefox = await Browser.start({ kind: 'firefox' });
   try {
     const tab = await firefox.visit(node.url, '/lobby', { name: 'Ola Firefox' });

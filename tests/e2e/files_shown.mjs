@@ -114,6 +114,7 @@ test('pictures have their space before they load, and the reader stays at the en
   const places = () => page.locator('.files img').evaluateAll(all => all.map(one => one.getBoundingClientRect().toJSON()));
   await kari.drawn();
   const empty = await places();
+  assert.equal(empty.length, 4);
   assert.ok(held.some(route => route.request().url().endsWith(`/${last}/1`)), 'the preview is loaded');
   for (const route of held) await route.continue();
   await page.unroute('**/files/**');

@@ -245,8 +245,9 @@ describe('pages without JavaScript', () => {
         assert.equal(answer.status, 403, `${where}, token ${what}`);
       }
     }
-    const { value } = await json(`${node.url}/api/rooms/lobby/messages`);
-    assert.ok(value.messages.every(message => message.text !== 'forged'));
+    await node.post('lobby', 'genuine');
+    const texts = (await json(`${node.url}/api/rooms/lobby/messages`)).value.messages.map(({ text }) => text);
+    assert.deepEqual(texts.filter(text => ['forged', 'genuine'].includes(text)), ['genuine']);
     const noCookie = await postForm(`${node.url}/lobby`, { message: 'forged', nonce: '018f0000-0000-7000-8000-000000000003', _csrf_token: kari.csrf });
     assert.equal(noCookie.status, 403, 'a token without its cookie');
   });

@@ -102,7 +102,7 @@ test('search is beside the sidebar; results are formatted, and every word is mar
   await kari.assertSamePage();
 });
 
-test('row 17: phrases match the visible text; from:me, before: and after: work', limit, async () => {
+test('phrases match the visible text; from:me, before: and after: work', limit, async () => {
   assert.equal((await search(kari, '"Reminder: retro"')).length, 1);
   assert.equal((await kari.page.locator('mark').allTextContents()).join(''), 'Reminder: retro');
   assert.deepEqual(await search(kari, 'from:me'), ['I can run the retro']);
@@ -125,7 +125,7 @@ test('a search goes further back, also without JavaScript and at the old address
     assert.match((await request(node.url + path)).text, /Build (24|4) is <mark>green/);
 });
 
-test('rows 1, 5 and 6: while she searches, mentions get a badge, other messages bold, and nothing moves', limit, async () => {
+test('while she searches, mentions get a badge, other messages bold, and nothing moves', limit, async () => {
   const order = () => kari.page.locator('.side .rooms .name').allTextContents(), before = await order();
   await say('Ola Nordmann', 'design', 'new sketches');
   await say('Ola Nordmann', 'ops', 'The **disk** is full, @Kari');
@@ -154,7 +154,7 @@ test('mentions and the home page keep the sidebar; on a phone the home page lead
   await kari.assertSamePage();
 });
 
-test('row 19: a click shows all of a long description, with links; who is here stays in sight', limit, async () => {
+test('a click shows all of a long description, with links; who is here stays in sight', limit, async () => {
   await go(kari, '/design', 'design');
   await click(kari, 'button', 'Add a description');
   await kari.page.getByRole('textbox', { name: 'Description' }).fill(description);
@@ -171,7 +171,7 @@ test('row 19: a click shows all of a long description, with links; who is here s
   await kari.page.keyboard.press('Escape');
 });
 
-test('rows 2, 9 and 13: a window without focus notifies, also of replies and edits; a click opens the message', limit, async () => {
+test('a window without focus notifies, also of replies and edits; a click opens the message', limit, async () => {
   await kari.say('a question');
   const question = Number((await kari.messages()).at(-1).id.slice(2));
   await click(kari, 'button', 'Notifications');

@@ -338,7 +338,7 @@ describe('with accounts', () => {
     await equals('the threads', () => badge(kari, '.to-threads'), 0);
   });
 
-  test('row 20: a full name means that person, and not the one with such a login', limit, async () => {
+  test('a full name means that person, and not the one with such a login', limit, async () => {
     const other = await addPerson(cluster, 'patel', { name: 'Kari Patel' }), notices = () => kari.received.filter(frame => frame[3] === 'notice');
     await kari.open(`${node.url}/other`);
     const told = notices().length;

@@ -120,7 +120,8 @@ describe('a monitored cluster', { skip }, () => {
     }
     for (const { query } of templating.list.filter(variable => variable.type === 'query')) {
       const [, selector, label] = /^label_values\((.*), (\w+)\)$/.exec(query.query);
-      assert.ok((await prometheus.query(selector)).every(({ metric }) => label in metric), query.query);
+      const series = await prometheus.query(selector);
+      assert.ok(series.length > 0 && series.every(({ metric }) => label in metric), query.query);
     }
   });
 
