@@ -7,7 +7,8 @@ install(TARGETS livetea RUNTIME)
 install(FILES deploy/livetea.service deploy/livetea-backup.service deploy/livetea-backup.timer
     deploy/livetea-caddy.service DESTINATION lib/systemd/system)
 install(FILES deploy/livetea.sysusers DESTINATION lib/sysusers.d RENAME livetea.conf)
-install(FILES deploy/livetea.conf deploy/setup.caddy.in DESTINATION ${CMAKE_INSTALL_DATADIR}/livetea)
+install(FILES deploy/livetea.conf deploy/setup.caddy.in deploy/caddy-restart.conf
+    DESTINATION ${CMAKE_INSTALL_DATADIR}/livetea)
 
 # Each Debian release has its own libraries, so each has its own package. `+deb13` follows `+deb12`.
 file(STRINGS /etc/os-release release REGEX "^VERSION_ID=")

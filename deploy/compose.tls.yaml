@@ -19,6 +19,7 @@ configs:
   site:
     content: |
       ${TEA_HOST} {
+        header Strict-Transport-Security "max-age=31536000"
         @inside path /status /metrics /api/events /api/cluster/*
         respond @inside 403
         # Nodes that do not exist yet fail the health check.

@@ -1,12 +1,16 @@
 /* Starts the node, Caddy and the backup once the settings are written, and keeps the site
  * current. */
 #include <inttypes.h>
+#include <sys/stat.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/diagnosis.h"
 #include "setup/setup.h"
+
+#define CADDY_UNIT_FOLDER "/etc/systemd/system/caddy.service.d"
 
 enum { POLL_MS = 100, FOLLOW_MS = 2000, FOLLOW_AFTER_ERROR_MS = 30 * 1000 };
 
@@ -162,6 +166,23 @@ static bool put_members(struct setup *setup)
     return is_put;
 }
 
+/* deploy/debian/postinst does the same on machines that an earlier release has set up. */
+static bool put_caddy_restart(struct setup *setup)
+{
+    struct errmsg errmsg;
+    struct buf text;
+    unsigned changes = setup->changes;
+    buf_init(&text, SETUP_FILE_MAX);
+    if (!setup->is_dry_run && mkdir(CADDY_UNIT_FOLDER, 0755) == 0)
+        (void)chmod(CADDY_UNIT_FOLDER, 0755);
+    bool is_put =
+        file_load("/usr/share/livetea/caddy-restart.conf", &text, &errmsg) == 0 || setup->is_dry_run
+            ? setup_put(setup, CADDY_UNIT_FOLDER "/livetea.conf", buf_slice(&text), READ_BY_ALL)
+            : setup_fail(setup, "%s. Install the package again.", errmsg.text);
+    buf_close(&text);
+    return is_put && (setup->changes == changes || setup_systemctl(setup, "daemon-reload"));
+}
+
 static bool start_caddy(struct setup *setup)
 {
     if (!setup->is_dry_run) {
@@ -169,7 +190,8 @@ static bool start_caddy(struct setup *setup)
         await_other_sites(setup);
     }
     if (caddy_apply(setup, check_https_here(setup, NULL) ? CADDY_SET_UP : CADDY_RETRY))
-        return setup_systemctl(setup, "enable --now caddy livetea-caddy");
+        return setup_systemctl(setup, "enable --now caddy livetea-caddy") &&
+               put_caddy_restart(setup);
     if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)
         (void)setup_run("systemctl start livetea-caddy", NULL);
     return false;
@@ -195,6 +217,8 @@ bool services_start(struct setup *setup, bool is_join, struct buf *link)
     if (!setup_systemctl(setup, "enable --now livetea-backup.timer") ||
         !setup_systemctl(setup, "start --no-block livetea-backup"))
         return false;
+    setup_note(setup, "Backups go to /var/backups/livetea. With them, the disk needs room for the\n"
+                      "uploaded files twice, for the history eight times, and for files.min_free.");
     if (!has_caddy) {
         setup_note(setup,
                    "%s\nThis chat was not set up with Caddy, so the node listens only on %s. Set "

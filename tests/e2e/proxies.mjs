@@ -143,10 +143,11 @@ for (const kind of ['haproxy', 'nginx', 'caddy']) {
         .replace(/\/etc\/(nginx|haproxy|caddy)\//g, `${dir}/`);
       const nodes = await Promise.all([1, 2, 3].map(() => new StandIn().start()));
       const front = await Proxy.start(kind, dir, nodes, undefined, { change });
+      let hsts;
       const ask = (where, headers = {}) => new Promise((resolve, reject) => {
         const port = kind === 'caddy' ? front.port : tlsPort;
         const asked = https.request({ host: '127.0.0.1', servername: 'localhost', port, path: where, headers, rejectUnauthorized: false, agent: false },
-          answer => { answer.resume(); resolve(answer.statusCode); });
+          answer => { hsts = answer.resume().headers['strict-transport-security']; resolve(answer.statusCode); });
         asked.on('upgrade', (answer, socket) => { socket.destroy(); resolve(answer.statusCode); });
         asked.on('error', reject);
         asked.end();
@@ -154,6 +155,7 @@ for (const kind of ['haproxy', 'nginx', 'caddy']) {
       const kari = { authorization: `Basic ${Buffer.from('kari:secret').toString('base64')}` };
       try {
         await until('pages come', async () => await ask('/lobby', kari) === 200);
+        assert.equal(hsts, 'max-age=31536000');
         assert.equal(await ask('/lobby'), 401);
         assert.equal(await ask('/live/websocket', upgrade), 401);
         assert.equal(await ask('/live/websocket', { ...upgrade, ...kari }), 101);

@@ -51,7 +51,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
 
   test('--dry-run lists the steps', limit, () => assertChangesNothing(async () => {
     const said = await tea.must(`livetea setup ${chat} --dry-run`);
-    for (const step of [/would write \/etc\/livetea\/livetea\.conf/, /would switch accounts on/, /would add the line 'import /, /livetea-backup\.timer/]) assert.match(said, step);
+    for (const step of [/would write \/etc\/livetea\/livetea\.conf/, /would switch accounts on/, /would add the line 'import /, /livetea-backup\.timer/, /would write .*caddy\.service\.d/]) assert.match(said, step);
   }));
 
   test('bad input, an unknown name and a port in use stop it before any change', limit, () => assertChangesNothing(async () => {
@@ -114,6 +114,17 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.equal((await tea.must('grep -c import /etc/caddy/Caddyfile')).trim(), '1');
   });
 
+  test('browsers are told to use only HTTPS', limit, async () => {
+    assert.match(await tea.must(`curl -sI https://${chat}/-/sign-in`), /^strict-transport-security: max-age=31536000\r$/mi);
+  });
+
+  test('systemd is told to restart Caddy, also if only the package was upgraded', limit, async () => {
+    const dropIns = '/etc/systemd/system/caddy.service.d';
+    assert.match(await tea.must(`cat ${dropIns}/livetea.conf`), /^Restart=on-failure$/m);
+    await tea.must(`rm -r ${dropIns}; dpkg --no-triggers -i livetea.deb`);
+    assert.match(await tea.must(`cat ${dropIns}/livetea.conf`), /^Restart=on-failure$/m);
+  });
+
   test('while the only node is away: no link in the log, no second chat, and no login by a header', limit, async () => {
     const visit = (where, headers) => secure(`https://${chat}${where}`, { ca: authority.root, headers });
     await tea.must('systemctl stop livetea; mv /var/lib/livetea data');
@@ -163,7 +174,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
   });
 
   test('a purge leaves the other sites working', limit, async () => {
-    await tea.must('dpkg --no-triggers -P livetea; systemctl restart caddy; test ! -e /etc/caddy/livetea; test ! -e /etc/livetea');
+    await tea.must('dpkg --no-triggers -P livetea; systemctl restart caddy; test ! -e /etc/caddy/livetea; test ! -e /etc/livetea; test ! -e /etc/systemd/system/caddy.service.d');
     assert.equal((await until('Caddy answers', () => request('http://10.0.0.11/', { headers: { host: 'wiki.example.com' } }))).text, 'wiki');
   });
 });
