@@ -24,7 +24,9 @@ struct repair {            /* only repair.c changes it */
     uint64_t newest;       /* the last event with files that it has seen */
     bool is_fetching, is_retrying;
     struct file_ref wanted;
-    struct trouble *troubles; /* files that could not be fetched, in the order of the history */
+    struct file_request read; /* of a damaged file, which mends it */
+    bool is_reading;          /* `read` has not ended yet */
+    struct trouble *troubles; /* files that could not be fetched or mended */
     size_t troubles_count, troubles_size;
     size_t tried, kept; /* how far a retry is, and how many troubles remain before that */
     uint64_t retry_ms;  /* when the next retry begins, or the present one began */
@@ -144,6 +146,8 @@ void reads_step(struct files *files);
 /* ---- repair.c, collect.c ---- */
 
 void repair_hear(struct files *files, const struct fetched *result);
+/* A read has found a sent file missing, or its piece damaged, and could not put that right. */
+void repair_note(struct files *files, const struct file_request *read);
 /* Members or links have changed, so a file that was out of reach may be there now. */
 void repair_hurry(struct files *files);
 void repair_step(struct files *files, uint64_t now_ms);

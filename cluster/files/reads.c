@@ -1,5 +1,5 @@
 /* Reads a piece for a client: from this node's disk, or else from another member. A missing file is
- * then fetched, and a damaged piece is mended. */
+ * then fetched, and a damaged piece is mended. If that fails, repair.c keeps trying. */
 #include <inttypes.h>
 
 #include <utlist.h>
@@ -30,7 +30,7 @@ void reads_begin(struct files *files, struct file_request *request)
     DL_APPEND(files->reads, request);
 }
 
-static void mend(struct files *files, const struct file_request *request)
+static bool mend(struct files *files, const struct file_request *request)
 {
     struct buf id;
     const struct ask *ask = &request->ask;
@@ -42,6 +42,7 @@ static void mend(struct files *files, const struct file_request *request)
     log_warn("a file is damaged", "id=%.*s offset=%" PRIu64 " mended=%s", (int)id.len, id.at,
              ask->offset, is_mended ? "yes" : "no");
     buf_close(&id);
+    return is_mended;
 }
 
 void reads_step(struct files *files)
@@ -52,7 +53,9 @@ void reads_step(struct files *files)
         if (!request->ask.is_done) continue;
         DL_DELETE(files->reads, request);
         if (request->ask.status == ERR_NO_LEADER && files_try_later(files, request)) continue;
-        if (request->is_damaged && !files->is_stopping) mend(files, request);
+        if (request->file.is_sent && !files->is_stopping &&
+            !(request->is_damaged ? mend(files, request) : request->ask.status == 0))
+            repair_note(files, request);
         take(request, &request->ask.piece);
         file_request_end(request, files->is_stopping ? ERR_CLOSED : request->ask.status);
     }

@@ -2,7 +2,8 @@
  *
  * After each start it reads the whole history, and then follows its end. It fetches missing files
  * one at a time, and tries those again later that it could not get. Once a day an audit looks for
- * all files again, and reads a thirtieth of them to find damage.
+ * all files again, and reads a thirtieth of them to find damage. A file that a read or the audit
+ * cannot get is retried in the same way.
  */
 #include <inttypes.h>
 
@@ -26,6 +27,8 @@ enum {
 struct trouble {
     struct file_walk at;
     bool is_lost;
+    bool is_damaged; /* the file is here, but its piece at `offset` is damaged */
+    uint64_t offset;
 };
 
 /* ---- files in the history ---- */
@@ -72,14 +75,65 @@ static enum found find(const struct files *files, struct file_walk *walk, uint64
 
 /* ---- fetching ---- */
 
-static void add_trouble(struct repair *repair)
+static struct trouble *add_trouble(struct repair *repair, struct file_walk at)
 {
     if (repair->troubles_count == repair->troubles_size) {
         repair->troubles_size = repair->troubles_size == 0 ? 64 : 2 * repair->troubles_size;
         repair->troubles =
             mem_grow(repair->troubles, repair->troubles_size * sizeof *repair->troubles);
     }
-    repair->troubles[repair->troubles_count++] = (struct trouble){.at = repair->walk};
+    repair->troubles[repair->troubles_count] = (struct trouble){.at = at};
+    return &repair->troubles[repair->troubles_count++];
+}
+
+/* During a retry, the places from `kept` to `tried` are unused. */
+static bool is_trouble(const struct repair *repair, size_t place)
+{
+    return place < repair->kept || place >= repair->tried;
+}
+
+static struct trouble *find_trouble(const struct repair *repair, struct file_walk at)
+{
+    for (size_t i = 0; i < repair->troubles_count; i++) {
+        struct trouble *trouble = &repair->troubles[i];
+        if (is_trouble(repair, i) && trouble->at.number == at.number &&
+            trouble->at.place == at.place)
+            return trouble;
+    }
+    return NULL;
+}
+
+/* Finds a file's place in the history. Returns false if it is not stored yet, or was removed. */
+static bool locate(const struct files *files, const struct file_ref *file, struct file_walk *at)
+{
+    struct event_meta meta;
+    struct file_ref found;
+    uint64_t number = 0;
+    if (event_reader_begin(files->reader, &meta) != 0) return false;
+    int rv = event_reader_command(files->reader, &file->command, &number);
+    event_reader_end(files->reader);
+    if (rv != 0) return false;
+    for (*at = (struct file_walk){.number = number}; find(files, at, 1, &found) == FOUND;
+         at->place++)
+        if (file_ref_equal(&found, file)) return true;
+    return false;
+}
+
+void repair_note(struct files *files, const struct file_request *read)
+{
+    struct repair *repair = &files->repair;
+    struct file_walk at;
+    if (!locate(files, &read->file, &at)) return;
+    struct trouble *trouble = find_trouble(repair, at);
+    if (trouble == NULL && !read->is_damaged) {
+        if (at.number >= repair->walk.number) return; /* the walk will get there */
+        /* A file seldom vanishes alone. */
+        if (files->audit.walk.number == 0) files->audit.next_ms = clock_ms();
+    }
+    if (trouble == NULL) trouble = add_trouble(repair, at);
+    if (!read->is_damaged || (trouble->is_damaged && trouble->offset < read->offset)) return;
+    trouble->is_damaged = true;
+    trouble->offset = read->offset;
 }
 
 /* Goes on after the wanted file. */
@@ -91,7 +145,8 @@ static void settle(struct files *files, int status)
     if (status == 0) file_store_remove(&files->disk, &(struct file_ref){.id = repair->wanted.id});
     if (!repair->is_retrying) {
         /* It is not lost yet: it may have been removed by an event that this node still lacks. */
-        if (status != 0) add_trouble(repair);
+        if (status != 0 && find_trouble(repair, repair->walk) == NULL)
+            add_trouble(repair, repair->walk);
         repair->walk.place++;
         return;
     }
@@ -127,14 +182,45 @@ static void look_for_wanted(struct files *files)
         settle(files, ERR_BUSY);
 }
 
+static void on_reread(struct file_request *read)
+{
+    struct repair *repair = (struct repair *)((char *)read - offsetof(struct repair, read));
+    shared_unref(read->bytes);
+    repair->is_reading = false;
+}
+
+/* Reads a damaged file up to its end, one piece in each call. reads.c mends the pieces. */
+static void reread(struct files *files, struct trouble *trouble)
+{
+    struct repair *repair = &files->repair;
+    struct file_request *read = &repair->read;
+    if (read->on_done == NULL) {
+        *read = (struct file_request){.task = FILE_READ,
+                                      .file = repair->wanted,
+                                      .offset = trouble->offset,
+                                      .on_done = on_reread};
+        repair->is_reading = true;
+        reads_begin(files, read);
+        return;
+    }
+    read->on_done = NULL;
+    if (read->status == 0 && read->offset == trouble->offset) trouble->offset += FILE_PIECE;
+    if (read->status != 0 || trouble->offset >= read->file.size) settle(files, read->status);
+}
+
 static void retry_next(struct files *files, uint64_t now_ms)
 {
     struct repair *repair = &files->repair;
     if (repair->tried < repair->troubles_count) {
-        struct file_walk at = repair->troubles[repair->tried].at;
-        if (find(files, &at, 1, &repair->wanted) == FOUND)
+        struct trouble *trouble = &repair->troubles[repair->tried];
+        struct file_walk at = trouble->at;
+        bool has_read = repair->read.on_done != NULL;
+        bool is_found = has_read || find(files, &at, 1, &repair->wanted) == FOUND;
+        if (is_found && trouble->is_damaged)
+            reread(files, trouble);
+        else if (is_found)
             look_for_wanted(files);
-        else if (at.number == repair->troubles[repair->tried].at.number)
+        else if (at.number == trouble->at.number)
             settle(files, ERR_IO); /* the history could not be read */
         else
             repair->tried++; /* it was removed */
@@ -160,9 +246,10 @@ void repair_step(struct files *files, uint64_t now_ms)
 {
     struct repair *repair = &files->repair;
     if (files->view.members_count == 0) return;
-    for (size_t i = 0; i < STEP_FILES && !repair->is_fetching; i++) {
+    for (size_t i = 0; i < STEP_FILES && !repair->is_fetching && !repair->is_reading; i++) {
         if (repair->is_retrying) {
             retry_next(files, now_ms);
+            if (repair->read.on_done != NULL) break; /* one piece in a step */
             continue;
         }
         enum found found = find(files, &repair->walk, STEP_EVENTS, &repair->wanted);
@@ -178,7 +265,7 @@ void repair_step(struct files *files, uint64_t now_ms)
         repair->is_hurried = false;
         repair->retry_ms = now_ms;
     }
-    if (!repair->is_fetching) files_wake(files);
+    if (!repair->is_fetching && !repair->is_reading) files_wake(files);
 }
 
 void repair_status(const struct files *files, struct files_status *status)
@@ -188,7 +275,7 @@ void repair_status(const struct files *files, struct files_status *status)
     status->newest = repair->newest;
     for (size_t i = 0; i < repair->troubles_count; i++) {
         const struct trouble *trouble = &repair->troubles[i];
-        if (i >= repair->kept && i < repair->tried) continue;
+        if (!is_trouble(repair, i)) continue;
         status->lost += trouble->is_lost;
         if (!trouble->is_lost && trouble->at.number < status->lacks_from)
             status->lacks_from = trouble->at.number;
