@@ -158,6 +158,8 @@ void node_set_files(struct node *node, const struct files_status *status);
  * report that nodes send each other four times a second (heartbeat.h). */
 void node_set_browsers(struct node *node, uint64_t browsers, uint64_t disk_bytes);
 void node_set_pushes(struct node *node, uint64_t sent, uint64_t failed);
+/* The bytes that this machine's disk lacks for its next backup, for the status of all nodes. */
+void node_set_backup_lacks(struct node *node, uint64_t bytes);
 /* Who is online. The caller adds and removes its own pages there. */
 struct presence *node_presence(struct node *node);
 

@@ -36,6 +36,7 @@ static struct member_status show_heartbeat(const struct node *node, uint64_t id,
                                    .files_bytes = heartbeat->files.bytes,
                                    .files_lost = heartbeat->files.lost,
                                    .files_mended = heartbeat->files.mended,
+                                   .backup_lacks = heartbeat->backup_lacks,
                                    .pushes_sent = heartbeat->pushes_sent,
                                    .pushes_failed = heartbeat->pushes_failed,
                                    .lacks_files =

@@ -20,17 +20,18 @@ enum member_state {
  *
  * field, name in /status, name on the page ("" = not shown), unit, is it shown for a member that is
  * away? */
-#define MEMBER_FIGURES(X)                                      \
-    X(applied_index, "applied_index", "", FIGURE_COUNT, true)  \
-    X(number, "number", "Applied", FIGURE_COUNT, true)         \
-    X(behind, "behind", "Behind by", FIGURE_COUNT, true)       \
-    X(browsers, "browsers", "Browsers", FIGURE_COUNT, false)   \
-    X(disk_bytes, "disk_bytes", "Disk", FIGURE_BYTES, true)    \
-    X(files_bytes, "files_bytes", "Files", FIGURE_BYTES, true) \
-    X(files_lost, "files_lost", "", FIGURE_COUNT, true)        \
-    X(files_mended, "files_mended", "", FIGURE_COUNT, false)   \
-    X(pushes_sent, "pushes_sent", "", FIGURE_COUNT, false)     \
-    X(pushes_failed, "pushes_failed", "", FIGURE_COUNT, false) \
+#define MEMBER_FIGURES(X)                                          \
+    X(applied_index, "applied_index", "", FIGURE_COUNT, true)      \
+    X(number, "number", "Applied", FIGURE_COUNT, true)             \
+    X(behind, "behind", "Behind by", FIGURE_COUNT, true)           \
+    X(browsers, "browsers", "Browsers", FIGURE_COUNT, false)       \
+    X(disk_bytes, "disk_bytes", "Disk", FIGURE_BYTES, true)        \
+    X(files_bytes, "files_bytes", "Files", FIGURE_BYTES, true)     \
+    X(files_lost, "files_lost", "", FIGURE_COUNT, true)            \
+    X(files_mended, "files_mended", "", FIGURE_COUNT, false)       \
+    X(backup_lacks, "backup_lacks_bytes", "", FIGURE_BYTES, false) \
+    X(pushes_sent, "pushes_sent", "", FIGURE_COUNT, false)         \
+    X(pushes_failed, "pushes_failed", "", FIGURE_COUNT, false)     \
     X(uptime_ms, "uptime_seconds", "Up", FIGURE_DURATION, false)
 
 enum figure_unit { FIGURE_COUNT, FIGURE_BYTES, FIGURE_DURATION /* ms; seconds in /status */ };

@@ -99,6 +99,7 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_u64(out, mine->pushes_failed);
     wire_put_u64(out, mine->log_end.term);
     wire_put_u64(out, mine->log_end.index);
+    wire_put_u64(out, mine->backup_lacks);
 }
 
 /* The fields that release 0.2.0 does not send. */
@@ -115,6 +116,7 @@ static void take_newer_fields(struct wire *wire, struct heartbeat *heartbeat)
     heartbeat->pushes_failed = wire_get_u64(wire);
     heartbeat->log_end.term = wire_get_u64(wire);
     heartbeat->log_end.index = wire_get_u64(wire);
+    if (wire->rest.len > 0) heartbeat->backup_lacks = wire_get_u64(wire);
 }
 
 static void take_text(char *out, size_t size, struct slice text)

@@ -15,9 +15,10 @@
  *          | your term u64 | your stored index u64 | wall clock ms u64
  *          | hears u8, then a raft id u64 each | last backup ms u64 | files: lacks from u64,
  *          newest u64, bytes u64, lost u64, mended u64, is full u8 | pushes: sent u64, failed u64
- *          | end of the log: term u64, index u64
+ *          | end of the log: term u64, index u64 | bytes lacking for the next backup u64
  *
- * Release 0.2.0 ends before the last backup. New fields go to the end.
+ * Release 0.2.0 ends before the last backup, and 0.3.0 after the end of the log. New fields go to
+ * the end.
  *
  * Does not depend on raft or libuv. For the domain thread.
  */
@@ -68,6 +69,7 @@ struct heartbeat { /* a node's status */
     struct files_status files;
     uint64_t pushes_sent, pushes_failed; /* since its process started */
     struct log_end log_end;              /* zeros from release 0.2.0 */
+    uint64_t backup_lacks;               /* bytes that its disk lacks for the next backup */
 };
 
 struct neighbour { /* what we know of another node */

@@ -27,6 +27,11 @@ void node_set_pushes(struct node *node, uint64_t sent, uint64_t failed)
     node->own.pushes_failed = failed;
 }
 
+void node_set_backup_lacks(struct node *node, uint64_t bytes)
+{
+    node->own.backup_lacks = bytes;
+}
+
 void node_note_backup(struct node *node, int64_t at_ms)
 {
     /* The first time is kept in any case, because the clock may not be set yet after a boot. */
@@ -47,6 +52,7 @@ struct heartbeat node_own_heartbeat(const struct node *node)
                                   .digest = node->options.chat->digest,
                                   .wall_ms = clock_wall_ms(),
                                   .files = node->files.own,
+                                  .backup_lacks = node->own.backup_lacks,
                                   .pushes_sent = node->own.pushes_sent,
                                   .pushes_failed = node->own.pushes_failed,
                                   .last_backup_at_ms = node_last_backup(node)};

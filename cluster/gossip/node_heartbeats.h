@@ -9,6 +9,7 @@ struct node;
 struct own_status {   /* only node_heartbeats.c changes it */
     uint64_t sent_ms; /* when the last status heartbeat was sent */
     uint64_t browsers, disk_bytes, pushes_sent, pushes_failed;
+    uint64_t backup_lacks;
     int64_t last_backup_at_ms; /* may be in the future: read it with node_last_backup */
 };
 

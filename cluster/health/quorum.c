@@ -211,6 +211,17 @@ static void add_lost_files(struct causes *causes, const struct cluster_status *c
             lost == 1 ? "file is" : "files are");
 }
 
+/* Does not count as a warning, so that scripts that wait for a healthy cluster go on. */
+static void add_backups(struct causes *causes, const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (runs(member) && member->backup_lacks > 0 && !member->is_disk_full)
+            add(causes, "%s needs about %" PRIu64 " MiB more disk space for its next backup.",
+                member->name, (member->backup_lacks >> 20) + 1);
+    }
+}
+
 void quorum_causes(char out[QUORUM_CAUSES_MAX], const struct cluster_status *cluster)
 {
     struct causes causes = {.out = out};
@@ -254,4 +265,5 @@ void quorum_causes(char out[QUORUM_CAUSES_MAX], const struct cluster_status *clu
     add_lost_files(&causes, cluster);
     for (size_t i = 0; i < cluster->members_count; i++)
         add_warnings(&causes, &cluster->members[i]);
+    add_backups(&causes, cluster);
 }

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/reserve.h"
 #include "cluster/health/quorum.h"
 #include "node/health.h"
 #include "node/readiness.h"
@@ -149,6 +150,20 @@ static void add_private(struct buf *out, const char *key, const struct status_vi
         json_add_null(out, key);
 }
 
+/* For `livetea backup` on this machine, which may see the node's disks under other paths. */
+static void add_reserves(struct buf *out)
+{
+    json_add_key(out, "reserves");
+    buf_add_char(out, '[');
+    for (size_t i = 0; reserve_at(i) != NULL; i++) {
+        open_object(out, NULL);
+        json_add_u64(out, "disk", reserve_at(i)->disk);
+        json_add_u64(out, "bytes", reserve_at(i)->bytes);
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+}
+
 static void add_node(struct buf *out, const struct report *report, const struct status_view *view)
 {
     struct buf id;
@@ -171,6 +186,7 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     json_add_text(out, "http", slice_from(report->http));
     add_private(out, "address", view, report->address);
     add_private(out, "data_dir", view, report->data_dir);
+    add_reserves(out);
     buf_add_char(out, '}');
     buf_close(&id);
 }

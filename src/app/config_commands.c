@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/version.h"
 #include "config/admin.h"
+#include "config/reserves.h"
 #include "config/settings.h"
 #include "node/worker/background.h"
 #include "setup/join.h"
@@ -135,6 +136,7 @@ static void log_warnings(struct buf *warnings)
 
 static int start(const struct cli *cli, struct config *config, struct buf *warnings)
 {
+    reserves_keep_own(config);
     int rv = log_open(
         &(struct log_options){.level = (enum log_level)config->log.level,
                               .format = (enum log_format)config->log.format,

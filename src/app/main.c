@@ -4,6 +4,7 @@
 
 #include "app/config_commands.h"
 #include "app/program.h"
+#include "config/reserves.h"
 
 /* A database or a socket must not get the number of a standard stream that was closed (`2>&-`):
  * log lines would go there. In its place comes one that fails as a closed one does. */
@@ -27,6 +28,7 @@ int main(int argc, char **argv)
                       .commands = program_commands,
                       .commands_count = program_commands_count,
                       .version = version_line(),
-                      .tokens = cli_tokens_read};
+                      .tokens = cli_tokens_read,
+                      .keep_reserves = reserves_keep_local};
     return cli_run(&cli, argc, argv);
 }

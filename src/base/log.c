@@ -20,6 +20,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "base/reserve.h"
 #include "base/text.h"
 
 static const char *const level_words[] = {"error", "warn", "info", "debug"};
@@ -278,7 +279,23 @@ static void add_json_line(struct buf *out, enum log_level level, const char *wor
     buf_add_char(out, '}');
 }
 
-static void write_line(enum log_level level, const char *words, struct slice facts)
+/* On a disk that is nearly full, a file gets LAST_BYTES more to show why. The count of dropped
+ * lines is written when the disk has room again. */
+enum { LAST_BYTES = 1024 * 1024 };
+static atomic_size_t low_bytes, dropped_lines;
+
+static bool has_room(enum log_level level, size_t bytes)
+{
+    if (!reserve_is_low(settings.fd)) {
+        atomic_store(&low_bytes, 0);
+        return true;
+    }
+    if (level != LOG_DEBUG && atomic_fetch_add(&low_bytes, bytes) < LAST_BYTES) return true;
+    atomic_fetch_add(&dropped_lines, 1);
+    return false;
+}
+
+static void put_line(enum log_level level, const char *words, struct slice facts)
 {
     struct buf line;
     buf_init(&line, 7 * LOG_LINE_MAX); /* escaping turns one byte into up to six */
@@ -289,13 +306,23 @@ static void write_line(enum log_level level, const char *words, struct slice fac
     buf_add_char(&line, '\n');
 
     /* Ignore errors: there is nowhere to report that the log cannot be written. */
-    size_t done = 0;
+    size_t done = has_room(level, line.len) ? 0 : line.len;
     while (done < line.len) {
         ssize_t count = write(settings.fd, line.at + done, line.len - done);
         if (count < 0 && errno != EINTR) break;
         if (count > 0) done += (size_t)count;
     }
     buf_close(&line);
+}
+
+static void write_line(enum log_level level, const char *words, struct slice facts)
+{
+    if (atomic_load(&dropped_lines) > 0 && !reserve_is_low(settings.fd)) {
+        char count[64];
+        snprintf(count, sizeof count, "lines=%zu", atomic_exchange(&dropped_lines, 0));
+        put_line(LOG_WARN, "log lines dropped on a full disk", slice_from(count));
+    }
+    put_line(level, words, facts);
 }
 
 /* ---- repeats ---- */
@@ -342,19 +369,35 @@ static bool count_repeat(enum log_level level, const char *words)
     return found->count <= LOG_REPEATS_MAX;
 }
 
-void log_line(enum log_level level, const char *words, const char *format, ...)
+__attribute__((format(printf, 3, 0))) static void format_line(enum log_level level,
+                                                              const char *words, const char *format,
+                                                              va_list args)
 {
-    if (!log_enabled(level) || !count_repeat(level, words)) return;
     int saved = errno; /* logging must not change the errno of the caller */
     char facts[LOG_LINE_MAX];
-    va_list args;
-    va_start(args, format);
     int len = vsnprintf(facts, sizeof facts, format, args);
-    va_end(args);
     if (len < 0) len = 0;
     size_t kept = (size_t)len < sizeof facts ? (size_t)len : sizeof facts - 1;
     write_line(level, words, slice_make(facts, kept));
     errno = saved;
+}
+
+void log_line(enum log_level level, const char *words, const char *format, ...)
+{
+    if (!log_enabled(level) || !count_repeat(level, words)) return;
+    va_list args;
+    va_start(args, format);
+    format_line(level, words, format, args);
+    va_end(args);
+}
+
+void log_each(const char *words, const char *format, ...)
+{
+    if (!log_enabled(LOG_INFO)) return;
+    va_list args;
+    va_start(args, format);
+    format_line(LOG_INFO, words, format, args);
+    va_end(args);
 }
 
 static size_t quote_point(char out[16], uint32_t point)

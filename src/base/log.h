@@ -15,7 +15,7 @@
  *     14:02:11.490 info  cluster name=livetea members=3
  * or JSON with ts, level, node and msg first, then the keys. A thread writes the same msg at most
  * LOG_REPEATS_MAX times in LOG_REPEATS_MS. After that time its next line is preceded by the number
- * of lines left out.
+ * of lines left out. A log in a file pauses before it fills a node's disk (reserve.h).
  */
 #pragma once
 #include <stdbool.h>
@@ -46,6 +46,9 @@ bool log_enabled(enum log_level level);
 
 __attribute__((format(printf, 3, 4))) void log_line(enum log_level level, const char *words,
                                                     const char *format, ...);
+
+/* Like log_info, but repeats are not left out. For lines that operators need one by one. */
+__attribute__((format(printf, 2, 3))) void log_each(const char *words, const char *format, ...);
 
 /* `format` may be "". */
 #define log_error(words, ...) log_line(LOG_ERROR, words, __VA_ARGS__)

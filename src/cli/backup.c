@@ -171,7 +171,7 @@ static int run_backup(const struct cli *cli, int argc, char *const *argv)
         return cli_usage_error(cli, "backup", "a backup is nothing to read");
     code = new_file_open(file);
     if (code != 0) return cli_finish(cli, code);
-    code = history_close(&backup.history, new_file_close(file, copy_all(&backup)));
+    code = history_close(&backup.history, file, copy_all(&backup));
     if (code == 0 && !new_file_is_stream(file)) report_backup(&backup.history);
     if (code == 0 && !file->is_quiet)
         history_tell(&backup.history, file->bytes, new_file_is_stream(file) ? cli->err : cli->out);
@@ -195,6 +195,8 @@ const struct cli_command backup_command = {
         "Uploaded files go to FILE.files, or to a folder that several backups share. Only new "
         "ones\n"
         "are copied. Removed ones stay until --prune, and older backups lack them from then on.\n"
+        "On a disk with a node's data it leaves files.min_free, or fails and deletes what it "
+        "wrote.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
     .options = backup_options,
     .options_count = sizeof backup_options / sizeof *backup_options,

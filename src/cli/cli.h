@@ -51,6 +51,8 @@ struct cli {
     size_t commands_count;
     const char *version;  /* the line that -V prints */
     cli_tokens_fn tokens; /* a callback, because this folder does not know the settings */
+    /* Registers the reserve of this machine's node (config/reserves.h). May be NULL. */
+    void (*keep_reserves)(char *const *environment, const char *config_file);
 };
 
 struct cli_command {

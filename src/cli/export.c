@@ -48,7 +48,7 @@ static int run_export(const struct cli *cli, int argc, char *const *argv)
                               .way_out = "give another FILE"};
     code = new_file_open(file);
     if (code != 0) return cli_finish(cli, code);
-    code = history_close(&export.history, new_file_close(file, copy_all(&export)));
+    code = history_close(&export.history, file, copy_all(&export));
     if (code == 0)
         history_tell(&export.history, file->bytes, new_file_is_stream(file) ? cli->err : cli->out);
     return cli_finish(cli, code);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/reserve.h"
 #include "cli/file_words.h"
 
 enum {
@@ -40,14 +41,19 @@ int file_copies_open(struct file_copies *copies)
                                "the history has files, which cannot go to standard output. Name a "
                                "folder with --files DIR, or leave them out with --without-files");
     }
-    if (mkdir(copies->dir, 0700) != 0 && errno != EEXIST)
-        return file_copies_fail(copies, copies->dir);
-    copies->fd = open(copies->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (copies->fd < 0) return file_copies_fail(copies, copies->dir);
-    copies->is_open = true;
-    (void)flock(copies->fd, LOCK_EX); /* not every file system has locks */
+    for (struct stat about; !copies->is_open;) {
+        copies->has_made_dir = mkdir(copies->dir, 0700) == 0;
+        if (!copies->has_made_dir && errno != EEXIST) return file_copies_fail(copies, copies->dir);
+        copies->fd = open(copies->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (copies->fd < 0) return file_copies_fail(copies, copies->dir);
+        (void)flock(copies->fd, LOCK_EX); /* not every file system has locks */
+        /* The command that had the lock may have failed, and removed its new folder. */
+        copies->is_open = stat(copies->dir, &about) == 0 || errno != ENOENT;
+        if (!copies->is_open) close(copies->fd);
+    }
     (void)unlinkat(copies->fd, "partial", 0);
     buf_init(&copies->needed, SIZE_MAX / 2);
+    buf_init(&copies->added, SIZE_MAX / 2);
     return 0;
 }
 
@@ -67,11 +73,24 @@ int file_copies_sync(struct file_copies *copies)
     return file_copies_fail(copies, copies->dir);
 }
 
+void file_copies_take_back(struct file_copies *copies)
+{
+    for (size_t at = 0; at < copies->added.len; at += sizeof(struct backup_file)) {
+        char path[BACKUP_FILE_PATH_SIZE];
+        struct backup_file file;
+        memcpy(&file, copies->added.at + at, sizeof file);
+        (void)unlink(backup_file_path(path, copies->dir,
+                                      &(struct file_info){.id = file.id, .digest = file.digest}));
+    }
+    if (copies->has_made_dir) (void)rmdir(copies->dir);
+}
+
 void file_copies_close(struct file_copies *copies)
 {
     if (copies->is_open) close(copies->fd);
     client_kept_close(&copies->connection);
     buf_close(&copies->needed);
+    buf_close(&copies->added);
 }
 
 /* ---- one file ---- */
@@ -112,6 +131,15 @@ static int ask_piece(struct download *download, uint64_t offset)
     }
 }
 
+static int check_room(const struct file_copies *copies, int fd, uint64_t bytes)
+{
+    struct errmsg why;
+    if (reserve_check_file(fd, bytes, &why) == 0) return 0;
+    fprintf(copies->admin->cli->err, "livetea %s: %s: %s\n", copies->admin->command, copies->dir,
+            why.text);
+    return CLI_REJECTED;
+}
+
 static int write_pieces(struct download *download, int fd)
 {
     const struct file_info *file = download->file;
@@ -119,6 +147,7 @@ static int write_pieces(struct download *download, int fd)
     for (uint64_t i = 0; i < file_pieces(file->size); i++) {
         off_t offset = (off_t)(i * FILE_PIECE);
         int code = file->size == 0 ? 0 : ask_piece(download, (uint64_t)offset);
+        if (code == 0) code = check_room(download->copies, fd, file->size - (uint64_t)offset);
         if (code != 0) return code;
         struct slice piece = buf_slice(&download->response.body);
         file_digest_add(&digest, piece);
@@ -138,6 +167,10 @@ static int copy_file(struct file_copies *copies, uint64_t number, size_t place,
     if (stat(backup_file_path(path, copies->dir, file), &about) == 0 && S_ISREG(about.st_mode) &&
         (uint64_t)about.st_size == file->size)
         return 0;
+    if (copies->is_counting) {
+        copies->new_bytes += file->size;
+        return 0;
+    }
     struct download download = {.copies = copies, .file = file};
     snprintf(download.url, sizeof download.url, "/api/cluster/files/%" PRIu64 "/%zu", number,
              place);
@@ -151,6 +184,8 @@ static int copy_file(struct file_copies *copies, uint64_t number, size_t place,
         code = file_copies_fail(copies, path);
     close(fd);
     if (code != 0) unlink(download.partial);
+    struct backup_file added = {.id = file->id, .digest = file->digest};
+    if (code == 0) buf_append(&copies->added, &added, sizeof added);
     copies->copied += code == 0;
     return code;
 }
@@ -195,9 +230,10 @@ int file_copies_take(struct file_copies *copies, const struct event *event,
         count += code == 0;
         bytes += code == 0 ? file.size : 0;
     }
+    if (copies->must_prune) file_copies_need(copies, event->files);
+    if (copies->is_counting) return 0;
     copies->count += count;
     copies->bytes += bytes;
-    if (copies->must_prune) file_copies_need(copies, event->files);
     return 0;
 }
 

@@ -16,8 +16,11 @@ struct file_copies { /* the caller sets the fields before `is_open`; the others 
     bool is_off;                     /* --without-files */
     bool must_prune;
 
-    bool is_open;
-    int fd; /* of the folder */
+    bool is_open, has_made_dir;
+    bool is_counting;   /* file_copies_take copies nothing, and adds to new_bytes */
+    uint64_t new_bytes; /* of the files that the folder lacks */
+    struct buf added;   /* a struct backup_file for each that this command wrote */
+    int fd;             /* of the folder */
     struct client_kept connection;
     struct buf needed;          /* a struct backup_file for each; only with must_prune */
     uint64_t count, bytes;      /* of the files that the folder has for these events */
@@ -37,6 +40,13 @@ int file_copies_take(struct file_copies *copies, const struct event *event,
 int file_copies_sync(struct file_copies *copies);
 /* With must_prune: deletes the files that neither these events nor the backups in keep_for need. */
 int file_copies_prune(struct file_copies *copies);
+/* The same before FILE is written, to make room for it. Keeps the files of the old FILE, too. Does
+ * nothing without keep_for, because older backups must not lose files to one that may fail. */
+int file_copies_prune_first(struct file_copies *copies, const char *path);
+/* Deletes the unfinished backups that killed commands have left in keep_for. */
+void file_copies_drop_partials(const struct file_copies *copies);
+/* Deletes the files that this command wrote. No backup needs them, because the folder is locked. */
+void file_copies_take_back(struct file_copies *copies);
 /* "3 files, 12 MB, 1 new: FILE.files". Prints nothing if there are none. */
 void file_copies_tell(const struct file_copies *copies, FILE *out);
 void file_copies_close(struct file_copies *copies);

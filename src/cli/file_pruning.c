@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/little_endian.h"
 #include "cli/file_copies.h"
+#include "cli/new_file.h"
 #include "store/backup.h"
 
 static int by_name(const void *left, const void *right)
@@ -60,14 +61,11 @@ static void need_files_of(struct file_copies *copies, FILE *backup, const char *
     }
 }
 
-static int on_backup(void *owner, const char *name)
+static int keep_files_of(struct file_copies *copies, const char *path)
 {
-    struct file_copies *copies = owner;
-    char path[PATH_MAX];
     struct stat about;
-    snprintf(path, sizeof path, "%s/%s", copies->keep_for, name);
     if (stat(path, &about) != 0) return errno == ENOENT ? 0 : file_copies_fail(copies, path);
-    if (!S_ISREG(about.st_mode)) return 0;
+    if (!S_ISREG(about.st_mode) || about.st_size == 0) return 0;
     FILE *backup = fopen(path, "rbe");
     if (backup == NULL) return file_copies_fail(copies, path);
     size_t before = copies->needed.len;
@@ -76,6 +74,45 @@ static int on_backup(void *owner, const char *name)
     fclose(backup);
     if (copies->needed.len > before) sort_needed(&copies->needed);
     return code;
+}
+
+static int on_backup(void *owner, const char *name)
+{
+    struct file_copies *copies = owner;
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/%s", copies->keep_for, name);
+    return keep_files_of(copies, path);
+}
+
+/* Does it have a backup's head, but not its end? */
+static bool is_cut_off(const char *path)
+{
+    char bytes[BACKUP_HEAD_FIXED];
+    struct stat about;
+    FILE *file = lstat(path, &about) == 0 && S_ISREG(about.st_mode) ? fopen(path, "rbe") : NULL;
+    if (file == NULL) return false;
+    size_t len = fread(bytes, 1, sizeof bytes, file);
+    bool is_cut = backup_head_size(slice_make(bytes, len), NULL) > 0 &&
+                  fseek(file, -BACKUP_END_SIZE, SEEK_END) == 0 && fread(bytes, 1, 4, file) == 4 &&
+                  little_load_u32(bytes) != BACKUP_END;
+    fclose(file);
+    return is_cut;
+}
+
+static int drop_partial(void *dir, const char *name)
+{
+    char path[PATH_MAX];
+    const char *ending = strrchr(name, '.');
+    snprintf(path, sizeof path, "%s/%s", *(const char **)dir, name);
+    if (ending != NULL && strcmp(ending, ".partial") == 0 && is_cut_off(path))
+        new_file_drop_partial(path);
+    return 0;
+}
+
+void file_copies_drop_partials(const struct file_copies *copies)
+{
+    const char *dir = copies->keep_for;
+    if (dir != NULL) (void)file_list(dir, drop_partial, (void *)&dir, NULL);
 }
 
 /* ---- the folder ---- */
@@ -116,4 +153,12 @@ int file_copies_prune(struct file_copies *copies)
     code = copies->keep_for == NULL ? 0 : list(copies, copies->keep_for, on_backup);
     if (code == 0) code = list(copies, copies->dir, delete_spare);
     return code != 0 ? code : file_copies_sync(copies);
+}
+
+int file_copies_prune_first(struct file_copies *copies, const char *path)
+{
+    if (copies->keep_for == NULL || access(copies->dir, F_OK) != 0) return 0;
+    int code = file_copies_open(copies);
+    if (code == 0) code = keep_files_of(copies, path);
+    return code != 0 ? code : file_copies_prune(copies);
 }

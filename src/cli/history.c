@@ -163,7 +163,9 @@ int history_find(struct history *history)
     if (code == 0 && !search.has_best) code = tell_none(&search);
     if (search.has_best) ask_only(history, &search.best);
     buf_close(&search.reasons);
-    return code;
+    if (code != 0) return code;
+    file_copies_drop_partials(&history->files);
+    return history_check_room(history, &all);
 }
 
 /* ---- the events ---- */
@@ -256,7 +258,7 @@ int history_read(struct history *history, history_event_fn on_event, void *owner
                  history->number + 1, history->head.number);
         code = ask_part(history, path, &response);
         if (code == 0) code = take_events(history, buf_slice(&response.body), on_event, owner);
-        if (code == 0) tell_progress(history);
+        if (code == 0 && !history->files.is_counting) tell_progress(history);
     }
     client_response_close(&response);
     if (code == 0) code = file_copies_sync(&history->files);
@@ -349,10 +351,12 @@ int history_options(struct history *history, const struct cli_command *command, 
     return admin_open(&history->admin);
 }
 
-int history_close(struct history *history, int code)
+int history_close(struct history *history, struct new_file *file, int code)
 {
     struct file_copies *files = &history->files;
     const char *command = history->admin.command;
+    code = new_file_close(file, code);
+    if (code != 0 && !file->is_named) file_copies_take_back(files);
     if (code == 0 && files->lost + files->unavailable > 0) {
         fprintf(history->admin.cli->err,
                 "livetea %s: %s has all events, but lacks %" PRIu64 " of their files. %s\n",

@@ -9,6 +9,7 @@
 #pragma once
 #include "cli/admin.h"
 #include "cli/file_copies.h"
+#include "cli/new_file.h"
 #include "store/backup.h"
 
 /* The options of these commands; `export` has no --force and no --quiet. */
@@ -52,14 +53,18 @@ typedef int (*history_event_fn)(void *owner, const struct event *event, struct s
 /* Reads the options and FILE. Returns 0 or CLI_USAGE, reported. */
 int history_options(struct history *history, const struct cli_command *command, int argc,
                     char *const *argv);
-/* Fills `head`. Returns 0 or an exit code, reported, like the next. */
+/* Fills `head`, and checks that the copy has room. Returns 0 or an exit code, reported, like the
+ * next. */
 int history_find(struct history *history);
 int history_read(struct history *history, history_event_fn on_event, void *owner);
 /* Passes on each of the node's read markers, once it is checked (store/read_markers.h). */
 int history_read_markers(struct history *history,
                          int (*on_marker)(void *owner, struct slice record), void *owner);
-/* Call it last, with the command's exit code so far. If FILE is on disk, prunes the folder and
- * reports missing files. Returns the new exit code. */
-int history_close(struct history *history, int code);
+/* Call it last, with the command's exit code so far. Closes FILE. If that is on disk, prunes the
+ * folder and reports missing files. Otherwise deletes the new copies. Returns the new exit code. */
+int history_close(struct history *history, struct new_file *file, int code);
 /* "48213 events of livetea from tea-1, 12 MB: FILE" */
 void history_tell(const struct history *history, uint64_t bytes, FILE *out);
+
+/* For history_find, in backup_room.c. Registers the reserves of this machine and of `all` nodes. */
+int history_check_room(struct history *history, const struct client *all);

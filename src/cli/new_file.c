@@ -8,7 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { OLD_NAMES_MAX = 1000 };
+#include "base/reserve.h"
+
+enum { OLD_NAMES_MAX = 1000, CHECK_EVERY_BYTES = 256 * 1024 };
 
 bool new_file_is_stream(const struct new_file *file)
 {
@@ -47,11 +49,11 @@ static int check_place(const struct new_file *file)
 /* If two commands write to the same FILE, the second gives up. The first keeps a lock on the
  * partial file until it has renamed it. So this also checks that the locked file still has the
  * partial name. */
-static bool lock_partial(const struct new_file *file, int fd)
+static bool lock_partial(const char *partial, int fd)
 {
     struct stat ours, named;
     return flock(fd, LOCK_EX | LOCK_NB) == 0 && fstat(fd, &ours) == 0 &&
-           lstat(file->partial, &named) == 0 && ours.st_ino == named.st_ino &&
+           lstat(partial, &named) == 0 && ours.st_ino == named.st_ino &&
            ours.st_dev == named.st_dev;
 }
 
@@ -70,10 +72,18 @@ static int remove_partial(const struct new_file *file)
                                file->partial);
     int fd = open(file->partial, O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     if (fd < 0) return fail(file, file->partial);
-    int code = lock_partial(file, fd) ? 0 : reject_second(file);
+    int code = lock_partial(file->partial, fd) ? 0 : reject_second(file);
     if (code == 0 && unlink(file->partial) != 0) code = fail(file, file->partial);
     close(fd);
     return code;
+}
+
+void new_file_drop_partial(const char *partial)
+{
+    int fd = open(partial, O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0) return;
+    if (lock_partial(partial, fd)) (void)unlink(partial);
+    close(fd);
 }
 
 int new_file_open(struct new_file *file)
@@ -92,7 +102,7 @@ int new_file_open(struct new_file *file)
     /* O_EXCL, because an existing file could belong to another user or be readable by others. */
     int fd = open(file->partial, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0) return fail(file, file->partial);
-    if (!lock_partial(file, fd)) {
+    if (!lock_partial(file->partial, fd)) {
         close(fd);
         return reject_second(file);
     }
@@ -107,6 +117,12 @@ int new_file_open(struct new_file *file)
 
 int new_file_write(struct new_file *file, struct slice bytes)
 {
+    if (file->bytes + bytes.len > file->checked_bytes) {
+        struct errmsg why;
+        if (reserve_check_file(fileno(file->file), bytes.len + CHECK_EVERY_BYTES, &why) != 0)
+            return new_file_reject(file, "%s: %s", file->partial, why.text);
+        file->checked_bytes = file->bytes + bytes.len + CHECK_EVERY_BYTES;
+    }
     if (fwrite(bytes.at, 1, bytes.len, file->file) != bytes.len) return fail(file, file->partial);
     file->bytes += bytes.len;
     return 0;
@@ -162,8 +178,8 @@ int new_file_close(struct new_file *file, int code)
     }
     if (code == 0 && (fflush(file->file) != 0 || fsync(fileno(file->file)) != 0))
         code = fail(file, file->partial);
-    if (code == 0 && (rename(file->partial, file->path) != 0 || sync_directory(file) != 0))
-        code = fail(file, file->path);
+    file->is_named = code == 0 && rename(file->partial, file->path) == 0;
+    if (code == 0 && (!file->is_named || sync_directory(file) != 0)) code = fail(file, file->path);
     if (code != 0) unlink(file->partial);
     fclose(file->file); /* releases the lock */
     return code;

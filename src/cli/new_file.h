@@ -1,7 +1,7 @@
 /* Writes a file that is called FILE.partial until it is complete and on disk.
  *
- * FILE may be "-" for standard output. The functions report every failure on err and return the
- * exit code. One thread.
+ * FILE may be "-" for standard output. Writing fails before it takes a node's reserve
+ * (base/reserve.h). The functions report every failure on err and return the exit code. One thread.
  */
 #pragma once
 #include "base/slice.h"
@@ -17,7 +17,9 @@ struct new_file {
     bool is_quiet;       /* report only failures */
     char partial[1024];
     FILE *file;
-    uint64_t bytes; /* written so far */
+    uint64_t bytes;         /* written so far */
+    uint64_t checked_bytes; /* the disk had room for this many */
+    bool is_named;          /* FILE is the new file now, even if syncing its name has failed */
 };
 
 bool new_file_is_stream(const struct new_file *file);
@@ -26,6 +28,8 @@ int new_file_open(struct new_file *file);
 int new_file_write(struct new_file *file, struct slice bytes);
 /* If `code` is 0, syncs the file and gives it its name. Otherwise removes it and returns `code`. */
 int new_file_close(struct new_file *file, int code);
+/* Deletes a partial file, unless a command still writes to it. Reports nothing. */
+void new_file_drop_partial(const char *partial);
 /* Renames the file at `path` to the first free one of FILE.old, FILE.old.2, ... Reports `why`. */
 int new_file_keep_old(const struct new_file *file, const char *why);
 /* Reports "livetea COMMAND: why". Returns CLI_REJECTED. */

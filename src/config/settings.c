@@ -431,7 +431,8 @@ const struct setting settings[] = {
      .is_shared = true, .help = "Uploads are refused if all files need more; 0 = no limit."},
     {"files", "min_free", "SIZE", SIZE_AT(files.min_free, 0, 16ull << 40), .fallback = "2GiB",
      .is_shared = true,
-     .help = "The node takes no files if its disk has less room, so that messages go on."},
+     .help = "Room that files, backups and exports leave on the node's disks, so that messages "
+             "go on. At least 200MiB stay on the disk of data_dir."},
     {"search", "memory", "SIZE", SIZE_AT(search.memory, 0, 1ull << 40), .fallback = "512MiB",
      .help = "The most memory for the filter that makes searches fast; a million events need "
              "32 MB. Older ones are searched without it."},

@@ -312,6 +312,7 @@ static int run_fetch(const struct cli *cli, int argc, char *const *argv)
     buf_init(&fetch.headers, 2 * (size_t)BEARER_MAX);
     int code = read_arguments(&fetch, argc, argv);
     if (code == 0) code = read_token(&fetch);
+    if (cli->keep_reserves != NULL) cli->keep_reserves(cli->environment, NULL);
     if (code == 0) code = fetch_all(&fetch);
     for (size_t i = 0; i < fetch.files_count; i++)
         forget(&fetch.files[i]);

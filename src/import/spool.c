@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/reserve.h"
 
 enum { TAIL_MAX = 256 * 1024 };
 
@@ -45,6 +46,7 @@ int spool_store(struct spool *spool, struct spool_item *item, struct slice bytes
     item->len = (uint32_t)bytes.len;
     buf_add(&spool->tail, bytes);
     if (spool->tail.len < TAIL_MAX) return 0;
+    if (reserve_check_file(spool->fd, spool->tail.len, errmsg) != 0) return ERR_FULL;
     if (file_write(spool->fd, buf_slice(&spool->tail)) != 0) return failed(spool, errmsg);
     spool->written += spool->tail.len;
     buf_reset(&spool->tail);

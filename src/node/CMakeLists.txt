@@ -1,10 +1,10 @@
 livetea_layer(node
     SOURCES
         fatal.c files_thread.c health.c job_thread.c loop_delay.c readiness.c report.c
-        search_thread.c store_thread.c domain/backup_time.c
+        search_thread.c store_thread.c domain/access_log.c domain/backup_time.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
         domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
-        domain/stats.c
+        domain/next_backup.c domain/stats.c
         push/audience.c push/payload.c push/push_thread.c
         worker/background.c worker/history_page.c worker/newest_stored.c worker/notices.c
         worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/sweeper.c

@@ -2,6 +2,7 @@
 
 #include <sys/resource.h>
 
+#include "base/reserve.h"
 #include "node/worker/web_thread.h"
 
 enum { FILES_NICE = 10 };
@@ -94,6 +95,7 @@ int files_thread_start(struct files_thread **out, const struct files_thread_opti
                                   .min_free = config->files.min_free,
                                   .on_status = on_status,
                                   .owner = thread};
+    if (reserve_on(files.dir) > files.min_free) files.min_free = reserve_on(files.dir);
     thread->domain = options->domain;
     uv_loop_init(&thread->loop);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);

@@ -61,6 +61,7 @@ int data_options_read(const struct cli *cli, const struct cli_command *command, 
     struct errmsg errmsg;
     const char *value;
     *options = (struct data_options){.file = NULL};
+    if (cli->keep_reserves != NULL) cli->keep_reserves(cli->environment, NULL);
     for (;;) {
         int place = options_next(&words, command->options, command->options_count, &value, &errmsg);
         if (place == OPTIONS_END) return check(cli, command, wants_file, options);
@@ -170,9 +171,13 @@ static void tell_command(FILE *out, const char *data_dir, const char *node)
 void data_tell_access(const struct cli *cli, bool has_accounts)
 {
     if (!has_accounts) return;
-    fprintf(cli->out,
-            "Everybody must sign in again, and old links no longer work. Later deactivations,\n"
-            "new passwords and revoked tokens are lost: check `livetea accounts list`.\n");
+    fprintf(
+        cli->out,
+        "Everybody must sign in again, and old links no longer work. Later changes to access are "
+        "lost:\n"
+        "removed members are in their private rooms again, deactivated accounts are active, and\n"
+        "revoked tokens and old passwords work. Repeat those changes before you let people in.\n"
+        "Each old node has logged them: journalctl -u livetea --grep 'access changed'\n");
 }
 
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)

@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/reserve.h"
 #include "cli/file_words.h"
 #include "config/settings.h"
 #include "offline/fresh_dir.h"
@@ -78,6 +79,7 @@ void data_files_init(struct data_files *files, const struct cli *cli,
                                  .may_lack = options->without_files};
     buf_init(&files->added, SIZE_MAX / 2);
     find_own(files, options->files_dir);
+    reserve_keep_for_history(files->data_dir, 0);
     if (options->files != NULL)
         snprintf(files->from, sizeof files->from, "%s", options->files);
     else if (options->file != NULL && strcmp(options->file, "-") != 0)
@@ -165,7 +167,7 @@ static const char *copy_pieces(struct walk *walk, int fd, const struct file_ref 
         if (file_read(fd, walk->piece, len, &got) != 0) return strerror(errno);
         if (got < len) return "it is damaged";
         append.piece = slice_make(walk->piece, len);
-        walk->rv = file_store_append(&walk->files->disk, &append);
+        walk->rv = data_files_append(walk->files, &append, walk->errmsg);
     }
     bool is_sound = memcmp(&append.state.digest, &file->digest, sizeof file->digest) == 0;
     return is_sound ? NULL : "it is damaged";
@@ -180,8 +182,8 @@ static const char *copy_in(struct walk *walk, int fd, const struct file_ref *fil
     bool is_new = !file_store_has(&files->disk, file);
     file_store_remove(&files->disk, &upload);
     const char *problem = copy_pieces(walk, fd, file);
-    if (problem == NULL && walk->rv == 0) walk->rv = file_store_adopt(&files->disk, file);
-    if (walk->rv != 0) walk->rv = write_failed(files, walk->rv, walk->errmsg);
+    int rv = problem == NULL && walk->rv == 0 ? file_store_adopt(&files->disk, file) : 0;
+    if (rv != 0) walk->rv = write_failed(files, rv, walk->errmsg);
     if (problem != NULL || walk->rv != 0) {
         file_store_remove(&files->disk, &upload);
         return problem;
@@ -334,6 +336,7 @@ int data_files_finish(struct data_files *files, struct fresh_dir *dir, struct er
 int data_files_append(struct data_files *files, struct file_append *append, struct errmsg *errmsg)
 {
     int rv = open_own(files, errmsg);
+    if (rv == 0) rv = reserve_check(files->disk.dir, append->piece.len, errmsg);
     if (rv != 0) return rv;
     rv = file_store_append(&files->disk, append);
     return rv == 0 ? 0 : write_failed(files, rv, errmsg);

@@ -10,6 +10,7 @@
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/reserve.h"
 #include "cluster/node.h"
 #include "store/file_store.h"
 #include "store/markers_file.h"
@@ -147,6 +148,7 @@ int fresh_dir_begin(struct fresh_dir **out, const char *path, const char *node,
     if (strlen(path) >= sizeof((struct data_dir *)NULL)->path) return ERR_CONFIG;
     int rv = check_empty(path, &is_there, errmsg);
     if (rv == 0) rv = clear(path, errmsg);
+    if (rv == 0) rv = reserve_check(path, 0, errmsg);
     if (rv != 0) return rv;
     /* file_make_directory gives it to the owner of the directory above; data_dir_open would not. */
     if (!is_there && file_make_directory(path) != 0 && errno != EEXIST) {
@@ -196,7 +198,9 @@ struct read_markers *fresh_dir_markers(struct fresh_dir *dir)
 static int flush(struct fresh_dir *fresh, struct errmsg *errmsg)
 {
     struct event_append append = {.events = fresh->events, .events_count = fresh->count};
-    int rv = event_store_append(fresh->store, &append, errmsg);
+    /* The derived tables need about as much again. */
+    int rv = reserve_check(fresh->dir.path, 2 * (uint64_t)fresh->bytes, errmsg);
+    if (rv == 0) rv = event_store_append(fresh->store, &append, errmsg);
     shared_unref_all(fresh->events, fresh->count);
     fresh->count = fresh->bytes = 0;
     return rv;

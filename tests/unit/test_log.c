@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -14,6 +15,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/log.h"
+#include "base/reserve.h"
 
 struct log_file {
     char path[64];
@@ -249,6 +251,34 @@ static void an_inherited_variable_is_not_mistaken_for_the_journal(void **state)
     assert_int_equal(strncmp(content(file), "{\"ts\":", 6), 0);
 }
 
+static bool is_disk_low;
+
+/* Replaces libc's function for the whole test program. Only the log's own file is asked for. */
+int fstatfs(int fildes, struct statfs *buf)
+{
+    (void)fildes;
+    int rv = statfs("/tmp", buf);
+    buf->f_bavail = is_disk_low ? 1 : DISK_FREE_LOW;
+    return rv;
+}
+
+static void a_log_pauses_before_it_fills_a_nodes_disk(void **state)
+{
+    const struct log_file *file = *state;
+    struct stat low, after;
+    start(file, LOG_TEXT);
+    reserve_keep_for_history(file->path, 0);
+    is_disk_low = true;
+    for (int i = 0; i < 4000; i++)
+        log_each("long", "text=%0500d", i);
+    is_disk_low = false;
+    assert_int_equal(stat(file->path, &low), 0);
+    assert_in_range(low.st_size, 1024 * 1024, 1025 * 1024);
+    log_each("again", "line=1");
+    assert_int_equal(stat(file->path, &after), 0);
+    assert_true(after.st_size > low.st_size);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_file, remove_file)
 
 int main(void)
@@ -263,6 +293,7 @@ int main(void)
         TEST(reopening_after_a_rename_writes_a_new_file),
         TEST(the_journal_is_recognised_by_its_stream),
         TEST(an_inherited_variable_is_not_mistaken_for_the_journal),
+        TEST(a_log_pauses_before_it_fills_a_nodes_disk),
         cmocka_unit_test(a_missing_directory_is_created),
         cmocka_unit_test(quoted_text_fits_and_is_closed),
         cmocka_unit_test(a_log_that_cannot_be_opened_is_an_error),

@@ -6,6 +6,7 @@ static void on_pool(uv_work_t *work)
 {
     struct disk_space *look = work->data;
     look->free_bytes = data_dir_free_bytes(look->dir);
+    look->backup_lacks = next_backup_lack(&look->next_backup, look->dir);
     if (look->wants_raft) look->raft_bytes = data_dir_used_bytes(look->dir, "raft");
 }
 
@@ -16,11 +17,22 @@ static void on_done(uv_work_t *work, int status)
     if (status == 0) look->on_measured(look);
 }
 
+void disk_space_note_backup(struct disk_space *look)
+{
+    look->has_new_backup = true;
+    look->backup_files_bytes = look->files_bytes;
+}
+
 void disk_space_measure(struct disk_space *look, uv_loop_t *loop, bool wants_raft)
 {
     if (look->is_running) return;
     look->is_running = true;
     look->wants_raft = wants_raft;
+    look->next_backup.history_bytes = look->history_bytes;
+    look->next_backup.files_bytes = look->files_bytes;
+    look->next_backup.is_made = look->has_new_backup;
+    look->next_backup.made_bytes = look->backup_files_bytes;
+    look->has_new_backup = false;
     look->work.data = look;
     int rv = uv_queue_work(loop, &look->work, on_pool, on_done);
     assert(rv == 0);

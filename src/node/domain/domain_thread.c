@@ -17,6 +17,7 @@
 #include "cluster/gossip/node_heartbeats.h"
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
+#include "node/domain/access_log.h"
 #include "node/domain/backup_time.h"
 #include "node/domain/disk_space.h"
 #include "node/domain/event_waits.h"
@@ -182,6 +183,7 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     domain->in_entry = true;
     if (is_message(event)) markers_keeper_wrote(&domain->markers, event);
     outgoing_add(&domain->to_store, bytes);
+    access_log_event(event, domain->accounts);
     if (is_roomless_kind(event->kind)) return;
     if (domain->node != NULL && is_conversation_kind(event->kind))
         presence_said(node_presence(domain->node), event->room, &event->sender_id);
@@ -513,7 +515,9 @@ static void on_disk_measured(struct disk_space *look)
         (struct domain_thread *)((char *)look - offsetof(struct domain_thread, disk));
     domain->stats.raft_bytes = look->raft_bytes;
     domain->stats.free_bytes = look->free_bytes;
-    if (domain->node != NULL) node_disk(domain->node, look->free_bytes);
+    if (domain->node == NULL) return;
+    node_set_backup_lacks(domain->node, look->backup_lacks);
+    node_disk(domain->node, look->free_bytes);
 }
 
 static void on_second(uv_timer_t *timer)
@@ -522,6 +526,7 @@ static void on_second(uv_timer_t *timer)
     struct stats *stats = &domain->stats;
     if (domain->node == NULL) return;
 
+    domain->disk.history_bytes = stats->history_bytes;
     disk_space_measure(&domain->disk, &domain->loop, stats->seconds % 10 == 0);
     node_set_browsers(domain->node, stats_browsers(stats),
                       stats->history_bytes + stats->raft_bytes);
@@ -771,10 +776,12 @@ static void on_msg(void *owner, struct msg *msg)
         break;
     }
     case MSG_BACKUP_MADE:
+        disk_space_note_backup(&domain->disk);
         if (domain->node != NULL) node_note_backup(domain->node, clock_wall_ms());
         tell_report(domain);
         break;
     case MSG_FILES_STATUS:
+        domain->disk.files_bytes = ((const struct files_status_msg *)msg)->status.bytes;
         if (domain->node != NULL)
             node_set_files(domain->node, &((const struct files_status_msg *)msg)->status);
         break;

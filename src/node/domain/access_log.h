@@ -1,0 +1,10 @@
+/* Logs the events that take access away. A restore undoes those after its backup, and the log is
+ * the only place from which an operator can repeat them.
+ *
+ * The lines have ids and room keys, but no logins, names or titles.
+ */
+#pragma once
+#include "chat/accounts.h"
+
+/* `before` is the table of accounts from before the event's raft entry. */
+void access_log_event(const struct event *event, const struct accounts *before);
