@@ -1,5 +1,5 @@
-// The pages in Chromium with the original client scripts. docs/liveview.md explains the numbers
-// §11.N. three_nodes.mjs has the tests in which a node dies.
+// The pages of an open cluster, without accounts, in Chromium with the original client scripts.
+// docs/liveview.md explains the numbers §11.N. three_nodes.mjs has the tests in which a node dies.
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { after, before, describe, test } from 'node:test';

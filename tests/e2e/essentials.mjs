@@ -1,14 +1,14 @@
-// The most important actions in Chromium and Firefox: enter a room, give a name, send, read on
+// The most important actions in Chromium and Firefox: enter a room, send, read on
 // another node, continue after a node's death. People in both browsers share a room.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
-import { Cluster } from '../lib/cluster.mjs';
+import { addPerson, addRooms, must, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const people = [{ kind: 'chromium', name: 'Kari' }, { kind: 'firefox', name: 'Ola' }];
-let cluster;
+let cluster, maja, tomas; // with the tokens of two more people
 
 const send = async (tab, text) => {
   await tab.type(text);
@@ -16,10 +16,14 @@ const send = async (tab, text) => {
 };
 
 before(async () => {
-  cluster = await Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] });
+  cluster = await startTeam({ nodes: 3 });
+  maja = await addPerson(cluster, 'maja', { name: 'Maja' });
+  tomas = await addPerson(cluster, 'tomas', { name: 'Tomás Silva' });
+  await addRooms(cluster, 'Ola', ['garden']);
   await Promise.all(people.map(async (person, i) => {
     person.node = cluster.nodes[i];
     person.browser = await Browser.start({ kind: person.kind });
+    person.tab = await person.browser.visit(person.node.url, '/lobby', { name: person.name, team: cluster });
   }));
 }, limit);
 
@@ -32,9 +36,7 @@ after(async () => {
 }, limit);
 
 for (const person of people) {
-  test(`${person.kind}: enters a room, gives a name and sends`, limit, async () => {
-    person.tab = await person.browser.visit(person.node.url, '/lobby');
-    await person.tab.giveName(person.name);
+  test(`${person.kind}: sends one line, and two`, limit, async () => {
     await person.tab.say(`hello from ${person.name}`);
     await person.tab.type('first');
     await person.tab.page.keyboard.press('Shift+Enter');
@@ -45,15 +47,17 @@ for (const person of people) {
 
 test('each person reads the other\'s messages from another node', limit, async () => {
   const [kari, ola] = people.map(person => person.tab);
-  await kari.sees('hello from Ola');
-  await ola.sees('hello from Kari');
+  await ola.say('Tea?');
+  await kari.sees('Tea?');
+  await kari.say('Yes');
+  await ola.sees('Yes');
   assert.deepEqual(await ola.messages(), await kari.messages());
 });
 
 for (const person of people) {
   test(`${person.kind}: a click leads a reader from older messages to the newest, at the same address`, limit, async () => {
     const { page } = person.tab, log = page.locator('#log');
-    for (let i = 0; i < 10; i++) await person.node.post('lobby', 'one\ntwo\nthree\nfour', { sender: 'Maja' });
+    for (let i = 0; i < 10; i++) await must(person.node, 'POST /api/rooms/lobby/messages', maja, { text: 'one\ntwo\nthree\nfour' });
     await until('there is something to scroll', () => log.evaluate(element => element.scrollHeight > element.clientHeight + 300));
     const url = page.url();
     assert.equal(await page.locator('.jump a').isVisible(), false);
@@ -83,16 +87,16 @@ describe('firefox', () => {
     const log = line.closest('#log').getBoundingClientRect(), { top, bottom } = line.getBoundingClientRect();
     return bottom > log.top && bottom <= log.bottom + 1 ? top - log.top : null;
   });
-  const post = async text => (await people[1].node.post('garden', text, { sender: 'Tomás Silva' })).number;
+  const post = async text => (await must(people[1].node, 'POST /api/rooms/garden/messages', tomas, { text })).number;
 
   before(() => { ({ tab } = people[1]); });
 
-  test('rows 4, 10 and 12: keys find a room, complete a name and an emoji, and react', limit, async () => {
+  test('keys find a room, complete a name and an emoji, and react', limit, async () => {
     const number = await post('Roses?');
     await tab.page.locator('.side a[href="/garden"]').waitFor();
     await find('gard', 'garden');
     await tab.type('@silva\n:tada:');
-    await until('both are completed', async () => await tab.text === '@Tomás Silva 🎉');
+    await until('both are completed', async () => await tab.text === '@tomas 🎉');
     await tab.box.fill('');
     await press('Shift+Tab', 'Enter', 'Enter');
     await tab.page.locator(`#m-${number} .re`, { hasText: '👍 1' }).waitFor();
@@ -100,7 +104,7 @@ describe('firefox', () => {
     await find('lob', 'lobby');
   });
 
-  test('rows 8 and 14: a room opens at the first unread message, and Back returns to the same place', limit, async () => {
+  test('a room opens at the first unread message, and Back returns to the same place', limit, async () => {
     const numbers = [];
     for (let i = 0; i < 20; i++) numbers.push(await post('one\ntwo\nthree\nfour'));
     await find('gard', 'garden');

@@ -6,15 +6,21 @@ import { Browser } from '../lib/browser.mjs';
 import { Keys } from '../lib/keyboard.mjs';
 import { BrowserLink, hosts, startBehindLinks } from '../lib/browser_link.mjs';
 import { isAll } from '../lib/scope.mjs';
+import { addRooms, enable } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const sentences = ['It is a quarter past nine.', 'The kettle is on, I think.', 'Who has the blue cup?', 'Not me, I never had it!',
   'Then it is in the kitchen, behind the jars.', 'Found it. Tea in two minutes.'];
 
-let cluster, browser, rooms = 0;
+const rooms = Array.from({ length: 30 }, (_, i) => `room-${10 + i}`);
+let cluster, browser;
 
-before(async () => { [cluster, browser] = await Promise.all([startBehindLinks(), Browser.start({ hosts })]); }, limit);
+before(async () => {
+  [cluster, browser] = await Promise.all([startBehindLinks(), Browser.start({ hosts })]);
+  await enable(cluster);
+  await addRooms(cluster, 'Kari', rooms);
+}, limit);
 
 after(async () => {
   try {
@@ -24,13 +30,13 @@ after(async () => {
   }
 }, limit);
 
-const freshRoom = () => `room-${++rooms}`;
-const visit = room => browser.visit(cluster.nodes[0].link.url, `/${room}`, { name: 'Kari' });
+const freshRoom = () => rooms.shift();
+const visit = room => browser.visit(cluster.nodes[0].link.url, `/${room}`, { name: 'Kari', team: cluster });
 const press = (tab, key) => tab.page.keyboard.press(key);
 
 /* Returns the room's messages in order, as soon as it has `count` of them. */
 const history = (room, count) => until(`${count} messages are in ${room}`, async () => {
-  const texts = (await cluster.up[0].events()).filter(event => event.room === room).map(({ text }) => text);
+  const texts = (await cluster.up[0].events()).filter(event => event.room === room && event.seq).map(({ text }) => text);
   return texts.length >= count ? texts : null;
 }, 30_000, 200);
 
@@ -50,7 +56,7 @@ describe('§11.76 six sentences without a pause arrive once, complete and in ord
       const room = freshRoom(), link = await BrowserLink.open(cluster.nodes[1]);
       // On a busy machine a page may give up the connection. The other nodes do not know the
       // address of the link.
-      const tab = (await browser.visit(link.url, `/${room}`, { name: 'Kari' })).expectsLoss();
+      const tab = (await browser.visit(link.url, `/${room}`, { name: 'Kari', team: cluster })).expectsLoss();
       link.latency = latency;
       await (await Keys.of(tab)).type(typed);
       await allArrive(tab, room);
@@ -111,7 +117,7 @@ describe('while another room opens', () => {
   for (const latency of isAll ? [0, 150, 400] : [150]) {
     test(`typed text belongs to that room, with a delay of ${latency} ms`, limit, async () => {
       const [here, there] = [freshRoom(), freshRoom()], link = await BrowserLink.open(cluster.nodes[1]);
-      const tab = await browser.visit(link.url, `/${here}`, { name: 'Kari' }), keys = await Keys.of(tab);
+      const tab = await browser.visit(link.url, `/${here}`, { name: 'Kari', team: cluster }), keys = await Keys.of(tab);
       await tab.mark();
       link.latency = latency;
       await press(tab, 'Control+k');
@@ -267,8 +273,8 @@ describe('§11.79 an unsent message', () => {
     test(`in a browser that ${what} the page works, and warns before such a message is lost`, limit, async () => {
       const room = freshRoom(), tab = await browser.tab();
       await tab.page.addInitScript(spoil);
+      await tab.signIn(cluster, cluster.nodes[0].link.url, 'Kari');
       await tab.open(`${cluster.nodes[0].link.url}/${room}`);
-      await tab.giveName('Kari');
       await tab.say('sent');
       const warned = tab.page.waitForEvent('dialog');
       tab.expected.push(/^$/); // the browser chooses the text

@@ -9,6 +9,7 @@ import { Cluster, differences } from '../lib/cluster.mjs';
 import { json } from '../lib/http.mjs';
 import { LoadBalancer } from '../lib/load_balancer.mjs';
 import { onlyInAll } from '../lib/scope.mjs';
+import { addRooms, enable, must, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -25,7 +26,7 @@ const acquainted = cluster => until('the nodes know each other\'s addresses', as
   return said.every(status => status.members.length === cluster.nodes.length && status.members.every(member => member.http));
 });
 
-async function start({ nodes = 3, names = false, options = [] } = {}) {
+async function start(rooms, { nodes = 3, names = false, options = [] } = {}) {
   const cluster = await Cluster.prepare({ nodes, options: ['--chat-rate', '0', ...options] });
   for (const node of cluster.nodes) {
     node.publicUrl = names ? `http://${hosts[node.number - 1]}:${node.httpPort}` : node.url;
@@ -33,13 +34,14 @@ async function start({ nodes = 3, names = false, options = [] } = {}) {
     node.begin();
   }
   await cluster.ready();
+  await enable(cluster);
+  await addRooms(cluster, 'Kari', rooms);
   await acquainted(cluster);
   return cluster;
 }
 
-const visit = (node, room, name) => browser.visit(node.publicUrl, `/${room}`, { name });
-const history = async (node, room, upTo) => (await node.events({ upTo })).filter(event => event.room === room);
-const lastOn = async tab => Number((await tab.messages()).at(-1).id.slice(2));
+const visit = (node, room, name = 'Reader') => browser.visit(node.publicUrl, `/${room}`, { name, team: node.cluster });
+const history = async (node, room, upTo) => (await node.events({ upTo })).filter(event => event.room === room && event.seq);
 const nodeOf = (cluster, host) => cluster.nodes.find(node => new URL(node.publicUrl).host === host);
 
 async function leave(...tabs) {
@@ -74,7 +76,7 @@ function demonstration(title, options, scope = {}) {
     let tabs;
 
     before(async () => {
-      cluster = await start(options);
+      cluster = await start([room], options);
       tabs = [];
       for (const [i, name] of people.entries()) tabs.push(await visit(cluster.nodes[i], room, name));
     }, limit);
@@ -144,16 +146,15 @@ function demonstration(title, options, scope = {}) {
         await until('the page has said who serves it', async () => // for some seconds
           (await maja.strips()).some(({ kind, text }) => /\bok\b/.test(kind) && text.endsWith(`${now.name} serves you now.`)));
 
-        // Maja can write and keeps her name, although the new node knows no cookie of hers.
+        // Maja can write and stays signed in, although the new node knows no cookie of hers.
         await maja.type(`, or now it is (${focus})`);
         await maja.page.keyboard.press('Enter');
         const text = `not sent yet, or now it is (${focus})`;
         await maja.isEmpty();
         await maja.sees(text);
         for (const tab of [kari, ola]) await tab.sees(text);
-        const said = (await history(now, room, await lastOn(maja))).filter(event => event.sender === 'Maja');
-        assert.equal(said.at(-1).text, text);
-        assert.equal(new Set(said.map(event => event.sender_id)).size, 1);
+        const { messages } = await must(now, `GET /api/rooms/${room}/messages`, await tokenOf(cluster, 'Kari'));
+        assert.deepEqual(messages.filter(message => message.text === text).map(({ login }) => login), ['maja']);
         if (options.names) {
           assert.deepEqual((await maja.context.cookies(now.publicUrl)).map(cookie => cookie.name), [],
                            'no cookie goes to the other host');
@@ -172,6 +173,8 @@ function demonstration(title, options, scope = {}) {
     }
 
     test('P2: in the end all pages and all nodes show the same', limit, async () => {
+      await tabs[0].say('the last word');
+      await everybodySees('the last word');
       const texts = await sameForAll();
       assert.equal(new Set(texts).size, texts.length);
       for (const node of cluster.nodes) {
@@ -189,7 +192,7 @@ demonstration('three nodes at three host names', { names: true });
 
 describe('a single node that is killed and returns', () => {
   let cluster;
-  before(async () => { cluster = await start({ nodes: 1 }); }, limit);
+  before(async () => { cluster = await start(['one-node', 'with-a-draft'], { nodes: 1 }); }, limit);
   after(() => cluster && close(cluster), limit);
 
   const lostAndBack = (room, doBefore) => async context => {
@@ -238,7 +241,7 @@ describe('a single node that is killed and returns', () => {
 
 describe('a message is being sent when its node is killed', () => {
   let cluster;
-  before(async () => { cluster = await start(); }, limit);
+  before(async () => { cluster = await start(['on-its-way-leader', 'on-its-way-follower']); }, limit);
   after(() => cluster && close(cluster), limit);
 
   for (const [who, pick] of [['the leader', async () => cluster.leader()], ['a follower', async () => (await cluster.followers())[0]]]) {
@@ -280,7 +283,7 @@ describe('a message is being sent when its node is killed', () => {
 
 describe('a node that is stopped', () => {
   test('§11.56 its page moves to another node with its draft, and does not reload', limit, async context => {
-    const cluster = await start();
+    const cluster = await start(['moving']);
     try {
       const node = await cluster.leader();
       const a = (await visit(node, 'moving', 'Kari')).expectsLoss();
@@ -320,6 +323,8 @@ describe('a node that is stopped', () => {
         node.start();
       }
       await cluster.ready();
+      await enable(cluster);
+      await addRooms(cluster, 'Kari', ['moving']);
       balancer.ports = cluster.nodes.map(node => node.httpPort);
       const a = (await visit(cluster.nodes[0], 'moving', 'Kari')).expectsLoss();
       assert.equal(await a.page.locator('meta[name=nodes]').getAttribute('content'), '');

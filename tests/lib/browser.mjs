@@ -15,6 +15,7 @@ import axe from 'axe-core';
 import { chromium, firefox } from 'playwright-core';
 import { nobodyLeads, Page } from './phoenix.mjs';
 import { isAll } from './scope.mjs';
+import { cookiesOf } from './team.mjs';
 import { deadline, until } from './wait.mjs';
 
 const switches = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
@@ -35,6 +36,9 @@ const launch = {
   firefox: hosts => firefox.launch({ channel: 'moz-firefox', executablePath: process.env.LIVETEA_FIREFOX ?? '/usr/bin/firefox-esr',
     timeout: deadline(60_000), firefoxUserPrefs: { ...mouse, 'network.dns.localDomains': hosts.join(',') } }),
 };
+
+/* The same URL with an address, because only the browser knows `hosts`. */
+const direct = base => base.replace(/^http:\/\/[a-z][^:]*/, 'http://127.0.0.1');
 
 /* The browser's console message when an address does not answer. */
 export const lostConnection = /^WebSocket connection to 'wss?:[^']*' failed|can’t establish a connection to the server at wss?:|The connection to wss?:\S* was interrupted/;
@@ -113,10 +117,12 @@ export class Browser {
     return tab;
   }
 
-  /* Opens `path` on the node at `base`, as `name` if that is set. */
-  async visit(base, path, { name, ...options } = {}) {
+  /* Opens `path` on the node at `base`, as `name` if that is set. `team` is the node's cluster if
+   * that has accounts. */
+  async visit(base, path, { name, team, ...options } = {}) {
     const tab = await this.tab(options);
-    if (name !== undefined) await tab.takeName(base, name);
+    if (team) await tab.signIn(team, base, name);
+    else if (name !== undefined) await tab.takeName(base, name);
     return tab.open(base + path);
   }
 
@@ -175,12 +181,16 @@ export class Tab {
 
   connected(ms = 15_000) { return this.page.locator('#lt.phx-connected').waitFor({ state: 'attached', timeout: deadline(ms) }); }
 
+  /* Gets the cookies of a person's session without a page. */
+  async signIn(cluster, base, name) {
+    const cookies = (await cookiesOf(cluster, name, direct(base))).split('; ').map(one => /^([^=]+)=(.*)$/.exec(one));
+    await this.context.addCookies(cookies.map(([, key, value]) => ({ url: base, name: key, value, httpOnly: true, sameSite: 'Lax' })));
+  }
+
   /* Gets the cookie of a name without a page, which costs far less than giveName. */
   async takeName(base, name) {
-    // Only the browser knows `hosts`.
-    const direct = base.replace(/^http:\/\/[a-z][^:]*/, 'http://127.0.0.1');
     const cookie = (await this.context.cookies(base)).map(one => `${one.name}=${one.value}`).join('; ');
-    const [, key, value] = /^([^=]+)=(.*)$/.exec(await (await Page.open(direct, '/', { cookie })).takeName(name));
+    const [, key, value] = /^([^=]+)=(.*)$/.exec(await (await Page.open(direct(base), '/', { cookie })).takeName(name));
     await this.context.addCookies([{ url: base, name: key, value, httpOnly: true, sameSite: 'Lax' }]);
   }
 
@@ -248,7 +258,7 @@ export class Tab {
 
   /* Moves the focus out of the box by a click elsewhere. */
   async leaveBox() {
-    await this.page.locator('.head h1').click();
+    await this.page.locator('.head').click({ position: { x: 2, y: 2 } }); // its title may be a link
     assert.equal(await this.hasFocus(), false);
   }
 

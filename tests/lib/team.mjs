@@ -65,13 +65,22 @@ export async function addPerson(cluster, login, more = {}) {
   return signIn(cluster.up[0], login);
 }
 
-/* Signs in through the form at `url`, and first creates an account for a new name. Resolves to the
- * cookies. */
-export async function cookiesOf(cluster, name, url) {
-  const login = name.toLowerCase();
+/* Resolves to a token of the person with this first name. The first call creates the account. */
+export function tokenOf(cluster, name) {
   cluster.people ??= {};
-  await (cluster.people[login] ??= operate(cluster, 'POST /api/accounts', { login, name, password }).then(() => cluster.level()));
-  return (await new Guest({ url }).signIn(login)).cookie;
+  return cluster.people[name] ??= addPerson(cluster, name.toLowerCase(), { name });
+}
+
+/* Signs that person in through the form at `url`. Resolves to the cookies. */
+export async function cookiesOf(cluster, name, url) {
+  await tokenOf(cluster, name);
+  await cluster.level();
+  return (await new Guest({ url }).signIn(name.toLowerCase())).cookie;
+}
+
+/* Lets that person create public rooms. */
+export async function addRooms(cluster, person, rooms) {
+  for (const name of rooms) await must(cluster.up[0], 'POST /api/rooms', await tokenOf(cluster, person), { name });
 }
 
 /* Waits until a page's socket is closed, and checks that its token cannot join again. */
