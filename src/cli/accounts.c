@@ -18,6 +18,7 @@ enum {
     OPTION_EXPIRES,
     OPTION_IMPORTED,
     OPTION_REPLACE,
+    OPTION_DATA_DIR,
     OPTION_NAME,
     OPTION_PASSWORD,
     OPTIONS
@@ -38,6 +39,9 @@ static const struct option_spec accounts_options[OPTIONS] = {
     [OPTION_IMPORTED] = {.name = "imported",
                          .help = "With invite: a link for each imported person, valid for 14d."},
     [OPTION_REPLACE] = {.name = "replace", .help = "With --imported: also replace unused links."},
+    [OPTION_DATA_DIR] = {.name = "data-dir",
+                         .argument = "DIR",
+                         .help = "With --imported: the import's, if not " CLAIM_DATA_DIR "."},
     [OPTION_NAME] = {.name = "name", .argument = "NAME", .help = "With add: the display name."},
     [OPTION_PASSWORD] = {.name = "password-stdin",
                          .help = "With add: read the password from standard input."}};
@@ -76,8 +80,9 @@ static const struct verb verbs[] = {
      .columns = "at text"}};
 
 static const struct verb invite_imported = {"invite --imported", "", "POST", "",
-                                            .options = WITH(OPTION_IMPORTED) |
-                                                       WITH(OPTION_REPLACE) | WITH(OPTION_EXPIRES)};
+                                            .options =
+                                                WITH(OPTION_IMPORTED) | WITH(OPTION_REPLACE) |
+                                                WITH(OPTION_DATA_DIR) | WITH(OPTION_EXPIRES)};
 
 struct wishes {
     struct admin admin;
@@ -372,7 +377,8 @@ static int run_accounts(const struct cli *cli, int argc, char *const *argv)
     if (strcmp(wishes.verb->method, "POST") == 0) code = make_body(&wishes);
     if (code == 0) code = admin_open(&wishes.admin);
     if (code == 0 && wishes.verb == &invite_imported)
-        code = cli_finish(cli, claim_links_print(&wishes.admin, buf_slice(&wishes.body)));
+        code = cli_finish(cli, claim_links_print(&wishes.admin, buf_slice(&wishes.body),
+                                                 wishes.values[OPTION_DATA_DIR]));
     else if (code == 0)
         code = cli_finish(cli, wishes.verb->list != NULL ? list(&wishes) : change(&wishes));
     buf_close(&wishes.path);

@@ -1,9 +1,12 @@
 #include "cli/claim_links.h"
 
+#include <limits.h>
+
+#include "base/file.h"
 #include "base/json.h"
 #include "base/text.h"
 
-enum { TEXT_MAX = 8192 };
+enum { TEXT_MAX = 8192, OWNERS_MAX = 64 * 1024 * 1024, OWNER_CELLS = 3, CELL_MAX = 1024 };
 
 struct claiming {
     struct admin *admin;
@@ -11,7 +14,9 @@ struct claiming {
     struct client_kept connection;
     struct client_response response;
     struct buf text;
-    size_t made, kept; /* links */
+    struct buf owners;    /* the text of CLAIM_OWNERS_NAME; may be empty */
+    size_t made, kept;    /* links */
+    size_t without_owner; /* new links whose account is not in `owners` */
     bool has_admin;
 };
 
@@ -38,6 +43,27 @@ static int read_response(struct claiming *claiming, int rv, const struct errmsg 
     fprintf(claiming->admin->cli->err, "livetea accounts: %s does not answer in JSON\n",
             response->node);
     return CLI_REJECTED;
+}
+
+static void add_cell(struct buf *line, struct slice text)
+{
+    buf_add_char(line, '\t');
+    if (text.len > 0 && strchr("=+-@\"", text.at[0]) != NULL)
+        buf_add_char(line, '\''); /* or a spreadsheet would run it */
+    text_add_plain(line, text_beginning(text, CELL_MAX));
+}
+
+/* Finds the account by its id, because a login may be somebody else's in another import. */
+static void add_owner(struct claiming *claiming, struct slice id)
+{
+    for (struct slice rest = buf_slice(&claiming->owners); rest.len > 0;) {
+        struct slice line = slice_cut(&rest, '\n');
+        if (!slice_equal(slice_cut(&line, '\t'), id)) continue;
+        for (size_t i = 0; i < OWNER_CELLS; i++)
+            add_cell(&claiming->text, slice_cut(&line, '\t'));
+        return;
+    }
+    claiming->without_owner++;
 }
 
 static int invite(struct claiming *claiming, const struct json *person)
@@ -68,10 +94,10 @@ static int invite(struct claiming *claiming, const struct json *person)
     }
     int code = read_response(claiming, rv, &errmsg, &link);
     if (code != CLI_DONE) return code;
-    buf_add_char(text, '\t');
-    text_add_plain(text, json_slice(json_get(person, "name")));
+    add_cell(text, json_slice(json_get(person, "name")));
     buf_add_char(text, '\t');
     text_add_plain(text, json_slice(json_get(link, "url")));
+    add_owner(claiming, json_slice(json_get(person, "id")));
     json_free(link);
     fprintf(cli->out, "%.*s\n", (int)text->len, text->at);
     claiming->made++;
@@ -118,6 +144,13 @@ static void print_summary(const struct claiming *claiming, FILE *err)
                 "so send it only to that person.\n",
                 claiming->made);
     }
+    if (claiming->without_owner > 0) {
+        fprintf(err,
+                "Lines without full name, Slack id and email address: %zu. Names can be equal, so\n"
+                "check each login in people.tsv. --data-dir finds an import's " CLAIM_OWNERS_NAME
+                ".\n",
+                claiming->without_owner);
+    }
     if (claiming->kept > 0)
         fprintf(err, "Earlier links that still work: %zu. --replace makes new ones.\n",
                 claiming->kept);
@@ -126,9 +159,18 @@ static void print_summary(const struct claiming *claiming, FILE *err)
         fputs("The chat has no administrator: livetea accounts role LOGIN admin\n", err);
 }
 
-int claim_links_print(struct admin *admin, struct slice body)
+int claim_links_print(struct admin *admin, struct slice body, const char *data_dir)
 {
     struct claiming claiming = {.admin = admin, .body = body};
+    struct errmsg errmsg;
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/" CLAIM_OWNERS_NAME,
+             data_dir == NULL ? CLAIM_DATA_DIR : data_dir);
+    buf_init(&claiming.owners, OWNERS_MAX);
+    if (file_load(path, &claiming.owners, &errmsg) != 0 && data_dir != NULL) {
+        buf_close(&claiming.owners);
+        return cli_usage_error(admin->cli, "accounts", "--data-dir: %s", errmsg.text);
+    }
     client_response_init(&claiming.response);
     buf_init(&claiming.text, TEXT_MAX);
     int code = invite_all(&claiming);
@@ -136,6 +178,7 @@ int claim_links_print(struct admin *admin, struct slice body)
         print_summary(&claiming, admin->cli->err);
     else if (claiming.made > 0)
         fputs("Keep the links so far. The next run prints only the others.\n", admin->cli->err);
+    buf_close(&claiming.owners);
     buf_close(&claiming.text);
     client_response_close(&claiming.response);
     client_kept_close(&claiming.connection);

@@ -29,7 +29,6 @@ enum {
 };
 
 struct slack_export {
-    uint64_t unread;
     const char *path;
     zip_t *zip; /* NULL for a folder */
     struct export_entry *entries;
@@ -51,12 +50,21 @@ static int fail(const struct export_entry *entry, int code, const char *why, str
 
 /* ---- the names ---- */
 
-static int add_entry(struct slack_export *source, const char *name, uint64_t size, uint64_t index,
+/* Is it one of the files that macOS adds to a folder or a zip? */
+static bool is_from_finder(const char *name)
+{
+    for (struct slice rest = slice_from(name); rest.len > 0;) {
+        struct slice part = slice_cut(&rest, '/');
+        if (slice_is(part, "__MACOSX") || slice_is(part, ".DS_Store")) return true;
+    }
+    return false;
+}
+
+static int add_entry(struct slack_export *source, const char *name, struct export_entry entry,
                      struct errmsg *errmsg)
 {
     size_t len = strlen(name);
     if (len == 0 || name[len - 1] == '/' || name[len - 1] == '\\') return 0;
-    if (strstr(name, "__MACOSX") != NULL) return 0;
     if (source->count == ENTRIES_MAX) {
         errmsg_set(errmsg, "%s has more than %d files", source->path, (int)ENTRIES_MAX);
         return ERR_TOO_LARGE;
@@ -69,8 +77,12 @@ static int add_entry(struct slack_export *source, const char *name, uint64_t siz
     for (size_t i = 0; source->zip != NULL && i < len; i++) {
         if (copy[i] == '\\') copy[i] = '/';
     }
-    source->entries[source->count++] = (struct export_entry){
-        .name = copy, .path = slice_make(copy, len), .size = size, .index = index};
+    entry.name = copy;
+    entry.path = slice_make(copy, len);
+    if (is_from_finder(copy))
+        mem_free(copy);
+    else
+        source->entries[source->count++] = entry;
     return 0;
 }
 
@@ -92,8 +104,12 @@ static int list_zip(struct slack_export *source, struct errmsg *errmsg)
     for (uint64_t i = 0; rv == 0 && i < (uint64_t)count; i++) {
         zip_stat_t found;
         /* Slack writes UTF-8 without the flag that says so. */
-        if (zip_stat_index(source->zip, i, ZIP_FL_ENC_RAW, &found) == 0)
-            rv = add_entry(source, found.name, found.size, i, errmsg);
+        if (zip_stat_index(source->zip, i, ZIP_FL_ENC_RAW, &found) != 0) {
+            errmsg_set(errmsg, "%s is damaged (%s)", source->path, zip_strerror(source->zip));
+            return ERR_FORMAT;
+        }
+        rv = add_entry(source, found.name, (struct export_entry){.size = found.size, .index = i},
+                       errmsg);
     }
     return rv;
 }
@@ -110,18 +126,18 @@ static int on_name(void *owner, const char *name)
     const struct folder *folder = owner;
     char path[PATH_MAX];
     struct stat found;
-    if (snprintf(path, sizeof path, "%s/%s", folder->path, name) >= (int)sizeof path) return 0;
-    if (lstat(path, &found) != 0) {
-        errmsg_set(folder->errmsg, "cannot read %s: %s", folder->source->path, strerror(errno));
-        return ERR_IO;
-    }
-    if (S_ISREG(found.st_mode)) {
-        return add_entry(folder->source, path + strlen(folder->source->path) + 1,
-                         (uint64_t)found.st_size, 0, folder->errmsg);
+    errno = ENAMETOOLONG;
+    if (snprintf(path, sizeof path, "%s/%s", folder->path, name) >= (int)sizeof path ||
+        lstat(path, &found) != 0) {
+        char why[200];
+        snprintf(why, sizeof why, "cannot be read (%s)", strerror(errno));
+        return fail(&(struct export_entry){.path = slice_from(name)}, ERR_IO, why, folder->errmsg);
     }
     if (!S_ISDIR(found.st_mode) || folder->depth == FOLDER_DEPTH_MAX) {
-        folder->source->unread++;
-        return 0;
+        struct export_entry entry = {.kind = EXPORT_MISPLACED};
+        if (S_ISREG(found.st_mode)) entry = (struct export_entry){.size = (uint64_t)found.st_size};
+        return add_entry(folder->source, path + strlen(folder->source->path) + 1, entry,
+                         folder->errmsg);
     }
     struct folder inner = {folder->source, path, folder->depth + 1, folder->errmsg};
     return file_list(path, on_name, &inner, folder->errmsg);
@@ -142,7 +158,8 @@ static bool find_root(const struct slack_export *source, struct slice *root)
     bool is_found = false;
     for (size_t i = 0; i < source->count; i++) {
         struct slice path = source->entries[i].path;
-        if (!slice_equal(base_of(path), name)) continue;
+        if (source->entries[i].kind == EXPORT_MISPLACED || !slice_equal(base_of(path), name))
+            continue;
         if (!is_found || path.len - name.len < root->len)
             *root = slice_first(path, path.len - name.len);
         is_found = true;
@@ -168,14 +185,18 @@ static void classify(struct export_entry *entry, size_t root_len)
     struct slice rest = entry->path;
     struct slice first = slice_cut(&rest, '/'), second = slice_cut(&rest, '/');
     entry->key = base_of(entry->path);
+    if (entry->kind == EXPORT_MISPLACED) return;
     if (second.len == 0) {
-        entry->kind = EXPORT_LIST;
+        if (!is_day(first)) entry->kind = EXPORT_LIST;
     } else if (rest.len == 0 && is_day(second)) {
         entry->kind = EXPORT_DAY;
         entry->key = first;
     } else if (rest.len > 0 && (slice_is(first, "__uploads") || slice_is(second, "attachments"))) {
         entry->kind = EXPORT_FILE;
         entry->key = slice_is(first, "__uploads") ? second : slice_cut(&rest, '-');
+    } else if (rest.len == 0 && slice_is(first, "attachments")) {
+        entry->kind = EXPORT_FILE;
+        entry->key = slice_cut(&second, '-');
     }
 }
 
@@ -191,10 +212,17 @@ static int compare_keys(const void *left, const void *right)
     return a->kind != b->kind ? (int)a->kind - (int)b->kind : compare_slices(a->key, b->key);
 }
 
-static int compare_entries(const void *left, const void *right)
+static int compare_sizes(const void *left, const void *right)
 {
     const struct export_entry *a = left, *b = right;
     int order = compare_keys(a, b);
+    return order != 0 || a->kind != EXPORT_FILE ? order : (a->size > b->size) - (a->size < b->size);
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+    const struct export_entry *a = left, *b = right;
+    int order = compare_sizes(a, b);
     return order != 0 ? order : compare_slices(a->path, b->path);
 }
 
@@ -209,7 +237,8 @@ static int sort_entries(struct slack_export *source, struct errmsg *errmsg)
         struct export_entry *entry = &source->entries[i];
         bool is_inside = slice_starts(entry->path, root);
         if (is_inside) classify(entry, root.len);
-        source->unread += entry->kind == EXPORT_OTHER && is_day(base_of(entry->path));
+        if (entry->kind == EXPORT_OTHER && is_day(base_of(entry->path)))
+            entry->kind = EXPORT_MISPLACED;
         if (!slice_is(base_of(entry->path), "channels.json") || entry->kind != EXPORT_OTHER)
             continue;
         errmsg_set(errmsg, "%s has several workspaces%s: export one of them", source->path,
@@ -233,7 +262,8 @@ static int check_sizes(const struct slack_export *source, uint64_t zip_size, str
         const struct export_entry *entry = &source->entries[i];
         if (entry->kind == EXPORT_DAY && entry->size > JSON_FILE_MAX)
             return fail(entry, ERR_TOO_LARGE, "is larger than 1 GiB", errmsg);
-        if (source->zip == NULL || entry->kind == EXPORT_OTHER) continue;
+        if (source->zip == NULL || entry->kind == EXPORT_OTHER || entry->kind == EXPORT_MISPLACED)
+            continue;
         if (entry->size > left) {
             errmsg_set(errmsg,
                        "%s inflates to more than %d times its size, which Slack's exports do not. "
@@ -288,16 +318,20 @@ const struct export_entry *export_entries(const struct slack_export *source, siz
     return source->entries;
 }
 
-uint64_t export_unread(const struct slack_export *source)
-{
-    return source->unread;
-}
-
 const struct export_entry *export_find(const struct slack_export *source, enum export_kind kind,
                                        struct slice key)
 {
     struct export_entry wanted = {.kind = kind, .key = key};
     return bsearch(&wanted, source->entries, source->count, sizeof wanted, compare_keys);
+}
+
+const struct export_entry *export_find_file(const struct slack_export *source, struct slice id,
+                                            uint64_t size)
+{
+    struct export_entry wanted = {.kind = EXPORT_FILE, .key = id, .size = size};
+    const struct export_entry *found =
+        bsearch(&wanted, source->entries, source->count, sizeof wanted, compare_sizes);
+    return found != NULL ? found : export_find(source, EXPORT_FILE, id);
 }
 
 bool export_is_file_id(struct slice id)

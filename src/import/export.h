@@ -4,16 +4,23 @@
  *   ROOM/YYYY-MM-DD.json             the messages of one day
  *   __uploads/ID/NAME                a file's bytes, as other tools add them
  *   ROOM/attachments/ID-NAME         the same
+ *   attachments/ID-NAME              the same
  *
  * All of it may be inside a wrapping folder. Nothing is unpacked to the disk, and symbolic links
- * inside a folder are ignored. One thread.
+ * inside a folder are not followed. One thread.
  */
 #pragma once
 #include "base/json.h"
 
 struct slack_export;
 
-enum export_kind { EXPORT_OTHER, EXPORT_LIST, EXPORT_DAY, EXPORT_FILE };
+enum export_kind {
+    EXPORT_OTHER,
+    EXPORT_LIST,
+    EXPORT_DAY,
+    EXPORT_FILE,
+    EXPORT_MISPLACED /* may have messages, but is not read: a link, or a day in the wrong place */
+};
 
 struct export_entry {
     enum export_kind kind;
@@ -30,13 +37,15 @@ int export_open(struct slack_export **out, const char *path, struct errmsg *errm
 /* Accepts NULL. */
 void export_close(struct slack_export *source);
 
-/* All entries, sorted by kind, key and path. */
+/* All entries, sorted by kind, key and path. The copies of a file are sorted by size. */
 const struct export_entry *export_entries(const struct slack_export *source, size_t *count);
-/* Counts what may have messages, but is not read: symbolic links, and days in the wrong place. */
-uint64_t export_unread(const struct slack_export *source);
 /* Returns NULL if there is no such entry. */
 const struct export_entry *export_find(const struct slack_export *source, enum export_kind kind,
                                        struct slice key);
+/* An export may have several copies of a file. Prefers one of this size. Returns like export_find.
+ */
+const struct export_entry *export_find_file(const struct slack_export *source, struct slice id,
+                                            uint64_t size);
 
 /* A result other than 0 ends the reading, and is returned. The callback sets the errmsg then. */
 typedef int (*export_bytes_fn)(void *owner, struct slice bytes);

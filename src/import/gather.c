@@ -6,7 +6,8 @@ enum { TEXT_MAX = 8 * JSON_TEXT_MAX, REACTION_COUNT_MAX = 1000 * 1000 };
 
 struct gathering {
     struct import *import;
-    struct room *room; /* NULL in an unlisted folder */
+    struct room *room;   /* NULL in an unlisted folder */
+    struct slice folder; /* of the last day */
     struct buf bytes, part;
 };
 
@@ -118,12 +119,20 @@ static void add_tool_name(struct buf *text, const struct json *message, const st
     *text = all;
 }
 
+static void add_files(struct buf *out, const struct json *message)
+{
+    const struct json *files = json_get(message, "files"), *old_file = json_get(message, "file");
+    for (size_t i = 0; i < json_count(files); i++)
+        uploads_describe(out, json_at(files, i));
+    if (json_count(files) == 0 && !json_is_null(old_file)) uploads_describe(out, old_file);
+}
+
 /* Returns false if the message is empty. */
 static bool add_content(struct gathering *gathering, const struct json *message,
                         struct slice subtype, const struct person *author)
 {
     struct buf *part = &gathering->part;
-    const struct json *files = json_get(message, "files"), *old_file = json_get(message, "file");
+    const struct json *old_file = json_get(message, "file");
     bool is_comment = slice_is(subtype, "file_comment"), is_gone = slice_is(subtype, "tombstone");
     spool_add_text(&gathering->bytes, json_text(old_file, "id"));
     add_text(gathering->import, part, message, subtype);
@@ -131,10 +140,10 @@ static bool add_content(struct gathering *gathering, const struct json *message,
     if (!has_text) buf_reset(part);
     if (has_text && author->role == ROLE_BOT) add_tool_name(part, message, author);
     end_part(gathering);
-    if (is_comment || is_gone) files = old_file = NULL;
-    for (size_t i = 0; i < json_count(files); i++)
-        uploads_describe(part, json_at(files, i));
-    if (files == NULL && !json_is_null(old_file)) uploads_describe(part, old_file);
+    if (is_comment || is_gone)
+        old_file = NULL;
+    else
+        add_files(part, message);
     bool has_files = part->len > 0;
     end_part(gathering);
     if (!is_gone) add_reactions(gathering->import, part, json_get(message, "reactions"));
@@ -152,13 +161,22 @@ static int skip(const struct gathering *gathering, enum reason reason, int64_t a
     return 0;
 }
 
+static int skip_with_files(struct gathering *gathering, const struct json *message,
+                           enum reason reason, int64_t at_us)
+{
+    add_files(&gathering->part, message);
+    uploads_leave_out(gathering->import, gathering->room, at_us, buf_slice(&gathering->part));
+    buf_reset(&gathering->part);
+    return skip(gathering, reason, at_us);
+}
+
 static int take_message(struct gathering *gathering, const struct json *message,
                         struct slice subtype, int64_t at_us)
 {
     struct import *import = gathering->import;
     struct buf *bytes = &gathering->bytes;
     struct person *author = author_of(gathering, message, subtype);
-    if (author == NULL) return skip(gathering, SKIP_REJECTED, at_us);
+    if (author == NULL) return skip_with_files(gathering, message, SKIP_REJECTED, at_us);
     int64_t thread_us = time_of(json_text(message, "thread_ts"));
     int64_t edited_us = time_of(json_text(json_get(message, "edited"), "ts"));
     if (edited_us != 0 && edited_us < at_us) edited_us = at_us;
@@ -191,7 +209,8 @@ static int on_record(void *owner, const struct json *record)
     struct slice subtype = json_text(record, "subtype");
     int64_t at_us = time_of(json_text(record, "ts"));
     progress_tell(&import->progress, ++import->report.counts.records, 0);
-    if (gathering->room == NULL) return skip(gathering, SKIP_UNLISTED_FOLDER, at_us);
+    if (gathering->room == NULL)
+        return skip_with_files(gathering, record, SKIP_UNLISTED_FOLDER, at_us);
     if (slice_is(subtype, "message_deleted")) {
         struct slice ts = json_text(record, "original_ts");
         struct spool_item item = {.at_us =
@@ -203,17 +222,21 @@ static int on_record(void *owner, const struct json *record)
     }
     if (slice_is(subtype, "message_changed")) return skip(gathering, SKIP_EDIT_LOG, at_us);
     if (is_notice(subtype)) return skip(gathering, SKIP_NOTICE, at_us);
-    if (at_us == 0) return skip(gathering, SKIP_NO_TIME, 0);
-    if (at_us / 1000 > import->now_ms + DAY_IN_MS) return skip(gathering, SKIP_FUTURE, at_us);
+    if (at_us == 0) return skip_with_files(gathering, record, SKIP_NO_TIME, 0);
+    if (at_us / 1000 > import->now_ms + DAY_IN_MS)
+        return skip_with_files(gathering, record, SKIP_FUTURE, at_us);
     return take_message(gathering, record, subtype, at_us);
 }
 
 static int read_day(struct gathering *gathering, const struct export_entry *day)
 {
     struct import *import = gathering->import;
+    gathering->room = rooms_find_folder(import, day->key);
+    if (gathering->room == NULL && !slice_equal(day->key, gathering->folder))
+        report_name(&import->report, SKIP_UNLISTED_FOLDER, day->key, slice_of(""));
+    gathering->folder = day->key;
     struct report_counts counts = import->report.counts;
     size_t items = import->spool.count;
-    gathering->room = rooms_find_folder(import, day->key);
     int rv = export_records(import->source, day, on_record, gathering, &import->errmsg);
     if (rv != ERR_FORMAT) return rv;
     if (!import->options->incomplete) {
@@ -227,14 +250,28 @@ static int read_day(struct gathering *gathering, const struct export_entry *day)
     import->spool.count = items;
     progress_end(&import->progress);
     fprintf(import->cli->err, "livetea import: %s. That day is skipped.\n", import->errmsg.text);
+    report_name(&import->report, SKIP_DAMAGED_DAY, day->path, slice_of(""));
     return skip(gathering, SKIP_DAMAGED_DAY, 0);
 }
 
 static int on_canvas(void *owner, const struct json *canvas)
 {
-    (void)canvas;
-    ++*(uint64_t *)owner;
+    struct slice title = json_text(canvas, "title");
+    report_leave_out(owner, SKIP_CANVAS, title.len > 0 ? title : json_text(canvas, "id"));
     return 0;
+}
+
+/* Reports an entry that no step of the import reads. */
+static void report_unread(struct import *import, const struct export_entry *entry)
+{
+    if (entry->kind == EXPORT_FILE) return;
+    if (entry->kind == EXPORT_LIST &&
+        (entry == people_list(import) || rooms_is_list(entry->key) ||
+         (slice_is(entry->key, "canvases.json") &&
+          export_records(import->source, entry, on_canvas, &import->report, NULL) == 0)))
+        return;
+    report_leave_out(&import->report,
+                     entry->kind == EXPORT_MISPLACED ? SKIP_MISPLACED : SKIP_NOT_READ, entry->path);
 }
 
 int gather_messages(struct import *import)
@@ -247,17 +284,13 @@ int gather_messages(struct import *import)
     buf_init(&gathering.part, TEXT_MAX);
     progress_begin(&import->progress, import->cli, "reading messages");
     for (size_t i = 0; rv == 0 && i < count; i++) {
-        if (entries[i].kind == EXPORT_DAY) rv = read_day(&gathering, &entries[i]);
+        if (entries[i].kind == EXPORT_DAY)
+            rv = read_day(&gathering, &entries[i]);
+        else
+            report_unread(import, &entries[i]);
     }
     progress_end(&import->progress);
     buf_close(&gathering.bytes);
     buf_close(&gathering.part);
-    uint64_t canvases = 0;
-    const struct export_entry *list =
-        export_find(import->source, EXPORT_LIST, slice_of("canvases.json"));
-    if (rv == 0 && list != NULL)
-        (void)export_records(import->source, list, on_canvas, &canvases, NULL);
-    report_skip(&import->report, SKIP_MISPLACED, export_unread(import->source), NULL, 0);
-    report_skip(&import->report, SKIP_CANVAS, canvases, NULL, 0);
     return rv;
 }

@@ -19,17 +19,23 @@
 #include "offline/data_files.h"
 #include "offline/progress.h"
 
-enum { SLACK_ID_MAX = 64 }; /* bytes; longer ids are cut */
+enum { SLACK_ID_MAX = 64, EMAIL_MAX = 254 }; /* bytes; longer ones are cut */
+
+/* What the export says about a person, from the least access to the most. */
+enum standing { STANDING_LEFT, STANDING_GUEST, STANDING_MEMBER, STANDING_ADMIN, STANDINGS };
 
 struct person { /* or a bot */
     char slack_id[SLACK_ID_MAX + 1];
     char wanted[NAME_MAX_BYTES + 1];   /* Slack's login, or a bot's name */
     char names[2][NAME_MAX_BYTES + 1]; /* display name and real name; either may be empty */
     char login[LOGIN_MAX + 1];         /* empty until it is chosen */
+    char email[EMAIL_MAX + 1];
+    char team[SLACK_ID_MAX + 1]; /* their workspace's id; empty if unknown, or in an Enterprise */
     struct sender_id id;
+    enum standing standing;
     enum role role;
     uint32_t place; /* in import.people */
-    bool is_listed, is_active;
+    bool is_listed, is_active, is_primary_owner;
     uint64_t last_number; /* of a bot's last event */
 };
 
@@ -45,7 +51,7 @@ struct room {
     struct person *creator; /* once it is created: who manages it. NULL = the operator */
     uint32_t place;         /* in import.rooms */
     bool has_member_list, is_archived, is_general;
-    bool has_messages, has_other_writers;
+    bool has_folder, has_messages, has_other_writers;
 };
 
 struct visit { /* somebody is in a private room only to write their old messages */
@@ -82,7 +88,9 @@ struct import {
     size_t bots_count;
     struct visit *visits;
     size_t visits_count;
-    struct table copies; /* how often each file was stored */
+    struct table copies;     /* how often each file was stored */
+    struct table files_seen; /* the ids of the files that are imported or reported */
+    struct buf warnings;     /* about people.tsv; they are printed after the report */
 };
 
 static inline struct slice json_text(const struct json *object, const char *key)
@@ -97,6 +105,8 @@ static inline bool json_flag(const struct json *object, const char *key)
 
 /* ---- people.c, people_file.c ---- */
 
+/* The file that people_read reads, or NULL if the export has none. */
+const struct export_entry *people_list(const struct import *import);
 int people_read(struct import *import);
 void people_close(struct import *import);
 /* Returns NULL if the id is unknown. */
@@ -113,14 +123,20 @@ void people_name_all(struct import *import, bool only_listed);
 int people_file_read(struct import *import, const char *path);
 /* Returns ERR_BUSY if the file exists. */
 int people_file_write(struct import *import, const char *path);
+/* Writes who is behind each account, for `accounts invite --imported` (cli/claim_links.h). */
+int people_file_write_owners(struct import *import, const char *path);
 
 /* ---- rooms.c ---- */
 
+/* Is it the name of a file that rooms_read_lists reads? */
+bool rooms_is_list(struct slice name);
 int rooms_read_lists(struct import *import);
 void rooms_close(struct import *import);
 /* Both return NULL if there is no such room. */
 struct room *rooms_find(const struct import *import, struct slice id);
 struct room *rooms_find_folder(const struct import *import, struct slice folder);
+/* Counts and names a room that is left out. */
+void room_leave_out(struct import *import, const struct room *room, enum reason reason);
 bool room_has_member(const struct room *room, const struct person *person);
 void room_note_writer(struct room *room, struct person *writer);
 
@@ -156,7 +172,13 @@ void uploads_describe(struct buf *out, const struct json *file);
 void uploads_take(struct import *import, const struct spool_item *item, struct slice described,
                   struct buf *list, struct buf *text);
 /* Keeps the files for the message with this id, or drops them if it is NULL. */
-void uploads_settle(struct import *import, struct slice list, const struct command_id *message);
+void uploads_settle(struct import *import, const struct spool_item *item, struct slice list,
+                    const struct command_id *message);
+/* Reports the described files of a skipped message. `room` is NULL in an unlisted folder. */
+void uploads_leave_out(struct import *import, const struct room *room, int64_t at_us,
+                       struct slice described);
+/* Reports the files in the export that no message has referred to. */
+void uploads_report_unused(struct import *import);
 
 /* ---- team.c ---- */
 

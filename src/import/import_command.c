@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "cli/claim_links.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
 
@@ -22,7 +23,7 @@ static const struct option_spec import_options[] = {
      .help = "The node's name. Default: LIVETEA_NODE_NAME, else the host's."},
     {.name = "incomplete",
      .help = "Import the complete lines of a file that was cut off. slack: skip damaged days and "
-             "files."},
+             "files, and folders with garbled names."},
     DATA_FILES_ROW(" Default: FILE.files, else files beside FILE. slack: the folder that 'livetea "
                    "fetch slack' has filled."),
     {.name = "without-files", .help = "Go on without the files that are missing or damaged."},
@@ -66,11 +67,21 @@ static int fill(struct import *import, const char *spool_dir)
             import->at_ms = spool->items[0].at_us / 1000;
         team_begin(import);
         replay_messages(import);
+        uploads_report_unused(import);
         import->at_ms = import->now_ms;
         team_end(import);
     }
     spool_close(spool);
     return import->failure;
+}
+
+/* The warnings come last, so that a long report does not push them off the screen. */
+static void print_report(const struct import *import)
+{
+    report_print(&import->report, import->cli->out);
+    (void)fflush(import->cli->out);
+    if (import->warnings.len > 0)
+        fprintf(import->cli->err, "%.*s\n", (int)import->warnings.len, import->warnings.at);
 }
 
 static int run_dry(struct import *import)
@@ -84,7 +95,7 @@ static int run_dry(struct import *import)
     chat_close(import->chat);
     mem_free(import->chat);
     if (rv != 0) return rv;
-    report_print(&import->report, out);
+    print_report(import);
     rv = report_write(&import->report, REPORT_NAME, &import->errmsg);
     if (rv != 0) return rv;
     fputs("This was a dry run. " REPORT_NAME " lists what would be skipped.\n", out);
@@ -111,12 +122,15 @@ static int run_real(struct import *import)
     rv = data_files_end(&import->files, import->dir, rv, &import->errmsg);
     data_files_close(&import->files);
     if (rv != 0) return rv;
-    report_print(&import->report, cli->out);
+    print_report(import);
     fprintf(cli->out, "Imported into %s.\n", options->data_dir);
     snprintf(path, sizeof path, "%s/" REPORT_NAME, options->data_dir);
     if (report_write(&import->report, path, &import->errmsg) == 0)
         fprintf(cli->out, "%s lists what was skipped.\n", path);
     else
+        fprintf(cli->err, "livetea import: %s. The import is complete.\n", import->errmsg.text);
+    snprintf(path, sizeof path, "%s/" CLAIM_OWNERS_NAME, options->data_dir);
+    if (people_file_write_owners(import, path) != 0)
         fprintf(cli->err, "livetea import: %s. The import is complete.\n", import->errmsg.text);
     data_tell_start(cli, options->data_dir, options->node_name);
     fputs("Nobody has a password yet. Make a link for each person:\n    livetea accounts invite "
@@ -137,6 +151,7 @@ static int run_slack(const struct cli *cli, int argc, char *const *argv)
             cli, "import", "--without-files is not for Slack: missing files are always skipped");
     struct import import = {.cli = cli, .options = &options, .now_ms = clock_wall_ms()};
     report_init(&import.report);
+    buf_init(&import.warnings, SIZE_MAX / 2);
     int rv = read_lists(&import);
     if (rv == 0) rv = options.dry_run ? run_dry(&import) : run_real(&import);
     export_close(import.source);
@@ -144,6 +159,8 @@ static int run_slack(const struct cli *cli, int argc, char *const *argv)
     people_close(&import);
     rooms_close(&import);
     table_clear(&import.copies);
+    table_clear(&import.files_seen);
+    buf_close(&import.warnings);
     mem_free(import.visits);
     if (rv != 0) return data_failed(cli, &import_any_command, data_exit(rv), &import.errmsg);
     return cli_finish(cli, CLI_DONE);

@@ -153,6 +153,26 @@ static void take_names(struct person *person, const struct json *user, const str
     take_name(person->names[1], json_text(profile, "real_name"));
 }
 
+static enum standing standing_of(const struct json *user)
+{
+    if (json_flag(user, "deleted")) return STANDING_LEFT;
+    if (json_flag(user, "is_restricted") || json_flag(user, "is_ultra_restricted") ||
+        json_flag(user, "is_stranger"))
+        return STANDING_GUEST;
+    bool is_admin = json_flag(user, "is_admin") || json_flag(user, "is_owner") ||
+                    json_flag(user, "is_primary_owner");
+    return is_admin ? STANDING_ADMIN : STANDING_MEMBER;
+}
+
+static void set_standing(struct person *person, enum standing standing)
+{
+    if (person->role == ROLE_BOT) return;
+    person->standing = standing;
+    /* A guest stays deactivated, because a member can read every public room. */
+    person->is_active = standing >= STANDING_MEMBER;
+    person->role = standing == STANDING_ADMIN ? ROLE_ADMIN : ROLE_MEMBER;
+}
+
 static int on_user(void *owner, const struct json *user)
 {
     struct import *import = owner;
@@ -163,32 +183,58 @@ static int on_user(void *owner, const struct json *user)
                    PEOPLE_MAX - 1);
         return ERR_TOO_LARGE;
     }
-    if (person == NULL || person->is_listed) return 0;
+    if (person == NULL) return 0;
+    if (person->is_listed) { /* twice: the entry with less access counts */
+        if (standing_of(user) < person->standing) set_standing(person, standing_of(user));
+        return 0;
+    }
     person->is_listed = true;
     take_names(person, user, profile);
     if (json_flag(user, "is_bot")) person->role = ROLE_BOT;
-    /* A guest stays deactivated, because a member can read every public room. */
-    person->is_active = person->role != ROLE_BOT && !json_flag(user, "deleted") &&
-                        !json_flag(user, "is_restricted") &&
-                        !json_flag(user, "is_ultra_restricted") && !json_flag(user, "is_stranger");
-    if (person->is_active && (json_flag(user, "is_admin") || json_flag(user, "is_owner") ||
-                              json_flag(user, "is_primary_owner")))
-        person->role = ROLE_ADMIN;
+    set_standing(person, standing_of(user));
+    texts_copy(person->email, sizeof person->email, json_text(profile, "email"));
+    person->is_primary_owner = json_flag(user, "is_primary_owner");
+    if (json_is_null(json_get(user, "enterprise_user")))
+        texts_copy(person->team, sizeof person->team, json_text(user, "team_id"));
     struct slice bot_id = json_text(profile, "bot_id");
     if (person->role == ROLE_BOT && bot_id.len > 0 && people_find(import, bot_id) == NULL)
         *table_at(&import->people_by_id, bot_id) = person->place + 1;
     return 0;
 }
 
-int people_read(struct import *import)
+/* Some tools also list the people of other workspaces who share a channel. They are guests. */
+static void limit_outsiders(struct import *import)
+{
+    const char *home = "";
+    for (size_t i = 0; i < import->people_count && home[0] == '\0'; i++) {
+        if (import->people[i]->is_primary_owner) home = import->people[i]->team;
+    }
+    for (size_t i = 0; i < import->people_count && home[0] != '\0'; i++) {
+        struct person *person = import->people[i];
+        if (person->is_active && person->team[0] != '\0' && strcmp(person->team, home) != 0)
+            set_standing(person, STANDING_GUEST);
+    }
+}
+
+const struct export_entry *people_list(const struct import *import)
 {
     const struct export_entry *list =
         export_find(import->source, EXPORT_LIST, slice_of("users.json"));
+    return list != NULL ? list
+                        : export_find(import->source, EXPORT_LIST, slice_of("org_users.json"));
+}
+
+int people_read(struct import *import)
+{
+    const struct export_entry *list = people_list(import);
     import->people = mem_new_array(PEOPLE_MAX, sizeof(struct person *));
-    if (list == NULL) list = export_find(import->source, EXPORT_LIST, slice_of("org_users.json"));
-    if (list != NULL) return export_records(import->source, list, on_user, import, &import->errmsg);
-    errmsg_set(&import->errmsg, "the export has no users.json");
-    return ERR_FORMAT;
+    if (list == NULL) {
+        errmsg_set(&import->errmsg, "the export has no users.json");
+        return ERR_FORMAT;
+    }
+    int rv = export_records(import->source, list, on_user, import, &import->errmsg);
+    limit_outsiders(import);
+    return rv;
 }
 
 static struct person *bot_of(struct import *import, const struct json *message)

@@ -1,20 +1,58 @@
-/* people.tsv: a dry run writes it, the administrator edits it, and --people reads it. */
+/* people.tsv: a dry run writes it, the administrator edits it, and --people reads it.
+ *
+ * The column in_slack records what the dry run's export said. A role or active cell that agrees
+ * with it was not edited, and follows the export that is imported. */
 #include <errno.h>
 #include <fcntl.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/text.h"
 #include "import/import.h"
 
 enum { PEOPLE_FILE_MAX = 32 * 1024 * 1024 };
 
 static const struct slice heading = SLICE("slack_id\tlogin\trole\tactive\tproxy_login");
 
+static const char *const standing_names[STANDINGS] = {"left", "guest", "member", "admin"};
+
 static void add_cell(struct buf *out, const char *text)
 {
-    if (*text != '\0' && strchr("=+-@\"", *text) != NULL)
+    struct buf line;
+    buf_init(&line, (size_t)4 * EMAIL_MAX);
+    texts_add_line(&line, slice_from(text), EMAIL_MAX);
+    if (line.len > 0 && strchr("=+-@\"", line.at[0]) != NULL)
         buf_add_char(out, '\''); /* or a spreadsheet would run it */
-    texts_add_line(out, slice_from(text), SLACK_ID_MAX);
+    text_add_plain(out, buf_slice(&line));
+    buf_close(&line);
+}
+
+static const char *full_name(const struct person *person)
+{
+    return person->names[person->names[1][0] != '\0'];
+}
+
+int people_file_write_owners(struct import *import, const char *path)
+{
+    struct buf out;
+    buf_init(&out, SIZE_MAX / 2);
+    buf_add(&out, slice_of("id\tname\tslack_id\temail\n"));
+    for (size_t i = 0; i < import->people_count; i++) {
+        const struct person *person = import->people[i];
+        if (person->role == ROLE_BOT) continue;
+        const char *cells[] = {full_name(person), person->slack_id, person->email};
+        buf_add_hex(&out, &person->id, sizeof person->id);
+        for (size_t k = 0; k < sizeof cells / sizeof *cells; k++) {
+            buf_add_char(&out, '\t');
+            add_cell(&out, cells[k]);
+        }
+        buf_add_char(&out, '\n');
+    }
+    int rv = file_replace(path, buf_slice(&out)) == 0 ? 0 : ERR_IO;
+    if (rv != 0) errmsg_set(&import->errmsg, "cannot write %s: %s", path, strerror(errno));
+    buf_close(&out);
+    return rv;
 }
 
 int people_file_write(struct import *import, const char *path)
@@ -24,15 +62,15 @@ int people_file_write(struct import *import, const char *path)
     if (fd < 0 && errno == EEXIST) return ERR_BUSY;
     buf_init(&out, PEOPLE_FILE_MAX);
     buf_add(&out, heading);
-    buf_add(&out, slice_of("\tname\n"));
+    buf_add(&out, slice_of("\tname\tin_slack\n"));
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (!person->is_listed || person->role == ROLE_BOT) continue;
         add_cell(&out, person->slack_id);
         buf_printf(&out, "\t%s\t%s\t%s\t\t", person->login, role_names[person->role],
                    person->is_active ? "yes" : "no");
-        add_cell(&out, person->names[person->names[1][0] != '\0']);
-        buf_add_char(&out, '\n');
+        add_cell(&out, full_name(person));
+        buf_printf(&out, "\t%s\n", standing_names[person->standing]);
     }
     int rv = fd >= 0 && file_write(fd, buf_slice(&out)) == 0 ? 0 : ERR_IO;
     if (rv != 0) errmsg_set(&import->errmsg, "cannot write %s: %s", path, strerror(errno));
@@ -46,13 +84,87 @@ static struct slice next_cell(struct slice *line)
     return slice_trim(slice_cut(line, '\t'));
 }
 
+/* Lines may end with LF, CRLF, or the lone CR of spreadsheets on macOS. */
+static struct slice next_line(struct slice *rest)
+{
+    size_t len = 0;
+    while (len < rest->len && rest->at[len] != '\n' && rest->at[len] != '\r')
+        len++;
+    struct slice line = slice_first(*rest, len);
+    *rest = slice_skip(*rest, len);
+    if (rest->len > 0) *rest = slice_skip(*rest, slice_starts(*rest, slice_of("\r\n")) ? 2 : 1);
+    return line;
+}
+
+/* Compares in any case, and without the quotes that a spreadsheet may add. */
+static bool is_word(struct slice cell, const char *word)
+{
+    if (cell.len >= 2 && cell.at[0] == '"' && cell.at[cell.len - 1] == '"')
+        cell = slice_make(cell.at + 1, cell.len - 2);
+    return cell.len == strlen(word) && strncasecmp(cell.at, word, cell.len) == 0;
+}
+
+/* Returns the line's cell under the heading in_slack. It is empty if there is no such column. */
+static struct slice in_slack_cell(struct slice line, size_t column)
+{
+    for (size_t i = 0; i < column && line.len > 0; i++)
+        (void)next_cell(&line);
+    return next_cell(&line);
+}
+
+static size_t find_in_slack(struct slice headings)
+{
+    for (size_t column = 0; headings.len > 0; column++) {
+        if (is_word(next_cell(&headings), "in_slack")) return column;
+    }
+    return SIZE_MAX;
+}
+
+static void warn_about(struct import *import, const struct person *person)
+{
+    struct buf *out = &import->warnings;
+    buf_printf(out, "Warning: %s (", person->login);
+    text_add_plain(out, slice_from(full_name(person)));
+    if (full_name(person)[0] != '\0') buf_add(out, slice_of(", "));
+    text_add_plain(out, slice_from(person->slack_id));
+    buf_add(out, slice_of(") "));
+}
+
+/* `before` is the line's in_slack, or STANDINGS if it has none. Then both cells apply. */
+static void take_access(struct import *import, struct person *person, enum standing before,
+                        enum role role, bool is_active)
+{
+    static const char *const words[STANDINGS] = {"has left Slack", "is a guest in Slack",
+                                                 "is a member in Slack", "is an admin in Slack"};
+    enum standing now = person->standing;
+    bool is_known = before != STANDINGS;
+    /* An edit that let a guest in was not meant for somebody who has left since. */
+    bool has_left = is_known && now == STANDING_LEFT && before != STANDING_LEFT;
+    if (!has_left && (!is_known || (role == ROLE_ADMIN) != (before == STANDING_ADMIN)))
+        person->role = role;
+    if (!has_left && (!is_known || is_active != (before >= STANDING_MEMBER)))
+        person->is_active = is_active;
+    bool has_more = (person->is_active && now < STANDING_MEMBER) ||
+                    (person->role == ROLE_ADMIN && now != STANDING_ADMIN);
+    if (!has_more && person->role == role && person->is_active == is_active) return;
+    warn_about(import, person);
+    buf_printf(&import->warnings, "%s, %s %s %s here%s.\n", words[now],
+               has_more ? "but the table makes them" : "unlike at the dry run, and becomes",
+               person->is_active ? "an active" : "a deactivated", role_names[person->role],
+               has_more && !is_known ? ". Check that the table is not out of date" : "");
+}
+
 /* Returns NULL, or what is wrong with the line. */
-static const char *take_line(struct import *import, struct slice line, struct table *proxy_logins)
+static const char *take_line(struct import *import, struct slice line, size_t in_slack_column,
+                             struct table *proxy_logins)
 {
     uint8_t sum[SHA256_SIZE];
+    struct slice in_slack = in_slack_cell(line, in_slack_column);
     struct person *person = people_find(import, next_cell(&line));
     struct slice login = next_cell(&line), role = next_cell(&line), active = next_cell(&line);
     struct slice proxy_login = next_cell(&line);
+    enum role typed_role;
+    size_t before = 0;
     if (person == NULL || person->role == ROLE_BOT)
         return "users.json has no person with this slack_id";
     if (person->login[0] != '\0') return "an earlier line has the same slack_id";
@@ -60,9 +172,16 @@ static const char *take_line(struct import *import, struct slice line, struct ta
         return "a login has 1 to 32 of a-z 0-9 . _ -, and begins and ends with a letter or digit";
     if (!people_claim(import, person, login))
         return "the login is reserved, or looks like that of an earlier line";
-    if (!role_read(&person->role, role)) return "the role must be admin or member";
-    person->is_active = slice_is(active, "yes");
-    if (!person->is_active && !slice_is(active, "no")) return "active must be yes or no";
+    if (!role_read(&typed_role, role)) return "the role must be admin or member";
+    if (!slice_is(active, "yes") && !slice_is(active, "no")) return "active must be yes or no";
+    while (before < STANDINGS && !is_word(in_slack, standing_names[before]))
+        before++;
+    if (before == STANDINGS && in_slack.len > 0)
+        return "in_slack must stay as the dry run wrote it: admin, member, guest or left";
+    take_access(import, person, (enum standing)before, typed_role, slice_is(active, "yes"));
+    /* The login may be somebody else's name in Slack by now. */
+    if (person->wanted[0] != '\0' && strcasecmp(person->wanted, person->login) != 0)
+        report_rename(&import->report, '@', slice_from(person->wanted), login);
     if (proxy_login.len == 0) return NULL;
     if ((*table_at(proxy_logins, proxy_login))++ > 0)
         return "an earlier line has the same proxy_login";
@@ -82,13 +201,15 @@ int people_file_read(struct import *import, const char *path)
     if (slice_starts(rest, slice_of("\xef\xbb\xbf"))) rest = slice_skip(rest, 3);
     const char *problem = NULL;
     size_t number = 1;
-    if (!slice_starts(slice_cut(&rest, '\n'), heading))
+    struct slice headings = next_line(&rest);
+    size_t in_slack_column = find_in_slack(headings);
+    if (!slice_starts(headings, heading))
         problem = "it must begin with slack_id, login, role, active and proxy_login, with tabs "
                   "between them, in UTF-8";
     for (; rv == 0 && problem == NULL && rest.len > 0; number++) {
-        struct slice line = slice_cut(&rest, '\n');
-        if (line.len > 0 && line.at[line.len - 1] == '\r') line.len--;
-        if (slice_trim(line).len > 0) problem = take_line(import, line, &proxy_logins);
+        struct slice line = next_line(&rest);
+        if (slice_trim(line).len > 0)
+            problem = take_line(import, line, in_slack_column, &proxy_logins);
     }
     if (rv == 0 && problem != NULL) {
         errmsg_set(&import->errmsg, "%s, line %zu: %s", path, number, problem);

@@ -216,7 +216,7 @@ static bool send_part(struct replay *replay, const struct message *message, stru
     command->is_broadcast = command->thread != 0 && (message->flags & IS_BROADCAST) != 0;
     bool is_sent = writer_admit(replay->import, message->author, message->room) &&
                    writer_send(replay->import, message->author, command, sent);
-    uploads_settle(replay->import, command->files, is_sent ? &command->id : NULL);
+    uploads_settle(replay->import, message->item, command->files, is_sent ? &command->id : NULL);
     if (is_sent && thread != NULL)
         *thread = command->thread != 0 ? *thread + 1 : sent->number * THREAD_UNIT;
     return is_sent && replay->import->failure == 0;
@@ -298,11 +298,13 @@ static void take_message(struct replay *replay, struct spool_item *item, struct 
     message.text = spool_take_text(&bytes);
     message.files = spool_take_text(&bytes);
     message.reactions = spool_take_text(&bytes);
-    if (message.room->key[0] == '\0')
-        skip(replay, &message, SKIP_NO_ROOM, 1);
-    else if (replay->is_deleted && (message.flags & IS_TOMBSTONE) == 0)
-        skip(replay, &message, SKIP_DELETED, 1);
-    else if (is_duplicate(replay, &message))
+    bool has_room = message.room->key[0] != '\0';
+    if (!has_room || (replay->is_deleted && (message.flags & IS_TOMBSTONE) == 0)) {
+        skip(replay, &message, has_room ? SKIP_DELETED : SKIP_NO_ROOM, 1);
+        uploads_leave_out(import, message.room, item->at_us, message.files);
+        return;
+    }
+    if (is_duplicate(replay, &message))
         skip(replay, &message, SKIP_DUPLICATE, 1);
     else if (!send_message(replay, &message))
         skip(replay, &message, SKIP_REJECTED, 1);

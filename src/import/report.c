@@ -10,7 +10,10 @@
 #include "offline/progress.h"
 
 enum {
-    ITEMS_MAX = 250 * 1000, /* more are only counted */
+    ITEMS_MAX = 250 * 1000,             /* more are only counted */
+    NAMES_BYTES_MAX = 64 * 1024 * 1024, /* more are only counted */
+    NAMES_SHOWN_MAX = 20,               /* of each reason */
+    NAME_SHOWN_MAX = 400,               /* bytes */
     RENAMED_SHOWN_MAX = 30,
     RENAMED_NAME_MAX = 256
 };
@@ -37,6 +40,7 @@ static const struct {
 void report_init(struct report *report)
 {
     *report = (struct report){.items = mem_new_array(ITEMS_MAX, sizeof *report->items)};
+    buf_init(&report->names, SIZE_MAX / 2);
     buf_init(&report->renamed_lines, SIZE_MAX / 2);
     buf_init(&report->renamed_json, SIZE_MAX / 2);
 }
@@ -44,6 +48,7 @@ void report_init(struct report *report)
 void report_close(struct report *report)
 {
     mem_free(report->items);
+    buf_close(&report->names);
     buf_close(&report->renamed_lines);
     buf_close(&report->renamed_json);
 }
@@ -57,6 +62,70 @@ void report_skip(struct report *report, enum reason reason, uint64_t count, cons
         report->is_list_full = true;
     else
         report->items[report->counts.items++] = (struct report_item){room, at_us, count, reason};
+}
+
+static void add_name(struct buf *names, struct slice name)
+{
+    text_add_plain(names, text_beginning(name, NAME_SHOWN_MAX));
+    if (name.len > NAME_SHOWN_MAX) buf_add(names, slice_of("..."));
+    buf_add_char(names, '\0');
+}
+
+void report_name(struct report *report, enum reason reason, struct slice name, struct slice room)
+{
+    struct buf *names = &report->names;
+    /* A flood of files must not crowd out the rooms and folders. The export limits their number. */
+    if (reasons[reason].subject == OF_FILES && report->counts.names_len > NAMES_BYTES_MAX) {
+        report->counts.unnamed++;
+        return;
+    }
+    buf_truncate(names, report->counts.names_len);
+    buf_add_char(names, (char)reason);
+    add_name(names, name);
+    add_name(names, room);
+    report->counts.names_len = names->len;
+}
+
+void report_leave_out(struct report *report, enum reason reason, struct slice name)
+{
+    report_skip(report, reason, 1, NULL, 0);
+    report_name(report, reason, name, slice_of(""));
+}
+
+struct named {
+    size_t next; /* its place in report.names */
+    enum reason reason;
+    const char *name, *room;
+};
+
+static bool next_name(const struct report *report, struct named *named)
+{
+    if (named->next == report->counts.names_len) return false;
+    const char *at = report->names.at + named->next;
+    named->reason = (enum reason)at[0];
+    named->name = at + 1;
+    named->room = named->name + strlen(named->name) + 1;
+    named->next += strlen(named->name) + strlen(named->room) + 3;
+    return true;
+}
+
+static void print_names(const struct report *report, FILE *out)
+{
+    if (report->counts.names_len > 0) fputs("\nLeft out:\n", out);
+    for (size_t i = 0; i < REASONS; i++) {
+        size_t count = 0;
+        for (struct named named = {0}; next_name(report, &named);) {
+            if (named.reason != i || count++ >= NAMES_SHOWN_MAX) continue;
+            fprintf(out, "  %s: %s%s%s\n", reasons[i].key, named.name,
+                    named.room[0] == '\0' ? "" : " in ", named.room);
+        }
+        if (count > NAMES_SHOWN_MAX)
+            fprintf(out, "  %s: %zu more, which slack-report.json names under \"left_out\"\n",
+                    reasons[i].key, count - NAMES_SHOWN_MAX);
+    }
+    if (report->counts.unnamed > 0)
+        fprintf(out, "  and %" PRIu64 " files for whose names the report has no space\n",
+                report->counts.unnamed);
 }
 
 void report_rename(struct report *report, char sign, struct slice from, struct slice to)
@@ -108,6 +177,7 @@ void report_print(const struct report *report, FILE *out)
                 reasons[i].key, reasons[i].words);
         heading = "";
     }
+    print_names(report, out);
     if (report->renamed_count > 0)
         fprintf(out, "\nRenamed:\n%.*s", (int)report->renamed_lines.len, report->renamed_lines.at);
     if (report->renamed_count > RENAMED_SHOWN_MAX)
@@ -164,7 +234,17 @@ int report_write(const struct report *report, const char *path, struct errmsg *e
     }
     buf_add(&out, slice_of("},\n\"renamed\":["));
     buf_add(&out, buf_slice(&report->renamed_json));
+    buf_add(&out, slice_of("],\n\"left_out\":["));
+    for (struct named named = {0}; next_name(report, &named);) {
+        json_add_key(&out, NULL);
+        buf_add(&out, slice_of("\n{"));
+        json_add_text(&out, "reason", slice_from(reasons[named.reason].key));
+        json_add_text(&out, "name", slice_from(named.name));
+        if (named.room[0] != '\0') json_add_text(&out, "in", slice_from(named.room));
+        buf_add_char(&out, '}');
+    }
     buf_add_char(&out, ']');
+    json_add_u64(&out, "left_out_unnamed", counts->unnamed);
     json_add_bool(&out, "lists_all_items", !report->is_list_full);
     buf_add(&out, slice_of(",\n\"items\":["));
     for (size_t i = 0; i < counts->items; i++)

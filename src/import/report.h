@@ -1,6 +1,6 @@
 /* The report of an import from Slack: what was imported, and why the rest was not.
  *
- * It has no texts, and names private rooms only by Slack's id.
+ * It has no texts. A private room or its file is named only if it is left out.
  */
 #pragma once
 #include <stdio.h>
@@ -48,8 +48,10 @@ enum subject {
     X(SKIP_FILE_EXTERNAL, OF_FILES, "file_external", "stored elsewhere; the link is kept")         \
     X(SKIP_FILE_OVER_LIMIT, OF_FILES, "file_over_limit", "over 100 MiB, or shared over 20 times")  \
     X(SKIP_FILE_DAMAGED, OF_FILES, "file_damaged", "unreadable in the zip")                        \
+    X(SKIP_FILE_WITHOUT_MESSAGE, OF_FILES, "file_without_message", "no imported message has it")   \
     X(SKIP_DAMAGED_DAY, OF_OTHERS, "damaged_day", "days that cannot be read")                      \
     X(SKIP_MISPLACED, OF_OTHERS, "misplaced", "symbolic links, and days outside a room's folder")  \
+    X(SKIP_NOT_READ, OF_OTHERS, "not_read", "other files of the export")                           \
     X(SKIP_CANVAS, OF_OTHERS, "canvas", "canvases")                                                \
     X(SKIP_MEMBERSHIP, OF_OTHERS, "membership_over_limit", "memberships beyond 500 rooms")
 
@@ -62,12 +64,15 @@ struct report_counts { /* can be copied, to forget a damaged day */
     uint64_t records;      /* in all days: the imported and the skipped messages */
     uint64_t made_private; /* direct conversations that became private rooms */
     size_t items;          /* in the list */
+    size_t names_len;      /* the valid bytes of report.names */
+    uint64_t unnamed;      /* names that did not fit into report.names */
 };
 
 struct report {
     struct report_counts counts;
     struct report_item *items;
     bool is_list_full;
+    struct buf names; /* for each: its reason in one byte, the name, NUL, its room, NUL */
     struct buf renamed_lines, renamed_json;
     uint64_t renamed_count;
     bool is_public_only;
@@ -79,6 +84,11 @@ void report_close(struct report *report);
 /* `room` is Slack's id, which must outlive the report, or NULL. `at_us` is the ts, or 0. */
 void report_skip(struct report *report, enum reason reason, uint64_t count, const char *room,
                  int64_t at_us);
+/* Names a room, folder or file that is left out, without counting it. `room` says where a file was,
+ * and may be empty. Both may have any bytes. */
+void report_name(struct report *report, enum reason reason, struct slice name, struct slice room);
+/* Counts one and names it. */
+void report_leave_out(struct report *report, enum reason reason, struct slice name);
 /* Notes that a person or a public room has another name now. `sign` is '@' or '#'. */
 void report_rename(struct report *report, char sign, struct slice from, struct slice to);
 

@@ -44,6 +44,55 @@ static void add_folder(struct import *import, struct slice folder)
     *found = *found == 0 ? import->rooms_count : UINT64_MAX;
 }
 
+/* Returns ERR_FORMAT if a zip tool seems to have changed the name of a room's folder. Guessing the
+ * code page could put a private room's messages into a public one. */
+static int check_folders(struct import *import)
+{
+    size_t count;
+    const struct export_entry *entries = export_entries(import->source, &count), *odd = NULL;
+    for (size_t i = 0; i < count; i++) {
+        if (entries[i].kind != EXPORT_DAY) continue;
+        struct slice folder = entries[i].key;
+        struct room *room = rooms_find_folder(import, folder);
+        if (room != NULL)
+            room->has_folder = true;
+        else if (odd == NULL && !slice_starts(folder, slice_of("FC:")) && /* comments on a canvas */
+                 (!text_is_ascii(folder) || memchr(folder.at, '?', folder.len) != NULL))
+            odd = &entries[i];
+    }
+    for (size_t i = 0; odd != NULL && !import->options->incomplete && i < import->rooms_count;
+         i++) {
+        struct slice name = slice_from(import->rooms[i]->slack_name);
+        if (import->rooms[i]->has_folder || text_is_ascii(name)) continue;
+        struct buf why;
+        buf_init(&why, 300);
+        buf_add(&why, slice_of("the room #"));
+        text_add_plain(&why, text_beginning(name, 80));
+        buf_add(&why, slice_of(" has no folder, and the folder "));
+        text_add_plain(&why, text_beginning(odd->key, 80));
+        errmsg_set(&import->errmsg,
+                   "%.*s has no room: a zip tool may have changed names. Use Slack's own zip, "
+                   "rename such folders, or skip them with --incomplete",
+                   (int)why.len, why.at);
+        buf_close(&why);
+        return ERR_FORMAT;
+    }
+    return 0;
+}
+
+void room_leave_out(struct import *import, const struct room *room, enum reason reason)
+{
+    struct buf name;
+    buf_init(&name, CHAT_TEXT_MAX);
+    if (room->slack_name[0] != '\0') buf_printf(&name, "#%s ", room->slack_name);
+    buf_printf(&name, "(%s)", room->slack_id);
+    for (size_t i = 0; room->kind == ROOM_DIRECT && i < room->members_count; i++)
+        buf_printf(&name, " @%s", room->members[i]->login);
+    report_skip(&import->report, reason, 1, room->slack_id, 0);
+    report_name(&import->report, reason, buf_slice(&name), slice_of(""));
+    buf_close(&name);
+}
+
 void rooms_close(struct import *import)
 {
     for (size_t i = 0; i < import->rooms_count; i++) {
@@ -121,8 +170,14 @@ static int on_room(void *owner, const struct json *json)
     struct import *import = listing->import;
     struct slice id = json_text(json, "id"), name = json_text(json, "name");
     struct slice topic = json_text(json_get(json, "topic"), "value");
-    if (id.len == 0 || rooms_find(import, id) != NULL) {
-        report_skip(&import->report, SKIP_ROOM_REPEATED, 1, NULL, 0);
+    bool is_direct = listing->is_direct || json_flag(json, "is_im") || json_flag(json, "is_mpim");
+    bool is_private = is_direct || listing->is_private || json_flag(json, "is_private") ||
+                      json_flag(json, "is_group");
+    struct room *earlier = rooms_find(import, id);
+    if (is_private) import->report.is_public_only = false;
+    if (is_private && earlier != NULL && earlier->kind == ROOM_PUBLIC) earlier->kind = ROOM_PRIVATE;
+    if (id.len == 0 || earlier != NULL) {
+        report_leave_out(&import->report, SKIP_ROOM_REPEATED, name.len > 0 ? name : id);
         return 0;
     }
     if (import->rooms_count == LISTED_MAX) {
@@ -134,11 +189,7 @@ static int on_room(void *owner, const struct json *json)
     import->rooms[import->rooms_count++] = room;
     *table_at(&import->rooms_by_id, id) = import->rooms_count;
     texts_copy(room->slack_id, sizeof room->slack_id, id);
-    if (listing->is_private || json_flag(json, "is_private") || json_flag(json, "is_group"))
-        room->kind = ROOM_PRIVATE;
-    if (listing->is_direct || json_flag(json, "is_im") || json_flag(json, "is_mpim"))
-        room->kind = ROOM_DIRECT;
-    if (room->kind != ROOM_PUBLIC) import->report.is_public_only = false;
+    if (is_private) room->kind = is_direct ? ROOM_DIRECT : ROOM_PRIVATE;
     if (topic.len == 0) topic = json_text(json_get(json, "purpose"), "value");
     room->slack_name = copy_of(name, FOLDER_MAX);
     room->topic = copy_of(topic, room->kind == ROOM_DIRECT ? 0 : TOPIC_BYTES_MAX);
@@ -243,16 +294,25 @@ static void name_all(struct import *import)
     table_clear(&suffixes);
 }
 
+/* The private ones come first, so a room that is listed twice stays private. */
+static const struct {
+    struct slice name;
+    bool is_private, is_direct;
+} lists[] = {{SLICE("dms.json"), true, true},
+             {SLICE("mpims.json"), true, true},
+             {SLICE("groups.json"), true, false},
+             {SLICE("channels.json"), false, false}};
+
+bool rooms_is_list(struct slice name)
+{
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        if (slice_equal(name, lists[i].name)) return true;
+    }
+    return false;
+}
+
 int rooms_read_lists(struct import *import)
 {
-    /* The private ones come first, so a room that is listed twice stays private. */
-    static const struct {
-        struct slice name;
-        bool is_private, is_direct;
-    } lists[] = {{SLICE("dms.json"), true, true},
-                 {SLICE("mpims.json"), true, true},
-                 {SLICE("groups.json"), true, false},
-                 {SLICE("channels.json"), false, false}};
     int rv = 0;
     import->rooms = mem_new_array(LISTED_MAX, sizeof(struct room *));
     import->report.is_public_only = true;
@@ -262,6 +322,7 @@ int rooms_read_lists(struct import *import)
         if (list != NULL)
             rv = export_records(import->source, list, on_room, &listing, &import->errmsg);
     }
-    if (rv == 0) name_all(import);
-    return rv;
+    if (rv != 0) return rv;
+    name_all(import);
+    return check_folders(import);
 }

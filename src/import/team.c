@@ -100,7 +100,7 @@ static bool create_direct(struct import *import, struct room *room)
     set_private_key(room);
     room->creator = room->members[0];
     if (chat_find_room(import->chat, slice_from(room->key)) != NULL) {
-        report_skip(&import->report, SKIP_CONVERSATION_MERGED, 1, room->slack_id, 0);
+        room_leave_out(import, room, SKIP_CONVERSATION_MERGED);
         return true;
     }
     if (!send_people(import, room, EVENT_ROOM_CREATED, &people)) return false;
@@ -168,7 +168,7 @@ static void describe(struct import *import, const struct room *room)
 static void create_room(struct import *import, struct room *room)
 {
     if (room->kind == ROOM_DIRECT && !room->has_messages) {
-        report_skip(&import->report, SKIP_CONVERSATION_EMPTY, 1, room->slack_id, 0);
+        room_leave_out(import, room, SKIP_CONVERSATION_EMPTY);
         return;
     }
     if (import->chat->rooms_count >= ROOMS_CREATED_MAX && import->failure == 0) {
@@ -179,7 +179,7 @@ static void create_room(struct import *import, struct room *room)
     if (room->kind == ROOM_DIRECT && create_direct(import, room)) return;
     if (!(room->kind == ROOM_PUBLIC ? create_public(import, room) : create_private(import, room))) {
         room->key[0] = '\0';
-        report_skip(&import->report, SKIP_ROOM_WITHOUT_PEOPLE, 1, room->slack_id, 0);
+        room_leave_out(import, room, SKIP_ROOM_WITHOUT_PEOPLE);
         return;
     }
     import->report.counts.imported[OF_ROOMS]++;

@@ -54,6 +54,49 @@ void uploads_describe(struct buf *out, const struct json *file)
     buf_close(&text);
 }
 
+/* ---- reporting ---- */
+
+static void leave_out(struct import *import, const struct room *room, int64_t at_us,
+                      enum reason reason, struct slice id, struct slice name)
+{
+    struct buf file, where;
+    buf_init(&file, CHAT_TEXT_MAX);
+    buf_init(&where, CHAT_TEXT_MAX);
+    buf_add(&file, name);
+    if (id.len > 0) buf_printf(&file, " (%.*s)", (int)slice_first(id, SLACK_ID_MAX).len, id.at);
+    if (room != NULL && room->slack_name[0] != '\0')
+        buf_printf(&where, "#%s", room->slack_name);
+    else if (room != NULL)
+        buf_add(&where, slice_from(room->slack_id));
+    report_skip(&import->report, reason, 1, room == NULL ? NULL : room->slack_id, at_us);
+    report_name(&import->report, reason, buf_slice(&file), buf_slice(&where));
+    buf_close(&file);
+    buf_close(&where);
+}
+
+void uploads_leave_out(struct import *import, const struct room *room, int64_t at_us,
+                       struct slice described)
+{
+    while (described.len > 0) {
+        (void)spool_take_number(&described);
+        (void)spool_take_number(&described);
+        struct slice id = spool_take_text(&described), name = spool_take_text(&described);
+        /* uploads_report_unused names it, unless another message has it, too. */
+        if (export_find(import->source, EXPORT_FILE, id) != NULL) continue;
+        leave_out(import, room, at_us, SKIP_FILE_WITHOUT_MESSAGE, id, name);
+    }
+}
+
+void uploads_report_unused(struct import *import)
+{
+    size_t count;
+    const struct export_entry *entries = export_entries(import->source, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (entries[i].kind == EXPORT_FILE && table_get(&import->files_seen, entries[i].key) == 0)
+            report_leave_out(&import->report, SKIP_FILE_WITHOUT_MESSAGE, entries[i].path);
+    }
+}
+
 /* ---- copying ---- */
 
 struct copy {
@@ -105,9 +148,16 @@ static int read_fetched(struct copy *copy, const char *path)
     return rv;
 }
 
-/* Takes the entry, or else the path. Returns REASONS, or why the file is skipped. */
-static enum reason store(struct import *import, struct file_info *file,
-                         const struct export_entry *entry, const char *path)
+static int on_checked_bytes(void *owner, struct slice bytes)
+{
+    (void)owner;
+    (void)bytes;
+    return 0;
+}
+
+/* Takes the entry, or else the path. */
+static int copy_file(struct import *import, struct file_info *file,
+                     const struct export_entry *entry, const char *path)
 {
     struct copy copy = {.import = import, .file = file, .append.id = file->id};
     buf_init(&copy.piece, FILE_PIECE);
@@ -115,8 +165,20 @@ static enum reason store(struct import *import, struct file_info *file,
                            : read_fetched(&copy, path);
     if (rv == 0 && (copy.piece.len > 0 || file->size == 0)) rv = write_piece(&copy);
     buf_close(&copy.piece);
+    if (rv != 0) file_store_remove(&import->files.disk, &(struct file_ref){.id = file->id});
+    return rv;
+}
+
+/* Returns REASONS, or why the file is skipped. A dry run reads the entry, too, to find damage. */
+static enum reason store(struct import *import, struct file_info *file,
+                         const struct export_entry *entry, const char *path)
+{
+    int rv = 0;
+    if (import->dir != NULL)
+        rv = copy_file(import, file, entry, path);
+    else if (entry != NULL)
+        rv = export_read(import->source, entry, on_checked_bytes, NULL, &import->errmsg);
     if (rv == 0) return REASONS;
-    file_store_remove(&import->files.disk, &(struct file_ref){.id = file->id});
     if (rv != ERR_FORMAT || !import->options->incomplete) import->failure = rv;
     return SKIP_FILE_DAMAGED;
 }
@@ -128,7 +190,7 @@ static enum reason take(struct import *import, struct slice id, struct file_info
     struct stat fetched;
     uint8_t random[10];
     if (!export_is_file_id(id)) return SKIP_FILE_NOT_IN_EXPORT;
-    const struct export_entry *entry = export_find(import->source, EXPORT_FILE, id);
+    const struct export_entry *entry = export_find_file(import->source, id, file->size);
     if (import->options->files != NULL)
         snprintf(path, sizeof path, "%s/%.*s", import->options->files, (int)id.len, id.at);
     bool is_fetched = path[0] != '\0' && lstat(path, &fetched) == 0 && S_ISREG(fetched.st_mode);
@@ -140,7 +202,7 @@ static enum reason take(struct import *import, struct slice id, struct file_info
     if (++*table_at(&import->copies, id) > COPIES_MAX) return SKIP_FILE_OVER_LIMIT;
     crypto_random(random, sizeof random);
     file_id_make(&file->id, import->at_ms, random);
-    return import->dir == NULL ? REASONS : store(import, file, entry, path);
+    return store(import, file, entry, path);
 }
 
 void uploads_take(struct import *import, const struct spool_item *item, struct slice described,
@@ -151,12 +213,13 @@ void uploads_take(struct import *import, const struct spool_item *item, struct s
         struct file_info file = {.size = spool_take_number(&described)};
         struct slice id = spool_take_text(&described);
         file.name = spool_take_text(&described);
+        if (id.len > 0) *table_at(&import->files_seen, id) = 1;
         enum reason reason = known == REASONS ? take(import, id, &file) : known;
         if (reason == REASONS) {
             file_list_add(list, &file);
             continue;
         }
-        report_skip(&import->report, reason, 1, import->rooms[item->room]->slack_id, item->at_us);
+        leave_out(import, import->rooms[item->room], item->at_us, reason, id, file.name);
         if (text->len > 0 && text->at[text->len - 1] != '\n') buf_add_char(text, '\n');
         if (known == REASONS)
             buf_printf(text, "[file: %.*s]", (int)file.name.len, file.name.at);
@@ -165,11 +228,15 @@ void uploads_take(struct import *import, const struct spool_item *item, struct s
     }
 }
 
-void uploads_settle(struct import *import, struct slice list, const struct command_id *message)
+void uploads_settle(struct import *import, const struct spool_item *item, struct slice list,
+                    const struct command_id *message)
 {
     struct file_info file;
     while (file_list_next(&list, &file)) {
         import->report.counts.imported[OF_FILES] += message != NULL;
+        if (message == NULL)
+            leave_out(import, import->rooms[item->room], item->at_us, SKIP_FILE_WITHOUT_MESSAGE,
+                      slice_of(""), file.name);
         if (import->dir == NULL) continue;
         if (message == NULL || import->failure != 0) {
             file_store_remove(&import->files.disk, &(struct file_ref){.id = file.id});

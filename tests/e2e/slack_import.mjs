@@ -115,7 +115,8 @@ describe('import from Slack', () => {
     assert.deepEqual(report.messages, { found: records, imported: records - 9, skipped: 9 });
     assert.deepEqual(report.skipped, { conversation_empty: 1, conversation_merged: 1, room_without_people: 1, notice: 1, edit_log: 1, deleted: 1,
       duplicate: 1, no_time: 2, future: 1, unlisted_folder: 1, no_room: 1, reaction_custom: 1, reaction_repeated: 1, file_not_in_export: 1,
-      file_wrong_size: 1, file_withheld: 1, canvas: 1 }); // slack-to-discord#28, zulip#26946
+      file_wrong_size: 1, file_withheld: 1, not_read: 1,
+      canvas: 1 }); // slack-to-discord#28, zulip#26946
     assert.deepEqual(report.items.find(item => item.reason === 'notice'), { room: 'C1', ts: ts(25), reason: 'notice' });
     assert.equal(fs.statSync(path.join(node.dataDir, 'slack-report.json')).mode & 0o777, 0o600);
     assert.match(said, /#status is now #status-2[^]*accounts invite --imported/);
@@ -194,8 +195,8 @@ describe('import from Slack', () => {
     assert.ok(JSON.stringify(await must(node, 'POST /api/direct', tokens.kari, { with: ['ola', 'per'] })).includes(sent('group 1').room));
   });
 
-  test('the output has nothing private, and the disk nothing withdrawn and no address of a file', () => {
-    assert.doesNotMatch(said + JSON.stringify(report), /plans|private-name|words|mpdm|slack\.invalid/);
+  test('the output has nothing private that was imported, and the disk nothing withdrawn and no address of a file', () => {
+    assert.doesNotMatch(said + JSON.stringify(report), /secret-plans|private-name|words|mpdm-1|slack\.invalid/);
     assert.doesNotMatch(fs.readFileSync(path.join(node.dataDir, 'history/data.mdb'), 'latin1'), /slack\.invalid|xoxe|(withdrawn|unlisted|abandoned) words/);
   });
 
@@ -288,6 +289,6 @@ describe('import from Slack', () => {
     await ended;
     assert.ok(!fs.existsSync(path.join(dir, 'VERSION')));
     assert.equal(livetea('import', 'slack', writeZip(at('small.zip'), small), '--data-dir', dir).status, 0);
-    assert.deepEqual(fs.readdirSync(dir).sort(), ['LOCK', 'VERSION', 'history', 'reads', 'slack-report.json']);
+    assert.deepEqual(fs.readdirSync(dir).sort(), ['LOCK', 'VERSION', 'history', 'reads', 'slack-owners.tsv', 'slack-report.json']);
   });
 });

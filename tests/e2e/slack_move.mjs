@@ -139,7 +139,7 @@ else if (apart(import.meta.url)) describe('moving from Slack', () => {
 
     await guide.follow('Send the links');
     const links = (await tea.must('cat links.tsv')).trim().split('\n').map(line => line.split('\t'));
-    assert.deepEqual(links.map(([login, name]) => [login, name]), [['kari', 'Kari Nordmann'], ['ola', 'Ola']]);
+    assert.deepEqual(links.map(([login, name, , , id]) => [login, name, id]), [['kari', 'Kari Nordmann', 'UKARI'], ['ola', 'Ola', 'UOLA']]);
     const kari = await claim(tea, links[0][2], 'kari');
     assert.equal(JSON.parse((await ask('/api/me', kari)).text).role, 'admin');
     const { messages } = JSON.parse((await ask('/api/rooms/general/messages', kari)).text);
