@@ -56,8 +56,9 @@ foreach(name checkers search hooks hidden_room rooms_api api_changes commands)
 endforeach()
 
 foreach(name admin api backfill bots cluster_port conformance containers erased files_cli
-        first_start gap history http join_token limits members moderation old_copy openapi positions
-        programs push_cluster receivers relay restart rolling signed slack_import unwell ws_cases)
+        first_start gap history housekeeping http join_token limits members moderation old_copy
+        openapi positions programs push_cluster receivers relay restart rolling signed slack_import
+        unwell ws_cases)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")
@@ -72,7 +73,7 @@ endforeach()
 foreach(name uploads old_pages login oidc installed access by_hand guide accounts alert_storm
         attacks backup compose damage disk_full files_api files_cluster install package proxies push
         setup slack_api slack_claim slack_move smuggling team_api team_switch threads_api upgrade
-        watching)
+        watching reserve)
     livetea_e2e(${name} system)
 endforeach()
 

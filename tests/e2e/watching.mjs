@@ -73,13 +73,16 @@ describe('a monitored cluster', { skip }, () => {
   }, limit);
 
   const instance = node => `127.0.0.1:${node.httpPort}`;
+  let backup; // made once, by the first test that needs it
+  const backUp = async () => assert.equal((await (backup ??= cluster.cli(['backup', path.join(cluster.dir, 'tea.backup')]))).code, 0);
 
   test('a cluster without a backup', limit, async () => {
     await prometheus.fires('LiveTeaBackupOld', { job: 'livetea' });
-    assert.equal((await cluster.cli(['backup', path.join(cluster.dir, 'tea.backup')])).code, 0);
+    await backUp();
   });
 
   test('only problems raise alerts', limit, async () => {
+    await backUp();
     const wrong = [`LiveTeaNotReady ${instance(stranger)}`];
     if (disk) wrong.push(`LiveTeaDiskFilling ${instance(cluster.nodes[2])}`);
     await until('these fire, and no others', async () => {
@@ -104,6 +107,7 @@ describe('a monitored cluster', { skip }, () => {
   });
 
   test('each panel of the dashboard has data', limit, async () => {
+    await backUp();
     const text = read('deploy/grafana-dashboard.json').replaceAll('$job', 'livetea').replaceAll('$instance', '.*')
       .replaceAll('$__rate_interval', '1m');
     const { panels, templating } = JSON.parse(text);
