@@ -299,6 +299,18 @@ const struct account *accounts_find_person(const struct accounts *accounts, stru
     return found;
 }
 
+const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
+                                             const struct account *except)
+{
+    uint64_t look = look_of(name);
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        if (accounts->entries[i].name_look != look) continue;
+        const struct account *account = accounts_at(accounts, i);
+        if (account != except && account_is_person(account)) return account;
+    }
+    return NULL;
+}
+
 static bool has_word(const char *words, struct slice beginning)
 {
     for (; words != NULL; words = strchr(words, ' ')) {

@@ -57,6 +57,9 @@ bool accounts_allow(const struct accounts *accounts, struct slice name,
                     const struct sender_id *sender_id);
 /* Finds the only active person whose display name looks like `name`. */
 const struct account *accounts_find_person(const struct accounts *accounts, struct slice name);
+/* Finds a person other than `except` whose display name looks like `name`, active or not. */
+const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
+                                             const struct account *except);
 /* Does this person's display name look like another account's name or login? */
 bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *id);
 

@@ -6,20 +6,35 @@ enum { LOGIN_SHOWN_MAX = 64 };
 
 /* ---- people ---- */
 
-/* Finds a person by login, or a bot by name. */
+/* Fails the task, with a hint if somebody has this text as their name. */
+static bool fail_as_no_login(struct task *task, struct slice typed, const struct account *except)
+{
+    struct errmsg message;
+    struct slice shown = text_valid(typed) ? text_beginning(typed, LOGIN_SHOWN_MAX) : slice_of("");
+    const struct account *named = accounts_find_namesake(task->ctx->accounts, shown, except);
+    if (named != NULL)
+        errmsg_set(&message, "'%.*s' is the name of @%s. Type the login of the person you mean.",
+                   (int)shown.len, shown.at, named->login);
+    else
+        errmsg_set(&message, "Nobody has the login '%.*s'.%s", (int)shown.len, shown.at,
+                   slice_find(shown, ' ') < shown.len ? " Put commas between logins." : "");
+    return task_fail(task, 404, chat_rejection_code(CHAT_NO_ACCOUNT), "members", message.text);
+}
+
+/* Finds a person by login, or a bot by name. "Sam" is not the login sam if it is another person's
+ * name. A name never chooses anybody, because everybody can take any name. */
 static const struct account *find_member(struct task *task, struct slice typed)
 {
     const struct accounts *accounts = task->ctx->accounts;
-    struct errmsg message;
     struct sender_id bot;
     sender_id_of_bot(&bot, typed);
     const struct account *account = accounts_find(accounts, &bot);
     if ((account == NULL || !account->is_active) && task_take_login(task, typed))
         account = accounts_find_login(accounts, slice_from(task->login));
-    if (account != NULL) return account;
-    typed = text_valid(typed) ? text_beginning(typed, LOGIN_SHOWN_MAX) : slice_of("");
-    errmsg_set(&message, "Nobody has the login '%.*s'.", (int)typed.len, typed.at);
-    task_fail(task, 404, chat_rejection_code(CHAT_NO_ACCOUNT), "members", message.text);
+    if (account != NULL && (slice_is(typed, account->login) || slice_starts(typed, slice_of("@")) ||
+                            accounts_find_namesake(accounts, typed, account) == NULL))
+        return account;
+    fail_as_no_login(task, typed, account);
     return NULL;
 }
 
@@ -38,19 +53,41 @@ static bool take_member(struct task *task, struct id_list *people, struct slice 
     return task_fail(task, 422, "inactive_account", "members", message.text);
 }
 
-/* The logins are in the path, in a JSON array, in the field "members" with blanks or commas between
- * them, or the names of check boxes: "@kari". */
+/* Takes logins with commas between them. A blank separates only before "@", because the words of
+ * one person's name may be the logins of others. So may the parts of "Lee, Sam". */
+static bool take_line(struct task *task, struct id_list *people, struct slice line, size_t *count)
+{
+    struct slice previous = {NULL, 0};
+    while (line.len > 0) {
+        size_t len = 0;
+        while (len < line.len && line.at[len] != ',' &&
+               !slice_starts(slice_skip(line, len), slice_of(" @")))
+            len++;
+        struct slice typed = slice_trim(slice_first(line, len));
+        line = slice_skip(line, len + 1);
+        if (typed.len == 0) continue;
+        if (previous.len > 0) {
+            struct slice pair =
+                slice_make(previous.at, (size_t)(typed.at - previous.at) + typed.len);
+            if (pair.len <= NAME_MAX_BYTES && typed.at[0] != '@' &&
+                accounts_find_namesake(task->ctx->accounts, pair, NULL) != NULL)
+                return fail_as_no_login(task, pair, NULL);
+        }
+        if (!take_member(task, people, typed, count)) return false;
+        previous = typed;
+    }
+    return true;
+}
+
+/* The logins are in the path, in a JSON array, in the field "members", or the names of check boxes:
+ * "@kari". */
 static bool take_people(struct task *task, struct id_list *people)
 {
-    const struct slice lists[] = {buf_slice(&task->list), task_target(task, "members")};
     size_t count = 0;
     people->count = 0;
-    for (size_t i = 0; i < 2; i++) {
-        for (struct slice rest = lists[i]; rest.len > 0;) {
-            for (struct slice word = slice_cut(&rest, ' '); word.len > 0;)
-                if (!take_member(task, people, slice_cut(&word, ','), &count)) return false;
-        }
-    }
+    for (struct slice rest = buf_slice(&task->list); rest.len > 0;)
+        if (!take_line(task, people, slice_cut(&rest, '\n'), &count)) return false;
+    if (!take_line(task, people, task_target(task, "members"), &count)) return false;
     for (size_t i = 0; i < task->params.count; i++) {
         struct slice name = task->params.fields[i].name;
         if (slice_starts(name, slice_of("@")) && !take_member(task, people, name, &count))

@@ -148,7 +148,7 @@ static bool take_list(struct task *task, const struct json *array)
     for (size_t i = 0; i < json_count(array); i++) {
         if (json_slice(json_at(array, i)).len == 0) return false;
         buf_add(&task->list, json_slice(json_at(array, i)));
-        buf_add_char(&task->list, ' ');
+        buf_add_char(&task->list, '\n');
     }
     return true;
 }

@@ -59,7 +59,7 @@ struct task {
     const struct action *action;
     struct params params;
     struct buf target; /* the login, name or number in a path; else a field has it */
-    struct buf list;   /* the members of a JSON array, with blanks between them */
+    struct buf list;   /* the members of a JSON array, each on a line */
     struct outsider outsider;
     void (*on_done)(struct task *task); /* must respond; the task is freed afterwards */
     void *owner;
