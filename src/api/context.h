@@ -49,7 +49,8 @@ struct request_context {
     struct catalog *catalog;   /* the same */
     struct room_access *room;  /* the route's ":room", if the caller may read it; else NULL */
     bool has_waited;           /* for all events that any node had accepted */
-    bool is_outdated;          /* that wait has failed; only for webhooks and Slack's API */
+    bool is_outdated;          /* that wait has failed */
+    uint64_t awaited;          /* number of the event that this wait needs in bot_rooms */
     void *data;                /* the owner's */
     /* Called when a stream can go on (web/stream.h), or `conn` has become NULL. May be NULL. */
     void (*on_stream)(struct request_context *ctx);

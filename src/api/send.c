@@ -2,8 +2,10 @@
 
 #include "api/access.h"
 #include "api/rejection.h"
+#include "api/slack/channel.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/log.h"
 #include "base/mem.h"
 #include "live/file_tokens.h"
 #include "node/worker/submit.h"
@@ -307,6 +309,38 @@ static void take_post(struct request_context *ctx, const struct api_target *targ
         submit_with_files(ctx, &principal, submission, post->files);
 }
 
+/* A bot's text must not land in a public room if the name means a private one. This API takes a
+ * private room only by its key. */
+static void take_bot_post(struct request_context *ctx, const struct http_request *request,
+                          struct api_target target, const struct api_post *post)
+{
+    char bot[6 * BOT_NAME_MAX], room[6 * ROOM_CODE_POINTS_MAX + 3];
+    bool has_message = post->reply_to != 0 || post->thread != 0;
+    struct buf key;
+    buf_init(&key, ROOM_MAX);
+    enum channel_result result = slack_channel_by_name(
+        &key, ctx, target.room, has_message ? CHANNEL_TO_CHANGE : CHANNEL_TO_CREATE);
+    bool is_title = room_is_private(buf_slice(&key));
+    if (result == CHANNEL_UNDECIDED && !ctx->has_waited) {
+        ctx->api->wait_for_events(ctx, request);
+    } else if (result == CHANNEL_UNDECIDED) {
+        rejection_outdated(ctx, ERR_BUSY);
+    } else if (result == CHANNEL_MISSING || (result == CHANNEL_FOUND && !is_title)) {
+        if (result == CHANNEL_FOUND) target.room = buf_slice(&key);
+        take_post(ctx, &target, post);
+    } else {
+        buf_reset(&key);
+        slack_channel_add_name(&key, target.room);
+        log_warn("a bot's message was refused", "bot=%s room=%s cause=no_room",
+                 log_quote(bot, sizeof bot, principal_name(&ctx->caller.principal)),
+                 log_quote(room, sizeof room, buf_slice(&key)));
+        context_error(ctx, 404, chat_rejection_code(CHAT_NO_ROOM),
+                      is_title ? "That is a private room's title. Use the room's key."
+                               : slack_channel_explain(result));
+    }
+    buf_close(&key);
+}
+
 void api_send(struct request_context *ctx, const struct http_request *request,
               const struct api_target *target)
 {
@@ -319,6 +353,9 @@ void api_send(struct request_context *ctx, const struct http_request *request,
         respond_bad_json(ctx, &errmsg);
     } else if (api_post_parse(&post, target->kind, body, &errmsg) != 0) {
         context_error(ctx, 400, "bad_body", errmsg.text);
+    } else if (ctx->caller.principal.kind == PRINCIPAL_BOT && !room_is_private(target->room) &&
+               target->about == 0) {
+        take_bot_post(ctx, request, *target, &post);
     } else {
         take_post(ctx, target, &post);
     }

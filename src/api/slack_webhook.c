@@ -20,7 +20,8 @@
 
 struct webhook { /* until all its messages are in the log */
     struct request_context *ctx;
-    struct post post; /* its room is empty if the name is invalid */
+    struct slice url_room; /* as it was typed; valid only during handle_webhook */
+    struct post post;      /* its room is empty if the name is invalid */
 };
 
 static void end(struct webhook *webhook)
@@ -94,65 +95,69 @@ static void add_detour(struct webhook *webhook, struct slice channel)
     buf_close(&name);
 }
 
-/* Takes the room from `channel`. Returns false if it has ended the webhook. */
-static bool follow(struct webhook *webhook, const struct http_request *request,
-                   struct slice channel)
+static enum channel_result find_room(struct webhook *webhook, const struct http_request *request,
+                                     struct slice channel, struct buf *key)
 {
     struct request_context *ctx = webhook->ctx;
     struct buf *room = &webhook->post.room;
     bool has_own_room = ctx->route == ROUTE_WEBHOOK;
+    enum channel_result result;
+    if (has_own_room && (channel.len == 0 || !follows_channel(request))) {
+        result = slack_channel_check(ctx, channel, buf_slice(room));
+        if (result == CHANNEL_PERSON || result == CHANNEL_UNDECIDED) return result;
+        return slack_channel_by_name(key, ctx, webhook->url_room, CHANNEL_TO_CREATE);
+    }
+    result = slack_channel_find(key, ctx, channel, CHANNEL_TO_WRITE);
+    if (has_own_room && result == CHANNEL_MISSING) {
+        add_detour(webhook, channel);
+        return slack_channel_by_name(key, ctx, webhook->url_room, CHANNEL_TO_CREATE);
+    }
+    buf_reset(room);
+    slack_channel_add_name(room, channel); /* for the log */
+    return result;
+}
+
+/* Sets post.room to the room's key. Returns false if it has ended the webhook. */
+static bool take_room(struct webhook *webhook, const struct http_request *request,
+                      struct slice channel)
+{
+    struct request_context *ctx = webhook->ctx;
     struct buf key;
     buf_init(&key, ROOM_MAX);
-    enum channel_result result = slack_channel_find(&key, ctx, channel);
-    if (result == CHANNEL_FOUND) buf_reset(room);
-    buf_add(room, buf_slice(&key));
-    buf_close(&key);
-    if (result == CHANNEL_FOUND) return true;
-    if (!has_own_room) slack_channel_add_name(room, channel);
-    if (!ctx->has_waited) { /* another node may have made the room a moment ago */
+    enum channel_result result = find_room(webhook, request, channel, &key);
+    if (result == CHANNEL_FOUND) {
+        buf_reset(&webhook->post.room);
+        buf_add(&webhook->post.room, buf_slice(&key));
+    } else if (result == CHANNEL_UNDECIDED && !ctx->has_waited) {
         ctx->api->wait_for_events(ctx, request);
         end(webhook);
-    } else if (ctx->is_outdated) {
+    } else if (result == CHANNEL_UNDECIDED) {
         reject_as_chat(webhook, CHAT_BUSY, 0);
-    } else if (has_own_room && result == CHANNEL_MISSING) {
-        add_detour(webhook, channel);
-        return true;
-    } else {
+    } else if (result == CHANNEL_PERSON) {
+        reject(webhook, 404, "user_not_found", slack_channel_explain(result));
+    } else if (ctx->route != ROUTE_WEBHOOK || (channel.len > 0 && follows_channel(request))) {
         reject(webhook, 404, "channel_not_found", slack_channel_explain(result));
+    } else if (result == CHANNEL_MISSING) {
+        reject_as_chat(webhook, CHAT_ROOM_INVALID, 0);
+    } else {
+        reject(webhook, 404, chat_rejection_code(CHAT_NO_ROOM), slack_channel_explain(result));
     }
-    return false;
+    buf_close(&key);
+    return result == CHANNEL_FOUND;
 }
 
 /* ---- the request ---- */
-
-/* A URL may have the title of one of the bot's private rooms, as it would in Slack. */
-static void prefer_private(struct webhook *webhook)
-{
-    struct buf *room = &webhook->post.room, key;
-    const struct catalog *catalog = webhook->ctx->catalog;
-    if (catalog == NULL || catalog_find(catalog, buf_slice(room)) != NULL) return;
-    buf_init(&key, ROOM_MAX);
-    if (slack_channel_find(&key, webhook->ctx, buf_slice(room)) == CHANNEL_FOUND) {
-        buf_reset(room);
-        buf_add(room, buf_slice(&key));
-    }
-    buf_close(&key);
-}
 
 static void take_payload(struct webhook *webhook, const struct http_request *request,
                          const struct json *payload)
 {
     struct slice channel = json_slice(json_get(payload, "channel"));
     bool has_own_room = webhook->ctx->route == ROUTE_WEBHOOK;
-    bool is_following = !has_own_room || (channel.len > 0 && follows_channel(request));
-    if (has_own_room) prefer_private(webhook);
-    if (slack_channel_is_person(webhook->ctx, channel, buf_slice(&webhook->post.room))) {
-        reject(webhook, 404, "user_not_found", slack_channel_explain(CHANNEL_PERSON));
-    } else if (has_own_room && webhook->post.room.len == 0) {
+    if (has_own_room && webhook->post.room.len == 0) {
         reject_as_chat(webhook, CHAT_ROOM_INVALID, 0);
     } else if (!has_own_room && channel.len == 0) {
         reject(webhook, 400, "no_channel", "This URL has no room, so the body needs a 'channel'.");
-    } else if (!is_following || follow(webhook, request, channel)) {
+    } else if (take_room(webhook, request, channel)) {
         post_add(&webhook->post, payload);
         post_send(&webhook->post, on_sent, webhook);
     }
@@ -179,9 +184,9 @@ static struct webhook *hook_new(struct request_context *ctx, struct slice room)
     struct webhook *webhook = mem_new(sizeof *webhook);
     webhook->ctx = ctx;
     post_init(&webhook->post, ctx);
-    /* A URL with room and token swapped must not put the token into the log. */
-    bool is_swapped = webhook->post.bot.name_len == 0 && bot_token_is(room);
-    if (ctx->route == ROUTE_WEBHOOK && !is_swapped) (void)room_key_add(&webhook->post.room, room);
+    webhook->url_room = room;
+    /* This leaves out a token, which a URL with room and token swapped would put into the log. */
+    if (ctx->route == ROUTE_WEBHOOK) slack_channel_add_name(&webhook->post.room, room);
     return webhook;
 }
 

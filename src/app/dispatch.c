@@ -9,8 +9,10 @@
 #include "api/slack/post.h"
 #include "api/slack/token.h"
 #include "auth/proxy_login.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "chat/bot_rooms.h"
 #include "config/admin.h"
 #include "live/channel.h"
 #include "node/worker/sessions.h"
@@ -18,6 +20,8 @@
 #include "node/worker/web_thread.h"
 #include "site/site.h"
 #include "web/assets.h"
+
+enum { BOT_ROOMS_POLL_MS = 5 };
 
 struct browser { /* one WebSocket */
     enum user_kind kind;
@@ -289,11 +293,38 @@ static void on_events(void *owner, int status)
     mem_free(request);
 }
 
+/* A bot also waits for the read model of its rooms. After a start, that needs the whole history. */
+static void await_bot_rooms(void *owner)
+{
+    struct request_context *ctx = owner;
+    struct web_thread *thread = ctx->thread;
+    bool is_late = (clock_ns() - ctx->started_ns) / 1000000 > HOOK_WAIT_MAX_MS;
+    if (bot_rooms_number(thread->bot_rooms) >= ctx->awaited)
+        on_events(ctx, 0);
+    else if (is_late || thread->is_draining || thread->is_stopping || ctx->conn == NULL)
+        on_events(ctx, ERR_BUSY);
+    else
+        background_later(thread->background, BOT_ROOMS_POLL_MS, await_bot_rooms, ctx);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    struct request_context *ctx = owner;
+    const struct web_thread *thread = ctx->thread;
+    ctx->awaited = web_thread_known(thread);
+    if (ctx->awaited < thread->last_naming) ctx->awaited = thread->last_naming;
+    if (status == 0 && accounts_enabled(thread->accounts) &&
+        ctx->caller.principal.kind == PRINCIPAL_BOT)
+        await_bot_rooms(ctx);
+    else
+        on_events(ctx, status);
+}
+
 /* Somebody has just signed in at another node, or got into a room there. */
 static void wait_for_events(struct request_context *ctx, const struct http_request *request)
 {
     ctx->data = http_request_copy(request);
-    web_thread_barrier(ctx->thread, on_events, ctx);
+    web_thread_barrier(ctx->thread, on_barrier, ctx);
 }
 
 static void on_request(void *owner, struct conn *conn, const struct http_request *request)

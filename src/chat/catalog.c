@@ -254,30 +254,28 @@ const struct room_card *catalog_next(const struct catalog *catalog, size_t *plac
     return NULL;
 }
 
-static void add_comparable(struct buf *out, struct slice name)
-{
-    if (!text_room(out, name)) text_fold(out, name);
-}
-
 const struct room_card *catalog_find_typed(const struct catalog *catalog,
-                                           const struct account *account, struct slice typed)
+                                           const struct account *account, struct slice typed,
+                                           bool *is_ambiguous)
 {
     const struct room_card *found = NULL;
     struct buf wanted, title;
-    buf_init(&wanted, 32 * ROOM_TITLE_MAX);
-    buf_init(&title, 32 * ROOM_TITLE_MAX);
+    buf_init(&wanted, ROOM_FOLDED_MAX);
+    buf_init(&title, ROOM_FOLDED_MAX);
     typed = slice_starts(typed, slice_of("#")) ? slice_skip(typed, 1) : typed;
     if (room_name_add(&wanted, typed)) found = catalog_find(catalog, buf_slice(&wanted));
+    size_t count = found != NULL;
     buf_reset(&wanted);
-    if (typed.len <= ROOM_TITLE_MAX) add_comparable(&wanted, typed);
-    for (size_t i = 0; found == NULL && account != NULL && i < account->memberships_count; i++) {
+    room_name_fold(&wanted, typed);
+    for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
         const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
-        if (card == NULL || card->name.len == 0) continue;
+        if (card == NULL || card->name.len == 0 || !room_is_private(card->key)) continue;
         buf_reset(&title);
-        add_comparable(&title, card->name);
-        if (slice_equal(buf_slice(&title), buf_slice(&wanted))) found = card;
+        room_name_fold(&title, card->name);
+        if (slice_equal(buf_slice(&title), buf_slice(&wanted)) && count++ == 0) found = card;
     }
     buf_close(&title);
     buf_close(&wanted);
+    if (is_ambiguous != NULL) *is_ambiguous = count > 1;
     return found;
 }

@@ -57,9 +57,11 @@ const struct room_card *catalog_find(const struct catalog *catalog, struct slice
 const struct room_card *catalog_find_id(const struct catalog *catalog, const struct room_id *id);
 /* Returns each room once, in no order, and then NULL. `place` is 0 before the first call. */
 const struct room_card *catalog_next(const struct catalog *catalog, size_t *place);
-/* Finds a public room, or else a private one of this account, by a name as somebody typed it. */
+/* Finds a public room, or else a private one of this account, by a name as somebody typed it.
+ * Sets `is_ambiguous`, unless it is NULL, if several have the name. */
 const struct room_card *catalog_find_typed(const struct catalog *catalog,
-                                           const struct account *account, struct slice typed);
+                                           const struct account *account, struct slice typed,
+                                           bool *is_ambiguous);
 
 struct accounts;
 /* Appends "#lobby", a private room's title, or the people of a direct conversation without the

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/bot_rooms.h"
 #include "chat/changes.h"
 #include "chat/permissions.h"
 #include "chat/room_rules.h"
@@ -492,6 +493,7 @@ static void take_up(struct chat *chat, const struct event *event)
         chat->last_erasure = event->number;
     if (event->kind == EVENT_ACCOUNTS_ENABLED) chat_update_catalog(chat);
     if (event->files.len > 0) chat->last_files = event->number;
+    if (bot_rooms_may_change(event)) chat->last_naming = event->number;
     chat->number = event->number;
     chat->at_ms = event->at_ms;
     chat->digest = event->digest;
@@ -689,7 +691,7 @@ void chat_restore(struct chat *chat, uint64_t number, uint64_t index, int64_t at
 {
     if (chat->window.first > chat->window.last) dedup_reset(&chat->window, number + 1);
     assert(chat->window.last == number);
-    chat->number = number;
+    chat->number = chat->last_naming = number;
     chat->index = index;
     chat->at_ms = at_ms;
     chat->digest = *digest;

@@ -114,6 +114,7 @@ struct chat {
     uint32_t format;           /* the cluster's data format; the FSM sets it */
     uint64_t last_erasure;     /* number of the last event that erased a text; 0 after a start */
     uint64_t last_files;       /* the same for the last event with files */
+    uint64_t last_naming;      /* no later event passes bot_rooms_may_change */
     struct accounts *accounts; /* what the events have made of them; use chat_accounts */
     struct shared *bot_list;   /* of data format 2 (bots.h), or NULL */
     struct accounts *listed_accounts; /* the same bots as a table of accounts */

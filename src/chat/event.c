@@ -244,6 +244,12 @@ static struct cursor skip_members(struct slice bytes, int count)
     return cursor;
 }
 
+struct slice event_peek_type(struct slice bytes)
+{
+    struct cursor cursor = skip_members(bytes, 0);
+    return take_string(&cursor, ROOM_MAX, take_key(&cursor, "type"));
+}
+
 struct slice event_peek_room(struct slice bytes)
 {
     struct cursor cursor = skip_members(bytes, 4);

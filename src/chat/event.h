@@ -161,6 +161,7 @@ struct shared *event_encode(const struct event *event);
 int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg);
 /* These find a member of an encoded event quickly, without checking the event. An erased body is
  * empty. */
+struct slice event_peek_type(struct slice bytes);
 struct slice event_peek_room(struct slice bytes);
 struct slice event_peek_sender(struct slice bytes);
 struct sender_id event_peek_sender_id(struct slice bytes);

@@ -50,6 +50,12 @@ void room_key_add_private(struct buf *out, const struct room_id *id)
     buf_add_hex(out, id, sizeof *id);
 }
 
+void room_name_fold(struct buf *out, struct slice name)
+{
+    if (slice_starts(name, slice_of("#"))) name = slice_skip(name, 1);
+    if (name.len <= ROOM_TITLE_MAX && !text_room(out, name)) text_fold(out, name);
+}
+
 /* ---- the state ---- */
 
 static struct slice take_part(struct slice *rest)

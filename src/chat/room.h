@@ -24,6 +24,7 @@
 
 enum {
     ROOM_TITLE_MAX = 4 * ROOM_CODE_POINTS_MAX, /* bytes */
+    ROOM_FOLDED_MAX = 32 * ROOM_TITLE_MAX,     /* bytes after room_name_fold */
     ROOM_NAMES_MAX = 16,                       /* that a public room gets by renaming */
     DIRECT_PEOPLE_MAX = 8,
     PINS_MAX = 50,
@@ -44,6 +45,8 @@ bool room_name_add(struct buf *out, struct slice typed);
 /* The same, but also accepts the key of a private room. */
 bool room_key_add(struct buf *out, struct slice typed);
 void room_key_add_private(struct buf *out, const struct room_id *id);
+/* Appends a name or title in a form for comparing: "#Legal Cases" becomes "legal-cases". */
+void room_name_fold(struct buf *out, struct slice name);
 
 struct room_state { /* the slices point into the value, and may be empty */
     struct slice description;

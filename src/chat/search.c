@@ -247,7 +247,7 @@ void search_set_reader(struct search *search, const struct sender_id *reader,
                        const struct accounts *accounts, const struct catalog *catalog)
 {
     const struct room_card *card =
-        catalog_find_typed(catalog, accounts_find(accounts, reader), search->room);
+        catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
     if (card != NULL) search->room = card->key;
     search->accounts = accounts;
     search->me = *reader;

@@ -129,18 +129,20 @@ static void home_unmount(struct live *live, void *page)
 }
 
 /* With accounts, a name that no room has leads to the list of people, or to that of rooms, where it
- * can be created. */
+ * can be created. So does a name that several rooms have. */
 static void find_room(struct live *live, const struct account *account, struct slice typed)
 {
-    const struct room_card *card = catalog_find_typed(live_catalog(live->host), account, typed);
+    bool is_ambiguous;
+    const struct room_card *card =
+        catalog_find_typed(live_catalog(live->host), account, typed, &is_ambiguous);
     struct buf path;
-    if (card != NULL) {
+    if (card != NULL && !is_ambiguous) {
         live_navigate(live, card->path);
         return;
     }
     buf_init(&path, HTTP_LINE_MAX);
-    bool is_person =
-        accounts_complete(live_accounts(live->host), typed, &(struct room_id){{0}}) != NULL;
+    bool is_person = !is_ambiguous && accounts_complete(live_accounts(live->host), typed,
+                                                        &(struct room_id){{0}}) != NULL;
     buf_add(&path, is_person ? slice_of("/-/people?q=") : slice_of("/-/rooms?q="));
     text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
     live_redirect(live, buf_slice(&path));

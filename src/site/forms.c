@@ -55,14 +55,19 @@ static void post_rooms(struct site *site, struct request_context *ctx, const str
 {
     struct slice typed = params_get(params, "room");
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
-    const struct room_card *card = catalog_find_typed(ctx->catalog, account, typed);
+    bool is_ambiguous;
+    const struct room_card *card = catalog_find_typed(ctx->catalog, account, typed, &is_ambiguous);
     struct room_access *room =
         web_thread_room(ctx->thread, &ctx->caller.principal, card == NULL ? typed : card->key);
     buf_reset(&site->text);
-    if (room != NULL)
+    if (is_ambiguous) {
+        buf_add(&site->text, slice_of("/-/rooms?q="));
+        text_escape_url(&site->text, typed);
+    } else if (room != NULL) {
         add_room_path(&site->text, room_access_name(room));
-    else
+    } else {
         buf_add(&site->text, slice_of("/?e=invalid_room"));
+    }
     room_access_unref(room);
     site_redirect(ctx, buf_slice(&site->text));
 }

@@ -1,6 +1,7 @@
 /* A room's members and settings: /-/rooms/ROOM. */
 #include "api/accounts/lists.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "pages/belonging.h"
 #include "site/form_page.h"
 
@@ -14,10 +15,11 @@ struct room_settings_person {
 
 struct room_settings_page {
     struct form_view f;
-    struct slice title, path, login, typed_name, typed_members, kept;
+    struct slice title, path, login, typed_name, typed_members, kept, webhook;
     const char *sign, *about, *leaving, *keep_help;
     bool is_member, is_starred, is_muted, is_direct, is_archived;
     bool may_join, may_add, may_manage, may_be_default, may_end_default, may_delete, has_more;
+    bool is_private, has_bots;
     struct room_settings_person *members, *others;
     struct form_choice *keeps;
     struct notify_option options[NOTIFY_OPTIONS_MAX];
@@ -101,6 +103,25 @@ static void fill_retention(struct form_page *page, struct room_settings_page *vi
     view->kept = form_page_keep(page, text);
 }
 
+/* A key never leads to another room, as a name can. */
+static void fill_webhook(struct form_page *page, struct room_settings_page *view,
+                         const struct room_card *card)
+{
+    const struct accounts *accounts = page->ctx->accounts;
+    struct buf *text = &page->ctx->api->site->text;
+    view->is_private = room_is_private(card->key);
+    for (size_t i = 0; view->is_private && i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        view->has_bots |=
+            account->role == ROLE_BOT && account_membership(account, &card->id) != NULL;
+    }
+    buf_reset(text);
+    buf_printf(text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
+    text_escape_url(text, card->key);
+    buf_add(text, slice_of("/TOKEN"));
+    view->webhook = form_page_keep(page, text);
+}
+
 static void fill(struct form_page *page, struct room_settings_page *view,
                  const struct room_card *card)
 {
@@ -132,6 +153,7 @@ static void fill(struct form_page *page, struct room_settings_page *view,
     fill_kind(page, view, card);
     fill_people(page, view, card);
     fill_retention(page, view, card);
+    fill_webhook(page, view, card);
     if (view->leaving != NULL && view->members_total == 1)
         view->leaving = "You are the last member. Nobody can ever open this room again.";
 }

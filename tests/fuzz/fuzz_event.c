@@ -197,7 +197,7 @@ static void apply_all(struct slice lines)
         struct event event, copy;
         if (!read_line(&command, &leader, slice_cut(&lines, '\n'))) continue;
         (void)catalog_find_typed(leader.catalog, accounts_find(leader.accounts, &command.sender_id),
-                                 command.text);
+                                 command.text, NULL);
         if (chat_judge(&leader, &command) != CHAT_ACCEPTED) continue;
         FUZZ_HOLDS(chat_apply(&leader, &command, leader.number + 1, &event) == CHAT_APPLIED);
         struct shared *bytes = event_encode(&event);

@@ -140,13 +140,14 @@ static void fail_as_missing(struct slack_call *call, const char *error, const ch
     }
 }
 
-bool call_find_room(struct slack_call *call, const char *name)
+bool call_find_room(struct slack_call *call, const char *name, bool has_message)
 {
     enum channel_result result =
-        slack_channel_find(&call->post.room, call->ctx, call_text(call, name));
+        slack_channel_find(&call->post.room, call->ctx, call_text(call, name),
+                           has_message ? CHANNEL_TO_CHANGE : CHANNEL_TO_WRITE);
     if (result == CHANNEL_FOUND) return true;
     slack_channel_add_name(&call->post.room, call_text(call, name));
-    if (result == CHANNEL_MISSING)
+    if (result == CHANNEL_UNDECIDED)
         fail_as_missing(call, "channel_not_found", slack_channel_explain(result));
     else
         call_fail(call, 200, "channel_not_found", slack_channel_explain(result));
@@ -196,9 +197,11 @@ bool call_find_message(struct slack_call *call, const char *name, uint64_t *numb
     return false;
 }
 
-bool call_find_thread(struct slack_call *call)
+bool call_find_place(struct slack_call *call, const char *name)
 {
-    if (call_text(call, "thread_ts").len == 0) return true;
+    bool has_thread = call_text(call, "thread_ts").len > 0;
+    if (!call_find_room(call, name, has_thread)) return false;
+    if (!has_thread) return true;
     call->post.is_broadcast = json_to_bool(json_get(call->arguments, "reply_broadcast"), false);
     return call_find_message(call, "thread_ts", &call->post.parent);
 }

@@ -41,12 +41,13 @@ void call_fail_as_chat(struct slack_call *call, const struct command_response *r
 /* These return false if they have ended the call. The method may then be called again with a
  * new call, once this node has all events. So use them before the method changes anything. */
 
-/* Sets post.room to the room that the argument names. */
-bool call_find_room(struct slack_call *call, const char *name);
+/* Sets post.room to the room that the argument names. With `has_message`, call_find_message must
+ * follow. */
+bool call_find_room(struct slack_call *call, const char *name, bool has_message);
 /* Sets `number` to the message of that room whose `ts` the argument has. */
 bool call_find_message(struct slack_call *call, const char *name, uint64_t *number);
-/* Sets post.parent and post.is_broadcast, if the call has `thread_ts`. */
-bool call_find_thread(struct slack_call *call);
+/* For a new message: sets post.room, and with `thread_ts` post.parent and post.is_broadcast. */
+bool call_find_place(struct slack_call *call, const char *name);
 
 /* Reads the time of a message in the call's room from the store. Returns false if it is missing. */
 bool call_read_time(const struct slack_call *call, uint64_t number, int64_t *at_ms);

@@ -1,9 +1,10 @@
 #include "api/slack/channel.h"
 
 #include "base/text.h"
+#include "chat/bot_rooms.h"
 #include "node/worker/web_thread.h"
 
-enum { ID_MIN = 9, ID_MAX = 13, FOLDED_MAX = 32 * ROOM_TITLE_MAX }; /* bytes */
+enum { ID_MIN = 9, ID_MAX = 13 }; /* bytes */
 
 /* An id needs a digit, so that a room's name in capitals, such as DEPLOYMENTS, is not one. */
 static bool is_like_a_person(struct slice channel)
@@ -38,71 +39,94 @@ static bool has_begun(struct web_thread *thread, const struct room_access *room)
     return has_message;
 }
 
-static enum channel_result find_by_key(struct buf *key, struct request_context *ctx,
-                                       struct slice name)
+static enum channel_result take_room(struct buf *key, struct request_context *ctx,
+                                     struct slice name, enum channel_use use)
 {
     struct room_access *room = web_thread_room(ctx->thread, &ctx->caller.principal, name);
-    bool exists = room != NULL && (room_is_private(name) || has_begun(ctx->thread, room));
-    if (exists) buf_add(key, room_access_name(room));
+    bool has_accounts = accounts_enabled(ctx->accounts);
+    if (room == NULL)
+        return room_is_private(name) && has_accounts ? CHANNEL_CLOSED : CHANNEL_MISSING;
+    bool is_found = use == CHANNEL_TO_CREATE ||
+                    (has_accounts ? catalog_find(ctx->catalog, room_access_name(room)) != NULL
+                                  : has_begun(ctx->thread, room));
+    if (is_found) buf_add(key, room_access_name(room));
     room_access_unref(room);
-    return exists ? CHANNEL_FOUND : CHANNEL_MISSING;
+    return is_found ? CHANNEL_FOUND : CHANNEL_MISSING;
 }
 
-/* Has another of the bot's private rooms this title? A guess could make its messages public. */
-static bool has_twin(const struct catalog *catalog, const struct account *bot,
-                     const struct room_card *found, struct slice name)
+static enum channel_result take_private(struct buf *key, struct request_context *ctx,
+                                        const struct room_id *id)
 {
-    bool is_same = false;
-    struct buf wanted, title;
-    buf_init(&wanted, FOLDED_MAX);
-    buf_init(&title, FOLDED_MAX);
-    text_fold(&wanted, name);
-    for (size_t i = 0; bot != NULL && i < bot->memberships_count && !is_same; i++) {
-        const struct room_card *card = catalog_find_id(catalog, &bot->memberships[i].room);
-        if (card == NULL || card == found || !room_is_private(card->key)) continue;
-        buf_reset(&title);
-        text_fold(&title, card->name);
-        is_same = slice_equal(buf_slice(&title), buf_slice(&wanted));
+    struct buf name;
+    buf_init(&name, ROOM_MAX);
+    room_key_add_private(&name, id);
+    enum channel_result result = take_room(key, ctx, buf_slice(&name), CHANNEL_TO_WRITE);
+    buf_close(&name);
+    return result;
+}
+
+static bool take_prefix(struct slice *name, struct slice prefix)
+{
+    bool has_prefix = slice_starts(*name, prefix);
+    if (has_prefix) *name = slice_skip(*name, prefix.len);
+    return has_prefix;
+}
+
+/* Another node may have made a room a moment ago, or added the bot to one. So only a name that the
+ * bot has written to is decided without waiting for all events. */
+enum channel_result slack_channel_by_name(struct buf *key, struct request_context *ctx,
+                                          struct slice name, enum channel_use use)
+{
+    struct bot_query query = {.bot = ctx->caller.principal.id, .name = name};
+    query.is_public = take_prefix(&query.name, slice_of(CHANNEL_PUBLIC));
+    bool has_all = ctx->has_waited && !ctx->is_outdated;
+    bool has_accounts = accounts_enabled(ctx->accounts);
+    if (query.name.len == 0 || query.name.len > ROOM_TITLE_MAX) return CHANNEL_MISSING;
+    if (!has_accounts || (room_is_private(query.name) && room_key_lawful(query.name))) {
+        enum channel_result result = take_room(key, ctx, query.name, use);
+        bool is_sure = result == CHANNEL_FOUND || has_all;
+        return is_sure || (!has_accounts && use == CHANNEL_TO_CREATE) ? result : CHANNEL_UNDECIDED;
     }
-    buf_close(&title);
-    buf_close(&wanted);
-    return is_same;
-}
-
-static enum channel_result find(struct buf *key, struct request_context *ctx, struct slice channel)
-{
-    struct slice name = slice_trim(channel);
-    if (slice_starts(name, slice_of("#"))) name = slice_skip(name, 1);
-    if (name.len == 0 || name.len > ROOM_TITLE_MAX) return CHANNEL_MISSING;
-    if (room_is_private(name) || !accounts_enabled(ctx->accounts))
-        return find_by_key(key, ctx, name);
-    const struct account *bot = accounts_find(ctx->accounts, &ctx->caller.principal.id);
-    const struct room_card *card = catalog_find_typed(ctx->catalog, bot, name);
-    if (card == NULL) return CHANNEL_MISSING;
-    if (has_twin(ctx->catalog, bot, card, name)) return CHANNEL_AMBIGUOUS;
-    buf_add(key, card->key);
-    return CHANNEL_FOUND;
+    enum bot_choice choice = bot_rooms_choose(ctx->thread->bot_rooms, &query);
+    has_all &= query.number >= ctx->awaited;
+    bool is_chosen = choice == BOT_CHOICE_PUBLIC || choice == BOT_CHOICE_PRIVATE;
+    if (!has_all && !(is_chosen && query.has_written && query.number >= ctx->thread->last_naming))
+        return CHANNEL_UNDECIDED;
+    if (choice == BOT_CHOICE_PRIVATE) {
+        enum channel_result result = take_private(key, ctx, &query.room);
+        return result == CHANNEL_FOUND || has_all ? result : CHANNEL_UNDECIDED;
+    }
+    if (choice == BOT_CHOICE_PUBLIC) return take_room(key, ctx, query.name, use);
+    if (use == CHANNEL_TO_CHANGE && take_room(key, ctx, query.name, use) == CHANNEL_FOUND)
+        return CHANNEL_FOUND;
+    return choice == BOT_CHOICE_AMBIGUOUS ? CHANNEL_AMBIGUOUS : CHANNEL_CLOSED;
 }
 
 enum channel_result slack_channel_find(struct buf *key, struct request_context *ctx,
-                                       struct slice channel)
+                                       struct slice channel, enum channel_use use)
 {
     bool is_person = is_like_a_person(channel);
-    if (is_person && !text_is_alnum(slice_trim(channel).at[0])) return CHANNEL_PERSON;
-    enum channel_result result = find(key, ctx, channel); /* DEPLOYS2024 looks like an id */
-    return result == CHANNEL_MISSING && is_person ? CHANNEL_PERSON : result;
+    channel = slice_trim(channel);
+    if (is_person && !text_is_alnum(channel.at[0])) return CHANNEL_PERSON;
+    (void)take_prefix(&channel, slice_of("#"));
+    enum channel_result result = slack_channel_by_name(key, ctx, channel, use);
+    /* DEPLOYS2024 looks like an id. */
+    bool is_no_room = result == CHANNEL_MISSING || result == CHANNEL_CLOSED;
+    return is_person && is_no_room ? CHANNEL_PERSON : result;
 }
 
-bool slack_channel_is_person(struct request_context *ctx, struct slice channel, struct slice room)
+enum channel_result slack_channel_check(struct request_context *ctx, struct slice channel,
+                                        struct slice room)
 {
     struct buf key;
-    if (!is_like_a_person(channel)) return false;
+    if (!is_like_a_person(channel)) return CHANNEL_FOUND;
     buf_init(&key, ROOM_MAX);
     bool is_room = room_key_add(&key, slice_trim(channel)) && slice_equal(buf_slice(&key), room);
     buf_reset(&key);
-    bool is_person = !is_room && slack_channel_find(&key, ctx, channel) == CHANNEL_PERSON;
+    enum channel_result result =
+        is_room ? CHANNEL_FOUND : slack_channel_find(&key, ctx, channel, CHANNEL_TO_WRITE);
     buf_close(&key);
-    return is_person;
+    return result;
 }
 
 const char *slack_channel_explain(enum channel_result result)
@@ -110,12 +134,18 @@ const char *slack_channel_explain(enum channel_result result)
     if (result == CHANNEL_PERSON)
         return "'channel' names a person, but a bot can only write in rooms.";
     if (result == CHANNEL_AMBIGUOUS)
-        return "Two of the bot's rooms have the name in 'channel'. Rename the private one.";
+        return "Two of the bot's rooms have this name. Use the address in the room's settings, or "
+               "rename the private room.";
+    if (result == CHANNEL_CLOSED)
+        return "This may mean a private room that was renamed or deleted, or that the bot is not "
+               "in. Use the address in the room's settings, or " CHANNEL_PUBLIC
+               "NAME for a public room.";
     return "'channel' names no room, or a private one that the bot is not in.";
 }
 
 void slack_channel_add_name(struct buf *out, struct slice channel)
 {
-    if (slice_starts(channel, slice_of("#"))) channel = slice_skip(channel, 1);
+    (void)take_prefix(&channel, slice_of("#"));
+    (void)take_prefix(&channel, slice_of(CHANNEL_PUBLIC));
     if (channel.len <= ROOM_TITLE_MAX && !bot_token_is(channel)) (void)room_key_add(out, channel);
 }

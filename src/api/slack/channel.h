@@ -1,21 +1,36 @@
-/* Finds the room that the member `channel` of a Slack message names. */
+/* Finds the room that a bot names: in the member `channel` of a Slack message, or in a URL.
+ * chat/bot_rooms.h has the rules. */
 #pragma once
 #include "api/context.h"
 
+/* Before a name, this says that the bot means a public room. */
+#define CHANNEL_PUBLIC "public:"
+
 enum channel_result {
     CHANNEL_FOUND,
-    CHANNEL_MISSING, /* also a private room that the bot is not in */
+    CHANNEL_MISSING, /* also the title of a private room that the bot was never in */
+    CHANNEL_CLOSED,  /* it is or may have been a private room's, which the bot cannot write to */
     CHANNEL_AMBIGUOUS,
-    CHANNEL_PERSON
+    CHANNEL_PERSON,
+    CHANNEL_UNDECIDED /* this node needs more events: see wait_for_events */
 };
 
-/* Is it "@name", or Slack's id of a user or a direct conversation? The name of a room that
- * exists, or of `room`, is neither. */
-bool slack_channel_is_person(struct request_context *ctx, struct slice channel, struct slice room);
-/* Appends the key of the caller's room with this name, title or key. Only rooms that exist are
- * found, because nobody would read the room that a typo creates. */
+enum channel_use {
+    CHANNEL_TO_WRITE,  /* the room must exist, because nobody would read the room of a typo */
+    CHANNEL_TO_CREATE, /* a public room need not exist */
+    CHANNEL_TO_CHANGE  /* the request also names a message there, which leaves no doubt */
+};
+
+/* Appends the key of the caller's room with this name, title or key, if it is found. */
+enum channel_result slack_channel_by_name(struct buf *key, struct request_context *ctx,
+                                          struct slice name, enum channel_use use);
+/* The same for `channel`, which may begin with "#", or name a person. */
 enum channel_result slack_channel_find(struct buf *key, struct request_context *ctx,
-                                       struct slice channel);
+                                       struct slice channel, enum channel_use use);
+/* For a `channel` that is not followed. Returns CHANNEL_PERSON if it is "@name", or Slack's id of
+ * a user or a direct conversation. The name of a room that exists, or of `room`, is neither. */
+enum channel_result slack_channel_check(struct request_context *ctx, struct slice channel,
+                                        struct slice room);
 /* An error message for a result other than CHANNEL_FOUND. */
 const char *slack_channel_explain(enum channel_result result);
 /* Appends the name of a channel that was not found, if it can be a room's and is not a token. */

@@ -177,7 +177,7 @@ void slack_complete_upload(struct slack_call *call)
                   "'files' must have 1 to 10 objects with an 'id'.");
     } else if (call_text(call, channel).len == 0) {
         call_fail(call, 200, "channel_not_found", "A file needs a room: give 'channel_id'.");
-    } else if (call_find_room(call, channel) && call_find_thread(call)) {
+    } else if (call_find_place(call, channel)) {
         add_comment(call);
         read_next_file(call);
     }

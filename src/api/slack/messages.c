@@ -69,7 +69,7 @@ static void on_posted(void *owner, const struct command_response *response)
 
 void slack_post_message(struct slack_call *call)
 {
-    if (call_find_room(call, "channel") && call_find_thread(call) && take_text(call))
+    if (call_find_place(call, "channel") && take_text(call))
         post_send(&call->post, on_posted, call);
 }
 
@@ -97,7 +97,7 @@ static void change(struct slack_call *call, enum event_kind kind)
 
 static bool find(struct slack_call *call, const char *name)
 {
-    return call_find_room(call, "channel") && call_find_message(call, name, &call->number);
+    return call_find_room(call, "channel", true) && call_find_message(call, name, &call->number);
 }
 
 void slack_update(struct slack_call *call)

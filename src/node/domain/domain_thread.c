@@ -221,6 +221,7 @@ static void send_tables(struct domain_thread *domain, bool is_after_events)
                                      .accounts = accounts_ref(accounts),
                                      .catalog = catalog_ref(catalog),
                                      .has_new_rooms = is_after_events && catalog != domain->catalog,
+                                     .last_naming = domain->chat.last_naming,
                                      .number = domain->chat.number};
         mailbox_send(domain->web[i], &msg->msg);
     }
@@ -909,6 +910,8 @@ void domain_thread_web(struct domain_thread *domain, struct web_thread *const *t
         /* No request may find a cluster with accounts open, not even the first one. */
         threads[i]->accounts = accounts_ref(chat_accounts(&domain->chat));
         threads[i]->catalog = catalog_ref(domain->chat.catalog);
+        threads[i]->bot_rooms = mention_scan_bot_rooms(domain->mentions);
+        threads[i]->last_naming = domain->chat.last_naming;
     }
     domain->web_count = (int)threads_count;
 }

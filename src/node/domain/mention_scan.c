@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/bot_rooms.h"
 #include "chat/changes.h"
 #include "pages/markup/markup.h"
 #include "store/read_all.h"
@@ -31,6 +32,7 @@ struct mention_scan {
     uv_loop_t *loop;
     struct event_store *store;
     struct mentions *mentions;
+    struct bot_rooms *bot_rooms;
     void (*on_found)(void *owner, struct mentions_msg *msg);
     void *owner;
     const struct chat *chat;
@@ -190,12 +192,13 @@ static void meet(struct name_set *people, struct slice name)
     if (text_valid(name)) name_set_add(people, name);
 }
 
-/* An empty body may be that of room_deleted. */
-static bool may_matter(struct slice bytes)
+/* Is it a message in a public room that mentions nobody? Most events are. */
+static bool is_plain(struct slice bytes, struct slice room)
 {
     struct slice body = event_peek_body(bytes);
-    return event_peek_has_subject(bytes) || body.len == 0 || slice_find(body, '@') < body.len ||
-           room_is_private(event_peek_room(bytes));
+    return slice_equal(event_peek_type(bytes), event_kinds[EVENT_MESSAGE_SENT].type) &&
+           !event_peek_has_subject(bytes) && slice_find(body, '@') == body.len &&
+           !room_is_private(room);
 }
 
 static void take_event(struct mention_scan *scan, const struct event *event, struct slice bytes)
@@ -218,10 +221,16 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
 {
     struct mention_scan *scan = owner;
     struct step *step = &scan->step;
-    struct event event;
+    struct event event = {
+        .kind = EVENT_MESSAGE_SENT, .number = number, .room = event_peek_room(bytes)};
     if (!scan->names.has_logins) meet(&scan->names.people, event_peek_sender(bytes));
-    if (may_matter(bytes) && event_decode(&event, bytes, NULL) == 0 && !event.is_erased)
-        take_event(scan, &event, bytes);
+    if (is_plain(bytes, event.room)) {
+        event.sender_id = event_peek_sender_id(bytes);
+        bot_rooms_apply(scan->bot_rooms, &event);
+    } else if (event_decode(&event, bytes, NULL) == 0) {
+        bot_rooms_apply(scan->bot_rooms, &event);
+        if (!event.is_erased) take_event(scan, &event, bytes);
+    }
     scan->next = number + 1;
     step->bytes += bytes.len;
     return number < step->last && step->bytes < STEP_BYTES && step->found->count < NEWS_MAX;
@@ -315,6 +324,7 @@ struct mention_scan *mention_scan_new(uv_loop_t *loop, struct event_store *store
     scan->loop = loop;
     scan->store = store;
     scan->mentions = mentions_new();
+    scan->bot_rooms = bot_rooms_new();
     scan->on_found = on_found;
     scan->owner = owner;
     scan->known = known;
@@ -326,6 +336,7 @@ void mention_scan_free(struct mention_scan *scan)
 {
     assert(!scan->is_running);
     mentions_free(scan->mentions);
+    bot_rooms_free(scan->bot_rooms);
     shared_unref(scan->overview);
     mem_free(scan);
 }
@@ -333,4 +344,9 @@ void mention_scan_free(struct mention_scan *scan)
 struct mentions *mention_scan_index(const struct mention_scan *scan)
 {
     return scan->mentions;
+}
+
+struct bot_rooms *mention_scan_bot_rooms(const struct mention_scan *scan)
+{
+    return scan->bot_rooms;
 }

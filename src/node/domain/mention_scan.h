@@ -1,4 +1,5 @@
-/* Fills the index of mentions (chat/mentions.h) from the event store.
+/* Fills the index of mentions (chat/mentions.h) from the event store, and in the same pass the
+ * rooms that bots mean (chat/bot_rooms.h).
  *
  * It reads the whole history once after the start, and then follows the store. So a node that was
  * away finds the same mentions as the others, and nothing about them is written to a disk. It reads
@@ -15,6 +16,7 @@
 
 #include "node/thread_messages.h"
 
+struct bot_rooms;
 struct mention_scan;
 
 /* on_found owns the thread message, which is not sent yet. Mentions up to the event `known` make
@@ -25,6 +27,7 @@ struct mention_scan *mention_scan_new(uv_loop_t *loop, struct event_store *store
 /* Call it after the loop has ended. */
 void mention_scan_free(struct mention_scan *scan);
 struct mentions *mention_scan_index(const struct mention_scan *scan);
+struct bot_rooms *mention_scan_bot_rooms(const struct mention_scan *scan);
 
 /* Reads on up to the event `stored`. The tables must be at least as new as that event. */
 void mention_scan_follow(struct mention_scan *scan, uint64_t stored, const struct chat *chat);

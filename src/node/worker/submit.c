@@ -350,16 +350,6 @@ static enum chat_rejection admit(const struct principal *principal, const struct
     return rejection == CHAT_ACCEPTED ? check(*command) : rejection;
 }
 
-/* A bot's first message creates a public room. It must not if it was meant for a private one. */
-static bool names_a_private_room(const struct web_thread *thread, const struct principal *principal,
-                                 struct slice room)
-{
-    if (principal->kind != PRINCIPAL_BOT || catalog_find(thread->catalog, room) != NULL)
-        return false;
-    const struct account *bot = accounts_find(thread->accounts, &principal->id);
-    return catalog_find_typed(thread->catalog, bot, room) != NULL;
-}
-
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
             const struct submission *submission)
 {
@@ -370,8 +360,6 @@ void submit(struct web_thread *thread, const struct principal *principal, const 
     enum chat_rejection rejection =
         lacks_room ? room_access_refusal(thread->accounts, submission->command.room)
                    : admit(principal, &command);
-    if (rejection == CHAT_ACCEPTED && names_a_private_room(thread, principal, command.room))
-        rejection = CHAT_NO_ROOM;
     struct command_msg *msg = command_msg_new(thread, &command);
     room_access_unref(room);
     msg->principal = *principal;

@@ -98,6 +98,7 @@ static void take_accounts(struct web_thread *thread, const struct accounts_msg *
     thread->catalog = msg->catalog;
     thread->accounts = msg->accounts;
     thread->accounts_number = msg->number;
+    thread->last_naming = msg->last_naming;
     bool has_all = before == msg->accounts ||
                    (accounts_enabled(before) && accounts_changed(&ids, before, msg->accounts));
     const struct id_list *changed = has_all ? &ids : NULL;

@@ -28,6 +28,7 @@
 #include "node/worker/newest_stored.h"
 #include "web/conn.h"
 
+struct bot_rooms;
 struct conn_server;
 struct listener;
 struct rooms;
@@ -58,7 +59,9 @@ struct web_thread {
     struct accounts *accounts; /* the newest table; take a reference to keep it */
     struct catalog *catalog;   /* the same */
     struct mentions *mentions;
+    struct bot_rooms *bot_rooms;
     struct search_filter *search_filter;
+    uint64_t last_naming;     /* bot_rooms is outdated until it has this event */
     uint64_t accounts_number; /* they are valid for this event, which may be above `applied` */
     struct channel *channels; /* sessions.h */
     bool is_renewing;         /* a session's renewal waits for its response */

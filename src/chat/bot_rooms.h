@@ -1,0 +1,47 @@
+/* Decides which room a bot means by a name. It is a read model of the whole history.
+ *
+ * A name can be a public room's, or the title of a private room that the bot is or was in. The room
+ * that had the name first keeps it, once the bot has written there. So nothing that happens later
+ * can lead the bot's messages to other readers.
+ *
+ * A private room's title is erased when it is replaced, or when the room is deleted. Any name may
+ * have been that title, except those that already led the bot elsewhere. All others are in doubt.
+ *
+ * The result depends only on what every node's history still has. One thread applies the events,
+ * and any thread can ask.
+ */
+#pragma once
+#include "base/buf.h"
+#include "chat/event.h"
+
+enum bot_choice {
+    BOT_CHOICE_PUBLIC, /* the public room with this name, which need not exist */
+    BOT_CHOICE_PRIVATE,
+    BOT_CHOICE_AMBIGUOUS, /* two rooms have the name, and neither keeps it */
+    BOT_CHOICE_DOUBTFUL   /* the name may have been a title that is erased */
+};
+
+struct bot_query {
+    struct sender_id bot;
+    struct slice name;
+    bool is_public; /* the bot says that it means a public room */
+    /* ---- the result ---- */
+    struct room_id room; /* for BOT_CHOICE_PRIVATE */
+    bool has_written;    /* the bot has written to the chosen room since that has this name */
+    uint64_t number;     /* of the last event that was applied */
+};
+
+struct bot_rooms;
+
+struct bot_rooms *bot_rooms_new(void);
+void bot_rooms_free(struct bot_rooms *rooms);
+
+/* Takes each event once, in order. A message needs only its kind, number, room, sender_id, about
+ * and thread. */
+void bot_rooms_apply(struct bot_rooms *rooms, const struct event *event);
+/* The number of the last event that was applied. */
+uint64_t bot_rooms_number(struct bot_rooms *rooms);
+/* Can the event change the choice for a name that a bot has written to? */
+bool bot_rooms_may_change(const struct event *event);
+
+enum bot_choice bot_rooms_choose(struct bot_rooms *rooms, struct bot_query *query);
