@@ -2088,6 +2088,15 @@ components:
             http: {type: string, description: Its URL for browsers}
             address: *private
             data_dir: *private
+            reserves:
+              type: array
+              description: The room that backups and exports must leave on each of its disks
+              items:
+                type: object
+                required: [disk, bytes]
+                properties:
+                  disk: {type: integer, description: The id of the file system}
+                  bytes: {type: integer}
         raft:
           type: object
           required: [state, term, voted_for, last_index, commit_index, applied_index, snapshot_index, log_first_index,
@@ -2157,6 +2166,7 @@ components:
               files_bytes: *count_or_null
               files_lost: {type: integer, nullable: true, description: Files that it found at no member}
               files_mended: {type: integer, nullable: true, description: Damaged pieces that it has replaced}
+              backup_lacks_bytes: {type: integer, nullable: true, description: The disk space that it lacks for its next backup; an estimate}
               files_full: {type: boolean, description: Its disk has less room than `files.min_free`}
               lacks_files: {type: boolean, description: It has not fetched all files yet}
               other_history: {type: boolean, description: Its history contradicts that of the others; it ends}

@@ -794,10 +794,10 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.files.lacks_from == 3 && there->last.files.is_full);
     assert_int_equal(there->last.pushes_failed, 6);
     assert_true(there->last.log_end.term == 3 && there->last.log_end.index == 12);
-    size_t released = buf.len - 81; /* by 0.2.0 */
+    size_t by_0_3 = buf.len - 8, by_0_2 = by_0_3 - 81; /* the lengths in earlier releases */
     for (size_t len = buf.len - 1; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
-                         len == released ? 0 : ERR_FORMAT);
+                         len == by_0_2 || len == by_0_3 ? 0 : ERR_FORMAT);
     }
     assert_int_equal(there->last.last_backup_at_ms, 0);
     mine.version[0] = '\xff'; /* no text: it would stand in /status */
