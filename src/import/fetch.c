@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "cli/admin.h"
 #include "cli/bearer.h"
 #include "cli/new_file.h"
@@ -25,7 +26,8 @@ enum {
     TRIES = 10, /* of one file, after 429 */
     WAIT_DEFAULT_S = 10,
     WAIT_MAX_S = 900,
-    SILENT_MAX = 5 /* files in a row without a response */
+    NAME_SHOWN_MAX = 400, /* bytes */
+    SILENT_MAX = 5        /* files in a row without a response */
 };
 
 enum { OPTION_FILES, OPTION_TOKEN, OPTIONS };
@@ -33,13 +35,14 @@ static const struct option_spec fetch_options[OPTIONS] = {
     [OPTION_FILES] = {"files", 0, "DIR", "The folder for the files. It is created if necessary."},
     [OPTION_TOKEN] = {"token-file", 0, "FILE", "A Slack token with the scope files:read."}};
 
-struct wanted {
-    char *id;
-    char *url;    /* NULL = Slack has no bytes for it */
-    int64_t size; /* -1 = the export does not say */
-};
-
 enum outcome { FETCHED, PRESENT, NO_BYTES, TOO_LARGE, MISSING, OUTCOMES };
+
+struct wanted {
+    char *id, *name;      /* both are safe for a terminal */
+    char *url;            /* NULL = Slack has no bytes for it */
+    int64_t size;         /* -1 = the export does not say */
+    enum outcome outcome; /* OUTCOMES = it was not tried */
+};
 
 struct fetch {
     const struct cli *cli;
@@ -65,16 +68,29 @@ static bool is_no_upload(const struct json *file)
            slice_is(mode, "quip") || slice_is(mode, "canvas") || slice_is(mode, "list");
 }
 
+static char *plain_copy(struct slice text)
+{
+    struct buf plain;
+    buf_init(&plain, NAME_SHOWN_MAX);
+    text_add_plain(&plain, text_beginning(text, NAME_SHOWN_MAX));
+    char *copy = mem_string(plain.len == 0 ? "" : plain.at, plain.len);
+    buf_close(&plain);
+    return copy;
+}
+
 static void want(struct fetch *fetch, const struct json *file)
 {
     struct slice id = json_slice(json_get(file, "id"));
     struct slice url = json_slice(json_get(file, "url_private_download"));
-    struct wanted wanted = {.url = NULL};
-    if (!export_is_file_id(id)) return;
+    struct wanted wanted = {.outcome = OUTCOMES};
+    struct slice name = json_slice(json_get(file, "name"));
+    if (name.len == 0) name = json_slice(json_get(file, "title"));
+    if (id.len == 0 && name.len == 0) return;
     if (url.len == 0) url = json_slice(json_get(file, "url_private"));
     if (!json_to_i64(json_get(file, "size"), &wanted.size) || wanted.size < 0) wanted.size = -1;
-    wanted.id = mem_string(id.at, id.len);
-    if (url.len > 0 && !is_no_upload(file))
+    wanted.id = plain_copy(id.len > 0 ? id : name);
+    wanted.name = plain_copy(name);
+    if (export_is_file_id(id) && url.len > 0 && !is_no_upload(file))
         wanted.url = mem_string(url.at, slice_first(url, FETCH_URL_MAX + 1).len);
     size_t count = fetch->files_count;
     if ((count & (count - 1)) == 0)
@@ -102,6 +118,7 @@ static int by_id(const void *left, const void *right)
 static void forget(struct wanted *file)
 {
     mem_free(file->id);
+    mem_free(file->name);
     mem_free(file->url);
 }
 
@@ -114,6 +131,12 @@ static void list_files(struct fetch *fetch)
     progress_begin(&fetch->progress, fetch->cli, "reading");
     for (size_t i = 0; i < count; i++) {
         progress_tell(&fetch->progress, i, count);
+        if (entries[i].kind == EXPORT_MISPLACED) {
+            char *path = plain_copy(entries[i].path);
+            progress_end(&fetch->progress);
+            fprintf(fetch->cli->err, "%s is not read: a link, or outside a room's folder\n", path);
+            mem_free(path);
+        }
         if (entries[i].kind != EXPORT_DAY ||
             export_records(fetch->source, &entries[i], on_record, fetch, &errmsg) == 0)
             continue;
@@ -135,11 +158,17 @@ static void list_files(struct fetch *fetch)
 
 /* ---- one file ---- */
 
-static void note_missing(struct fetch *fetch, const struct wanted *file, const char *why)
+static void note(struct fetch *fetch, struct wanted *file, enum outcome outcome)
+{
+    file->outcome = outcome;
+    fetch->outcomes[outcome]++;
+}
+
+static void note_missing(struct fetch *fetch, struct wanted *file, const char *why)
 {
     progress_end(&fetch->progress);
     fprintf(fetch->cli->err, "%s is missing: %s\n", file->id, why);
-    fetch->outcomes[MISSING]++;
+    note(fetch, file, MISSING);
 }
 
 static void request(struct fetch *fetch, const struct wanted *file,
@@ -160,19 +189,19 @@ static void request(struct fetch *fetch, const struct wanted *file,
     }
 }
 
-static int save(struct fetch *fetch, const char *path, struct slice bytes)
+static int save(struct fetch *fetch, struct wanted *wanted, const char *path, struct slice bytes)
 {
     struct new_file file = {
         .cli = fetch->cli, .command = "fetch", .path = path, .may_replace = true};
     int code = new_file_open(&file);
     if (code != 0) return code;
     code = new_file_close(&file, bytes.len == 0 ? 0 : new_file_write(&file, bytes));
-    fetch->outcomes[FETCHED] += code == 0;
+    if (code == 0) note(fetch, wanted, FETCHED);
     return code;
 }
 
 /* Returns 0 to go on with the next file, or an exit code. */
-static int download(struct fetch *fetch, const struct wanted *file, const char *path)
+static int download(struct fetch *fetch, struct wanted *file, const char *path)
 {
     struct outgoing_response response;
     struct buf body;
@@ -183,7 +212,7 @@ static int download(struct fetch *fetch, const struct wanted *file, const char *
     if (problem == NULL && body.overflowed) problem = "it is larger than expected";
     if (response.status == 0) problem = response.error.text;
     if (problem == NULL)
-        code = save(fetch, path, buf_slice(&body));
+        code = save(fetch, file, path, buf_slice(&body));
     else
         note_missing(fetch, file, problem);
     buf_close(&body);
@@ -197,23 +226,24 @@ static int download(struct fetch *fetch, const struct wanted *file, const char *
 static bool is_present(const struct fetch *fetch, const struct wanted *file, const char *path)
 {
     const struct export_entry *entry =
-        export_find(fetch->source, EXPORT_FILE, slice_from(file->id));
+        export_find_file(fetch->source, slice_from(file->id), (uint64_t)file->size);
     struct stat about;
+    if (!export_is_file_id(slice_from(file->id))) return false;
     if (entry != NULL && (file->size < 0 || entry->size == (uint64_t)file->size)) return true;
     return lstat(path, &about) == 0 && S_ISREG(about.st_mode) &&
            (file->size < 0 || about.st_size == file->size);
 }
 
-static int fetch_one(struct fetch *fetch, const struct wanted *file)
+static int fetch_one(struct fetch *fetch, struct wanted *file)
 {
     char path[PATH_MAX];
     snprintf(path, sizeof path, "%s/%s", fetch->values[OPTION_FILES], file->id);
     if (is_present(fetch, file, path))
-        fetch->outcomes[PRESENT]++;
+        note(fetch, file, PRESENT);
     else if (file->url == NULL)
-        fetch->outcomes[NO_BYTES]++;
+        note(fetch, file, NO_BYTES);
     else if (file->size > SIZE_MAX_BYTES)
-        fetch->outcomes[TOO_LARGE]++;
+        note(fetch, file, TOO_LARGE);
     else if (!fetch_may_request(slice_from(file->url)))
         note_missing(fetch, file, "its address is not at https://files.slack.com");
     else
@@ -222,6 +252,19 @@ static int fetch_one(struct fetch *fetch, const struct wanted *file)
 }
 
 /* ---- all files ---- */
+
+static void print_names(const struct fetch *fetch)
+{
+    static const char *const words[OUTCOMES + 1] = {[NO_BYTES] = "Not to be had",
+                                                    [TOO_LARGE] = "Too large",
+                                                    [MISSING] = "Missing",
+                                                    [OUTCOMES] = "Left for the next run"};
+    for (size_t i = 0; i < fetch->files_count; i++) {
+        const struct wanted *file = &fetch->files[i];
+        if (words[file->outcome] != NULL)
+            fprintf(fetch->cli->err, "%s: %s (%s)\n", words[file->outcome], file->name, file->id);
+    }
+}
 
 static void print_summary(const struct fetch *fetch)
 {
@@ -264,6 +307,7 @@ static int fetch_all(struct fetch *fetch)
         code = fetch_one(fetch, &fetch->files[i]);
     }
     progress_end(&fetch->progress);
+    print_names(fetch);
     print_summary(fetch);
     if (code == 0 && fetch->is_damaged) return DATA_NOT_USABLE;
     return code == 0 && fetch->outcomes[MISSING] > 0 ? CLI_REJECTED : code;

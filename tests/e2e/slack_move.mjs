@@ -88,7 +88,7 @@ else if (apart(import.meta.url)) describe('moving from Slack', () => {
     };
     fs.writeFileSync(`${lab}/token`, 'xoxp-token\n');
     const first = await fetchFiles(zip, '--token-file', `${lab}/token`);
-    assert.match(first.out, /export: 13\n +3 fetched\n +2 not to be had.*\n +1 above 100 MiB.*\n +7 missing\n/, first.err);
+    assert.match(first.out, /export: 14\n +3 fetched\n +3 not to be had.*\n +1 above 100 MiB.*\n +7 missing\n/, first.err);
     assert.match(first.err, /FPAGE is missing: Slack asks for a sign-in\nFSHORT is missing: its size differs/);
     assert.doesNotMatch(first.out + first.err, /xox/);
     assert.equal(first.code, 1);

@@ -75,6 +75,15 @@ describe('what an import leaves out', () => {
     assert.equal(report.left_out.length, 25);
   });
 
+  test('fetch names each file that it does not get', async t => {
+    const { at } = await setUp(t);
+    const zip = writeZip(at('a.zip'), { ...lists, [`general/deeper/${day}`]: [], [`general/${day}`]: [sharing(1, [
+      { id: 'F1', name: 'hidden\x1b.txt' }, file('F2', 'huge.iso', 2 ** 30), file('F3', 'elsewhere.txt', 4), file('../F4', 'odd.txt', 4)])] });
+    const { stderr } = spawnSync(program, ['fetch', 'slack', zip, '--files', at('files')], { encoding: 'utf8' });
+    for (const line of [`general/deeper/${day} is not read`, 'Not to be had: hidden?.txt (F1)', 'Too large: huge.iso (F2)', 'Missing: elsewhere.txt (F3)',
+      'Not to be had: odd.txt (../F4)']) assert.ok(stderr.includes(line), stderr);
+  });
+
   test('a dry run finds a damaged file', async t => {
     const { at, slack, dry } = await setUp(t);
     const zip = writeEntries(at('a.zip'), [...entriesOf({ ...lists, [`general/${day}`]: [sharing(1, [file('F1', 'a.txt', 4)])] }),
