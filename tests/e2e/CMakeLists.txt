@@ -51,14 +51,14 @@ endfunction()
 livetea_e2e(failover core ELECTIONS)
 livetea_e2e(promises core ELECTIONS)
 livetea_e2e(conversation core ELECTIONS)
-foreach(name checkers search hooks hidden_room rooms_api api_changes commands)
+foreach(name checkers search hooks hidden_room names rooms_api api_changes commands)
     livetea_e2e(${name} core)
 endforeach()
 
 foreach(name admin api backfill bots cluster_port conformance containers erased files_cli
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
-        unwell ws_cases)
+        slack_omissions unwell ws_cases)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")
