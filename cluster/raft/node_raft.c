@@ -271,6 +271,9 @@ static void open_raft(struct node *node, const char *path)
     raft_uv_set_disk_retry(&node->io, DISK_RETRY_MS);
     rv = raft_init(&node->raft, &node->io, &node->fsm.raft_fsm, node->id, node->self);
     if (rv != 0) raft_fatal(node, path, rv);
+    /* libraft seeds its timeouts from clocks. Nodes with the same seed split vote after vote. */
+    unsigned seed;
+    if (uv_random(NULL, NULL, &seed, sizeof seed, 0, NULL) == 0) raft_seed(&node->raft, seed);
     raft_set_election_timeout(&node->raft, node->options.election_timeout_ms);
     raft_set_heartbeat_timeout(&node->raft, node->options.heartbeat_ms);
     raft_set_pre_vote(&node->raft, true);

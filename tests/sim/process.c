@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include <openssl/evp.h>
+#include <uv.h>
 
 #include "base/clock.h"
 #include "base/crypto.h"
@@ -221,6 +222,16 @@ void __wrap_crypto_random(void *out, size_t len)
 {
     for (uint8_t *at = out; len > 0; len--)
         *at++ = (uint8_t)draw(current, 256);
+}
+
+/* Nodes call it only for the seed of raft's timeouts. */
+/* NOLINTNEXTLINE(readability-function-size): libuv's parameters */
+int uv_random(uv_loop_t *loop, uv_random_t *req, void *buf, size_t buflen, unsigned flags,
+              uv_random_cb cb)
+{
+    assert(buflen == sizeof(unsigned) && cb == NULL);
+    *(unsigned *)buf = (unsigned)draw(current, INT32_MAX);
+    return 0;
 }
 
 bool __wrap_log_enabled(enum log_level level)

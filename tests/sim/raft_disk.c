@@ -482,10 +482,10 @@ static raft_time do_time(struct raft_io *io)
     return clock_ms();
 }
 
+/* The seed of raft's timeouts. raft_uv takes it from clocks, so all nodes may get the same one. */
 static int do_random(struct raft_io *io, int min, int max)
 {
-    uint64_t range = (uint64_t)((int64_t)max - min);
-    return min + (int)draw(disk_of(io)->process->schedule, range);
+    return min;
 }
 
 static void cancel(struct disk_work **works)

@@ -30,6 +30,26 @@ static void with_a_gap_a_node_leads_only_if_nobody_else_can(void **state)
     assert_true(guard->picture.takes_commands);
 }
 
+/* ---- random timeouts ---- */
+
+/* libraft gives all simulated nodes the same seed (raft_disk.c). With it, they would campaign at
+ * the same moment in every round. */
+static void nodes_that_start_together_draw_different_timeouts(void **state)
+{
+    nodes_begin(3, 8192);
+    for (unsigned i = 0; i < 3; i++)
+        nodes_stop(i);
+    unsigned states[3];
+    for (unsigned i = 0; i < 3; i++) { /* each alone, so that all draw equally often */
+        nodes_start(i);
+        WAIT_FOR(nodes_raft(i)->state == RAFT_CANDIDATE);
+        states[i] = nodes_raft(i)->random;
+        nodes_stop(i);
+    }
+    for (unsigned i = 0; i < 3; i++)
+        assert_int_not_equal(states[i], states[(i + 1) % 3]);
+}
+
 /* ---- the only voter ---- */
 
 /* It leads without an election, here after a removed node has made it step down. */
@@ -175,6 +195,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         PROMISE_WITH("P12", with_a_gap_a_node_leads_only_if_nobody_else_can, nodes_three,
                      nodes_end),
+        PROMISE_WITH("P10", nodes_that_start_together_draw_different_timeouts, NULL, nodes_end),
         PROMISE_WITH("P1 P2", the_only_voter_leads_in_a_term_of_its_own, NULL, nodes_end),
         PROMISE_WITH("P3 P6 P10", a_new_leader_first_applies_the_old_terms_even_without_room,
                      nodes_three, nodes_end),
