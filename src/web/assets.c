@@ -1,9 +1,11 @@
 #include "web/assets.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <strings.h>
 
 #include "base/limits.h"
+#include "web/range.h"
 
 enum encoding { ENCODING_PLAIN, ENCODING_GZIP, ENCODING_BROTLI, ENCODINGS };
 
@@ -85,21 +87,6 @@ static enum encoding choose(const struct asset *asset, const struct http_request
     return ENCODING_PLAIN;
 }
 
-/* Compares tags weakly: a tag names the content, whatever its encoding. */
-static bool is_known(const struct asset *asset, const struct http_request *request)
-{
-    struct slice header = http_header_get(request, "If-None-Match");
-
-    while (header.len > 0) {
-        struct slice tag = slice_trim(slice_cut(&header, ','));
-        if (slice_is(tag, "*")) return true;
-        if (slice_starts(tag, slice_of("W/"))) tag = slice_skip(tag, 2);
-        if (tag.len < 2 || tag.at[0] != '"' || tag.at[tag.len - 1] != '"') continue;
-        if (slice_is(slice_first(slice_skip(tag, 1), tag.len - 2), asset->hash)) return true;
-    }
-    return false;
-}
-
 static bool is_named_exactly(const struct asset *asset, const struct http_request *request)
 {
     struct buf version;
@@ -132,12 +119,20 @@ void assets_respond(struct conn *conn, const struct http_request *request, struc
         http_respond_method(conn, "GET, HEAD");
         return;
     }
+    char etag[80]; /* weak, because it names the content, whatever its encoding */
+    snprintf(etag, sizeof etag, "W/\"%s\"", asset->hash);
+    int status = range_preconditions(request, etag);
+    if (status == 412) {
+        http_respond_text(conn, status,
+                          slice_of("If-Match needs a strong ETag, and this is weak."));
+        return;
+    }
     enum encoding encoding = choose(asset, request);
-    bool is_unchanged = is_known(asset, request);
+    bool is_unchanged = status == 304;
     buf_init(&headers, HTTP_HEAD_MAX);
-    buf_printf(
-        &headers, "ETag: W/\"%s\"\r\nCache-Control: %s\r\nVary: Accept-Encoding\r\n", asset->hash,
-        is_named_exactly(asset, request) ? "public, max-age=31536000, immutable" : "no-cache");
+    buf_printf(&headers, "ETag: %s\r\nCache-Control: %s\r\nVary: Accept-Encoding\r\n", etag,
+               is_named_exactly(asset, request) ? "public, max-age=31536000, immutable"
+                                                : "no-cache");
     buf_add(&headers, slice_of("X-Content-Type-Options: nosniff\r\n"));
     /* By default a service worker controls only the pages below its own directory. */
     if (slice_is(name, "sw.js")) buf_add(&headers, slice_of("Service-Worker-Allowed: /\r\n"));
@@ -145,7 +140,7 @@ void assets_respond(struct conn *conn, const struct http_request *request, struc
         buf_printf(&headers, "Content-Encoding: %s\r\n", encoding_names[encoding]);
     }
     http_respond(conn, &(struct http_response){
-                           .status = is_unchanged ? 304 : 200,
+                           .status = status,
                            .type = is_unchanged ? (struct slice){NULL, 0} : slice_from(asset->type),
                            .headers = buf_slice(&headers),
                            .body_shared = is_unchanged ? NULL : body_of(conn, asset, encoding)});

@@ -2,6 +2,8 @@
 
 #include <strings.h>
 
+#include "base/text.h"
+
 static bool is_word(struct slice text, const char *word)
 {
     return text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
@@ -65,17 +67,35 @@ static void take_name(struct multipart *form, struct slice rest)
     }
 }
 
+/* Takes the value of `filename*` (RFC 8187): UTF-8'LANGUAGE'NAME. RFC 7578 forbids it in forms, but
+ * .NET sends it, beside a `filename` that is encoded as in mail. An invalid one is ignored. */
+static void take_extended_name(struct multipart *form, struct slice rest)
+{
+    struct buf name;
+    if (!is_word(slice_cut(&rest, '\''), "utf-8")) return;
+    (void)slice_cut(&rest, '\'');
+    buf_init(&name, MULTIPART_AROUND_MAX);
+    if (text_unescape_url(&name, rest, false) && name.len > 0 && text_valid(buf_slice(&name))) {
+        buf_reset(&form->name);
+        buf_add(&form->name, buf_slice(&name));
+    }
+    buf_close(&name);
+}
+
 static void take_header(struct multipart *form, struct slice rest)
 {
-    struct slice value;
+    struct slice value, extended = {NULL, 0};
     if (!is_word(slice_cut(&rest, ':'), "content-disposition")) return;
     (void)slice_cut(&rest, ';');
     while (rest.len > 0) {
         struct slice name = next_parameter(&rest, &value);
         if (is_word(name, "filename")) take_name(form, value);
-        if (is_word(name, "filename") || (is_word(name, "name") && slice_is(value, "file")))
+        if (is_word(name, "filename*")) extended = value;
+        if (is_word(name, "filename") || extended.len > 0 ||
+            (is_word(name, "name") && slice_is(value, "file")))
             form->is_file = true;
     }
+    if (extended.len > 0) take_extended_name(form, extended);
 }
 
 static void take_line(struct multipart *form, struct slice line)

@@ -101,7 +101,7 @@ describe('three nodes', () => {
     assert.deepEqual(heads.map(head => head['content-type']), ['image/png', ...Array(3).fill('application/octet-stream')]);
     for (const head of heads) {
       assert.match(head['content-security-policy'], /^default-src 'none';.* sandbox$/);
-      assert.deepEqual([head['x-content-type-options'], head['cache-control']], ['nosniff', 'private, no-cache']);
+      assert.deepEqual([head['x-content-type-options'], head['cache-control']], ['nosniff', 'private, no-store']);
     }
     assert.match((await download(b, `${files[0].url}?download=1`)).headers['content-disposition'], /^attachment/);
   });
@@ -121,7 +121,45 @@ describe('three nodes', () => {
     assert.equal(Number(length), size);
     for (const [status, headers] of [[200, { range: 'bytes=0-1,4-5' }], [200, { range: 'bytes=5-1' }], [200, { range: 'lines=0-1' }],
       [200, { range: 'bytes=0-1', 'if-range': '"old"' }], [206, { range: 'bytes=0-1', 'if-range': etag }], [304, { 'if-none-match': `"old", W/${etag}` }]])
-      assert.equal((await get(headers, 'HEAD')).status, status, JSON.stringify(headers));
+      assert.equal((await get(headers)).status, status, JSON.stringify(headers));
+    for (const range of ['bytes=0-1', `bytes=${size}-`]) {
+      const { status, headers } = await get({ range }, 'HEAD');
+      assert.deepEqual([status, headers['content-length'], headers['content-range']], [200, length, undefined]);
+    }
+  });
+
+  test('preconditions are evaluated in the order of RFC 9110', limit, async () => {
+    const { files: [{ url }] } = await sendFiles(a, 'lobby', { 'a.txt': 'green tea' });
+    const { etag } = (await assertServes(b, url, 'green tea')).headers;
+    const past = 'Sat, 01 Jan 2000 00:00:00 GMT', future = 'Fri, 01 Jan 2100 00:00:00 GMT', range = 'bytes=0-1';
+    for (const [status, headers] of [
+      ...[etag, '*', `"old", ${etag}`, ['"old"', etag]].map(tags => [200, { 'if-match': tags }]),
+      ...['"old"', `W/${etag}`, '"a,*,b"', ''].map(tags => [412, { 'if-match': tags }]),
+      [412, { 'if-match': '"old"', 'if-none-match': etag }], [412, { 'if-match': '"old"', range: 'bytes=99-' }],
+      [304, { 'if-match': etag, 'if-none-match': ['"old"', etag] }], [304, { 'if-none-match': '*', range: 'bytes=99-' }],
+      [200, { 'if-none-match': '"a,*,b"' }], [206, { 'if-match': etag, 'if-none-match': '"old"', 'if-range': etag, range }],
+      // A file has no modification date.
+      [200, { 'if-unmodified-since': past }], [200, { 'if-modified-since': future }],
+      ...[future, `W/${etag}`, ''].map(condition => [200, { 'if-range': condition, range }])]) {
+      assert.equal((await download(b, url, { headers })).status, status, JSON.stringify(headers));
+      assert.equal((await download(b, url, { headers, method: 'HEAD' })).status, status === 206 ? 200 : status, JSON.stringify(headers));
+    }
+    assertError(await download(b, url, { headers: { 'if-match': '"old"' } }), 412, 'precondition_failed');
+    assertError(await download(b, url.replace(/0$/, '1'), { headers: { 'if-match': '"old"' } }), 404, 'no_file');
+    const weak = (await download(b, '/assets/sw.js')).headers.etag;
+    for (const [status, headers] of [[412, { 'if-match': weak }], [412, { 'if-match': weak.slice(2) }], [200, { 'if-match': '*' }], [304, { 'if-none-match': weak }]])
+      assert.equal((await download(b, '/assets/sw.js', { headers })).status, status, JSON.stringify(headers));
+  });
+
+  test('a form takes the name in filename*, as .NET sends it', limit, async () => {
+    const extended = `filename*=utf-8''${encodeURIComponent('чай 1')}+.txt`, mail = 'filename="=?utf-8?B?0YfQsNC5IDErLnR4dA==?="';
+    for (const [parameters, name] of [[`${mail}; ${extended}`, 'чай 1+.txt'], [`${extended}; ${mail}`, 'чай 1+.txt'], [extended, 'чай 1+.txt'],
+      ["filename*=UTF-8'no'..%2Fgr%C3%B8nn%0D%0A.txt", 'grønn.txt'],
+      ...["utf-8''%zz", "utf-8''%ff", "utf-8''", "koi8-r''a", 'a'].map(invalid => [`filename=plain.txt; filename*=${invalid}`, 'plain.txt'])]) {
+      const { value } = await transfer(a, 'POST /api/uploads', `--b\r\nContent-Disposition: form-data; name=any; ${parameters}\r\n\r\ntea\r\n--b--`,
+        { headers: { 'content-type': 'multipart/form-data; boundary=b' } });
+      assert.deepEqual([value.name, value.size], [name, 3], parameters);
+    }
   });
 
   test('the address of a removed file gives 404 at once', limit, async () => {
@@ -249,7 +287,7 @@ describe('three nodes', () => {
       const set = async bytes => ask(a, 'PUT /api/me/picture', kari, { upload: (await upload(a, 'me', bytes, { token: kari })).upload });
       for (const bytes of ['text', png(2000, 8)]) assertError(await set(bytes), 422, 'invalid_picture');
       const first = (await set(png(8, 8))).value.picture;
-      assert.match((await assertServes(b, first, png(8, 8), { token: boss })).headers['cache-control'], /^private, max-age/);
+      assert.equal((await assertServes(b, first, png(8, 8), { token: boss })).headers['cache-control'], 'private, no-store');
       assertError(await download(a, first), 401);
       const second = (await set(png(9, 9))).value.picture;
       assertError(await ask(a, 'DELETE /api/accounts/boss/picture', kari), 403);

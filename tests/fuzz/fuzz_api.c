@@ -347,11 +347,16 @@ static void read_uploads(struct slice rest)
 static void read_range(struct slice rest)
 {
     static const uint64_t sizes[] = {0, 1, 1000, FILE_SIZE_MAX};
-    struct http_header headers[] = {
-        {.name = SLICE("Range")}, {.name = SLICE("If-Range")}, {.name = SLICE("If-None-Match")}};
+    struct http_header headers[] = {{.name = SLICE("Range")},
+                                    {.name = SLICE("If-Range")},
+                                    {.name = SLICE("If-None-Match")},
+                                    {.name = SLICE("If-Match")}};
     struct http_request request = {.headers = headers, .headers_count = 3};
     for (size_t i = 0; i < request.headers_count; i++)
         headers[i].value = slice_cut(&rest, '\n');
+    headers[3].value = rest;
+    request.headers_count += rest.len > 0;
+    if (headers[1].value.len == 0) headers[1].name = slice_of("Other"); /* an empty one is stale */
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
         struct range range = range_of(&request, sizes[i], "\"tag\"");
         if (range.status == 206)

@@ -64,9 +64,8 @@ static void add_policies(struct buf *out, const struct request_context *ctx,
     /* Another member may be another site. Only its pages have a reader's token. */
     buf_printf(out, "Cross-Origin-Resource-Policy: %s\r\n",
                ctx->caller.has_reader_token ? "cross-origin" : "same-site");
-    /* A new picture has a new address. */
-    buf_printf(out, "Cache-Control: private, %s\r\nAccept-Ranges: bytes\r\n",
-               ctx->route == ROUTE_PICTURE ? "max-age=86400" : "no-cache");
+    /* A copy in the browser's cache would outlive the reader's access, and the message. */
+    buf_add(out, slice_of("Cache-Control: private, no-store\r\nAccept-Ranges: bytes\r\n"));
 }
 
 static bool wants_attachment(const struct http_request *request)
@@ -244,6 +243,11 @@ void download_start(struct request_context *ctx, const struct http_request *requ
     struct buf headers;
     make_etag(etag, &file->digest);
     struct range range = range_of(request, file->size, etag);
+    if (range.status == 412) {
+        context_reject(ctx, 412, "precondition_failed", "If-Match does not have this file's ETag.",
+                       slice_of(""));
+        return;
+    }
     if (range.status == 416) {
         reject_range(ctx, file->size);
         return;
