@@ -4,16 +4,18 @@ import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { backdate } from '../lib/backdate.mjs';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster, run } from '../lib/cluster.mjs';
 import { erased, filesWith, verified } from '../lib/erasure.mjs';
 import { assertError } from '../lib/http.mjs';
 import { fromRelease } from '../lib/old_release.mjs';
 import { outputOf } from '../lib/requests.mjs';
-import { Guest, addPerson, ask, enable, must, operate } from '../lib/team.mjs';
-import { deadline, pause, until } from '../lib/wait.mjs';
+import { Guest, addPerson, ask, enable, must, operate, password, signIn } from '../lib/team.mjs';
+import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
+const HOUR_MS = 3_600_000;
 const options = ['--chat-rate', '0'], env = { TEA_TEST_WIPE_AFTER_MS: '1000' };
 
 const textsOf = async (node, room, token, query = 'limit=500') =>
@@ -38,12 +40,12 @@ describe('in an open cluster', () => {
     await until('the cluster uses the newest format', async () => (await one.status()).cluster.format === 3);
   }, limit);
   after(() => cluster?.down(), limit);
-  const writeMany = (room, count, text, sender) =>
-    Promise.all(Array.from({ length: count }, (_, i) => one.post(room, `${text} ${i}`, { sender })));
+  const writeMany = (room, count, text, sender, node = one) =>
+    Promise.all(Array.from({ length: count }, (_, i) => node.post(room, `${text} ${i}`, { sender })));
 
   test('commands say how much would go, and do nothing without a yes', limit, async () => {
     await writeMany('asked', 3, 'stays', 'cron');
-    await pause(1000);
+    await until('they are a second old', async () => /\b3 messages/.test((await cluster.cli(['retention', '1s', '--room', 'asked'])).out));
     for (const args of [['retention', '1s'], ['retention', '1s', '--room', '#asked'], ['delete-room', 'asked'], ['purge', 'cron']]) {
       const { code, out, err } = await cluster.cli(args);
       assert.equal(code, 2, out + err);
@@ -81,22 +83,21 @@ describe('in an open cluster', () => {
   test('a page that has scrolled back drops only what has expired', limit, async t => {
     const browser = await Browser.start();
     t.after(() => browser.stop());
-    await writeMany('long', 5, 'ancient');
-    const ancientAt = Date.now();
-    await pause(4000);
-    await writeMany('long', 210, 'recent'); // more than a node keeps in memory
-    const tab = await browser.visit(one.url, '/long', { name: 'Kari' });
+    const alone = await Cluster.start({ nodes: 1, options }), [node] = alone.nodes;
+    t.after(() => alone.down());
+    await writeMany('long', 5, 'ancient', 'tester', node);
+    await backdate(alone, 2 * HOUR_MS);
+    await writeMany('long', 210, 'recent', 'tester', node); // more than a node keeps in memory
+    const tab = await browser.visit(node.url, '/long', { name: 'Kari' });
     await until('all are loaded', async () => {
       await tab.page.locator('#messages > li').first().scrollIntoViewIfNeeded();
       return (await tab.texts()).length === 215;
     });
-    await operate(cluster, 'POST /api/rooms/long/retention', { keep: `${Math.floor((Date.now() - ancientAt) / 1000)}s`, confirm: true });
-    await until('they have expired', async () => (await textsOf(one, 'long')).length < 215);
-    await operate(cluster, 'POST /api/rooms/long/retention', { keep: 'forever', confirm: true });
-    const left = await textsOf(one, 'long');
-    assert.ok(left.every(text => text.startsWith('recent')));
-    await becomes(() => tab.texts(), left);
-    assert.deepEqual(await textsOf(one, 'long', null, 'after=0&limit=500'), left);
+    const recent = (await tab.texts()).filter(text => text.startsWith('recent'));
+    assert.equal(recent.length, 210);
+    await operate(alone, 'POST /api/rooms/long/retention', { keep: '1h', confirm: true });
+    await becomes(() => tab.texts(), recent);
+    for (const query of ['limit=500', 'after=0&limit=500']) await becomes(() => textsOf(node, 'long', null, query), recent);
   });
 
   test('a new leader goes on with a purge and a retention time, and a node that was away follows', limit, async () => {
@@ -105,6 +106,8 @@ describe('in an open cluster', () => {
     await one.post('spam', 'a real message');
     await outputOf(cluster.cli(['retention', 'forever', '--room', 'spam', '--yes']));
     await one.post('other', 'the old secret');
+    await one.post('lasting', 'fresh');
+    await outputOf(cluster.cli(['retention', '90d', '--room', 'lasting', '--yes']));
     await cluster.level();
     const leader = await cluster.leader();
     await operate(cluster, 'POST /api/senders/spammer/purge', { confirm: true });
@@ -117,7 +120,7 @@ describe('in an open cluster', () => {
     await leader.start().ready();
     await erased([leader], 'pills', 'old secret', 'missed secret');
     assert.deepEqual((await textsOf(leader, 'spam')).filter(text => text !== ''), ['a real message']);
-    assert.deepEqual(await textsOf(leader, 'shown'), ['fresh']);
+    assert.deepEqual(await textsOf(leader, 'lasting'), ['fresh']);
     assert.deepEqual(await textsOf(leader, 'other'), []);
     assert.equal(await outputOf(cluster.cli(['retention'])), 'The chat keeps messages for 2 seconds, except in rooms with a time of their own.');
     await outputOf(cluster.cli(['retention', 'forever', '--yes']));
@@ -126,6 +129,7 @@ describe('in an open cluster', () => {
 
   test('a deleted room leaves the lists, and a message begins it anew', limit, async () => {
     const rooms = async () => (await must(one, 'GET /api/rooms')).rooms.filter(({ room }) => room === 'spam').map(({ messages }) => messages);
+    await one.post('spam', 'once');
     await outputOf(cluster.cli(['delete-room', 'spam', '--yes']));
     await becomes(rooms, []);
     await one.post('spam', 'again');
@@ -136,8 +140,9 @@ describe('in an open cluster', () => {
 
 // No wipe runs here, so whatever hides a text does so before it is erased.
 describe('with accounts', () => {
-  let cluster, node, endpoint, kari, ola, admin, member;
+  let cluster, node, endpoint, kari, ola, admin, member, draft;
   const delivered = [];
+  const write = async (token, room, text, more) => (await must(node, `POST /api/rooms/${room}/messages`, token, { text, ...more })).number;
   before(async () => {
     endpoint = http.createServer((incoming, response) => incoming.on('data', part => delivered.push(JSON.parse(part))).on('end', () => response.end()));
     await new Promise(resolve => { endpoint.listen(0, '127.0.0.1', resolve); });
@@ -146,19 +151,26 @@ describe('with accounts', () => {
     fs.writeFileSync(hooks, `relay http://127.0.0.1:${endpoint.address().port}/ whsec_${'A'.repeat(32)} *\n`, { mode: 0o600 });
     node = await cluster.nodes[0].start(['--node-hooks-file', hooks]).ready();
     await enable(cluster);
-    [kari, ola] = await Promise.all([addPerson(cluster, 'kari', { role: 'admin' }), addPerson(cluster, 'ola')]);
-    [admin, member] = await Promise.all(['kari', 'ola'].map(login => new Guest(node).signIn(login)));
+    [, ola] = await Promise.all([addPerson(cluster, 'kari', { role: 'admin' }), addPerson(cluster, 'ola')]);
+    await must(node, 'POST /api/rooms', ola, { name: 'plans', members: ['kari'] });
+    draft = await write(ola, 'plans', 'classified draft @kari');
+    await backdate(cluster, 2 * HOUR_MS, ['--node-hooks-file', hooks]);
+    // The import has dropped the passwords.
+    [[admin, kari], [member, ola]] = await Promise.all(['kari', 'ola'].map(async login => {
+      const guest = new Guest(node);
+      await guest.open(/\/-\/reset\/\S+/.exec(await outputOf(cluster.cli(['accounts', 'reset', login])))[0]);
+      await guest.post({ do: 'reset', new_password: password });
+      return [guest, await signIn(node, login)];
+    }));
   }, limit);
   after(async () => {
     await cluster?.down();
     endpoint.close();
   }, limit);
-  const write = async (token, room, text, more) => (await must(node, `POST /api/rooms/${room}/messages`, token, { text, ...more })).number;
   const title = async guest => /<title[^>]*>([^<]*)/.exec((await guest.open('/')).html)[1];
 
   test('an expired message is nowhere to be read, and cannot be changed', limit, async () => {
-    await must(node, 'POST /api/rooms', ola, { name: 'plans', members: ['kari'] });
-    const number = await write(ola, 'plans', 'classified draft @kari'), where = `/api/rooms/plans/messages/${number}`;
+    const number = draft, where = `/api/rooms/plans/messages/${number}`;
     await must(node, `PATCH ${where}`, ola, { text: 'classified edit @kari' });
     await must(node, `PUT ${where}/reactions/%F0%9F%91%8D`, kari);
     const reads = async () => [(await admin.open('/plans')).html, (await admin.open(`/plans/${number}`)).html, (await admin.open('/-/mentions')).html,
@@ -167,11 +179,10 @@ describe('with accounts', () => {
     await becomes(reads, Array(9).fill(true));
     const hasMention = async () => (await admin.open('/')).html.includes('.to-mentions{--w');
     assert.ok(await hasMention());
-    await pause(3000);
     await write(kari, 'plans', 'a reply', { reply_to: number });
-    await operate(cluster, 'POST /api/rooms/plans/retention', { keep: '3s', confirm: true });
-    await until('it has expired', async () => !(await textsOf(node, 'plans', kari)).some(text => text.includes('classified')));
-    assert.equal((await must(node, 'GET /api/rooms/plans/messages', ola)).kept_seconds, 3);
+    await operate(cluster, 'POST /api/rooms/plans/retention', { keep: '1h', confirm: true });
+    await becomes(() => textsOf(node, 'plans', kari), ['a reply']);
+    assert.equal((await must(node, 'GET /api/rooms/plans/messages', ola)).kept_seconds, 3600);
     await operate(cluster, 'POST /api/rooms/plans/retention', { keep: 'default', confirm: true });
     await becomes(reads, Array(9).fill(false));
     await becomes(hasMention, false);
@@ -254,8 +265,7 @@ test('messages of the first release expire once the upgrade is finished', limit,
     for (const node of cluster.nodes) node.start();
     await cluster.ready();
     assert.match((await cluster.cli(['retention', '1s', '--yes'])).err, /finish-upgrade/);
-    await until('all nodes can read the new format', async () =>
-      (await Promise.all(cluster.nodes.map(node => node.status()))).every(({ cluster: { format_possible: possible } }) => possible === 3));
+    await becomes(() => Promise.all(cluster.nodes.map(async node => (await node.status()).cluster.format_possible)), [3, 3, 3]);
     await cluster.finishUpgrade();
     assert.notDeepEqual(filesWith(cluster.nodes[0], 'and another'), []);
     await outputOf(cluster.cli(['retention', '1s', '--yes']));
