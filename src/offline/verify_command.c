@@ -19,6 +19,7 @@
 #include "store/lmdb_file.h"
 #include "store/markers_file.h"
 #include "store/read_all.h"
+#include "store/sweep.h"
 
 enum { PATH_SIZE = 512 };
 
@@ -171,6 +172,25 @@ static void look_at_history(struct verify *verify)
     buf_close(&digest);
 }
 
+/* Leftovers do not count as damage: the node must start to erase them. */
+static void look_for_leftovers(struct verify *verify)
+{
+    char words[GROUPED_SIZE];
+    struct event_reader *reader = NULL;
+    struct errmsg errmsg = {.text = "cannot read the history to find deleted messages"};
+    uint64_t count = 0;
+    int rv = event_reader_open(&reader, verify->store, &errmsg);
+    if (rv == 0) rv = event_reader_begin(reader, NULL);
+    if (rv == 0) rv = sweep_count_leftovers(reader, &count);
+    event_reader_close(reader);
+    if (rv != 0)
+        tell_bad(verify, PART_HISTORY, rv, &errmsg);
+    else if (count > 0)
+        tell(verify, "deleted",
+             "messages whose text or files are still here: %s. The running cluster erases them",
+             progress_grouped(words, count));
+}
+
 /* Damage here does not count: a node starts without the damaged positions. */
 static void look_at_reads(const struct verify *verify)
 {
@@ -283,6 +303,7 @@ static int look(struct verify *verify)
     tell(verify, "node", "%s, %s", verify->dir.node, state_of(&verify->dir));
     look_at_raft(verify);
     look_at_history(verify);
+    if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_for_leftovers(verify);
     look_at_reads(verify);
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_whether_they_fit(verify);
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_at_files(verify);

@@ -69,7 +69,7 @@ static int removed_read(const struct event_store *store, MDB_txn *txn, struct ev
     marks->removed = little_load(value, 8);
     marks->removed_index = little_load(value + 8, 8);
     uint64_t wiped = little_load(value + 16, 8);
-    rv = meta_get(store, txn, "overwritten", 8, &value); /* without it, the store is wiped again */
+    rv = meta_get(store, txn, "overwritten 2", 8, &value); /* without it, all is wiped again */
     marks->wiped = rv == 0 && little_load(value, 8) == wiped ? wiped : 0;
     return 0;
 }

@@ -7,7 +7,7 @@
  *   rooms     room -> seq, number, time, sender id and run of its last message, then its state
  *             (chat/room.h)
  *   accounts  account id (16 bytes) -> its state (chat/account.h); from data format 3 on
- *   meta      "format", "cluster", "last", "removed" and "overwritten" (the marks: struct
+ *   meta      "format", "cluster", "last", "removed" and "overwritten 2" (the marks: struct
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
  *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C)
  *

@@ -184,13 +184,14 @@ static inline int removed_put(const struct event_store *store, MDB_txn *txn,
     return meta_put(store, txn, "removed", value, sizeof value);
 }
 
-/* Confirms the mark `wiped`. Release 0.2.0 sets that mark after a wipe that can miss texts, but it
- * does not write this row. The name must sort before the rows of fill_buffers in wipe.c. */
+/* Confirms the mark `wiped`. Releases up to 0.3.0 set that mark after a wipe that can miss texts or
+ * names of files, but they do not write this row: 0.3.0 writes "overwritten". If the wipe learns to
+ * erase more, rename the row. The name must sort before the rows of fill_buffers in wipe.c. */
 static inline int overwritten_put(const struct event_store *store, MDB_txn *txn, uint64_t wiped)
 {
     char value[8];
     little_store(value, wiped, sizeof value);
-    return meta_put(store, txn, "overwritten", value, sizeof value);
+    return meta_put(store, txn, "overwritten 2", value, sizeof value);
 }
 
 /* The number in a value of `streams` or `commands`. */

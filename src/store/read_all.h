@@ -9,6 +9,12 @@
 #pragma once
 #include "store/event_store.h"
 
+/* Is there anything to delete? A message may have files and no text. */
+static inline bool event_has_content(const struct event *event)
+{
+    return event->body.len > 0 || event->files.len > 0;
+}
+
 /* Reads one event, or returns ERR_NOT_FOUND. `bytes`, which may be NULL, is set to its encoded
  * form. */
 int event_reader_get(struct event_reader *reader, uint64_t number, struct event *event,

@@ -3,14 +3,17 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/mem.h"
+#include "chat/changes.h"
 #include "store/read_all.h"
 
 enum { SCAN_EVENTS = 100 * 1000 }; /* that one call reads, so that no read stays open for long */
 
-struct reading { /* for either a sweep or a tally */
+struct reading { /* for a sweep, a review or a tally */
     struct event_reader *reader;
     struct sweep *sweep;
     struct tally *tally;
+    struct review *review;
     int64_t now_ms;
     uint32_t of_chat; /* the chat's retention time */
     struct sender_id sender_id;
@@ -94,7 +97,7 @@ static bool is_written_by(struct reading *reading, struct slice bytes, struct ev
     if (!sender_id_equal(&sender_id, &reading->sender_id)) return false;
     if (event_decode(event, bytes, NULL) != 0) reading->rv = ERR_DATA;
     return reading->rv == 0 && (is_message(event) || event->kind == EVENT_ROOM_DESCRIBED) &&
-           event->body.len > 0 && !event_reader_hides(reading->reader, event);
+           event_has_content(event) && !event_reader_hides(reading->reader, event);
 }
 
 /* about_check turns the removal of a description into description_removed. */
@@ -140,7 +143,121 @@ int sweep_purge(struct sweep *sweep, struct event_reader *reader)
     return rv == 0 ? reading.rv : rv;
 }
 
+/* ---- what purges have missed ---- */
+
+static void note_purge(struct review *review, const struct event *event)
+{
+    struct purge purge = {.number = event->number};
+    if (!slice_to_bytes(event->body, &purge.sender_id, sizeof purge.sender_id)) return;
+    review->purges = mem_grow(review->purges, (review->purges_count + 1) * sizeof purge);
+    review->purges[review->purges_count++] = purge;
+}
+
+/* Returns the number of the sender's newest purge among those that the review has met, or 0. */
+static uint64_t find_purge(const struct review *review, struct sender_id sender_id)
+{
+    for (size_t i = 0; i < review->purges_count; i++)
+        if (sender_id_equal(&review->purges[i].sender_id, &sender_id))
+            return review->purges[i].number;
+    return 0;
+}
+
+static void review_event(struct reading *reading, uint64_t number, struct slice bytes)
+{
+    struct review *review = reading->review;
+    struct event event;
+    struct changes changes;
+    if (number > review->done && event_peek_room(bytes).len == 0) {
+        reading->rv = event_reader_get(reading->reader, number, &event, NULL);
+        if (reading->rv == 0 && event.kind == EVENT_PURGE_BEGAN) note_purge(review, &event);
+        return;
+    }
+    if (event_peek_files(bytes).len == 0 || event_peek_body(bytes).len > 0) return;
+    uint64_t purge = find_purge(review, event_peek_sender_id(bytes));
+    int rv =
+        purge == 0 ? ERR_NOT_FOUND : event_reader_message(reading->reader, number, &event, NULL);
+    if (rv != ERR_NOT_FOUND) reading->rv = rv;
+    if (rv != 0 || !changes_read(&changes, event.changes) || changes.is_removed) return;
+    if (changes.edits_count == 0 || changes_edit(&changes, changes.edits_count - 1) < purge)
+        add_chore(reading->sweep, EVENT_MESSAGE_REMOVED, event.room, number);
+}
+
+static bool review_has_more(const struct review *review)
+{
+    return review->before > (review->purges_count == 0 ? review->done + 1 : 1);
+}
+
+static bool on_older_row(void *owner, uint64_t number, struct slice bytes)
+{
+    struct reading *reading = owner;
+    review_event(reading, number, bytes);
+    reading->review->before = number;
+    return reading->rv == 0 && number + SCAN_EVENTS > reading->end &&
+           review_has_more(reading->review) && reading->sweep->count < CHORES_MAX;
+}
+
+void review_reset(struct review *review)
+{
+    mem_free(review->purges);
+    *review = (struct review){.done = 0};
+}
+
+int sweep_missed(struct sweep *sweep, struct review *review, struct event_reader *reader)
+{
+    struct deletions deletions;
+    int rv = event_reader_deletions(reader, &deletions);
+    sweep->count = 0;
+    sweep->has_more = false;
+    if (rv != 0) return rv;
+    if (review->from == 0) {
+        review->from = deletions.last_order;
+        review->before = review->from + 1;
+    }
+    struct reading reading = {
+        .reader = reader, .sweep = sweep, .review = review, .end = review->before};
+    if (review_has_more(review))
+        rv = event_reader_back(reader, review->before, on_older_row, &reading);
+    if (rv != 0 || reading.rv != 0) return rv == 0 ? reading.rv : rv;
+    sweep->has_more = review_has_more(review);
+    if (sweep->has_more) return 0;
+    uint64_t done = review->from;
+    review_reset(review);
+    review->done = done;
+    return 0;
+}
+
 /* ---- counting ---- */
+
+static bool count_hidden(void *owner, uint64_t number, struct slice bytes)
+{
+    struct reading *reading = owner;
+    struct event event;
+    (void)number;
+    if (event_decode(&event, bytes, NULL) != 0) reading->rv = ERR_DATA;
+    if (reading->rv == 0 && is_message(&event) && event_has_content(&event) &&
+        event_reader_hides(reading->reader, &event))
+        reading->tally->messages++;
+    return reading->rv == 0;
+}
+
+int sweep_count_leftovers(struct event_reader *reader, uint64_t *count)
+{
+    struct deletions deletions;
+    struct tally tally = {.messages = 0};
+    struct review review = {.done = 0};
+    struct reading reading = {.reader = reader, .tally = &tally};
+    struct sweep *sweep = mem_new(sizeof *sweep);
+    int rv = event_reader_deletions(reader, &deletions);
+    if (rv == 0 && deletions.last_cut != 0)
+        rv = event_reader_back(reader, deletions.last_cut, count_hidden, &reading);
+    if (rv == 0) rv = reading.rv;
+    for (sweep->has_more = true; rv == 0 && sweep->has_more; tally.messages += sweep->count)
+        rv = sweep_missed(sweep, &review, reader);
+    review_reset(&review);
+    mem_free(sweep);
+    *count = tally.messages;
+    return rv;
+}
 
 static bool count_room(void *owner, const struct chat_room *room)
 {

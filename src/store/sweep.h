@@ -29,6 +29,26 @@ struct sweep {           /* begins as zeros */
 int sweep_expired(struct sweep *sweep, struct event_reader *reader, int64_t now_ms);
 int sweep_purge(struct sweep *sweep, struct event_reader *reader);
 
+/* Release 0.3.0 ends a purge without removing the messages that have only files. A review reads the
+ * history backwards, so it meets each purge before the messages that the purge covers. */
+struct review {           /* begins as zeros */
+    uint64_t done;        /* purges up to this event have missed nothing that is not a chore yet */
+    uint64_t from;        /* the newest event of the review that is under way; 0 = none is */
+    uint64_t before;      /* the last event that this review has read */
+    struct purge *purges; /* those after `done` that it has met, newest first */
+    size_t purges_count;
+};
+
+/* Replaces the chores by the next removals that purges have missed. It spares a message that its
+ * sender has edited since the purge. Returns like sweep_purge. */
+int sweep_missed(struct sweep *sweep, struct review *review, struct event_reader *reader);
+/* Frees its memory. The next sweep_missed reads everything again. */
+void review_reset(struct review *review);
+
+/* Counts the deleted messages whose content the store still has: those that wait for the wipe, and
+ * those that sweep_missed finds. It may read the whole history, so it is for a stopped node. */
+int sweep_count_leftovers(struct event_reader *reader, uint64_t *count);
+
 struct tally {
     /* ---- the deletion ---- */
     enum event_kind kind;

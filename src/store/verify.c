@@ -190,10 +190,11 @@ static int look_for_both(void *owner, const struct event *event, struct errmsg *
         !event_is_hidden(verify->walk.store, verify->walk.txn, event))
         rv = bad_event(verify->damage, event->number, verify->errmsg,
                        "its text is missing, but nobody has removed it");
-    if (rv == 0 && !event->is_erased && event->body.len > 0 && verify->is_wiped &&
+    if (rv == 0 && event_has_content(event) && verify->is_wiped &&
         event_is_hidden(verify->walk.store, verify->walk.txn, event))
         rv = bad_event(verify->damage, event->number, verify->errmsg,
-                       "it was deleted, but its text is still there");
+                       event->body.len > 0 ? "it was deleted, but its text is still there"
+                                           : "it was deleted, but its files are still listed");
     if (is_message(event)) verify->messages++;
     if (rv == 0 && is_message(event) && event->thread != 0)
         rv = check_listed(verify, event, changes.is_removed);

@@ -106,7 +106,7 @@ static int erase_some(const struct event_store *store, MDB_txn *txn, size_t *num
         struct event event;
         struct slice encoded;
         if (event_get(store, txn, ++*number, &event, &encoded) != 0) return MDB_CORRUPTED;
-        if (event.body.len == 0 || !event_is_hidden(store, txn, &event)) continue;
+        if (!event_has_content(&event) || !event_is_hidden(store, txn, &event)) continue;
         *bytes += encoded.len + (*number > erased + NEAR_EVENTS || is_change(&event) ? PAGE : 0);
         erased = *number;
         int rv = event_erase_hidden(store, txn, &event);

@@ -17,13 +17,17 @@ enum {
     RETRY_MS = 5000
 };
 
+enum round { ROUND_RETENTION, ROUND_PURGE, ROUND_REVIEW };
+
 struct sweeper {
     struct web_thread *thread;
-    bool is_busy, is_purging, has_failed;
-    uint64_t round_ms;  /* monotonic time of the next round for retention times */
-    uint64_t retry_ms;  /* monotonic; after a failure nothing begins before it */
-    size_t sent, open;  /* chores that were submitted, and those without a response */
-    struct sweep sweep; /* belongs to the pool during a read */
+    enum round round; /* the current one, or else the last */
+    bool is_busy, has_failed;
+    uint64_t round_ms;    /* monotonic time of the next round for retention times */
+    uint64_t retry_ms;    /* monotonic; after a failure nothing begins before it */
+    size_t sent, open;    /* chores that were submitted, and those without a response */
+    struct sweep sweep;   /* belongs to the pool during a read */
+    struct review review; /* belongs to the pool during a read */
 };
 
 struct sweeper *sweeper_new(struct web_thread *thread)
@@ -35,6 +39,7 @@ struct sweeper *sweeper_new(struct web_thread *thread)
 
 void sweeper_free(struct sweeper *sweeper)
 {
+    if (sweeper != NULL) review_reset(&sweeper->review);
     mem_free(sweeper);
 }
 
@@ -51,8 +56,10 @@ static void finish(struct sweeper *sweeper)
     if (every_ms > ROUND_MAX_MS) every_ms = ROUND_MAX_MS;
     sweeper->is_busy = false;
     if (sweeper->has_failed) sweeper->retry_ms = clock_ms() + RETRY_MS;
-    if (sweeper->has_failed && sweeper->is_purging) sweep->purge = 0; /* it reads all again */
-    if (!sweeper->is_purging)
+    /* After a failure, a purge or a review reads everything again. */
+    if (sweeper->has_failed && sweeper->round == ROUND_PURGE) sweep->purge = 0;
+    if (sweeper->has_failed && sweeper->round == ROUND_REVIEW) review_reset(&sweeper->review);
+    if (sweeper->round == ROUND_RETENTION)
         sweeper->round_ms = sweeper->has_failed || sweep->has_more ? 0 : clock_ms() + every_ms;
     if (sweep->has_more) sweeper_look(sweeper);
 }
@@ -100,12 +107,18 @@ static void send_some(void *owner)
 static void read_chores(void *owner, struct event_reader *reader, int status)
 {
     struct sweeper *sweeper = owner;
+    struct sweep *sweep = &sweeper->sweep;
     if (status == 0) {
-        status = sweeper->is_purging ? sweep_purge(&sweeper->sweep, reader)
-                                     : sweep_expired(&sweeper->sweep, reader, clock_wall_ms());
+        switch (sweeper->round) {
+        case ROUND_RETENTION: status = sweep_expired(sweep, reader, clock_wall_ms()); break;
+        case ROUND_PURGE: status = sweep_purge(sweep, reader); break;
+        case ROUND_REVIEW: status = sweep_missed(sweep, &sweeper->review, reader); break;
+        }
     }
     sweeper->has_failed = status != 0;
-    if (status != 0) sweeper->sweep.count = 0;
+    if (status != 0) sweep->count = 0;
+    if (sweeper->round == ROUND_REVIEW && sweep->count > 0)
+        log_info("removing messages that a purge has missed", "messages=%zu", sweep->count);
 }
 
 void sweeper_look(struct sweeper *sweeper)
@@ -115,9 +128,13 @@ void sweeper_look(struct sweeper *sweeper)
     if (sweeper->is_busy || !may_work(thread) || clock_ms() < sweeper->retry_ms) return;
     bool is_due = deletions->last_order != 0 && (clock_ms() >= sweeper->round_ms ||
                                                  deletions->last_order > sweeper->sweep.last_order);
-    if (!is_due && deletions->purges_count == 0) return;
-    /* They take turns, so that neither waits for ever. */
-    sweeper->is_purging = deletions->purges_count > 0 && (!is_due || !sweeper->is_purging);
+    bool has_other = deletions->purges_count > 0 || deletions->last_order > sweeper->review.done;
+    if (!is_due && !has_other) return;
+    /* Retention times take turns with the other rounds, so that neither waits for ever. */
+    if (is_due && (!has_other || sweeper->round != ROUND_RETENTION))
+        sweeper->round = ROUND_RETENTION;
+    else
+        sweeper->round = deletions->purges_count > 0 ? ROUND_PURGE : ROUND_REVIEW;
     sweeper->sent = 0;
     sweeper->is_busy = background_search(thread->background, slice_of("sweeper"), read_chores,
                                          send_some, sweeper) == 0;
