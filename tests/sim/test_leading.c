@@ -40,9 +40,9 @@ static void nodes_that_start_together_draw_different_timeouts(void **state)
     for (unsigned i = 0; i < 3; i++)
         nodes_stop(i);
     unsigned states[3];
-    for (unsigned i = 0; i < 3; i++) { /* each alone, so that all draw equally often */
+    for (unsigned i = 0; i < 3; i++) { /* each alone, so that equal seeds give equal states */
         nodes_start(i);
-        WAIT_FOR(nodes_raft(i)->state == RAFT_CANDIDATE);
+        simulation_run(&cluster, 3 * ELECTION_MS);
         states[i] = nodes_raft(i)->random;
         nodes_stop(i);
     }
