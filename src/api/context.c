@@ -61,6 +61,11 @@ struct slice context_ip(const struct request_context *ctx)
     return ctx->conn == NULL ? slice_of("") : conn_ip(ctx->conn);
 }
 
+struct slice context_client(const struct request_context *ctx)
+{
+    return ctx->conn == NULL ? slice_of("") : conn_client(ctx->conn);
+}
+
 bool context_is_read(const struct request_context *ctx)
 {
     return ctx->method == HTTP_METHOD_GET || ctx->method == HTTP_METHOD_HEAD;

@@ -64,6 +64,8 @@ struct request_context *context_new(struct api *api, struct conn *conn,
 bool context_is_read(const struct request_context *ctx);
 /* The client's address (conn_ip). Empty if the client has closed the connection. */
 struct slice context_ip(const struct request_context *ctx);
+/* The same for conn_client: a signed-in browser's account, or else the address. */
+struct slice context_client(const struct request_context *ctx);
 /* Takes the thread's newest tables. Not while another thread reads for the request. */
 void context_update(struct request_context *ctx);
 /* Has the caller lost access since the request arrived? */

@@ -281,7 +281,7 @@ static void start_read(struct reading *reading,
                        void (*done)(void *owner))
 {
     struct request_context *ctx = reading->ctx;
-    if (background_read(ctx->thread->background, context_ip(ctx), run, done, reading) != 0)
+    if (background_read(ctx->thread->background, context_client(ctx), run, done, reading) != 0)
         fail(reading, 503, "busy",
              "Too many requests are reading the history. Try again in a moment.");
 }

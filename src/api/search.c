@@ -80,7 +80,7 @@ static void on_slice(void *owner)
 static void run(struct searching *searching)
 {
     struct request_context *ctx = searching->ctx;
-    if (background_search(ctx->thread->background, context_ip(ctx), read_slice, on_slice,
+    if (background_search(ctx->thread->background, context_client(ctx), read_slice, on_slice,
                           searching) == 0)
         return;
     if (searching->next != 0) {

@@ -416,7 +416,7 @@ static void read_place(struct visit *visit)
                                      .room = visit->room,
                                      .number = address->number,
                                      .ahead = PLACE_AHEAD,
-                                     .ip = context_ip(visit->ctx),
+                                     .ip = context_client(visit->ctx),
                                      .on_read = on_place_read},
                             .visit = visit};
     history_page_read(&place->page, room_recent(visit->waiter.room));

@@ -37,3 +37,6 @@ struct zone site_zone(const struct site *site, const struct http_request *reques
 /* Decides about an upgrade. Returns 0 and the CSRF id, or the status to answer. */
 int site_upgrade(struct site *site, const struct conn *conn, const struct http_request *request,
                  uint8_t csrf[16]);
+
+/* Implements `find_account` of struct conn_handler, from the session's cookie. */
+bool site_find_account(void *api, const struct http_request *request, uint8_t id[16]);

@@ -1,4 +1,5 @@
 /* Upgrades from HTTP to a WebSocket. */
+#include "auth/cookie.h"
 #include "base/log.h"
 #include "node/worker/viewers.h"
 #include "site/site_internal.h"
@@ -41,6 +42,22 @@ static void log_rejected(const struct http_request *request, struct slice origin
     log_warn("a page of an unknown address was refused",
              "origin=%s host=%s hint=\"if the address is yours, add it to http.allowed_origins\"",
              log_quote(page, sizeof page, origin), log_quote(host, sizeof host, request->host));
+}
+
+bool site_find_account(void *api, const struct http_request *request, uint8_t id[16])
+{
+    struct web_thread *thread = ((struct api *)api)->thread;
+    const struct account *account = NULL;
+    struct cookie cookie;
+    if (!accounts_enabled(thread->accounts) || http_header_get(request, "Cookie").len == 0)
+        return false;
+    struct directory directory = web_thread_directory(thread);
+    cookie_read(&cookie, &thread->keys, request, directory.now_ms / 1000);
+    struct credential_ref ref = session_ref(&cookie.session);
+    if (cookie.session.number == 0 || directory_find(&directory, &ref, &account) == NULL)
+        return false;
+    memcpy(id, account->id.bytes, sizeof account->id.bytes);
+    return true;
 }
 
 int site_upgrade(struct site *site, const struct conn *conn, const struct http_request *request,

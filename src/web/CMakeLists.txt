@@ -70,6 +70,6 @@ add_custom_command(
     DEPENDS livetea_embed ${ASSET_INPUTS}
     COMMENT "Building the assets in" VERBATIM)
 livetea_layer(web
-    SOURCES ip_counts.c assets.c conn.c conn_http.c conn_server.c conn_ws.c gzip.c http.c listener.c multipart.c out.c range.c router.c stream.c wheel.c ws.c ${CMAKE_CURRENT_BINARY_DIR}/assets_data.c
+    SOURCES ip_counts.c assets.c conn.c conn_http.c conn_limits.c conn_server.c conn_ws.c gzip.c http.c listener.c multipart.c out.c range.c router.c stream.c wheel.c ws.c ${CMAKE_CURRENT_BINARY_DIR}/assets_data.c
     BELOW base
     USES livetea_llhttp livetea_wslay PkgConfig::ZLIB)

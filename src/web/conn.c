@@ -140,6 +140,7 @@ static void on_conn_gone(uv_handle_t *handle)
     struct conn *conn = handle->data;
     struct conn_server *server = conn->server;
 
+    conn_leave_account(conn);
     if (conn->was_websocket) {
         server->counters.websockets--;
         server->counters.closed[conn->end]++;

@@ -65,6 +65,8 @@ struct conn_handler { /* the loop's thread calls each of these as its last step 
     http_body_max_fn body_max;
     /* Chooses the requests whose bodies are streamed (stream.h). May be NULL. */
     http_streams_fn streams;
+    /* Is the request from a browser that is signed in? Then sets its account's id. May be NULL. */
+    bool (*find_account)(void *owner, const struct http_request *request, uint8_t id[16]);
     /* A stream can go on: more of the request's body has come, or the client can take more of the
      * response. */
     void (*on_stream)(void *owner, struct conn *conn);
@@ -86,8 +88,8 @@ struct conn_handler { /* the loop's thread calls each of these as its last step 
 
 struct conn_limits {
     uint64_t connections_max; /* per thread; 0 = no limit */
-    /* WebSockets per client address and thread; twice as many connections are
-     * allowed. 0 = no limit. */
+    /* WebSockets per client address and thread; twice as many connections are allowed. Those of an
+     * account count for it instead, and it may have twice as many as an address. 0 = no limit. */
     uint32_t per_address_max;
     size_t out_max;       /* bytes; 0 = CONN_OUT_MAX */
     size_t responses_max; /* bytes; 0 = RESPONSES_HELD_MAX */
@@ -137,6 +139,11 @@ void *conn_user(const struct conn *conn);
 /* The client's address as limits count it: "192.0.2.1" or "2001:db8:0:1::/64" (ip_counts.h).
  * Behind a trusted proxy, the one that the proxy reports. Borrowed. */
 struct slice conn_ip(const struct conn *conn);
+/* Whom limits count: the connection's account in hex, or else conn_ip. Borrowed. */
+struct slice conn_client(const struct conn *conn);
+/* Counts the connection for this account instead of its address. Logs and returns false if the
+ * account has too many. */
+bool conn_set_account(struct conn *conn, const uint8_t id[16]);
 bool conn_is_admin(const struct conn *conn);
 
 /* Queues a whole frame and takes its own reference. Does nothing if the connection is closing.

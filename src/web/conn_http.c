@@ -271,7 +271,7 @@ static void conn_upgraded(struct conn *conn, struct slice accept)
     conn->is_owed = true;
     conn->was_websocket = true;
     conn->pinged_ms = conn_now(server);
-    address_count_websocket(conn->address, 1);
+    address_count_websocket(conn_counted(conn), 1);
     server->counters.websockets++;
     server->counters.opened++;
     conn_look_in(conn, WS_JOIN_DEADLINE_MS);
@@ -280,16 +280,12 @@ static void conn_upgraded(struct conn *conn, struct slice accept)
 static void conn_upgrade(struct conn *conn, const struct http_request *request)
 {
     struct conn_server *server = conn->server;
-    uint32_t per_address_max = server->limits.per_address_max;
     struct buf accept;
 
     buf_init(&accept, 64);
     int status = check_upgrade(request, &accept);
     if (status == 0 && server->is_draining) status = 503;
-    if (status == 0 && per_address_max > 0 &&
-        address_websockets(conn->address) >= per_address_max) {
-        status = 429;
-    }
+    if (status == 0) status = conn_count_request(conn, request, true);
     if (status == 0) status = server->handler.on_upgrade(server->handler.owner, conn, request);
     if (conn->state == CONN_HTTP) {
         if (status == 0) {
@@ -307,12 +303,14 @@ static void conn_dispatch(struct conn *conn, const struct http_request *request)
 
     conn->server->counters.http_requests++;
     conn_begin_response(conn, request);
+    conn_leave_account(conn); /* a proxy uses one connection for many people */
     if (conn->server->limits.behind_proxy) conn_believe_proxy(conn, request);
     bool is_upgrade = request->is_upgrade || http_header_has(request, "upgrade", "websocket") ||
                       http_header_get(request, "Sec-WebSocket-Key").len > 0;
     if (is_upgrade) {
         conn_upgrade(conn, request);
     } else {
+        (void)conn_count_request(conn, request, false);
         conn->is_owed = true;
         conn_look_in(conn, HTTP_RESPONSE_MAX_MS);
         handler->on_request(handler->owner, conn, request);

@@ -191,11 +191,12 @@ static int server_turns_away(struct conn_server *server, const struct conn *conn
 {
     const struct conn_limits *limits = &server->limits;
 
-    if (limits->per_address_max > 0 && !limits->behind_proxy &&
-        address_connections(conn->address) > 2 * limits->per_address_max)
-        return 429;
+    if (conn_is_too_many(conn)) return 429;
     if (server_living(server) <= limits->connections_max) return 0;
-    if (server->quiet == NULL) return 503;
+    if (server->quiet == NULL) {
+        log_warn("too many connections", "setting=http.max_connections");
+        return 503;
+    }
     conn_end(server->quiet, CONN_END_LIMIT);
     return 0;
 }

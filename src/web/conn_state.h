@@ -5,6 +5,7 @@
  *   stream.c       bodies that come or go in parts
  *   conn_http.c    requests, answers, the upgrade to WebSocket
  *   conn.c         state, lists, the queue, sending, receiving, the end
+ *   conn_limits.c  the limits of an address and of an account
  *   conn_server.c  accepting, deadlines, draining
  *
  * Each connection ends by conn_end. After that, nothing is read or sent. The loop closes the
@@ -49,6 +50,7 @@ struct conn {
     struct conn_write *write; /* while the kernel accepts no more */
     struct buf *pending;      /* received after a request that is not yet answered */
     struct address *address;
+    struct address *account;              /* counts for it instead; NULL = none */
     struct conn *prev, *next;             /* in server->conns */
     struct conn *dirty_prev, *dirty_next; /* in server->dirty */
     struct conn *line_prev, *line_next;   /* in *line */
@@ -112,7 +114,7 @@ struct conn_server {
      * both lists the one that has waited longest is first. */
     struct conn *quiet, *slow;
     size_t responses_held; /* bytes of responses that `slow` holds */
-    struct ip_counts addresses;
+    struct ip_counts addresses, accounts;
     struct wheel wheel;
     struct ws_pool *ws_pool;
     struct shared *ping;
@@ -164,6 +166,22 @@ void conn_flush(struct conn *conn);
 /* libuv calls these when a connection has something to read. */
 void conn_on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buf);
 void conn_on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buf);
+
+/* ---- conn_limits.c ---- */
+
+/* Counts the connection for its address again. */
+void conn_leave_account(struct conn *conn);
+/* Counts the connection for the account that has sent this request, if there is one. Returns 429
+ * for an upgrade beyond the limit of that account or address, or else 0. */
+int conn_count_request(struct conn *conn, const struct http_request *request, bool is_upgrade);
+/* Does the address of this new connection have too many? Logs it if so. */
+bool conn_is_too_many(const struct conn *conn);
+
+/* The entry that counts the connection: its account's or its address's. */
+static inline struct address *conn_counted(const struct conn *conn)
+{
+    return conn->account != NULL ? conn->account : conn->address;
+}
 
 /* ---- conn_ws.c ---- */
 

@@ -11,6 +11,7 @@
 struct address {
     UT_hash_handle hh;
     uint32_t connections, websockets;
+    uint32_t exempt; /* connections that count for an account instead */
     unsigned len;
     char text[ADDRESS_TEXT_MAX];
 };
@@ -115,12 +116,17 @@ struct slice address_text(const struct address *address)
 
 uint32_t address_connections(const struct address *address)
 {
-    return address->connections;
+    return address->connections - address->exempt;
 }
 
 uint32_t address_websockets(const struct address *address)
 {
     return address->websockets;
+}
+
+void address_exempt(struct address *address, int change)
+{
+    address->exempt += (uint32_t)change;
 }
 
 void address_count_websocket(struct address *address, int change)

@@ -1,4 +1,4 @@
-/* Counts the connections and WebSockets of each client address.
+/* Counts the connections and WebSockets of each client address, or of each account.
  *
  * Each IPv4 address counts separately, also one inside an IPv6 address ("::ffff:192.0.2.1", or
  * "64:ff9b::192.0.2.1" from a translator in front of us). Other IPv6 addresses with the same first
@@ -34,3 +34,5 @@ uint32_t address_connections(const struct address *address);
 uint32_t address_websockets(const struct address *address);
 /* `change` is 1 or -1. */
 void address_count_websocket(struct address *address, int change);
+/* Takes a connection out of address_connections (1), or puts it back (-1). */
+void address_exempt(struct address *address, int change);

@@ -186,8 +186,8 @@ static void go_on(void *owner)
                    (reading->slices > 0 && reading->audit.next == 0) ||
                    reading->slices == AUDIT_SLICES_MAX || ctx->conn == NULL;
     if (!is_over) {
-        reading->status =
-            background_search(ctx->thread->background, context_ip(ctx), read_slice, go_on, reading);
+        reading->status = background_search(ctx->thread->background, context_client(ctx),
+                                            read_slice, go_on, reading);
         if (reading->status == 0) return;
     }
     context_update(ctx);

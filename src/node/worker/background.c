@@ -6,6 +6,7 @@
 #include <utlist.h>
 
 #include "base/hash_table.h"
+#include "base/log.h"
 #include "base/mem.h"
 #include "web/ip_counts.h"
 
@@ -131,7 +132,11 @@ static struct asker *asker_enter(struct quota *quota, struct slice address)
         memcpy(asker->address, text.at, text.len);
         HASH_ADD_KEYPTR(hh, quota->askers, asker->address, asker->len, asker);
     }
-    if (asker->reads == READS_PER_IP_MAX) return NULL;
+    if (asker->reads == READS_PER_IP_MAX) {
+        log_warn("too many reads of one client", "client=%.*s reads_max=%d", (int)asker->len,
+                 asker->address, READS_PER_IP_MAX);
+        return NULL;
+    }
     asker->reads++;
     return asker;
 }

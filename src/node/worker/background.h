@@ -21,7 +21,7 @@ unsigned background_pool_threads(uint32_t web_threads);
 /* Calls `run` on the pool with a reader of its own, or with NULL if `status` is not 0. Then calls
  * `done` in the loop. READS_RUNNING_MAX reads run at the same time; others wait in order. Returns
  * 0. If there are READS_MAX reads already, or READS_PER_IP_MAX for `address` (from
- * conn_ip; may be empty), returns ERR_BUSY and calls neither. */
+ * conn_client; may be empty), returns ERR_BUSY and calls neither. */
 int background_read(struct background *background, struct slice address,
                     void (*run)(void *owner, struct event_reader *reader, int status),
                     void (*done)(void *owner), void *owner);

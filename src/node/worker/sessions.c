@@ -7,7 +7,7 @@
 
 #include "node/worker/submit.h"
 
-enum { CLOSE_COME_BACK = 1012, FRESH_PAGE_S = 10 };
+enum { CLOSE_COME_BACK = 1012, CLOSE_TRY_LATER = 1013, FRESH_PAGE_S = 10 };
 
 /* ---- renewal ---- */
 
@@ -73,6 +73,11 @@ bool sessions_admit(struct web_thread *thread, struct channel *channel, struct s
         if (account == NULL && may_be_behind(thread, session, directory.now_ms))
             conn_close(channel->connection, CLOSE_COME_BACK, CONN_END_IDLE);
         if (account == NULL) return false;
+        /* A page that has moved here from a node with another host name has sent no cookie. */
+        if (!conn_set_account(channel->connection, account->id.bytes)) {
+            conn_close(channel->connection, CLOSE_TRY_LATER, CONN_END_LIMIT);
+            return false;
+        }
         session->principal = principal_of(account);
         struct credential_ref ref = session_ref(session);
         sessions_use(thread, &ref);

@@ -189,7 +189,7 @@ static void on_searched(void *owner);
 
 static void search_on(struct page_search *job, struct viewer *viewer)
 {
-    struct slice ip = conn_ip(viewer->live->channel->connection);
+    struct slice ip = conn_client(viewer->live->channel->connection);
     if (background_search(job->viewers->thread->background, ip, search_slice, on_searched, job) !=
         0)
         end_search(job, viewer);
@@ -680,7 +680,7 @@ static void host_history(void *owner, struct live *live, const struct live_ref *
                                          .number = wanted.number,
                                          .seq = wanted.seq,
                                          .ahead = wanted.ahead,
-                                         .ip = conn_ip(live->channel->connection),
+                                         .ip = conn_client(live->channel->connection),
                                          .on_read = on_older},
                                 .viewers = viewers,
                                 .viewer = viewer->id,
