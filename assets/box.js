@@ -116,7 +116,7 @@ class Box {
   async edit(number, source) {
     const about = { kind: "message_edited", number, name: "", text: "" };
     this.answer(about);
-    const { key, aboutKey } = this;
+    const { key, aboutKey, place } = this;
     this.loading = source;
     const text = await source, typed = this.store.getItem(key) ?? "";
     if (this.loading !== source) return true; // cancelled
@@ -124,7 +124,9 @@ class Box {
     if (text === undefined) {
       this.store.removeItem(key);
       this.store.removeItem(aboutKey);
-      this.text += typed;
+      const draft = `${this.person} draft ${place}`; // another room may be open by now
+      if (typed) this.store.setItem(draft, (this.store.getItem(draft) ?? "") + typed);
+      this.write();
       this.showAbout();
     } else if (this.store.getItem(aboutKey)) { // else the message was removed
       this.store.setItem(aboutKey, JSON.stringify({ ...about, text }));
@@ -315,24 +317,31 @@ class Box {
       text: "Its text, files and reactions disappear for everybody. This cannot be undone." });
   }
 
-  /** Adds what came before the box was there. The files come last, because nobody has seen them yet.
-   * @param {string} keys  see Early @param {File[]} files */
-  type(keys, files) {
-    for (const [i, line] of keys.split(Early.ENTER).entries()) {
+  /** Adds what came before the box was there. @param {Typed[]} typed */
+  type(typed) {
+    for (const [i, { text, files }] of typed.entries()) {
       if (i) this.send();
-      this.text += line;
+      this.text += text;
+      if (files.length) this.chosen.add(files);
     }
-    if (files.length) this.chosen.add(files);
   }
 
-  /** The same for a room that is not open.
-   * @param {string} room @param {string} keys @param {File[]} files */
-  typeIn(room, keys, files) {
+  /** The same for a room that is not open. @param {string} room @param {Typed[]} typed */
+  typeIn(room, typed) {
     const { area, room: open } = this;
     Object.assign(this, { area: null, room });
-    this.type(keys, files);
+    this.type(typed);
     Object.assign(this, { area, room: open });
     this.settle();
+  }
+
+  /** Returns the draft and the chosen files of any room. @param {string} room @returns {Typed} */
+  draftIn(room) {
+    const open = this.room;
+    this.room = room;
+    const draft = { text: this.text, files: this.chosen.all.map(({ file }) => file) };
+    this.room = open;
+    return draft;
   }
 
   /** @param {Event} event */

@@ -77,13 +77,14 @@ class Finder {
       const label = link.querySelector(".name")?.textContent ?? "";
       if (Options.rank(label, wanted) > 2) list.push({ value: link.getAttribute("href") ?? "", icon: "i-arrow-right", label });
     }
+    // Enter takes the first row, which must never create a room.
+    if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search", label: `Search messages for “${text}”` });
     const name = typed.normalize().toLowerCase().replace(/\s+/g, "-"), query = encodeURIComponent(name);
     const isFree = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}_.-]{0,63}$/u.test(name) && !Finder.RESERVED.test(name) && text[0] !== "@" &&
       !rooms.some(({ label }) => label === name);
     // An open cluster's page lists only the most active rooms, so the room may exist.
     if (isFree && !People.haveAccounts) list.push({ value: `/${query}`, icon: "i-plus", label: `Create or open #${name}` });
     if (isFree && People.haveAccounts) list.push({ value: `/-/rooms?create=${query}`, icon: "i-plus", label: `Create #${name}` });
-    if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search", label: `Search messages for “${text}”` });
     if (!Box.isTouched() && (!text || Options.rank("keyboard shortcuts keys", wanted) > 1))
       list.push({ value: "keys", icon: "i-keyboard", label: "Keyboard shortcuts", detail: Shortcuts.name("Ctrl+/"), act: Shortcuts.show });
     return list;
@@ -95,13 +96,14 @@ class Finder {
     this.dialog?.close();
     if (choice.act) return choice.act();
     // Keys that follow are meant for the room's message box.
-    early.hold();
+    early.holdFor(choice.icon === "i-search" ? "" : choice.label);
     // Enter was faster than the server, which may know a match that the page does not have.
-    if (finding && !options.isMoved && choice === options.choices[0] && /plus|search/.test(choice.icon ?? "")) {
+    if (finding && !options.isMoved && choice === options.choices[0] && choice.icon === "i-search") {
       await finding;
       choice = options.choices[0];
     }
     const { login, value } = choice, isNew = login && !Directory.listed.some(({ path }) => path === value);
+    early.turnTo(new URL(value, location.href).pathname);
     const answer = isNew ? await this.directory.request("direct", { login }) : { exists: true };
     if (answer.exists || answer.number) return this.go(value);
     early.drop(); // they must not reach the room that is still open

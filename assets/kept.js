@@ -1,5 +1,6 @@
 // Keeps a copy of each room that the reader leaves, and shows it at once when they return. It
-// covers the page until the server's answer is at its place. docs/decisions/0029 has the reasons.
+// covers the page until the server's answer is at its place. Without a copy, the cover has only the
+// room's name and what is typed for it. docs/decisions/0029 has the reasons.
 /* exported Kept */
 
 /**
@@ -22,8 +23,7 @@ class Kept {
     this.world = world;
     /** @type {Map<string | null | undefined, Copy>} by the room's path */
     this.copies = new Map();
-    this.room = ""; // path of the room that the cover stands for; "" = there is no cover
-    this.draft = ""; // of that room
+    this.room = ""; // path of the room whose copy the cover shows; "" = none
     // A closed shadow tree hides the copy and its ids from the client and from our other scripts.
     this.cover = Options.make("div", { className: "cover", ariaHidden: "true", onmousedown: () => false });
     this.root = this.cover.attachShadow({ mode: "closed" });
@@ -56,20 +56,37 @@ class Kept {
   /** Covers the page with a room's copy, if there is one.
    * @param {string} room @param {Place} [place]  where the room opens, if not as usual */
   show(room, place) {
-    const { root, cover } = this, { make } = Options, { main, unread } = this.copies.get(room) ?? {};
+    const { root } = this, { main, unread } = this.copies.get(room) ?? {};
     if (!main) return;
     this.room = room;
-    this.draft = main.querySelector("textarea")?.value ?? "";
-    // A link to the stylesheet would load it later, and show the copy without it first.
-    if (!root.adoptedStyleSheets.length) root.adoptedStyleSheets = [Kept.sheet(document.querySelector("link[rel=stylesheet]"))];
-    root.adoptedStyleSheets = [root.adoptedStyleSheets[0], Kept.sheet(document.querySelector("#lt style"))];
-    root.replaceChildren(make("div", { className: "scripted copied", inert: true }, main));
-    document.body.append(cover);
+    this.open(main);
     document.getElementById(room)?.classList.add("next");
-    this.block(true);
     const { number, top = 0 } = place ?? { number: unread, top: Places.ABOVE_PX };
     const log = root.getElementById("log"), line = root.getElementById(`m-${number}`);
     if (log && line) log.scrollTop += line.getBoundingClientRect().top - log.getBoundingClientRect().top - top;
+  }
+
+  /** @param {Element} main */
+  open(main) {
+    const { root, cover } = this;
+    // A link to the stylesheet would load it later, and show the copy without it first.
+    if (!root.adoptedStyleSheets.length) root.adoptedStyleSheets = [Kept.sheet(document.querySelector("link[rel=stylesheet]"))];
+    root.adoptedStyleSheets = [root.adoptedStyleSheets[0], Kept.sheet(document.querySelector("#lt style"))];
+    root.replaceChildren(Options.make("div", { className: "scripted copied", inert: true }, main));
+    if (!cover.isConnected) document.body.append(cover);
+    this.block(true);
+  }
+
+  /** Covers the page with an empty room, unless a copy covers it. That cover appears with a delay,
+   * so that a fast change does not flicker. @param {string} name @param {boolean} hasBox */
+  showEmpty(name, hasBox) {
+    const { make } = Options;
+    if (this.room) return;
+    this.cover.classList.toggle("late", !this.cover.isConnected || this.cover.matches(".late"));
+    const box = make("div", { className: "composer" }, make("ul", { id: "chosen", className: "chosen" }),
+      make("div", { className: "box" }, make("textarea", { id: "compose", rows: 1, placeholder: `Message to ${name}` })));
+    this.open(make("main", { className: "main empty-room" }, make("header", { className: "head" }, make("h1", {}, name)),
+      make("ol", { id: "outgoing" }), ...hasBox ? [box] : []));
   }
 
   /** @param {Element | null} owner  a link or a style element */
@@ -79,11 +96,23 @@ class Kept {
     return sheet;
   }
 
-  /** Shows what is being typed. @param {string} text
-   * @param {boolean} isEarly  it follows the draft, and may have Early.ENTER */
-  write(text, isEarly) {
-    const area = this.root.querySelector("textarea");
-    if (area) area.value = isEarly ? (text.includes(Early.ENTER) ? "" : this.draft) + text.split(Early.ENTER).pop() : text;
+  /** Shows unsent messages on the cover, and the last entry in its box.
+   * @param {{text: string, files: {name: string, size: number}[]}[]} typed */
+  write(typed) {
+    const { root } = this, { make } = Options, area = root.querySelector("textarea");
+    const entries = typed.map(({ text, files }) => ({ text, cards: files.map(({ name, size }) => {
+      const card = make("li", {});
+      Chosen.describe(card, { name, size });
+      return card;
+    }) }));
+    const last = entries.pop();
+    if (!area || !last) return;
+    area.value = last.text;
+    root.getElementById("chosen")?.replaceChildren(...last.cards);
+    root.getElementById("outgoing")?.replaceChildren(...entries.filter(({ text, cards }) => text.trim() || cards.length).map(({ text, cards }) =>
+      make("li", { className: "m unsent" }, make("div", { className: "body" }, text), make("ul", { className: "chosen" }, ...cards),
+        make("div", { className: "why" }, make("span", {}, "Not sent yet")))));
+    for (const delay of root.getElementById("outgoing")?.getAnimations({ subtree: true }) ?? []) delay.finish();
   }
 
   /** The boxes below the cover must get no keys and no files. @param {boolean} isBlocked */
@@ -92,7 +121,8 @@ class Kept {
   }
 
   hide() {
-    if (!this.room) return;
+    if (!this.cover.isConnected) return;
+    this.cover.classList.remove("late");
     document.querySelector(".rooms .next")?.classList.remove("next");
     this.room = "";
     this.block(false);
@@ -100,13 +130,12 @@ class Kept {
     this.root.replaceChildren();
   }
 
-  /** Drops a copy. Its cover stays, empty, because keys are still meant for that room.
-   * @param {number} id */
+  /** Drops a copy, or all of them. @param {number} [id] */
   forget(id) {
     for (const [room, copy] of this.copies) {
-      if (copy.id !== id) continue;
+      if (id !== undefined && copy.id !== id) continue;
       this.copies.delete(room);
-      if (room === this.room) this.root.replaceChildren();
+      if (room === this.room) this.hide();
     }
   }
 }

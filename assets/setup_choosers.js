@@ -1,9 +1,6 @@
 // Lists to choose from, keys for the whole page, and keys that are typed while a page opens.
 /* exported early */
-const early = new Early({
-  isLeaving,
-  write: (keys, files, room) => (room ? box.typeIn(room, keys, files) : (replyBox.area ? replyBox : box).type(keys, files)),
-});
+const early = new Early({ isLeaving, boxes, onChange: () => showEarly() });
 {
   /** Resolves to the reply, or to {} without a connection.
    * @param {string} event @param {object} payload @returns {Promise<any>} */

@@ -1,5 +1,5 @@
 // Scrolling, and what the reader has seen.
-/* exported markUnread, links */
+/* exported markUnread, links, showEarly */
 
 /** After Back, the address is already the next page's while the last one is still shown. */
 const isLeaving = () => /** @type {any} */ (live).hasPendingLink();
@@ -59,7 +59,7 @@ function markUnread(id) {
 function showLog() {
   scrolls.show();
   places.show();
-  if (!isLeaving() && !places.isBusy) {
+  if (!isLeaving() && !early.isWaiting && !places.isBusy) {
     kept.copies.delete(log.room);
     kept.hide();
   }
@@ -122,17 +122,39 @@ const kept = new Kept({
 /** Call this before the client requests a page. @param {string} href @param {Place} [place] */
 function navigate(href, place) {
   const { pathname } = new URL(href, location.href), isOther = `/${pathname.split("/")[1]}` !== log.room;
+  const wasCovered = kept.cover.isConnected;
   early.turnTo(pathname);
   kept.hide();
   // Stale lines may have been removed while the page had no connection.
   if (isOther && isLive() && !log.stale.size) kept.leave();
   if (isOther) kept.show(pathname, place);
+  showEarly(wasCovered);
 }
 
-/** Without a connection the page would not learn of removals. */
-function dropCopies() {
-  kept.hide();
-  kept.copies.clear();
+/** While keys wait for another page, the cover hides the room that is being left, and shows them.
+ * @param {boolean} [isUrgent]  show the cover without its delay */
+function showEarly(isUrgent) {
+  const { room, path, isThread, isEmpty, typed } = early;
+  if (!early.isWaiting) return kept.room ? kept.block(isLeaving()) : kept.hide();
+  if (kept.room && kept.room !== room) kept.hide(); // the finder has chosen another room
+  const isStaying = path && room === (log.room ?? "");
+  if (isStaying && (isEmpty || !room)) return;
+  const name = document.getElementById(room)?.querySelector(".name")?.textContent || early.name ||
+    (/^\/[^~]/.test(room) ? decodeURI(room.slice(1)) : "Opening…");
+  kept.showEmpty(isThread ? `Thread in ${name}` : name, !!room || !path);
+  document.getElementById(room)?.classList.add("next");
+  if (isUrgent || !isEmpty) kept.cover.classList.remove("late");
+  const draft = isThread ? { text: "", files: [] } : box.draftIn(room);
+  typed[0] = { text: draft.text + typed[0].text, files: [...draft.files, ...typed[0].files] };
+  const unsent = outbox.messages.filter(one => one.room === room && !one.thread && !isThread && Unsent.isNew(one));
+  kept.write([...unsent.map(({ text, parts }) => ({ text, files: parts?.filter(part => !part.isPreview) ?? [] })), ...typed]);
+}
+
+/** Without a connection the page would not learn of removals. @param {number} [id]  only this copy */
+function dropCopies(id) {
+  const wasCopy = !!kept.room;
+  kept.forget(id);
+  showEarly(wasCopy);
 }
 
 addEventListener("phx:page-loading-start", event => {
@@ -149,12 +171,15 @@ addEventListener("phx:navigate", event => {
 });
 addEventListener("pagehide", () => {
   early.turnTo("");
+  early.drop();
   dropCopies();
 });
-addEventListener("input", ({ target }) => {
-  if (target instanceof HTMLTextAreaElement) kept.write(target.value, target === early.field);
-});
-say.onError(dropCopies);
-say.on("forget", ({ id }) => kept.forget(id));
+// A copy may still cover a room that has opened. It must not hide what the reader writes there.
+for (const type of ["input", "paste", "drop"]) addEventListener(type, () => { if (!early.isWaiting && !isLeaving()) kept.hide(); });
+say.onError(() => dropCopies());
+say.on("forget", ({ id }) => dropCopies(id));
 hooks.beforePatch.push(() => kept.save());
-hooks.afterPatch.push(() => kept.block(false));
+hooks.afterPatch.push(() => {
+  kept.block(kept.cover.isConnected && early.isWaiting);
+  if (early.isWaiting && isLeaving()) showEarly(); // a join has shown the room that is being left
+});

@@ -27,11 +27,13 @@ export const release = tab => tab.page.evaluate(() => {
   for (const deliver of window.held.frames.splice(0)) deliver();
 });
 
-/* Resolves to what is in sight: `{ isCopy, title, lines, typed }`. Each line is "TOP TEXT". */
+/* Resolves to what is in sight: `{ isCopy, title, lines, typed, unsent, files }`. Each line is "TOP TEXT". */
 export const inSight = tab => tab.page.evaluate(() => {
-  const { root } = window.held, isCopy = root.host.isConnected, page = isCopy ? root : document;
+  const { root } = window.held, isCopy = !!root.querySelector('#log'), page = root.host.isConnected ? root : document;
   const { top, bottom } = page.querySelector('#log')?.getBoundingClientRect() ?? {};
   const lines = [...page.querySelectorAll('#messages > li')].map(line => [line.getBoundingClientRect(), line.querySelector('.body')?.lastChild.textContent])
     .filter(([box]) => box.bottom > top && box.top < bottom).map(([box, text]) => `${Math.round(box.top)} ${text}`);
-  return { isCopy, title: page.querySelector('.head h1')?.textContent ?? '', lines, typed: page.querySelector('#compose')?.value };
+  return { isCopy, title: page.querySelector('.head h1')?.textContent ?? '', lines, typed: page.querySelector('#compose')?.value,
+    unsent: [...page.querySelectorAll('#outgoing .body')].map(line => line.textContent),
+    files: [...page.querySelectorAll('.chosen bdi')].map(name => name.textContent) };
 });
