@@ -1,14 +1,14 @@
-// The finder (Ctrl+K), completion, emoji, who reacted, and the keys for rooms. The cluster is open
-// at first, and gets accounts halfway.
+// The finder (Ctrl+K), completion, emoji, who reacted, and the keys for rooms. Each test has
+// a cluster and a tab of its own.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
-import { after, before, describe, test } from 'node:test';
+import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster, top } from '../lib/cluster.mjs';
 import { visit } from '../lib/phoenix.mjs';
 import { onlyInAll } from '../lib/scope.mjs';
-import { addPerson, enable, Guest, must } from '../lib/team.mjs';
+import { addPerson, Guest, must, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -65,28 +65,33 @@ const react = (view, room, about, text) => until('the reaction is answered', asy
   return !answer.wait && answer;
 });
 
-before(async () => {
-  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
-  [node] = cluster.nodes;
-  for (const room of ['design', 'web-design', 'ops', 'tea-house']) await node.post(room, `Welcome to ${room}.`, { sender: 'Maja' });
-  for (const sender of ['Tomás Silva', 'Maria Berg', 'Mark Chen', 'Marta Ruiz']) await node.post('lobby', 'Good morning! The new build is ready.', { sender });
-  tab = await browser.visit(node.url, '/lobby', { name: 'Kari', viewport: { width: 1440, height: 900 } });
-  await tab.page.locator('li[id="/tea-house"]').waitFor();
-}, limit);
-after(async () => {
+before(async () => { browser = await Browser.start(); }, limit);
+after(() => browser?.stop(), limit);
+
+async function end() {
   try {
-    await browser?.stop();
+    await tab?.context.close();
   } finally {
     await cluster?.down();
   }
-}, limit);
+}
 
 describe('in an open cluster', () => {
-  test('row 4: Enter opens the best match, arrows choose, Escape returns, and creating is a row', limit, async () => {
+  beforeEach(async () => {
+    cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] });
+    [node] = cluster.nodes;
+    for (const room of ['design', 'web-design', 'ops', 'tea-house']) await node.post(room, `Welcome to ${room}.`, { sender: 'Maja' });
+    for (const sender of ['Tomás Silva', 'Maria Berg', 'Mark Chen', 'Marta Ruiz']) await node.post('lobby', 'Good morning! The new build is ready.', { sender });
+    tab = await browser.visit(node.url, '/lobby', { name: 'Kari', viewport: { width: 1440, height: 900 } });
+    await tab.page.locator('li[id="/tea-house"]').waitFor();
+  }, limit);
+  afterEach(end, limit);
+
+  test('Enter opens the best match, arrows choose, Escape returns, and creating is a row', limit, async () => {
     await tab.mark();
     await press('Control+k');
     await type('desi');
-    await offers('#found', 'design', 'web-design', 'Create or open #desi', 'Search messages for “desi”');
+    await offers('#found', 'design', 'web-design', 'Search messages for “desi”', 'Create or open #desi');
     await looksRight('finder');
     await press('Enter');
     await reaches('/design');
@@ -102,12 +107,12 @@ describe('in an open cluster', () => {
     await type('metrics');
     await offers('#found', 'Search messages for “metrics”');
     await tab.page.getByRole('combobox').fill('New Room');
-    await press('Enter');
+    await press('ArrowDown', 'Enter');
     await reaches('/new-room');
     await tab.assertSamePage();
   });
 
-  test('row 4: the finder needs no round trip, and the next keys belong to the chosen room', limit, async () => {
+  test('the finder needs no round trip, and the next keys belong to the chosen room', limit, async () => {
     await tab.slow(400);
     await press('Control+k');
     assert.equal(await tab.page.locator('#found [role=option]', { hasText: 'tea-house' }).count(), 1);
@@ -120,14 +125,14 @@ describe('in an open cluster', () => {
     assert.equal(await tab.page.getByRole('textbox').count(), 1, 'screen readers find only the message box');
   });
 
-  test('row 4: the field of the home page opens the finder', limit, async () => {
+  test('the field of the home page opens the finder', limit, async () => {
     await tab.open(`${node.url}/`);
     await tab.page.locator('#room').focus();
     await type('lob\n');
     await reaches('/lobby');
   });
 
-  test('row 12: a list completes people by any part of their names', limit, async () => {
+  test('a list completes people by any part of their names', limit, async () => {
     await tab.type('thanks @');
     await offers('#complete', 'Marta Ruiz', 'Mark Chen', 'Maria Berg', 'Tomás Silva', 'Kari', 'all');
     await looksRight('people');
@@ -143,7 +148,7 @@ describe('in an open cluster', () => {
     await clear();
   });
 
-  test('row 12: Escape closes only the list, and an input method keeps its Enter', limit, async () => {
+  test('Escape closes only the list, and an input method keeps its Enter', limit, async () => {
     await tab.say('mine');
     await type('@Tom');
     await offers('#complete', 'Tomás Silva');
@@ -181,7 +186,7 @@ describe('in an open cluster', () => {
     assert.ok(await tab.page.locator('#emoji [role=option]').count() > 1600);
     await tab.page.getByLabel('Skin tone').selectOption('🏽');
     await tab.page.getByLabel('Search emoji').focus();
-    await press('ArrowDown', 'ArrowRight');
+    await press('ArrowDown', 'ArrowUp', 'ArrowRight');
     assert.match(await tab.page.locator('.emoji footer span').innerText(), /:smiley:/);
     if (process.env.LIVETEA_PICTURES) await tab.page.screenshot({ path: `${process.env.LIVETEA_PICTURES}/all-emoji.png` });
     await type('thumbs');
@@ -212,7 +217,7 @@ describe('in an open cluster', () => {
     await view.close();
   });
 
-  test('row 11: the server names those who reacted and have left', limit, async () => {
+  test('the server names those who reacted and have left', limit, async () => {
     const { number } = await node.post('ops', 'Lunch?');
     for (const name of ['Ola', 'Per']) {
       const view = await visit(node.url, '/ops', { name });
@@ -228,6 +233,11 @@ describe('in an open cluster', () => {
   });
 
   test('keys go to the next room and the next unread one, and a dialog lists all keys', limit, async () => {
+    await tab.page.locator('.side a[href="/web-design"]').click();
+    await tab.sees('Welcome to web-design.');
+    await until('it is read', () => tab.page.evaluate('!Directory.listed.find(room => room.name === "web-design").isUnread'));
+    await tab.page.locator('.side a[href="/lobby"]').click();
+    await reaches('/lobby');
     await press('Alt+ArrowUp');
     await reaches('/design');
     await node.post('tea-house', 'news');
@@ -275,17 +285,16 @@ describe('in an open cluster', () => {
     });
   });
 
-  test('row 4: the server adds rooms that the sidebar does not list', limit, async () => {
+  test('the server adds rooms that the sidebar does not list', limit, async () => {
     await node.post('quiet-corner', 'hello');
     await Promise.all(Array.from({ length: 50 }, (_, i) => node.post(`busy-${i}`, 'hello')));
     await until('the sidebar is full', async () => await tab.page.locator('.rooms a[href^="/busy-"]').count() >= 49);
     await press('Control+k');
     await type('corner\n');
     await reaches('/quiet-corner');
-    for (const room of ['lobby', 'ops']) await node.post(room, 'still here', { sender: 'Tomás Silva' });
   });
 
-  test('rows 4 and 12 in Firefox', { ...limit, ...onlyInAll }, async () => {
+  test('the finder and completion work in Firefox', { ...limit, ...onlyInAll }, async () => {
     const firefox = await Browser.start({ kind: 'firefox' });
     try {
       await inTab(await firefox.visit(node.url, '/ops', { name: 'Ola' }), async () => {
@@ -305,36 +314,50 @@ describe('in an open cluster', () => {
 });
 
 describe('with accounts', () => {
-  let secret, tomas;
-  before(async () => {
-    await tab.page.close();
-    await enable(cluster);
+  let secret;
+  afterEach(end, limit);
+
+  /* Opens a page as Kari. */
+  async function begin(path, nodes = 1) {
+    cluster = await startTeam({ nodes, options: ['--chat-rate', '0'] });
+    [node] = cluster.nodes;
     await addPerson(cluster, 'kari', { name: 'Kari Nordmann' });
     const token = await addPerson(cluster, 'tsilva', { name: 'Tomás Silva' });
     await must(node, 'POST /api/rooms', token, { name: 'plants' });
     await must(node, 'POST /api/rooms', token, { name: 'Plans for us', private: true, members: ['kari'] });
     secret = (await must(node, 'POST /api/rooms', token, { name: 'Plans in secret', private: true })).room;
-    tomas = await (await new Guest(node).signIn('tsilva')).view(`/${secret}`);
     const { cookie } = await new Guest(node).signIn('kari');
     tab = (await browser.tab()).expectsLoss();
     await tab.context.addCookies(cookie.split('; ').map(pair => ({ name: pair.split('=')[0], value: pair.split('=')[1], url: node.url })));
-    await tab.open(`${node.url}/-/mentions`);
-  }, limit);
+    await tab.open(node.url + path);
+  }
 
-  test('row 4: the finder opens a direct conversation from any page, and rooms that one has not joined', limit, async () => {
+  test('Enter searches if nothing matches, and a second Enter creates no room', limit, async () => {
+    await begin('/plants');
+    await tab.page.locator('.find').click();
+    await type('invoice page\n');
+    await until('the results show', () => tab.page.url().endsWith('/-/search?q=invoice%20page') && tab.hasFocus('#q'));
+    await press('Enter');
+    await until('the search is repeated', () => tab.page.url().includes('/-/search?q=invoice+page'));
+    assert.doesNotMatch(JSON.stringify(await must(node, 'GET /api/rooms', cluster.token())), /invoice/);
+  });
+
+  test('the finder opens a direct conversation from any page, and rooms that one has not joined', limit, async () => {
+    await begin('/-/mentions');
     await press('Control+k');
     await type('tomas\nhello\n');
     await tab.page.locator('.head h1', { hasText: 'Tomás Silva' }).waitFor();
     await tab.sees('hello');
     await press('Control+k');
     await type('plan');
-    await offers('#found', 'Plans for us', 'plants', 'Create #plan', 'Search messages for “plan”');
+    await offers('#found', 'Plans for us', 'plants', 'Search messages for “plan”', 'Create #plan');
     await looksRight('finder-accounts');
     await press('ArrowDown', 'Enter');
     await reaches('/plants');
   });
 
-  test('row 12: Enter waits for the people that the server finds', limit, async () => {
+  test('Enter waits for the people that the server finds', limit, async () => {
+    await begin('/plants');
     await tab.slow(200);
     await type('thanks @Silva\n');
     await holds('thanks @tsilva ');
@@ -345,7 +368,9 @@ describe('with accounts', () => {
     await tab.say('hello @nobody');
   });
 
-  test('row 11: only members learn of a private room, and who reacted there', limit, async () => {
+  test('only members learn of a private room, and who reacted there', limit, async () => {
+    await begin('/plants');
+    const tomas = await (await new Guest(node).signIn('tsilva')).view(`/${secret}`);
     const { number } = await tomas.say('a secret'), room = `/${secret}`;
     await react(tomas, room, number, '+🎉');
     await becomes(() => tell(tomas, 'reactors', { room, number }), { reactions: [{ emoji: '🎉', names: ['Tomás Silva'], count: 1 }] });
@@ -358,6 +383,7 @@ describe('with accounts', () => {
   });
 
   test('emoji and people still come after the node that served the page has died', limit, async () => {
+    await begin('/plants', 3);
     const since = Date.now();
     await node.kill();
     await tab.backSince(since);

@@ -86,12 +86,34 @@ let browser;
 before(async () => { browser = await Browser.start({ hosts: [hosts.gzip] }); }, limit);
 after(() => browser?.stop(), limit);
 
+/* Returns the first WebSocket frame, or null if it is incomplete. */
+function firstFrame(bytes) {
+  const short = bytes[1] & 127, head = { 126: 4, 127: 10 }[short] ?? 2;
+  if (bytes.length < head) return null;
+  const end = head + (head === 2 ? short : bytes.readUIntBE(head === 4 ? 2 : 4, head === 4 ? 2 : 6));
+  return bytes.length < end ? null : bytes.subarray(0, end);
+}
+
+/* Pings and replies to heartbeats come with time, so a slow load would weigh more. */
+const isHeartbeat = frame => (frame[0] & 15) === 9 || frame.includes('"phoenix","phx_reply"');
+
 /* Passes connections on to the node, and counts all bytes that it sends. */
 async function startMeter(port, node) {
   const { hostname, port: to } = new URL(node.url);
   const meter = net.createServer(client => {
     const server = net.connect(Number(to), hostname);
-    server.on('data', bytes => { meter.bytes += bytes.length; });
+    let frames = null, load; // once it is a WebSocket: its unread bytes, and the load that opened it
+    server.on('data', bytes => {
+      if (!frames && bytes.toString('latin1', 0, 12) === 'HTTP/1.1 101') {
+        const end = bytes.indexOf('\r\n\r\n') + 4;
+        [frames, load] = [bytes.subarray(end), meter.load];
+        meter.bytes += end;
+      } else if (frames) frames = Buffer.concat([frames, bytes]);
+      else meter.bytes += bytes.length;
+      for (let frame; frames && (frame = firstFrame(frames)); frames = frames.subarray(frame.length)) {
+        if (load === meter.load && !isHeartbeat(frame)) meter.bytes += frame.length;
+      }
+    });
     for (const [one, other] of [[client, server], [server, client]]) one.on('error', () => other.destroy()).pipe(other);
   });
   await new Promise(resolve => { meter.listen(port, '127.0.0.1', resolve); });
@@ -152,7 +174,7 @@ for (const hasAccounts of [false, true]) {
       test(`a room is light on the first visit and on the next, with ${encoding}`, limit, async context => {
         const [tab, url] = await newTab(host);
         const weigh = async load => {
-          meter.bytes = 0;
+          Object.assign(meter, { bytes: 0, load });
           await load();
           await tab.connected();
           await tab.sees(texts.at(-1));
@@ -160,9 +182,7 @@ for (const hasAccounts of [false, true]) {
         };
         const first = await weigh(() => tab.page.goto(url));
         if (!hasAccounts) await tab.giveName('Ingrid');
-        // A slow load also gets heartbeats and changes of who is present, so it may be repeated.
-        let next = Infinity;
-        for (let tries = 0; tries < 3 && next > NEXT_MAX; tries++) next = await weigh(() => tab.page.reload());
+        const next = await weigh(() => tab.page.reload());
         await tab.context.close();
         context.diagnostic(`first visit ${first} bytes, next ${next}`);
         assert.ok(first <= firstMax[encoding], `first visit: ${first}`);

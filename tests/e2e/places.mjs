@@ -88,7 +88,7 @@ async function reader(room, { browser = chromium, ...options } = {}) {
 for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
   const browser = () => ({ chromium, firefox })[kind];
 
-  test(`row 8, ${kind}: a room opens at the first unread message, and the rest stays unread`, limit, async () => {
+  test(`${kind}: a room opens at the first unread message, and the rest stays unread`, limit, async () => {
     const room = `glance-${kind}`, tab = await reader(room, { browser: browser() }), numbers = await fill(room, 90);
     await enter(tab, room);
     await shows(tab, numbers[1]);
@@ -104,7 +104,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
     await tab.context.close();
   });
 
-  test(`row 14, ${kind}: Back, Forward and a reload return to the same place`, limit, async () => {
+  test(`${kind}: Back, Forward and a reload return to the same place`, limit, async () => {
     const tab = await browser().visit(one.url, '/old');
     await until('the reader is far up', async () => {
       await scroll(tab, -900);
@@ -130,7 +130,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
   });
 }
 
-test('row 8: a page load on a phone finds the first of 300 unread with one request, and writing reads all', limit, async () => {
+test('a page load on a phone finds the first of 300 unread with one request, and writing reads all', limit, async () => {
   const tab = await reader('flood', phone), numbers = await fill('flood', 300);
   await tab.open(`${one.url}/flood`);
   await shows(tab, numbers[1]);
@@ -148,7 +148,7 @@ test('row 8: a page load on a phone finds the first of 300 unread with one reque
   await tab.context.close();
 });
 
-test('row 8: a mention further down stays unread until it is seen, also after the node has died', limit, async context => {
+test('a mention further down stays unread until it is seen, also after the node has died', limit, async context => {
   context.after(() => (cluster.up.includes(one) ? undefined : one.start().ready()));
   const tab = (await reader('later')).expectsLoss();
   const numbers = [...await fill('later', 59), (await one.post('later', 'tea, @Kari?')).number, ...(await fill('later', 30)).slice(1)];
@@ -171,7 +171,7 @@ test('row 8: a mention further down stays unread until it is seen, also after th
   await tab.context.close();
 });
 
-test('row 2: nothing is read in a window without the focus, or while the log is covered', limit, async () => {
+test('nothing is read in a window without the focus, or while the log is covered', limit, async () => {
   const tab = await reader('beside');
   await enter(tab, 'beside');
   await setFocus(tab, false);
@@ -192,7 +192,7 @@ test('row 2: nothing is read in a window without the focus, or while the log is 
   await tab.context.close();
 });
 
-test('row 8: a tab that was hidden goes back to the first message that it has missed', limit, async () => {
+test('a tab that was hidden goes back to the first message that it has missed', limit, async () => {
   const tab = await reader('hidden');
   const turn = isHidden => tab.page.evaluate(hidden => {
     Object.defineProperty(document, 'hidden', { configurable: true, get: () => hidden });
@@ -208,7 +208,7 @@ test('row 8: a tab that was hidden goes back to the first message that it has mi
   await tab.context.close();
 });
 
-test('row 8: a page that was offline for long goes on at the first message that it has missed', limit, async () => {
+test('a page that was offline for long goes on at the first message that it has missed', limit, async () => {
   const tab = await reader('asleep');
   await enter(tab, 'asleep');
   await tab.page.evaluate(() => new Promise(done => { window.liveSocket.socket.disconnect(done); }));
@@ -219,7 +219,7 @@ test('row 8: a page that was offline for long goes on at the first message that 
   await tab.context.close();
 });
 
-test('row 13: a patch or a link in a text lands on an old message, from another room and the same', limit, async () => {
+test('a patch or a link in a text lands on an old message, from another room and the same', limit, async () => {
   await one.post('links', `see ${two.url}/old/${old[30]} and ${one.url}/old/999999`);
   const tab = await chromium.visit(one.url, '/links', { name: 'Kari' });
   await tab.mark();
@@ -244,7 +244,7 @@ test('row 13: a patch or a link in a text lands on an old message, from another 
   await tab.context.close();
 });
 
-test('row 15: the number leaves the address when the reader reaches the end', limit, async () => {
+test('the number leaves the address when the reader reaches the end', limit, async () => {
   const tab = await chromium.visit(one.url, `/old/${old[100]}`, { name: 'Kari' });
   await shows(tab, old[100]);
   assert.equal(await tab.path(), `/old/${old[100]}`);
@@ -281,7 +281,7 @@ test('the day is a small pill that the button for new messages does not cover', 
 });
 
 describe('with accounts', () => {
-  test('row 8: a room opens at the first unread message, and "Mark unread" holds while one reads on', limit, async () => {
+  test('a room opens at the first unread message, and "Mark unread" holds while one reads on', limit, async () => {
     await enable(cluster);
     const ola = await addPerson(cluster, 'ola');
     await addPerson(cluster, 'kari');
