@@ -40,7 +40,8 @@ class Early {
     addEventListener("drop", event => { if (this.isWaiting) this.takeFiles(event, event.dataTransfer); }, true);
     addEventListener("phx:page-loading-start", event => {
       const { detail } = /** @type {CustomEvent} */ (event), isPage = ["patch", "redirect"].includes(detail.kind);
-      if (isPage || (this.path && !isLeaving())) this.loading = detail; // else the connection was lost on the way
+      // A connection that is lost on the way does not end the wait.
+      if (isPage || (this.path && !isLeaving())) this.loading = detail;
       const isSearching = document.activeElement?.id === "q" && detail.to?.startsWith("/-/search");
       if (isPage && !isSearching) this.hold();
     });
@@ -131,7 +132,7 @@ class Early {
   }
 
   /** Ends the wait, and returns the focus.
-   * @param {Typed[]} [typed] @param {Box} [box]  without it, the keys become a draft of their room */
+   * @param {Typed[]} [typed] @param {Box} [box]  without it, they become their room's draft */
   drop(typed = this.take(false), box) {
     const { room, isHeld } = this;
     this.field.remove();

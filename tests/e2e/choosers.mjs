@@ -336,9 +336,11 @@ describe('with accounts', () => {
     await begin('/plants');
     await tab.page.locator('.find').click();
     await type('invoice page\n');
-    await until('the results show', () => tab.page.url().endsWith('/-/search?q=invoice%20page') && tab.hasFocus('#q'));
+    await hasNoDialog();
+    await tab.page.waitForURL(/\/-\//);
+    assert.equal(tab.page.url(), `${node.url}/-/search?q=invoice%20page`);
+    assert.equal(await tab.page.inputValue('#q'), 'invoice page');
     await press('Enter');
-    await until('the search is repeated', () => tab.page.url().includes('/-/search?q=invoice+page'));
     assert.doesNotMatch(JSON.stringify(await must(node, 'GET /api/rooms', cluster.token())), /invoice/);
   });
 

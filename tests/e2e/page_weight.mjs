@@ -102,7 +102,7 @@ async function startMeter(port, node) {
   const { hostname, port: to } = new URL(node.url);
   const meter = net.createServer(client => {
     const server = net.connect(Number(to), hostname);
-    let frames = null, load; // once it is a WebSocket: its unread bytes, and the load that opened it
+    let frames = null, load; // of a WebSocket: its unread bytes, and the load that opened it
     server.on('data', bytes => {
       if (!frames && bytes.toString('latin1', 0, 12) === 'HTTP/1.1 101') {
         const end = bytes.indexOf('\r\n\r\n') + 4;

@@ -27,7 +27,8 @@ export const release = tab => tab.page.evaluate(() => {
   for (const deliver of window.held.frames.splice(0)) deliver();
 });
 
-/* Resolves to what is in sight: `{ isCopy, title, lines, typed, unsent, files }`. Each line is "TOP TEXT". */
+/* Resolves to what is in sight: `{ isCopy, title, lines, typed, unsent, files }`.
+ * Each line is "TOP TEXT". */
 export const inSight = tab => tab.page.evaluate(() => {
   const { root } = window.held, isCopy = !!root.querySelector('#log'), page = root.host.isConnected ? root : document;
   const { top, bottom } = page.querySelector('#log')?.getBoundingClientRect() ?? {};
