@@ -314,7 +314,7 @@ describe('in an open cluster', () => {
 });
 
 describe('with accounts', () => {
-  let secret;
+  let secret, token;
   afterEach(end, limit);
 
   /* Opens a page as Kari. */
@@ -322,7 +322,7 @@ describe('with accounts', () => {
     cluster = await startTeam({ nodes, options: ['--chat-rate', '0'] });
     [node] = cluster.nodes;
     await addPerson(cluster, 'kari', { name: 'Kari Nordmann' });
-    const token = await addPerson(cluster, 'tsilva', { name: 'Tomás Silva' });
+    token = await addPerson(cluster, 'tsilva', { name: 'Tomás Silva' });
     await must(node, 'POST /api/rooms', token, { name: 'plants' });
     await must(node, 'POST /api/rooms', token, { name: 'Plans for us', private: true, members: ['kari'] });
     secret = (await must(node, 'POST /api/rooms', token, { name: 'Plans in secret', private: true })).room;
@@ -341,7 +341,7 @@ describe('with accounts', () => {
     assert.equal(tab.page.url(), `${node.url}/-/search?q=invoice%20page`);
     assert.equal(await tab.page.inputValue('#q'), 'invoice page');
     await press('Enter');
-    assert.doesNotMatch(JSON.stringify(await must(node, 'GET /api/rooms', cluster.token())), /invoice/);
+    assert.doesNotMatch(JSON.stringify(await must(node, 'GET /api/rooms', token)), /invoice/);
   });
 
   test('the finder opens a direct conversation from any page, and rooms that one has not joined', limit, async () => {
