@@ -74,7 +74,7 @@ test('every way to delete erases every shape of message, and spares all others',
   ...await Promise.all(ways.map(async ({ room }) => (await page.open(`/${room}`)).html))].map(text => /doomed-/.test(text));
   await each(gone, message => assertServed(node, boss, message));
   assert.deepEqual(await lists(), Array(3 + 2 * ways.length).fill(true));
-  assertStored(node, [...gone, { parts: ['doomed-face-bytes'] }]);
+  await soon('the disk has them', async () => assertStored(node, [...gone, { parts: ['doomed-face-bytes'] }]));
 
   for (const way of ways) await way.act(way);
   for (const { login, room, token } of ways.filter(way => ['purged', 'expired', 'aged'].includes(way.login)))
