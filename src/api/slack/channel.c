@@ -45,7 +45,7 @@ static enum channel_result take_room(struct buf *key, struct request_context *ct
     struct room_access *room = web_thread_room(ctx->thread, &ctx->caller.principal, name);
     bool has_accounts = accounts_enabled(ctx->accounts);
     if (room == NULL)
-        return room_is_private(name) && has_accounts ? CHANNEL_CLOSED : CHANNEL_MISSING;
+        return room_is_private(name) && has_accounts ? CHANNEL_FOREIGN : CHANNEL_MISSING;
     bool is_found = use == CHANNEL_TO_CREATE ||
                     (has_accounts ? catalog_find(ctx->catalog, room_access_name(room)) != NULL
                                   : has_begun(ctx->thread, room));
@@ -62,7 +62,7 @@ static enum channel_result take_private(struct buf *key, struct request_context 
     room_key_add_private(&name, id);
     enum channel_result result = take_room(key, ctx, buf_slice(&name), CHANNEL_TO_WRITE);
     buf_close(&name);
-    return result;
+    return result == CHANNEL_FOUND ? result : CHANNEL_CLOSED;
 }
 
 static bool take_prefix(struct slice *name, struct slice prefix)
@@ -140,7 +140,7 @@ const char *slack_channel_explain(enum channel_result result)
         return "This may mean a private room that was renamed or deleted, or that the bot is not "
                "in. Use the address in the room's settings, or " CHANNEL_PUBLIC
                "NAME for a public room.";
-    return "'channel' names no room, or a private one that the bot is not in.";
+    return "There is no such room, or it is a private one that the bot is not in.";
 }
 
 void slack_channel_add_name(struct buf *out, struct slice channel)

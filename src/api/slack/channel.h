@@ -9,6 +9,7 @@
 enum channel_result {
     CHANNEL_FOUND,
     CHANNEL_MISSING, /* also the title of a private room that the bot was never in */
+    CHANNEL_FOREIGN, /* the key of a private room that is missing, or that the bot is not in */
     CHANNEL_CLOSED,  /* it is or may have been a private room's, which the bot cannot write to */
     CHANNEL_AMBIGUOUS,
     CHANNEL_PERSON,
