@@ -58,7 +58,7 @@ endforeach()
 foreach(name admin api backfill bots cluster_port conformance containers erased files_cli
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
-        slack_omissions unwell ws_cases)
+        deleting_shapes office slack_omissions unwell ws_cases)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")
@@ -66,7 +66,7 @@ set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=
 # The longest first.
 foreach(name three_nodes outbox browser actions places choosers threads files_shown changes missed
         look shell reading accessible team sidebar essentials people markup habits push_browser
-        bot_marks instant page_weight plain_pages deleting)
+        bot_marks instant page_weight plain_pages deleting room_change file_cache)
     livetea_e2e(${name} browser)
 endforeach()
 
@@ -96,7 +96,7 @@ set_tests_properties(e2e.setup e2e.members e2e.admin e2e.restart e2e.damage e2e.
 set_tests_properties(e2e.attacks e2e.gap e2e.push e2e.receivers e2e.watching PROPERTIES COST 250)
 # Only one cluster can have the fixtures' addresses. Without the lock, these would wait for each
 # other while the cores are idle.
-foreach(name accounts backup deleting erased moderation team_switch upgrade)
+foreach(name accounts backup deleting deleting_shapes erased moderation team_switch upgrade)
     set_property(TEST e2e.${name} APPEND PROPERTY RESOURCE_LOCK fixtures)
     set_property(TEST e2e.${name} PROPERTY COST 260)
 endforeach()

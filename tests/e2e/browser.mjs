@@ -362,7 +362,7 @@ describe('between rooms', () => {
     const a = await browser.visit(one.url, '/', { name: 'Ola' });
     await a.mark();
     await a.page.locator('#room').fill(room.replace('-', ' ').toUpperCase());
-    await a.page.locator('#room').press('Enter');
+    for (const key of ['ArrowDown', 'Enter']) await a.page.keyboard.press(key);
     await a.page.locator('#compose').waitFor();
     await until('the address is the room\'s', async () => await a.path() === `/${room}`);
     assert.match(await a.page.locator('.start').innerText(), new RegExp(`This is the start of #${room}`));
