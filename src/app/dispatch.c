@@ -434,6 +434,7 @@ struct conn_handler api_handler(struct api *api)
     return (struct conn_handler){.owner = api,
                                  .body_max = body_max,
                                  .streams = streams,
+                                 .find_account = site_find_account,
                                  .on_stream = on_stream,
                                  .on_request = on_request,
                                  .on_upgrade = on_upgrade,

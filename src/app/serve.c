@@ -46,7 +46,6 @@
 #include "node/search_thread.h"
 #include "node/store_thread.h"
 #include "node/worker/web_thread.h"
-#include "site/site.h"
 #include "webhooks/delivery.h"
 
 enum { HAND_OVER_MS = 100, DRAIN_BY_SIGNAL_MS = 3000, POLL_MS = 10 };
@@ -441,7 +440,6 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
         server->apis[i] =
             api_new(server->web[i], &trusted, &server->secret, &server->nonces, &server->services);
         struct conn_handler handler = api_handler(server->apis[i]);
-        handler.find_account = site_find_account;
         rv = web_thread_listen(server->web[i], &handler, errmsg);
         if (rv != 0) return rv;
     }

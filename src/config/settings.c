@@ -357,9 +357,9 @@ const struct setting settings[] = {
              "503. Limited by the number of file descriptors, less a reserve."},
     {"http", "max_per_address", "N", COUNT_AT(http.max_per_address, 0, 1000000), .fallback = "200",
      .is_shared = true,
-     .help =
-         "WebSockets from one address on each thread. Twice as many connections are allowed. 0 = "
-         "no limit."},
+     .help = "WebSockets from one address on each thread. Twice as many connections are allowed. "
+             "Those of a signed-in browser count for its account instead, which may have twice as "
+             "many. 0 = no limit."},
     {"http", "send_queue", "SIZE", SIZE_AT(http.send_queue, 512ull << 10, 64ull << 20),
      .fallback = "2MiB",
      .help =

@@ -271,7 +271,7 @@ void download_start(struct request_context *ctx, const struct http_request *requ
         return;
     }
     struct download *download = mem_new(sizeof *download);
-    *download = (struct download){.user = {.client = ip_number(context_ip(ctx)),
+    *download = (struct download){.user = {.client = ip_number(context_client(ctx)),
                                            .on_turn = on_turn,
                                            .on_evicted = on_evicted},
                                   .ctx = ctx,
