@@ -428,6 +428,7 @@ paths:
         '404':
           description: '`no_file`: there is no such file, it was removed, or you may not read it'
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+        '412': {description: '`precondition_failed`: `If-Match` does not have its ETag'}
         '416': {description: '`bad_range`: the range is outside the file', headers: *range}
         default:
           description: |

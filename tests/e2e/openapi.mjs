@@ -168,6 +168,7 @@ describe('a cluster answers as described', () => {
     await api.ask(node, 'GET /api/events', 200, { query: `after=${number - 1}&wait=20s` });
     const read = (status, headers) => api.ask(node, 'GET /api/rooms/{room}/files/{number}/{place}', status, { params: { number }, headers });
     await read(304, { 'if-none-match': (await read(200)).headers.etag });
+    await read(412, { 'if-match': '"other"' });
     await read(206, { range: 'bytes=0-1' });
     await read(416, { range: 'bytes=5-' });
     await api.ask(node, 'GET /api/pictures/{number}/{place}', 404);
