@@ -229,7 +229,7 @@ static void find_private(struct claims *claims, uint64_t title)
 
 /* May an erased title of another room than `chosen` have had the name before `since`? `proven` is
  * when the name certainly led to the chosen room, or NEVER. */
-static bool is_doubtful(const struct writer *bot, const struct bond *chosen, uint64_t since,
+static bool is_doubtful(const struct writer *bot, const struct room *chosen, uint64_t since,
                         uint64_t proven)
 {
     const struct bond *bond;
@@ -237,7 +237,7 @@ static bool is_doubtful(const struct writer *bot, const struct bond *chosen, uin
     {
         /* A title can be missing before its replacement is applied here. */
         bool is_lost = bond->title_lost != NEVER || bond->room->title == 0;
-        if (bond != chosen && is_lost && bond->joined < since && proven >= bond->title_lost)
+        if (bond->room != chosen && is_lost && bond->joined < since && proven >= bond->title_lost)
             return true;
     }
     return false;
@@ -258,7 +258,7 @@ static enum bot_choice choose_public(const struct claims *claims, struct bot_que
     }
     /* A message does not record which of a room's names it was sent to. */
     bool is_proven = bond != NULL && claims->public == room->names && bond->first < room->renamed;
-    return is_doubtful(claims->bot, NULL, claims->public_since, is_proven ? bond->first : NEVER)
+    return is_doubtful(claims->bot, room, claims->public_since, is_proven ? bond->first : NEVER)
                ? BOT_CHOICE_DOUBTFUL
                : BOT_CHOICE_PUBLIC;
 }
@@ -273,8 +273,8 @@ static enum bot_choice choose_private(const struct claims *claims, struct bot_qu
     query->room = bond->room->id;
     query->has_written = bond->first != NEVER;
     if (query->is_public || bond->first > rival) return BOT_CHOICE_AMBIGUOUS;
-    return is_doubtful(claims->bot, bond, claims->private_since, NEVER) ? BOT_CHOICE_DOUBTFUL
-                                                                        : BOT_CHOICE_PRIVATE;
+    return is_doubtful(claims->bot, bond->room, claims->private_since, NEVER) ? BOT_CHOICE_DOUBTFUL
+                                                                              : BOT_CHOICE_PRIVATE;
 }
 
 enum bot_choice bot_rooms_choose(struct bot_rooms *rooms, struct bot_query *query)

@@ -1,4 +1,4 @@
-// A name is not an identity: nothing that somebody does later may lead a typed name to more readers.
+// A name is not an identity: nothing that somebody does later may give a typed name more readers.
 // LIVETEA_SEED repeats one seed of the last test.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';

@@ -35,10 +35,12 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "chat/bot_rooms.h"
 #include "chat/room.h"
 #include "config/admin.h"
 #include "fuzz.h"
 #include "live/file_tokens.h"
+#include "node/worker/web_thread.h"
 #include "web/range.h"
 
 enum { NOW_S = 1764000000, FILLED_MAX = 1024 * 1024 };
@@ -420,7 +422,7 @@ static void read_ts(struct slice ts)
     FUZZ_HOLDS(number < TS_NUMBERS && seconds_again == seconds && number_again == number);
 }
 
-/* In a chat with accounts, but without rooms. The key of a private room would need a web thread. */
+/* In a chat with accounts, but without rooms. */
 static void find_channel(struct slice channel)
 {
     struct accounts *accounts = NULL;
@@ -431,13 +433,15 @@ static void find_channel(struct slice channel)
                (text_valid(buf_slice(&key)) && !text_has_controls(buf_slice(&key))));
     buf_reset(&key);
     accounts_apply(&accounts, &(struct event){.kind = EVENT_ACCOUNTS_ENABLED, .number = 1});
-    struct request_context ctx = {.accounts = accounts};
-    if (slice_find(channel, '~') == channel.len) {
-        enum channel_result result = slack_channel_find(&key, &ctx, channel);
-        FUZZ_HOLDS(result == CHANNEL_MISSING || result == CHANNEL_PERSON);
-        FUZZ_HOLDS(slack_channel_is_person(&ctx, channel, slice_of("tea")) ==
-                   (result == CHANNEL_PERSON));
-    }
+    static struct web_thread thread;
+    thread.accounts = accounts;
+    thread.bot_rooms = bot_rooms_new();
+    struct request_context ctx = {.thread = &thread, .accounts = accounts, .has_waited = true};
+    enum channel_result result = slack_channel_find(&key, &ctx, channel, CHANNEL_TO_WRITE);
+    FUZZ_HOLDS(result == CHANNEL_MISSING || result == CHANNEL_FOREIGN || result == CHANNEL_PERSON);
+    FUZZ_HOLDS((slack_channel_check(&ctx, channel, slice_of("tea")) == CHANNEL_PERSON) ==
+               (result == CHANNEL_PERSON));
+    bot_rooms_free(thread.bot_rooms);
     accounts_unref(accounts);
     buf_close(&key);
 }
