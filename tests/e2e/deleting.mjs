@@ -101,6 +101,13 @@ describe('in an open cluster', () => {
   });
 
   test('a new leader goes on with a purge and a retention time, and a node that was away follows', limit, async () => {
+    // This node will lead, and wipes nothing before it is killed.
+    const leader = one;
+    leader.env = { TEA_TEST_WIPE_AFTER_MS: String(HOUR_MS) };
+    await leader.stop();
+    await leader.start().ready();
+    leader.env = {};
+    await until('it leads', async () => (await cluster.leader()) === leader || void await leader.admin('POST', 'transfer', { to: leader.name }));
     await writeMany('spam', 200, 'buy pills', 'spammer');
     await must(one, 'PATCH /api/rooms/spam', null, { sender: 'spammer', description: 'pills here' });
     await one.post('spam', 'a real message');
@@ -109,7 +116,6 @@ describe('in an open cluster', () => {
     await one.post('lasting', 'fresh');
     await outputOf(cluster.cli(['retention', '90d', '--room', 'lasting', '--yes']));
     await cluster.level();
-    const leader = await cluster.leader();
     await operate(cluster, 'POST /api/senders/spammer/purge', { confirm: true });
     await operate(cluster, 'POST /api/retention', { keep: '2s', confirm: true });
     await leader.kill();
@@ -224,25 +230,31 @@ describe('with accounts', () => {
   });
 
   test('a purge reaches private rooms, which an administrator cannot delete from outside', limit, async () => {
-    const { room } = await must(node, 'POST /api/rooms', ola, { name: 'Hideaway', private: true });
-    await write(ola, room, 'classified in private');
+    const nils = await addPerson(cluster, 'nils');
+    const { room } = await must(node, 'POST /api/rooms', nils, { name: 'Hideaway', private: true });
+    await write(nils, 'lobby', 'classified in public');
+    await write(nils, room, 'classified in private');
     assertError(await ask(node, `POST /api/rooms/${room}/delete`, kari, { confirm: true }), 404, 'no_room');
-    assertError(await ask(node, 'POST /api/senders/kari/purge', ola, { confirm: true }), 403);
+    assertError(await ask(node, 'POST /api/senders/kari/purge', nils, { confirm: true }), 403);
     await admin.open('/-/admin?show=deleting');
-    assert.match((await admin.post({ do: 'purge', sender: 'ola' })).html, /deletes 2 messages of ola/);
-    await admin.post({ do: 'purge', sender: 'ola', confirm: 'true' });
-    await becomes(() => textsOf(node, room, ola), ['']);
-    assert.equal((await must(node, 'GET /api/audit', kari)).entries[0].text, 'kari deleted all messages of ola');
+    assert.match((await admin.post({ do: 'purge', sender: 'nils' })).html, /deletes 2 messages of nils/);
+    await admin.post({ do: 'purge', sender: 'nils', confirm: 'true' });
+    await becomes(() => textsOf(node, room, nils), ['']);
+    assert.equal((await must(node, 'GET /api/audit', kari)).entries[0].text, 'kari deleted all messages of nils');
     await outputOf(cluster.cli(['delete-room', room, '--yes']));
-    assertError(await ask(node, `GET /api/rooms/${room}/messages`, ola), 404);
+    assertError(await ask(node, `GET /api/rooms/${room}/messages`, nils), 404);
   });
 
   test('backups and exports lack the texts, and keep the retention time', limit, async t => {
+    const { room } = await must(node, 'POST /api/rooms', ola, { name: 'Hideaway', private: true });
+    await write(ola, room, 'classified backup');
+    await operate(cluster, `POST /api/rooms/${room}/delete`, { confirm: true });
+    await operate(cluster, 'POST /api/rooms/plans/delete', { confirm: true });
     await operate(cluster, 'POST /api/retention', { keep: '90d', confirm: true });
     assert.match(await outputOf(cluster.cli(['accounts', 'log'])), /set the chat to keep messages for 90 days/);
     await operate(cluster, 'POST /api/rooms/lobby/retention', { keep: 'forever', confirm: true });
     await until('the exception is named', async () => /With a time of their own: #lobby forever\./.test(await outputOf(cluster.cli(['retention']))));
-    assert.notDeepEqual(filesWith(node, 'classified noise'), []);
+    assert.notDeepEqual(filesWith(node, 'classified backup'), []);
     const file = name => path.join(cluster.dir, name);
     await outputOf(cluster.cli(['backup', file('restore')]));
     fs.writeFileSync(file('import'), `${await outputOf(cluster.cli(['export', '-']))}\n`);

@@ -175,11 +175,11 @@ describe('a node that was away for longer than raft\'s log reaches', () => {
     // The page of the node that was paused sends a message at once. The node must forward it.
     away.resume();
     const sent = view.say('typed within the gap', { ms: 30_000 });
-    let statuses = [];
+    const statuses = new Set();
     await until('it has had a gap, and closed it', async () => {
       const status = await away.status();
       const got = await Promise.all([request(`${away.url}/lobby`), upgrade(away, csrf)]);
-      if (status.backfill) statuses.push(...[got[0].status, got[1]]);
+      statuses.add(got[0].status).add(got[1]);
       return status.events.some(({ event, node }) => event === 'caught_up' && node === away.name) && status.node.ready;
     }, 60_000, 1);
 
@@ -202,7 +202,8 @@ describe('a node that was away for longer than raft\'s log reaches', () => {
     assert.notEqual(view.messages[0].id, first);
     assert.ok(view.resets > 0, 'the newest took the place of all');
     assert.deepEqual(view.problems, []);
-    assert.ok(statuses.every(status => status === 503 || status === 200 || status === 101), statuses.join());
+    assert.deepEqual([...statuses].filter(status => ![101, 200, 503].includes(status)), []);
+    assert.ok(statuses.size > 0);
   });
 });
 
