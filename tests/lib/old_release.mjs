@@ -61,14 +61,16 @@ export function hooksOption(cluster, url) {
 
 const previousCommit = 'e9b484f'; // release 0.2.0
 
-/* Returns the program of the previous release: LIVETEA_OLD_BIN, or else one that is built from this
- * clone. Throws if it does not build. Returns null if the clone lacks the commit, except in CI. */
-export function previousRelease() {
-  if (process.env.LIVETEA_OLD_BIN) return process.env.LIVETEA_OLD_BIN;
-  const hasCommit = spawnSync('git', ['-C', top, 'cat-file', '-e', `${previousCommit}^{commit}`]).status === 0;
+/* Returns the program of a release, built from this clone. Throws if it does not build. Returns
+ * null if the clone lacks the commit, except in CI. */
+export function releaseAt(commit) {
+  const hasCommit = spawnSync('git', ['-C', top, 'cat-file', '-e', `${commit}^{commit}`]).status === 0;
   if (!hasCommit && !process.env.CI) return null;
-  return execFileSync(path.join(top, 'scripts/old-release'), [previousCommit], { encoding: 'utf8' }).trim();
+  return execFileSync(path.join(top, 'scripts/old-release'), [commit], { encoding: 'utf8' }).trim();
 }
+
+/* The same for the last release with the previous data format, unless LIVETEA_OLD_BIN names one. */
+export const previousRelease = () => process.env.LIVETEA_OLD_BIN || releaseAt(previousCommit);
 
 /* Why tests are skipped if previousRelease returns null. */
 export const noPreviousRelease = `this clone lacks commit ${previousCommit}`;
