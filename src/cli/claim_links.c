@@ -5,8 +5,9 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/text.h"
+#include "store/owners_file.h"
 
-enum { TEXT_MAX = 8192, OWNERS_MAX = 64 * 1024 * 1024, OWNER_CELLS = 3, CELL_MAX = 1024 };
+enum { TEXT_MAX = 8192, OWNER_CELLS = 3, CELL_MAX = 1024 };
 
 struct claiming {
     struct admin *admin;
@@ -14,7 +15,7 @@ struct claiming {
     struct client_kept connection;
     struct client_response response;
     struct buf text;
-    struct buf owners;    /* the text of CLAIM_OWNERS_NAME; may be empty */
+    struct buf owners;    /* the text of OWNERS_FILE_NAME; may be empty */
     size_t made, kept;    /* links */
     size_t without_owner; /* new links whose account is not in `owners` */
     bool has_admin;
@@ -147,7 +148,7 @@ static void print_summary(const struct claiming *claiming, FILE *err)
     if (claiming->without_owner > 0) {
         fprintf(err,
                 "Lines without full name, Slack id and email address: %zu. Names can be equal, so\n"
-                "check each login in people.tsv. --data-dir finds an import's " CLAIM_OWNERS_NAME
+                "check each login in people.tsv. --data-dir finds an import's " OWNERS_FILE_NAME
                 ".\n",
                 claiming->without_owner);
     }
@@ -164,9 +165,9 @@ int claim_links_print(struct admin *admin, struct slice body, const char *data_d
     struct claiming claiming = {.admin = admin, .body = body};
     struct errmsg errmsg;
     char path[PATH_MAX];
-    snprintf(path, sizeof path, "%s/" CLAIM_OWNERS_NAME,
+    snprintf(path, sizeof path, "%s/" OWNERS_FILE_NAME,
              data_dir == NULL ? CLAIM_DATA_DIR : data_dir);
-    buf_init(&claiming.owners, OWNERS_MAX);
+    buf_init(&claiming.owners, OWNERS_FILE_MAX);
     if (file_load(path, &claiming.owners, &errmsg) != 0 && data_dir != NULL) {
         buf_close(&claiming.owners);
         return cli_usage_error(admin->cli, "accounts", "--data-dir: %s", errmsg.text);

@@ -1,7 +1,7 @@
 /* `livetea accounts invite --imported`: a link for each active person whose account is unclaimed.
  *
  * A line has the login, the name and the link, with tabs between them. The full name, Slack's id
- * and the email address follow, if the import's CLAIM_OWNERS_NAME has the account. Nodes keep only
+ * and the email address follow, if the import's OWNERS_FILE_NAME has the account. Nodes keep only
  * a link's digest, so each line is written out at once. People whose link still works are skipped,
  * so a second run goes on where the first one stopped. One thread.
  */
@@ -9,9 +9,6 @@
 #include "cli/admin.h"
 
 #define CLAIM_DATA_DIR "/var/lib/livetea"
-/* In the data directory. After a heading, a line has an account's id in hex and those three cells.
- */
-#define CLAIM_OWNERS_NAME "slack-owners.tsv"
 
 /* `body` is that of each request for a link. `data_dir` is NULL for CLAIM_DATA_DIR, which may lack
  * the file. Returns an exit code; errors are reported. */

@@ -7,9 +7,9 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "cli/claim_links.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
+#include "store/owners_file.h"
 
 #define REPORT_NAME "slack-report.json"
 #define PEOPLE_NAME "people.tsv"
@@ -129,7 +129,7 @@ static int run_real(struct import *import)
         fprintf(cli->out, "%s lists what was skipped.\n", path);
     else
         fprintf(cli->err, "livetea import: %s. The import is complete.\n", import->errmsg.text);
-    snprintf(path, sizeof path, "%s/" CLAIM_OWNERS_NAME, options->data_dir);
+    snprintf(path, sizeof path, "%s/" OWNERS_FILE_NAME, options->data_dir);
     if (people_file_write_owners(import, path) != 0)
         fprintf(cli->err, "livetea import: %s. The import is complete.\n", import->errmsg.text);
     data_tell_start(cli, options->data_dir, options->node_name);

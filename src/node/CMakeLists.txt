@@ -4,7 +4,7 @@ livetea_layer(node
         search_thread.c store_thread.c domain/access_log.c domain/backup_time.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
         domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
-        domain/next_backup.c domain/stats.c
+        domain/next_backup.c domain/owners_pruning.c domain/stats.c
         push/audience.c push/payload.c push/push_thread.c
         worker/background.c worker/history_page.c worker/newest_stored.c worker/notices.c
         worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/sweeper.c
