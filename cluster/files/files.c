@@ -127,7 +127,7 @@ static void on_timer(uv_timer_t *timer)
         report(files, &result);
     uint64_t now_ms = clock_ms();
     copies_step(files, now_ms);
-    reads_step(files);
+    reads_step(files, repair_note);
     repair_step(files, now_ms);
     pieces_step(files, now_ms);
     if (now_ms / FILES_TICK_MS == files->ticked_ms / FILES_TICK_MS) return;
@@ -250,7 +250,7 @@ void files_stop(struct files *files, void (*on_stopped)(void *owner), void *owne
     files->stopped_owner = owner;
     uv_timer_stop(&files->timer);
     copies_step(files, clock_ms());
-    reads_step(files);
+    reads_step(files, repair_note);
     try_again(files);
     fetch_close(files);
     if (files->links == NULL)

@@ -141,7 +141,9 @@ void copies_step(struct files *files, uint64_t now_ms);
 /* ---- reads.c ---- */
 
 void reads_begin(struct files *files, struct file_request *request);
-void reads_step(struct files *files);
+/* Calls `on_trouble` for each read of a sent file that stays missing or damaged. */
+void reads_step(struct files *files,
+                void (*on_trouble)(struct files *, const struct file_request *));
 
 /* ---- repair.c, collect.c ---- */
 

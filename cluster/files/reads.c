@@ -45,7 +45,8 @@ static bool mend(struct files *files, const struct file_request *request)
     return is_mended;
 }
 
-void reads_step(struct files *files)
+void reads_step(struct files *files,
+                void (*on_trouble)(struct files *, const struct file_request *))
 {
     struct file_request *request, *next;
     DL_FOREACH_SAFE(files->reads, request, next) {
@@ -55,7 +56,7 @@ void reads_step(struct files *files)
         if (request->ask.status == ERR_NO_LEADER && files_try_later(files, request)) continue;
         if (request->file.is_sent && !files->is_stopping &&
             !(request->is_damaged ? mend(files, request) : request->ask.status == 0))
-            repair_note(files, request);
+            on_trouble(files, request);
         take(request, &request->ask.piece);
         file_request_end(request, files->is_stopping ? ERR_CLOSED : request->ask.status);
     }

@@ -124,7 +124,7 @@ static int copy_all(struct backup *backup)
 {
     char end[BACKUP_END_SIZE];
     int code = read_old(backup);
-    if (code == 0) code = history_find(&backup->history);
+    if (code == 0) code = history_begin(&backup->history);
     if (code == 0) code = reject_shorter(backup);
     if (code == 0) code = write_head(backup);
     if (code == 0) code = history_read(&backup->history, on_event, backup);

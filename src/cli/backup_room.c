@@ -74,7 +74,7 @@ static int count_event(void *owner, const struct event *event, struct slice fram
     return 0;
 }
 
-int history_check_room(struct history *history, const struct client *all)
+static int check_room(struct history *history, const struct client *all)
 {
     const struct cli *cli = history->admin.cli;
     struct file_copies *files = &history->files;
@@ -97,4 +97,13 @@ int history_check_room(struct history *history, const struct client *all)
     if (code != 0 || place == NULL) return code;
     fprintf(cli->err, "livetea %s: %s: %s\n", history->admin.command, place, why.text);
     return CLI_REJECTED;
+}
+
+int history_begin(struct history *history)
+{
+    const struct client all = history->admin.client;
+    int code = history_find(history);
+    if (code != 0) return code;
+    file_copies_drop_partials(&history->files);
+    return check_room(history, &all);
 }

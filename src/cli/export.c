@@ -28,7 +28,7 @@ static int on_event(void *owner, const struct event *event, struct slice framed)
 
 static int copy_all(struct export *export)
 {
-    int code = history_find(&export->history);
+    int code = history_begin(&export->history);
     if (code != 0) return code;
     buf_init(&export->line, LINE_BYTES_MAX);
     code = history_read(&export->history, on_event, export);

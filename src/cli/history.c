@@ -163,9 +163,7 @@ int history_find(struct history *history)
     if (code == 0 && !search.has_best) code = tell_none(&search);
     if (search.has_best) ask_only(history, &search.best);
     buf_close(&search.reasons);
-    if (code != 0) return code;
-    file_copies_drop_partials(&history->files);
-    return history_check_room(history, &all);
+    return code;
 }
 
 /* ---- the events ---- */

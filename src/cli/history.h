@@ -53,8 +53,7 @@ typedef int (*history_event_fn)(void *owner, const struct event *event, struct s
 /* Reads the options and FILE. Returns 0 or CLI_USAGE, reported. */
 int history_options(struct history *history, const struct cli_command *command, int argc,
                     char *const *argv);
-/* Fills `head`, and checks that the copy has room. Returns 0 or an exit code, reported, like the
- * next. */
+/* Fills `head`. Returns 0 or an exit code, reported, like the next. */
 int history_find(struct history *history);
 int history_read(struct history *history, history_event_fn on_event, void *owner);
 /* Passes on each of the node's read markers, once it is checked (store/read_markers.h). */
@@ -66,5 +65,6 @@ int history_close(struct history *history, struct new_file *file, int code);
 /* "48213 events of livetea from tea-1, 12 MB: FILE" */
 void history_tell(const struct history *history, uint64_t bytes, FILE *out);
 
-/* For history_find, in backup_room.c. Registers the reserves of this machine and of `all` nodes. */
-int history_check_room(struct history *history, const struct client *all);
+/* Calls history_find, and checks that the copy leaves the reserves of this machine and of all
+ * nodes. In backup_room.c. */
+int history_begin(struct history *history);
