@@ -131,11 +131,16 @@ function navigate(href, place) {
   showEarly(wasCovered);
 }
 
+/** Blocks the boxes while the cover shows another room. On a phone no keys wait for that room. */
+function blockBoxes() {
+  kept.block(kept.cover.isConnected && (early.isWaiting || kept.room !== log.room));
+}
+
 /** While keys wait for another page, the cover hides the room that is being left, and shows them.
  * @param {boolean} [isUrgent]  show the cover without its delay */
 function showEarly(isUrgent) {
   const { room, path, isThread, isEmpty, typed } = early;
-  if (!early.isWaiting) return kept.room ? kept.block(isLeaving()) : kept.hide();
+  if (!early.isWaiting) return kept.room ? blockBoxes() : kept.hide();
   if (kept.room && kept.room !== room) kept.hide(); // the finder has chosen another room
   const isStaying = path && room === (log.room ?? "");
   if (isStaying && (isEmpty || !room)) return;
@@ -180,6 +185,6 @@ say.onError(() => dropCopies());
 say.on("forget", ({ id }) => dropCopies(id));
 hooks.beforePatch.push(() => kept.save());
 hooks.afterPatch.push(() => {
-  kept.block(kept.cover.isConnected && early.isWaiting);
+  blockBoxes();
   if (early.isWaiting && isLeaving()) showEarly(); // a join has shown the room that is being left
 });

@@ -92,6 +92,25 @@ describe('from a private room', () => {
     });
   }
 
+  test('on a phone, the box below a copy gets no keys after Back', limit, async () => {
+    const session = await tab.context.newCDPSession(tab.page);
+    await session.send('Emulation.setTouchEmulationEnabled', { enabled: true });
+    assert.ok(await tab.page.evaluate(() => matchMedia('(hover: none)').matches));
+    await visit(design);
+    await tab.box.click();
+    await hold(tab);
+    await tab.page.evaluate(() => history.back());
+    await until('the copy is in sight', async () => (await inSight(tab)).isCopy);
+    await tab.drawn();
+    await type('a secret');
+    assert.equal(await tab.text, '');
+    await release(tab);
+    await isIn(secret);
+    await tab.box.click();
+    await type('now');
+    assert.equal(await tab.text, 'now');
+  });
+
   test('a room without a copy shows its name, its draft, and pasted and dropped files', limit, async () => {
     await visit(design);
     await type('a draft');
