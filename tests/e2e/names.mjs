@@ -119,9 +119,19 @@ test('a public room that a bot made before it was added gets no more, and can be
   assert.deepEqual(await post(bot, 'hr', 'too early', ['url']), ['url']);
   await must(node, `PUT /api/rooms/${room}/members/${bot.name}`, kari);
   assert.deepEqual(await post(bot, 'hr', 'private'), []);
+  // A new title would send the alerts to the public room again.
+  assert.match((await ways.url(bot.token, 'hr', 'private')).value.message, /address in the private room's settings\.$/);
   await remove(kari, 'hr');
   assert.deepEqual(await post(bot, 'hr', 'private'), byTitle);
   assert.equal((await texts(kari, room)).length, 4);
+});
+
+test('saving a private room\'s title unchanged stops no bot', limit, async () => {
+  const bot = await newBot(), ola = await addPerson(cluster, 'ola');
+  const room = await create(kari, 'audit', { private: true, members: [bot.name, 'ola'] });
+  await rename(kari, room, 'audit');
+  assert.deepEqual(await post(bot, 'releases', 'alert'), Object.keys(ways));
+  assert.equal((await ask(node, `PATCH /api/rooms/${room}`, ola, { name: 'audit' })).status, 403);
 });
 
 test('a bot in doubt reaches a public room by saying so, and can change that message', limit, async () => {

@@ -1,6 +1,7 @@
 /* The actions on rooms and direct conversations. room_rules.c decides who may do what. */
 #include "api/accounts/actions.h"
 #include "base/text.h"
+#include "chat/room_rules.h"
 
 enum { LOGIN_SHOWN_MAX = 64 };
 
@@ -226,15 +227,25 @@ static void add_notify(struct task *task, const struct room_card *card)
                   "'notify' must be all, mentions or nothing.");
 }
 
+/* Even an equal title would erase the earlier one, and so put the room's bots in doubt. */
+static void add_name(struct task *task, const struct room_card *card)
+{
+    const struct accounts *accounts = task->ctx->accounts;
+    bool is_private = room_is_private(card->key);
+    struct slice name = take_room_name(task, is_private);
+    if (is_private && !card->state.is_archived && slice_equal(name, card->name) &&
+        room_is_managed_by(accounts, card, accounts_find(accounts, &task->actor.id)))
+        return;
+    task_add_in(task, EVENT_ROOM_RENAMED, task->room, name);
+}
+
 static void plan_change(struct task *task)
 {
     const struct room_card *card = take_room(task);
     if (card == NULL) return;
     /* An archived room takes no other change. */
     if (card->state.is_archived) add_switch(task, "archived", EVENT_ROOM_ARCHIVED, "yes", "no");
-    if (params_has(&task->params, "name"))
-        task_add_in(task, EVENT_ROOM_RENAMED, task->room,
-                    take_room_name(task, room_is_private(card->key)));
+    if (params_has(&task->params, "name")) add_name(task, card);
     add_switch(task, "default", EVENT_ROOM_DEFAULT_SET, "yes", "no");
     add_switch(task, "starred", EVENT_ROOM_MARKED, "+starred", "-starred");
     add_switch(task, "muted", EVENT_ROOM_MARKED, "+muted", "-muted");

@@ -134,8 +134,8 @@ const char *slack_channel_explain(enum channel_result result)
     if (result == CHANNEL_PERSON)
         return "'channel' names a person, but a bot can only write in rooms.";
     if (result == CHANNEL_AMBIGUOUS)
-        return "Two of the bot's rooms have this name. Use the address in the room's settings, or "
-               "rename the private room.";
+        return "Two of the bot's rooms have this name. Use the address in the private room's "
+               "settings.";
     if (result == CHANNEL_CLOSED)
         return "This may mean a private room that was renamed or deleted, or that the bot is not "
                "in. Use the address in the room's settings, or " CHANNEL_PUBLIC
