@@ -15,7 +15,7 @@ import { promisify } from 'node:util';
 
 // The check takes longer with each changed file, so move this to a later commit that has passed
 // it, such as each new release.
-const base = 'a67b1396';
+const base = '87dbc591';
 const ignoreFile = '.git-blame-ignore-revs';
 
 // -w: the compile commands are gcc's, and the build reports warnings. max-nodes: by default the

@@ -1,5 +1,6 @@
 #include "chat/bot_rooms.h"
 
+#include <assert.h>
 #include <pthread.h>
 
 #include <utlist.h>
@@ -117,6 +118,7 @@ static void drop_room(struct bot_rooms *rooms, struct room *room)
     struct name *name, *next_name;
     struct bond *bond, *next_bond;
     LL_FOREACH_SAFE(room->names, name, next_name) {
+        assert(rooms->names != NULL);
         HASH_DEL(rooms->names, name);
         mem_free(name);
     }
