@@ -2,7 +2,7 @@
 // LIVETEA_SEED repeats one seed of the last test.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { attribute, tags } from '../lib/html.mjs';
+import { attribute, element, textOf } from '../lib/html.mjs';
 import { isAll } from '../lib/scope.mjs';
 import { addPerson, ask, Guest, must, operate, startTeam } from '../lib/team.mjs';
 import { deadline } from '../lib/wait.mjs';
@@ -149,7 +149,7 @@ test('a bot in doubt reaches a public room by saying so, and can change that mes
 test('the address in a room\'s settings has its key, and never falls back to a public room', limit, async () => {
   const bot = await newBot(), room = await createPrivate(kari, 'board', bot);
   const { html } = await (await new Guest(node).signIn('kari')).open(`/-/rooms/${room}`);
-  const address = attribute(tags(html, 'input').find(tag => attribute(tag, 'id') === 'webhook'), 'value');
+  const address = textOf(element(html, 'code', tag => attribute(tag, 'id') === 'webhook') ?? '');
   assert.equal(address, `${node.url}/api/hooks/${room}/TOKEN`);
   await rename(kari, room, 'directors');
   await must(node, `POST ${new URL(address).pathname.replace('TOKEN', bot.token)}`, null, { text: 'minutes' });
