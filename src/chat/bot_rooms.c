@@ -16,6 +16,7 @@ struct bond { /* what one bot has had to do with one room */
     struct writer *bot;
     struct room *room;
     uint64_t joined;      /* when it first joined the private room */
+    uint64_t titled;      /* when the room got the title that it had then */
     uint64_t title_lost;  /* when a title that it may have used was first erased, or NEVER */
     uint64_t first, last; /* its messages, in a private room under this title; NEVER and 0 = none */
     struct bond *next;    /* in the same room */
@@ -163,6 +164,7 @@ static void take_members(const struct bot_rooms *rooms, struct room *room,
         if (bot == NULL || find_bond(room, bot) != NULL) continue;
         struct bond *bond = add_bond(room, bot);
         bond->joined = event->number;
+        bond->titled = room->renamed;
         LL_PREPEND2(bot->private_bonds, bond, next_private);
     }
 }
@@ -229,6 +231,12 @@ static void find_private(struct claims *claims, uint64_t title)
     }
 }
 
+/* A title can be missing before its replacement is applied here. */
+static bool has_lost_title(const struct bond *bond)
+{
+    return bond->title_lost != NEVER || bond->room->title == 0;
+}
+
 /* May an erased title of another room than `chosen` have had the name before `since`? `proven` is
  * when the name certainly led to the chosen room, or NEVER. */
 static bool is_doubtful(const struct writer *bot, const struct room *chosen, uint64_t since,
@@ -237,9 +245,21 @@ static bool is_doubtful(const struct writer *bot, const struct room *chosen, uin
     const struct bond *bond;
     LL_FOREACH2(bot->private_bonds, bond, next_private)
     {
-        /* A title can be missing before its replacement is applied here. */
-        bool is_lost = bond->title_lost != NEVER || bond->room->title == 0;
-        if (bond->room != chosen && is_lost && bond->joined < since && proven >= bond->title_lost)
+        if (bond->room != chosen && has_lost_title(bond) && bond->joined < since &&
+            proven >= bond->title_lost)
+            return true;
+    }
+    return false;
+}
+
+/* May the bot have created this public room by mistake, before it was added to a private one whose
+ * title is erased now? A message since then shows that the title was another one. */
+static bool may_be_mistake(const struct bond *public)
+{
+    const struct bond *bond;
+    LL_FOREACH2(public->bot->private_bonds, bond, next_private)
+    {
+        if (has_lost_title(bond) && bond->titled < public->first && public->last < bond->joined)
             return true;
     }
     return false;
@@ -251,13 +271,14 @@ static enum bot_choice choose_public(const struct claims *claims, struct bot_que
     const struct bond *bond = room == NULL ? NULL : find_bond(room, claims->bot);
     query->has_written = bond != NULL && bond->last >= claims->public_since;
     if (query->is_public) return BOT_CHOICE_PUBLIC;
+    bool is_founder = bond != NULL && sender_id_equal(&room->founder, &query->bot);
     if (claims->private != NULL) {
         if (!query->has_written) return BOT_CHOICE_AMBIGUOUS;
         /* The bot has created this room by mistake, before it was added to the private one. */
-        if (sender_id_equal(&room->founder, &query->bot) &&
-            claims->private->room->renamed < claims->public_since)
+        if (is_founder && claims->private->room->renamed < claims->public_since)
             return BOT_CHOICE_AMBIGUOUS;
     }
+    if (is_founder && may_be_mistake(bond)) return BOT_CHOICE_DOUBTFUL;
     /* A message does not record which of a room's names it was sent to. */
     bool is_proven = bond != NULL && claims->public == room->names && bond->first < room->renamed;
     return is_doubtful(claims->bot, room, claims->public_since, is_proven ? bond->first : NEVER)

@@ -134,6 +134,16 @@ test('saving a private room\'s title unchanged stops no bot', limit, async () =>
   assert.equal((await ask(node, `PATCH /api/rooms/${room}`, ola, { name: 'audit' })).status, 403);
 });
 
+test('such a room gets nothing after the private one is renamed either, unlike one that is in use', limit, async () => {
+  const bot = await newBot(), room = await createPrivate(kari, 'audit');
+  for (const name of ['audit', 'deploys']) assert.deepEqual(await post(bot, name, 'early', ['url']), ['url']);
+  await must(node, `PUT /api/rooms/${room}/members/${bot.name}`, kari);
+  assert.deepEqual(await post(bot, 'deploys', 'public', ['url']), ['url']);
+  await rename(kari, room, 'Findings');
+  assert.deepEqual(await post(bot, 'audit', 'private'), []);
+  assert.deepEqual(await post(bot, 'deploys', 'public'), Object.keys(ways));
+});
+
 test('a bot in doubt reaches a public room by saying so, and can change that message', limit, async () => {
   const bot = await newBot(), room = await createPrivate(kari, 'plans', bot);
   assert.deepEqual(await post(bot, 'public:plans', 'x'), []);
