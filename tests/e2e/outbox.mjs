@@ -121,9 +121,7 @@ describe('while another room opens', () => {
       await tab.mark();
       link.latency = latency;
       await press(tab, 'Control+k');
-      await keys.type(there);
-      await press(tab, 'ArrowDown');
-      await keys.type('\nhello there\nand a draft');
+      await keys.type(`${there}\nhello there\nand a draft`);
       assert.deepEqual(await history(there, 1), ['hello there']);
       await until('the draft is there', async () => await tab.text === 'and a draft');
       await tab.page.locator(`.side a[href="/${there}"]`).waitFor();

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { readUpTo } from '../lib/read_positions.mjs';
 import { mustAskRoom } from '../lib/requests.mjs';
 import { addPerson, must, password, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -30,7 +31,10 @@ const shows = (tab, rows) => until(`the sidebar is: ${rows}`, async () => {
   if (is !== rows) throw new Error(is);
   return true;
 }, 20_000);
-const hasTitle = (tab, title) => until(`the title is ${title}`, async () => await tab.title === `${title} - Live Tea`);
+const hasTitle = (tab, title) => until(`the title is ${title}`, async () => {
+  assert.equal(await tab.title, `${title} - Live Tea`);
+  return true;
+});
 const heading = (tab, text) => tab.page.locator('.head h1', { hasText: text }).waitFor();
 const press = (tab, name) => tab.page.getByRole('button', { name, exact: true }).click();
 const notices = tab => tab.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].text);
@@ -238,6 +242,8 @@ describe('in an open cluster', () => {
     priya = await browser.visit(cluster.nodes[0].url, '/lobby', { name: 'Priya Nair' });
     await priya.say('a question');
     const question = Number((await priya.messages()).at(-1).id.slice(2));
+    const { sender_id: person } = (await cluster.nodes[0].events({ upTo: question })).find(({ number }) => number === question);
+    await until('she has read the lobby', () => readUpTo(cluster.nodes[0], { person, room: 'lobby' }) === 3);
     await priya.page.goto('about:blank');
     await say('Ola', 'zoo', 'for @Priya Nair');
     await say('Ola', 'ant', 'for @Priya Patel');
