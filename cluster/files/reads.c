@@ -32,16 +32,14 @@ void reads_begin(struct files *files, struct file_request *request)
 
 static bool mend(struct files *files, const struct file_request *request)
 {
-    struct buf id;
     const struct ask *ask = &request->ask;
     bool is_mended = ask->status == 0 &&
                      file_store_mend(&files->disk, &ask->file, ask->offset, &ask->piece) == 0;
     files->mended += is_mended;
-    buf_init(&id, 2 * sizeof ask->file.id);
+    LOCAL_BUF(id, 2 * sizeof ask->file.id);
     buf_add_hex(&id, &ask->file.id, sizeof ask->file.id);
     log_warn("a file is damaged", "id=%.*s offset=%" PRIu64 " mended=%s", (int)id.len, id.at,
              ask->offset, is_mended ? "yes" : "no");
-    buf_close(&id);
     return is_mended;
 }
 

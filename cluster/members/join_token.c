@@ -46,8 +46,7 @@ void join_token_add(struct buf *out, const struct join_ticket *ticket, struct sl
                     const char *address)
 {
     uint8_t key[JOIN_KEY_SIZE];
-    struct buf bytes;
-    buf_init(&bytes, JOIN_TOKEN_MAX);
+    LOCAL_BUF(bytes, JOIN_TOKEN_MAX);
     wire_put_u64(&bytes, ticket->id);
     wire_put_u32(&bytes, ticket->issuer);
     wire_put_u32(&bytes, ticket->expires_s);
@@ -58,7 +57,6 @@ void join_token_add(struct buf *out, const struct join_ticket *ticket, struct sl
     buf_add(&bytes, slice_from(address));
     buf_add(out, slice_from(prefix));
     crypto_add_base64url(out, bytes.at, bytes.len);
-    buf_close(&bytes);
 }
 
 static bool decode(struct join_token *token, struct slice bytes)
@@ -79,14 +77,12 @@ static bool decode(struct join_token *token, struct slice bytes)
 
 const char *join_token_read(struct join_token *token, struct slice text)
 {
-    struct buf bytes;
     if (!slice_starts(text, slice_from(prefix)))
         return "this is not a join token. `livetea members invite` prints one, on a member";
-    buf_init(&bytes, JOIN_TOKEN_MAX);
+    LOCAL_BUF(bytes, JOIN_TOKEN_MAX);
     bool is_whole = text.len <= JOIN_TOKEN_MAX &&
                     crypto_base64url_decode(&bytes, slice_skip(text, PREFIX_LEN)) &&
                     decode(token, buf_slice(&bytes));
-    buf_close(&bytes);
     return is_whole ? NULL : "the token is incomplete or was altered. Copy it again";
 }
 

@@ -47,8 +47,7 @@ static int64_t now_s(void)
 static bool save(const struct node *node)
 {
     char path[512];
-    struct buf bytes;
-    buf_init(&bytes, FILE_MAX);
+    LOCAL_BUF(bytes, FILE_MAX);
     for (size_t i = 0; i < USED_MAX; i++) {
         const struct used *used = &node->admissions->used[i];
         if (used->expires_s == 0) continue;
@@ -63,7 +62,6 @@ static bool save(const struct node *node)
     bool is_saved =
         file_replace(path, buf_slice(&bytes)) == 0 && data_dir_sync(node->options.dir, NULL) == 0;
     if (!is_saved) log_warn("join tokens not saved", "reason=\"%s\"", strerror(errno));
-    buf_close(&bytes);
     return is_saved;
 }
 
@@ -89,14 +87,12 @@ static bool decode(struct admissions *admissions, struct wire wire)
 void node_admit_start(struct node *node)
 {
     char path[512];
-    struct buf bytes;
     node->admissions = mem_new(sizeof *node->admissions);
     data_dir_path(node->options.dir, "TOKENS", path, sizeof path);
-    buf_init(&bytes, FILE_MAX);
+    LOCAL_BUF(bytes, FILE_MAX);
     int rv = file_load(path, &bytes, NULL);
     node->admissions->is_unreadable =
         rv == 0 ? !decode(node->admissions, wire_of(buf_slice(&bytes))) : rv != ERR_NOT_FOUND;
-    buf_close(&bytes);
 }
 
 /* ---- accepting a token ---- */

@@ -87,8 +87,7 @@ void node_bots_conversion(const struct node *node, int64_t at_ms, struct buf *ou
                               .at_ms = at_ms,
                               .salt.is_set = true,
                               .is_v3 = true};
-    struct buf body;
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     sender_id_of_api(&command.sender_id, command.sender);
     for (size_t i = 0; i < count; i++) {
         const struct account *bot = accounts_at(chat->listed_accounts, i);
@@ -101,7 +100,6 @@ void node_bots_conversion(const struct node *node, int64_t at_ms, struct buf *ou
         buf_add_hex(&body, bot->credentials[0].digest, SHA256_SIZE);
         add_command(out, command, EVENT_TOKEN_SET, &body);
     }
-    buf_close(&body);
     batch_finish(out, (uint32_t)(2 * count));
 }
 

@@ -329,11 +329,9 @@ static void convert_bots(struct node *node, uint64_t now_ms)
 {
     if (!must_convert_bots(node) || !guard_takes_commands(&node->guard)) return;
     if (node->in_flight[ENTRY_CHANGE] != NULL || node->changes->in_raft != NULL) return;
-    struct buf batch;
-    buf_init(&batch, BATCH_BYTES_MAX);
+    LOCAL_BUF(batch, BATCH_BYTES_MAX);
     node_bots_conversion(node, node_message_time(node, now_ms), &batch);
     if (!node_append_change(node, buf_slice(&batch), on_appended)) on_appended(node, false);
-    buf_close(&batch);
 }
 
 static bool append_format(struct node *node)
@@ -345,12 +343,9 @@ static bool append_format(struct node *node)
 
 static bool append_bots(struct node *node, const struct change_request *request)
 {
-    struct buf entry;
-    buf_init(&entry, BOTS_SIZE_MAX);
+    LOCAL_BUF(entry, BOTS_SIZE_MAX);
     node_bots_entry(node, request, &entry);
-    bool is_taken = node_append_change(node, buf_slice(&entry), on_appended);
-    buf_close(&entry);
-    return is_taken;
+    return node_append_change(node, buf_slice(&entry), on_appended);
 }
 
 static void append(struct node *node, struct change *change)

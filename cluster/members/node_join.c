@@ -162,12 +162,10 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
-    struct buf frame;
-    buf_init(&frame, 4 + MEMBERSHIP_BYTES_MAX);
+    LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_question_encode(&frame, &question);
     bool is_asked = take_link(inquiry, link) && put_frame(inquiry, &frame);
-    buf_close(&frame);
     if (!is_asked) end(inquiry);
 }
 
@@ -436,7 +434,6 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     struct node *node = inquiry->asking->node;
     struct membership_question question;
     struct membership_response response;
-    struct buf frame;
     int rv = membership_question_decode(&question, bytes);
     if (rv != 0) return rv;
     check_forgotten(node, &question);
@@ -455,11 +452,10 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
         log_info("a node asked whether it is a member", "peer=%s answer=%s", question.self,
                  response.verdict == MEMBERSHIP_REMOVED ? "removed" : "of_another_cluster");
     }
-    buf_init(&frame, 4 + MEMBERSHIP_BYTES_MAX);
+    LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_response_encode(&frame, &response);
     put_frame(inquiry, &frame); /* if this fails, the node asks again */
-    buf_close(&frame);
     return 0;
 }
 

@@ -49,13 +49,10 @@ static bool identify(int fd, struct file_identity *file)
 static bool write_peer_progress(int fd, const struct members_write *job)
 {
     struct file_identity file = {.inode = 0};
-    struct buf text;
     if (!job->is_copied && !identify(fd, &file)) return false;
-    buf_init(&text, PEER_PROGRESS_FILE_MAX);
+    LOCAL_BUF(text, PEER_PROGRESS_FILE_MAX);
     peer_progress_encode(&text, &job->progress, job->cluster, &file);
-    bool is_written = file_write(fd, buf_slice(&text)) == 0;
-    buf_close(&text);
-    return is_written;
+    return file_write(fd, buf_slice(&text)) == 0;
 }
 
 static void replace_members(struct members_write *job)

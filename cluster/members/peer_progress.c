@@ -99,12 +99,10 @@ bool peer_progress_decode(struct peer_progress *progress, struct slice text,
     uint8_t bytes[16];
     *progress = (struct peer_progress){.count = 0};
     if (text.len < CRC_LINE) return false;
-    struct buf crc;
     struct slice rest = slice_first(text, text.len - CRC_LINE);
-    buf_init(&crc, 32);
+    LOCAL_BUF(crc, 32);
     buf_printf(&crc, "crc %08" PRIx32 "\n", crc32c(rest));
     bool is_whole = slice_equal(buf_slice(&crc), slice_skip(text, rest.len));
-    buf_close(&crc);
     is_whole = is_whole && parse_file(file, slice_cut(&rest, '\n'));
     struct slice owner = slice_cut(&rest, '\n');
     is_whole = is_whole && slice_is(slice_cut(&owner, ' '), "cluster") &&

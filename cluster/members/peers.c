@@ -105,8 +105,7 @@ void cluster_id_of(uint8_t id[16], const char *cluster_name, const struct peer *
                    size_t peers_count)
 {
     uint8_t hash[SHA256_SIZE];
-    struct buf text;
-    buf_init(&text, ID_TEXT_MAX);
+    LOCAL_BUF(text, ID_TEXT_MAX);
     buf_add(&text, slice_from(cluster_name));
     buf_add_char(&text, '\n');
     for (size_t i = 0; i < peers_count; i++) {
@@ -115,7 +114,6 @@ void cluster_id_of(uint8_t id[16], const char *cluster_name, const struct peer *
     struct slice whole = buf_slice(&text);
     crypto_sha256(hash, &whole, 1);
     memcpy(id, hash, 16);
-    buf_close(&text);
 }
 
 uint64_t peer_id(const char *name)

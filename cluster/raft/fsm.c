@@ -396,15 +396,13 @@ static int apply(struct raft_fsm *raft_fsm, const struct raft_buffer *buf, void 
 
 static struct raft_buffer encode_snapshot(const struct fsm *fsm, struct manifest *manifest)
 {
-    struct buf lists;
-    buf_init(&lists, BOTS_SIZE_MAX + WEBHOOK_CURSORS_SIZE_MAX);
+    LOCAL_BUF(lists, BOTS_SIZE_MAX + WEBHOOK_CURSORS_SIZE_MAX);
     if (fsm->chat->accounts == NULL) buf_add(&lists, shared_slice_or_empty(fsm->chat->bot_list));
     if (fsm->cursors.count > 0) webhook_cursors_encode(&lists, &fsm->cursors);
     manifest->lists_size = (uint32_t)lists.len;
     char *bytes = raft_malloc(MANIFEST_SIZE + lists.len);
     manifest_encode(bytes, manifest);
     if (lists.len > 0) memcpy(bytes + MANIFEST_SIZE, lists.at, lists.len);
-    buf_close(&lists);
     return (struct raft_buffer){.base = bytes, .len = MANIFEST_SIZE + manifest->lists_size};
 }
 

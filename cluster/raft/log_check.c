@@ -262,11 +262,10 @@ static int read_metadata(struct metadata *metadata, const char *dir, int which,
                          struct errmsg *errmsg)
 {
     char name[16], path[PATH_SIZE];
-    struct buf bytes;
     const char *why = NULL;
     snprintf(name, sizeof name, "metadata%d", which);
     snprintf(path, sizeof path, "%s/%s", dir, name);
-    buf_init(&bytes, SEGMENT_MAX);
+    LOCAL_BUF(bytes, SEGMENT_MAX);
     int rv = read_file(path, &bytes, errmsg);
     *metadata = (struct metadata){.version = 0};
     if (rv == 0 && bytes.len >= METADATA) {
@@ -280,7 +279,6 @@ static int read_metadata(struct metadata *metadata, const char *dir, int which,
             why = "its version is impossible";
     }
     if (why != NULL) rv = wrong(errmsg, dir, name, why);
-    buf_close(&bytes);
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }
 
@@ -365,20 +363,18 @@ static int scan_one(struct log_check_found *found, const char *dir, const struct
                     enum log_check_depth depth, struct errmsg *errmsg)
 {
     char path[PATH_SIZE];
-    struct buf bytes;
     struct errmsg reason;
     segment_path(path, dir, segment);
     const char *why = segment->is_open ? NULL : take_closed(found, segment);
     if (why != NULL) return wrong(errmsg, dir, path + strlen(dir) + 1, why);
     if (!segment->is_open && depth == LOG_CHECK_START) return 0;
-    buf_init(&bytes, SEGMENT_MAX);
+    LOCAL_BUF(bytes, SEGMENT_MAX);
     int rv = read_file(path, &bytes, errmsg);
     if (rv == 0) {
         why = segment->is_open ? scan_open(found, buf_slice(&bytes), &reason)
                                : scan_closed(found, segment, buf_slice(&bytes));
         if (why != NULL) rv = wrong(errmsg, dir, path + strlen(dir) + 1, why);
     }
-    buf_close(&bytes);
     return rv;
 }
 
@@ -397,11 +393,10 @@ static int scan_snapshot(struct log_check_found *found, const struct listing *li
                          struct errmsg *errmsg)
 {
     char name[96], path[PATH_SIZE];
-    struct buf bytes;
     struct errmsg reason;
     const uint64_t *numbers = listing->snapshot;
     if (numbers[1] == 0) return 0;
-    buf_init(&bytes, SEGMENT_MAX);
+    LOCAL_BUF(bytes, SEGMENT_MAX);
     snprintf(name, sizeof name, "snapshot-%" PRIu64 "-%" PRIu64 "-%" PRIu64 ".meta", numbers[0],
              numbers[1], numbers[2]);
     snprintf(path, sizeof path, "%s/%s", listing->dir, name);
@@ -416,7 +411,6 @@ static int scan_snapshot(struct log_check_found *found, const struct listing *li
         rv = wrong(errmsg, listing->dir, name, reason.text);
     if (rv == 0 && found->manifest.index != numbers[1])
         rv = wrong(errmsg, listing->dir, name, "its index is not the one in its name");
-    buf_close(&bytes);
     if (rv != 0) return rv;
     found->has_snapshot = true;
     found->snapshot_term = numbers[0];
@@ -497,14 +491,12 @@ static int has_open_entries(const struct listing *listing, bool *has_some, struc
     *has_some = false;
     for (size_t i = 0; rv == 0 && i < listing->count; i++) {
         char path[PATH_SIZE];
-        struct buf bytes;
         if (!listing->segments[i].is_open) continue;
         segment_path(path, listing->dir, &listing->segments[i]);
-        buf_init(&bytes, SEGMENT_MAX);
+        LOCAL_BUF(bytes, SEGMENT_MAX);
         rv = read_file(path, &bytes, errmsg);
         if (rv == 0 && bytes.len >= 8 && read_batches(buf_slice(&bytes)).entries > 0)
             *has_some = true;
-        buf_close(&bytes);
     }
     return rv;
 }
@@ -646,14 +638,12 @@ static int give_file(struct entries *entries, const char *dir, const struct segm
                      bool *is_over, struct errmsg *errmsg)
 {
     char path[PATH_SIZE];
-    struct buf bytes;
     segment_path(path, dir, segment);
-    buf_init(&bytes, SEGMENT_MAX);
+    LOCAL_BUF(bytes, SEGMENT_MAX);
     int rv = read_file(path, &bytes, errmsg);
     if (rv == 0)
         rv =
             give_segment(entries, buf_slice(&bytes), segment->is_open ? UINT64_MAX : segment->last);
-    buf_close(&bytes);
     *is_over = !segment->is_open && entries->last < segment->last;
     return rv;
 }

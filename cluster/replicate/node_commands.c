@@ -196,9 +196,7 @@ void node_save_cursors(struct node *node, const struct webhook_cursors *cursors)
         return;
     if (node->in_flight[ENTRY_CURSORS] != NULL || node_is_changing(node) || node_begins_log(node))
         return;
-    struct buf entry;
-    buf_init(&entry, WEBHOOK_CURSORS_SIZE_MAX);
+    LOCAL_BUF(entry, WEBHOOK_CURSORS_SIZE_MAX);
     webhook_cursors_encode(&entry, cursors);
     node_append_cursors(node, buf_slice(&entry));
-    buf_close(&entry);
 }

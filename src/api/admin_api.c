@@ -199,14 +199,12 @@ void admin_change_respond(struct request_context *ctx, const struct change_reque
         context_error(ctx, status, response->error_code, error_message);
         return;
     }
-    struct buf body;
-    buf_init(&body, 1024);
+    LOCAL_BUF(body, 1024);
     buf_add_char(&body, '{');
     json_add_bool(&body, "done", true);
     json_add_text(&body, "message", slice_from(error_message));
     buf_add(&body, slice_of("}\n"));
     context_json(ctx, status, buf_slice(&body));
-    buf_close(&body);
 }
 
 static void on_changed(void *owner, struct change_msg *msg)
@@ -238,16 +236,14 @@ static void drain(struct request_context *ctx, uint32_t timeout_ms)
     }
     api->drains_held++;
     struct drain_msg *msg = mem_new(sizeof *msg);
-    struct buf body;
     *msg = (struct drain_msg){.msg.kind = MSG_DRAIN_ASKED, .timeout_ms = timeout_ms};
     snprintf(msg->reason, sizeof msg->reason, "an administrator asked for it");
-    buf_init(&body, 256);
+    LOCAL_BUF(body, 256);
     buf_add_char(&body, '{');
     json_add_bool(&body, "draining", true);
     json_add_u64(&body, "timeout_ms", timeout_ms);
     buf_add(&body, slice_of("}\n"));
     context_json(ctx, 202, buf_slice(&body));
-    buf_close(&body);
     web_thread_to_main(thread, &msg->msg);
 }
 
@@ -295,9 +291,8 @@ static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
     const char *address = ctx->thread->config->cluster.advertise;
     struct join_ticket ticket = {.issuer = join_issuer(cluster->id, cluster->raft_id),
                                  .expires_s = (uint32_t)(clock_wall_ms() / 1000 + lifetime_s + 1)};
-    struct buf body;
     crypto_random(&ticket.id, sizeof ticket.id);
-    buf_init(&body, 2048);
+    LOCAL_BUF(body, 2048);
     buf_add(&body, slice_of("{\"token\":\""));
     join_token_add(&body, &ticket, secret_slice(ctx->api->auth.secret, 0), address);
     buf_add_char(&body, '"');
@@ -306,7 +301,6 @@ static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
     buf_add(&body, slice_of("}\n"));
     log_info("join token made", "expires_in=%d", (int)lifetime_s);
     context_json(ctx, 201, buf_slice(&body));
-    buf_close(&body);
 }
 
 void handle_join_token(struct request_context *ctx, const struct http_request *request,

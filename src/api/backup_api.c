@@ -111,26 +111,22 @@ static void read_copy(void *owner, struct event_reader *reader, int status)
 /* Responds with 200, with a nonce for the next request. */
 static void give(struct request_context *ctx, struct slice body)
 {
-    struct buf headers;
-    buf_init(&headers, HTTP_LINE_MAX);
+    LOCAL_BUF(headers, HTTP_LINE_MAX);
     buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
     auth_add_nonce(&ctx->api->auth, &headers);
     context_respond(ctx, &(struct http_response){.status = 200,
                                                  .type = slice_of("application/octet-stream"),
                                                  .headers = buf_slice(&headers),
                                                  .body = body});
-    buf_close(&headers);
 }
 
 static void give_markers(struct request_context *ctx, size_t bucket)
 {
     const struct markers_view *view = &viewers_markers(ctx->thread->viewers)->view;
-    struct buf body;
-    buf_init(&body, RESPONSE_MAX);
+    LOCAL_BUF(body, RESPONSE_MAX);
     for (; bucket < READ_BUCKETS && body.len < BACKUP_RESPONSE_BYTES; bucket++)
         if (view->buckets[bucket] != NULL) buf_add(&body, shared_slice(view->buckets[bucket]));
     give(ctx, buf_slice(&body));
-    buf_close(&body);
 }
 
 static void drop(struct copy *copy)

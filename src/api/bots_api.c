@@ -22,13 +22,11 @@ enum { LIST_MAX = 64 * 1024 };
 void bots_respond_list(struct request_context *ctx, const char *member)
 {
     struct list bots = list_bots(ctx->accounts);
-    struct buf body;
-    buf_init(&body, LIST_MAX);
+    LOCAL_BUF(body, LIST_MAX);
     buf_printf(&body, "{\"%s\":[", member);
     for (size_t i = 0; i < bots.count; i++) {
         const struct account *bot = bots.items[i].account;
-        json_add_key(&body, NULL);
-        buf_add_char(&body, '{');
+        json_open(&body, NULL);
         json_add_text(&body, "name", slice_from(bot->login));
         json_add_time(&body, "created_at", bot->created_ms);
         if (bot->credentials_count == 0) json_add_bool(&body, "needs_token", true);
@@ -37,7 +35,6 @@ void bots_respond_list(struct request_context *ctx, const char *member)
     buf_add(&body, slice_of("]}\n"));
     mem_free(bots.items);
     context_json(ctx, 200, buf_slice(&body));
-    buf_close(&body);
 }
 
 struct bot_change { /* until the cluster has committed it */
@@ -49,17 +46,15 @@ struct bot_change { /* until the cluster has committed it */
 static void finish(struct bot_change *change, const struct change_response *response)
 {
     if (response->result == CHANGE_DONE && change->request.kind == CHANGE_BOT_ADD) {
-        struct buf body;
         log_info("change asked for by an administrator",
                  "kind=add_program name=%s status=201 word=done", change->request.name);
-        buf_init(&body, 1024);
+        LOCAL_BUF(body, 1024);
         buf_add_char(&body, '{');
         json_add_text(&body, "name", slice_from(change->request.name));
         json_add_text(&body, "token", slice_from(change->token));
         buf_add(&body, slice_of("}\n"));
         context_json(change->ctx, 201, buf_slice(&body));
         crypto_forget(body.at, body.len);
-        buf_close(&body);
     } else {
         admin_change_respond(change->ctx, &change->request, response);
     }
@@ -104,9 +99,8 @@ static void on_response(void *owner, struct command_msg *msg)
 
 static void change_account(struct bot_change *change)
 {
-    struct buf body;
     bool is_added = change->request.kind == CHANGE_BOT_ADD;
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     if (is_added) {
         account_body_add(&body, EVENT_ACCOUNT_CREATED,
                          &(struct account_body){.role = ROLE_BOT,
@@ -115,7 +109,6 @@ static void change_account(struct bot_change *change)
     }
     send_command(change, is_added ? EVENT_ACCOUNT_CREATED : EVENT_ACCOUNT_DEACTIVATED,
                  buf_slice(&body));
-    buf_close(&body);
 }
 
 static void on_list_changed(void *owner, struct change_msg *msg)
@@ -140,13 +133,11 @@ static void change_list(struct bot_change *change)
 static void make_token(struct bot_change *change, bool may_read)
 {
     uint8_t digest[SHA256_SIZE];
-    struct buf hex;
     bot_token_make(change->token, may_read);
     bot_token_digest(digest, slice_from(change->token));
-    buf_init(&hex, 2 * sizeof digest);
+    LOCAL_BUF(hex, 2 * sizeof digest);
     buf_add_hex(&hex, digest, sizeof digest);
     memcpy(change->request.address, hex.at, hex.len); /* zeros follow */
-    buf_close(&hex);
 }
 
 void handle_bots(struct request_context *ctx, const struct http_request *request,

@@ -134,9 +134,8 @@ void context_respond_with(struct request_context *ctx, int status, const char *t
 void context_reject(struct request_context *ctx, int status, const char *error_code,
                     const char *error_message, struct slice headers)
 {
-    struct buf body, all;
-    buf_init(&body, 4096);
-    buf_init(&all, HTTP_LINE_MAX);
+    LOCAL_BUF(body, 4096);
+    LOCAL_BUF(all, HTTP_LINE_MAX);
     buf_add(&all, headers);
     buf_add(&all, slice_of("Cache-Control: no-store\r\n"));
     buf_add_char(&body, '{');
@@ -147,8 +146,6 @@ void context_reject(struct request_context *ctx, int status, const char *error_c
                                                .type = slice_from("application/json"),
                                                .headers = buf_slice(&all),
                                                .body = buf_slice(&body)});
-    buf_close(&all);
-    buf_close(&body);
 }
 
 void context_retry_after(struct request_context *ctx, int status, const char *error_code,

@@ -84,12 +84,10 @@ void handle_reaction(struct request_context *ctx, const struct http_request *req
                      const struct route_match *match)
 {
     struct api_target target = {.kind = EVENT_REACTION_CHANGED, .room = match->values[0]};
-    struct buf body;
     if (!take_number(ctx, match, &target.about)) return;
-    buf_init(&body, HTTP_LINE_MAX);
+    LOCAL_BUF(body, HTTP_LINE_MAX);
     buf_add_char(&body, ctx->method == HTTP_METHOD_DELETE ? '-' : '+');
     buf_add(&body, match->values[2]);
     target.reaction = buf_slice(&body);
     api_send(ctx, request, &target);
-    buf_close(&body);
 }

@@ -166,13 +166,12 @@ static void add_list(struct reading *reading, struct buf *out)
 static void respond(struct reading *reading)
 {
     struct request_context *ctx = reading->ctx;
-    struct buf body;
     if (reading->query.is_single && reading->count == 0) {
         reading_free(reading);
         rejection_respond(ctx, CHAT_NO_MESSAGE, 0);
         return;
     }
-    buf_init(&body, RESPONSE_MAX);
+    LOCAL_BUF(body, RESPONSE_MAX);
     if (reading->query.is_single)
         buf_add(&body, buf_slice(&reading->text));
     else
@@ -180,7 +179,6 @@ static void respond(struct reading *reading)
     buf_add_char(&body, '\n');
     reading_free(reading);
     context_json(ctx, 200, buf_slice(&body));
-    buf_close(&body);
 }
 
 /* ---- reading the store, on libuv's pool ---- */

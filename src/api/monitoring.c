@@ -47,9 +47,8 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
                    const struct route_match *match)
 {
     (void)match;
-    struct buf lines;
     if (!takes_flag(ctx, request->query, "verbose")) return;
-    buf_init(&lines, 4096);
+    LOCAL_BUF(lines, 4096);
     bool ready = readiness_write(&lines, ctx->thread->report, ctx->caller.is_trusted);
     if (ready && ctx->thread->is_draining) {
         ready = false;
@@ -58,7 +57,6 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
     if (request->query.len == 0) buf_reset(&lines);
     buf_add(&lines, ready ? slice_of("ready\n") : slice_of("not ready\n"));
     context_respond_with(ctx, ready ? 200 : 503, text_type, buf_slice(&lines));
-    buf_close(&lines);
 }
 
 void handle_status(struct request_context *ctx, const struct http_request *request,
@@ -66,14 +64,13 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
 {
     (void)match;
     const struct report *report = ctx->thread->report;
-    struct buf plain, pretty;
     if (!takes_flag(ctx, request->query, "pretty")) return;
     if (report == NULL) {
         context_starting(ctx);
         return;
     }
-    buf_init(&plain, STATUS_MAX);
-    buf_init(&pretty, 4 * STATUS_MAX);
+    LOCAL_BUF(plain, STATUS_MAX);
+    LOCAL_BUF(pretty, 4 * STATUS_MAX);
     status_write(&plain, report,
                  &(struct status_view){.version = LIVETEA_VERSION,
                                        .commit = LIVETEA_COMMIT,
@@ -85,8 +82,6 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
     }
     buf_add_char(&pretty, '\n');
     context_json(ctx, 200, buf_slice(&pretty));
-    buf_close(&pretty);
-    buf_close(&plain);
 }
 
 void handle_metrics(struct request_context *ctx, const struct http_request *request,
@@ -96,13 +91,12 @@ void handle_metrics(struct request_context *ctx, const struct http_request *requ
     (void)request;
     const struct report *report = ctx->thread->report;
     struct process_figures process;
-    struct buf text;
     if (report == NULL) {
         context_starting(ctx);
         return;
     }
     process_figures_read(&process);
-    buf_init(&text, METRICS_MAX);
+    LOCAL_BUF(text, METRICS_MAX);
     metrics_write(
         &text, &(struct metrics_input){.report = report,
                                        .process = &process,
@@ -112,5 +106,4 @@ void handle_metrics(struct request_context *ctx, const struct http_request *requ
                                        .raft = LIVETEA_RAFT_VERSION,
                                        .libuv = LIVETEA_LIBUV_VERSION});
     context_respond_with(ctx, 200, "text/plain; version=0.0.4; charset=utf-8", buf_slice(&text));
-    buf_close(&text);
 }

@@ -24,9 +24,8 @@ static bool parse_wait(struct slice text, uint32_t *wait_ms)
 /* "all", or types with commas between them. */
 static bool parse_kinds(struct slice text, uint64_t *kinds)
 {
-    struct buf plain;
     enum event_kind kind;
-    buf_init(&plain, 256);
+    LOCAL_BUF(plain, 256);
     bool is_good = text_unescape_url(&plain, text, false) && plain.len > 0;
     struct slice rest = buf_slice(&plain);
     *kinds = 0;
@@ -38,21 +37,17 @@ static bool parse_kinds(struct slice text, uint64_t *kinds)
         is_good = event_find_kind(slice_cut(&rest, ','), &kind);
         if (is_good) *kinds |= UINT64_C(1) << kind;
     }
-    buf_close(&plain);
     return is_good;
 }
 
 static bool parse_room(struct slice text, struct api_query *query)
 {
-    struct buf typed, name;
-    buf_init(&typed, 4 * ROOM_MAX);
-    buf_init(&name, ROOM_MAX);
+    LOCAL_BUF(typed, 4 * ROOM_MAX);
+    LOCAL_BUF(name, ROOM_MAX);
     bool is_good = text_unescape_url(&typed, text, false) &&
                    (text_room(&name, buf_slice(&typed)) || room_key_add(&name, buf_slice(&typed)));
     if (is_good) memcpy(query->room, name.at, name.len);
     query->room_len = is_good ? name.len : 0;
-    buf_close(&name);
-    buf_close(&typed);
     return is_good;
 }
 

@@ -17,19 +17,12 @@ static void respond(struct request_context *ctx, int status, struct buf *body)
     buf_close(body);
 }
 
-static void begin_item(struct buf *out)
-{
-    json_add_key(out, NULL);
-    buf_add_char(out, '{');
-}
-
 /* ---- the list of rooms ---- */
 
 static void add_last(struct buf *out, uint64_t number, struct slice sender, struct slice text,
                      int64_t at_ms)
 {
-    json_add_key(out, "last");
-    buf_add_char(out, '{');
+    json_open(out, "last");
     json_add_u64(out, "number", number);
     json_add_text(out, "sender", sender);
     json_add_text(out, "text", text);
@@ -41,7 +34,7 @@ static size_t add_listed(struct buf *out, const struct overview *overview)
 {
     for (size_t i = 0; i < overview->rooms_count; i++) {
         const struct overview_room *room = &overview->rooms[i];
-        begin_item(out);
+        json_open(out, NULL);
         json_add_text(out, "room", slice_make(room->name, room->name_len));
         json_add_u64(out, "messages", room->messages - room->uncounted.gone_seq);
         add_last(out, room->last_number, slice_make(room->sender, room->sender_len),
@@ -69,7 +62,7 @@ static void add_card(struct buf *out, const struct request_context *ctx,
     const struct membership *membership =
         account_membership(accounts_find(ctx->accounts, &ctx->caller.principal.id), &card->id);
     unsigned flags = membership == NULL ? 0 : membership->flags;
-    begin_item(out);
+    json_open(out, NULL);
     json_add_text(out, "room", card->key);
     json_add_u64(out, "messages", card->messages - card->state.gone_seq);
     if (card->messages == card->state.gone_seq)
@@ -195,7 +188,7 @@ static void respond_members(struct request_context *ctx, struct slice query)
     buf_add(&body, slice_of("{\"members\":["));
     for (size_t end = place + MEMBERS_PAGE; place < list.count && place < end; place++) {
         const struct account *account = list.items[place].account;
-        begin_item(&body);
+        json_open(&body, NULL);
         json_add_text(&body, "login", slice_from(account->login));
         json_add_text(&body, "name", account_name(account));
         json_add_text(&body, "role", slice_from(role_names[account->role]));

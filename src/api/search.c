@@ -96,13 +96,10 @@ static void run(struct searching *searching)
 static bool read_number(const struct http_request *request, const char *name, uint64_t least,
                         uint64_t most, uint64_t *value)
 {
-    struct buf text;
-    buf_init(&text, 64);
+    LOCAL_BUF(text, 64);
     bool is_there = http_query_get(request, name, &text);
-    bool is_good =
-        !is_there || (slice_to_u64(buf_slice(&text), value) && *value >= least && *value <= most);
-    buf_close(&text);
-    return is_good;
+    return !is_there ||
+           (slice_to_u64(buf_slice(&text), value) && *value >= least && *value <= most);
 }
 
 void searching_start(struct searching *searching, uint64_t before, size_t limit, uint64_t wait_ms)
@@ -125,13 +122,11 @@ static const char *read_words(struct search *search, const struct http_request *
                               struct errmsg *errmsg)
 {
     const char *wrong = NULL;
-    struct buf words;
-    buf_init(&words, 2 * SEARCH_BYTES_MAX);
+    LOCAL_BUF(words, 2 * SEARCH_BYTES_MAX);
     if (!http_query_get(request, "q", &words))
         wrong = "The parameter 'q' is missing: the words to search for.";
     else if (search_parse(search, buf_slice(&words), errmsg) != 0)
         wrong = errmsg->text;
-    buf_close(&words);
     return wrong;
 }
 

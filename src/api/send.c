@@ -127,8 +127,7 @@ static bool is_post(const struct request_context *ctx)
 
 static void respond_sent(struct request_context *ctx, const struct command_response *response)
 {
-    struct buf body;
-    buf_init(&body, 512);
+    LOCAL_BUF(body, 512);
     buf_add_char(&body, '{');
     json_add_u64(&body, "number", response->number);
     if (response->index != 0) {
@@ -140,7 +139,6 @@ static void respond_sent(struct request_context *ctx, const struct command_respo
     }
     buf_add(&body, slice_of("}\n"));
     context_json(ctx, is_post(ctx) ? 201 : 200, buf_slice(&body));
-    buf_close(&body);
 }
 
 /* A message that was sent before but is not yet in the store. So far only its number is known. The
@@ -270,15 +268,13 @@ static bool take_sender(struct request_context *ctx, const struct api_post *post
 static void submit_with_files(struct request_context *ctx, const struct principal *principal,
                               struct submission submission, const struct json *uploads)
 {
-    struct buf files;
-    buf_init(&files, FILE_LIST_MAX);
+    LOCAL_BUF(files, FILE_LIST_MAX);
     enum chat_rejection rejection = uploads_read_json(&files, &ctx->thread->keys, uploads);
     submission.command.files = buf_slice(&files);
     if (rejection == CHAT_ACCEPTED)
         submit(ctx->thread, principal, ctx->conn, &submission);
     else
         rejection_respond(ctx, rejection, 0);
-    buf_close(&files);
 }
 
 static void take_post(struct request_context *ctx, const struct api_target *target,
@@ -316,8 +312,7 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
 {
     char bot[6 * BOT_NAME_MAX], room[6 * ROOM_CODE_POINTS_MAX + 3];
     bool has_message = post->reply_to != 0 || post->thread != 0;
-    struct buf key;
-    buf_init(&key, ROOM_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
     enum channel_result result = slack_channel_by_name(
         &key, ctx, target.room, has_message ? CHANNEL_TO_CHANGE : CHANNEL_TO_CREATE);
     bool is_title = room_is_private(buf_slice(&key));
@@ -338,7 +333,6 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
                       is_title ? "That is a private room's title. Use the room's key."
                                : slack_channel_explain(result));
     }
-    buf_close(&key);
 }
 
 void api_send(struct request_context *ctx, const struct http_request *request,

@@ -94,12 +94,9 @@ static void add_decoded(struct buf *out, struct slice value)
 
 static int parse_value(struct json **payload, struct slice value, struct errmsg *errmsg)
 {
-    struct buf decoded;
-    buf_init(&decoded, value.len);
+    LOCAL_BUF(decoded, value.len);
     add_decoded(&decoded, value);
-    int err = json_parse_lenient(payload, buf_slice(&decoded), errmsg);
-    buf_close(&decoded);
-    return err;
+    return json_parse_lenient(payload, buf_slice(&decoded), errmsg);
 }
 
 static int parse_form(struct json **payload, struct slice rest, struct errmsg *errmsg)

@@ -86,13 +86,11 @@ static bool follows_channel(const struct http_request *request)
 /* The message goes to the URL's room instead. Its readers can then mend the tool's setting. */
 static void add_detour(struct webhook *webhook, struct slice channel)
 {
-    struct buf name;
-    buf_init(&name, ROOM_MAX);
+    LOCAL_BUF(name, ROOM_MAX);
     slack_channel_add_name(&name, channel);
     buf_add(&webhook->post.text, slice_of("(For "));
     if (name.len > 0) buf_printf(&webhook->post.text, "`#%.*s`, ", (int)name.len, name.at);
     buf_add(&webhook->post.text, slice_of("a room that this bot cannot find.)\n"));
-    buf_close(&name);
 }
 
 static enum channel_result find_room(struct webhook *webhook, const struct http_request *request,
@@ -122,8 +120,7 @@ static bool take_room(struct webhook *webhook, const struct http_request *reques
                       struct slice channel)
 {
     struct request_context *ctx = webhook->ctx;
-    struct buf key;
-    buf_init(&key, ROOM_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
     enum channel_result result = find_room(webhook, request, channel, &key);
     if (result == CHANNEL_FOUND) {
         buf_reset(&webhook->post.room);
@@ -142,7 +139,6 @@ static bool take_room(struct webhook *webhook, const struct http_request *reques
     } else {
         reject(webhook, 404, chat_rejection_code(CHAT_NO_ROOM), slack_channel_explain(result));
     }
-    buf_close(&key);
     return result == CHANNEL_FOUND;
 }
 

@@ -21,20 +21,12 @@ static const char *const state_words[] = {[MEMBER_AWAY] = "away",
                                           [MEMBER_LEADER] = "leader",
                                           [MEMBER_CATCHING_UP] = "catching_up"};
 
-static void open_object(struct buf *out, const char *key)
-{
-    json_add_key(out, key);
-    buf_add_char(out, '{');
-}
-
 /* Adds a time like "2026-11-17T04:20:01Z". */
 static void add_second(struct buf *out, const char *key, int64_t wall_ms)
 {
-    struct buf text;
-    buf_init(&text, 64);
+    LOCAL_BUF(text, 64);
     clock_add_rfc3339(&text, wall_ms, false);
     json_add_text(out, key, buf_slice(&text));
-    buf_close(&text);
 }
 
 static void add_word_or_null(struct buf *out, const char *key, const char *word)
@@ -104,7 +96,7 @@ static void add_cluster(struct buf *out, const struct report *report,
 {
     const struct cluster_status *cluster = &report->cluster;
     const struct overview *overview = overview_of(report->overview);
-    open_object(out, "cluster");
+    json_open(out, "cluster");
     json_add_text(out, "name", slice_from(report->cluster_name));
     json_add_text(out, "health", slice_from(health_words[overview->health]));
     add_summary(out, report, view);
@@ -156,7 +148,7 @@ static void add_reserves(struct buf *out)
     json_add_key(out, "reserves");
     buf_add_char(out, '[');
     for (size_t i = 0; reserve_at(i) != NULL; i++) {
-        open_object(out, NULL);
+        json_open(out, NULL);
         json_add_u64(out, "disk", reserve_at(i)->disk);
         json_add_u64(out, "bytes", reserve_at(i)->bytes);
         buf_add_char(out, '}');
@@ -166,10 +158,9 @@ static void add_reserves(struct buf *out)
 
 static void add_node(struct buf *out, const struct report *report, const struct status_view *view)
 {
-    struct buf id;
-    buf_init(&id, 32);
+    LOCAL_BUF(id, 32);
     buf_printf(&id, "%016" PRIx64, report->cluster.raft_id);
-    open_object(out, "node");
+    json_open(out, "node");
     json_add_text(out, "name", slice_from(report->name));
     json_add_text(out, "id", buf_slice(&id));
     json_add_text(out, "role", slice_from(own_role(&report->cluster)));
@@ -188,12 +179,11 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     add_private(out, "data_dir", view, report->data_dir);
     add_reserves(out);
     buf_add_char(out, '}');
-    buf_close(&id);
 }
 
 static void add_raft(struct buf *out, const struct cluster_status *cluster)
 {
-    open_object(out, "raft");
+    json_open(out, "raft");
     json_add_text(out, "state", slice_from(raft_state(cluster)));
     json_add_u64(out, "term", cluster->term);
     add_word_or_null(out, "voted_for", cluster->voted_for);
@@ -220,7 +210,7 @@ static void add_backfill(struct buf *out, const struct report *report)
         json_add_null(out, "backfill");
         return;
     }
-    open_object(out, "backfill");
+    json_open(out, "backfill");
     json_add_u64(out, "from", cluster->gap.from);
     json_add_u64(out, "number", number);
     json_add_u64(out, "goal", goal);
@@ -235,7 +225,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
                        const struct member_status *member, const struct status_view *view)
 {
     bool is_up = member->state != MEMBER_AWAY, known = member->known || member->is_self;
-    open_object(out, NULL);
+    json_open(out, NULL);
     json_add_text(out, "name", slice_from(member->name));
     add_private(out, "address", view, member->address);
     add_word_or_null(out, "http", member->http);
@@ -289,11 +279,11 @@ static void add_members(struct buf *out, const struct cluster_status *cluster,
 
 static void add_web(struct buf *out, const struct web_counters *web)
 {
-    open_object(out, "web");
+    json_open(out, "web");
     json_add_u64(out, "browsers", web->conn.websockets);
     json_add_u64(out, "subscriptions", web->subscriptions);
     json_add_u64(out, "queued_bytes", web->conn.queued_bytes);
-    open_object(out, "closed");
+    json_open(out, "closed");
     json_add_u64(out, "client", web->conn.closed[CONN_END_CLIENT]);
     json_add_u64(out, "slow", web->conn.closed[CONN_END_SLOW]);
     json_add_u64(out, "protocol", web->conn.closed[CONN_END_PROTOCOL]);
@@ -305,7 +295,7 @@ static void add_web(struct buf *out, const struct web_counters *web)
 
 static void add_figures(struct buf *out, const struct report *report)
 {
-    open_object(out, "chat");
+    json_open(out, "chat");
     json_add_u64(out, "events", report->events);
     json_add_u64(out, "durable", report->durable);
     json_add_u64(out, "rooms", report->rooms);
@@ -313,7 +303,7 @@ static void add_figures(struct buf *out, const struct report *report)
     json_add_double(out, "messages_per_second", report->messages_per_second, 1);
     buf_add_char(out, '}');
     add_web(out, &report->web);
-    open_object(out, "latency_ms");
+    json_open(out, "latency_ms");
     json_add_double(out, "commit_p50", report->commit_p50_ms, 2);
     json_add_double(out, "commit_p99", report->commit_p99_ms, 2);
     json_add_double(out, "fsync_p50", report->fsync_p50_ms, 2);
@@ -342,7 +332,7 @@ static void add_happened(struct buf *out, const struct report *report)
     buf_add_char(out, '[');
     for (size_t i = report->happened_count; i > 0; i--) { /* oldest first */
         const struct cluster_event *event = &report->happened[i - 1];
-        open_object(out, NULL);
+        json_open(out, NULL);
         add_second(out, "at", event->at_ms);
         add_word_or_null(out, "node", event->node);
         json_add_text(out, "event", slice_from(words[event->kind]));
@@ -364,7 +354,7 @@ static void add_webhooks(struct buf *out, const struct report *report,
     for (size_t i = 0; i < report->webhooks_count && view->is_trusted; i++) {
         const struct webhook_status *webhook = &report->webhooks[i];
         uint64_t number = webhook->next > 0 ? webhook->next - 1 : 0;
-        open_object(out, NULL);
+        json_open(out, NULL);
         json_add_text(out, "name", slice_from(webhook->name));
         add_u64_or_null(out, "number", webhook->next > 0, number);
         add_u64_or_null(out, "behind", webhook->next > 0,
@@ -383,7 +373,7 @@ static void add_rejected_webhooks(struct buf *out, const struct web_counters *we
     buf_add_char(out, '[');
     for (size_t i = 0; i < web->rejections_used && view->is_trusted; i++) {
         const struct bot_rejections *rejections = &web->rejections[i];
-        open_object(out, NULL);
+        json_open(out, NULL);
         json_add_text(out, "bot", slice_from(rejections->bot));
         json_add_u64(out, "count", rejections->count);
         add_second(out, "last_at", rejections->last_at_ms);
@@ -400,7 +390,7 @@ static void add_pushes(struct buf *out, const struct push_status *push,
     buf_add_char(out, '[');
     for (size_t i = 0; i < push->count && view->is_trusted; i++) {
         const struct push_figures *service = &push->services[i];
-        open_object(out, NULL);
+        json_open(out, NULL);
         json_add_text(out, "name", slice_from(service->name));
         json_add_u64(out, "sent", service->sent);
         json_add_u64(out, "gone", service->gone);
@@ -424,7 +414,7 @@ static void add_last_backup(struct buf *out, const struct report *report)
         json_add_null(out, "last_backup");
         return;
     }
-    open_object(out, "last_backup");
+    json_open(out, "last_backup");
     add_second(out, "at", at_ms);
     json_add_i64(out, "age_seconds", (report->made_at_ms - at_ms) / 1000);
     buf_add_char(out, '}');

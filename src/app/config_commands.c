@@ -47,23 +47,19 @@ static void print(FILE *file, const struct buf *text)
 static int load(const struct cli *cli, int argc, char *const *argv, struct config *config,
                 struct buf *warnings)
 {
-    struct buf errors;
-    buf_init(&errors, TEXT_MAX);
+    LOCAL_BUF(errors, TEXT_MAX);
     int rv = config_load(
         config, &(struct config_input){.argc = argc, .argv = argv, .environment = cli->environment},
         &errors, warnings);
     print(cli->err, &errors);
-    buf_close(&errors);
     return rv;
 }
 
 static void settings_help(const struct cli *cli)
 {
-    struct buf text;
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     config_help(&text);
     print(cli->out, &text);
-    buf_close(&text);
 }
 
 /* ---- serve ---- */
@@ -171,15 +167,13 @@ static int use_join_token(const struct cli *cli, struct config *config, struct b
 
 static int run_serve(const struct cli *cli, int argc, char *const *argv)
 {
-    struct buf warnings;
     struct config *config = mem_new(sizeof *config);
-    buf_init(&warnings, TEXT_MAX);
+    LOCAL_BUF(warnings, TEXT_MAX);
     harden();
     int code = load(cli, argc, argv, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
     if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
         code = use_join_token(cli, config, &warnings);
     if (code == CLI_DONE) code = start(cli, config, &warnings);
-    buf_close(&warnings);
     mem_free(config);
     return code;
 }
@@ -260,10 +254,9 @@ static int check_paths(const struct cli *cli, const struct config *config)
 
 static int run_check_config(const struct cli *cli, int argc, char *const *argv)
 {
-    struct buf warnings, text;
     struct config *config = mem_new(sizeof *config);
-    buf_init(&warnings, TEXT_MAX);
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(warnings, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     int code = load(cli, argc, argv, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
     print(cli->err, &warnings);
     if (code == CLI_DONE) code = check_paths(cli, config);
@@ -271,8 +264,6 @@ static int run_check_config(const struct cli *cli, int argc, char *const *argv)
         config_show(&text, config);
         print(cli->out, &text);
     }
-    buf_close(&text);
-    buf_close(&warnings);
     mem_free(config);
     return cli_finish(cli, code);
 }
@@ -332,13 +323,11 @@ static int no_arguments(const struct cli *cli, const char *command, int argc, ch
 
 static int run_default_config(const struct cli *cli, int argc, char *const *argv)
 {
-    struct buf text;
     int code = no_arguments(cli, "default-config", argc, argv);
     if (code != 0) return code;
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     config_default_file(&text);
     print(cli->out, &text);
-    buf_close(&text);
     return cli_finish(cli, CLI_DONE);
 }
 
@@ -350,14 +339,12 @@ const struct cli_command default_config_command = {
 
 static int run_gen_secret(const struct cli *cli, int argc, char *const *argv)
 {
-    struct buf text;
     int code = no_arguments(cli, "gen-secret", argc, argv);
     if (code != 0) return code;
-    buf_init(&text, SECRET_MAX);
+    LOCAL_BUF(text, SECRET_MAX);
     secret_generate(&text);
     print(cli->out, &text);
     crypto_forget(text.at, text.len);
-    buf_close(&text);
     return cli_finish(cli, CLI_DONE);
 }
 

@@ -130,7 +130,6 @@ static void update_origins(struct api *api)
 static void reject_caller(struct request_context *ctx, const struct http_request *request,
                           const struct auth_error *error)
 {
-    struct buf headers;
     if (error->problem == AUTH_SIGNED_OUT) {
         site_send_to_sign_in(ctx, request);
         return;
@@ -143,14 +142,13 @@ static void reject_caller(struct request_context *ctx, const struct http_request
         site_reject_login(ctx->api->site, ctx, error->status, error->message.text);
         return;
     }
-    buf_init(&headers, 1024);
+    LOCAL_BUF(headers, 1024);
     if (error->problem == AUTH_NOT_ADMIN && error->status == 401) {
         bool takes_token = ctx->thread->config->http.admin_token;
         buf_printf(&headers, "WWW-Authenticate: %s\r\n", takes_token ? "Bearer" : "Livetea");
         auth_add_nonce(&ctx->api->auth, &headers);
     }
     context_reject(ctx, error->status, error->code, error->message.text, buf_slice(&headers));
-    buf_close(&headers);
 }
 
 /* Sets ctx->caller. Returns false if the request may not go on. */
@@ -159,8 +157,7 @@ static bool find_caller(struct request_context *ctx, const struct http_request *
                         struct auth_error *error)
 {
     struct web_thread *thread = ctx->thread;
-    struct buf token;
-    buf_init(&token, SLACK_TOKEN_MAX);
+    LOCAL_BUF(token, SLACK_TOKEN_MAX);
     slack_token_add(&token, request, match);
     struct auth_request asked = {.conn = ctx->conn,
                                  .http = request,
@@ -173,7 +170,6 @@ static bool find_caller(struct request_context *ctx, const struct http_request *
                                  .overview = thread->overview};
     if (ctx->has_waited) asked.applied = UINT64_MAX;
     bool may_go_on = authenticate(&ctx->api->auth, &asked, &ctx->caller, error);
-    buf_close(&token);
     if (!may_go_on) return false;
     if (ctx->caller.principal.kind == PRINCIPAL_ACCOUNT)
         sessions_use(thread, &ctx->caller.credential);
@@ -350,14 +346,12 @@ static size_t body_max(void *owner, const struct http_request *head)
     struct api *api = owner;
     struct route_match match;
     struct http_request request = *head;
-    struct buf token;
     (void)take_token_prefix(&request);
     const struct route *route = find_route(api, &request, &match);
     if (route == NULL || !is_for_tools(route->id)) return 0;
-    buf_init(&token, SLACK_TOKEN_MAX);
+    LOCAL_BUF(token, SLACK_TOKEN_MAX);
     slack_token_add(&token, &request, &match);
     bool is_valid = auth_find_bot(api->thread->accounts, buf_slice(&token)) != NULL;
-    buf_close(&token);
     return is_valid ? HOOK_BODY_MAX : HTTP_BODY_MAX;
 }
 

@@ -290,12 +290,10 @@ static bool find_file_reader(const struct auth *auth, const struct auth_request 
                              struct caller *caller, struct auth_error *error)
 {
     struct credential_ref ref;
-    struct buf token;
-    buf_init(&token, TOKEN_MAX);
+    LOCAL_BUF(token, TOKEN_MAX);
     caller->has_reader_token =
         http_query_get(request->http, "token", &token) &&
         reader_token_read(&ref, auth->keys, buf_slice(&token), request->directory.now_ms);
-    buf_close(&token);
     if (caller->has_reader_token && ref.number != 0 && !caller->has_token)
         return find_account(request, &ref, caller, error) != NULL;
     return find_api_client(auth, request, caller, error);

@@ -29,11 +29,9 @@ static void add_public_key(struct buf *text, const struct json *key)
 
 static bool is_signed_with(cjose_jws_t *jws, const struct json *key)
 {
-    struct buf text;
-    buf_init(&text, KEY_MAX);
+    LOCAL_BUF(text, KEY_MAX);
     add_public_key(&text, key);
     cjose_jwk_t *jwk = text.overflowed ? NULL : cjose_jwk_import(text.at, text.len, NULL);
-    buf_close(&text);
     if (jwk == NULL) return false;
     bool is_signed = cjose_jws_verify(jws, jwk, NULL);
     cjose_jwk_release(jwk);

@@ -74,7 +74,6 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
                  struct slice headers, struct slice form, struct errmsg *errmsg)
 {
     struct outgoing_response response = {.is_late = true};
-    struct buf body;
     char *address = mem_string(url.at, url.len);
     uint64_t now_ms = clock_ms(), left_ms = flow->until_ms > now_ms ? flow->until_ms - now_ms : 0;
     struct outgoing_post request = {.url = address,
@@ -83,7 +82,7 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
                                     .timeout_ms =
                                         left_ms < TIMEOUT_MS ? (uint32_t)left_ms : TIMEOUT_MS};
     int rv = 0;
-    buf_init(&body, DOCUMENT_MAX);
+    LOCAL_BUF(body, DOCUMENT_MAX);
     if (left_ms > 0) outgoing_fetch(&request, &response, &body);
     if (json_parse(out, buf_slice(&body), NULL) != 0) *out = NULL;
     if (response.status != 200 || json_type(*out) != JSON_T_OBJECT) {
@@ -92,7 +91,6 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
         *out = NULL;
     }
     if (body.overflowed) errmsg_set(errmsg, "the response of %s is too large", address);
-    buf_close(&body);
     mem_free(address);
     return rv;
 }
@@ -143,16 +141,14 @@ static int discover(struct provider *provider, const struct provider_flow *flow,
                     struct errmsg *errmsg)
 {
     struct slice issuer = slice_from(provider->config->accounts.oidc_issuer);
-    struct buf url;
     if (provider->metadata != NULL && clock_ms() - provider->metadata_ms < METADATA_KEPT_MS)
         return 0;
     provider_close(provider);
     if (issuer.at[issuer.len - 1] == '/') issuer.len--;
-    buf_init(&url, REQUEST_MAX);
+    LOCAL_BUF(url, REQUEST_MAX);
     buf_add(&url, issuer);
     buf_add(&url, slice_of("/.well-known/openid-configuration"));
     int rv = get(&provider->metadata, flow, buf_slice(&url), errmsg);
-    buf_close(&url);
     if (rv == 0) rv = check_metadata(provider, errmsg);
     if (rv != 0) provider_close(provider);
     provider->metadata_ms = clock_ms();
@@ -212,15 +208,13 @@ static int read_secret(char out[CLIENT_SECRET_MAX], const char *path, struct err
 
 static void add_basic(struct buf *headers, struct slice id, struct slice secret)
 {
-    struct buf pair;
-    buf_init(&pair, REQUEST_MAX);
+    LOCAL_BUF(pair, REQUEST_MAX);
     text_escape_url(&pair, id); /* RFC 6749, section 2.3.1 */
     buf_add_char(&pair, ':');
     text_escape_url(&pair, secret);
     buf_add(headers, slice_of("Authorization: Basic "));
     crypto_add_base64(headers, pair.at, pair.len);
     buf_add_char(headers, '\n');
-    buf_close(&pair);
 }
 
 static int request_tokens(const struct provider *provider, const struct provider_flow *flow,
@@ -228,9 +222,8 @@ static int request_tokens(const struct provider *provider, const struct provider
                           struct errmsg *errmsg)
 {
     struct slice id = slice_from(provider->config->accounts.oidc_client_id);
-    struct buf headers, form;
-    buf_init(&headers, REQUEST_MAX);
-    buf_init(&form, REQUEST_MAX);
+    LOCAL_BUF(headers, REQUEST_MAX);
+    LOCAL_BUF(form, REQUEST_MAX);
     buf_add(&headers, slice_of("Accept: application/json\n"));
     add_field(&form, "grant_type", slice_of("authorization_code"));
     add_field(&form, "code", flow->code);
@@ -242,11 +235,8 @@ static int request_tokens(const struct provider *provider, const struct provider
         add_field(&form, "client_id", id);
         if (secret.len > 0) add_field(&form, "client_secret", secret);
     }
-    int rv = fetch(tokens, flow, text_of(provider->metadata, "token_endpoint"), buf_slice(&headers),
-                   buf_slice(&form), errmsg);
-    buf_close(&headers);
-    buf_close(&form);
-    return rv;
+    return fetch(tokens, flow, text_of(provider->metadata, "token_endpoint"), buf_slice(&headers),
+                 buf_slice(&form), errmsg);
 }
 
 /* Sends the secret in a header, and if that is refused, in the form. A client may be registered for
@@ -292,13 +282,11 @@ static int read_userinfo(const struct provider *provider, const struct provider_
 {
     struct slice url = text_of(provider->metadata, "userinfo_endpoint");
     struct slice token = text_of(tokens, "access_token");
-    struct buf headers;
     if (!is_endpoint(provider, url) || !is_visible(token)) return 0;
-    buf_init(&headers, DOCUMENT_MAX);
+    LOCAL_BUF(headers, DOCUMENT_MAX);
     buf_printf(&headers, "Accept: application/json\nAuthorization: Bearer %.*s\n", (int)token.len,
                token.at);
     int rv = fetch(userinfo, flow, url, buf_slice(&headers), slice_of(""), errmsg);
-    buf_close(&headers);
     if (!slice_equal(text_of(*userinfo, "sub"), subject)) {
         json_free(*userinfo);
         *userinfo = NULL;

@@ -34,17 +34,12 @@ static size_t count_headers(const struct http_request *request, struct slice nam
 
 static bool read_name(struct buf *name, struct slice value, bool is_encoded)
 {
-    struct buf given, composed;
-    buf_init(&given, HEADER_MAX);
-    buf_init(&composed, 4 * HEADER_MAX);
+    LOCAL_BUF(given, HEADER_MAX);
+    LOCAL_BUF(composed, 4 * HEADER_MAX);
     if (!is_encoded) buf_add(&given, value);
-    bool good = value.len <= HEADER_MAX &&
-                (!is_encoded || text_unescape_url(&given, value, false)) &&
-                text_name(name, buf_slice(&given)) && text_compose(&composed, buf_slice(&given)) &&
-                slice_equal(buf_slice(&composed), buf_slice(name));
-    buf_close(&given);
-    buf_close(&composed);
-    return good;
+    return value.len <= HEADER_MAX && (!is_encoded || text_unescape_url(&given, value, false)) &&
+           text_name(name, buf_slice(&given)) && text_compose(&composed, buf_slice(&given)) &&
+           slice_equal(buf_slice(&composed), buf_slice(name));
 }
 
 enum login login_read(struct session *session, const struct config *config, const struct conn *conn,
@@ -52,19 +47,17 @@ enum login login_read(struct session *session, const struct config *config, cons
 {
     struct slice header = slice_from(config->http.user_header), value = {NULL, 0};
     char quoted[HEADER_MAX];
-    struct buf name;
     if (header.len == 0 || !is_from_proxy(config, conn)) return LOGIN_NONE;
     size_t count = count_headers(request, header, &value);
     if (count == 0 || (count == 1 && value.len == 0)) return LOGIN_NONE;
 
-    buf_init(&name, NAME_MAX_BYTES);
+    LOCAL_BUF(name, NAME_MAX_BYTES);
     bool good = count == 1 && read_name(&name, value, config->http.user_header_encoded);
     if (good)
         session_of_login(session, buf_slice(&name));
     else
         log_warn("a proxy sent an invalid login", "header=%s count=%zu value=%s",
                  config->http.user_header, count, log_quote(quoted, sizeof quoted, value));
-    buf_close(&name);
     return good ? LOGIN_KNOWN : LOGIN_INVALID;
 }
 

@@ -20,6 +20,9 @@ void buf_init(struct buf *buf, size_t max);
 /* Frees the memory. The buffer may be used again. */
 void buf_close(struct buf *buf);
 
+/* Declares an empty buffer that is closed when its scope ends. Do not copy or return it. */
+#define LOCAL_BUF(name, most) __attribute__((cleanup(buf_close))) struct buf name = {.max = (most)}
+
 /* Empties the buffer and keeps its memory. */
 void buf_reset(struct buf *buf);
 

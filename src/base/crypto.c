@@ -263,10 +263,8 @@ static bool to_standard(struct buf *out, struct slice text, bool url)
  * check that, it encodes the result again. */
 static bool decode(struct buf *buf, struct slice text, bool url)
 {
-    struct buf standard;
-    struct buf again;
-    buf_init(&standard, text.len + 4);
-    buf_init(&again, text.len + 8);
+    LOCAL_BUF(standard, text.len + 4);
+    LOCAL_BUF(again, text.len + 8);
     size_t start = buf->len;
     bool good = to_standard(&standard, text, url);
 
@@ -284,8 +282,6 @@ static bool decode(struct buf *buf, struct slice text, bool url)
     }
     if (!good) buf_truncate(buf, start);
     if (standard.len > 0) crypto_forget(standard.at, standard.len);
-    buf_close(&standard);
-    buf_close(&again);
     return good;
 }
 

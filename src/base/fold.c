@@ -154,8 +154,7 @@ static uint32_t bare_letter(uint32_t point)
 /* `text` is one code point. */
 static uint32_t look_up(enum fold fold, struct slice text)
 {
-    struct buf folded;
-    buf_init(&folded, 128);
+    LOCAL_BUF(folded, 128);
     (void)add_mapped(&folded, text, options[fold]);
     struct slice rest = buf_slice(&folded);
     bool is_gone = rest.len == 0;
@@ -168,7 +167,6 @@ static uint32_t look_up(enum fold fold, struct slice text)
         result = SEVERAL;
     else if (fold == FOLD_BARE)
         result = BECOMES + bare_letter(point);
-    buf_close(&folded);
     return result;
 }
 

@@ -93,6 +93,12 @@ void json_add_key(struct buf *buf, const char *key)
     buf_append(buf, "\":", 2);
 }
 
+void json_open(struct buf *buf, const char *key)
+{
+    json_add_key(buf, key);
+    buf_add_char(buf, '{');
+}
+
 void json_add_u64(struct buf *buf, const char *key, uint64_t value)
 {
     json_add_key(buf, key);
@@ -320,21 +326,18 @@ static size_t repair_token(struct buf *out, struct slice text)
 
 int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errmsg)
 {
-    struct buf utf8, repaired;
     if (slice_starts(text, slice_of("\xef\xbb\xbf"))) text = slice_skip(text, 3);
     while (text.len > 0 && memchr("\0\r\n", text.at[text.len - 1], 3) != NULL)
         text.len--;
     int err = parse(out, text, 0, errmsg);
     if (err != ERR_FORMAT) return err;
 
-    buf_init(&utf8, 3 * text.len);
-    buf_init(&repaired, 6 * text.len);
+    LOCAL_BUF(utf8, 3 * text.len);
+    LOCAL_BUF(repaired, 6 * text.len);
     repair_encoding(&utf8, text);
     for (struct slice rest = buf_slice(&utf8); rest.len > 0;)
         rest = slice_skip(rest, repair_token(&repaired, rest));
     err = parse(out, buf_slice(&repaired), 0, errmsg);
-    buf_close(&repaired);
-    buf_close(&utf8);
     return err;
 }
 

@@ -14,6 +14,8 @@ void json_add_escaped(struct buf *buf, struct slice text);
 /* Adds `"key":`, after a comma if there is a value before it. `key` must need no escaping. NULL
  * adds only the comma, for an element of an array. */
 void json_add_key(struct buf *buf, const char *key);
+/* Adds the key and '{'. The caller adds the members and '}'. */
+void json_open(struct buf *buf, const char *key);
 void json_add_u64(struct buf *buf, const char *key, uint64_t value);
 void json_add_i64(struct buf *buf, const char *key, int64_t value);
 void json_add_bool(struct buf *buf, const char *key, bool value);

@@ -297,8 +297,7 @@ static bool has_room(enum log_level level, size_t bytes)
 
 static void put_line(enum log_level level, const char *words, struct slice facts)
 {
-    struct buf line;
-    buf_init(&line, 7 * LOG_LINE_MAX); /* escaping turns one byte into up to six */
+    LOCAL_BUF(line, 7 * LOG_LINE_MAX); /* escaping turns one byte into up to six */
     if (settings.as_json)
         add_json_line(&line, level, words, facts);
     else
@@ -312,7 +311,6 @@ static void put_line(enum log_level level, const char *words, struct slice facts
         if (count < 0 && errno != EINTR) break;
         if (count > 0) done += (size_t)count;
     }
-    buf_close(&line);
 }
 
 static void write_line(enum log_level level, const char *words, struct slice facts)

@@ -274,10 +274,8 @@ static bool has_name_size(struct slice name)
 bool text_name(struct buf *out, struct slice raw)
 {
     if (raw.len == 0 || raw.len > RAW_NAME_MAX || !text_valid(raw)) return false;
-    struct buf composed;
-    struct buf name;
-    buf_init(&composed, 4 * RAW_NAME_MAX);
-    buf_init(&name, 4 * RAW_NAME_MAX);
+    LOCAL_BUF(composed, 4 * RAW_NAME_MAX);
+    LOCAL_BUF(name, 4 * RAW_NAME_MAX);
 
     /* Dropping a character may let its neighbours compose, or make another one useless. So repeat
      * until nothing changes. */
@@ -291,8 +289,6 @@ bool text_name(struct buf *out, struct slice raw)
     }
     good = good && !composed.overflowed && !name.overflowed && has_name_size(buf_slice(&composed));
     if (good) buf_add(out, buf_slice(&composed));
-    buf_close(&composed);
-    buf_close(&name);
     return good;
 }
 
@@ -361,10 +357,8 @@ bool text_room_lawful(struct slice name)
 bool text_room(struct buf *out, struct slice raw)
 {
     if (raw.len == 0 || raw.len > RAW_NAME_MAX || !text_valid(raw)) return false;
-    struct buf first;
-    struct buf second;
-    buf_init(&first, 4 * RAW_NAME_MAX);
-    buf_init(&second, 4 * RAW_NAME_MAX);
+    LOCAL_BUF(first, 4 * RAW_NAME_MAX);
+    LOCAL_BUF(second, 4 * RAW_NAME_MAX);
 
     /* Lower-casing may create characters that compose, so compose again afterwards. */
     bool good = text_compose(&first, raw) && add_room(&second, buf_slice(&first));
@@ -372,8 +366,6 @@ bool text_room(struct buf *out, struct slice raw)
     good = good && text_compose(&first, buf_slice(&second));
     good = good && !first.overflowed && !second.overflowed && text_room_lawful(buf_slice(&first));
     if (good) buf_add(out, buf_slice(&first));
-    buf_close(&first);
-    buf_close(&second);
     return good;
 }
 

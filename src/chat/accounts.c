@@ -50,9 +50,8 @@ static void add_look(struct buf *out, uint32_t point, struct slice letter)
 
 static uint64_t look_of(struct slice name)
 {
-    struct buf folded, look;
-    buf_init(&folded, FOLDED_MAX);
-    buf_init(&look, FOLDED_MAX);
+    LOCAL_BUF(folded, FOLDED_MAX);
+    LOCAL_BUF(look, FOLDED_MAX);
     text_fold(&folded, name);
     struct slice rest = buf_slice(&folded);
     while (rest.len > 0) {
@@ -60,10 +59,7 @@ static uint64_t look_of(struct slice name)
         uint32_t point = text_next(&rest);
         add_look(&look, point, slice_first(letter, letter.len - rest.len));
     }
-    uint64_t hash = hash_fnv1a(buf_slice(&look));
-    buf_close(&folded);
-    buf_close(&look);
-    return hash;
+    return hash_fnv1a(buf_slice(&look));
 }
 
 /* ---- changing the table ---- */

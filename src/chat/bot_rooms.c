@@ -55,12 +55,9 @@ struct bot_rooms {
 
 static uint64_t title_hash(struct slice title)
 {
-    struct buf folded;
-    buf_init(&folded, ROOM_FOLDED_MAX);
+    LOCAL_BUF(folded, ROOM_FOLDED_MAX);
     room_name_fold(&folded, title);
-    uint64_t hash = folded.len == 0 ? 0 : hash_keyed(folded.at, folded.len) | 1;
-    buf_close(&folded);
-    return hash;
+    return folded.len == 0 ? 0 : hash_keyed(folded.at, folded.len) | 1;
 }
 
 /* ---- the tables; the caller holds the mutex ---- */
@@ -305,8 +302,7 @@ enum bot_choice bot_rooms_choose(struct bot_rooms *rooms, struct bot_query *quer
     static const struct writer unknown;
     struct claims claims = {.private_since = NEVER, .second_since = NEVER};
     uint64_t title = title_hash(query->name);
-    struct buf name;
-    buf_init(&name, ROOM_MAX);
+    LOCAL_BUF(name, ROOM_MAX);
     (void)room_name_add(&name, query->name);
     pthread_mutex_lock(&rooms->mutex);
     query->number = rooms->number;
@@ -319,7 +315,6 @@ enum bot_choice bot_rooms_choose(struct bot_rooms *rooms, struct bot_query *quer
                                  ? choose_private(&claims, query)
                                  : choose_public(&claims, query);
     pthread_mutex_unlock(&rooms->mutex);
-    buf_close(&name);
     return choice;
 }
 

@@ -132,15 +132,11 @@ void bots_remove(struct buf *out, struct slice list, struct slice name)
 
 bool bots_name_valid(struct slice name)
 {
-    struct buf normal, word;
-    buf_init(&normal, NAME_MAX_BYTES);
-    buf_init(&word, ROOM_MAX);
-    bool is_name = name.len <= BOT_NAME_MAX && slice_find(name, ' ') == name.len &&
-                   text_name(&normal, name) && slice_equal(buf_slice(&normal), name) &&
-                   text_room(&word, name);
-    buf_close(&normal);
-    buf_close(&word);
-    return is_name;
+    LOCAL_BUF(normal, NAME_MAX_BYTES);
+    LOCAL_BUF(word, ROOM_MAX);
+    return name.len <= BOT_NAME_MAX && slice_find(name, ' ') == name.len &&
+           text_name(&normal, name) && slice_equal(buf_slice(&normal), name) &&
+           text_room(&word, name);
 }
 
 /* ---- tokens ---- */
@@ -148,9 +144,8 @@ bool bots_name_valid(struct slice name)
 void bot_token_make(char out[BOT_READ_TOKEN_LEN + 1], bool may_read)
 {
     uint8_t random[32];
-    struct buf text;
     crypto_random(random, sizeof random);
-    buf_init(&text, 2 * BOT_TOKEN_LEN); /* base64url is padded at first */
+    LOCAL_BUF(text, 2 * BOT_TOKEN_LEN); /* base64url is padded at first */
     buf_add(&text, slice_from(may_read ? read_token_prefix : token_prefix));
     crypto_add_base64url(&text, random, sizeof random);
     assert(text.len == (may_read ? BOT_READ_TOKEN_LEN : BOT_TOKEN_LEN));
@@ -158,7 +153,6 @@ void bot_token_make(char out[BOT_READ_TOKEN_LEN + 1], bool may_read)
     out[text.len] = '\0';
     crypto_forget(text.at, text.len);
     crypto_forget(random, sizeof random);
-    buf_close(&text);
 }
 
 void bot_token_digest(uint8_t out[SHA256_SIZE], struct slice token)

@@ -52,12 +52,11 @@ static struct slice last_text_of(const struct chat_room *room, struct event *las
 static struct shared *card_new(const struct chat_room *room, uint64_t version)
 {
     struct event last = {.number = 0};
-    struct buf path, files;
-    buf_init(&files, FILE_SUMMARY_MAX);
+    LOCAL_BUF(files, FILE_SUMMARY_MAX);
     struct slice key = chat_room_name(room), value = shared_slice_or_empty(room->state);
     struct slice text = last_text_of(room, &last, &files);
     struct room_state state = room_state_read(value);
-    buf_init(&path, 3 * ROOM_MAX + 1);
+    LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     buf_add_char(&path, '/');
     text_escape_url(&path, room_is_private(key) ? key : room_state_name(&state, key));
     struct shared *bytes = shared_new(sizeof(struct room_card) + key.len + value.len + path.len +
@@ -78,8 +77,6 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
     card->last_sender = keep(&at, last.sender);
     card->last_text = keep(&at, text);
     card->last_files = keep(&at, buf_slice(&files));
-    buf_close(&files);
-    buf_close(&path);
     return bytes;
 }
 
@@ -259,9 +256,8 @@ const struct room_card *catalog_find_typed(const struct catalog *catalog,
                                            bool *is_ambiguous)
 {
     const struct room_card *found = NULL;
-    struct buf wanted, title;
-    buf_init(&wanted, ROOM_FOLDED_MAX);
-    buf_init(&title, ROOM_FOLDED_MAX);
+    LOCAL_BUF(wanted, ROOM_FOLDED_MAX);
+    LOCAL_BUF(title, ROOM_FOLDED_MAX);
     typed = slice_starts(typed, slice_of("#")) ? slice_skip(typed, 1) : typed;
     if (room_name_add(&wanted, typed)) found = catalog_find(catalog, buf_slice(&wanted));
     size_t count = found != NULL;
@@ -274,8 +270,6 @@ const struct room_card *catalog_find_typed(const struct catalog *catalog,
         room_name_fold(&title, card->name);
         if (slice_equal(buf_slice(&title), buf_slice(&wanted)) && count++ == 0) found = card;
     }
-    buf_close(&title);
-    buf_close(&wanted);
     if (is_ambiguous != NULL) *is_ambiguous = count > 1;
     return found;
 }

@@ -356,8 +356,7 @@ void changes_add_json(struct buf *out, const struct changes *changes)
     json_add_key(out, "reactions");
     buf_add_char(out, '[');
     for (size_t i = 0; i < changes->reactions_count; i++) {
-        json_add_key(out, NULL);
-        buf_add_char(out, '{');
+        json_open(out, NULL);
         json_add_text(out, "emoji", changes->reactions[i].emoji);
         json_add_u64(out, "count", changes->reactions[i].people);
         buf_add_char(out, '}');

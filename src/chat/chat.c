@@ -150,11 +150,8 @@ static bool is_body_lawful(const struct event *event)
  * of release 0.1.0 leave in names. */
 static bool is_normal(struct slice text, bool (*normalise)(struct buf *out, struct slice raw))
 {
-    struct buf normal;
-    buf_init(&normal, text.len);
-    bool same = normalise(&normal, text) && text_looks_same(buf_slice(&normal), text);
-    buf_close(&normal);
-    return same;
+    LOCAL_BUF(normal, text.len);
+    return normalise(&normal, text) && text_looks_same(buf_slice(&normal), text);
 }
 
 /* Most names are like this. They are always normal, so the check in Unicode's tables can be

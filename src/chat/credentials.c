@@ -22,9 +22,8 @@ void credential_token_add(struct buf *out, const struct credential_ref *ref,
 bool credential_token_read(struct credential_ref *ref, struct slice token)
 {
     uint8_t digest[SHA256_SIZE];
-    struct buf bytes;
     if (token.len != CREDENTIAL_TOKEN_LEN || !slice_starts(token, prefix)) return false;
-    buf_init(&bytes, CREDENTIAL_TOKEN_LEN);
+    LOCAL_BUF(bytes, CREDENTIAL_TOKEN_LEN);
     bool is_token =
         crypto_base64url_decode(&bytes, slice_skip(token, prefix.len)) && bytes.len == TOKEN_BYTES;
     if (is_token) {
@@ -34,7 +33,6 @@ bool credential_token_read(struct credential_ref *ref, struct slice token)
         ref->number = little_load(bytes.at + AT_NUMBER, 8);
         memcpy(ref->digest, digest, sizeof ref->digest);
     }
-    buf_close(&bytes);
     return is_token;
 }
 

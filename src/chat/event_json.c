@@ -62,12 +62,10 @@ void event_add_files_path(struct buf *out, const struct event *event)
 
 static void add_files(struct buf *out, const struct event *event, bool is_whole)
 {
-    struct buf path;
     if (event->files.len == 0) return;
-    buf_init(&path, 3 * ROOM_MAX + 64);
+    LOCAL_BUF(path, 3 * ROOM_MAX + 64);
     event_add_files_path(&path, event);
     file_list_add_json(out, event->files, buf_slice(&path), is_whole);
-    buf_close(&path);
 }
 
 void event_json_add(struct buf *out, const struct event *message, const struct accounts *accounts)

@@ -87,9 +87,8 @@ static struct slice extension_of(struct slice name)
 
 void file_name_clean(struct buf *out, struct slice raw)
 {
-    struct buf part, composed;
-    buf_init(&part, RAW_NAME_MAX);
-    buf_init(&composed, (size_t)3 * RAW_NAME_MAX);
+    LOCAL_BUF(part, RAW_NAME_MAX);
+    LOCAL_BUF(composed, (size_t)3 * RAW_NAME_MAX);
     add_last_part(&part, slice_first(raw, RAW_NAME_MAX));
     (void)text_compose(&composed, buf_slice(&part));
     struct slice name = slice_trim(buf_slice(&composed));
@@ -97,8 +96,6 @@ void file_name_clean(struct buf *out, struct slice raw)
     struct slice extension = name.len > FILE_NAME_MAX ? extension_of(name) : slice_make(NULL, 0);
     buf_add(out, text_beginning(name, FILE_NAME_MAX - extension.len));
     buf_add(out, extension);
-    buf_close(&composed);
-    buf_close(&part);
 }
 
 static bool is_name(struct slice name)

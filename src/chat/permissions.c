@@ -5,13 +5,11 @@
 struct principal principal_named(enum principal_kind kind, struct slice name)
 {
     struct principal principal = {.kind = kind};
-    struct buf normal;
-    buf_init(&normal, sizeof principal.name);
+    LOCAL_BUF(normal, sizeof principal.name);
     if (text_name(&normal, name)) {
         memcpy(principal.name, normal.at, normal.len);
         principal.name_len = (uint8_t)normal.len;
     }
-    buf_close(&normal);
     if (kind == PRINCIPAL_BOT)
         sender_id_of_bot(&principal.id, principal_name(&principal));
     else

@@ -143,7 +143,6 @@ static struct shared *encode(const struct room_state *state)
     char head[HEAD] = {'\0', (char)((state->is_archived ? ARCHIVED : 0) |
                                     (state->is_default ? DEFAULT : 0) |
                                     (state->lacks_creation ? LACKS_CREATION : 0))};
-    struct buf out;
     memcpy(head + 2, &state->creator, sizeof state->creator);
     if (state->description.len > 0) little_store(head + 18, state->description_number, 8);
     little_store(head + 26, state->title_number, 8);
@@ -153,15 +152,13 @@ static struct shared *encode(const struct room_state *state)
     little_store(head + 58, state->retention_s, 4);
     if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0 && state->pins.len == 0)
         return state->description.len == 0 ? NULL : shared_copy(state->description);
-    buf_init(&out, ROOM_STATE_MAX);
+    LOCAL_BUF(out, ROOM_STATE_MAX);
     buf_append(&out, head, HEAD);
     add_part(&out, state->description);
     add_part(&out, state->names);
     add_part(&out, state->people);
     if (state->pins.len > 0) add_part(&out, state->pins);
-    struct shared *value = shared_copy(buf_slice(&out));
-    buf_close(&out);
-    return value;
+    return shared_copy(buf_slice(&out));
 }
 
 /* Moves the name to the end of the list. */
@@ -224,10 +221,9 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
 {
     struct room_state state = room_state_read(shared_slice_or_empty(before));
     struct id_list people;
-    struct buf names;
     char pins[8 * PINS_MAX];
     bool is_yes = slice_is(event->body, "yes");
-    buf_init(&names, ROOM_STATE_MAX);
+    LOCAL_BUF(names, ROOM_STATE_MAX);
     *replaced = 0;
     if (event->kind == EVENT_ROOM_CREATED && id_list_read(&people, event->body)) {
         state.creator = event->sender_id;
@@ -255,7 +251,6 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     apply_deletion(&state, event);
     state.pins = pins_after(pins, &state, event);
     struct shared *after = encode(&state);
-    buf_close(&names);
     shared_unref(before);
     return after;
 }

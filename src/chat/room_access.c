@@ -7,13 +7,11 @@ struct room_access *room_access_new(const struct accounts *accounts, const struc
                                     const struct principal *principal, struct slice typed)
 {
     struct shared *key = NULL;
-    struct buf room;
-    buf_init(&room, ROOM_MAX);
+    LOCAL_BUF(room, ROOM_MAX);
     if (room_key_add(&room, typed) && may_read_room(accounts, principal, buf_slice(&room))) {
         const struct room_card *card = catalog_find(catalog, buf_slice(&room));
         key = shared_copy(card == NULL ? buf_slice(&room) : card->key);
     }
-    buf_close(&room);
     return (void *)key;
 }
 

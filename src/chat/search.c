@@ -92,8 +92,7 @@ void search_fold(struct buf *out, const struct search_word *word, struct slice t
 static struct search_word keep_folded(struct search *search, struct slice text, bool is_phrase)
 {
     struct search_word word = {.is_bare = text_is_ascii(text), .is_phrase = is_phrase};
-    struct buf folded;
-    buf_init(&folded, SEARCH_FOLD_FACTOR * SEARCH_BYTES_MAX);
+    LOCAL_BUF(folded, SEARCH_FOLD_FACTOR * SEARCH_BYTES_MAX);
     search_fold(&folded, &word, text);
     if (is_phrase && slice_trim(buf_slice(&folded)).len == 0) { /* it has only such signs */
         word.is_phrase = false;
@@ -101,7 +100,6 @@ static struct search_word keep_folded(struct search *search, struct slice text, 
         search_fold(&folded, &word, text);
     }
     word.text = keep(search, buf_slice(&folded));
-    buf_close(&folded);
     return word;
 }
 
@@ -189,12 +187,10 @@ static const char *set_day(struct search *search, enum filter filter, struct sli
 
 static const char *set_room(struct search *search, struct slice value)
 {
-    struct buf room;
-    buf_init(&room, ROOM_MAX);
+    LOCAL_BUF(room, ROOM_MAX);
     if (slice_starts(value, slice_of("#"))) value = slice_skip(value, 1);
     bool is_room = text_room(&room, value) || room_key_add(&room, value);
     search->room = keep(search, buf_slice(&room));
-    buf_close(&room);
     return is_room ? NULL : chat_rejection_message(CHAT_ROOM_INVALID);
 }
 
@@ -287,11 +283,10 @@ static size_t fold_unit(struct buf *out, const struct search_word *word, struct 
 
 struct slice search_first(const struct search *search, struct slice text)
 {
-    struct buf folded;
     size_t start = 0, end = 0;
     if (search->words_count == 0) return slice_make(NULL, 0);
     const struct search_word *word = &search->words[0];
-    buf_init(&folded, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
+    LOCAL_BUF(folded, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
     search_fold(&folded, word, text);
     size_t place = place_of(buf_slice(&folded), word->text);
     bool is_found = place < folded.len;
@@ -300,15 +295,13 @@ struct slice search_first(const struct search *search, struct slice text)
         if (folded.len <= place) start = end;
         end += fold_unit(&folded, word, slice_skip(text, end));
     }
-    buf_close(&folded);
     return slice_skip(slice_first(text, end), start);
 }
 
 static void mark_word(const struct search_word *word, struct slice text, bool *is_marked)
 {
-    struct buf whole, again;
-    buf_init(&whole, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
-    buf_init(&again, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
+    LOCAL_BUF(whole, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
+    LOCAL_BUF(again, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
     search_fold(&whole, word, text);
     size_t place = place_of(buf_slice(&whole), word->text);
     for (size_t at = 0, len; at < text.len && place < whole.len; at += len) {
@@ -318,8 +311,6 @@ static void mark_word(const struct search_word *word, struct slice text, bool *i
         if (again.len >= end)
             place = end + place_of(slice_skip(buf_slice(&whole), end), word->text);
     }
-    buf_close(&whole);
-    buf_close(&again);
 }
 
 void search_mark(const struct search *search, struct slice text, bool *is_marked)

@@ -156,7 +156,6 @@ static void print_table(struct buf *out, const struct verb *verb, const struct j
     char names[TABLE_COLUMNS_MAX][16] = {{0}}, titles[TABLE_COLUMNS_MAX][16] = {{0}};
     struct table_column columns[TABLE_COLUMNS_MAX];
     struct table table;
-    struct buf cell;
     size_t count = 0;
     for (struct slice rest = slice_from(verb->columns); rest.len > 0; count++) {
         struct slice name = slice_cut(&rest, ' ');
@@ -166,7 +165,7 @@ static void print_table(struct buf *out, const struct verb *verb, const struct j
         columns[count] = (struct table_column){.title = titles[count]};
     }
     table_init(&table, columns, count);
-    buf_init(&cell, TEXT_MAX);
+    LOCAL_BUF(cell, TEXT_MAX);
     for (size_t row = 0; row < json_count(items); row++) {
         table_row(&table);
         for (size_t i = 0; i < count; i++) {
@@ -177,7 +176,6 @@ static void print_table(struct buf *out, const struct verb *verb, const struct j
     }
     table_print(&table, out);
     table_close(&table);
-    buf_close(&cell);
 }
 
 /* Appends the items of all pages to `all`. */
@@ -207,8 +205,7 @@ static int list(struct wishes *wishes)
     const struct cli *cli = wishes->admin.cli;
     const char *format = wishes->values[OPTION_OUTPUT];
     struct json *parsed = NULL;
-    struct buf out;
-    buf_init(&out, OUT_MAX);
+    LOCAL_BUF(out, OUT_MAX);
     buf_printf(&out, "{\"%s\":[", wishes->verb->list);
     int code = read_list(wishes, &out);
     buf_add(&out, slice_of("]}\n"));
@@ -219,7 +216,6 @@ static int list(struct wishes *wishes)
         json_free(parsed);
     }
     if (code == CLI_DONE) fwrite(out.at, 1, out.len, cli->out);
-    buf_close(&out);
     return code;
 }
 
@@ -230,17 +226,15 @@ static int change(struct wishes *wishes)
 {
     const struct cli *cli = wishes->admin.cli;
     struct json *body = NULL;
-    struct buf text;
     int code = ask(wishes, &body);
     if (code != CLI_DONE) return code;
     struct slice url = json_slice(json_get(body, "url"));
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     add_with(&text, wishes->verb->says, wishes->words[1], false);
     fprintf(url.len > 0 ? cli->err : cli->out, "%.*s\n", (int)text.len, text.at);
     buf_reset(&text);
     text_add_plain(&text, url);
     if (url.len > 0) fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
-    buf_close(&text);
     json_free(body);
     return CLI_DONE;
 }

@@ -112,12 +112,9 @@ static int on_marker(void *owner, struct slice record)
 
 static int write_head(struct backup *backup)
 {
-    struct buf head;
-    buf_init(&head, BACKUP_HEAD_MAX);
+    LOCAL_BUF(head, BACKUP_HEAD_MAX);
     backup_head_encode(&head, &backup->history.head);
-    int code = new_file_write(&backup->file, buf_slice(&head));
-    buf_close(&head);
-    return code;
+    return new_file_write(&backup->file, buf_slice(&head));
 }
 
 static int copy_all(struct backup *backup)

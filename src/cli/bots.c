@@ -66,8 +66,7 @@ static void print_json(struct buf *out, const struct json *bots)
 {
     buf_add(out, slice_of("{\"programs\":["));
     for (size_t i = 0; i < json_count(bots); i++) {
-        json_add_key(out, NULL);
-        buf_add_char(out, '{');
+        json_open(out, NULL);
         json_add_text(out, "name", json_slice(json_get(json_at(bots, i), "name")));
         json_add_text(out, "created_at", json_slice(json_get(json_at(bots, i), "created_at")));
         if (needs_token(json_at(bots, i))) json_add_bool(out, "needs_token", true);
@@ -79,16 +78,14 @@ static void print_json(struct buf *out, const struct json *bots)
 static int tell_list(const struct wishes *wishes, const struct client_response *response)
 {
     struct json *body = NULL;
-    struct buf out;
     if (json_parse(&body, buf_slice(&response->body), NULL) != 0) {
         fprintf(wishes->admin.cli->err, "livetea bots: the answer of %s is not a list\n",
                 response->node);
         return CLI_REJECTED;
     }
-    buf_init(&out, OUT_MAX);
+    LOCAL_BUF(out, OUT_MAX);
     (wishes->is_table ? print_table : print_json)(&out, json_get(body, "programs"));
     fwrite(out.at, 1, out.len, wishes->admin.cli->out);
-    buf_close(&out);
     json_free(body);
     return CLI_DONE;
 }
@@ -100,9 +97,8 @@ static int tell_token(const struct wishes *wishes, const struct client_response 
 {
     const struct cli *cli = wishes->admin.cli;
     struct json *body = NULL;
-    struct buf token;
     (void)json_parse(&body, buf_slice(&response->body), NULL);
-    buf_init(&token, 256);
+    LOCAL_BUF(token, 256);
     text_add_plain(&token, json_slice(json_get(body, "token")));
     json_free(body);
     bool is_there = token.len > 0;
@@ -113,7 +109,6 @@ static int tell_token(const struct wishes *wishes, const struct client_response 
     } else {
         fprintf(cli->err, "livetea bots: the answer of %s has no token\n", response->node);
     }
-    buf_close(&token);
     return is_there ? CLI_DONE : CLI_REJECTED;
 }
 
@@ -172,37 +167,31 @@ static int list(struct wishes *wishes)
 
 static int add(struct wishes *wishes)
 {
-    struct buf body;
-    buf_init(&body, PATH_MAX_BYTES);
+    LOCAL_BUF(body, PATH_MAX_BYTES);
     buf_add_char(&body, '{');
     json_add_text(&body, "name", slice_from(wishes->words[1]));
     if (wishes->may_read) json_add_bool(&body, "read", true);
     buf_add_char(&body, '}');
-    int code = ask(wishes,
-                   &(struct client_request){.method = "POST",
-                                            .path = slice_from(bots_path),
-                                            .body = buf_slice(&body),
-                                            .deadline_ms = ADMIN_CHANGE_MS,
-                                            .once = true},
-                   tell_token);
-    buf_close(&body);
-    return code;
+    return ask(wishes,
+               &(struct client_request){.method = "POST",
+                                        .path = slice_from(bots_path),
+                                        .body = buf_slice(&body),
+                                        .deadline_ms = ADMIN_CHANGE_MS,
+                                        .once = true},
+               tell_token);
 }
 
 static int remove_bot(struct wishes *wishes)
 {
-    struct buf path;
-    buf_init(&path, PATH_MAX_BYTES);
+    LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "%s/", bots_path);
     text_escape_url(&path, slice_from(wishes->words[1]));
-    int code = ask(wishes,
-                   &(struct client_request){.method = "DELETE",
-                                            .path = buf_slice(&path),
-                                            .deadline_ms = ADMIN_CHANGE_MS,
-                                            .once = true},
-                   tell_removed);
-    buf_close(&path);
-    return code;
+    return ask(wishes,
+               &(struct client_request){.method = "DELETE",
+                                        .path = buf_slice(&path),
+                                        .deadline_ms = ADMIN_CHANGE_MS,
+                                        .once = true},
+               tell_removed);
 }
 
 static int change(struct wishes *wishes)

@@ -64,8 +64,7 @@ void cli_tell_response(const struct cli *cli, const char *command,
                        const struct client_response *response)
 {
     struct json *body = NULL;
-    struct buf plain;
-    buf_init(&plain, 4096);
+    LOCAL_BUF(plain, 4096);
     if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
         text_add_plain(&plain, slice_first(json_slice(json_get(body, "message")), 1000));
     if (plain.len > 0) {
@@ -87,7 +86,6 @@ void cli_tell_response(const struct cli *cli, const char *command,
         fprintf(cli->err, " Try again in %u s.", response->retry_after_s);
     fputc('\n', cli->err);
     json_free(body);
-    buf_close(&plain);
 }
 
 int cli_finish(const struct cli *cli, int code)
@@ -115,18 +113,16 @@ const char cli_node_help[] =
 
 static void command_help(const struct cli *cli, const struct cli_command *command)
 {
-    struct buf options;
     fprintf(cli->out, "Usage: livetea %s%s%s\n\nlivetea %s %s.\n", command->name,
             command->arguments[0] == '\0' ? "" : " ", command->arguments, command->name,
             command->summary);
     if (command->help != NULL) fprintf(cli->out, "\n%s\n", command->help);
     fprintf(cli->out, "\nOptions:\n");
-    buf_init(&options, HELP_MAX);
+    LOCAL_BUF(options, HELP_MAX);
     options_help(&options, command->options, command->options_count);
     options_help(&options,
                  &(struct option_spec){.name = "help", .letter = 'h', .help = "This text."}, 1);
     fprintf(cli->out, "%.*s", (int)options.len, options.at);
-    buf_close(&options);
     for (size_t i = 0; i < command->options_count; i++) {
         const char *name = command->options[i].name;
         if (name != NULL && strcmp(name, "node") == 0) fprintf(cli->out, "\n%s", cli_node_help);

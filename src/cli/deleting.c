@@ -48,15 +48,13 @@ static int read_arguments(struct wishes *wishes, size_t options_count, int argc,
 
 static void print_response(const struct cli *cli, const struct json *body)
 {
-    struct buf text;
     int64_t purges = 0;
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     text_add_plain(&text, json_slice(json_get(body, "summary")));
     fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
     if (json_to_i64(json_get(body, "purges"), &purges) && purges > 0)
         fprintf(cli->out, "Senders whose messages are still being deleted: %d\n", (int)purges);
     fflush(cli->out);
-    buf_close(&text);
 }
 
 /* Prints the node's summary, except after the confirmation. Returns an exit code. */
@@ -66,9 +64,8 @@ static int ask(struct wishes *wishes, const char *method, struct slice path, boo
     struct client_response response;
     struct errmsg errmsg = {{0}};
     struct json *parsed = NULL;
-    struct buf body;
     int code = CLI_DONE;
-    buf_init(&body, TEXT_MAX);
+    LOCAL_BUF(body, TEXT_MAX);
     buf_add_char(&body, '{');
     if (wishes->keep != NULL) json_add_text(&body, "keep", slice_from(wishes->keep));
     json_add_bool(&body, "confirm", confirms);
@@ -93,7 +90,6 @@ static int ask(struct wishes *wishes, const char *method, struct slice path, boo
     }
     json_free(parsed);
     client_response_close(&response);
-    buf_close(&body);
     return code;
 }
 
@@ -101,10 +97,9 @@ static int ask(struct wishes *wishes, const char *method, struct slice path, boo
 static int run(struct wishes *wishes, const char *const parts[3], const char *done)
 {
     const struct cli *cli = wishes->admin.cli;
-    struct buf path;
     int code = admin_open(&wishes->admin);
     if (code != 0) return code;
-    buf_init(&path, TEXT_MAX);
+    LOCAL_BUF(path, TEXT_MAX);
     buf_add(&path, slice_of("/api"));
     if (parts[1] != NULL) {
         bool has_sign = parts[1][0] == '#' && strcmp(parts[0], "rooms") == 0;
@@ -118,7 +113,6 @@ static int run(struct wishes *wishes, const char *const parts[3], const char *do
         if (code == 0) code = ask(wishes, "POST", buf_slice(&path), true);
         if (code == 0) fprintf(cli->out, "%s\n", done);
     }
-    buf_close(&path);
     return cli_finish(cli, code);
 }
 

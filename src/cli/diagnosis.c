@@ -32,8 +32,7 @@ bool diagnosis_is_hidden(const struct json *status)
 static void add_missing_majority(struct buf *out, const struct json *members)
 {
     size_t voters = 0, away = 0;
-    struct buf names;
-    buf_init(&names, CAUSE_MAX);
+    LOCAL_BUF(names, CAUSE_MAX);
     for (size_t i = 0; i < json_count(members); i++) {
         const struct json *member = json_at(members, i);
         if (!slice_is(json_slice(json_get(member, "role")), "voter")) continue;
@@ -50,7 +49,6 @@ static void add_missing_majority(struct buf *out, const struct json *members)
                    away, voters, (int)names.len, names.at, away == 1 ? "it" : "them",
                    away == 1 ? "its" : "their");
     }
-    buf_close(&names);
 }
 
 /* A leader with a full disk hands over if it can. If it still leads, no other node can. */
@@ -96,15 +94,13 @@ bool diagnosis_print(const struct cli *cli, const char *command, struct client *
                      const char *outcome)
 {
     struct errmsg errmsg;
-    struct buf cause;
     struct json *status = diagnosis_fetch_status(client, &errmsg);
-    buf_init(&cause, CAUSE_MAX);
+    LOCAL_BUF(cause, CAUSE_MAX);
     if (status != NULL) add_cause(&cause, status);
     bool is_known = cause.len > 0;
     if (is_known) {
         fprintf(cli->err, "livetea %s: %.*s %s\n", command, (int)cause.len, cause.at, outcome);
     }
-    buf_close(&cause);
     json_free(status);
     return is_known;
 }

@@ -193,16 +193,14 @@ static int copy_file(struct file_copies *copies, uint64_t number, size_t place,
 static void note_missing(struct file_copies *copies, const struct event *event,
                          const struct file_info *file, bool is_lost)
 {
-    struct buf words;
     copies->lost += is_lost;
     copies->unavailable += !is_lost;
     if (copies->lost + copies->unavailable > NAMED_MAX) return;
-    buf_init(&words, WORDS_MAX);
+    LOCAL_BUF(words, WORDS_MAX);
     file_words_add_one(&words, event, file);
     fprintf(copies->admin->cli->err, "livetea %s: %.*s %s\n", copies->admin->command,
             (int)words.len, words.at,
             is_lost ? "is lost: no node has it" : "was not copied: no node could send it intact");
-    buf_close(&words);
 }
 
 int file_copies_take(struct file_copies *copies, const struct event *event,
@@ -239,13 +237,11 @@ int file_copies_take(struct file_copies *copies, const struct event *event,
 
 void file_copies_tell(const struct file_copies *copies, FILE *out)
 {
-    struct buf line;
     if (copies->skipped > 0) fprintf(out, "Its files were left out.\n");
     if (copies->count == 0 && copies->pruned == 0) return;
-    buf_init(&line, WORDS_MAX);
+    LOCAL_BUF(line, WORDS_MAX);
     file_words_add_count(&line, copies->count, copies->bytes);
     buf_printf(&line, ", %" PRIu64 " new", copies->copied);
     if (copies->must_prune) buf_printf(&line, ", %" PRIu64 " pruned", copies->pruned);
     fprintf(out, "%.*s: %s\n", (int)line.len, line.at, copies->dir);
-    buf_close(&line);
 }

@@ -15,20 +15,17 @@ static const struct option_spec transfer_options[] = {ADMIN_OPTION_ROWS};
 
 static int transfer(struct admin *admin, const char *to)
 {
-    struct buf body;
     struct slice name = slice_from(to);
-    buf_init(&body, 1024);
+    LOCAL_BUF(body, 1024);
     buf_add_char(&body, '{');
     if (to != NULL) json_add_text(&body, "to", name);
     buf_add_char(&body, '}');
     char done[128] = "Another node leads now.";
     if (to != NULL) snprintf(done, sizeof done, "%.*s leads now.", NODE_NAME_MAX, to);
-    int code = admin_change(admin, &(struct admin_change){.method = "POST",
-                                                          .path = slice_of("/api/cluster/transfer"),
-                                                          .body = buf_slice(&body),
-                                                          .done = done});
-    buf_close(&body);
-    return code;
+    return admin_change(admin, &(struct admin_change){.method = "POST",
+                                                      .path = slice_of("/api/cluster/transfer"),
+                                                      .body = buf_slice(&body),
+                                                      .done = done});
 }
 
 static int run_transfer(const struct cli *cli, int argc, char *const *argv)

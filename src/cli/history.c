@@ -371,8 +371,7 @@ int history_close(struct history *history, struct new_file *file, int code)
 
 void history_tell(const struct history *history, uint64_t bytes, FILE *out)
 {
-    struct buf line;
-    buf_init(&line, 2048);
+    LOCAL_BUF(line, 2048);
     buf_printf(&line, "%" PRIu64 " events of ", history->head.number);
     text_add_plain(&line, slice_from(history->head.cluster_name));
     buf_add(&line, slice_of(" from "));
@@ -384,5 +383,4 @@ void history_tell(const struct history *history, uint64_t bytes, FILE *out)
     if (history->is_stale)
         fprintf(history->admin.cli->err, "livetea %s: --stale: this is what %s has, %s\n",
                 history->admin.command, history->admin.client.nodes[0].url, may_lack);
-    buf_close(&line);
 }

@@ -77,9 +77,8 @@ static void add_state(struct buf *out, const struct json *member)
 
 static void add_row(struct table *table, const struct json *member)
 {
-    struct buf text;
     table_row(table);
-    buf_init(&text, TABLE_CELL_MAX);
+    LOCAL_BUF(text, TABLE_CELL_MAX);
     add_state(&text, member);
     table_set(table, NAME, json_slice(json_get(member, "name")));
     table_set(table, ROLE, json_slice(json_get(member, "role")));
@@ -87,7 +86,6 @@ static void add_row(struct table *table, const struct json *member)
     table_set_number(table, NUMBER, json_get(member, "number"));
     table_set_number(table, BEHIND, json_get(member, "behind"));
     table_set(table, ADDRESS, json_slice(json_get(member, "address")));
-    buf_close(&text);
 }
 
 static void add_number(struct buf *out, const struct json *member, const char *key)
@@ -101,8 +99,7 @@ static void add_number(struct buf *out, const struct json *member, const char *k
 
 static void add_object(struct buf *out, const struct json *member)
 {
-    json_add_key(out, NULL);
-    buf_add_char(out, '{');
+    json_open(out, NULL);
     json_add_text(out, "name", json_slice(json_get(member, "name")));
     json_add_text(out, "role", json_slice(json_get(member, "role")));
     json_add_text(out, "state", json_slice(json_get(member, "state")));
@@ -118,7 +115,6 @@ static void add_object(struct buf *out, const struct json *member)
 static int list(struct wishes *wishes)
 {
     struct admin *admin = &wishes->admin;
-    struct buf out;
     struct errmsg errmsg;
     int code = cli_client(admin->cli, admin->command, admin->nodes, &admin->client);
     if (code != 0) return code;
@@ -131,7 +127,7 @@ static int list(struct wishes *wishes)
 
     struct table table;
     const struct json *members = json_get(status, "members");
-    buf_init(&out, OUT_MAX);
+    LOCAL_BUF(out, OUT_MAX);
     table_init(&table, columns, COLUMNS);
     if (!wishes->is_table) buf_add(&out, slice_of("{\"members\":["));
     for (size_t i = 0; i < json_count(members); i++) {
@@ -148,7 +144,6 @@ static int list(struct wishes *wishes)
     if (diagnosis_is_hidden(status))
         fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, DIAGNOSIS_HIDDEN);
     table_close(&table);
-    buf_close(&out);
     json_free(status);
     return CLI_DONE;
 }
@@ -167,37 +162,28 @@ static void add_path(struct buf *path, struct slice name)
 static int promote(struct admin *admin, struct slice name, bool is_addition)
 {
     const char *already = is_addition ? "already_voter" : NULL;
-    struct buf path, done;
-    buf_init(&path, 1024);
-    buf_init(&done, 1024);
+    LOCAL_BUF(path, 1024);
+    LOCAL_BUF(done, 1024);
     add_path(&path, name);
     buf_printf(&done, "%.*s is a voter.", (int)name.len, name.at);
     buf_add_char(&done, '\0');
-    int code = admin_change(admin, &(struct admin_change){.method = "POST",
-                                                          .path = buf_slice(&path),
-                                                          .body = slice_of("{\"role\":\"voter\"}"),
-                                                          .done = done.at,
-                                                          .may_wait = is_addition,
-                                                          .already = already});
-    buf_close(&done);
-    buf_close(&path);
-    return code;
+    return admin_change(admin, &(struct admin_change){.method = "POST",
+                                                      .path = buf_slice(&path),
+                                                      .body = slice_of("{\"role\":\"voter\"}"),
+                                                      .done = done.at,
+                                                      .may_wait = is_addition,
+                                                      .already = already});
 }
 
 static int remove_member(struct admin *admin, struct slice name)
 {
-    struct buf path, done;
-    buf_init(&path, 1024);
-    buf_init(&done, 1024);
+    LOCAL_BUF(path, 1024);
+    LOCAL_BUF(done, 1024);
     add_path(&path, name);
     buf_printf(&done, "%.*s is no longer a member.", (int)name.len, name.at);
     buf_add_char(&done, '\0');
-    int code = admin_change(
-        admin,
-        &(struct admin_change){.method = "DELETE", .path = buf_slice(&path), .done = done.at});
-    buf_close(&done);
-    buf_close(&path);
-    return code;
+    return admin_change(admin, &(struct admin_change){
+                                   .method = "DELETE", .path = buf_slice(&path), .done = done.at});
 }
 
 /* Returns how many events a member lacks, or -1 if it is away, still fetches old events, or is not
@@ -258,9 +244,8 @@ static int promote_when_level(struct wishes *wishes, struct slice name)
 static int add(struct wishes *wishes, struct slice name, struct slice address)
 {
     struct admin *admin = &wishes->admin;
-    struct buf body, done;
-    buf_init(&body, 4096);
-    buf_init(&done, 1024);
+    LOCAL_BUF(body, 4096);
+    LOCAL_BUF(done, 1024);
     buf_add_char(&body, '{');
     json_add_text(&body, "name", name);
     json_add_text(&body, "address", address);
@@ -281,8 +266,6 @@ static int add(struct wishes *wishes, struct slice name, struct slice address)
         if (code != ADMIN_WAIT) break;
         admin_rest(POLL_MS);
     }
-    buf_close(&done);
-    buf_close(&body);
     if (code != CLI_DONE || !wishes->promote) return code;
     fflush(admin->cli->out);
     return promote_when_level(wishes, name);

@@ -113,12 +113,11 @@ static void add_text(struct buf *out, const struct json *message)
 static bool print_results(const struct cli *cli, struct wishes *wishes, struct slice body)
 {
     struct json *tree = NULL;
-    struct buf out;
     int64_t next = 0;
     if (json_parse(&tree, body, NULL) != 0) return false;
     const struct json *results = json_get(tree, "results");
     bool is_response = json_type(results) == JSON_T_ARRAY;
-    buf_init(&out, 2 * (size_t)CLIENT_BODY_MAX);
+    LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
     for (size_t i = 0; is_response && i < json_count(results); i++) {
         if (wishes->is_json) {
             json_add_tree(&out, json_at(results, i));
@@ -130,7 +129,6 @@ static bool print_results(const struct cli *cli, struct wishes *wishes, struct s
     if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
     wishes->lines -= json_count(results) < wishes->lines ? json_count(results) : wishes->lines;
     wishes->before = json_to_i64(json_get(tree, "next"), &next) ? (uint64_t)next : 0;
-    buf_close(&out);
     json_free(tree);
     return is_response;
 }
@@ -140,10 +138,9 @@ static int search_part(const struct cli *cli, struct client *client, struct wish
 {
     struct client_response response;
     struct errmsg errmsg;
-    struct buf path;
     int code = 0;
     client_response_init(&response);
-    buf_init(&path, PATH_MAX_BYTES);
+    LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "/api/search?wait_ms=2000&limit=%d",
                (int)(wishes->lines < PART_MAX ? wishes->lines : PART_MAX));
     if (wishes->before > 0) buf_printf(&path, "&before=%" PRIu64, wishes->before);
@@ -159,7 +156,6 @@ static int search_part(const struct cli *cli, struct client *client, struct wish
         fprintf(cli->err, "livetea search: %s is not a Live Tea node\n", response.node);
         code = CLI_UNREACHABLE;
     }
-    buf_close(&path);
     client_response_close(&response);
     return code;
 }

@@ -86,8 +86,7 @@ static int send_text(struct write_request *write, const struct placing *placing,
 {
     struct split split = {.rest = buf_slice(&write->text)};
     struct slice text = split.rest;
-    struct buf scratch;
-    buf_init(&scratch, CHAT_TEXT_MAX);
+    LOCAL_BUF(scratch, CHAT_TEXT_MAX);
     if (write->is_split) text = split_next(&split, CHAT_TEXT_CODE_POINTS_MAX, &scratch);
     int code;
     do {
@@ -99,7 +98,6 @@ static int send_text(struct write_request *write, const struct placing *placing,
         write->part++;
         text = split_next(&split, CHAT_TEXT_CODE_POINTS_MAX, &scratch);
     } while (text.len > 0);
-    buf_close(&scratch);
     if (code != 0 && write->part > 0) {
         fprintf(write->admin.cli->err,
                 "livetea send: Only a part of the text was sent. To send the rest, repeat the "
@@ -206,16 +204,14 @@ static const struct option_spec remove_options[] = {
 /* Without a token, an administrator removes the message. */
 static int sign(struct write_request *write)
 {
-    struct buf rest;
     write->is_signed = true;
     write->admin.secret_file = write->more[REMOVE_SECRET - WRITE_REQUEST_OPTIONS];
     write->admin.config_file = write->more[REMOVE_CONFIG - WRITE_REQUEST_OPTIONS];
-    buf_init(&rest, WRITE_REQUEST_PATH_MAX);
+    LOCAL_BUF(rest, WRITE_REQUEST_PATH_MAX);
     buf_add(&rest, slice_skip(buf_slice(&write->path), strlen("/api")));
     buf_truncate(&write->path, strlen("/api"));
     buf_add(&write->path, slice_of("/cluster"));
     buf_add(&write->path, buf_slice(&rest));
-    buf_close(&rest);
     return admin_open(&write->admin);
 }
 

@@ -79,11 +79,10 @@ static void add_role(struct buf *out, const struct json *member)
 
 static void add_member(struct table *table, const struct json *member, const struct json *term)
 {
-    struct buf text;
     int64_t number;
     bool is_away = slice_is(json_slice(json_get(member, "state")), "away");
     table_row(table);
-    buf_init(&text, 4 * (size_t)TABLE_CELL_MAX);
+    LOCAL_BUF(text, 4 * (size_t)TABLE_CELL_MAX);
     add_role(&text, member);
     table_set(table, NODE, json_slice(json_get(member, "name")));
     table_set(table, ROLE, buf_slice(&text));
@@ -109,7 +108,6 @@ static void add_member(struct table *table, const struct json *member, const str
     }
     table_set(table, VERSION, json_slice(json_get(member, "version")));
     table_set(table, ADDRESS, json_slice(json_get(member, "address")));
-    buf_close(&text);
 }
 
 /* Mentions finish-upgrade if the cluster could switch formats now, which needs a leader. A cluster
@@ -234,10 +232,9 @@ static int show_once(const struct cli *cli, struct client *client, const struct 
     struct client_response response;
     struct errmsg errmsg;
     struct json *status = NULL;
-    struct buf out;
     int code = CLI_UNREACHABLE;
     client_response_init(&response);
-    buf_init(&out, OUT_MAX);
+    LOCAL_BUF(out, OUT_MAX);
     int rv = client_ask(client,
                         &(struct client_request){
                             .method = "GET", .path = slice_of("/status"), .deadline_ms = ASK_MS},
@@ -271,7 +268,6 @@ static int show_once(const struct cli *cli, struct client *client, const struct 
         code = exit_code(status);
     }
     json_free(status);
-    buf_close(&out);
     client_response_close(&response);
     return code;
 }

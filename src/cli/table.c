@@ -36,13 +36,11 @@ void table_set(struct table *table, size_t column, struct slice text)
 {
     assert(table->rows_count > 0 && column < table->columns_count);
     if (text.len == 0) return;
-    struct buf plain;
-    buf_init(&plain, 4 * (size_t)TABLE_CELL_MAX);
+    LOCAL_BUF(plain, 4 * (size_t)TABLE_CELL_MAX);
     text_add_plain(&plain, slice_first(text, TABLE_CELL_MAX));
     char **cell = &table->cells[table->rows_count - 1][column];
     mem_free(*cell);
     *cell = mem_string(plain.at, plain.len);
-    buf_close(&plain);
 }
 
 static int width_of(const char *cell)
@@ -63,13 +61,11 @@ static void print_cell(const struct table *table, size_t column, const char *cel
 
 void table_set_number(struct table *table, size_t column, const struct json *value)
 {
-    struct buf text;
     int64_t number;
     if (!json_to_i64(value, &number)) return;
-    buf_init(&text, TABLE_CELL_MAX);
+    LOCAL_BUF(text, TABLE_CELL_MAX);
     buf_add_i64(&text, number);
     table_set(table, column, buf_slice(&text));
-    buf_close(&text);
 }
 
 void table_print(const struct table *table, struct buf *out)

@@ -133,8 +133,7 @@ static void copy_reactions(struct buf *out, const struct json *reactions)
     json_add_key(out, "reactions");
     buf_add_char(out, '[');
     for (size_t i = 0; i < json_count(reactions); i++) {
-        json_add_key(out, NULL);
-        buf_add_char(out, '{');
+        json_open(out, NULL);
         copy_text(out, json_at(reactions, i), "emoji");
         copy_number(out, json_at(reactions, i), "count");
         buf_add_char(out, '}');
@@ -233,8 +232,7 @@ static void add_text(struct buf *out, const struct json *message, const struct r
 static void print_messages(const struct cli *cli, struct reading *reading,
                            const struct json *messages)
 {
-    struct buf out;
-    buf_init(&out, 2 * (size_t)CLIENT_BODY_MAX);
+    LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
     for (size_t i = 0; i < json_count(messages); i++) {
         const struct json *message = json_at(messages, i);
         uint64_t number = number_of(message, "number");
@@ -246,7 +244,6 @@ static void print_messages(const struct cli *cli, struct reading *reading,
             add_text(&out, message, reading);
     }
     if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
-    buf_close(&out);
 }
 
 enum part { PART_NEWEST, PART_AFTER, PART_WAIT, PART_CHANGES };
@@ -261,8 +258,7 @@ static void add_history(struct buf *path, const char *room)
 static int ask_messages(struct client *client, struct reading *reading, enum part part,
                         struct client_response *response, struct errmsg *errmsg)
 {
-    struct buf path;
-    buf_init(&path, WRITE_REQUEST_PATH_MAX);
+    LOCAL_BUF(path, WRITE_REQUEST_PATH_MAX);
     if (part == PART_CHANGES) {
         add_history(&path, reading->room);
     } else {
@@ -282,10 +278,8 @@ static int ask_messages(struct client *client, struct reading *reading, enum par
     }
     bool waits = part == PART_WAIT || part == PART_CHANGES;
     if (waits) buf_printf(&path, "&wait=%ds", (int)WAIT_S);
-    int rv = bearer_get(&reading->bearer, client, buf_slice(&path),
-                        ASK_MS + (waits ? WAIT_S * 1000 : 0), response, errmsg);
-    buf_close(&path);
-    return rv;
+    return bearer_get(&reading->bearer, client, buf_slice(&path),
+                      ASK_MS + (waits ? WAIT_S * 1000 : 0), response, errmsg);
 }
 
 static int show_part(const struct cli *cli, struct client *client, struct reading *reading,
@@ -311,8 +305,7 @@ static int show_older(const struct cli *cli, struct client *client, struct readi
 static struct json *read_lines(struct slice lines)
 {
     struct json *tree = NULL;
-    struct buf array;
-    buf_init(&array, 2 * (size_t)CLIENT_BODY_MAX);
+    LOCAL_BUF(array, 2 * (size_t)CLIENT_BODY_MAX);
     buf_add_char(&array, '[');
     while (lines.len > 0) {
         json_add_key(&array, NULL);
@@ -320,7 +313,6 @@ static struct json *read_lines(struct slice lines)
     }
     buf_add_char(&array, ']');
     (void)json_parse(&tree, buf_slice(&array), NULL);
-    buf_close(&array);
     return tree;
 }
 

@@ -133,9 +133,8 @@ static int get_ticket(struct transfer *transfer)
 {
     struct upload *file = transfer->file;
     const char *slash = strrchr(file->path, '/');
-    struct buf name, body;
-    buf_init(&name, FILE_NAME_MAX);
-    buf_init(&body, (size_t)8 * FILE_NAME_MAX);
+    LOCAL_BUF(name, FILE_NAME_MAX);
+    LOCAL_BUF(body, (size_t)8 * FILE_NAME_MAX);
     file_name_clean(&name, slice_from(slash == NULL ? file->path : slash + 1));
     buf_add_char(&body, '{');
     json_add_text(&body, "name", buf_slice(&name));
@@ -147,8 +146,6 @@ static int get_ticket(struct transfer *transfer)
                                      .deadline_ms = PATIENCE_MS};
     if (transfer->write->bearer.token[0] != '\0') request.bearer = transfer->write->bearer.token;
     int code = ask(transfer, &request);
-    buf_close(&name);
-    buf_close(&body);
     buf_reset(&file->token);
     transfer->offset = 0;
     if (code == 0 && transfer->response.status != 201) code = tell_refusal(transfer);
@@ -165,18 +162,15 @@ static int put_pieces(struct transfer *transfer, char *bytes)
         file_read(file->fd, bytes, len, &got) != 0)
         return give_up(transfer, CLI_REJECTED, strerror(errno));
     if (got < len) return give_up(transfer, CLI_REJECTED, "it became shorter during the upload");
-    struct buf path;
-    buf_init(&path, (size_t)4 * SIGNED_MAX);
+    LOCAL_BUF(path, (size_t)4 * SIGNED_MAX);
     buf_add(&path, slice_of("/api/uploads/"));
     text_escape_url(&path, buf_slice(&file->ticket));
     buf_printf(&path, "?offset=%" PRIu64, transfer->offset);
-    int code = ask(transfer, &(struct client_request){.method = "PUT",
-                                                      .path = buf_slice(&path),
-                                                      .body = slice_make(bytes, len),
-                                                      .is_binary = true,
-                                                      .deadline_ms = REQUEST_MS});
-    buf_close(&path);
-    return code;
+    return ask(transfer, &(struct client_request){.method = "PUT",
+                                                  .path = buf_slice(&path),
+                                                  .body = slice_make(bytes, len),
+                                                  .is_binary = true,
+                                                  .deadline_ms = REQUEST_MS});
 }
 
 /* Does what the response to put_pieces asks for. */

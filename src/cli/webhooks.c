@@ -59,8 +59,7 @@ static void print_list(FILE *file, const struct json *status)
     const struct json *webhooks = json_get(status, "hooks");
     const struct json *rejected = json_get(status, "refused_webhooks");
     struct table table;
-    struct buf out;
-    buf_init(&out, OUT_MAX);
+    LOCAL_BUF(out, OUT_MAX);
     table_init(&table, columns, COLUMNS);
     for (size_t i = 0; i < json_count(webhooks); i++) {
         table_row(&table);
@@ -80,7 +79,6 @@ static void print_list(FILE *file, const struct json *status)
         add_rejections(&out, json_at(rejected, i));
     fwrite(out.at, 1, out.len, file);
     table_close(&table);
-    buf_close(&out);
 }
 
 static int list(struct admin *admin)
@@ -103,10 +101,9 @@ static int list(struct admin *admin)
 static int skip(struct admin *admin, struct slice name, uint64_t number)
 {
     char body[64], done[96];
-    struct buf path;
     int code = admin_open(admin);
     if (code != 0) return code;
-    buf_init(&path, OUT_MAX);
+    LOCAL_BUF(path, OUT_MAX);
     buf_add(&path, slice_of("/api/cluster/webhooks/"));
     text_escape_url(&path, name);
     buf_add(&path, slice_of("/skip"));
@@ -116,7 +113,6 @@ static int skip(struct admin *admin, struct slice name, uint64_t number)
                                                       .path = buf_slice(&path),
                                                       .body = slice_from(body),
                                                       .done = done});
-    buf_close(&path);
     return code;
 }
 

@@ -135,14 +135,12 @@ static int read_input(struct write_request *write)
 {
     const struct cli *cli = write->admin.cli;
     char block[4096];
-    struct buf input;
     size_t got;
-    buf_init(&input, WRITE_REQUEST_INPUT_MAX);
+    LOCAL_BUF(input, WRITE_REQUEST_INPUT_MAX);
     while (!input.overflowed && (got = fread(block, 1, sizeof block, cli->in)) > 0)
         buf_append(&input, block, got);
     bool is_too_long = input.overflowed;
     add_cleaned(&write->text, buf_slice(&input));
-    buf_close(&input);
     if (ferror(cli->in)) return wrong(write, "standard input cannot be read");
     if (!is_too_long) return 0;
     return cli_usage_error(cli, write->command->name, "standard input is longer than %d bytes",

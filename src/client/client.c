@@ -107,10 +107,9 @@ static void add_signature(struct buf *head, const struct line *line,
     struct sockaddr_storage peer = {0};
     socklen_t len = sizeof peer;
     char address[SIGNATURE_AUDIENCE_MAX + 1] = "";
-    struct buf url;
     if (getpeername(line->connection.fd, (struct sockaddr *)&peer, &len) == 0)
         signature_audience(address, (const struct sockaddr *)&peer);
-    buf_init(&url, 2 * URL_MAX);
+    LOCAL_BUF(url, 2 * URL_MAX);
     buf_printf(&url, "%s://", node->is_https ? "https" : "http");
     add_host(&url, node);
     buf_printf(&url, ":%s", node->port);
@@ -123,7 +122,6 @@ static void add_signature(struct buf *head, const struct line *line,
                                            .address = slice_from(address),
                                            .nonce = slice_from(nonce)});
     buf_add(head, slice_of("\r\n"));
-    buf_close(&url);
 }
 
 /* `wait_s`: the node must answer within this time; -1 = the node decides. */
@@ -238,12 +236,10 @@ static int ctx(struct client *client, struct line *line, struct times times,
     if (rv != 0) return rv;
     line->is_open = true;
 
-    struct buf bytes;
-    buf_init(&bytes, HEAD_MAX + CLIENT_BODY_MAX);
+    LOCAL_BUF(bytes, HEAD_MAX + CLIENT_BODY_MAX);
     add_request(&bytes, client, line, request, wait_of(client, request, &times));
     if (request->key != NULL) client->nonce[0] = '\0'; /* it is used */
     rv = connection_write(&line->connection, buf_slice(&bytes), times.response_ms);
-    buf_close(&bytes);
     /* A node that rejects early closes the connection while we still send. Read its response. */
     if (rv != ERR_TIMEOUT) rv = receive(line, times.response_ms, response);
     if (rv == ERR_FORMAT) {

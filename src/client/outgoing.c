@@ -108,15 +108,13 @@ static struct curl_slist *header_list(struct slice lines)
 {
     /* Without this line, libcurl waits for "100 Continue" before it sends a large body. */
     struct curl_slist *list = must(curl_slist_append(NULL, "Expect:"));
-    struct buf line;
-    buf_init(&line, lines.len + 1);
+    LOCAL_BUF(line, lines.len + 1);
     while (lines.len > 0) {
         buf_reset(&line);
         buf_add(&line, slice_cut(&lines, '\n'));
         buf_add_char(&line, '\0');
         list = must(curl_slist_append(list, line.at));
     }
-    buf_close(&line);
     return list;
 }
 

@@ -7,16 +7,14 @@ void admin_token(char out[ADMIN_TOKEN_LEN + 1], struct slice secret)
 {
     uint8_t code[SHA256_SIZE];
     struct slice purpose = slice_of("admin");
-    struct buf text;
     crypto_hmac(code, secret, &purpose, 1);
-    buf_init(&text, 2 * ADMIN_TOKEN_LEN); /* room for padding, which is removed */
+    LOCAL_BUF(text, 2 * ADMIN_TOKEN_LEN); /* room for padding, which is removed */
     crypto_add_base64url(&text, code, sizeof code);
     assert(text.len == ADMIN_TOKEN_LEN && !text.overflowed);
     memcpy(out, text.at, ADMIN_TOKEN_LEN);
     out[ADMIN_TOKEN_LEN] = '\0';
     crypto_forget(text.at, text.len);
     crypto_forget(code, sizeof code);
-    buf_close(&text);
 }
 
 struct slice admin_bearer(struct slice authorization)

@@ -129,9 +129,8 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
                        struct errmsg *errmsg)
 {
     struct config *config = mem_new(sizeof *config);
-    struct buf errors, warnings;
-    buf_init(&errors, REPORT_MAX);
-    buf_init(&warnings, REPORT_MAX);
+    LOCAL_BUF(errors, REPORT_MAX);
+    LOCAL_BUF(warnings, REPORT_MAX);
     struct load load = {.config = config, .errors = &errors, .warnings = &warnings, .last = -1};
     read_all(&load, input);
     load_derive_paths(&load, false);
@@ -140,8 +139,6 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
         set_first_error(errmsg, &errors);
     else
         memcpy(path, config->node.secret_file, sizeof config->node.secret_file);
-    buf_close(&warnings);
-    buf_close(&errors);
     mem_free(config);
     return rv;
 }
@@ -149,17 +146,14 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
 int config_log_level_now(const struct config *config, int *level, struct errmsg *errmsg)
 {
     struct config *now = mem_new(sizeof *now);
-    struct buf errors, warnings;
-    buf_init(&errors, REPORT_MAX);
-    buf_init(&warnings, REPORT_MAX);
+    LOCAL_BUF(errors, REPORT_MAX);
+    LOCAL_BUF(warnings, REPORT_MAX);
     int rv = config_load(now, &config->input, &errors, &warnings);
     if (rv != 0) {
         set_first_error(errmsg, &errors);
     } else {
         *level = now->log.level;
     }
-    buf_close(&warnings);
-    buf_close(&errors);
     mem_free(now);
     return rv;
 }

@@ -95,10 +95,9 @@ static void derive_joined(struct load *load)
     struct config *config = load->config;
     char path[CONFIG_FILE_PATH_MAX + 1] = "";
     struct errmsg errmsg;
-    struct buf text;
     derive_joined_file(path, config, WELCOME_SETTINGS);
     if (path[0] == '\0' && config->cluster.join_token[0] == '\0') return;
-    buf_init(&text, WELCOME_MAX);
+    LOCAL_BUF(text, WELCOME_MAX);
     if (path[0] != '\0' && file_load(path, &text, &errmsg) != 0)
         buf_printf(load->errors, "%s\n", errmsg.text);
     for (struct slice lines = buf_slice(&text), value; lines.len > 0;) {
@@ -106,7 +105,6 @@ static void derive_joined(struct load *load)
         if (place >= 0 && config->origins[place].source == CONFIG_DEFAULT)
             load_set(load, place, value, (struct config_origin){CONFIG_CLUSTER, 0});
     }
-    buf_close(&text);
     derive_joined_file(config->node.hooks_file, config, WELCOME_HOOKS);
     derive_joined_file(config->accounts.oidc_secret_file, config, WELCOME_OIDC);
     if (config->node.secret_file[0] == '\0')

@@ -252,14 +252,13 @@ static void parse_file(struct load *load, char *text)
 
 void load_file(struct load *load, const char *path, bool is_wanted)
 {
-    struct buf text, whole;
     struct errmsg errmsg;
     if (strlen(path) > CONFIG_FILE_PATH_MAX) {
         buf_printf(load->errors, "%.40s...: the path is too long\n", path);
         return;
     }
-    buf_init(&text, CONFIG_FILE_BYTES_MAX);
-    buf_init(&whole, CONFIG_FILE_BYTES_MAX + 1);
+    LOCAL_BUF(text, CONFIG_FILE_BYTES_MAX);
+    LOCAL_BUF(whole, CONFIG_FILE_BYTES_MAX + 1);
     int rv = file_load(path, &text, &errmsg);
     if (rv == 0) rv = check_text(path, buf_slice(&text), &errmsg);
     if (rv == 0) {
@@ -270,6 +269,4 @@ void load_file(struct load *load, const char *path, bool is_wanted)
     } else if (rv != ERR_NOT_FOUND || is_wanted) {
         buf_printf(load->errors, "%s\n", errmsg.text);
     }
-    buf_close(&whole);
-    buf_close(&text);
 }

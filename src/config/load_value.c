@@ -42,12 +42,10 @@ void load_report(struct load *load, const char *section, const char *key, const 
 {
     int place = settings_find(slice_from(section), slice_from(key));
     assert(place >= 0);
-    struct buf value;
-    buf_init(&value, 2 * (size_t)CONFIG_LIST_MAX);
+    LOCAL_BUF(value, 2 * (size_t)CONFIG_LIST_MAX);
     setting_show(&value, load->config, &settings[place]);
     load_add_place(load->errors, load->config, &settings[place], buf_slice(&value));
     buf_printf(load->errors, "%s\n", problem);
-    buf_close(&value);
 }
 
 /* ---- one value ---- */

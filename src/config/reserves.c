@@ -39,12 +39,10 @@ void reserves_keep_local(char *const *environment, const char *config_file)
     char *const argv[] = {option, file};
     struct config_input input = {config_file == NULL ? 0 : 2, argv, environment};
     struct config *config = mem_new(sizeof *config);
-    struct buf ignored;
     snprintf(file, sizeof file, "%s", config_file == NULL ? "" : config_file);
-    buf_init(&ignored, ERRORS_MAX);
+    LOCAL_BUF(ignored, ERRORS_MAX);
     (void)config_load(config, &input, &ignored, &ignored);
     keep_if_used(config, config->node.data_dir);
     keep_if_used(config, "/var/lib/livetea"); /* systemd names it to the node, but not to us */
-    buf_close(&ignored);
     mem_free(config);
 }

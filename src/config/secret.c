@@ -138,8 +138,7 @@ int secret_read_or_make(struct secret *secret, const char *path, struct errmsg *
     int rv = secret_read(secret, path, errmsg);
     if (rv != ERR_NOT_FOUND) return rv;
 
-    struct buf text;
-    buf_init(&text, SECRET_MAX);
+    LOCAL_BUF(text, SECRET_MAX);
     secret_generate(&text);
     rv = file_replace(path, buf_slice(&text));
     if (rv != 0) {
@@ -147,6 +146,5 @@ int secret_read_or_make(struct secret *secret, const char *path, struct errmsg *
         rv = errno == ENOSPC || errno == EDQUOT ? ERR_FULL : ERR_IO;
     }
     crypto_forget(text.at, text.len);
-    buf_close(&text);
     return rv != 0 ? rv : secret_read(secret, path, errmsg);
 }

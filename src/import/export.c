@@ -40,11 +40,9 @@ struct slack_export {
 /* Sets "PATH: WHY". A path from the export may have any bytes. */
 static int fail(const struct export_entry *entry, int code, const char *why, struct errmsg *errmsg)
 {
-    struct buf path;
-    buf_init(&path, 300);
+    LOCAL_BUF(path, 300);
     text_add_plain(&path, text_beginning(entry->path, 200));
     errmsg_set(errmsg, "%.*s in the export %s", (int)path.len, path.at, why);
-    buf_close(&path);
     return code;
 }
 

@@ -70,12 +70,9 @@ static bool is_no_upload(const struct json *file)
 
 static char *plain_copy(struct slice text)
 {
-    struct buf plain;
-    buf_init(&plain, NAME_SHOWN_MAX);
+    LOCAL_BUF(plain, NAME_SHOWN_MAX);
     text_add_plain(&plain, text_beginning(text, NAME_SHOWN_MAX));
-    char *copy = mem_string(plain.len == 0 ? "" : plain.at, plain.len);
-    buf_close(&plain);
-    return copy;
+    return mem_string(plain.len == 0 ? "" : plain.at, plain.len);
 }
 
 static void want(struct fetch *fetch, const struct json *file)
@@ -204,9 +201,8 @@ static int save(struct fetch *fetch, struct wanted *wanted, const char *path, st
 static int download(struct fetch *fetch, struct wanted *file, const char *path)
 {
     struct outgoing_response response;
-    struct buf body;
     int code = 0;
-    buf_init(&body, file->size < 0 ? SIZE_MAX_BYTES : (size_t)file->size + PAGE_BYTES);
+    LOCAL_BUF(body, file->size < 0 ? SIZE_MAX_BYTES : (size_t)file->size + PAGE_BYTES);
     request(fetch, file, &response, &body);
     const char *problem = fetch_problem(response.status, buf_slice(&body), file->size);
     if (problem == NULL && body.overflowed) problem = "it is larger than expected";
@@ -215,7 +211,6 @@ static int download(struct fetch *fetch, struct wanted *file, const char *path)
         code = save(fetch, file, path, buf_slice(&body));
     else
         note_missing(fetch, file, problem);
-    buf_close(&body);
     fetch->silent = response.status == 0 ? fetch->silent + 1 : 0;
     if (response.status != 429 && fetch->silent < SILENT_MAX) return code;
     fprintf(fetch->cli->err, "livetea fetch: files.slack.com %s. Run this again later.\n",

@@ -69,9 +69,8 @@ bool people_claim(struct import *import, struct person *person, struct slice log
 /* "Åse Ek" becomes "ase-ek". The result may be empty. */
 static void make_stem(char stem[LOGIN_MAX + 1], const char *name)
 {
-    struct buf folded;
     size_t len = 0;
-    buf_init(&folded, (size_t)32 * NAME_MAX_BYTES);
+    LOCAL_BUF(folded, (size_t)32 * NAME_MAX_BYTES);
     text_fold_bare(&folded, slice_from(name));
     for (size_t i = 0; i < folded.len && len < LOGIN_MAX; i++) {
         char c = folded.at[i];
@@ -83,7 +82,6 @@ static void make_stem(char stem[LOGIN_MAX + 1], const char *name)
     while (len > 0 && !text_is_alnum(stem[len - 1]))
         len--;
     stem[len] = '\0';
-    buf_close(&folded);
 }
 
 static void choose_login(struct import *import, struct person *person)
@@ -135,13 +133,10 @@ void people_name_all(struct import *import, bool only_listed)
 
 static void take_name(char out[NAME_MAX_BYTES + 1], struct slice raw)
 {
-    struct buf line, name;
-    buf_init(&line, NAME_MAX_BYTES);
-    buf_init(&name, NAME_MAX_BYTES);
+    LOCAL_BUF(line, NAME_MAX_BYTES);
+    LOCAL_BUF(name, NAME_MAX_BYTES);
     texts_add_line(&line, raw, NAME_CODE_POINTS_MAX);
     if (text_name(&name, buf_slice(&line))) texts_copy(out, NAME_MAX_BYTES + 1, buf_slice(&name));
-    buf_close(&line);
-    buf_close(&name);
 }
 
 static void take_names(struct person *person, const struct json *user, const struct json *profile)

@@ -19,13 +19,11 @@ static const char *const standing_names[STANDINGS] = {"left", "guest", "member",
 
 static void add_cell(struct buf *out, const char *text)
 {
-    struct buf line;
-    buf_init(&line, (size_t)4 * EMAIL_MAX);
+    LOCAL_BUF(line, (size_t)4 * EMAIL_MAX);
     texts_add_line(&line, slice_from(text), EMAIL_MAX);
     if (line.len > 0 && strchr("=+-@\"", line.at[0]) != NULL)
         buf_add_char(out, '\''); /* or a spreadsheet would run it */
     text_add_plain(out, buf_slice(&line));
-    buf_close(&line);
 }
 
 static const char *full_name(const struct person *person)
@@ -35,8 +33,7 @@ static const char *full_name(const struct person *person)
 
 int people_file_write_owners(struct import *import, const char *path)
 {
-    struct buf out;
-    buf_init(&out, SIZE_MAX / 2);
+    LOCAL_BUF(out, SIZE_MAX / 2);
     buf_add(&out, slice_of("id\tname\tslack_id\temail\n"));
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
@@ -51,16 +48,14 @@ int people_file_write_owners(struct import *import, const char *path)
     }
     int rv = file_replace(path, buf_slice(&out)) == 0 ? 0 : ERR_IO;
     if (rv != 0) errmsg_set(&import->errmsg, "cannot write %s: %s", path, strerror(errno));
-    buf_close(&out);
     return rv;
 }
 
 int people_file_write(struct import *import, const char *path)
 {
-    struct buf out;
     int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0 && errno == EEXIST) return ERR_BUSY;
-    buf_init(&out, PEOPLE_FILE_MAX);
+    LOCAL_BUF(out, PEOPLE_FILE_MAX);
     buf_add(&out, heading);
     buf_add(&out, slice_of("\tname\tin_slack\n"));
     for (size_t i = 0; i < import->people_count; i++) {
@@ -75,7 +70,6 @@ int people_file_write(struct import *import, const char *path)
     int rv = fd >= 0 && file_write(fd, buf_slice(&out)) == 0 ? 0 : ERR_IO;
     if (rv != 0) errmsg_set(&import->errmsg, "cannot write %s: %s", path, strerror(errno));
     if (fd >= 0) close(fd);
-    buf_close(&out);
     return rv;
 }
 
@@ -193,9 +187,8 @@ static const char *take_line(struct import *import, struct slice line, size_t in
 
 int people_file_read(struct import *import, const char *path)
 {
-    struct buf text;
     struct table proxy_logins = {0};
-    buf_init(&text, PEOPLE_FILE_MAX);
+    LOCAL_BUF(text, PEOPLE_FILE_MAX);
     int rv = file_load(path, &text, &import->errmsg);
     struct slice rest = buf_slice(&text);
     if (slice_starts(rest, slice_of("\xef\xbb\xbf"))) rest = slice_skip(rest, 3);
@@ -216,6 +209,5 @@ int people_file_read(struct import *import, const char *path)
         rv = ERR_FORMAT;
     }
     table_clear(&proxy_logins);
-    buf_close(&text);
     return rv;
 }

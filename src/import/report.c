@@ -132,8 +132,7 @@ void report_rename(struct report *report, char sign, struct slice from, struct s
 {
     struct buf *json = &report->renamed_json, *lines = &report->renamed_lines;
     from = text_beginning(from, RENAMED_NAME_MAX);
-    json_add_key(json, NULL);
-    buf_add_char(json, '{');
+    json_open(json, NULL);
     json_add_text(json, "kind", slice_from(sign == '@' ? "account" : "room"));
     json_add_text(json, "from", from);
     json_add_text(json, "to", to);
@@ -215,12 +214,10 @@ static void add_item(struct buf *out, const struct report_item *item)
 int report_write(const struct report *report, const char *path, struct errmsg *errmsg)
 {
     const struct report_counts *counts = &report->counts;
-    struct buf out;
-    buf_init(&out, SIZE_MAX / 2);
+    LOCAL_BUF(out, SIZE_MAX / 2);
     buf_add_char(&out, '{');
     for (size_t i = 0; i < OF_OTHERS; i++) {
-        json_add_key(&out, subjects[i]);
-        buf_add_char(&out, '{');
+        json_open(&out, subjects[i]);
         json_add_u64(&out, "found", found_of(counts, i));
         json_add_u64(&out, "imported", counts->imported[i]);
         json_add_u64(&out, "skipped", skipped_of(counts, i));
@@ -252,6 +249,5 @@ int report_write(const struct report *report, const char *path, struct errmsg *e
     buf_add(&out, slice_of("]}\n"));
     int rv = file_replace(path, buf_slice(&out)) == 0 ? 0 : ERR_IO;
     if (rv != 0) errmsg_set(errmsg, "cannot write %s: %s", path, strerror(errno));
-    buf_close(&out);
     return rv;
 }

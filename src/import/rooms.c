@@ -64,8 +64,7 @@ static int check_folders(struct import *import)
          i++) {
         struct slice name = slice_from(import->rooms[i]->slack_name);
         if (import->rooms[i]->has_folder || text_is_ascii(name)) continue;
-        struct buf why;
-        buf_init(&why, 300);
+        LOCAL_BUF(why, 300);
         buf_add(&why, slice_of("the room #"));
         text_add_plain(&why, text_beginning(name, 80));
         buf_add(&why, slice_of(" has no folder, and the folder "));
@@ -74,7 +73,6 @@ static int check_folders(struct import *import)
                    "%.*s has no room: a zip tool may have changed names. Use Slack's own zip, "
                    "rename such folders, or skip them with --incomplete",
                    (int)why.len, why.at);
-        buf_close(&why);
         return ERR_FORMAT;
     }
     return 0;
@@ -82,15 +80,13 @@ static int check_folders(struct import *import)
 
 void room_leave_out(struct import *import, const struct room *room, enum reason reason)
 {
-    struct buf name;
-    buf_init(&name, CHAT_TEXT_MAX);
+    LOCAL_BUF(name, CHAT_TEXT_MAX);
     if (room->slack_name[0] != '\0') buf_printf(&name, "#%s ", room->slack_name);
     buf_printf(&name, "(%s)", room->slack_id);
     for (size_t i = 0; room->kind == ROOM_DIRECT && i < room->members_count; i++)
         buf_printf(&name, " @%s", room->members[i]->login);
     report_skip(&import->report, reason, 1, room->slack_id, 0);
     report_name(&import->report, reason, buf_slice(&name), slice_of(""));
-    buf_close(&name);
 }
 
 void rooms_close(struct import *import)
@@ -210,21 +206,18 @@ static int on_room(void *owner, const struct json *json)
 
 static bool claim_name(struct room *room, struct slice typed, struct table *taken)
 {
-    struct buf name;
-    buf_init(&name, ROOM_MAX);
+    LOCAL_BUF(name, ROOM_MAX);
     bool is_free = room_name_add(&name, typed) && !text_has_unseen(buf_slice(&name)) &&
                    (*table_at(taken, buf_slice(&name)))++ == 0;
     if (is_free) texts_copy(room->name, sizeof room->name, buf_slice(&name));
-    buf_close(&name);
     return is_free;
 }
 
 /* Keeps the characters that a name can have, as many as fit. */
 static void make_stem(struct buf *stem, struct slice rest)
 {
-    struct buf longer, normal;
-    buf_init(&longer, ROOM_MAX + 4);
-    buf_init(&normal, ROOM_MAX);
+    LOCAL_BUF(longer, ROOM_MAX + 4);
+    LOCAL_BUF(normal, ROOM_MAX);
     while (rest.len > 0) {
         struct slice from = rest;
         (void)text_next(&rest);
@@ -235,16 +228,13 @@ static void make_stem(struct buf *stem, struct slice rest)
         buf_truncate(&longer, stem->len);
     }
     if (stem->len == 0) buf_add(stem, slice_of("room"));
-    buf_close(&longer);
-    buf_close(&normal);
 }
 
 static void choose_name(struct room *room, struct table *taken, struct table *suffixes)
 {
     char suffix[24] = "";
-    struct buf stem, name;
-    buf_init(&stem, ROOM_MAX + 4);
-    buf_init(&name, ROOM_MAX);
+    LOCAL_BUF(stem, ROOM_MAX + 4);
+    LOCAL_BUF(name, ROOM_MAX);
     make_stem(&stem, slice_from(room->slack_name));
     uint64_t *number = table_at(suffixes, buf_slice(&stem));
     for (size_t tries = 0;; tries++) {
@@ -260,8 +250,6 @@ static void choose_name(struct room *room, struct table *taken, struct table *su
         *number = *number == 0 ? 2 : *number + 1;
         snprintf(suffix, sizeof suffix, "-%" PRIu64, *number);
     }
-    buf_close(&stem);
-    buf_close(&name);
 }
 
 static int compare_ids(const void *left, const void *right)

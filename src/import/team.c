@@ -41,22 +41,17 @@ static void create_accounts(struct import *import)
 
 static void set_private_key(struct room *room)
 {
-    struct buf key;
-    buf_init(&key, ROOM_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
     room_key_add_private(&key, &room->id);
     texts_copy(room->key, sizeof room->key, buf_slice(&key));
-    buf_close(&key);
 }
 
 static bool send_people(struct import *import, const struct room *room, enum event_kind kind,
                         const struct id_list *people)
 {
-    struct buf text;
-    buf_init(&text, CHAT_TEXT_MAX);
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
     id_list_add(&text, people);
-    bool is_done = writer_in_room(import, room->creator, room, kind, buf_slice(&text));
-    buf_close(&text);
-    return is_done;
+    return writer_in_room(import, room->creator, room, kind, buf_slice(&text));
 }
 
 /* Bots do not become members: whoever adds a bot of that name later would get their rooms. */
@@ -110,9 +105,8 @@ static bool create_direct(struct import *import, struct room *room)
 
 static void set_title(struct import *import, const struct room *room)
 {
-    struct buf names, title;
-    buf_init(&names, CHAT_TEXT_MAX);
-    buf_init(&title, ROOM_TITLE_MAX);
+    LOCAL_BUF(names, CHAT_TEXT_MAX);
+    LOCAL_BUF(title, ROOM_TITLE_MAX);
     if (room->kind != ROOM_DIRECT) buf_add(&names, slice_from(room->slack_name));
     for (size_t i = 0; room->kind == ROOM_DIRECT && i < room->members_count; i++)
         buf_printf(&names, "%s%s", i == 0 ? "" : ", ", room->members[i]->login);
@@ -120,8 +114,6 @@ static void set_title(struct import *import, const struct room *room)
     if (!writer_in_room(import, room->creator, room, EVENT_ROOM_RENAMED, buf_slice(&title)))
         (void)writer_in_room(import, room->creator, room, EVENT_ROOM_RENAMED,
                              slice_of("Private room"));
-    buf_close(&names);
-    buf_close(&title);
 }
 
 static bool create_private(struct import *import, struct room *room)
@@ -154,15 +146,12 @@ static bool create_public(struct import *import, struct room *room)
 
 static void describe(struct import *import, const struct room *room)
 {
-    struct buf text, line;
-    buf_init(&text, JSON_TEXT_MAX);
-    buf_init(&line, CHAT_TEXT_MAX);
+    LOCAL_BUF(text, JSON_TEXT_MAX);
+    LOCAL_BUF(line, CHAT_TEXT_MAX);
     texts_add_mrkdwn(import, &text, slice_from(room->topic));
     texts_add_line(&line, buf_slice(&text), DESCRIPTION_CODE_POINTS_MAX);
     if (line.len > 0)
         (void)writer_in_room(import, room->creator, room, EVENT_ROOM_DESCRIBED, buf_slice(&line));
-    buf_close(&text);
-    buf_close(&line);
 }
 
 static void create_room(struct import *import, struct room *room)

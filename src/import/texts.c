@@ -69,15 +69,13 @@ void texts_add_message(struct import *import, struct buf *out, const struct json
 
 void texts_add_mrkdwn(struct import *import, struct buf *out, struct slice mrkdwn)
 {
-    struct buf text;
     struct json *message;
-    buf_init(&text, JSON_TEXT_MAX);
+    LOCAL_BUF(text, JSON_TEXT_MAX);
     buf_add_char(&text, '{');
     json_add_text(&text, "text", mrkdwn);
     buf_add_char(&text, '}');
     if (json_parse(&message, buf_slice(&text), NULL) == 0) texts_add_message(import, out, message);
     json_free(message);
-    buf_close(&text);
 }
 
 void texts_add_line(struct buf *out, struct slice text, size_t code_points_max)

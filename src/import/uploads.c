@@ -30,8 +30,7 @@ void uploads_describe(struct buf *out, const struct json *file)
     struct slice title = json_text(file, "title"), url = json_text(file, "url_private");
     enum reason reason = REASONS;
     int64_t size = -1;
-    struct buf text;
-    buf_init(&text, CHAT_TEXT_MAX);
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
     (void)json_to_i64(json_get(file, "size"), &size);
     if (name.len == 0) name = title;
     if (json_text(file, "external_url").len > 0) url = json_text(file, "external_url");
@@ -51,7 +50,6 @@ void uploads_describe(struct buf *out, const struct json *file)
     spool_add_number(out, (uint64_t)size);
     spool_add_text(out, json_text(file, "id"));
     spool_add_text(out, buf_slice(&text));
-    buf_close(&text);
 }
 
 /* ---- reporting ---- */
@@ -59,9 +57,8 @@ void uploads_describe(struct buf *out, const struct json *file)
 static void leave_out(struct import *import, const struct room *room, int64_t at_us,
                       enum reason reason, struct slice id, struct slice name)
 {
-    struct buf file, where;
-    buf_init(&file, CHAT_TEXT_MAX);
-    buf_init(&where, CHAT_TEXT_MAX);
+    LOCAL_BUF(file, CHAT_TEXT_MAX);
+    LOCAL_BUF(where, CHAT_TEXT_MAX);
     buf_add(&file, name);
     if (id.len > 0) buf_printf(&file, " (%.*s)", (int)slice_first(id, SLACK_ID_MAX).len, id.at);
     if (room != NULL && room->slack_name[0] != '\0')
@@ -70,8 +67,6 @@ static void leave_out(struct import *import, const struct room *room, int64_t at
         buf_add(&where, slice_from(room->slack_id));
     report_skip(&import->report, reason, 1, room == NULL ? NULL : room->slack_id, at_us);
     report_name(&import->report, reason, buf_slice(&file), buf_slice(&where));
-    buf_close(&file);
-    buf_close(&where);
 }
 
 void uploads_leave_out(struct import *import, const struct room *room, int64_t at_us,

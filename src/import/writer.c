@@ -62,12 +62,9 @@ bool writer_about(struct import *import, const struct person *account, enum even
 bool writer_member(struct import *import, const struct room *room, enum event_kind kind,
                    const struct person *person)
 {
-    struct buf id;
-    buf_init(&id, 2 * sizeof person->id);
+    LOCAL_BUF(id, 2 * sizeof person->id);
     buf_add_hex(&id, &person->id, sizeof person->id);
-    bool is_done = writer_in_room(import, room->creator, room, kind, buf_slice(&id));
-    buf_close(&id);
-    return is_done;
+    return writer_in_room(import, room->creator, room, kind, buf_slice(&id));
 }
 
 /* ---- bots ---- */
@@ -87,17 +84,15 @@ static size_t free_bot_place(struct import *import)
 
 bool writer_activate_bot(struct import *import, struct person *bot)
 {
-    struct buf body;
     bot->last_number = import->chat->number;
     if (bot->is_active) return true;
     import->bots[free_bot_place(import)] = bot;
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     account_body_add(&body, EVENT_ACCOUNT_CREATED,
                      &(struct account_body){.role = ROLE_BOT,
                                             .created_ms = import->at_ms,
                                             .text = slice_from(bot->login)});
     bot->is_active = writer_about(import, bot, EVENT_ACCOUNT_CREATED, buf_slice(&body));
-    buf_close(&body);
     return bot->is_active;
 }
 

@@ -222,12 +222,10 @@ static void add_redirect(struct buf *out, const struct buf *to)
 static void reply_redirect(struct channel *channel, const struct request *request,
                            const char *status)
 {
-    struct buf response;
-    buf_init(&response, HTTP_LINE_MAX * 6);
+    LOCAL_BUF(response, HTTP_LINE_MAX * 6);
     add_redirect(&response, channel->host->words);
     channel_reply(channel, request->join_ref, request->ref, request->topic, status,
                   response.overflowed ? slice_of("{}") : buf_slice(&response));
-    buf_close(&response);
 }
 
 static int64_t read_number(const struct json *params, const char *name)

@@ -85,8 +85,7 @@ static void offer(struct ranking *ranking, struct found found)
 
 static void begin_item(struct buf *out, struct slice name, struct slice path)
 {
-    json_add_key(out, NULL);
-    buf_add_char(out, '{');
+    json_open(out, NULL);
     json_add_text(out, "name", name);
     json_add_text(out, "path", path);
 }
@@ -117,9 +116,8 @@ void directory_add_open_rooms(struct buf *out, const struct live_host *host, str
 {
     struct ranking ranking;
     struct slice name;
-    struct buf path;
     ranking_init(&ranking, typed);
-    buf_init(&path, 3 * ROOM_MAX + 1);
+    LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     for (size_t place = 0; (name = host->room_at(host->owner, place)).len > 0; place++)
         offer(&ranking, (struct found){NULL, rank_of(&ranking, name), name});
     json_add_key(out, "rooms");
@@ -132,7 +130,6 @@ void directory_add_open_rooms(struct buf *out, const struct live_host *host, str
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
-    buf_close(&path);
     ranking_close(&ranking);
 }
 
@@ -160,14 +157,12 @@ static unsigned rank_person(struct ranking *ranking, const struct account *accou
 static void add_person(struct buf *out, const struct account *account, const struct account *reader)
 {
     struct id_list people;
-    struct buf path;
-    buf_init(&path, ROOM_MAX);
+    LOCAL_BUF(path, ROOM_MAX);
     buf_add_char(&path, '/');
     directory_add_direct(&path, &people, reader, account);
     begin_item(out, account_name(account), buf_slice(&path));
     json_add_text(out, "login", slice_from(account->login));
     buf_add_char(out, '}');
-    buf_close(&path);
 }
 
 void directory_add_people(struct buf *out, const struct directory_query *query)

@@ -10,34 +10,29 @@ enum { AT_ACCOUNT = 8, AT_NUMBER = 24, AT_DIGEST = 32, READER_SIZE = 48 }; /* in
 
 void ticket_set_name(struct ticket *ticket, struct slice raw)
 {
-    struct buf name;
-    buf_init(&name, sizeof ticket->name);
+    LOCAL_BUF(name, sizeof ticket->name);
     file_name_clean(&name, raw);
     memcpy(ticket->name, name.at, name.len);
     ticket->name_len = (uint8_t)name.len;
-    buf_close(&name);
 }
 
 void ticket_add(struct buf *out, const struct token_keys *keys, const struct ticket *ticket)
 {
-    struct buf payload;
-    buf_init(&payload, TOKEN_MAX);
+    LOCAL_BUF(payload, TOKEN_MAX);
     little_store(buf_extend(&payload, 8), ticket->payer, 8);
     little_store(buf_extend(&payload, 8), ticket->per_day, 8);
     file_list_add(&payload, &(struct file_info){.id = ticket->id,
                                                 .size = ticket->size,
                                                 .name = {ticket->name, ticket->name_len}});
     token_add(out, TOKEN_TICKET, keys, buf_slice(&payload));
-    buf_close(&payload);
 }
 
 bool ticket_read(struct ticket *ticket, const struct token_keys *keys, struct slice token,
                  int64_t now_ms)
 {
-    struct buf bytes;
     struct slice payload;
     struct file_info file;
-    buf_init(&bytes, TOKEN_MAX);
+    LOCAL_BUF(bytes, TOKEN_MAX);
     bool is_good = token_open(&bytes, &payload, TOKEN_TICKET, keys, token) &&
                    file_list_at(slice_skip(payload, AT_RECORD), 0, &file) &&
                    now_ms <= file_id_time(&file.id) + FILE_SEND_MAX_MS;
@@ -49,7 +44,6 @@ bool ticket_read(struct ticket *ticket, const struct token_keys *keys, struct sl
                                   .name_len = (uint8_t)file.name.len};
         memcpy(ticket->name, file.name.at, file.name.len);
     }
-    buf_close(&bytes);
     return is_good;
 }
 
@@ -57,20 +51,17 @@ bool ticket_read(struct ticket *ticket, const struct token_keys *keys, struct sl
 
 void upload_token_add(struct buf *out, const struct token_keys *keys, const struct file_info *file)
 {
-    struct buf record;
-    buf_init(&record, FILE_RECORD_MAX);
+    LOCAL_BUF(record, FILE_RECORD_MAX);
     file_list_add(&record, file);
     token_add(out, TOKEN_UPLOAD, keys, buf_slice(&record));
-    buf_close(&record);
 }
 
 bool upload_token_read(struct buf *list, const struct token_keys *keys, struct slice token,
                        bool is_preview)
 {
-    struct buf bytes;
     struct slice record;
     struct file_info file;
-    buf_init(&bytes, TOKEN_MAX);
+    LOCAL_BUF(bytes, TOKEN_MAX);
     bool is_good =
         token_open(&bytes, &record, TOKEN_UPLOAD, keys, token) && file_list_at(record, 0, &file);
     if (is_good) {
@@ -78,7 +69,6 @@ bool upload_token_read(struct buf *list, const struct token_keys *keys, struct s
         if (is_preview) file.name.len = 0;
         file_list_add(list, &file);
     }
-    buf_close(&bytes);
     return is_good;
 }
 
@@ -133,9 +123,8 @@ void reader_token_add(struct buf *out, const struct token_keys *keys, const stru
 bool reader_token_read(struct credential_ref *ref, const struct token_keys *keys,
                        struct slice token, int64_t now_ms)
 {
-    struct buf bytes;
     struct slice payload;
-    buf_init(&bytes, TOKEN_MAX);
+    LOCAL_BUF(bytes, TOKEN_MAX);
     bool is_good = token_open(&bytes, &payload, TOKEN_READER, keys, token) &&
                    payload.len == READER_SIZE && now_ms < (int64_t)little_load(payload.at, 8);
     if (is_good) {
@@ -143,6 +132,5 @@ bool reader_token_read(struct credential_ref *ref, const struct token_keys *keys
         ref->number = little_load(payload.at + AT_NUMBER, 8);
         memcpy(ref->digest, payload.at + AT_DIGEST, sizeof ref->digest);
     }
-    buf_close(&bytes);
     return is_good;
 }

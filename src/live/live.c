@@ -348,8 +348,7 @@ void live_opened(struct live *live, struct topic *topic, bool behind)
 void live_rejected(struct live *live, const char *reason)
 {
     assert(live->state == LIVE_OPENING);
-    struct buf response;
-    buf_init(&response, HTTP_LINE_MAX);
+    LOCAL_BUF(response, HTTP_LINE_MAX);
     if (live->is_patch) {
         reply(live, &live->ref, "ok", slice_of("{\"link_redirect\":true}"));
     } else {
@@ -362,7 +361,6 @@ void live_rejected(struct live *live, const char *reason)
         buf_add_char(&response, '}');
         reply(live, &live->ref, "error", buf_slice(&response));
     }
-    buf_close(&response);
     live_close(live);
 }
 

@@ -59,8 +59,7 @@ static struct slice name_of(const struct known *known, const struct accounts *ac
 static void add_reaction(struct buf *out, const struct reaction *reaction,
                          const struct known *known, const struct accounts *accounts)
 {
-    json_add_key(out, NULL);
-    buf_add_char(out, '{');
+    json_open(out, NULL);
     json_add_text(out, "emoji", reaction->emoji);
     json_add_key(out, "names");
     buf_add_char(out, '[');

@@ -14,8 +14,7 @@ enum { REPLY_MAX = 2048 };
 static void reply(struct channel *channel, const struct live_ref *join_ref,
                   const struct live_ref *ref, const struct say_response *result)
 {
-    struct buf response;
-    buf_init(&response, REPLY_MAX);
+    LOCAL_BUF(response, REPLY_MAX);
     buf_add_char(&response, '{');
     if (result->number != 0)
         json_add_u64(&response, "number", result->number);
@@ -29,7 +28,6 @@ static void reply(struct channel *channel, const struct live_ref *join_ref,
     buf_add_char(&response, '}');
     channel_reply(channel, live_ref_text(join_ref), live_ref_text(ref), say_topic, "ok",
                   buf_slice(&response));
-    buf_close(&response);
 }
 
 static void drop(struct saying *saying)
@@ -68,26 +66,22 @@ void say_notice(struct channel *channel, struct slice notice)
 
 void say_removed(const struct topic *page, uint64_t number)
 {
-    struct buf notice;
-    buf_init(&notice, 64);
+    LOCAL_BUF(notice, 64);
     buf_add_char(&notice, '{');
     json_add_u64(&notice, "number", number);
     buf_add_char(&notice, '}');
     for (const struct live *live = page->readers; live != NULL; live = live->next_reader)
         if (live->channel->may_say)
             channel_push(live->channel, say_topic, "removed", buf_slice(&notice));
-    buf_close(&notice);
 }
 
 void say_forget(struct channel *channel, uint32_t id)
 {
-    struct buf notice;
-    buf_init(&notice, 64);
+    LOCAL_BUF(notice, 64);
     buf_add_char(&notice, '{');
     json_add_u64(&notice, "id", id);
     buf_add_char(&notice, '}');
     channel_push(channel, say_topic, "forget", buf_slice(&notice));
-    buf_close(&notice);
 }
 
 void say_close(struct channel *channel)
@@ -164,8 +158,7 @@ static bool has_room(struct channel *channel, const struct request *request, uin
 static void submit_with_files(struct channel *channel, const struct request *request,
                               struct command command)
 {
-    struct buf files;
-    buf_init(&files, FILE_LIST_MAX);
+    LOCAL_BUF(files, FILE_LIST_MAX);
     enum chat_rejection rejection =
         uploads_read_json(&files, &channel->host->keys, json_get(request->payload, "files"));
     command.files = buf_slice(&files);
@@ -176,7 +169,6 @@ static void submit_with_files(struct channel *channel, const struct request *req
                   &(struct say_response){.rejected = chat_rejection_message(rejection),
                                          .code = chat_rejection_code(rejection)});
     }
-    buf_close(&files);
 }
 
 /* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
@@ -226,13 +218,11 @@ static void reply_ok(struct channel *channel, const struct request *request, str
 static void on_file_token(struct channel *channel, const struct request *request)
 {
     const struct live_host *host = channel->host;
-    struct buf response;
-    buf_init(&response, REPLY_MAX);
+    LOCAL_BUF(response, REPLY_MAX);
     buf_add(&response, slice_of("{\"token\":\""));
     reader_token_add(&response, &host->keys, &channel->session, host->wall_ms(host->owner));
     buf_printf(&response, "\",\"seconds\":%d}", READER_TOKEN_S);
     reply_ok(channel, request, buf_slice(&response));
-    buf_close(&response);
 }
 
 /* Reads {"room":"/lobby","number":48214}. Returns NULL if it is invalid, or if the user may not
@@ -252,33 +242,28 @@ static struct room_access *read_place(struct channel *channel, const struct json
 
 static void on_source(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
-    struct buf text, response;
     uint64_t number = 0;
     struct room_access *room = wait_ms > 0 ? NULL : read_place(channel, request->payload, &number);
-    buf_init(&text, CHAT_TEXT_MAX);
-    buf_init(&response, 8 * CHAT_TEXT_MAX);
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
+    LOCAL_BUF(response, 8 * CHAT_TEXT_MAX);
     buf_add_char(&response, '{');
     if (room != NULL && channel->host->source(channel->host->owner, room, number, &text))
         json_add_text(&response, "text", buf_slice(&text));
     room_access_unref(room);
     buf_add_char(&response, '}');
     reply_ok(channel, request, buf_slice(&response));
-    buf_close(&response);
-    buf_close(&text);
 }
 
 static void on_reactors(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
-    struct buf response;
     uint64_t number = 0;
     struct room_access *room = wait_ms > 0 ? NULL : read_place(channel, request->payload, &number);
-    buf_init(&response, RESPONSE_MAX);
+    LOCAL_BUF(response, RESPONSE_MAX);
     buf_add(&response, slice_of("{\"reactions\":["));
     if (room != NULL) reactors_add(&response, channel, room, number);
     room_access_unref(room);
     buf_add(&response, slice_of("]}"));
     reply_ok(channel, request, buf_slice(&response));
-    buf_close(&response);
 }
 
 /* The user's account, or NULL in an open cluster. */
@@ -296,10 +281,9 @@ static void on_find(struct channel *channel, const struct request *request, uint
                                     .catalog = live_catalog(channel->host),
                                     .reader = user_of(channel),
                                     .typed = json_slice(json_get(request->payload, "text"))};
-    struct buf response;
     if (channel->live != NULL && channel->live->state == LIVE_MOUNTED)
         room_id_of(&query.room, live_route_room(&channel->live->address));
-    buf_init(&response, RESPONSE_MAX);
+    LOCAL_BUF(response, RESPONSE_MAX);
     buf_add_char(&response, '{');
     if (wait_ms == 0 && query.reader != NULL) {
         directory_add_rooms(&response, &query);
@@ -310,7 +294,6 @@ static void on_find(struct channel *channel, const struct request *request, uint
     }
     buf_add_char(&response, '}');
     reply_ok(channel, request, buf_slice(&response));
-    buf_close(&response);
 }
 
 static void open_direct(struct channel *channel, const struct request *request,
@@ -318,10 +301,9 @@ static void open_direct(struct channel *channel, const struct request *request,
 {
     struct command command = {.kind = EVENT_ROOM_CREATED};
     struct id_list people;
-    struct buf key, body;
     uint8_t random[10];
-    buf_init(&key, ROOM_MAX);
-    buf_init(&body, CHAT_TEXT_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
+    LOCAL_BUF(body, CHAT_TEXT_MAX);
     directory_add_direct(&key, &people, user, other);
     id_list_add(&body, &people);
     command.room = buf_slice(&key);
@@ -332,8 +314,6 @@ static void open_direct(struct channel *channel, const struct request *request,
         reply_ok(channel, request, slice_of("{\"exists\":true}"));
     else
         submit(channel, request, &command);
-    buf_close(&body);
-    buf_close(&key);
 }
 
 /* {"login":"kari"} */
@@ -396,14 +376,12 @@ static void on_follow(struct channel *channel, const struct request *request)
 
 static void on_keep(struct channel *channel, const struct request *request, uint32_t wait_ms)
 {
-    struct buf response;
     uint32_t id = wait_ms > 0 ? 0 : kept_add(channel, say_forget);
-    buf_init(&response, REPLY_MAX);
+    LOCAL_BUF(response, REPLY_MAX);
     buf_add_char(&response, '{');
     if (id != 0) json_add_u64(&response, "id", id);
     buf_add_char(&response, '}');
     reply_ok(channel, request, buf_slice(&response));
-    buf_close(&response);
 }
 
 static void on_join(struct channel *channel, const struct request *request, uint32_t wait_ms)

@@ -116,9 +116,8 @@ static void add_text(struct buf *out, const char *at, uint8_t len)
 static void add_session(struct buf *out, enum token_kind kind, const struct token_keys *keys,
                         const struct session *session)
 {
-    struct buf payload;
     uint8_t issued[TIME_SIZE];
-    buf_init(&payload, TOKEN_MAX);
+    LOCAL_BUF(payload, TOKEN_MAX);
     buf_add_char(&payload, TOKEN_VERSION);
     buf_append(&payload, session->id, sizeof session->id);
     little_store(issued, (uint64_t)session->issued_s, sizeof issued);
@@ -131,7 +130,6 @@ static void add_session(struct buf *out, enum token_kind kind, const struct toke
         little_store(buf_extend(&payload, NUMBER_SIZE), session->number, NUMBER_SIZE);
     }
     add_token(out, kind, keys, &payload);
-    buf_close(&payload);
 }
 
 void token_add_cookie(struct buf *out, const struct token_keys *keys, const struct session *session)
@@ -148,12 +146,10 @@ void token_add_session(struct buf *out, const struct token_keys *keys,
 void token_add(struct buf *out, enum token_kind kind, const struct token_keys *keys,
                struct slice payload)
 {
-    struct buf bytes;
-    buf_init(&bytes, TOKEN_MAX);
+    LOCAL_BUF(bytes, TOKEN_MAX);
     buf_add_char(&bytes, TOKEN_VERSION);
     buf_add(&bytes, payload);
     add_token(out, kind, keys, &bytes);
-    buf_close(&bytes);
 }
 
 void token_add_csrf(struct buf *out, const struct token_keys *keys, const uint8_t csrf[16])
@@ -196,12 +192,10 @@ static bool take_text(struct slice *rest, char *out, uint8_t *len, size_t max)
  * it. If nothing is left, the page asks for a new name. */
 static void renew_name(struct session *session)
 {
-    struct buf name;
-    buf_init(&name, sizeof session->principal.name);
+    LOCAL_BUF(name, sizeof session->principal.name);
     if (!text_name(&name, session_name(session))) buf_reset(&name);
     if (name.len > 0) memcpy(session->principal.name, name.at, name.len);
     session->principal.name_len = (uint8_t)name.len;
-    buf_close(&name);
 }
 
 static bool read_payload(struct session *session, struct slice rest)
@@ -234,12 +228,10 @@ static bool read_signed_session(struct session *session, enum token_kind kind,
                                 const struct token_keys *keys, struct slice token, int64_t now_s,
                                 int64_t age_max_s)
 {
-    struct buf bytes;
     struct slice payload;
     struct session made;
-    buf_init(&bytes, TOKEN_MAX);
+    LOCAL_BUF(bytes, TOKEN_MAX);
     bool good = token_open(&bytes, &payload, kind, keys, token) && read_payload(&made, payload);
-    buf_close(&bytes);
     if (!good) return false;
     if (made.issued_s < now_s - age_max_s || made.issued_s > now_s + FUTURE_MAX_S) return false;
     *session = made;
@@ -260,11 +252,9 @@ bool token_read_session(struct session *session, const struct token_keys *keys, 
 
 bool token_read_csrf(uint8_t csrf[16], const struct token_keys *keys, struct slice token)
 {
-    struct buf bytes;
     struct slice payload;
-    buf_init(&bytes, TOKEN_MAX);
+    LOCAL_BUF(bytes, TOKEN_MAX);
     bool good = token_open(&bytes, &payload, TOKEN_CSRF, keys, token) && payload.len == ID_SIZE;
     if (good) memcpy(csrf, payload.at, ID_SIZE);
-    buf_close(&bytes);
     return good;
 }

@@ -212,14 +212,12 @@ static const char *take(struct walk *walk, const char *path, const struct file_r
 static void tell_lacking(struct walk *walk, const struct event *event, const struct file_info *file,
                          const char *problem, const char *place)
 {
-    struct buf words;
     if (++walk->files->lacking > NAMED_MAX) return;
     progress_end(&walk->progress);
-    buf_init(&words, WORDS_MAX);
+    LOCAL_BUF(words, WORDS_MAX);
     file_words_add_one(&words, event, file);
     fprintf(walk->files->cli->err, "livetea %s: %.*s: %s (%s).\n", walk->files->command,
             (int)words.len, words.at, problem, place);
-    buf_close(&words);
 }
 
 static void check_file(struct walk *walk, const struct event *event, const struct file_info *file)
@@ -358,12 +356,10 @@ int data_files_end(struct data_files *files, struct fresh_dir *dir, int rv, stru
 
 void data_files_tell(const struct data_files *files)
 {
-    struct buf words;
     if (files->count == 0 && files->lacking == 0) return;
-    buf_init(&words, WORDS_MAX);
+    LOCAL_BUF(words, WORDS_MAX);
     file_words_add_count(&words, files->count, files->bytes);
     fprintf(files->cli->out, "Checked %.*s, in %s.\n", (int)words.len, words.at, files->disk.dir);
-    buf_close(&words);
     if (files->lacking == 0) return;
     fprintf(files->cli->out,
             "Files that are lost: %" PRIu64 ". Their messages stay. If you find a backup with "

@@ -185,8 +185,7 @@ static int take_line(struct import *import, struct slice line)
     struct event event;
     struct errmsg why;
     if (json_parse(&json, line, &why) != 0) return bad_json(import, line, &why);
-    struct buf files;
-    buf_init(&files, FILE_LIST_MAX);
+    LOCAL_BUF(files, FILE_LIST_MAX);
     const char *wrong = event_json_read(&event, &import->has_more, json, &files);
     int rv = wrong == NULL ? apply(import, &event) : bad_member(import, wrong);
     if (rv == 0) {
@@ -196,7 +195,6 @@ static int take_line(struct import *import, struct slice line)
         rv = fresh_dir_add(import->dir, bytes, &import->errmsg);
         shared_unref(bytes);
     }
-    buf_close(&files);
     import->has_marks |= import->has_more;
     json_free(json);
     return rv;
@@ -235,7 +233,6 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
                 const char *node)
 {
     char count[GROUPED_SIZE];
-    struct buf text;
     int rv = fresh_dir_begin(&import->dir, data_dir, node, &import->errmsg);
     if (rv != 0) return rv;
     progress_begin(&import->progress, cli, "importing");
@@ -249,7 +246,7 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
     uint64_t number = chat->number;
     size_t bots = accounts_count_bots(chat->accounts);
     bool has_accounts = accounts_enabled(chat->accounts);
-    buf_init(&text, 64);
+    LOCAL_BUF(text, 64);
     buf_add_hex(&text, chat->digest.bytes, sizeof chat->digest.bytes);
     rv = data_files_finish(&import->files, import->dir, &import->errmsg);
     if (rv == 0 && number > 1 && !import->has_marks && !import->may_be_incomplete) {
@@ -273,7 +270,6 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
         fprintf(cli->out, "An export has no passwords. Give each person a link to choose one: "
                           "livetea accounts reset LOGIN\n");
     }
-    buf_close(&text);
     return rv;
 }
 

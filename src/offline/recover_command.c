@@ -157,8 +157,7 @@ static void tell_loss(const struct recover *recover)
 static void tell(const struct recover *recover)
 {
     char count[GROUPED_SIZE];
-    struct buf text;
-    buf_init(&text, 64);
+    LOCAL_BUF(text, 64);
     if (recover->meta.number > 0) clock_add_rfc3339(&text, recover->meta.at_ms, 0);
     FILE *out = recover->cli->out;
     fprintf(out,
@@ -172,7 +171,6 @@ static void tell(const struct recover *recover)
     fprintf(out, "Events here: %s", progress_grouped(count, recover->meta.number));
     if (text.len > 0) fprintf(out, ", the last of %.*s", (int)text.len, text.at);
     fprintf(out, ".\n");
-    buf_close(&text);
     if (recover->last > recover->after) {
         fprintf(out,
                 "Entries %" PRIu64 " to %" PRIu64

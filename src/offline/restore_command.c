@@ -163,8 +163,7 @@ static void tell(const struct restore *restore, const struct data_options *optio
                  const char *node)
 {
     char count[GROUPED_SIZE];
-    struct buf text;
-    buf_init(&text, 256);
+    LOCAL_BUF(text, 256);
     clock_add_rfc3339(&text, restore->head.at_ms, 0);
     buf_add(&text, slice_of(", digest "));
     buf_add_hex(&text, restore->head.digest.bytes, sizeof restore->head.digest.bytes);
@@ -172,7 +171,6 @@ static void tell(const struct restore *restore, const struct data_options *optio
             "Restored %s events into %s.\nThe backup was made by %s of cluster %s at %.*s.\n",
             progress_grouped(count, restore->head.number), options->data_dir, restore->head.node,
             restore->head.cluster_name, (int)text.len, text.at);
-    buf_close(&text);
     data_files_tell(&restore->files);
     data_tell_access(restore->cli, restore->has_accounts);
     data_tell_format(restore->cli, restore->head.version);

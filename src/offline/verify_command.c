@@ -164,12 +164,10 @@ static void look_at_history(struct verify *verify)
         tell_bad(verify, PART_HISTORY, rv, &errmsg);
         return;
     }
-    struct buf digest;
-    buf_init(&digest, 64);
+    LOCAL_BUF(digest, 64);
     buf_add_hex(&digest, verify->meta.digest.bytes, sizeof verify->meta.digest.bytes);
     tell(verify, "history", "%s events, digest %.*s", progress_grouped(count, verify->meta.number),
          (int)digest.len, digest.at);
-    buf_close(&digest);
 }
 
 /* Leftovers do not count as damage: the node must start to erase them. */
@@ -212,17 +210,15 @@ static void look_at_files(struct verify *verify)
 {
     struct data_files *files = &verify->files;
     struct errmsg errmsg = {.text = ""};
-    struct buf words;
     if (files->may_lack && files->from[0] == '\0') return;
     int rv = data_files_check(files, verify->store, &errmsg);
     if (rv != 0) tell_bad(verify, PART_HISTORY, rv, &errmsg);
     if (rv != 0 || files->count + files->lacking == 0) return;
-    buf_init(&words, 256);
+    LOCAL_BUF(words, 256);
     file_words_add_count(&words, files->count, files->bytes);
     if (files->taken > 0) buf_printf(&words, ", %" PRIu64 " from the backup", files->taken);
     if (files->lacking > 0) buf_printf(&words, "; missing or damaged: %" PRIu64, files->lacking);
     tell(verify, "files", "%.*s", (int)words.len, words.at);
-    buf_close(&words);
 }
 
 /* ---- do they fit each other? ---- */

@@ -30,15 +30,13 @@ void additions_add_address(struct buf *out, struct slice room, uint64_t number)
 
 static void add_preview(struct buf *out, struct slice text, struct slice files)
 {
-    struct buf preview;
-    buf_init(&preview, PREVIEW_MAX);
+    LOCAL_BUF(preview, PREVIEW_MAX);
     markup_preview(&preview, text);
     if (text.len == 0) file_names_add_summary(&preview, files);
     struct slice all = buf_slice(&preview);
     struct slice shown = text_beginning(all, QUOTE_MAX);
     buf_add_html(out, shown);
     if (shown.len < all.len) add(out, "…");
-    buf_close(&preview);
 }
 
 static void add_quoted(struct buf *out, const struct event *quoted, const struct bodies *bodies)

@@ -22,10 +22,9 @@ void belonging_close(struct belonging *belonging)
 
 static void send_people(struct live *live, enum event_kind kind, const struct id_list *people)
 {
-    struct buf key, body;
     struct room_id direct;
-    buf_init(&key, ROOM_MAX);
-    buf_init(&body, CHAT_TEXT_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
+    LOCAL_BUF(body, CHAT_TEXT_MAX);
     room_id_of_direct(&direct, people->ids, people->count);
     if (kind == EVENT_ROOM_CREATED)
         room_key_add_private(&key, &direct);
@@ -33,8 +32,6 @@ static void send_people(struct live *live, enum event_kind kind, const struct id
         buf_add(&key, live_route_room(&live->address));
     id_list_add(&body, people);
     live_command(live, kind, buf_slice(&key), buf_slice(&body));
-    buf_close(&body);
-    buf_close(&key);
 }
 
 /* A mention has a login, and a name has its person's mark (side_add_mark). */
@@ -43,14 +40,12 @@ static const struct account *find_clicked(const struct accounts *accounts,
 {
     const struct account *found = name_find_person(accounts, params_get(params, "login"));
     struct slice wanted = params_get(params, "mark");
-    struct buf mark;
-    buf_init(&mark, PERSON_MARK + 8);
+    LOCAL_BUF(mark, PERSON_MARK + 8);
     for (size_t i = 0; found == NULL && wanted.len > 0 && i < accounts_count(accounts); i++) {
         buf_reset(&mark);
         side_add_mark(&mark, &accounts_at(accounts, i)->id);
         if (slice_equal(buf_slice(&mark), wanted)) found = accounts_at(accounts, i);
     }
-    buf_close(&mark);
     return account_is_person(found) ? found : NULL;
 }
 
@@ -123,11 +118,9 @@ void belonging_sent(struct belonging *belonging, struct live *live, const struct
     if (has_text && is_here && room_is_private(info->room))
         find_outsiders(belonging, live, info->text);
     if (info->command != EVENT_ROOM_CREATED || is_here) return;
-    struct buf path;
-    buf_init(&path, ROOM_MAX);
+    LOCAL_BUF(path, ROOM_MAX);
     side_add_path(&path, info->room);
     live_navigate(live, buf_slice(&path));
-    buf_close(&path);
 }
 
 /* ---- view ---- */
@@ -184,14 +177,12 @@ static const char *readers_of(const struct room_card *card)
 static void fill_head(struct belonging_view *view, const struct live *live, struct arena *arena)
 {
     const struct room_shared *shared = live->topic->shared;
-    struct buf text;
-    buf_init(&text, MARKUP_MAX);
+    LOCAL_BUF(text, MARKUP_MAX);
     buf_add(&text, slice_of("/-/search?in="));
     text_escape_url(&text, live_route_room(&live->address));
     view->search = arena_move(arena, &text);
     if (shared->state.description.len > 0) markup_html(&text, shared->state.description, NULL);
     view->description.text = arena_move(arena, &text);
-    buf_close(&text);
 }
 
 size_t belonging_notify_options(struct notify_option options[NOTIFY_OPTIONS_MAX],
@@ -228,11 +219,10 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
                     const struct live *live, struct arena *arena)
 {
     const struct room_card *card = card_of(live);
-    struct buf text;
     *view = (struct belonging_view){.shown.name = live_route_room(&live->address),
                                     .readers = readers_of(card)};
     fill_head(view, live, arena);
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     if (card != NULL && card_is_direct(card)) buf_add(&text, slice_of("your conversation with "));
     belonging_add_title(&text, live);
     view->start = arena_move(arena, &text);
@@ -252,5 +242,4 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
         add_outsiders(&text, belonging, live, card);
         view->outsiders = arena_move(arena, &text);
     }
-    buf_close(&text);
 }

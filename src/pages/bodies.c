@@ -109,15 +109,13 @@ static void add_text(struct buf *out, const struct event *event, struct slice te
 static void add_content(struct buf *out, const struct event *event, struct slice text,
                         const struct bodies *bodies)
 {
-    struct buf files;
-    buf_init(&files, LINE_FILES_MAX);
+    LOCAL_BUF(files, LINE_FILES_MAX);
     size_t taken = attachments_add(&files, event, bodies == NULL || bodies->shown_in == IN_ROOM);
     const char *bar = bot_marks_is_bot(bodies_accounts(bodies), event) ? bot_marks_bar(text) : NULL;
     if (bar != NULL) buf_printf(out, "<div class=\"%s\">", bar);
     add_text(out, event, text, bodies, MARKUP_MAX - taken - (bar != NULL ? BAR_MAX : 0));
     if (bar != NULL) add(out, "</div>");
     buf_add(out, buf_slice(&files));
-    buf_close(&files);
 }
 
 static void add_body(struct buf *out, const struct event *event, bool has_head,

@@ -260,9 +260,8 @@ static bool cluster_shared_lists(void *shared_at, struct lists *lists)
 {
     struct cluster_shared *shared = shared_at;
     const struct overview *overview = lists->overview;
-    struct buf scratch;
     sidebar_make(&shared->sidebar, lists, SIDEBAR_ROOMS_MAX);
-    buf_init(&scratch, SCRATCH_MAX);
+    LOCAL_BUF(scratch, SCRATCH_MAX);
     shared->summary = slice_from(overview->summary);
 
     shared->nodes_count = overview->nodes_count;
@@ -281,7 +280,6 @@ static bool cluster_shared_lists(void *shared_at, struct lists *lists)
         arena_take(&shared->sidebar.arena, (CLUSTER_EVENTS_MAX + 1) * sizeof *shared->events);
     for (size_t i = 0; i < shared->events_count; i++)
         make_event(shared, &shared->events[i], &overview->events[i], &scratch);
-    buf_close(&scratch);
     return true;
 }
 

@@ -140,9 +140,7 @@ void excerpt_add(struct buf *out, struct slice text, const struct search *search
 
 void excerpt_add_names(struct buf *out, struct slice files, const struct search *search)
 {
-    struct buf names;
-    buf_init(&names, FILE_NAMES_MAX);
+    LOCAL_BUF(names, FILE_NAMES_MAX);
     file_names_add(&names, files);
     add_part(out, buf_slice(&names), NULL, search);
-    buf_close(&names);
 }

@@ -93,17 +93,15 @@ static void make_room(struct home_shared *shared, struct home_room *room,
 static bool home_shared_lists(void *shared_at, struct lists *lists)
 {
     struct home_shared *shared = shared_at;
-    struct buf scratch;
     sidebar_update(&shared->sidebar, lists);
     sidebar_make(&shared->all, lists, LIST_ROOMS_MAX);
-    buf_init(&scratch, WORDS_MAX);
+    LOCAL_BUF(scratch, WORDS_MAX);
     shared->rooms_count = shared->all.rooms_count;
     shared->rooms =
         arena_take(&shared->all.arena, (shared->rooms_count + 1) * sizeof *shared->rooms);
     for (size_t i = 0; i < shared->rooms_count; i++) {
         make_room(shared, &shared->rooms[i], &shared->all.rooms[i], &scratch);
     }
-    buf_close(&scratch);
     return true;
 }
 
@@ -135,25 +133,22 @@ static void find_room(struct live *live, const struct account *account, struct s
     bool is_ambiguous;
     const struct room_card *card =
         catalog_find_typed(live_catalog(live->host), account, typed, &is_ambiguous);
-    struct buf path;
     if (card != NULL && !is_ambiguous) {
         live_navigate(live, card->path);
         return;
     }
-    buf_init(&path, HTTP_LINE_MAX);
+    LOCAL_BUF(path, HTTP_LINE_MAX);
     bool is_person = !is_ambiguous && accounts_complete(live_accounts(live->host), typed,
                                                         &(struct room_id){{0}}) != NULL;
     buf_add(&path, is_person ? slice_of("/-/people?q=") : slice_of("/-/rooms?q="));
     text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
     live_redirect(live, buf_slice(&path));
-    buf_close(&path);
 }
 
 static void open_room(struct live *live, struct home_model *model, const struct params *params)
 {
-    struct buf room, path;
-    buf_init(&room, ROOM_MAX);
-    buf_init(&path, 3 * ROOM_MAX + 1);
+    LOCAL_BUF(room, ROOM_MAX);
+    LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     if (room_name_add(&room, params_get(params, "room"))) {
         side_add_path(&path, buf_slice(&room));
         model->room_state = ROOM_IDLE;
@@ -162,8 +157,6 @@ static void open_room(struct live *live, struct home_model *model, const struct 
         model->room_state = ROOM_INVALID;
         model->rejection = CHAT_ROOM_INVALID;
     }
-    buf_close(&room);
-    buf_close(&path);
 }
 
 static enum live_reply home_handle_event(struct live *live, void *page, struct slice event,
@@ -199,7 +192,6 @@ static struct home_room own_room(const struct my_room *from, const struct live *
                              .mark = from->classes,
                              .sign = from->sign,
                              .kind = from->kind};
-    struct buf text;
     struct room_key key = room_key_of_id(&card->id);
     /* Somebody who has never opened a room learns more from its description. */
     bool is_new = card->state.description.len > 0 && reader_position(live, &key) == 0;
@@ -207,7 +199,7 @@ static struct home_room own_room(const struct my_room *from, const struct live *
         room.last = card->state.description;
         return room;
     }
-    buf_init(&text, PREVIEW_MAX);
+    LOCAL_BUF(text, PREVIEW_MAX);
     when_add_short(&text, card->last_at_ms, live->host->wall_ms(live->host->owner), live->zone);
     room.when = arena_keep(arena, buf_slice(&text));
     buf_reset(&text);
@@ -215,7 +207,6 @@ static struct home_room own_room(const struct my_room *from, const struct live *
     buf_add(&text, card->last_files);
     room.last = arena_keep(arena, buf_slice(&text));
     room.sender = card_last_author(card, live_accounts(live->host));
-    buf_close(&text);
     return room;
 }
 

@@ -234,16 +234,14 @@ static void make_hash(struct lists *lists, struct buf *scratch)
 struct lists *lists_new(struct shared *overview)
 {
     struct lists *lists = mem_new(sizeof *lists);
-    struct buf scratch;
     lists->references = 1;
     lists->bytes = shared_ref(overview);
     lists->overview = overview_of(overview);
-    buf_init(&scratch, SCRATCH_MAX);
+    LOCAL_BUF(scratch, SCRATCH_MAX);
     make_rooms(lists, &scratch);
     index_people(lists);
     make_nodes(lists, &scratch);
     make_hash(lists, &scratch);
-    buf_close(&scratch);
     return lists;
 }
 

@@ -28,13 +28,11 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     room->sign = is_private ? "sign icon i-lock" : "sign hash";
     room->kind = is_private ? ", private" : "";
     if (!card_is_direct(card)) return;
-    struct buf title;
-    buf_init(&title, DIRECT_PEOPLE_MAX * (NAME_MAX_BYTES + 8));
+    LOCAL_BUF(title, DIRECT_PEOPLE_MAX * (NAME_MAX_BYTES + 8));
     card_add_title(&title, card, live_accounts(live->host), &live->session->principal.id);
     room->name = arena_keep(arena, text_beginning(buf_slice(&title), TITLE_SHOWN_MAX));
     room->sign = "sign icon i-user";
     room->kind = "";
-    buf_close(&title);
 }
 
 static struct slice classes_of(const struct my_room *room, struct arena *arena)

@@ -121,13 +121,11 @@ void pages_style_nonce(char out[PAGES_NONCE], const struct session *session)
         slice_make(session->id, sizeof session->id),
         slice_make(&session->issued_s, sizeof session->issued_s),
     };
-    struct buf text;
     crypto_sha256(digest, parts, sizeof parts / sizeof parts[0]);
-    buf_init(&text, 2 * PAGES_NONCE);
+    LOCAL_BUF(text, 2 * PAGES_NONCE);
     crypto_add_base64url(&text, digest, NONCE_BYTES);
     memcpy(out, text.at, PAGES_NONCE - 1);
     out[PAGES_NONCE - 1] = '\0';
-    buf_close(&text);
 }
 
 /* Is the URL safe in a header? It must not contain blanks, quotes, commas or semicolons. */

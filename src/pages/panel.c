@@ -51,10 +51,9 @@ static void make_lines(struct panel *panel, struct live *live, struct found *fou
 {
     const struct room_shared *shared = live->topic->shared;
     struct bodies bodies = bodies_for(shared->bodies, found->messages, found->count);
-    struct buf scratch;
     bodies.shown_in = panel->is_pins ? IN_PINS : IN_THREAD;
     bodies.overview = shared->sidebar.overview;
-    buf_init(&scratch, LINE_HTML_MAX);
+    LOCAL_BUF(scratch, LINE_HTML_MAX);
     drop_lines(panel);
     panel->lines = mem_new_array(found->count + 1, sizeof *panel->lines);
     for (size_t i = 0; i < found->count; i++) {
@@ -64,7 +63,6 @@ static void make_lines(struct panel *panel, struct live *live, struct found *fou
         line_make(&panel->lines[panel->lines_count++], &shown, &bodies, live_wall_ms(live),
                   live->zone, &scratch);
     }
-    buf_close(&scratch);
     for (size_t i = 0; i < found->count; i++)
         message_drop(&found->messages[i]);
 }

@@ -24,8 +24,7 @@ void result_add_room(struct buf *out, const struct live *live, struct slice key)
 static void describe(struct result *result, struct live *live, const struct event *message,
                      struct arena *arena)
 {
-    struct buf text;
-    buf_init(&text, HTTP_LINE_MAX);
+    LOCAL_BUF(text, HTTP_LINE_MAX);
     buf_add(&text, slice_of("result-"));
     buf_add_u64(&text, message->number);
     result->id = arena_move(arena, &text);
@@ -38,7 +37,6 @@ static void describe(struct result *result, struct live *live, const struct even
     result->room = arena_move(arena, &text);
     when_add_short(&text, message->at_ms, live_wall_ms(live), live->zone);
     result->when = arena_move(arena, &text);
-    buf_close(&text);
 }
 
 bool result_make(struct result *result, struct live *live, uint64_t number,
@@ -46,11 +44,10 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
 {
     struct message message;
     struct changes changes;
-    struct buf html;
     if (!live->host->message(live->host->owner, &live->session->principal, number, &message))
         return false;
     bool is_there = changes_read(&changes, message.event.changes) && !changes.is_removed;
-    buf_init(&html, SCRATCH_MAX);
+    LOCAL_BUF(html, SCRATCH_MAX);
     if (is_there) {
         excerpt_add(&html, changes_text(&changes, &message.event), search);
         attachments_add_brief(&html, &message.event, search);
@@ -58,7 +55,6 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
         *result = (struct result){.text.text = arena_move(arena, &html), .classes = ""};
         describe(result, live, &message.event, arena);
     }
-    buf_close(&html);
     message_drop(&message);
     return is_there;
 }

@@ -459,8 +459,7 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
                          const struct sidebar *sidebar)
 {
     uint64_t place = model->visitor.live->address.number;
-    struct buf more;
-    buf_init(&more, STYLE_MORE_MAX);
+    LOCAL_BUF(more, STYLE_MORE_MAX);
     if (model->missed.at != 0) {
         buf_printf(&more,
                    "#m-%" PRIu64 "::before{content:\"New\";grid-column:1/-1;text-align:right;"
@@ -474,7 +473,6 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
     }
     if (model->panel != NULL) panel_add_style(&more, model->panel);
     visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
-    buf_close(&more);
 }
 
 static void fill_steps(struct room_page *view, const struct room_shared *shared)
@@ -503,12 +501,9 @@ static void fill_back(struct room_page *view, const struct live_route *address)
 
 static struct slice reply_address(struct room_page *view, struct slice room, uint64_t number)
 {
-    struct buf text;
-    buf_init(&text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
+    LOCAL_BUF(text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
     if (number != 0) thread_marks_add_address(&text, room, number);
-    struct slice address = arena_keep(&view->v.mine.arena, buf_slice(&text));
-    buf_close(&text);
-    return address;
+    return arena_keep(&view->v.mine.arena, buf_slice(&text));
 }
 
 static void fill_panel(struct room_page *view, const struct panel *panel, struct slice room)

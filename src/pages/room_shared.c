@@ -11,7 +11,6 @@ enum { KEPT_MAX = 64, LINES_AT_FIRST = PAGE_MESSAGES + 14 };
 void *room_shared_new(const struct shared_options *options)
 {
     struct room_shared *shared = mem_new(sizeof *shared);
-    struct buf path;
     struct slice room = slice_first(options->room, ROOM_MAX);
 
     if (room.len > 0) memcpy(shared->room_bytes, room.at, room.len);
@@ -19,14 +18,13 @@ void *room_shared_new(const struct shared_options *options)
     shared->ui_title = options->ui_title;
     shared->zone = options->zone;
     shared->bodies = options->bodies;
-    buf_init(&path, sizeof shared->path_bytes);
+    LOCAL_BUF(path, sizeof shared->path_bytes);
     side_add_path(&path, shared->room);
     size_t path_len = path.len;
     buf_add(&path, slice_of("/pins"));
     memcpy(shared->path_bytes, path.at, path.len);
     shared->pins_path = slice_make(shared->path_bytes, path.len);
     sidebar_init(&shared->sidebar, slice_first(shared->pins_path, path_len), shared->room);
-    buf_close(&path);
     buf_init(&shared->kept_text, KEPT_MAX);
     buf_init(&shared->scratch, LINE_HTML_MAX);
     return shared;

@@ -50,9 +50,8 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
 {
     const struct room_card *card, **cards = NULL;
     size_t count = 0;
-    struct buf words, scratch;
-    buf_init(&words, FOLDED_MAX);
-    buf_init(&scratch, FOLDED_MAX);
+    LOCAL_BUF(words, FOLDED_MAX);
+    LOCAL_BUF(scratch, FOLDED_MAX);
     text_fold_bare(&words, live_route_words(&live->address));
     for (size_t place = 0; (card = catalog_next(live_catalog(live->host), &place)) != NULL;) {
         if (card_is_direct(card) || !may_read(live, card)) continue;
@@ -66,8 +65,6 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
     for (; model->count < count && model->count < ROWS_MAX; model->count++)
         model->ids[model->count] = cards[model->count]->id;
     mem_free(cards);
-    buf_close(&words);
-    buf_close(&scratch);
 }
 
 /* ---- update ---- */
@@ -96,13 +93,11 @@ static enum live_reply rooms_handle_event(struct live *live, void *page, struct 
 {
     const struct room_card *card =
         catalog_find(live_catalog(live->host), params_get(params, "room"));
-    struct buf body;
     (void)page;
     if (!slice_is(event, "join") || !may_read(live, card)) return LIVE_REPLY;
-    buf_init(&body, 2 * sizeof(struct sender_id));
+    LOCAL_BUF(body, 2 * sizeof(struct sender_id));
     buf_add_hex(&body, &live->session->principal.id, sizeof(struct sender_id));
     live_command(live, EVENT_MEMBERS_ADDED, card->key, buf_slice(&body));
-    buf_close(&body);
     return LIVE_LATER;
 }
 
@@ -164,8 +159,7 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
 {
     struct live *live = model->visitor.live;
     struct arena *arena = &view->v.mine.arena;
-    struct buf text;
-    buf_init(&text, HTTP_LINE_MAX);
+    LOCAL_BUF(text, HTTP_LINE_MAX);
     view->words = live_route_words(&live->address);
     view->login = slice_from(live->session->principal.login);
     buf_add(&text, slice_of("/-/rooms?create="));
@@ -178,7 +172,6 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
     }
     if (view->rows_count == 0 && model->error == NULL) view->note = "Nothing was found.";
     if (model->count == ROWS_MAX) view->note = "There may be more. Type a name to find it.";
-    buf_close(&text);
 }
 
 static void rooms_view_render(struct render *r, const void *page, const void *shared)

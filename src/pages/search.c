@@ -81,8 +81,7 @@ static struct slice words_of(const struct live_route *address)
 
 static struct slice path_of(struct search_page *view, struct slice room, uint64_t before)
 {
-    struct buf path;
-    buf_init(&path, HTTP_LINE_MAX);
+    LOCAL_BUF(path, HTTP_LINE_MAX);
     buf_add(&path, slice_of("/-/search?q="));
     text_escape_url(&path, view->words);
     if (room.len > 0) buf_add(&path, slice_of("&in="));
@@ -91,23 +90,19 @@ static struct slice path_of(struct search_page *view, struct slice room, uint64_
         buf_add(&path, slice_of("&before="));
         buf_add_u64(&path, before);
     }
-    struct slice kept = arena_keep(&view->v.mine.arena, buf_slice(&path));
-    buf_close(&path);
-    return kept;
+    return arena_keep(&view->v.mine.arena, buf_slice(&path));
 }
 
 static void add_scope(struct search_page *view, const struct live *live, struct slice room)
 {
     struct search_scope scope = {.path = path_of(view, room, 0)};
-    struct buf title;
     for (size_t i = 0; i < view->scopes_count; i++)
         if (slice_equal(view->scopes[i].path, scope.path)) return;
-    buf_init(&title, HTTP_LINE_MAX);
+    LOCAL_BUF(title, HTTP_LINE_MAX);
     result_add_room(&title, live, room);
     scope.title = arena_keep(&view->v.mine.arena, buf_slice(&title));
     if (slice_equal(room, view->room)) scope.current = slice_of("true");
     if (view->scopes_count < SCOPES_MAX) view->scopes[view->scopes_count++] = scope;
-    buf_close(&title);
 }
 
 /* Offers the rooms of the newest results, unless the search is about one room already. */

@@ -173,15 +173,13 @@ static void take(struct sidebar *sidebar, struct lists *lists, size_t rooms_max)
 
 void sidebar_make(struct sidebar *sidebar, struct lists *lists, size_t rooms_max)
 {
-    struct buf scratch;
-    buf_init(&scratch, SCRATCH_MAX);
+    LOCAL_BUF(scratch, SCRATCH_MAX);
     arena_drop(&sidebar->arena);
     take(sidebar, lists, rooms_max);
     make_people(sidebar, &scratch);
     name_people(sidebar, &scratch);
     side_add_elsewhere(&scratch, lists->overview, sidebar->path);
     sidebar->elsewhere.text = keep(sidebar, &scratch);
-    buf_close(&scratch);
 }
 
 bool sidebar_update(struct sidebar *sidebar, struct lists *lists)

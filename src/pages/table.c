@@ -40,10 +40,9 @@ static int hint_of(struct slice query)
 static void read_words(struct slice query, struct live_route *address)
 {
     struct params params;
-    struct buf words;
     params_init(&params);
     params_read_form(&params, query);
-    buf_init(&words, LIVE_WORDS_MAX);
+    LOCAL_BUF(words, LIVE_WORDS_MAX);
     if (params_get(&params, "in").len > 0) {
         buf_add(&words, slice_of("in:"));
         buf_add(&words, params_get(&params, "in"));
@@ -58,16 +57,14 @@ static void read_words(struct slice query, struct live_route *address)
         address->scope_len = (uint16_t)scope_len;
     }
     if (!slice_to_u64(params_get(&params, "before"), &address->before)) address->before = 0;
-    buf_close(&words);
     params_close(&params);
 }
 
 static enum live_find find_room(struct slice segment, struct live_route *address, struct buf *to)
 {
     enum live_find found = LIVE_NOWHERE;
-    struct buf raw, room;
-    buf_init(&raw, 4 * 1024);
-    buf_init(&room, ROOM_MAX);
+    LOCAL_BUF(raw, 4 * 1024);
+    LOCAL_BUF(room, ROOM_MAX);
     if (text_unescape_url(&raw, segment, false) && !raw.overflowed && text_valid(buf_slice(&raw)) &&
         room_key_add(&room, buf_slice(&raw)) && !room.overflowed) {
         if (slice_equal(buf_slice(&raw), buf_slice(&room))) {
@@ -80,8 +77,6 @@ static enum live_find find_room(struct slice segment, struct live_route *address
             found = LIVE_ELSEWHERE;
         }
     }
-    buf_close(&raw);
-    buf_close(&room);
     return found;
 }
 

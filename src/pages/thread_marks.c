@@ -94,7 +94,6 @@ static void add_replier(struct buf *pictures, struct buf *names, const struct th
 void thread_marks_add_below(struct buf *out, const struct event *event,
                             const struct changes *changes, const struct bodies *bodies)
 {
-    struct buf names;
     uint32_t count = changes->replies_count;
     if (shown_in(bodies) == IN_PINS) {
         begin_link(out, event, "thread", false);
@@ -103,7 +102,7 @@ void thread_marks_add_below(struct buf *out, const struct event *event,
     }
     if (count == 0 || shown_in(bodies) != IN_ROOM) return;
     struct repliers repliers = find_repliers(changes);
-    buf_init(&names, LINE_THREAD_MAX);
+    LOCAL_BUF(names, LINE_THREAD_MAX);
     begin_link(out, event, "thread", true);
     for (size_t i = 0; i < repliers.count; i++)
         add_replier(out, &names, &repliers.latest[i], bodies);
@@ -111,5 +110,4 @@ void thread_marks_add_below(struct buf *out, const struct event *event,
                count == 1 ? "reply" : "replies");
     buf_add(out, buf_slice(&names));
     add(out, repliers.has_more ? " and others</span></a>" : "</span></a>");
-    buf_close(&names);
 }

@@ -55,15 +55,13 @@ static void add_row(struct threads_page *view, struct live *live, const struct s
 {
     struct thread_row *row = &view->rows[view->rows_count];
     struct arena *arena = &view->v.mine.arena;
-    struct buf path;
     *row = (struct thread_row){.unread = summary->unread,
                                .classes = summary->unread > 0 ? "unread" : ""};
     if (!result_make(&row->last, live, summary->newest, NULL, arena)) return;
     row->has_first = result_make(&row->first, live, summary->thread, NULL, arena);
-    buf_init(&path, HTTP_LINE_MAX);
+    LOCAL_BUF(path, HTTP_LINE_MAX);
     thread_marks_add_address(&path, row->last.key, summary->thread);
     row->path = arena_keep(arena, buf_slice(&path));
-    buf_close(&path);
     view->rows_count++;
 }
 

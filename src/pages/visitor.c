@@ -8,13 +8,11 @@ enum { STYLE_MAX = 64 * 1024 };
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar)
 {
-    struct buf token;
     *visitor = (struct visitor){.live = live};
-    buf_init(&token, TOKEN_MAX);
+    LOCAL_BUF(token, TOKEN_MAX);
     token_add_csrf(&token, &live->host->keys, live->session->csrf);
     visitor->csrf = mem_string(token.at, token.len);
     visitor->csrf_len = (uint16_t)token.len;
-    buf_close(&token);
     name_ways(visitor->ways, session_name(live->session),
               slice_from(live->session->principal.login));
     if (sidebar->overview != NULL) inbox_begin(live, sidebar->overview->number + 1);
@@ -30,8 +28,7 @@ void visitor_unmount(struct visitor *visitor)
 
 void visitor_set_name(struct visitor *visitor, const struct params *params)
 {
-    struct buf name;
-    buf_init(&name, NAME_MAX_BYTES);
+    LOCAL_BUF(name, NAME_MAX_BYTES);
     if (text_name(&name, params_get(params, "name"))) {
         mem_free(visitor->name);
         visitor->name = mem_string(name.at, name.len);
@@ -40,7 +37,6 @@ void visitor_set_name(struct visitor *visitor, const struct params *params)
     } else {
         visitor->name_state = NAME_INVALID;
     }
-    buf_close(&name);
 }
 
 static void add_style(struct buf *out, const struct visitor *visitor, struct slice counts,

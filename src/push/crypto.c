@@ -185,8 +185,7 @@ static bool add_signature(struct buf *out, EVP_PKEY *key, struct slice text)
 static void add_claims(struct buf *out, const struct vapid_claims *claims)
 {
     static const struct slice head = SLICE("{\"typ\":\"JWT\",\"alg\":\"ES256\"}");
-    struct buf json;
-    buf_init(&json, CLAIMS_MAX);
+    LOCAL_BUF(json, CLAIMS_MAX);
     buf_add_char(&json, '{');
     json_add_text(&json, "aud", claims->audience);
     json_add_i64(&json, "exp", claims->expires_s);
@@ -195,7 +194,6 @@ static void add_claims(struct buf *out, const struct vapid_claims *claims)
     crypto_add_base64url(out, head.at, head.len);
     buf_add_char(out, '.');
     crypto_add_base64url(out, json.at, json.len);
-    buf_close(&json);
 }
 
 bool vapid_add(struct buf *out, const uint8_t private[PUSH_PRIVATE_SIZE],

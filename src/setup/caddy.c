@@ -76,16 +76,14 @@ void caddy_site_tag(char out[SITE_TAG_SIZE], const struct setup *setup)
 {
     uint8_t cluster[SHA256_SIZE], members[SHA256_SIZE];
     struct slice parts[1 + MEMBERS_MAX] = {slice_of("site tag")};
-    struct buf text;
     for (size_t i = 0; i < setup->members_count; i++)
         parts[1 + i] = slice_from(setup->members[i].address);
     crypto_hmac(cluster, secret_slice(&setup->secret, 0), parts, 1);
     crypto_hmac(members, secret_slice(&setup->secret, 0), parts, 1 + setup->members_count);
-    buf_init(&text, SITE_TAG_SIZE);
+    LOCAL_BUF(text, SITE_TAG_SIZE);
     buf_add_hex(&text, cluster, SITE_TAG_CLUSTER_LEN / 2);
     buf_add_hex(&text, members, 4);
     snprintf(out, SITE_TAG_SIZE, "%.*s", (int)text.len, text.at);
-    buf_close(&text);
 }
 
 /* ---- the site ---- */
@@ -129,14 +127,12 @@ static void add_variable(struct buf *out, const struct setup *setup, struct slic
 static bool add_site(struct buf *out, const struct setup *setup)
 {
     struct errmsg errmsg;
-    struct buf pattern;
-    buf_init(&pattern, SETUP_FILE_MAX);
+    LOCAL_BUF(pattern, SETUP_FILE_MAX);
     bool is_read = file_load(TEMPLATE_FILE, &pattern, &errmsg) == 0;
     for (struct slice rest = buf_slice(&pattern); rest.len > 0;) {
         buf_add(out, slice_cut(&rest, '%'));
         add_variable(out, setup, slice_cut(&rest, '%'));
     }
-    buf_close(&pattern);
     return is_read || setup_fail(setup, "%s. Install the package again.", errmsg.text);
 }
 
@@ -144,9 +140,8 @@ static bool put_certificates(struct setup *setup)
 {
     const struct config *config = &setup->config;
     struct errmsg errmsg = {{0}};
-    struct buf certificate, key;
-    buf_init(&certificate, SETUP_FILE_MAX);
-    buf_init(&key, SETUP_FILE_MAX);
+    LOCAL_BUF(certificate, SETUP_FILE_MAX);
+    LOCAL_BUF(key, SETUP_FILE_MAX);
     certificates_add_internal(&certificate, &key, secret_slice(&setup->secret, 0));
     bool is_done =
         setup_put(setup, SITE_FOLDER "/internal.pem", buf_slice(&certificate), READ_BY_CADDY) &&
@@ -163,8 +158,6 @@ static bool put_certificates(struct setup *setup)
             setup->own_problem = errmsg;
         }
     }
-    buf_close(&key);
-    buf_close(&certificate);
     return is_done;
 }
 
@@ -205,8 +198,7 @@ static bool add_import(struct setup *setup)
 
 static bool is_accepted(const struct setup *setup)
 {
-    struct buf output;
-    buf_init(&output, SETUP_FILE_MAX);
+    LOCAL_BUF(output, SETUP_FILE_MAX);
     bool is_valid = setup_run("caddy adapt --config " CADDYFILE, &output) == 0;
     struct slice rest = buf_slice(&output), last = slice_of("");
     while (rest.len > 0)
@@ -217,7 +209,6 @@ static bool is_accepted(const struct setup *setup)
                    "Each site there needs braces, and none may be for %s. Caddy says: %.*s",
                    setup_name(setup), (int)last.len, last.at);
     }
-    buf_close(&output);
     return is_valid;
 }
 
@@ -248,14 +239,12 @@ static void put_back(struct setup *setup, const struct before *before)
 static bool write_and_reload(struct setup *setup, const struct before *before, enum caddy_mode mode)
 {
     bool is_first = mode != CADDY_FOLLOW;
-    struct buf site;
     if (!setup->is_dry_run && mkdir(SITE_FOLDER, 0755) == 0) (void)chmod(SITE_FOLDER, 0755);
-    buf_init(&site, SETUP_FILE_MAX);
+    LOCAL_BUF(site, SETUP_FILE_MAX);
     setup->changes = 0;
     bool is_written = put_certificates(setup) && (setup->is_dry_run || add_site(&site, setup)) &&
                       setup_put(setup, SITE_FILE, buf_slice(&site), READ_BY_CADDY) &&
                       (!before->lacks_import || add_import(setup));
-    buf_close(&site);
     if (!is_written) return false;
     if (setup->changes == 0 && mode != CADDY_RETRY) return true;
     const char *reload = is_first ? "reload-or-restart caddy" : "try-reload-or-restart caddy";

@@ -26,9 +26,8 @@ static bool check_port(const struct setup *setup, const char *port, const char *
                        const char *way_out)
 {
     char command[64];
-    struct buf output;
     snprintf(command, sizeof command, "ss -Hltnp sport = %s", port);
-    buf_init(&output, BODY_MAX);
+    LOCAL_BUF(output, BODY_MAX);
     struct slice lines = setup_run(command, &output) == 0 ? buf_slice(&output) : slice_of("");
     bool is_free = true;
     while (is_free && lines.len > 0) {
@@ -41,7 +40,6 @@ static bool check_port(const struct setup *setup, const char *port, const char *
                   setup_fail(setup, "port %s is in use by %.*s. Stop that program, or %s.",
                              port + 1, (int)user.len, user.at, way_out);
     }
-    buf_close(&output);
     return is_free;
 }
 
@@ -115,13 +113,10 @@ static enum site find_site(const struct setup *setup, const char *address, struc
 
 static bool check_own_certificate(const struct setup *setup)
 {
-    struct buf certificate, key;
     struct errmsg errmsg;
-    buf_init(&certificate, SETUP_FILE_MAX);
-    buf_init(&key, SETUP_FILE_MAX);
+    LOCAL_BUF(certificate, SETUP_FILE_MAX);
+    LOCAL_BUF(key, SETUP_FILE_MAX);
     bool is_usable = caddy_load_own(setup, &certificate, &key, &errmsg);
-    buf_close(&key);
-    buf_close(&certificate);
     return is_usable ||
            setup_fail(setup,
                       "%s. Put the right files there, or name them with --certificate and --key.",

@@ -34,12 +34,9 @@ int join_own_address(char out[ADDRESS_MAX + 1], const struct join_token *token, 
 bool join_was_used(const char *folder, const char *token)
 {
     char path[PATH_MAX];
-    struct buf used;
     snprintf(path, sizeof path, "%s/used-token", folder);
-    buf_init(&used, JOIN_TOKEN_MAX);
-    bool is_same = file_load(path, &used, NULL) == 0 && slice_is(buf_slice(&used), token);
-    buf_close(&used);
-    return is_same;
+    LOCAL_BUF(used, JOIN_TOKEN_MAX);
+    return file_load(path, &used, NULL) == 0 && slice_is(buf_slice(&used), token);
 }
 
 /* ---- for `livetea serve` ---- */
@@ -139,7 +136,6 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     const char *path = config->node.data_dir;
     char folder[CONFIG_PATH_MAX + 16];
     struct data_dir dir;
-    struct buf bytes, lines;
     snprintf(folder, sizeof folder, "%s/" JOINED_DIR, path);
     if (join_was_used(folder, config->cluster.join_token)) return 0;
     if (data_dir_is_used(path, NULL)) {
@@ -152,14 +148,12 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     }
     int rv = data_dir_open(&dir, path, config->node.name, errmsg);
     if (rv != 0) return rv;
-    buf_init(&bytes, WELCOME_MAX);
-    buf_init(&lines, WELCOME_MAX);
+    LOCAL_BUF(bytes, WELCOME_MAX);
+    LOCAL_BUF(lines, WELCOME_MAX);
     rv = data_dir_check_user(&dir, errmsg);
     if (rv == 0) rv = join_into(folder, config, &bytes, &lines, errmsg);
     if (rv == 0) rv = data_dir_sync(&dir, errmsg);
     if (bytes.len > 0) crypto_forget(bytes.at, bytes.len);
-    buf_close(&lines);
-    buf_close(&bytes);
     data_dir_close(&dir);
     return rv;
 }

@@ -122,15 +122,13 @@ static bool put_received(struct setup *setup, enum welcome_part part, struct sli
                          const char *setting)
 {
     char path[64], kept[80];
-    struct buf old;
     if (text.len == 0) return true;
     snprintf(path, sizeof path, SETUP_FOLDER "/%s", welcome_names[part]);
     snprintf(kept, sizeof kept, "%s.before-join", path);
-    buf_init(&old, SETUP_FILE_MAX);
+    LOCAL_BUF(old, SETUP_FILE_MAX);
     bool differs = file_load(path, &old, NULL) == 0 && !slice_equal(buf_slice(&old), text);
     bool is_put = (!differs || setup_put(setup, kept, buf_slice(&old), READ_BY_ROOT)) &&
                   setup_put(setup, path, text, READ_BY_ROOT);
-    buf_close(&old);
     return is_put && (setting == NULL || settings_file_want(setup, setting, path));
 }
 
@@ -161,28 +159,23 @@ static bool use_token(struct setup *setup, const struct wishes *wishes)
     char self[SELF_SIZE];
     struct welcome welcome;
     struct errmsg errmsg;
-    struct buf bytes;
-    if (data_dir_is_used(data_dir_of(setup), NULL)) {
+    if (data_dir_is_used(data_dir_of(setup), NULL))
         return setup_fail(setup,
                           "this machine has a chat's data already. To join with the token, run "
                           "`systemctl stop livetea`, move %s away, and run setup again.",
                           data_dir_of(setup));
-    }
-    if (setup->is_operators) {
+    if (setup->is_operators)
         return setup_fail(setup, CONFIG_DEFAULT_FILE
                           " is your own file, so setup does not change "
                           "it. Move it away, and run setup again: the shared settings come "
                           "with the token.");
-    }
     if (!setup_step(setup, "get the secret and the shared settings from %s", wishes->token.address))
         return true;
     snprintf(self, sizeof self, "%s=%s", setup->config.node.name, setup->config.cluster.advertise);
-    buf_init(&bytes, WELCOME_MAX);
-    bool is_taken = join_receive(&welcome, &bytes, &wishes->token, self, &errmsg) == 0
-                        ? take_welcome(setup, wishes, &welcome)
-                        : setup_fail(setup, "cannot join: %s", errmsg.text);
-    buf_close(&bytes);
-    return is_taken;
+    LOCAL_BUF(bytes, WELCOME_MAX);
+    return join_receive(&welcome, &bytes, &wishes->token, self, &errmsg) == 0
+               ? take_welcome(setup, wishes, &welcome)
+               : setup_fail(setup, "cannot join: %s", errmsg.text);
 }
 
 bool plan_join(struct setup *setup, const struct wishes *wishes)

@@ -23,13 +23,10 @@ static bool load(struct setup *setup)
                 state[] = "STATE_DIRECTORY=" SETUP_DATA_DIR;
     static char *const argv[] = {option, file}, *const environment[] = {state, NULL};
     struct config *config = &setup->config;
-    struct buf errors, warnings;
-    buf_init(&errors, SETUP_FILE_MAX);
-    buf_init(&warnings, SETUP_FILE_MAX);
+    LOCAL_BUF(errors, SETUP_FILE_MAX);
+    LOCAL_BUF(warnings, SETUP_FILE_MAX);
     int rv = config_load(config, &(struct config_input){2, argv, environment}, &errors, &warnings);
     if (rv != 0) setup_fail(setup, "%.*s", (int)errors.len - 1, errors.at);
-    buf_close(&warnings);
-    buf_close(&errors);
     const char *node =
         config->http.admin_listen[0] != '\0' ? config->http.admin_listen : config->http.listen;
     setup->admin = (struct admin){.cli = setup->cli,
@@ -152,8 +149,7 @@ static bool enable_accounts(struct setup *setup, struct buf *link)
 
 static bool put_members(struct setup *setup)
 {
-    struct buf text;
-    buf_init(&text, SETUP_FILE_MAX);
+    LOCAL_BUF(text, SETUP_FILE_MAX);
     buf_printf(&text, "# Written by `livetea setup`. Changes are lost.\nLIVETEA_NODE=%s\n",
                setup->admin.nodes);
     size_t count = setup->config.cluster.peers_count > 0 ? 0 : setup->members_count;
@@ -161,25 +157,21 @@ static bool put_members(struct setup *setup)
         buf_printf(&text, "%s%s=%s", i == 0 ? "LIVETEA_CLUSTER_JOIN=" : ",", setup->members[i].name,
                    setup->members[i].address);
     buf_add_char(&text, '\n');
-    bool is_put = setup_put(setup, SETUP_MEMBERS_FILE, buf_slice(&text), READ_BY_ALL);
-    buf_close(&text);
-    return is_put;
+    return setup_put(setup, SETUP_MEMBERS_FILE, buf_slice(&text), READ_BY_ALL);
 }
 
 /* deploy/debian/postinst does the same on machines that an earlier release has set up. */
 static bool put_caddy_restart(struct setup *setup)
 {
     struct errmsg errmsg;
-    struct buf text;
     unsigned changes = setup->changes;
-    buf_init(&text, SETUP_FILE_MAX);
+    LOCAL_BUF(text, SETUP_FILE_MAX);
     if (!setup->is_dry_run && mkdir(CADDY_UNIT_FOLDER, 0755) == 0)
         (void)chmod(CADDY_UNIT_FOLDER, 0755);
     bool is_put =
         file_load("/usr/share/livetea/caddy-restart.conf", &text, &errmsg) == 0 || setup->is_dry_run
             ? setup_put(setup, CADDY_UNIT_FOLDER "/livetea.conf", buf_slice(&text), READ_BY_ALL)
             : setup_fail(setup, "%s. Install the package again.", errmsg.text);
-    buf_close(&text);
     return is_put && (setup->changes == changes || setup_systemctl(setup, "daemon-reload"));
 }
 

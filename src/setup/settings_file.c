@@ -22,10 +22,9 @@ static void write_first_line(char out[FIRST_LINE_SIZE], struct slice rest)
 bool settings_file_read(struct setup *setup)
 {
     char first_line[FIRST_LINE_SIZE];
-    struct buf text, sample, errors;
-    buf_init(&text, SETUP_FILE_MAX);
-    buf_init(&sample, SETUP_FILE_MAX);
-    buf_init(&errors, SETUP_FILE_MAX);
+    LOCAL_BUF(text, SETUP_FILE_MAX);
+    LOCAL_BUF(sample, SETUP_FILE_MAX);
+    LOCAL_BUF(errors, SETUP_FILE_MAX);
     int rv = file_load(CONFIG_DEFAULT_FILE, &text, NULL);
     (void)file_load(SAMPLE_FILE, &sample, NULL);
     bool is_new =
@@ -35,9 +34,6 @@ bool settings_file_read(struct setup *setup)
     setup->is_operators = !is_new && !slice_is(first, first_line);
     bool is_read = config_read(&setup->config, is_new ? NULL : CONFIG_DEFAULT_FILE, &errors) == 0;
     if (!is_read) setup_fail(setup, "%.*s", (int)errors.len - 1, errors.at);
-    buf_close(&errors);
-    buf_close(&sample);
-    buf_close(&text);
     return is_read;
 }
 
@@ -61,12 +57,10 @@ bool settings_file_want(struct setup *setup, const char *name, const char *value
 {
     int place = find(name);
     const struct setting *setting = &settings[place];
-    struct buf old;
-    buf_init(&old, SETUP_FILE_MAX);
+    LOCAL_BUF(old, SETUP_FILE_MAX);
     setting_show(&old, &setup->config, setting);
     if (!slice_is(buf_slice(&old), value))
         buf_printf(&setup->missing, "\n    [%s] %s = %s", setting->section, setting->key, value);
-    buf_close(&old);
     setup->config.origins[place].source = value[0] == '\0' ? CONFIG_DEFAULT : CONFIG_FILE;
     const char *problem = setting_set(&setup->config, setting, slice_from(value));
     return problem == NULL || setup_fail(setup, "%s cannot be '%s': %s.", name, value, problem);
@@ -74,8 +68,7 @@ bool settings_file_want(struct setup *setup, const char *name, const char *value
 
 static void add_setting(struct buf *out, const struct config *config, const struct setting *setting)
 {
-    struct buf value;
-    buf_init(&value, SETUP_FILE_MAX);
+    LOCAL_BUF(value, SETUP_FILE_MAX);
     setting_show(&value, config, setting);
     struct slice text = buf_slice(&value);
     bool needs_quotes = slice_find(text, ';') < text.len || slice_find(text, '#') < text.len ||
@@ -84,23 +77,20 @@ static void add_setting(struct buf *out, const struct config *config, const stru
     if (!needs_quotes) quote = "";
     buf_printf(out, "%s = %s%.*s%s\n", setting->key, quote, (int)text.len,
                text.len == 0 ? "" : text.at, quote);
-    buf_close(&value);
 }
 
 bool settings_file_write(struct setup *setup)
 {
     char first_line[FIRST_LINE_SIZE];
     const char *section = "";
-    struct buf rest, text;
-    if (setup->is_operators) {
+    if (setup->is_operators)
         return setup->missing.len == 0 ||
                setup_fail(setup,
                           "%s is your own file, so setup does not change it. Set these values "
                           "there, restart the node if it runs, and run setup again:%.*s",
                           CONFIG_DEFAULT_FILE, (int)setup->missing.len, setup->missing.at);
-    }
-    buf_init(&rest, SETUP_FILE_MAX);
-    buf_init(&text, SETUP_FILE_MAX);
+    LOCAL_BUF(rest, SETUP_FILE_MAX);
+    LOCAL_BUF(text, SETUP_FILE_MAX);
     buf_add(&rest, slice_of("# You may edit this file. Setup then never changes it again.\n"
                             "# `man livetea.conf` explains every setting. Then: systemctl restart "
                             "livetea\n"));
@@ -114,8 +104,5 @@ bool settings_file_write(struct setup *setup)
     write_first_line(first_line, buf_slice(&rest));
     buf_printf(&text, "%s\n", first_line);
     buf_add(&text, buf_slice(&rest));
-    bool is_written = setup_put(setup, CONFIG_DEFAULT_FILE, buf_slice(&text), READ_BY_ALL);
-    buf_close(&text);
-    buf_close(&rest);
-    return is_written;
+    return setup_put(setup, CONFIG_DEFAULT_FILE, buf_slice(&text), READ_BY_ALL);
 }

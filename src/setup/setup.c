@@ -92,16 +92,13 @@ static int check_wishes(struct setup *setup, struct wishes *wishes, int argc)
 static bool set_up(struct setup *setup, const struct wishes *wishes)
 {
     bool is_join = wishes->url[0] == '\0';
-    struct buf link;
     if (!setup->is_dry_run && !check_system(setup)) return false;
     if (!setup->is_dry_run && mkdir(SETUP_FOLDER, 0755) == 0) (void)chmod(SETUP_FOLDER, 0755);
     (void)secret_read(&setup->secret, SECRET_SHARED_FILE, NULL);
     if (!settings_file_read(setup) || !(is_join ? plan_join : plan_chat)(setup, wishes))
         return false;
-    buf_init(&link, 2 * (size_t)URL_MAX);
-    bool is_done = services_start(setup, is_join, &link);
-    buf_close(&link);
-    return is_done;
+    LOCAL_BUF(link, 2 * (size_t)URL_MAX);
+    return services_start(setup, is_join, &link);
 }
 
 static int run_setup(const struct cli *cli, int argc, char *const *argv)

@@ -89,26 +89,22 @@ int setup_run(const char *words, struct buf *output)
 bool setup_fail_unit(const struct setup *setup, const char *unit, const char *problem)
 {
     char line[256];
-    struct buf log;
     snprintf(line, sizeof line, "journalctl --no-pager -q -o cat -n 8 -u %s", unit);
-    buf_init(&log, OUTPUT_MAX);
+    LOCAL_BUF(log, OUTPUT_MAX);
     (void)setup_run(line, &log);
     setup_fail(setup, "%s. The end of `journalctl -u %s`:\n%.*s", problem, unit, (int)log.len,
                log.len == 0 ? "" : log.at);
-    buf_close(&log);
     return false;
 }
 
 bool setup_systemctl(const struct setup *setup, const char *words)
 {
     char line[256];
-    struct buf output;
     snprintf(line, sizeof line, "systemctl %s", words);
     if (!setup_step(setup, "run %s", line)) return true;
-    buf_init(&output, OUTPUT_MAX);
+    LOCAL_BUF(output, OUTPUT_MAX);
     bool is_done = setup_run(line, &output) == 0;
     if (!is_done && output.len > 0) fwrite(output.at, 1, output.len, setup->cli->err);
-    buf_close(&output);
     return is_done || setup_fail_unit(setup, strrchr(line, ' ') + 1, "systemctl has failed");
 }
 
@@ -127,10 +123,8 @@ static int give(const char *path, enum file_readers readers)
 bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers)
 {
     char other[PATH_MAX];
-    struct buf old;
-    buf_init(&old, SETUP_FILE_MAX);
+    LOCAL_BUF(old, SETUP_FILE_MAX);
     bool is_same = file_load(path, &old, NULL) == 0 && slice_equal(buf_slice(&old), text);
-    buf_close(&old);
     if (is_same) return true;
     setup->changes++;
     if (!setup_step(setup, "write %s", path)) return true;

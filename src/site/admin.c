@@ -116,9 +116,8 @@ static struct admin_row person_row(struct form_page *page, const struct account 
 static void fill_people(struct form_page *page, struct admin_page *view)
 {
     struct list list = list_people(page->ctx->accounts);
-    struct buf words, folded;
-    buf_init(&words, FOLDED_MAX);
-    buf_init(&folded, 2 * FOLDED_MAX);
+    LOCAL_BUF(words, FOLDED_MAX);
+    LOCAL_BUF(folded, 2 * FOLDED_MAX);
     view->words = params_get(&page->query, "q");
     text_fold_bare(&words, slice_trim(view->words));
     for (size_t i = 0; i < list.count && view->remark == NULL; i++) {
@@ -129,8 +128,6 @@ static void fill_people(struct form_page *page, struct admin_page *view)
             view->rows[view->rows_count++] = person_row(page, list.items[i].account);
     }
     if (view->rows_count == 0) view->remark = "Nobody has such a name or login.";
-    buf_close(&words);
-    buf_close(&folded);
     mem_free(list.items);
 }
 

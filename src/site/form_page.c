@@ -139,7 +139,6 @@ struct task *form_page_read(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
     struct site *site = ctx->api->site;
-    struct buf form;
     /* Another site's form comes without our cookie, and must not get a new one in its place. */
     if (!site_is_own_origin(site, page->request)) {
         context_error(ctx, 403, "foreign_origin", "Pages of other sites may not do that.");
@@ -147,12 +146,11 @@ struct task *form_page_read(struct form_page *page)
         return NULL;
     }
     struct task *task = form_page_task(page);
-    buf_init(&form, HTTP_BODY_MAX + TEXT_MAX);
+    LOCAL_BUF(form, HTTP_BODY_MAX + TEXT_MAX);
     if (page->link.len > 0) buf_printf(&form, "link=%.*s&", (int)page->link.len, page->link.at);
     buf_add(&form, page->request->body);
     params_read_form(&task->params, buf_slice(&form));
     if (form.len > 0) crypto_forget(form.at, form.len);
-    buf_close(&form);
     if (!task->params.is_broken && !site_has_csrf(site, &task->params, &ctx->caller.cookie.session))
         task_fail(task, 403, "forbidden", NULL,
                   "This page was out of date, so nothing was done. Please try again. If that does "

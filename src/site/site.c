@@ -205,9 +205,8 @@ void site_respond_forms(struct request_context *ctx, int status, const char *tit
 static void respond_unavailable(struct site *site, struct request_context *ctx, struct slice path,
                                 struct slice error_message)
 {
-    struct buf words;
     bool is_form = ctx->method == HTTP_METHOD_POST;
-    buf_init(&words, 1024);
+    LOCAL_BUF(words, 1024);
     buf_add(&words, error_message);
     buf_add(&words, is_form ? slice_of(" Nothing was sent: go back, and try again in a moment.")
                             : slice_of(" This page reloads by itself."));
@@ -217,7 +216,6 @@ static void respond_unavailable(struct site *site, struct request_context *ctx, 
     if (!is_form) buf_add(&site->headers, slice_of("Refresh: 2\r\n"));
     pages_unavailable(&site->html, buf_slice(&words), site->thread->overview, path);
     respond_plain(site, ctx, 503, slice_of("Unavailable"));
-    buf_close(&words);
 }
 
 void site_respond_behind(struct request_context *ctx, const struct http_request *request)
@@ -232,8 +230,7 @@ bool site_is_closed(struct site *site, struct request_context *ctx,
                     const struct http_request *request)
 {
     const struct overview *overview = site->thread->overview;
-    struct buf error_message;
-    buf_init(&error_message, 512);
+    LOCAL_BUF(error_message, 512);
     if (overview == NULL) {
         buf_add(&error_message, slice_of("This node is starting."));
     } else if (overview->door == OVERVIEW_GAP) {
@@ -247,7 +244,6 @@ bool site_is_closed(struct site *site, struct request_context *ctx,
     }
     bool closed = error_message.len > 0;
     if (closed) respond_unavailable(site, ctx, request->path, buf_slice(&error_message));
-    buf_close(&error_message);
     return closed;
 }
 
@@ -313,7 +309,6 @@ static void render_visit(struct visit *visit, struct topic *place)
         topic = visit->room != NULL ? room_topic(rooms, visit->waiter.room, zone)
                                     : rooms_page_topic(rooms, address->page, zone);
     char nonce[PAGES_NONCE];
-    struct buf tokens;
     struct spans spans;
     spans.count = 0;
 
@@ -331,7 +326,7 @@ static void render_visit(struct visit *visit, struct topic *place)
     buf_reset(&site->headers);
     if (visit->cookie.needs_cookie) site_add_cookie(site, &visit->cookie);
 
-    buf_init(&tokens, 2 * TOKEN_MAX);
+    LOCAL_BUF(tokens, 2 * TOKEN_MAX);
     token_add_csrf(&tokens, &site->thread->keys, visit->cookie.session.csrf);
     size_t csrf_len = tokens.len;
     token_add_session(&tokens, &site->thread->keys, &visit->cookie.session);
@@ -341,19 +336,16 @@ static void render_visit(struct visit *visit, struct topic *place)
     frame.session = slice_skip(buf_slice(&tokens), csrf_len);
     frame.content_spans = visit->may_compress ? &spans : NULL;
     respond_page(site, visit->ctx, 200, &frame, nonce);
-    buf_close(&tokens);
 }
 
 /* The request is already freed. */
 static void reject_visit(struct visit *visit)
 {
-    struct buf path;
-    buf_init(&path, HTTP_LINE_MAX);
+    LOCAL_BUF(path, HTTP_LINE_MAX);
     buf_add_char(&path, '/');
     text_escape_url(&path, live_route_room(&visit->address));
     respond_unavailable(visit->site, visit->ctx, buf_slice(&path),
                         slice_of("This room cannot be loaded at the moment."));
-    buf_close(&path);
 }
 
 static void finish_visit(struct visit *visit)

@@ -162,14 +162,12 @@ static size_t take_address(const struct scan *scan)
 
 void slack_mrkdwn_add_link(struct slack_text *text, struct slice address)
 {
-    struct buf plain;
-    buf_init(&plain, 3 * address.len);
+    LOCAL_BUF(plain, 3 * address.len);
     for (struct slice rest = slice_trim(address); rest.len > 0;) {
         add_unescaped(&plain, slice_cut(&rest, ' '));
         if (rest.len > 0) buf_add(&plain, slice_of("%20")); /* a blank would end the link */
     }
     slack_text_add_link(text, buf_slice(&plain));
-    buf_close(&plain);
 }
 
 static bool has_scheme(struct slice target)

@@ -30,13 +30,11 @@ static void add_emoji(struct slack_text *text, const struct json *element)
 {
     struct slice name = slack_member(element, "name");
     uint64_t tone = number_of(element, "skin_tone", 6);
-    struct buf toned;
-    buf_init(&toned, MARK_MAX);
+    LOCAL_BUF(toned, MARK_MAX);
     buf_add(&toned, name);
     if (tone > 1) buf_printf(&toned, "::skin-tone-%u", (unsigned)tone);
     if (!slack_emoji_add(text->out, buf_slice(&toned)) && !slack_emoji_add(text->out, name))
         buf_printf(text->out, ":%.*s:", (int)name.len, name.len > 0 ? name.at : "");
-    buf_close(&toned);
 }
 
 static void add_link(struct slack_text *text, const struct json *element, unsigned syntax)
@@ -135,8 +133,7 @@ static void add_list(struct slack_text *text, const struct json *list)
     int indent = 2 * (int)number_of(list, "indent", INDENT_MAX);
     uint64_t number = number_of(list, "offset", NUMBER_MAX);
     struct slice blanks = slice_first(slice_of("                  "), (size_t)indent + 2);
-    struct buf mark;
-    buf_init(&mark, MARK_MAX);
+    LOCAL_BUF(mark, MARK_MAX);
     for (size_t i = 0; i < json_count(items); i++) {
         size_t start = text->out->len;
         buf_reset(&mark);
@@ -147,7 +144,6 @@ static void add_list(struct slack_text *text, const struct json *list)
         slack_text_end_line(text);
         slack_text_prefix(text, start, buf_slice(&mark), blanks);
     }
-    buf_close(&mark);
 }
 
 static void add_paragraph(struct slack_text *text, const struct json *paragraph)

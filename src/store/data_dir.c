@@ -217,8 +217,7 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
 {
     assert(state != DATA_DIR_EMPTY && dir->raft_id != 0);
     char path[PATH_SIZE];
-    struct buf text;
-    buf_init(&text, VERSION_FILE_MAX);
+    LOCAL_BUF(text, VERSION_FILE_MAX);
     buf_printf(&text, "format %u\nnode %s\nid %016" PRIx64 "\ncluster ", (unsigned)dir->format,
                dir->node, dir->raft_id);
     buf_add_hex(&text, dir->cluster, sizeof dir->cluster);
@@ -231,7 +230,6 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
     data_dir_path(dir, "VERSION", path, sizeof path);
     int rv = file_replace(path, buf_slice(&text));
     if (rv != 0) errmsg_set(errmsg, "cannot write %s: %s", path, strerror(errno));
-    buf_close(&text);
     if (rv != 0) return ERR_IO;
     rv = file_sync_directory(dir->path, errmsg);
     if (rv == 0) dir->state = state;

@@ -450,7 +450,6 @@ static int change_account(MDB_txn *txn, MDB_dbi table, const struct sender_id *i
                           const struct event *event, struct account_erasures *erasures)
 {
     struct shared *before = NULL;
-    struct buf value;
     char checksum[4];
     MDB_val key = val_of(id, sizeof *id);
     MDB_val data;
@@ -460,13 +459,12 @@ static int change_account(MDB_txn *txn, MDB_dbi table, const struct sender_id *i
     struct shared *after = account_apply(account_of(before), id, event, erasures);
     shared_unref(before);
     if (after == NULL) return 0;
-    buf_init(&value, SIZE_MAX / 2);
+    LOCAL_BUF(value, SIZE_MAX / 2);
     account_encode(&value, account_of(after));
     little_store(checksum, account_checksum(&key, buf_slice(&value)), sizeof checksum);
     buf_append(&value, checksum, sizeof checksum);
     data = val_of(value.at, value.len);
     rv = mdb_put(txn, table, &key, &data, 0);
-    buf_close(&value);
     shared_unref(after);
     return rv;
 }

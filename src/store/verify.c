@@ -297,17 +297,13 @@ static int check_rooms(struct verify *verify)
 
 static bool has_account(const struct accounts *accounts, const struct account *account)
 {
-    struct buf wanted, stored;
     const struct account *found = accounts_find(accounts, &account->id);
     if (found == NULL) return false;
-    buf_init(&wanted, SIZE_MAX / 2);
-    buf_init(&stored, SIZE_MAX / 2);
+    LOCAL_BUF(wanted, SIZE_MAX / 2);
+    LOCAL_BUF(stored, SIZE_MAX / 2);
     account_encode(&wanted, account);
     account_encode(&stored, found);
-    bool is_same = slice_equal(buf_slice(&wanted), buf_slice(&stored));
-    buf_close(&wanted);
-    buf_close(&stored);
-    return is_same;
+    return slice_equal(buf_slice(&wanted), buf_slice(&stored));
 }
 
 static int check_accounts(struct verify *verify)

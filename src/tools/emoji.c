@@ -71,8 +71,7 @@ static void add_emoji(struct buf *out, const struct json *emoji)
     const struct json *tones = json_get(emoji, "skin_variations");
     const struct json *light = json_get(tones, "1F3FB");
     struct slice version = field(emoji, "added_in");
-    struct buf line;
-    buf_init(&line, FILE_MAX);
+    LOCAL_BUF(line, FILE_MAX);
     add_characters(&line, emoji);
     size_t start = out->len + strlen(",\""); /* of the line, whose first fields need no escapes */
     for (size_t i = 0; i < json_count(names); i++) {
@@ -91,7 +90,6 @@ static void add_emoji(struct buf *out, const struct json *emoji)
     while (line.at[line.len - 1] == '|')
         line.len--;
     json_add_text(out, NULL, buf_slice(&line));
-    buf_close(&line);
 }
 
 static void add_list(struct buf *out, const struct json *all)
@@ -159,13 +157,11 @@ static void write_source(const char *path, struct slice list)
 
 int main(int argc, char **argv)
 {
-    struct buf list;
     if (argc != 3) die("livetea_emoji emoji.json OUTPUT.c", "usage");
     struct json *all = read_json(argv[1]);
-    buf_init(&list, FILE_MAX);
+    LOCAL_BUF(list, FILE_MAX);
     add_list(&list, all);
     write_source(argv[2], buf_slice(&list));
-    buf_close(&list);
     json_free(all);
     return 0;
 }

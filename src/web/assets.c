@@ -89,12 +89,9 @@ static enum encoding choose(const struct asset *asset, const struct http_request
 
 static bool is_named_exactly(const struct asset *asset, const struct http_request *request)
 {
-    struct buf version;
 
-    buf_init(&version, 64);
-    bool rv = http_query_get(request, "v", &version) && slice_is(buf_slice(&version), asset->hash);
-    buf_close(&version);
-    return rv;
+    LOCAL_BUF(version, 64);
+    return http_query_get(request, "v", &version) && slice_is(buf_slice(&version), asset->hash);
 }
 
 static struct shared *body_of(struct conn *conn, const struct asset *asset, enum encoding encoding)
@@ -109,7 +106,6 @@ static struct shared *body_of(struct conn *conn, const struct asset *asset, enum
 void assets_respond(struct conn *conn, const struct http_request *request, struct slice name)
 {
     const struct asset *asset = assets_find(name);
-    struct buf headers;
 
     if (asset == NULL) {
         http_respond_text(conn, 404, slice_of("There is no such file."));
@@ -129,7 +125,7 @@ void assets_respond(struct conn *conn, const struct http_request *request, struc
     }
     enum encoding encoding = choose(asset, request);
     bool is_unchanged = status == 304;
-    buf_init(&headers, HTTP_HEAD_MAX);
+    LOCAL_BUF(headers, HTTP_HEAD_MAX);
     buf_printf(&headers, "ETag: %s\r\nCache-Control: %s\r\nVary: Accept-Encoding\r\n", etag,
                is_named_exactly(asset, request) ? "public, max-age=31536000, immutable"
                                                 : "no-cache");
@@ -144,5 +140,4 @@ void assets_respond(struct conn *conn, const struct http_request *request, struc
                            .type = is_unchanged ? (struct slice){NULL, 0} : slice_from(asset->type),
                            .headers = buf_slice(&headers),
                            .body_shared = is_unchanged ? NULL : body_of(conn, asset, encoding)});
-    buf_close(&headers);
 }

@@ -33,14 +33,12 @@ struct slice conn_server_date(struct conn_server *server)
 
     if (second != server->date_second) {
         struct civil civil = clock_civil(wall_ms);
-        struct buf text;
-        buf_init(&text, CONN_DATE_MAX - 1);
+        LOCAL_BUF(text, CONN_DATE_MAX - 1);
         buf_printf(&text, "%.3s, %02d %.3s %04d %02d:%02d:%02d GMT", days + 3 * civil.weekday,
                    civil.day, months + 3 * (civil.month - 1), civil.year, civil.hour, civil.minute,
                    civil.second);
         memcpy(server->date, text.at, text.len);
         server->date[text.len] = '\0';
-        buf_close(&text);
         server->date_second = second;
     }
     return slice_from(server->date);

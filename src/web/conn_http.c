@@ -104,9 +104,8 @@ void http_respond_error(struct conn *conn, int status, const char *error_code,
                         const char *error_message)
 {
     struct slice headers = slice_from(status == 503 ? "Retry-After: 1\r\n" : "");
-    struct buf body;
 
-    buf_init(&body, HTTP_HEAD_MAX);
+    LOCAL_BUF(body, HTTP_HEAD_MAX);
     buf_add_char(&body, '{');
     json_add_text(&body, "error", slice_from(error_code));
     json_add_text(&body, "message", slice_from(error_message));
@@ -115,21 +114,18 @@ void http_respond_error(struct conn *conn, int status, const char *error_code,
                                                .type = slice_of("application/json"),
                                                .headers = headers,
                                                .body = buf_slice(&body)});
-    buf_close(&body);
 }
 
 static void respond_line(struct conn *conn, int status, struct slice text, struct slice headers)
 {
-    struct buf body;
 
-    buf_init(&body, RESPONSE_MAX);
+    LOCAL_BUF(body, RESPONSE_MAX);
     buf_add(&body, text);
     buf_add_char(&body, '\n');
     http_respond(conn, &(struct http_response){.status = status,
                                                .type = slice_of("text/plain; charset=utf-8"),
                                                .headers = headers,
                                                .body = buf_slice(&body)});
-    buf_close(&body);
 }
 
 void http_respond_text(struct conn *conn, int status, struct slice text)
@@ -139,12 +135,10 @@ void http_respond_text(struct conn *conn, int status, struct slice text)
 
 void http_respond_method(struct conn *conn, const char *allow)
 {
-    struct buf lines;
 
-    buf_init(&lines, HTTP_HEAD_MAX);
+    LOCAL_BUF(lines, HTTP_HEAD_MAX);
     buf_printf(&lines, "Allow: %s\r\n", allow);
     respond_line(conn, 405, slice_from(http_status_words(405)), buf_slice(&lines));
-    buf_close(&lines);
 }
 
 /* Answers in the owner's place. The owner is still told when the connection ends. */
@@ -162,9 +156,8 @@ void conn_give_up(struct conn *conn)
     static const char said[] = "The server did not answer in time. The request may still have been "
                                "carried out, or will be "
                                "soon. Check first, and use the same id if you repeat it.";
-    struct buf body;
 
-    buf_init(&body, 512);
+    LOCAL_BUF(body, 512);
     buf_printf(&body,
                conn->is_read_by_people ? "%s\n" : "{\"error\":\"unknown\",\"message\":\"%s\"}\n",
                said);
@@ -176,13 +169,11 @@ void conn_give_up(struct conn *conn)
                                          .body = buf_slice(&body),
                                          .close = true},
                  CONN_END_IDLE);
-    buf_close(&body);
 }
 
 void conn_reject(struct conn *conn, int status, enum conn_end end)
 {
-    struct buf lines;
-    buf_init(&lines, 256);
+    LOCAL_BUF(lines, 256);
     if (status == 405) buf_printf(&lines, "Allow: %s\r\n", ALLOWED);
     if (status == 426) {
         buf_printf(&lines, "Sec-WebSocket-Version: 13\r\nConnection: Upgrade\r\n"
@@ -200,7 +191,6 @@ void conn_reject(struct conn *conn, int status, enum conn_end end)
                                          .body = slice_from(http_status_words(status)),
                                          .close = true},
                  end);
-    buf_close(&lines);
 }
 
 /* Closes the connection only for some statuses. */
@@ -254,9 +244,8 @@ static void conn_upgraded(struct conn *conn, struct slice accept)
 {
     struct conn_server *server = conn->server;
     struct http_frame frame = {.every = buf_slice(&server->every)};
-    struct buf headers;
 
-    buf_init(&headers, 256);
+    LOCAL_BUF(headers, 256);
     buf_printf(&headers,
                "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %.*s\r\n",
                (int)accept.len, accept.at);
@@ -265,7 +254,6 @@ static void conn_upgraded(struct conn *conn, struct slice accept)
                   &(struct http_response){.status = 101, .headers = buf_slice(&headers)}, &frame,
                   0);
     conn_queue(conn, shared_copy(buf_slice(&server->scratch)), true);
-    buf_close(&headers);
 
     conn_move(conn, CONN_WEBSOCKET);
     conn->is_owed = true;
@@ -280,9 +268,8 @@ static void conn_upgraded(struct conn *conn, struct slice accept)
 static void conn_upgrade(struct conn *conn, const struct http_request *request)
 {
     struct conn_server *server = conn->server;
-    struct buf accept;
 
-    buf_init(&accept, 64);
+    LOCAL_BUF(accept, 64);
     int status = check_upgrade(request, &accept);
     if (status == 0 && server->is_draining) status = 503;
     if (status == 0) status = conn_count_request(conn, request, true);
@@ -294,7 +281,6 @@ static void conn_upgrade(struct conn *conn, const struct http_request *request)
             conn_reject_upgrade(conn, status);
         }
     }
-    buf_close(&accept);
 }
 
 static void conn_dispatch(struct conn *conn, const struct http_request *request)

@@ -71,15 +71,13 @@ static void take_name(struct multipart *form, struct slice rest)
  * .NET sends it, beside a `filename` that is encoded as in mail. An invalid one is ignored. */
 static void take_extended_name(struct multipart *form, struct slice rest)
 {
-    struct buf name;
     if (!is_word(slice_cut(&rest, '\''), "utf-8")) return;
     (void)slice_cut(&rest, '\'');
-    buf_init(&name, MULTIPART_AROUND_MAX);
+    LOCAL_BUF(name, MULTIPART_AROUND_MAX);
     if (text_unescape_url(&name, rest, false) && name.len > 0 && text_valid(buf_slice(&name))) {
         buf_reset(&form->name);
         buf_add(&form->name, buf_slice(&name));
     }
-    buf_close(&name);
 }
 
 static void take_header(struct multipart *form, struct slice rest)

@@ -105,9 +105,8 @@ struct shared *ws_pong_frame(struct slice payload)
 bool ws_accept(struct buf *out, struct slice key)
 {
     uint8_t digest[SHA1_SIZE];
-    struct buf text;
 
-    buf_init(&text, 128);
+    LOCAL_BUF(text, 128);
     bool is_key = key.len < 64 && crypto_base64_decode(&text, key) && text.len == KEY_SIZE;
     if (is_key) {
         buf_reset(&text);
@@ -116,7 +115,6 @@ bool ws_accept(struct buf *out, struct slice key)
         crypto_sha1(digest, buf_slice(&text));
         crypto_add_base64(out, digest, sizeof digest);
     }
-    buf_close(&text);
     return is_key;
 }
 

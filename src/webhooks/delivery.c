@@ -155,8 +155,7 @@ static void add_headers(struct buf *out, const struct endpoint *endpoint, const 
 static void send_event(struct delivery *delivery, const struct event *event)
 {
     struct webhooks *webhooks = delivery->webhooks;
-    struct buf headers;
-    buf_init(&headers, HEADERS_MAX);
+    LOCAL_BUF(headers, HEADERS_MAX);
     buf_reset(&webhooks->body);
     pthread_mutex_lock(&webhooks->mutex);
     event_json_add_line(&webhooks->body, event, webhooks->accounts);
@@ -169,7 +168,6 @@ static void send_event(struct delivery *delivery, const struct event *event)
                                                               .timeout_ms = WEBHOOK_TIMEOUT_MS,
                                                               .on_response = on_response,
                                                               .owner = delivery});
-    buf_close(&headers);
 }
 
 /* ---- the thread ---- */

@@ -53,9 +53,8 @@ static const char *take_url(struct endpoint *endpoint, struct slice url, struct 
 
 static const char *take_key(struct endpoint *endpoint, struct slice text)
 {
-    struct buf key;
     struct slice mark = slice_of(key_mark);
-    buf_init(&key, ENDPOINT_LINE_MAX);
+    LOCAL_BUF(key, ENDPOINT_LINE_MAX);
     bool is_key = slice_starts(text, mark) &&
                   crypto_base64_decode(&key, slice_skip(text, mark.len)) &&
                   key.len >= ENDPOINT_KEY_MIN && key.len <= ENDPOINT_KEY_MAX;
@@ -64,15 +63,13 @@ static const char *take_key(struct endpoint *endpoint, struct slice text)
         endpoint->key_len = key.len;
     }
     crypto_forget(key.at, key.len);
-    buf_close(&key);
     return is_key ? NULL : "needs a key after the URL: whsec_ and 24 to 64 bytes in base64";
 }
 
 static const char *take_rooms(struct endpoint *endpoint, struct slice names)
 {
-    struct buf rooms;
     const char *problem = NULL;
-    buf_init(&rooms, 4 * ENDPOINT_LINE_MAX);
+    LOCAL_BUF(rooms, 4 * ENDPOINT_LINE_MAX);
     while (names.len > 0 && problem == NULL) {
         struct slice name = take_word(&names);
         if (slice_is(name, "*"))
@@ -89,7 +86,6 @@ static const char *take_rooms(struct endpoint *endpoint, struct slice names)
     if (rooms.len > sizeof endpoint->rooms) problem = "has too many rooms";
     if (problem == NULL && rooms.len > 0) memcpy(endpoint->rooms, rooms.at, rooms.len);
     endpoint->rooms_len = rooms.len;
-    buf_close(&rooms);
     return problem;
 }
 

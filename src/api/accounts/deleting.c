@@ -65,8 +65,7 @@ static void add_consequence(struct buf *out, const struct task *task)
 static void on_counted(struct task *task)
 {
     struct tally *tally = &task->tally;
-    struct buf text;
-    buf_init(&text, TEXT_MAX);
+    LOCAL_BUF(text, TEXT_MAX);
     if (task->steps_count > 0) {
         add_consequence(&text, task);
     } else {
@@ -75,7 +74,6 @@ static void on_counted(struct task *task)
         if (task->room.len == 0) deleting_add_exceptions(&text, task->ctx->catalog);
     }
     task->summary = arena_keep(&task->texts, buf_slice(&text));
-    buf_close(&text);
     task->is_unconfirmed = !slice_is(task_field(task, "confirm"), "true");
     if (tally->kind == EVENT_PURGE_BEGAN && tally->messages == 0) {
         task_fail(task, 404, "no_messages", "sender",
@@ -147,7 +145,6 @@ static void find_sender(struct task *task, struct slice typed, struct sender_id 
 static void plan_purge(struct task *task)
 {
     struct slice typed = slice_trim(task_target(task, "sender"));
-    struct buf id;
     if (!plan_count(task, EVENT_PURGE_BEGAN)) return;
     if (typed.len == 0 || typed.len > NAME_MAX_BYTES || !text_valid(typed)) {
         task_reject(task, CHAT_NAME_INVALID);
@@ -155,10 +152,9 @@ static void plan_purge(struct task *task)
     }
     memcpy(task->name, typed.at, typed.len);
     find_sender(task, typed, &task->tally.sender_id);
-    buf_init(&id, TEXT_MAX);
+    LOCAL_BUF(id, TEXT_MAX);
     buf_add_hex(&id, &task->tally.sender_id, sizeof task->tally.sender_id);
     task_add_in(task, EVENT_PURGE_BEGAN, slice_of(""), buf_slice(&id));
-    buf_close(&id);
 }
 
 const struct action action_retain = {"retain", "keep confirm", ACTION_ADMIN, false, plan_retain};
@@ -173,12 +169,11 @@ const struct action action_purge = {"purge", "confirm", ACTION_ADMIN, false, pla
 static void respond(struct task *task)
 {
     struct request_context *ctx = task->ctx;
-    struct buf body;
     if (task->failure.status != 0) {
         task_respond_failure(task);
         return;
     }
-    buf_init(&body, 4 * TEXT_MAX);
+    LOCAL_BUF(body, 4 * TEXT_MAX);
     buf_add_char(&body, '{');
     json_add_text(&body, "summary", task->summary);
     if (context_is_read(ctx)) {
@@ -194,7 +189,6 @@ static void respond(struct task *task)
     }
     buf_add(&body, slice_of("}\n"));
     context_json(ctx, 200, buf_slice(&body));
-    buf_close(&body);
 }
 
 void handle_deleting(struct request_context *ctx, const struct http_request *request,

@@ -30,14 +30,12 @@ bool plan_needs_accounts(struct task *task)
 /* Keeps the name in the task if it is accepted. */
 static enum chat_rejection take_name(struct task *task, struct slice typed)
 {
-    struct buf name;
-    buf_init(&name, NAME_MAX_BYTES);
+    LOCAL_BUF(name, NAME_MAX_BYTES);
     enum chat_rejection rejection = CHAT_NAME_INVALID;
     if (text_name(&name, typed))
         rejection = accounts_judge_name(task->ctx->accounts, &task->account, EVENT_NAME_SET,
                                         buf_slice(&name));
     if (rejection == CHAT_ACCEPTED) memcpy(task->name, name.at, name.len);
-    buf_close(&name);
     return rejection;
 }
 
@@ -66,9 +64,8 @@ bool plan_take_names(struct task *task)
  * suffix. */
 static void make_stem(char out[LOGIN_MAX + 1], struct slice suggestion)
 {
-    struct buf folded;
     size_t len = 0;
-    buf_init(&folded, 32 * PROVIDER_NAME_MAX);
+    LOCAL_BUF(folded, 32 * PROVIDER_NAME_MAX);
     text_fold_bare(&folded, slice_cut(&suggestion, '@'));
     for (size_t i = 0; i < folded.len && len < LOGIN_MAX - SUFFIX_MAX; i++) {
         char c = folded.at[i];
@@ -77,7 +74,6 @@ static void make_stem(char out[LOGIN_MAX + 1], struct slice suggestion)
         else if (len > 0 && text_is_alnum(out[len - 1]) && (unsigned char)c < 0x80)
             out[len++] = (char)(c == '.' || c == '_' ? c : '-');
     }
-    buf_close(&folded);
     if (len > 0 && !text_is_alnum(out[len - 1])) len--;
     out[len] = '\0';
     if (len == 0) snprintf(out, LOGIN_MAX + 1, "member");

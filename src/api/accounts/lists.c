@@ -82,17 +82,13 @@ void list_add_next(struct buf *json, const struct list *list, size_t place)
 
 bool list_matches(struct slice text, struct slice words)
 {
-    struct buf all, wanted;
     if (words.len == 0) return true;
-    buf_init(&all, FOLDED_MAX);
-    buf_init(&wanted, FOLDED_MAX);
+    LOCAL_BUF(all, FOLDED_MAX);
+    LOCAL_BUF(wanted, FOLDED_MAX);
     text_fold_bare(&all, text);
     text_fold_bare(&wanted, text_beginning(words, ROOM_TITLE_MAX));
-    bool is_found =
-        wanted.len == 0 || (all.len > 0 && memmem(all.at, all.len, wanted.at, wanted.len) != NULL);
-    buf_close(&wanted);
-    buf_close(&all);
-    return is_found;
+    return wanted.len == 0 ||
+           (all.len > 0 && memmem(all.at, all.len, wanted.at, wanted.len) != NULL);
 }
 
 static int by_activity(const void *left, const void *right)

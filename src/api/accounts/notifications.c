@@ -58,7 +58,6 @@ static void plan_choices(struct task *task)
 {
     struct notify_choices choices = caller_account(task->ctx)->choices;
     bool has_from = task_field(task, "quiet_from").len > 0;
-    struct buf body;
     if (has_from != (task_field(task, "quiet_until").len > 0) ||
         params_has(&task->params, "quiet_from") != params_has(&task->params, "quiet_until")) {
         task_fail(task, 422, "invalid_time", has_from ? "quiet_until" : "quiet_from",
@@ -75,10 +74,9 @@ static void plan_choices(struct task *task)
     }
     if (params_has(&task->params, "show_text"))
         choices.hides_text = !slice_is(task_field(task, "show_text"), "true");
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     notify_choices_add(&body, &choices);
     task_add(task, EVENT_NOTIFICATIONS_SET)->body.text = arena_keep(&task->texts, buf_slice(&body));
-    buf_close(&body);
 }
 
 static void add_time(struct buf *out, const char *key, unsigned minutes, bool is_set)
@@ -117,30 +115,26 @@ static const struct credential *take_session(struct task *task, bool needs_push)
 static void plan_prepare(struct task *task)
 {
     uint8_t key[PUSH_PRIVATE_SIZE];
-    struct buf body;
     if (take_session(task, true) == NULL || accounts_push_key(task->ctx->accounts) != NULL) return;
     task->actor = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
     task->account = task->actor.id;
     push_key_make(key);
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     buf_add_hex(&body, key, sizeof key);
     struct task_step *step = task_add(task, EVENT_PUSH_KEY_MADE);
     step->body.text = arena_keep(&task->texts, buf_slice(&body));
     step->may_be_done = true;
     crypto_forget(key, sizeof key);
-    buf_close(&body);
 }
 
 /* Browsers write base64url, and some libraries add padding. */
 static bool take_bytes(const struct task *task, const char *field, uint8_t *out, size_t size)
 {
     struct slice text = task_field(task, field);
-    struct buf bytes;
-    buf_init(&bytes, size + 3);
+    LOCAL_BUF(bytes, size + 3);
     bool is_right = crypto_base64url_decode(&bytes, slice_first(text, slice_find(text, '='))) &&
                     bytes.len == size;
     if (is_right) memcpy(out, bytes.at, size);
-    buf_close(&bytes);
     return is_right;
 }
 
@@ -171,13 +165,11 @@ static void plan_subscribe(struct task *task)
 {
     const struct credential *session = take_session(task, true);
     struct subscription to;
-    struct buf body;
     if (session == NULL || !take_subscription(task, &to)) return;
-    buf_init(&body, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     subscription_add(&body, &to);
     task_add(task, EVENT_PUSH_SUBSCRIBED)->body = (struct account_body){
         .number = session->number, .text = arena_keep(&task->texts, buf_slice(&body))};
-    buf_close(&body);
 }
 
 static void plan_unsubscribe(struct task *task)
@@ -252,8 +244,7 @@ static void on_tested(void *owner, const struct push_test_msg *test)
 
 static void respond_state(struct request_context *ctx)
 {
-    struct buf body;
-    buf_init(&body, BODY_MAX);
+    LOCAL_BUF(body, BODY_MAX);
     buf_add_char(&body, '{');
     if (ctx->route == ROUTE_MY_NOTIFICATIONS)
         add_choices(&body, &caller_account(ctx)->choices);
@@ -261,7 +252,6 @@ static void respond_state(struct request_context *ctx)
         add_device(&body, ctx);
     buf_add(&body, slice_of("}\n"));
     context_json(ctx, 200, buf_slice(&body));
-    buf_close(&body);
 }
 
 /* Another command was the first to make the key, or to end the subscription. */

@@ -60,15 +60,13 @@ static void plan_end_token(struct task *task)
 
 static void plan_set_picture(struct task *task)
 {
-    struct buf list;
-    buf_init(&list, FILE_RECORD_MAX);
+    LOCAL_BUF(list, FILE_RECORD_MAX);
     if (task_field(task, "upload").len == 0)
         task_fail(task, 400, "bad_body", "upload", "'upload' is missing.");
     else if (upload_token_read(&list, &task->ctx->thread->keys, task_field(task, "upload"), false))
         task_add(task, EVENT_PICTURE_SET)->files = arena_keep(&task->texts, buf_slice(&list));
     else
         task_reject(task, CHAT_UPLOAD_GONE);
-    buf_close(&list);
 }
 
 static void plan_drop_picture(struct task *task)

@@ -100,12 +100,9 @@ static bool take_people(struct task *task, struct id_list *people)
 static struct task_step *add_people(struct task *task, enum event_kind kind, struct slice room,
                                     const struct id_list *people)
 {
-    struct buf body;
-    buf_init(&body, CHAT_TEXT_MAX);
+    LOCAL_BUF(body, CHAT_TEXT_MAX);
     id_list_add(&body, people);
-    struct task_step *step = task_add_in(task, kind, room, buf_slice(&body));
-    buf_close(&body);
-    return step;
+    return task_add_in(task, kind, room, buf_slice(&body));
 }
 
 void plan_default_rooms(struct task *task)
@@ -125,12 +122,11 @@ void plan_default_rooms(struct task *task)
 static struct slice take_room_name(struct task *task, bool is_private)
 {
     struct slice name = slice_trim(task_field(task, "name"));
-    struct buf normal;
     if (!is_private) name = slice_skip(name, slice_starts(name, slice_of("#")));
     enum chat_rejection rejection = chat_check_body(EVENT_ROOM_RENAMED, name, 0, 0);
     if (rejection != CHAT_ACCEPTED) task_reject(task, rejection);
     if (rejection != CHAT_ACCEPTED || is_private) return name;
-    buf_init(&normal, ROOM_MAX);
+    LOCAL_BUF(normal, ROOM_MAX);
     if (room_name_add(&normal, name) && !text_has_unseen(buf_slice(&normal)))
         name = arena_keep(&task->texts, buf_slice(&normal));
     else if (normal.len == 0 && text_room(&normal, name))
@@ -138,18 +134,14 @@ static struct slice take_room_name(struct task *task, bool is_private)
                   "That name is reserved, because one of Live Tea's own addresses has it.");
     else
         task_reject(task, CHAT_ROOM_INVALID);
-    buf_close(&normal);
     return name;
 }
 
 static struct slice private_key(struct task *task, const struct room_id *id)
 {
-    struct buf key;
-    buf_init(&key, ROOM_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
     room_key_add_private(&key, id);
-    struct slice kept = arena_keep(&task->texts, buf_slice(&key));
-    buf_close(&key);
-    return kept;
+    return arena_keep(&task->texts, buf_slice(&key));
 }
 
 static bool is_true(const struct task *task, const char *field)

@@ -15,12 +15,6 @@ enum { PEOPLE_PAGE = 1000, INVITATIONS_PAGE = 10000, HEADERS_MAX = 1024 };
 
 /* ---- JSON ---- */
 
-static void begin_item(struct buf *out)
-{
-    json_add_key(out, NULL);
-    buf_add_char(out, '{');
-}
-
 static void add_person(struct buf *out, const struct account *account)
 {
     json_add_key(out, "id");
@@ -82,16 +76,14 @@ void task_respond_failure(const struct task *task)
 
 static void add_secret(struct buf *body, const struct task *task)
 {
-    struct buf link;
     add_credential(body, &task->credential);
     if (task->credential.kind < CREDENTIAL_INVITATION) {
         json_add_text(body, "token", buf_slice(&task->token));
         return;
     }
-    buf_init(&link, URL_MAX + TOKEN_MAX);
+    LOCAL_BUF(link, URL_MAX + TOKEN_MAX);
     task_add_link(&link, task);
     json_add_text(body, "url", buf_slice(&link));
-    buf_close(&link);
 }
 
 static void respond_done(struct task *task)
@@ -99,7 +91,6 @@ static void respond_done(struct task *task)
     struct request_context *ctx = task->ctx;
     const struct account *account = accounts_find(ctx->accounts, &task->account);
     bool has_secret = task->credential.number != 0;
-    struct buf headers;
     if (task->failure.status != 0) {
         task_respond_failure(task);
         return;
@@ -112,7 +103,7 @@ static void respond_done(struct task *task)
     else
         json_add_bool(&body, "done", true);
     buf_add(&body, slice_of("}\n"));
-    buf_init(&headers, HEADERS_MAX);
+    LOCAL_BUF(headers, HEADERS_MAX);
     buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
     if (task->action == &action_sign_in)
         cookie_add_known(&headers, &ctx->thread->keys, slice_from(task->login),
@@ -122,7 +113,6 @@ static void respond_done(struct task *task)
                              .type = slice_of("application/json"),
                              .headers = buf_slice(&headers),
                              .body = buf_slice(&body)});
-    buf_close(&headers);
     buf_close(&body);
 }
 
@@ -234,7 +224,7 @@ static void respond_sessions(struct request_context *ctx)
         const struct credential *session = &account->credentials[i];
         if (session->kind != CREDENTIAL_SESSION || !directory_accepts(&directory, account, session))
             continue;
-        begin_item(&body);
+        json_open(&body, NULL);
         add_credential(&body, session);
         json_add_text(&body, "client", slice_from(session->client));
         json_add_bool(&body, "current", session->number == ctx->caller.credential.number);
@@ -250,7 +240,7 @@ static void respond_people(struct request_context *ctx, struct slice after)
     struct buf body = begin_body("{\"accounts\":[");
     size_t place = list_after(&list, after);
     for (size_t end = place + PEOPLE_PAGE; place < list.count && place < end; place++) {
-        begin_item(&body);
+        json_open(&body, NULL);
         add_person(&body, list.items[place].account);
         buf_add_char(&body, '}');
     }
@@ -265,7 +255,7 @@ static void respond_invitations(struct request_context *ctx)
     struct list list = list_invitations(&directory);
     struct buf body = begin_body("{\"invitations\":[");
     for (size_t i = 0; i < list.count && i < INVITATIONS_PAGE; i++) {
-        begin_item(&body);
+        json_open(&body, NULL);
         add_credential(&body, list.items[i].invitation);
         json_add_text(&body, "by", list_login(ctx->accounts, &list.items[i].account->id));
         buf_add_char(&body, '}');
@@ -287,7 +277,7 @@ static void on_audit(void *owner, const struct audit *audit)
         const struct audit_entry *entry = &audit->entries[i];
         buf_reset(&text);
         list_add_sentence(&text, ctx->accounts, entry);
-        begin_item(&body);
+        json_open(&body, NULL);
         json_add_u64(&body, "number", entry->number);
         json_add_time(&body, "at", entry->at_ms);
         json_add_text(&body, "type", event_kinds[entry->kind].type);

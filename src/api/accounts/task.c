@@ -268,7 +268,6 @@ static void on_response(void *owner, struct command_msg *msg)
 
 static void send_next(struct task *task)
 {
-    struct buf text;
     if (task->failure.status != 0 || task->is_unconfirmed ||
         task->steps_done == task->steps_count) {
         finish(task);
@@ -279,7 +278,7 @@ static void send_next(struct task *task)
     if (step->kind == EVENT_PASSWORD_SET || step->kind == EVENT_IDENTITY_LINKED ||
         step->kind == EVENT_SESSION_BEGAN)
         step->body.number = task->proof;
-    buf_init(&text, ACCOUNT_BODY_MAX);
+    LOCAL_BUF(text, ACCOUNT_BODY_MAX);
     account_body_add(&text, step->kind, &step->body);
     struct submission submission = {.command = {.kind = step->kind,
                                                 .room = step->room,
@@ -292,7 +291,6 @@ static void send_next(struct task *task)
         submission.command.text = buf_slice(&text);
     }
     submit(task->ctx->thread, &task->actor, NULL, &submission);
-    buf_close(&text);
 }
 
 /* ---- passwords ---- */

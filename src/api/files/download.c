@@ -70,11 +70,8 @@ static void add_policies(struct buf *out, const struct request_context *ctx,
 
 static bool wants_attachment(const struct http_request *request)
 {
-    struct buf value;
-    buf_init(&value, HTTP_LINE_MAX);
-    bool wants = http_query_get(request, "download", &value) && !slice_is(buf_slice(&value), "0");
-    buf_close(&value);
-    return wants;
+    LOCAL_BUF(value, HTTP_LINE_MAX);
+    return http_query_get(request, "download", &value) && !slice_is(buf_slice(&value), "0");
 }
 
 /* ---- pieces ---- */
@@ -222,11 +219,9 @@ static void on_evicted(struct piece_user *user)
 
 static void make_etag(char etag[ETAG_SIZE], const struct digest *digest)
 {
-    struct buf hex;
-    buf_init(&hex, ETAG_SIZE);
+    LOCAL_BUF(hex, ETAG_SIZE);
     buf_add_hex(&hex, digest, sizeof *digest);
     snprintf(etag, ETAG_SIZE, "\"%.*s\"", (int)hex.len, hex.at);
-    buf_close(&hex);
 }
 
 static void reject_range(struct request_context *ctx, uint64_t size)

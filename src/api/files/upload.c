@@ -33,8 +33,7 @@ struct upload {
 /* Pages of other members may send pieces. The handler has refused all other origins. */
 static void respond_json(struct request_context *ctx, int status, struct buf *body)
 {
-    struct buf headers;
-    buf_init(&headers, BODY_MAX);
+    LOCAL_BUF(headers, BODY_MAX);
     buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
     if (ctx->route == ROUTE_PIECES)
         buf_add(&headers, slice_of("Access-Control-Allow-Origin: *\r\n"));
@@ -44,7 +43,6 @@ static void respond_json(struct request_context *ctx, int status, struct buf *bo
                                                  .type = slice_of("application/json"),
                                                  .headers = buf_slice(&headers),
                                                  .body = buf_slice(body)});
-    buf_close(&headers);
     buf_close(body);
 }
 

@@ -31,14 +31,12 @@ static bool is_encoded(struct request_context *ctx, const struct http_request *r
 void handle_upload(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
-    struct buf name;
     (void)match;
     if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
     struct ticket ticket = upload_begin(ctx->thread, &ctx->caller.principal, context_ip(ctx));
-    buf_init(&name, HTTP_LINE_MAX);
+    LOCAL_BUF(name, HTTP_LINE_MAX);
     bool has_name = http_query_get(request, "name", &name);
     if (has_name) ticket_set_name(&ticket, buf_slice(&name));
-    buf_close(&name);
     if (has_only(request->query, "name") && has_name == (request->query.len > 0))
         upload_whole(ctx, request, &ticket);
     else
@@ -48,15 +46,13 @@ void handle_upload(struct request_context *ctx, const struct http_request *reque
 
 static void on_ticket(void *owner, struct slice ticket, const struct upload_refusal *refusal)
 {
-    struct buf body;
     if (refusal != NULL) {
         upload_refuse(owner, refusal);
         return;
     }
-    buf_init(&body, (size_t)2 * TOKEN_MAX);
+    LOCAL_BUF(body, (size_t)2 * TOKEN_MAX);
     buf_printf(&body, "{\"ticket\":\"%.*s\"}\n", (int)ticket.len, ticket.at);
     context_json(owner, 201, buf_slice(&body));
-    buf_close(&body);
 }
 
 void handle_tickets(struct request_context *ctx, const struct http_request *request,

@@ -59,11 +59,9 @@ static bool add_value(struct buf *out, const struct argument *argument, struct s
                           (text.len == 4 && strncasecmp(text.at, "true", 4) == 0));
         return true;
     }
-    struct buf utf8;
-    buf_init(&utf8, 3 * text.len);
+    LOCAL_BUF(utf8, 3 * text.len);
     repair_encoding(&utf8, text);
     json_add_text(out, argument->name, buf_slice(&utf8));
-    buf_close(&utf8);
     return true;
 }
 
@@ -84,8 +82,7 @@ static const char *add_all(struct buf *out, const struct http_request *request,
                            const struct json *body, struct errmsg *errmsg)
 {
     const char *error = NULL;
-    struct buf value;
-    buf_init(&value, JSON_TEXT_MAX);
+    LOCAL_BUF(value, JSON_TEXT_MAX);
     for (size_t i = 0; i < sizeof known / sizeof *known && error == NULL; i++) {
         buf_reset(&value);
         find_value(&value, request, body, known[i].name);
@@ -93,7 +90,6 @@ static const char *add_all(struct buf *out, const struct http_request *request,
         errmsg_set(errmsg, "'%s' must be a JSON array.", known[i].name);
         error = known[i].error != NULL ? known[i].error : "invalid_arguments";
     }
-    buf_close(&value);
     return error;
 }
 
@@ -112,15 +108,13 @@ const char *arguments_read(struct json **arguments, const struct http_request *r
                            struct errmsg *errmsg)
 {
     struct json *body = NULL;
-    struct buf text;
     const char *error =
         slack_body_is_json(request->body) ? parse(&body, request->body, errmsg) : NULL;
-    buf_init(&text, JSON_TEXT_MAX);
+    LOCAL_BUF(text, JSON_TEXT_MAX);
     buf_add_char(&text, '{');
     if (error == NULL) error = add_all(&text, request, body, errmsg);
     buf_add_char(&text, '}');
     if (error == NULL) error = parse(arguments, buf_slice(&text), errmsg);
-    buf_close(&text);
     json_free(body);
     return error;
 }

@@ -57,11 +57,9 @@ static enum channel_result take_room(struct buf *key, struct request_context *ct
 static enum channel_result take_private(struct buf *key, struct request_context *ctx,
                                         const struct room_id *id)
 {
-    struct buf name;
-    buf_init(&name, ROOM_MAX);
+    LOCAL_BUF(name, ROOM_MAX);
     room_key_add_private(&name, id);
     enum channel_result result = take_room(key, ctx, buf_slice(&name), CHANNEL_TO_WRITE);
-    buf_close(&name);
     return result == CHANNEL_FOUND ? result : CHANNEL_CLOSED;
 }
 
@@ -118,15 +116,11 @@ enum channel_result slack_channel_find(struct buf *key, struct request_context *
 enum channel_result slack_channel_check(struct request_context *ctx, struct slice channel,
                                         struct slice room)
 {
-    struct buf key;
     if (!is_like_a_person(channel)) return CHANNEL_FOUND;
-    buf_init(&key, ROOM_MAX);
+    LOCAL_BUF(key, ROOM_MAX);
     bool is_room = room_key_add(&key, slice_trim(channel)) && slice_equal(buf_slice(&key), room);
     buf_reset(&key);
-    enum channel_result result =
-        is_room ? CHANNEL_FOUND : slack_channel_find(&key, ctx, channel, CHANNEL_TO_WRITE);
-    buf_close(&key);
-    return result;
+    return is_room ? CHANNEL_FOUND : slack_channel_find(&key, ctx, channel, CHANNEL_TO_WRITE);
 }
 
 const char *slack_channel_explain(enum channel_result result)

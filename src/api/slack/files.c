@@ -86,8 +86,7 @@ static void send_files(struct slack_call *call)
     struct file_info file;
     buf_add(answer, slice_of(",\"files\":["));
     for (size_t i = 0; file_list_at(buf_slice(&call->post.files), i, &file); i++) {
-        json_add_key(answer, NULL);
-        buf_add_char(answer, '{');
+        json_open(answer, NULL);
         json_add_text(answer, "id", file_id_at(call, i));
         json_add_text(answer, "name", file.name);
         json_add_text(answer, "title", file.name);

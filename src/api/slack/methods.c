@@ -49,12 +49,10 @@ static bool is_ready(const struct request_context *ctx)
 
 static void reject_token(struct slack_call *call, const struct route_match *match)
 {
-    struct buf token;
-    buf_init(&token, SLACK_TOKEN_MAX);
+    LOCAL_BUF(token, SLACK_TOKEN_MAX);
     slack_token_add(&token, call->request, match);
     call_fail(call, 200, token.len > 0 ? "invalid_auth" : "not_authed",
               "This needs a bot's token, as a Bearer header or in a form's field 'token'.");
-    buf_close(&token);
 }
 
 static void run(struct slack_call *call, const struct method *method)

@@ -43,18 +43,14 @@ void post_count_refusal(const struct post *post, const char *cause)
 /* Adds the name that the tool gives itself, unless readers see it anyway. */
 static void add_name(struct post *post, struct slice name)
 {
-    struct buf clean, folded, own;
-    buf_init(&clean, NAME_MAX_BYTES);
-    buf_init(&folded, FOLDED_MAX);
-    buf_init(&own, FOLDED_MAX);
+    LOCAL_BUF(clean, NAME_MAX_BYTES);
+    LOCAL_BUF(folded, FOLDED_MAX);
+    LOCAL_BUF(own, FOLDED_MAX);
     text_name(&clean, name);
     text_fold(&folded, buf_slice(&clean));
     text_fold(&own, principal_name(&post->bot));
     if (clean.len > 0 && !slice_equal(buf_slice(&folded), buf_slice(&own)))
         buf_printf(&post->text, "**%.*s**\n", (int)clean.len, clean.at);
-    buf_close(&own);
-    buf_close(&folded);
-    buf_close(&clean);
 }
 
 void post_add(struct post *post, const struct json *payload)

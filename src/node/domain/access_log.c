@@ -33,9 +33,8 @@ static bool takes_access(const struct event *event, const struct accounts *befor
 void access_log_event(const struct event *event, const struct accounts *before)
 {
     char room[LOG_LINE_MAX / 2];
-    struct buf facts;
     if (!takes_access(event, before)) return;
-    buf_init(&facts, LOG_LINE_MAX);
+    LOCAL_BUF(facts, LOG_LINE_MAX);
     buf_add(&facts, event_kinds[event->kind].type);
     if (event->kind != EVENT_ROOM_DELETED) buf_add(&facts, slice_of(" account="));
     if (event->kind == EVENT_MEMBER_REMOVED) buf_add(&facts, event->body);
@@ -48,5 +47,4 @@ void access_log_event(const struct event *event, const struct accounts *before)
     buf_printf(&facts, " number=%" PRIu64 " at=", event->number);
     clock_add_rfc3339(&facts, event->at_ms, false);
     log_each("access changed", "event=%.*s", (int)facts.len, facts.at);
-    buf_close(&facts);
 }

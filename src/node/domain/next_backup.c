@@ -13,11 +13,9 @@ enum { TEXT_SIZE = 32, PATH_SIZE = 512 };
 
 static uint64_t load(const char *path)
 {
-    struct buf text;
     uint64_t bytes = 0;
-    buf_init(&text, TEXT_SIZE);
+    LOCAL_BUF(text, TEXT_SIZE);
     bool is_read = file_load(path, &text, NULL) == 0 && slice_to_u64(buf_slice(&text), &bytes);
-    buf_close(&text);
     return is_read ? bytes : 0;
 }
 

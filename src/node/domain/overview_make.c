@@ -26,7 +26,6 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
                       const struct presence *presence, const struct accounts *accounts)
 {
     struct event last;
-    struct buf preview;
     struct changes changes;
     *out = (struct overview_room){.messages = room->seq,
                                   .last_number = room->last_number,
@@ -43,7 +42,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
     if (!changes_read(&changes, last.changes)) return;
     struct slice text = changes_text(&changes, &last);
     out->text_len = excerpt(out->text, sizeof out->text, text);
-    buf_init(&preview, PREVIEW_MAX);
+    LOCAL_BUF(preview, PREVIEW_MAX);
     if (changes.is_removed || last.is_erased)
         buf_add(&preview, slice_of("This message was removed."));
     else if (text.len == 0)
@@ -51,7 +50,6 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
     else
         markup_preview(&preview, text);
     out->preview_len = excerpt(out->preview, sizeof out->preview, buf_slice(&preview));
-    buf_close(&preview);
 }
 
 static const char *const event_summaries[] = {

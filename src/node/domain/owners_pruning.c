@@ -21,10 +21,9 @@ static void on_pool(uv_work_t *work)
 {
     const struct owners_pruning *pruning = work->data;
     struct errmsg errmsg;
-    struct buf text, kept;
     bool has_erased = false;
-    buf_init(&text, OWNERS_FILE_MAX);
-    buf_init(&kept, OWNERS_FILE_MAX + 1);
+    LOCAL_BUF(text, OWNERS_FILE_MAX);
+    LOCAL_BUF(kept, OWNERS_FILE_MAX + 1);
     int rv = file_load(pruning->path, &text, &errmsg);
     for (struct slice rest = buf_slice(&text); rv == 0 && rest.len > 0;) {
         struct slice line = slice_cut(&rest, '\n');
@@ -41,8 +40,6 @@ static void on_pool(uv_work_t *work)
     }
     if (rv != 0 && rv != ERR_NOT_FOUND)
         log_warn("erased accounts may remain in a file", "reason=\"%s\"", errmsg.text);
-    buf_close(&text);
-    buf_close(&kept);
 }
 
 static void on_done(uv_work_t *work, int status)

@@ -49,8 +49,7 @@ static void add_body(struct buf *out, const struct payload *payload)
 void payload_add(struct buf *out, const struct payload *payload)
 {
     uint64_t number = payload->message->number;
-    struct buf text;
-    buf_init(&text, PREVIEW_MAX + FILE_SUMMARY_MAX);
+    LOCAL_BUF(text, PREVIEW_MAX + FILE_SUMMARY_MAX);
     buf_printf(out, "{\"web_push\":8030,\"app_badge\":%" PRIu64 ",\"notification\":{",
                payload->badge);
     add_title(&text, payload);
@@ -64,7 +63,6 @@ void payload_add(struct buf *out, const struct payload *payload)
     add_body(&text, payload);
     add_cut(out, "body", buf_slice(&text), BODY_MAX);
     buf_add(out, slice_of("}}"));
-    buf_close(&text);
 }
 
 void payload_add_test(struct buf *out, struct slice origin)

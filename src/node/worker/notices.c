@@ -41,12 +41,11 @@ static void tell(const struct live *live, const struct notice *notice)
     const struct account *account = live_account(live);
     const struct accounts *accounts = live_accounts(live->host);
     const struct room_card *card = catalog_find(live_catalog(live->host), notice->room);
-    struct buf json, part;
     if (!may_read_room(accounts, &live->session->principal, notice->room) ||
         is_unwanted(live, account, card))
         return;
-    buf_init(&json, NOTICE_MAX);
-    buf_init(&part, PREVIEW_MAX);
+    LOCAL_BUF(json, NOTICE_MAX);
+    LOCAL_BUF(part, PREVIEW_MAX);
     buf_add_char(&json, '{');
     json_add_u64(&json, "number", notice->number);
     side_add_path(&part, notice->room);
@@ -63,16 +62,13 @@ static void tell(const struct live *live, const struct notice *notice)
     if (session != NULL && session->subscription != 0) json_add_bool(&json, "pushed", true);
     buf_add_char(&json, '}');
     say_notice(live->channel, buf_slice(&json));
-    buf_close(&part);
-    buf_close(&json);
 }
 
 void notices_tell_mention(const struct live *live, const struct mention_news *news)
 {
     struct event event;
     if (event_decode(&event, shared_slice(news->event), NULL) != 0) return;
-    struct buf files;
-    buf_init(&files, FILE_SUMMARY_MAX);
+    LOCAL_BUF(files, FILE_SUMMARY_MAX);
     bool has_text = event.body.len > 0; /* a direct message or a reply may have only files */
     if (!has_text) file_names_add_summary(&files, event.files);
     tell(live, &(struct notice){.number = news->mention.number,
@@ -80,7 +76,6 @@ void notices_tell_mention(const struct live *live, const struct mention_news *ne
                                 .sender = accounts_author(live_accounts(live->host), &event).name,
                                 .text = has_text ? event.body : buf_slice(&files),
                                 .is_preview = !has_text});
-    buf_close(&files);
 }
 
 /* ---- followed rooms ---- */

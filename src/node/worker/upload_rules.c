@@ -115,11 +115,9 @@ static void finish(void *owner)
 {
     struct signing *signing = owner;
     bool is_refused = signing->refusal.status != 0;
-    struct buf ticket;
-    buf_init(&ticket, TOKEN_MAX);
+    LOCAL_BUF(ticket, TOKEN_MAX);
     if (!is_refused) ticket_add(&ticket, &signing->thread->keys, &signing->ticket);
     signing->done(signing->owner, buf_slice(&ticket), is_refused ? &signing->refusal : NULL);
-    buf_close(&ticket);
     mem_free(signing);
 }
 

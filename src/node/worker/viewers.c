@@ -438,9 +438,8 @@ static bool host_send_gzip(void *owner, void *connection, struct shared *const p
                            size_t count, const struct spans *spans)
 {
     struct viewers *viewers = owner;
-    struct buf text, compressed;
-    buf_init(&text, GZIP_TEXT_MAX);
-    buf_init(&compressed, GZIP_TEXT_MAX);
+    LOCAL_BUF(text, GZIP_TEXT_MAX);
+    LOCAL_BUF(compressed, GZIP_TEXT_MAX);
     for (size_t i = 0; i < count; i++)
         buf_add(&text, shared_slice(pieces[i]));
     bool is_done =
@@ -451,8 +450,6 @@ static bool host_send_gzip(void *owner, void *connection, struct shared *const p
         conn_send(connection, frame);
         shared_unref(frame);
     }
-    buf_close(&text);
-    buf_close(&compressed);
     return is_done;
 }
 
@@ -483,7 +480,6 @@ static void join_by_writing(const struct command_msg *msg)
 {
     const struct command *sent = &msg->request.command;
     struct room_id room;
-    struct buf body;
     if (msg->response.kind != RESPONSE_ACCEPTED || sent->kind != EVENT_MESSAGE_SENT ||
         msg->principal.kind != PRINCIPAL_ACCOUNT || msg->thread->is_draining ||
         room_is_private(sent->room))
@@ -491,13 +487,12 @@ static void join_by_writing(const struct command_msg *msg)
     room_id_of(&room, sent->room);
     if (account_membership(accounts_find(msg->thread->accounts, &sent->sender_id), &room) != NULL)
         return;
-    buf_init(&body, 2 * sizeof sent->sender_id);
+    LOCAL_BUF(body, 2 * sizeof sent->sender_id);
     buf_add_hex(&body, &sent->sender_id, sizeof sent->sender_id);
     struct command join = {
         .kind = EVENT_MEMBERS_ADDED, .room = sent->room, .text = buf_slice(&body)};
     submit(msg->thread, &msg->principal, NULL,
            &(struct submission){.command = join, .on_response = on_joined});
-    buf_close(&body);
 }
 
 static void on_response(void *owner, struct command_msg *msg)

@@ -54,8 +54,7 @@ static void add_person(struct buf *out, const struct part *part)
 
 static void add_room(struct buf *out, const struct part *part)
 {
-    struct buf room;
-    buf_init(&room, ROOM_MAX);
+    LOCAL_BUF(room, ROOM_MAX);
     bool is_room = room_name_add(&room, slice_skip(part->text, 1));
     if (is_room) {
         add(out, "<a href=\"");
@@ -64,7 +63,6 @@ static void add_room(struct buf *out, const struct part *part)
     }
     buf_add_html(out, part->text);
     if (is_room) add(out, "</a>");
-    buf_close(&room);
 }
 
 static void begin_named_code(struct buf *out, struct slice language)
@@ -100,18 +98,14 @@ static bool fits(const struct buf *made)
     enum { ESCAPE_MAX = 6 }; /* a byte takes at most 6 in JSON */
     if (made->overflowed) return false;
     if (made->len <= made->max / ESCAPE_MAX) return true;
-    struct buf json;
-    buf_init(&json, made->max);
+    LOCAL_BUF(json, made->max);
     json_add_escaped(&json, buf_slice(made));
-    bool good = !json.overflowed;
-    buf_close(&json);
-    return good;
+    return !json.overflowed;
 }
 
 void markup_html_within(struct buf *out, struct slice text, const struct names *names, size_t max)
 {
-    struct buf made;
-    buf_init(&made, max);
+    LOCAL_BUF(made, max);
     parts_read(text, names, add_html, &made);
     for (struct slice shown = text; !fits(&made);
          shown = text_beginning(shown, shown.len * 3 / 4)) {
@@ -120,7 +114,6 @@ void markup_html_within(struct buf *out, struct slice text, const struct names *
         if (shown.len < text.len) add(&made, "…");
     }
     buf_add(out, buf_slice(&made));
-    buf_close(&made);
 }
 
 void markup_html(struct buf *out, struct slice text, const struct names *names)
@@ -152,11 +145,9 @@ static void add_preview(void *owner, const struct part *part)
 
 void markup_preview(struct buf *out, struct slice text)
 {
-    struct buf made;
-    buf_init(&made, PREVIEW_MAX);
+    LOCAL_BUF(made, PREVIEW_MAX);
     parts_read(text_beginning(text, PREVIEW_READ), NULL, add_preview, &made);
     buf_add(out, slice_trim(buf_slice(&made)));
-    buf_close(&made);
 }
 
 /* ---- mentions ---- */
