@@ -21,7 +21,7 @@
 
 enum { SLACK_ID_MAX = 64, EMAIL_MAX = 254 }; /* bytes; longer ones are cut */
 
-/* What the export says about a person, from the least access to the most. */
+/* A person's status in the export, from the least access to the most. */
 enum standing { STANDING_LEFT, STANDING_GUEST, STANDING_MEMBER, STANDING_ADMIN, STANDINGS };
 
 struct person { /* or a bot */

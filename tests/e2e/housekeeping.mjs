@@ -1,4 +1,4 @@
-// What operators must hear of: backups without room, lost files, and changes that a restore undoes.
+// Warnings for operators: backups without room, lost files, and changes that a restore undoes.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
