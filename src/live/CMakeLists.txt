@@ -1,5 +1,5 @@
 livetea_layer(live
-    SOURCES channel.c directory.c file_tokens.c kept.c live.c params.c pubsub.c reactors.c render.c
+    SOURCES channel.c directory.c file_tokens.c kept.c live.c pubsub.c reactors.c render.c
         say.c token.c
     BELOW chat base emoji_list)
 # Every join reply contains the client's version.

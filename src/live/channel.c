@@ -2,7 +2,7 @@
 
 #include "base/json.h"
 #include "base/mem.h"
-#include "live/params.h"
+#include "base/params.h"
 #include "live/say.h"
 
 #ifndef LIVETEA_CLIENT_VERSION

@@ -11,9 +11,9 @@
  * all of them. A view without one has shared_slots 0.
  */
 #pragma once
+#include "base/params.h"
 #include "chat/chat.h"
 #include "chat/read_model.h"
-#include "live/params.h"
 #include "live/render.h"
 
 struct live;

@@ -46,7 +46,7 @@ target_link_libraries(fuzz_oidc PRIVATE PkgConfig::CJOSE)
 livetea_fuzz(push 60000 push import)
 target_link_libraries(fuzz_push PRIVATE PkgConfig::CURL)
 livetea_fuzz(markup 50000 shown pages live chat base)
-livetea_fuzz(params 60000 live base)
+livetea_fuzz(params 60000 base)
 livetea_fuzz(config 5000 config)
 livetea_fuzz(log 3000 base)
 livetea_fuzz(zone 30000 base)
@@ -73,7 +73,7 @@ livetea_fuzz(records 100000 import)
 # parser calls, so the files that only they need are not listed.
 set(parsers base/repair.c chat/accounts.c chat/room.c slack/blocks.c slack/colour.c
     slack/emoji.c slack/message.c slack/mrkdwn.c slack/rich_text.c slack/text.c base/buf.c base/clock.c base/err.c base/fold.c base/json.c
-    base/mem.c base/text.c base/unseen.c chat/chat.c chat/search.c live/params.c pages/markup/blocks.c
+    base/mem.c base/text.c base/unseen.c chat/chat.c chat/search.c base/params.c pages/markup/blocks.c
     pages/table.c pages/lists.c pages/markup/markup.c pages/markup/names.c pages/pages.c pages/markup/spans.c
     pages/markup/url.c web/http.c api/slack_body.c chat/split.c chat/mentions.c base/crypto.c)
 list(TRANSFORM parsers PREPEND ${CMAKE_SOURCE_DIR}/src/)

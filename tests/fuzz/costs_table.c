@@ -2,12 +2,12 @@
  * function that calls it and a row at the end of this file. */
 #include "api/slack_body.h"
 #include "base/json.h"
+#include "base/params.h"
 #include "base/text.h"
 #include "chat/mentions.h"
 #include "chat/search.h"
 #include "chat/split.h"
 #include "costs.h"
-#include "live/params.h"
 #include "pages/markup/markup.h"
 #include "pages/pages.h"
 #include "slack/message.h"

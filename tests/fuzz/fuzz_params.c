@@ -1,8 +1,9 @@
-/* Forms, JSON objects and names. Byte 0: 'f' a form, 'j' JSON, 'n' a name. */
+/* Forms, queries, JSON objects and names. Byte 0: 'f' a form or query, 'j' JSON, 'n' a name. */
+#include "base/fields.h"
 #include "base/json.h"
+#include "base/params.h"
 #include "base/text.h"
 #include "fuzz.h"
-#include "live/params.h"
 
 enum { NAMES_MAX = 4096 };
 
@@ -16,6 +17,43 @@ static void check(const struct params *params)
     }
 }
 
+static const struct field fields[] = {
+    {"a", .type = FIELD_TEXT, .is_required = true},
+    {"n", .type = FIELD_NUMBER, .least = 1, .most = 500, .may_repeat = true},
+    {"f", .type = FIELD_FLAG},
+    {"c", .type = FIELD_CHOICE, .choices = "x y"},
+    {"l", .type = FIELD_LIST},
+    {"j", .type = FIELD_JSON},
+    {"s", .type = FIELD_SWITCH},
+    {0},
+};
+
+/* Accepted values are as declared, and an error is a whole sentence of valid text. */
+static void check_result(bool is_accepted, const struct params *params,
+                         const struct field_error *error)
+{
+    check(params);
+    if (!is_accepted) {
+        struct slice message = slice_from(error->message.text);
+        FUZZ_HOLDS(text_valid(message) && message.len > 0 && message.at[message.len - 1] == '.');
+        return;
+    }
+    uint64_t number = params_number(params, "n", 0);
+    struct slice choice = params_get(params, "c");
+    FUZZ_HOLDS(params_has(params, "a"));
+    FUZZ_HOLDS(!params_has(params, "n") || (number >= 1 && number <= 500));
+    FUZZ_HOLDS(!params_has(params, "c") || slice_is(choice, "x") || slice_is(choice, "y"));
+}
+
+static void read_form(struct params *params, struct slice text)
+{
+    struct field_error error;
+    params_read_form(params, text);
+    check_result(fields_check(params, fields, &error), params, &error);
+    check_result(fields_read_query(params, fields, text, QUERY_STRICT, &error), params, &error);
+    check_result(fields_read_query(params, fields, text, QUERY_LENIENT, &error), params, &error);
+}
+
 static void read_json(struct params *params, struct slice text)
 {
     struct json *json = NULL;
@@ -26,6 +64,8 @@ static void read_json(struct params *params, struct slice text)
     }
     params_read_json(params, json);
     check(params);
+    struct field_error error;
+    check_result(fields_read_json(params, fields, json, &error), params, &error);
     json_free(json);
 }
 
@@ -58,10 +98,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct slice rest = slice_make(data + 1, size - 1);
     params_init(&params);
     switch (data[0]) {
-    case 'f':
-        params_read_form(&params, rest);
-        check(&params);
-        break;
+    case 'f': read_form(&params, rest); break;
     case 'j': read_json(&params, rest); break;
     case 'n': make_names(rest); break;
     default: break;

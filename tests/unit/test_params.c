@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "live/params.h"
+#include "base/params.h"
 
 static struct params params;
 

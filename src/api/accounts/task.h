@@ -11,8 +11,8 @@
 #pragma once
 #include "api/accounts/services.h"
 #include "api/context.h"
+#include "base/params.h"
 #include "chat/room_rules.h"
-#include "live/params.h"
 #include "pages/arena.h"
 #include "store/sweep.h"
 

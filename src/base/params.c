@@ -1,7 +1,7 @@
 /* Reserves the whole buffer first, because slices point into it. A decoded form is never longer
  * than the form, and a JSON value never longer than its text plus NUMBER_ROOM.
  */
-#include "live/params.h"
+#include "base/params.h"
 
 #include <assert.h>
 
@@ -25,7 +25,7 @@ void params_close(struct params *params)
     params->count = 0;
 }
 
-static void start(struct params *params, size_t room)
+void params_reset(struct params *params, size_t room)
 {
     buf_reset(&params->text);
     params->count = 0;
@@ -82,6 +82,15 @@ static void add_field(struct params *params, struct slice name, struct slice val
     *field = (struct param){.name = name, .value = value};
 }
 
+void params_set(struct params *params, const char *name, struct slice value)
+{
+    size_t place;
+    if (find_field(params, slice_from(name), &place))
+        params->fields[place].value = value;
+    else
+        add_field(params, slice_from(name), value);
+}
+
 /* Returns what was appended to the text since `start`. */
 static struct slice since(const struct params *params, size_t start)
 {
@@ -90,7 +99,7 @@ static struct slice since(const struct params *params, size_t start)
 
 void params_read_form(struct params *params, struct slice form)
 {
-    start(params, form.len);
+    params_reset(params, form.len);
     while (form.len > 0 && !params->is_broken) {
         struct slice value = slice_cut(&form, '&');
         if (value.len == 0) continue;
@@ -109,7 +118,24 @@ void params_read_form(struct params *params, struct slice form)
     }
 }
 
-/* Adds the value as text. Returns false for null, arrays and objects. */
+bool params_is_list(const struct json *value)
+{
+    if (json_type(value) != JSON_T_ARRAY) return false;
+    for (size_t i = 0; i < json_count(value); i++)
+        if (json_slice(json_at(value, i)).len == 0) return false;
+    return true;
+}
+
+/* At least the length of the value as text. */
+static size_t room_for(const struct json *value)
+{
+    size_t room = json_slice(value).len + NUMBER_ROOM;
+    for (size_t i = 0; json_at(value, i) != NULL; i++)
+        room += json_slice(json_at(value, i)).len + 1;
+    return room;
+}
+
+/* Adds the value as text. Returns false for null, objects, and arrays that are not lists. */
 static bool add_value(struct buf *out, const struct json *value)
 {
     int64_t whole;
@@ -124,8 +150,14 @@ static bool add_value(struct buf *out, const struct json *value)
         else
             buf_printf(out, "%.17g", json_to_double(value, 0));
         return true;
-    case JSON_T_NULL:
     case JSON_T_ARRAY:
+        if (!params_is_list(value)) return false;
+        for (size_t i = 0; i < json_count(value); i++) {
+            buf_add(out, json_slice(json_at(value, i)));
+            buf_add_char(out, '\n');
+        }
+        return true;
+    case JSON_T_NULL:
     case JSON_T_OBJECT: break;
     }
     return false;
@@ -137,8 +169,8 @@ void params_read_json(struct params *params, const struct json *object)
     struct slice key;
     void *walk = NULL;
     for (const struct json *value; (value = json_member(object, &walk, &key)) != NULL;)
-        room += key.len + json_slice(value).len + NUMBER_ROOM;
-    start(params, room);
+        room += key.len + room_for(value);
+    params_reset(params, room);
 
     walk = NULL;
     for (const struct json *value;
@@ -163,4 +195,15 @@ bool params_has(const struct params *params, const char *name)
 {
     size_t place;
     return find_field(params, slice_from(name), &place);
+}
+
+uint64_t params_number(const struct params *params, const char *name, uint64_t fallback)
+{
+    uint64_t number;
+    return slice_to_u64(params_get(params, name), &number) ? number : fallback;
+}
+
+bool params_flag(const struct params *params, const char *name)
+{
+    return slice_is(params_get(params, name), "true");
 }
