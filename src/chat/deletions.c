@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "base/duration.h"
 #include "base/little_endian.h"
 
 /* ---- retention times ---- */
@@ -16,17 +17,13 @@ static const struct unit {
 
 bool retention_read(uint32_t *seconds, struct slice text)
 {
-    uint64_t count;
+    uint64_t ms;
     *seconds = slice_is(text, "forever") ? RETENTION_FOREVER : RETENTION_DEFAULT;
     if (slice_is(text, "forever") || slice_is(text, "default")) return true;
-    if (text.len < 2 || text.len > 11 || !slice_to_u64(slice_first(text, text.len - 1), &count))
+    if (text.len > 11 || !duration_read(&ms, text, DURATION_D | DURATION_H | DURATION_S))
         return false;
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
-        if (text.at[text.len - 1] != units[i].name[0]) continue;
-        *seconds = (uint32_t)(count * units[i].seconds);
-        return count > 0 && count * units[i].seconds <= (uint64_t)RETENTION_DAYS_MAX * DAY_S;
-    }
-    return false;
+    *seconds = (uint32_t)(ms / 1000);
+    return ms > 0 && ms / 1000 <= (uint64_t)RETENTION_DAYS_MAX * DAY_S;
 }
 
 static const struct unit *unit_of(uint32_t seconds)

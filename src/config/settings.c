@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/duration.h"
 #include "base/ip.h"
 #include "base/text.h"
 #include "config/secret.h"
@@ -23,36 +24,25 @@ static const struct unit duration_units[] = {{"h", 3600000}, {"m", 60000}, {"s",
 static const struct unit size_units[] = {
     {"TiB", 1ull << 40}, {"GiB", 1ull << 30}, {"MiB", 1ull << 20}, {"KiB", 1ull << 10}, {"B", 1}};
 
-static bool measure(struct slice text, const struct unit *units, size_t units_count,
-                    uint64_t *value)
-{
-    size_t digits = 0;
-    uint64_t number;
-    while (digits < text.len && isdigit((unsigned char)text.at[digits]))
-        digits++;
-    if (!slice_to_u64(slice_first(text, digits), &number)) return false;
-
-    struct slice word = slice_skip(text, digits);
-    for (size_t i = 0; i < units_count; i++) {
-        if (!slice_is(word, units[i].word)) continue;
-        return !__builtin_mul_overflow(number, units[i].factor, value);
-    }
-    return false;
-}
-
 bool setting_duration(struct slice text, uint64_t *ms)
 {
-    if (slice_is(text, "0")) {
-        *ms = 0;
-        return true;
-    }
-    return measure(text, duration_units, sizeof duration_units / sizeof *duration_units, ms);
+    unsigned units = DURATION_MS | DURATION_S | DURATION_M | DURATION_H;
+    return duration_read(ms, text, slice_is(text, "0") ? DURATION_BARE : units);
 }
 
 bool setting_size(struct slice text, uint64_t *bytes)
 {
+    size_t digits = 0;
+    uint64_t number;
     if (slice_to_u64(text, bytes)) return true;
-    return measure(text, size_units, sizeof size_units / sizeof *size_units, bytes);
+    while (digits < text.len && isdigit((unsigned char)text.at[digits]))
+        digits++;
+    if (!slice_to_u64(slice_first(text, digits), &number)) return false;
+    for (size_t i = 0; i < sizeof size_units / sizeof *size_units; i++) {
+        if (slice_is(slice_skip(text, digits), size_units[i].word))
+            return !__builtin_mul_overflow(number, size_units[i].factor, bytes);
+    }
+    return false;
 }
 
 static void add_measure(struct buf *out, uint64_t value, const struct unit *units)
