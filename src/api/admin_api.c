@@ -207,20 +207,10 @@ void admin_change_respond(struct request_context *ctx, const struct change_reque
     context_json(ctx, status, buf_slice(&body));
 }
 
-static void on_changed(void *owner, struct change_msg *msg)
+static void on_changed(void *owner, const struct round_trip *trip)
 {
+    const struct change_msg *msg = (const struct change_msg *)trip;
     admin_change_respond(owner, &msg->request, &msg->response);
-}
-
-static void send_change(struct request_context *ctx, const struct change_request *change)
-{
-    struct change_msg *msg = mem_new(sizeof *msg);
-    *msg = (struct change_msg){.msg.kind = MSG_CHANGE,
-                               .thread = ctx->thread,
-                               .request = *change,
-                               .on_response = on_changed,
-                               .owner = ctx};
-    web_thread_to_domain(ctx->thread, &msg->msg);
 }
 
 /* Answers before it starts the drain. The response's connection stays open until the process ends,
@@ -343,6 +333,7 @@ void handle_change(struct request_context *ctx, const struct http_request *reque
     struct change_request change;
     struct json *body;
     if (!admin_body_read(ctx, request, &body)) return;
-    if (admin_change_read(ctx, request, match->values[0], body, &change)) send_change(ctx, &change);
+    if (admin_change_read(ctx, request, match->values[0], body, &change))
+        web_thread_change(ctx->thread, &change, on_changed, ctx);
     json_free(body);
 }

@@ -111,23 +111,13 @@ static void change_account(struct bot_change *change)
                  buf_slice(&body));
 }
 
-static void on_list_changed(void *owner, struct change_msg *msg)
+static void on_list_changed(void *owner, const struct round_trip *trip)
 {
+    const struct change_msg *msg = (const struct change_msg *)trip;
     if (strcmp(msg->response.error_code, "new_format") == 0)
         change_account(owner); /* the cluster has switched since the last report */
     else
         finish(owner, &msg->response);
-}
-
-static void change_list(struct bot_change *change)
-{
-    struct change_msg *msg = mem_new(sizeof *msg);
-    *msg = (struct change_msg){.msg.kind = MSG_CHANGE,
-                               .thread = change->ctx->thread,
-                               .request = change->request,
-                               .on_response = on_list_changed,
-                               .owner = change};
-    web_thread_to_domain(msg->thread, &msg->msg);
 }
 
 static void make_token(struct bot_change *change, bool may_read)
@@ -163,7 +153,7 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
         if (report->cluster.format >= FORMAT_ACCOUNTS)
             change_account(change);
         else
-            change_list(change);
+            web_thread_change(change->ctx->thread, &change->request, on_list_changed, change);
     }
     json_free(body);
 }

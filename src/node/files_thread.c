@@ -18,7 +18,7 @@ static void on_done(struct file_request *request)
 {
     struct file_msg *msg =
         (struct file_msg *)((char *)request - offsetof(struct file_msg, request));
-    mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
+    web_thread_return(&msg->trip);
 }
 
 static void take_request(struct files_thread *thread, struct file_request *request)

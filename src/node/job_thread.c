@@ -23,8 +23,8 @@ static void on_msg(void *owner, struct msg *msg)
         return;
     }
     struct job_msg *job = (struct job_msg *)msg;
-    if (!atomic_load(&jobs->is_cancelled)) job->run(job->owner);
-    mailbox_send(web_thread_mailbox(job->thread), msg);
+    if (!atomic_load(&jobs->is_cancelled)) job->run(job->trip.owner);
+    web_thread_return(&job->trip);
 }
 
 static void run_loop(void *argument)
@@ -75,11 +75,16 @@ void job_thread_release(struct job_thread *jobs)
     atomic_fetch_sub(&jobs->reserved, 1);
 }
 
+static void on_job(void *owner, const struct round_trip *trip)
+{
+    ((const struct job_msg *)trip)->on_end(owner);
+}
+
 void job_thread_run(struct job_thread *jobs, struct web_thread *thread, void (*run)(void *owner),
                     void (*done)(void *owner), void *owner)
 {
     struct job_msg *job = mem_new(sizeof *job);
     *job = (struct job_msg){
-        .msg.kind = MSG_JOB, .thread = thread, .run = run, .done = done, .owner = owner};
-    web_thread_request(thread, &jobs->mailbox, &job->msg);
+        .trip = {.msg.kind = MSG_JOB, .done = on_job, .owner = owner}, .run = run, .on_end = done};
+    web_thread_ask(thread, &jobs->mailbox, &job->trip);
 }

@@ -47,6 +47,7 @@ enum msg_kind {
     MSG_PUSH_STATUS,  /* push -> domain: its cursor and figures */
     MSG_PUSH_GONE,    /* domain -> first web thread: end these subscriptions */
     MSG_PUSH_TEST,    /* web -> push: returns when the push service has answered */
+    MSG_RETURNED,     /* any -> web: a struct round_trip with its result */
     MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
     MSG_DURABLE,      /* store -> domain: a commit has ended, or has found no room */
     MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
@@ -54,6 +55,18 @@ enum msg_kind {
     MSG_LOG_STATUS,   /* main -> domain: log the node's status */
     MSG_QUIET,        /* main -> domain, files, push: stop working, and end all requests */
     MSG_STOP          /* main -> any: end your loop */
+};
+
+struct round_trip;
+typedef void (*round_trip_fn)(void *owner, const struct round_trip *trip);
+
+/* The head of a request that a web thread sends with web_thread_ask. The receiver adds the result,
+ * and sends it back with web_thread_return. */
+struct round_trip {
+    struct msg msg;
+    struct web_thread *thread; /* the sender */
+    round_trip_fn done; /* called in the sender's loop, which then frees the thread message */
+    void *owner;
 };
 
 struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
@@ -111,22 +124,17 @@ struct event_wait { /* MSG_EVENT_WAIT, MSG_EVENT_WAIT_END */
 };
 
 struct change_msg { /* MSG_CHANGE */
-    struct msg msg;
-    struct web_thread *thread;     /* the sender, which gets the response */
+    struct round_trip trip;
     struct change_request request; /* filled by the sender */
     struct change_response response;
-    void *domain;                                             /* private to the domain thread */
-    void (*on_response)(void *owner, struct change_msg *msg); /* must not free the thread message */
-    void *owner;
+    void *domain; /* private to the domain thread */
 };
 
 struct barrier_msg { /* MSG_BARRIER */
-    struct msg msg;
-    struct web_thread *thread; /* the sender, which gets the response */
-    /* Status 0: every event accepted anywhere before the request is in this node's event store.
+    struct round_trip trip;
+    void (*on_status)(void *owner, int status);
+    /* 0: every event accepted anywhere before the request is in this node's event store.
      * ERR_BUSY: all are applied here, but not on disk yet. Other codes are node_barrier's. */
-    void (*on_response)(void *owner, int status);
-    void *owner;
     int status;
     /* private to the domain thread */
     struct barrier_request request;
@@ -190,19 +198,14 @@ static inline void mentions_msg_free(struct mentions_msg *msg)
 }
 
 struct job_msg { /* MSG_JOB */
-    struct msg msg;
-    struct web_thread *thread;
-    void (*run)(void *owner);
-    void (*done)(void *owner);
-    void *owner;
+    struct round_trip trip;
+    void (*run)(void *owner), (*on_end)(void *owner);
 };
 
 struct file_msg { /* MSG_FILE */
-    struct msg msg;
-    struct web_thread *thread;
+    struct round_trip trip;
     struct file_request request;
-    void (*done)(void *owner, const struct file_request *request);
-    void *owner;
+    void (*on_result)(void *owner, const struct file_request *request);
 };
 
 struct file_link_msg { /* MSG_FILE_LINK */
@@ -253,13 +256,10 @@ struct push_status_msg { /* MSG_PUSH_STATUS, MSG_PUSH_GONE */
 };
 
 struct push_test_msg { /* MSG_PUSH_TEST */
-    struct msg msg;
-    struct web_thread *thread;
+    struct round_trip trip;
     struct push_device device;
     enum push_result result;
     struct errmsg problem;
-    void (*done)(void *owner, const struct push_test_msg *test);
-    void *owner;
 };
 
 struct report_msg { /* MSG_REPORT */

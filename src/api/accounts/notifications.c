@@ -221,8 +221,9 @@ static void plan_test(struct task *task)
 
 static const struct action action_test = {"test", "", ACTION_PERSON, false, plan_test};
 
-static void on_tested(void *owner, const struct push_test_msg *test)
+static void on_tested(void *owner, const struct round_trip *trip)
 {
+    const struct push_test_msg *test = (const struct push_test_msg *)trip;
     struct request_context *ctx = owner;
     struct errmsg message;
     errmsg_set(&message, "The test was not sent: %s.", test->problem.text);

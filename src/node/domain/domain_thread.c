@@ -332,7 +332,7 @@ static void take_command(struct domain_thread *domain, struct command_msg *msg)
 static void respond_barrier(struct barrier_msg *msg, int status)
 {
     msg->status = status;
-    mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
+    web_thread_return(&msg->trip);
 }
 
 static void settle_barriers(struct domain_thread *domain)
@@ -383,7 +383,7 @@ static void on_changed(struct change_request *request, const struct change_respo
     msg->response = *response;
     /* The report comes first, so that the caller sees the change, or why it was rejected. */
     tell_report(msg->domain);
-    mailbox_send(web_thread_mailbox(msg->thread), &msg->msg);
+    web_thread_return(&msg->trip);
 }
 
 static void take_change(struct domain_thread *domain, struct change_msg *msg)

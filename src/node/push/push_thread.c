@@ -36,7 +36,7 @@ static void answer_test(struct push_test_msg *test, enum push_result result, con
 {
     test->result = result;
     errmsg_set(&test->problem, "%s", problem);
-    mailbox_send(web_thread_mailbox(test->thread), &test->msg);
+    web_thread_return(&test->trip);
 }
 
 /* A subscription that does not fit into the list is reported after its next push. */

@@ -194,41 +194,10 @@ static void on_msg(void *owner, struct msg *msg)
     struct web_thread *thread = owner;
     switch (msg->kind) {
     case MSG_RESPONSE: responses_add(&thread->responses, (struct command_msg *)msg); return;
-    case MSG_CHANGE: {
-        struct change_msg *change = (struct change_msg *)msg;
+    case MSG_RETURNED: {
+        const struct round_trip *trip = (const struct round_trip *)msg;
         thread->msgs_pending--;
-        change->on_response(change->owner, change);
-        mem_free(change);
-        if (thread->is_stopping) close_if_done(thread);
-        return;
-    }
-    case MSG_BARRIER: {
-        struct barrier_msg *barrier = (struct barrier_msg *)msg;
-        thread->msgs_pending--;
-        barrier->on_response(barrier->owner, barrier->status);
-        mem_free(barrier);
-        if (thread->is_stopping) close_if_done(thread);
-        return;
-    }
-    case MSG_JOB: {
-        const struct job_msg *job = (const struct job_msg *)msg;
-        thread->msgs_pending--;
-        job->done(job->owner);
-        if (thread->is_stopping) close_if_done(thread);
-        break;
-    }
-    case MSG_FILE: {
-        const struct file_msg *file = (const struct file_msg *)msg;
-        thread->msgs_pending--;
-        file->done(file->owner, &file->request);
-        shared_unref(file->request.bytes);
-        if (thread->is_stopping) close_if_done(thread);
-        break;
-    }
-    case MSG_PUSH_TEST: {
-        const struct push_test_msg *test = (const struct push_test_msg *)msg;
-        thread->msgs_pending--;
-        test->done(test->owner, test);
+        trip->done(trip->owner, trip);
         if (thread->is_stopping) close_if_done(thread);
         break;
     }
@@ -451,42 +420,71 @@ struct directory web_thread_directory(const struct web_thread *thread)
     return directory;
 }
 
-void web_thread_request(struct web_thread *thread, struct mailbox *to, struct msg *msg)
+void web_thread_ask(struct web_thread *thread, struct mailbox *to, struct round_trip *trip)
 {
+    trip->thread = thread;
     thread->msgs_pending++;
-    mailbox_send(to, msg);
+    mailbox_send(to, &trip->msg);
+}
+
+void web_thread_return(struct round_trip *trip)
+{
+    trip->msg.kind = MSG_RETURNED;
+    mailbox_send(&trip->thread->mailbox, &trip->msg);
 }
 
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
 {
-    bool comes_back =
-        msg->kind == MSG_COMMAND || msg->kind == MSG_CHANGE || msg->kind == MSG_BARRIER;
-    if (comes_back) thread->msgs_pending++;
+    if (msg->kind == MSG_COMMAND) thread->msgs_pending++;
     mailbox_send(thread->domain, msg);
 }
 
 void web_thread_send_response(struct web_thread *thread, struct msg *msg)
 {
     msg->kind = MSG_RESPONSE;
-    web_thread_request(thread, &thread->mailbox, msg);
+    thread->msgs_pending++;
+    mailbox_send(&thread->mailbox, msg);
+}
+
+static void on_file(void *owner, const struct round_trip *trip)
+{
+    const struct file_msg *msg = (const struct file_msg *)trip;
+    msg->on_result(owner, &msg->request);
+    shared_unref(msg->request.bytes);
 }
 
 void web_thread_files(struct web_thread *thread, const struct file_request *request,
                       void (*done)(void *owner, const struct file_request *request), void *owner)
 {
     struct file_msg *msg = mem_new(sizeof *msg);
-    *msg = (struct file_msg){
-        .msg.kind = MSG_FILE, .thread = thread, .request = *request, .done = done, .owner = owner};
-    web_thread_request(thread, thread->files, &msg->msg);
+    *msg = (struct file_msg){.trip = {.msg.kind = MSG_FILE, .done = on_file, .owner = owner},
+                             .request = *request,
+                             .on_result = done};
+    web_thread_ask(thread, thread->files, &msg->trip);
+}
+
+static void on_barrier(void *owner, const struct round_trip *trip)
+{
+    const struct barrier_msg *msg = (const struct barrier_msg *)trip;
+    msg->on_status(owner, msg->status);
 }
 
 void web_thread_barrier(struct web_thread *thread, void (*on_response)(void *owner, int status),
                         void *owner)
 {
     struct barrier_msg *msg = mem_new(sizeof *msg);
-    *msg = (struct barrier_msg){
-        .msg.kind = MSG_BARRIER, .thread = thread, .on_response = on_response, .owner = owner};
-    web_thread_to_domain(thread, &msg->msg);
+    msg->trip = (struct round_trip){.msg.kind = MSG_BARRIER, .done = on_barrier, .owner = owner};
+    msg->on_status = on_response;
+    web_thread_ask(thread, thread->domain, &msg->trip);
+}
+
+void web_thread_change(struct web_thread *thread, const struct change_request *request,
+                       round_trip_fn done, void *owner)
+{
+    struct change_msg *msg = mem_new(sizeof *msg);
+    msg->trip = (struct round_trip){.msg.kind = MSG_CHANGE, .done = done, .owner = owner};
+    msg->request = *request;
+    web_thread_ask(thread, thread->domain, &msg->trip);
 }
 
 void web_thread_to_main(struct web_thread *thread, struct msg *msg)
@@ -507,13 +505,10 @@ uint32_t web_thread_rate_test(struct web_thread *thread, const struct sender_id 
 }
 
 void web_thread_push_test(struct web_thread *thread, const struct push_device *device,
-                          void (*done)(void *owner, const struct push_test_msg *test), void *owner)
+                          round_trip_fn done, void *owner)
 {
     struct push_test_msg *msg = mem_new(sizeof *msg);
-    *msg = (struct push_test_msg){.msg.kind = MSG_PUSH_TEST,
-                                  .thread = thread,
-                                  .device = *device,
-                                  .done = done,
-                                  .owner = owner};
-    web_thread_request(thread, thread->push, &msg->msg);
+    msg->trip = (struct round_trip){.msg.kind = MSG_PUSH_TEST, .done = done, .owner = owner};
+    msg->device = *device;
+    web_thread_ask(thread, thread->push, &msg->trip);
 }

@@ -74,7 +74,7 @@ struct web_thread {
     struct mailbox mailbox, *domain, *files, *push, *main;
     struct token_codes token_codes;
     struct rate ip_rate, test_rate;
-    size_t msgs_pending; /* sent to the domain thread and not yet returned */
+    size_t msgs_pending; /* sent to other threads and not yet returned */
     struct responses responses;
     uv_sem_t *drained;
     struct conn_server *server, *admin_server; /* the second is NULL unless admin_listen is set */
@@ -114,6 +114,8 @@ int web_thread_listen(struct web_thread *thread, const struct conn_handler *hand
 /* Starts the thread. Call it after the domain thread knows all web threads. Returns 0 or ERR_IO. */
 int web_thread_run(struct web_thread *thread, struct errmsg *errmsg);
 struct mailbox *web_thread_mailbox(struct web_thread *thread);
+/* Sends a request back to the web thread that it came from. */
+void web_thread_return(struct round_trip *trip);
 /* Waits until the thread has ended. Send MSG_STOP first. */
 void web_thread_join(struct web_thread *thread);
 void web_thread_free(struct web_thread *thread);
@@ -134,7 +136,7 @@ static inline struct room_access *web_thread_room(const struct web_thread *threa
     return room_access_new(thread->accounts, thread->catalog, principal, typed);
 }
 /* Sends a thread message that comes back. The thread does not end before that. */
-void web_thread_request(struct web_thread *thread, struct mailbox *to, struct msg *msg);
+void web_thread_ask(struct web_thread *thread, struct mailbox *to, struct round_trip *trip);
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg);
 /* Sends the thread message of a command whose answer is already known. Like the domain thread's
  * answers, it arrives after all events that were sent to this thread before. */
@@ -143,6 +145,9 @@ void web_thread_to_main(struct web_thread *thread, struct msg *msg);
 /* Waits until this node has every event that any node had accepted. See struct barrier_msg. */
 void web_thread_barrier(struct web_thread *thread, void (*on_response)(void *owner, int status),
                         void *owner);
+/* Lets the leader change the cluster. `done` gets a struct change_msg. */
+void web_thread_change(struct web_thread *thread, const struct change_request *request,
+                       round_trip_fn done, void *owner);
 /* Sends a copy of the request to the files thread, which keeps the order. Takes the reference to
  * its `bytes`; its `list` must stay valid. `done` comes in a later turn of the loop, and must take
  * its own reference to keep the result's `bytes`. */
@@ -153,6 +158,6 @@ void web_thread_files(struct web_thread *thread, const struct file_request *requ
 uint32_t web_thread_rate_ip(struct web_thread *thread, struct slice address);
 /* The same for a person's test notifications. */
 uint32_t web_thread_rate_test(struct web_thread *thread, const struct sender_id *person);
-/* Lets the push thread send a test. `done` comes in a later turn of the loop. */
+/* Lets the push thread send a test. `done` gets a struct push_test_msg. */
 void web_thread_push_test(struct web_thread *thread, const struct push_device *device,
-                          void (*done)(void *owner, const struct push_test_msg *test), void *owner);
+                          round_trip_fn done, void *owner);
