@@ -48,6 +48,15 @@ tracked() { git ls-files -- "$@"; }
 
 check_format() { tracked '*.c' '*.h' | xargs -r clang-format --dry-run -Werror; }
 
+check_templates() {
+    local long
+    long=$(tracked '*.heex' | LC_ALL=C.UTF-8 xargs grep -HnE '^.{121}' | cut -d: -f1,2)
+    [ -z "$long" ] || {
+        printf 'These lines have more than 120 columns:\n%s\n' "$long"
+        return 1
+    }
+}
+
 check_shell() {
     tracked 'scripts/*' '.ci/*' 'tests/*.sh' 'deploy/*.sh' | while read -r file; do
         head -n 1 "$file" | grep -q '^#!.*sh$' && echo "$file"
@@ -121,6 +130,7 @@ tidy) step tidy check_tidy ;;
 valgrind) step valgrind check_valgrind ;;
 *)
     step_by clang-format 14.0 format check_format
+    step templates check_templates
     step layers scripts/check-layers.sh
     step words scripts/check-words.sh
     step mutations scripts/check-mutations.sh

@@ -19,11 +19,18 @@
  *   :key={...}                  ignored
  *   <%!-- ... --%>              a comment, not sent
  *   <%!-- include: side.heex --%>  inserts that file, which must close all elements it opens
+ *   <%!-- csrf: @v.csrf --%>    names the token for the forms after it
  *
  * In text, a brace starts a hole only before @ or the name of a loop's item. <style>, <textarea>
  * and <title> can contain holes but no elements; <script> can contain neither. All elements must be
  * closed, except <br> and similar ones; <x/> means <x></x>. Runs of white space become one blank or
  * newline, except in <pre>, <textarea>, <style> and <script>.
+ *
+ * A backslash at the end of a line joins it with the next one: the backslash, the line break and
+ * the indentation are dropped, in text and in a quoted value. A blank before the backslash stays.
+ * Between attributes, a line break needs no backslash.
+ *
+ * Each <form method="post"> gets the hidden field _csrf_token as its first child.
  *
  * A :for inside an element with phx-update="stream" is a stream. A template can have one, outside
  * all blocks, with a list in {@shared...} and an id={...} on each item. A form with phx-submit
@@ -45,6 +52,16 @@
 #include <stdlib.h>
 
 struct compiler c;
+
+/* If `text` starts with a backslash that ends its line, returns the bytes to drop; else 0. */
+static size_t joint_length(struct slice text)
+{
+    if (!slice_starts(text, slice_of("\\"))) return 0;
+    size_t len = 1;
+    while (len < text.len && is_space(text.at[len]))
+        len++;
+    return memchr(text.at, '\n', len) == NULL ? 0 : len;
+}
 
 /* ---- start tags ---- */
 
@@ -243,6 +260,15 @@ static void add_fixed_name(const struct attribute *attribute)
     add_text(slice_of("\""));
 }
 
+static void add_quoted(struct slice value)
+{
+    while (value.len > 0) {
+        size_t joint = joint_length(value);
+        if (joint == 0) add_text(slice_first(value, 1));
+        value = slice_skip(value, joint == 0 ? 1 : joint);
+    }
+}
+
 /* An item of a stream always has an id, and keeps its class also if that is empty. */
 static void add_attributes(bool is_item)
 {
@@ -266,7 +292,7 @@ static void add_attributes(bool is_item)
         add_text(name);
         if (attribute->kind == ATTRIBUTE_BARE) continue;
         add_text(slice_of("="));
-        add_text(attribute->value);
+        add_quoted(attribute->value);
     }
 }
 
@@ -277,12 +303,30 @@ static bool is_one_of(struct slice name, const char *const *names)
     return false;
 }
 
+/* Does the tag have this attribute, with this value in quotes? */
+static bool has_value(const char *name, const char *value)
+{
+    const struct attribute *found = find_attribute(name);
+    return found != NULL && found->kind == ATTRIBUTE_QUOTED &&
+           slice_is(slice_make(found->value.at + 1, found->value.len - 2), value);
+}
+
+static void add_csrf_field(struct place form)
+{
+    const struct attribute *method = find_attribute("method");
+    if (method == NULL || has_value("method", "get") || has_value("method", "dialog")) return;
+    if (!has_value("method", "post"))
+        fail(method->place, "a form's method must be \"post\", \"get\" or \"dialog\"");
+    if (c.csrf.len == 0)
+        fail(form, "a form that posts needs a token: write <%%!-- csrf: @field --%%> before it");
+    add_text(slice_of("<input type=\"hidden\" name=\"_csrf_token\""));
+    add_value(c.csrf, form, slice_of("value"));
+    add_text(slice_of(">"));
+}
+
 static bool is_stream_container(struct place place)
 {
-    const struct attribute *update = find_attribute("phx-update");
-    if (update == NULL || update->kind != ATTRIBUTE_QUOTED) return false;
-    struct slice value = slice_make(update->value.at + 1, update->value.len - 2);
-    if (!slice_is(value, "stream")) return false;
+    if (!has_value("phx-update", "stream")) return false;
     if (block()->kind != BLOCK_ROOT) fail(place, "a stream inside an :if, a :for or a form");
     if (find_attribute("id") == NULL) fail(place, "a stream's container needs an id");
     return true;
@@ -301,6 +345,8 @@ static void start_tag(void)
     if (name.len == 0 || !islower((unsigned char)name.at[0]))
         fail(place, "not an element; components are not supported, and a plain < is &lt;");
     read_attributes();
+    if (has_value("name", "_csrf_token"))
+        fail(place, "remove this field: each form with method=\"post\" gets _csrf_token");
     bool is_void = is_one_of(name, voids);
     bool is_whole = ahead("/>");
     take(is_whole ? 2 : 1);
@@ -310,6 +356,7 @@ static void start_tag(void)
     add_text(name);
     add_attributes(opens_block && block()->kind == BLOCK_STREAM);
     add_text(slice_of(">"));
+    if (slice_is(name, "form")) add_csrf_field(place);
     if (is_whole && !is_void) {
         add_text(slice_of("</"));
         add_text(name);
@@ -377,8 +424,12 @@ static void comment(void)
     if (!ahead("<%!--")) fail(place, "<%% can only start a comment, <%%!-- ... --%%>");
     take(5);
     struct slice inside = trim(take_until("--%>", "a comment"));
-    struct slice word = slice_of("include:");
-    if (slice_starts(inside, word)) include(trim(slice_skip(inside, word.len)), place);
+    struct slice word = slice_cut(&inside, ':');
+    if (slice_is(word, "include")) include(trim(inside), place);
+    if (slice_is(word, "csrf")) {
+        c.csrf = trim(inside);
+        read_expression(c.csrf, place); /* reports a mistake here, not at the first form */
+    }
 }
 
 static void space(void)
@@ -437,7 +488,7 @@ static void end_of_source(void)
 
 static bool is_plain(char byte)
 {
-    return byte != '<' && byte != '{' && !is_space(byte);
+    return byte != '<' && byte != '{' && byte != '\\' && !is_space(byte);
 }
 
 static void content(void)
@@ -459,10 +510,12 @@ static void content(void)
         brace();
     } else if (is_space(next())) {
         space();
+    } else if (joint_length(rest()) > 0) {
+        take(joint_length(rest()));
     } else {
         if (inside != NULL && inside->is_stream)
             fail(c.source->place, "a stream cannot contain text of its own");
-        add_text(take_while(is_plain));
+        add_text(next() == '\\' ? take(1) : take_while(is_plain));
     }
 }
 

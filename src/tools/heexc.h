@@ -102,6 +102,7 @@ struct compiler {
     unsigned slots[SCOPE_NONE];
     unsigned loops; /* numbers the loops' variables */
     bool has_stream, uses[SCOPE_NONE];
+    struct slice csrf; /* the expression for the token in forms; empty until one is named */
     char name[64];
 };
 

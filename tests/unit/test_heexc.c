@@ -87,6 +87,45 @@ static void white_space_is_shortened_to_one_character(void **state)
                 "SLICE(\"<pre>\\n  a   b\\n</pre><textarea>\\n  c</textarea>\")");
 }
 
+static void a_backslash_joins_lines(void **state)
+{
+    (void)state;
+    expect_made("<p>\\\n  <b>a</b>\\\n  b\\\n  c \\\n  d\n</p>\\\n",
+                "SLICE(\"<p><b>a</b>bc d\\n</p>\")");
+    expect_made("a\\ \r\n\n\tb", "SLICE(\"ab\")");
+    expect_made("<p title=\"a \\\n    b\\c\"></p>", "SLICE(\"<p title=\\\"a b\\\\c\\\"></p>\")");
+    expect_made("a\\b \\ c\\", "SLICE(\"a\\\\b \\\\ c\\\\\")");
+    expect_made("<ol id=\"s\" phx-update=\"stream\">\\\n"
+                "  <li :for={m <- @shared.ms} id={m.id}></li>\\\n</ol>",
+                "#line 2 \"page.heex\"");
+    expect_error("a\\\n  </p>", "page.heex:2:3: error: </p> closes nothing");
+    expect_error("<p a\\\n b></p>", "page.heex:1:5: error: not an attribute");
+}
+
+static void a_form_that_posts_gets_the_csrf_field(void **state)
+{
+#define TOKEN "<%!-- csrf: @v.token --%>\n"
+    (void)state;
+    expect_made(
+        TOKEN "<form method='post'>x</form>",
+        "SLICE(\"<form method='post'><input type=\\\"hidden\\\" name=\\\"_csrf_token\\\"\"),"
+        "\n    SLICE(\">x</form>\")");
+    assert_non_null(strstr(made, "render_attribute(r, \"value\", page->v.token)"));
+    write_file("sidebar.heex", "<form :if={@a} method=\"post\"/>");
+    expect_made(TOKEN "<%!-- include: sidebar.heex --%>", "page->v.token");
+    expect_made(TOKEN "<form></form><form method='get'></form><p method='post'></p>",
+                "SLICE(\"<form></form><form method='get'></form><p method='post'></p>\")");
+    expect_error("<form method=\"post\"></form>",
+                 "page.heex:1:1: error: a form that posts needs a token");
+    expect_error(TOKEN "<form method=\"POST\"></form>", "page.heex:2:7: error: a form's method");
+    expect_error(TOKEN "<form method={@m}></form>", "page.heex:2:7: error: a form's method");
+    expect_error(TOKEN "<form method=\"post\"><input name=\"_csrf_token\"></form>",
+                 "page.heex:2:21: error: remove this field");
+    expect_error(TOKEN "<form :if={@shared.a} method=\"post\"></form>",
+                 "page.heex:2:1: error: a private value inside a shared block");
+    expect_error("<%!-- csrf: --%>", "page.heex:1:1: error: {}: not @field");
+}
+
 static void comments_are_dropped(void **state)
 {
     (void)state;
@@ -286,6 +325,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(plain_html_is_one_static),
         cmocka_unit_test(white_space_is_shortened_to_one_character),
+        cmocka_unit_test(a_backslash_joins_lines),
+        cmocka_unit_test(a_form_that_posts_gets_the_csrf_field),
         cmocka_unit_test(comments_are_dropped),
         cmocka_unit_test(elements_without_content_may_close_themselves),
         cmocka_unit_test(bytes_become_c_and_json),
