@@ -16,7 +16,7 @@ static bool take_number(struct request_context *ctx, const struct route_match *m
                         uint64_t *number)
 {
     if (slice_to_u64(match->values[1], number) && *number > 0) return true;
-    rejection_respond(ctx, CHAT_NO_MESSAGE, 0);
+    rejection_respond(ctx, CHAT_NO_MESSAGE);
     return false;
 }
 
@@ -31,7 +31,7 @@ static void read_message(struct request_context *ctx, const struct http_request 
     if (access_is_old(ctx)) return;
     if (ctx->room == NULL) {
         bool is_private = room_access_refusal(ctx->accounts, name) == CHAT_NO_ROOM;
-        rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE, 0);
+        rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE);
         return;
     }
     messages_respond(ctx, &(struct api_query){.is_single = true,

@@ -168,7 +168,7 @@ static void respond(struct reading *reading)
     struct request_context *ctx = reading->ctx;
     if (reading->query.is_single && reading->count == 0) {
         reading_free(reading);
-        rejection_respond(ctx, CHAT_NO_MESSAGE, 0);
+        rejection_respond(ctx, CHAT_NO_MESSAGE);
         return;
     }
     LOCAL_BUF(body, RESPONSE_MAX);

@@ -1,12 +1,11 @@
-/* Answers a command that the chat has rejected, with the HTTP status for the reason. */
+/* Encodes a failure as the API's error response. */
 #pragma once
 #include "api/context.h"
-#include "chat/chat.h"
+#include "chat/outcome.h"
 
-int rejection_status(enum chat_rejection rejection);
-/* `wait_ms`: for CHAT_TOO_FAST, when to try again. */
-void rejection_respond(struct request_context *ctx, enum chat_rejection rejection,
-                       uint32_t wait_ms);
+/* The outcome must be a failure. */
+void outcome_respond(struct request_context *ctx, const struct outcome *outcome);
+void rejection_respond(struct request_context *ctx, enum chat_rejection rejection);
 /* Responds with 503: this node may lack messages. `status` is a barrier's (thread_messages.h), and
  * not 0. */
 void rejection_outdated(struct request_context *ctx, int status);

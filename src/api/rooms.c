@@ -129,10 +129,10 @@ static void on_done(struct task *task)
 static bool is_refused(struct request_context *ctx, bool has_room)
 {
     if (!accounts_enabled(ctx->accounts))
-        rejection_respond(ctx, CHAT_ACCOUNTS_OFF, 0);
+        rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
     else if (has_room &&
              (ctx->room == NULL || catalog_find(ctx->catalog, room_access_name(ctx->room)) == NULL))
-        rejection_respond(ctx, CHAT_NO_ROOM, 0);
+        rejection_respond(ctx, CHAT_NO_ROOM);
     else
         return false;
     return true;

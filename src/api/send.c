@@ -119,42 +119,37 @@ int api_post_parse(struct api_post *post, enum event_kind kind, const struct jso
     return ERR_FORMAT;
 }
 
-/* Only POST makes something that has an address of its own. */
-static bool is_post(const struct request_context *ctx)
-{
-    return ctx->method == HTTP_METHOD_POST;
-}
-
-static void respond_sent(struct request_context *ctx, const struct command_response *response)
+static void respond_sent(struct request_context *ctx, const struct outcome *outcome)
 {
     LOCAL_BUF(body, 512);
     buf_add_char(&body, '{');
-    json_add_u64(&body, "number", response->number);
-    if (response->index != 0) {
-        json_add_u64(&body, "index", response->index);
-        json_add_time(&body, "at", response->at_ms);
+    json_add_u64(&body, "number", outcome->number);
+    if (outcome->index != 0) {
+        json_add_u64(&body, "index", outcome->index);
+        json_add_time(&body, "at", outcome->at_ms);
     } else {
         json_add_null(&body, "index");
         json_add_null(&body, "at");
     }
     buf_add(&body, slice_of("}\n"));
-    context_json(ctx, is_post(ctx) ? 201 : 200, buf_slice(&body));
+    /* Only POST makes something that has an address of its own. */
+    context_json(ctx, ctx->method == HTTP_METHOD_POST ? 201 : 200, buf_slice(&body));
 }
 
 /* A message that was sent before but is not yet in the store. So far only its number is known. The
  * rest is read from the store some milliseconds later. */
 struct known {
     struct request_context *ctx;
-    struct command_response response;
+    struct outcome outcome;
     uint64_t deadline_ms;
 };
 
 static bool on_known(void *owner, const struct event *event, struct slice bytes)
 {
-    struct command_response *response = owner;
+    struct outcome *outcome = owner;
     (void)bytes;
-    response->index = event->index;
-    response->at_ms = event->at_ms;
+    outcome->index = event->index;
+    outcome->at_ms = event->at_ms;
     return false;
 }
 
@@ -162,14 +157,14 @@ static bool read_known(struct known *known)
 {
     struct event_reader *reader = known->ctx->thread->reader;
     struct feed feed = {.accounts = known->ctx->thread->accounts,
-                        .next = known->response.number,
+                        .next = known->outcome.number,
                         .limit = 1,
                         .on_event = on_known,
-                        .owner = &known->response};
+                        .owner = &known->outcome};
     if (event_reader_begin(reader, NULL) != 0) return false;
     (void)event_reader_feed(reader, &known->ctx->caller.principal, &feed);
     event_reader_end(reader);
-    return feed.next > known->response.number;
+    return feed.next > known->outcome.number;
 }
 
 static void look_for_known(void *owner)
@@ -182,55 +177,22 @@ static void look_for_known(void *owner)
         background_later(thread->background, KNOWN_POLL_MS, look_for_known, known);
         return;
     }
-    respond_sent(known->ctx, &known->response);
+    respond_sent(known->ctx, &known->outcome);
     mem_free(known);
 }
 
-static void respond_accepted(struct request_context *ctx, const struct command_response *response)
-{
-    if (response->index != 0) {
-        respond_sent(ctx, response);
-        return;
-    }
-    struct known *known = mem_new(sizeof *known);
-    *known =
-        (struct known){.ctx = ctx, .response = *response, .deadline_ms = clock_ms() + KNOWN_MAX_MS};
-    look_for_known(known);
-}
-
-static void reject(struct request_context *ctx, const struct command *command,
-                   enum chat_rejection rejection, uint32_t wait_ms)
-{
-    struct errmsg error_message;
-    if (rejection != CHAT_TEXT_TOO_LONG) {
-        rejection_respond(ctx, rejection, wait_ms);
-        return;
-    }
-    if (command->kind == EVENT_ROOM_DESCRIBED)
-        errmsg_set(&error_message, "A description has at most %d characters.",
-                   (int)DESCRIPTION_CODE_POINTS_MAX);
-    else
-        chat_explain_length(&error_message, command->text, ctx->thread->config->chat.message_max);
-    context_error(ctx, 422, chat_rejection_code(CHAT_TEXT_TOO_LONG), error_message.text);
-}
-
-static void on_response(void *owner, struct command_msg *msg)
+static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct request_context *ctx = owner;
-    switch (msg->response.kind) {
-    case RESPONSE_ACCEPTED: respond_accepted(ctx, &msg->response); return;
-    case RESPONSE_REJECTED:
-        reject(ctx, &msg->request.command, msg->response.rejection, msg->response.wait_ms);
-        return;
-    case RESPONSE_UNKNOWN:
-    case RESPONSE_SEARCH_AGAIN:
-        context_error(ctx, 504, "unknown",
-                      is_post(ctx)
-                          ? "It is not known whether the message was sent. Send it again with the "
-                            "same id to find out."
-                          : "It is not known whether this was done. Repeat it with the same id to "
-                            "find out.");
-        return;
+    (void)command;
+    if (outcome->status != 0) {
+        outcome_respond(ctx, outcome);
+    } else if (outcome->index != 0) {
+        respond_sent(ctx, outcome);
+    } else {
+        struct known known = {
+            .ctx = ctx, .outcome = *outcome, .deadline_ms = clock_ms() + KNOWN_MAX_MS};
+        look_for_known(mem_copy(&known, sizeof known));
     }
 }
 
@@ -265,18 +227,6 @@ static bool take_sender(struct request_context *ctx, const struct api_post *post
     return true;
 }
 
-static void submit_with_files(struct request_context *ctx, const struct principal *principal,
-                              struct submission submission, const struct json *uploads)
-{
-    LOCAL_BUF(files, FILE_LIST_MAX);
-    enum chat_rejection rejection = uploads_read_json(&files, &ctx->thread->keys, uploads);
-    submission.command.files = buf_slice(&files);
-    if (rejection == CHAT_ACCEPTED)
-        submit(ctx->thread, principal, ctx->conn, &submission);
-    else
-        rejection_respond(ctx, rejection, 0);
-}
-
 static void take_post(struct request_context *ctx, const struct api_target *target,
                       const struct api_post *post)
 {
@@ -288,13 +238,14 @@ static void take_post(struct request_context *ctx, const struct api_target *targ
                     .thread = post->thread,
                     .is_broadcast = post->is_in_room,
                     .text = target->reaction.len > 0 ? target->reaction : post->text},
+        .uploads = post->files,
         .has_id = post->has_id,
-        .on_response = on_response,
+        .on_outcome = on_outcome,
         .owner = ctx};
     struct command *command = &submission.command;
     /* A missing token is reported before a missing sender, which the token would replace. */
     if (may_send(&principal, command) == CHAT_NEEDS_TOKEN) {
-        rejection_respond(ctx, CHAT_NEEDS_TOKEN, 0);
+        rejection_respond(ctx, CHAT_NEEDS_TOKEN);
         return;
     }
     if (!take_sender(ctx, post, &principal)) return;
@@ -302,7 +253,7 @@ static void take_post(struct request_context *ctx, const struct api_target *targ
     if (post->has_id && !command_id_from(&command->id, post->id))
         context_error(ctx, 400, "bad_id", "'id' must be a UUID or 1 to 64 bytes of text.");
     else
-        submit_with_files(ctx, &principal, submission, post->files);
+        submit(ctx->thread, &principal, ctx->conn, &submission);
 }
 
 /* A bot's text must not land in a public room if the name means a private one. This API takes a

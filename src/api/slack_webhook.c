@@ -55,23 +55,22 @@ static void reject(struct webhook *webhook, int status, const char *cause,
     end_rejected(webhook, status, cause);
 }
 
-static void reject_as_chat(struct webhook *webhook, enum chat_rejection rejection, uint32_t wait_ms)
-{
-    rejection_respond(webhook->ctx, rejection, wait_ms);
-    end_rejected(webhook, rejection_status(rejection), chat_rejection_code(rejection));
-}
-
-static void on_sent(void *owner, const struct command_response *response)
+static void on_sent(void *owner, const struct outcome *outcome)
 {
     struct webhook *webhook = owner;
-    if (response->kind == RESPONSE_ACCEPTED) {
+    if (outcome->status == 0) {
         context_respond_with(webhook->ctx, 200, "text/plain; charset=utf-8", slice_of("ok"));
         end(webhook);
-    } else if (response->kind == RESPONSE_REJECTED) {
-        reject_as_chat(webhook, response->rejection, response->wait_ms);
     } else {
-        reject(webhook, 504, "unknown", "It is not known whether this was sent.");
+        outcome_respond(webhook->ctx, outcome);
+        end_rejected(webhook, outcome->status, outcome->code);
     }
+}
+
+static void reject_as_chat(struct webhook *webhook, enum chat_rejection rejection)
+{
+    struct outcome outcome = outcome_rejected(rejection);
+    on_sent(webhook, &outcome);
 }
 
 /* ---- the room ---- */
@@ -129,13 +128,13 @@ static bool take_room(struct webhook *webhook, const struct http_request *reques
         ctx->api->wait_for_events(ctx, request);
         end(webhook);
     } else if (result == CHANNEL_UNDECIDED) {
-        reject_as_chat(webhook, CHAT_BUSY, 0);
+        reject_as_chat(webhook, CHAT_BUSY);
     } else if (result == CHANNEL_PERSON) {
         reject(webhook, 404, "user_not_found", slack_channel_explain(result));
     } else if (ctx->route != ROUTE_WEBHOOK || (channel.len > 0 && follows_channel(request))) {
         reject(webhook, 404, "channel_not_found", slack_channel_explain(result));
     } else if (result == CHANNEL_MISSING) {
-        reject_as_chat(webhook, CHAT_ROOM_INVALID, 0);
+        reject_as_chat(webhook, CHAT_ROOM_INVALID);
     } else {
         reject(webhook, 404, chat_rejection_code(CHAT_NO_ROOM), slack_channel_explain(result));
     }
@@ -150,7 +149,7 @@ static void take_payload(struct webhook *webhook, const struct http_request *req
     struct slice channel = json_slice(json_get(payload, "channel"));
     bool has_own_room = webhook->ctx->route == ROUTE_WEBHOOK;
     if (has_own_room && webhook->post.room.len == 0) {
-        reject_as_chat(webhook, CHAT_ROOM_INVALID, 0);
+        reject_as_chat(webhook, CHAT_ROOM_INVALID);
     } else if (!has_own_room && channel.len == 0) {
         reject(webhook, 400, "no_channel", "This URL has no room, so the body needs a 'channel'.");
     } else if (take_room(webhook, request, channel)) {

@@ -69,6 +69,15 @@ struct round_trip {
     void *owner;
 };
 
+struct outcome;
+
+/* People who write from a form or a socket also join the room. */
+enum command_source {
+    SOURCE_PROGRAM, /* an API client, a task or the node itself */
+    SOURCE_FORM,
+    SOURCE_SOCKET /* the room's pages get the message before its sender gets the outcome */
+};
+
 struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     struct msg msg;
     struct web_thread *thread;      /* the sender, which gets the response */
@@ -83,6 +92,9 @@ struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     uint64_t deadline_ms; /* after RESPONSE_SEARCH_AGAIN the web thread tries again until then */
     uint64_t started_ns;
     /* private to the web thread */
+    bool has_id; /* the client chose the command's id, so it can repeat the command */
+    enum command_source source;
+    void (*on_outcome)(void *owner, const struct command *command, const struct outcome *outcome);
     bool is_for_page; /* the room's pages get the message before this answer is reported */
     void (*on_response)(void *owner,
                         struct command_msg *msg); /* must not free the thread message */

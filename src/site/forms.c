@@ -72,19 +72,15 @@ static void post_rooms(struct site *site, struct request_context *ctx, const str
     site_redirect(ctx, buf_slice(&site->text));
 }
 
-static void on_posted(void *owner, struct command_msg *msg)
+static void on_posted(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct request_context *ctx = owner;
     struct site *site = ctx->api->site;
     buf_reset(&site->headers);
     buf_reset(&site->text);
-    add_room_path(&site->text, msg->request.command.room);
-    if (msg->request.command.thread != 0)
-        buf_printf(&site->text, "/thread/%" PRIu64, msg->request.command.thread);
-    if (msg->response.kind == RESPONSE_REJECTED)
-        buf_printf(&site->text, "?e=%s", chat_rejection_code(msg->response.rejection));
-    else if (msg->response.kind == RESPONSE_UNKNOWN)
-        buf_add(&site->text, slice_of("?e=unknown"));
+    add_room_path(&site->text, command->room);
+    if (command->thread != 0) buf_printf(&site->text, "/thread/%" PRIu64, command->thread);
+    if (outcome->status != 0) buf_printf(&site->text, "?e=%s", outcome->code);
     site_redirect(ctx, buf_slice(&site->text));
 }
 
@@ -109,7 +105,7 @@ static void post_message(struct site *site, struct request_context *ctx,
     struct live_route address = {0};
     struct slice nonce = params_get(params, "nonce");
     struct submission submission = {
-        .has_id = nonce.len > 0, .on_response = on_posted, .owner = ctx};
+        .has_id = nonce.len > 0, .source = SOURCE_FORM, .on_outcome = on_posted, .owner = ctx};
     buf_reset(&site->text);
     if (pages_find(request->path, &address, &site->text) != LIVE_FOUND || address.room_len == 0) {
         site_not_found(site, ctx, request->path);
@@ -119,8 +115,8 @@ static void post_message(struct site *site, struct request_context *ctx,
         context_error(ctx, 400, "invalid_nonce", "The form's nonce is too long.");
         return;
     }
-    if (slice_to_u64(params_get(params, "thread"), &submission.command.thread))
-        submission.command.is_broadcast = params_get(params, "in_room").len > 0;
+    (void)slice_to_u64(params_get(params, "thread"), &submission.command.thread);
+    submission.command.is_broadcast = params_get(params, "in_room").len > 0;
     submission.command.room = live_route_room(&address);
     submission.command.text = lines_of(&site->text, params_get(params, "message"));
     submit(site->thread, &ctx->caller.principal, ctx->conn, &submission);

@@ -33,7 +33,7 @@ static struct command_id known = {.bytes = "known"};
 static char dir[64];
 static unsigned told, told_page;
 static bool lobby_is_resting;
-static struct command_response last;
+static struct outcome last;
 static struct report report;
 
 /* ---- what the thread would do ---- */
@@ -57,15 +57,15 @@ void web_thread_barrier(struct web_thread *one, void (*on_all)(void *owner, int 
     barrier_owner = owner;
 }
 
-static struct file_msg securing; /* `done` is NULL if the files thread was not asked */
+static struct file_msg securing; /* zeroed if the files thread was not asked */
 
 /* NOLINTNEXTLINE(readability-inconsistent-*): `thread` would shadow the global */
 void web_thread_files(struct web_thread *one, const struct file_request *request,
                       void (*done)(void *owner, const struct file_request *request), void *owner)
 {
     (void)one;
-    assert_null(securing.done);
-    securing = (struct file_msg){.request = *request, .done = done, .owner = owner};
+    assert_null(securing.on_result);
+    securing = (struct file_msg){.request = *request, .on_result = done, .trip.owner = owner};
 }
 
 void web_thread_send_response(struct web_thread *one, struct msg *msg)
@@ -95,14 +95,11 @@ bool rooms_is_resting(const struct rooms *rooms, struct slice name)
     return lobby_is_resting && slice_is(name, "lobby");
 }
 
-static void on_response(void *owner, struct command_msg *msg)
+static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
-    (void)owner;
-    if (msg->is_for_page)
-        told_page++;
-    else
-        told++;
-    last = msg->response;
+    (void)command;
+    ++*(unsigned *)owner;
+    last = *outcome;
 }
 
 /* ---- a store of one event ---- */
@@ -172,7 +169,8 @@ static const struct principal maja = {.kind = PRINCIPAL_VISITOR, .name = "Maja",
 static void send_as(const struct principal *principal, struct command command)
 {
     submit(&thread, principal, NULL,
-           &(struct submission){.command = command, .has_id = true, .on_response = on_response});
+           &(struct submission){
+               .command = command, .has_id = true, .on_outcome = on_outcome, .owner = &told});
 }
 
 static struct command tea(struct command_id id)
@@ -207,7 +205,7 @@ static void an_answer_from_the_store_follows_earlier_messages(void **state)
     responses_add(&responses, msg);
     assert_int_equal(responses_deliver(&thread, &responses, false), 1);
     assert_int_equal(told, 1);
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 1);
 }
 
@@ -294,8 +292,10 @@ static struct command_msg *responded(struct slice room, bool is_for_page, uint64
     struct command command = tea((struct command_id){.bytes = "new"});
     command.room = room;
     submit(&thread, &maja, NULL,
-           &(struct submission){
-               .command = command, .is_for_page = is_for_page, .on_response = on_response});
+           &(struct submission){.command = command,
+                                .source = is_for_page ? SOURCE_SOCKET : SOURCE_PROGRAM,
+                                .on_outcome = on_outcome,
+                                .owner = is_for_page ? &told_page : &told});
     struct command_msg *msg = take_asked();
     msg->response = (struct command_response){.kind = RESPONSE_ACCEPTED, .number = number};
     return msg;
@@ -375,7 +375,7 @@ static void a_text_id_used_by_somebody_else_is_replaced(void **state)
     mem_free(msg);
     send_text_id("garden", "tea");
     tell_mailed();
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 2);
     send_text_id("garden", "coffee");
     tell_mailed();
@@ -387,7 +387,7 @@ static void ones_own_text_is_recognised(void **state)
     (void)state;
     send_text_id("lobby", "tea");
     tell_mailed();
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 1);
     send_text_id("lobby", "coffee");
     tell_mailed();
@@ -488,7 +488,7 @@ static void a_program_keeps_messages_under_a_replaced_id(void **state)
     keep_from(&without, own);
     send_from(&with_token, known, true, "done");
     tell_mailed();
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 2);
 }
 
@@ -509,7 +509,7 @@ static void a_replaced_id_waits_for_the_store(void **state)
     keep_from(&without, own);
     uv_run(&loop, UV_RUN_DEFAULT); /* until the store is read again */
     tell_mailed();
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 2);
     thread.accounts_number = 0;
 }
@@ -533,7 +533,7 @@ static void the_store_decides_what_the_leader_refused_to_a_program(void **state)
     keep_from(&without, uuid);
     uv_run(&loop, UV_RUN_DEFAULT); /* until the store is read again */
     tell_mailed();
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 2);
 }
 
@@ -558,18 +558,18 @@ static void a_repeated_reply_waits_for_the_rest_of_its_thread(void **state)
     on_barrier = NULL;
     tell(barrier_owner, 0);
     tell_mailed();
-    assert_int_equal(last.kind, RESPONSE_ACCEPTED);
+    assert_int_equal(last.status, 0);
     assert_int_equal(last.number, 3);
 }
 
 static void end_securing(int status)
 {
     struct file_msg ended = securing;
-    assert_non_null(ended.done);
+    assert_non_null(ended.on_result);
     assert_int_equal(ended.request.task, FILE_SECURE);
-    securing.done = NULL;
+    securing.on_result = NULL;
     ended.request.status = status;
-    ended.done(ended.owner, &ended.request);
+    ended.on_result(ended.trip.owner, &ended.request);
 }
 
 static void a_majority_has_the_files_before_the_leader_and_before_the_answer(void **state)
@@ -596,7 +596,7 @@ static void a_majority_has_the_files_before_the_leader_and_before_the_answer(voi
     responses_add(&responses, msg);
     responses_deliver(&thread, &responses, false);
     end_securing(ERR_NO_LEADER); /* the voters have changed, and the new ones lack the file */
-    assert_int_equal(last.kind, RESPONSE_UNKNOWN);
+    assert_int_equal(last.status, OUTCOME_UNKNOWN);
     buf_close(&list);
 }
 

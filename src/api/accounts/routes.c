@@ -191,9 +191,9 @@ bool account_may_list(struct request_context *ctx, enum action_access access)
     const struct principal *principal = &ctx->caller.principal;
     if (access_is_closed(ctx)) return false;
     if (!accounts_enabled(ctx->accounts))
-        rejection_respond(ctx, CHAT_ACCOUNTS_OFF, 0);
+        rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
     else if (access == ACTION_ADMIN && !principal_is_admin(principal))
-        rejection_respond(ctx, CHAT_FORBIDDEN, 0);
+        rejection_respond(ctx, CHAT_FORBIDDEN);
     else if (access == ACTION_PERSON && principal->kind != PRINCIPAL_ACCOUNT)
         context_error(ctx, 403, "forbidden", "This needs a person's session or token.");
     else

@@ -132,8 +132,8 @@ bool task_reject(struct task *task, enum chat_rejection rejection)
     if (rejection == CHAT_NAME_INVALID || rejection == CHAT_NAME_IMITATES) field = "name";
     if (rejection == CHAT_NO_LEADER)
         message = "Too few nodes of the cluster can be reached. Try again in a moment.";
-    return task_fail(task, rejection_status(rejection), chat_rejection_code(rejection), field,
-                     message);
+    return task_fail(task, outcome_rejected(rejection).status, chat_rejection_code(rejection),
+                     field, message);
 }
 
 struct task_step *task_add(struct task *task, enum event_kind kind)

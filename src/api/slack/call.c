@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "api/rejection.h"
 #include "api/slack/arguments.h"
 #include "api/slack/channel.h"
 #include "base/log.h"
@@ -111,16 +110,12 @@ static const char *error_of(const struct slack_call *call, enum chat_rejection r
     return errors[rejection] != NULL ? errors[rejection] : "invalid_arguments";
 }
 
-void call_fail_as_chat(struct slack_call *call, const struct command_response *response)
+void call_fail_as_chat(struct slack_call *call, const struct outcome *outcome)
 {
-    if (response->kind != RESPONSE_REJECTED) {
-        call_fail(call, 504, "fatal_error", "It is not known whether this was done.");
-        return;
-    }
-    int status = rejection_status(response->rejection);
-    add_error(call, error_of(call, response->rejection),
-              chat_rejection_message(response->rejection));
-    respond(call, status == 429 || status == 503 ? status : 200, response->wait_ms);
+    bool is_unknown = outcome->status == OUTCOME_UNKNOWN;
+    add_error(call, is_unknown ? "fatal_error" : error_of(call, outcome->rejection),
+              outcome->message.text);
+    respond(call, outcome_may_pass(outcome) ? outcome->status : 200, outcome->wait_ms);
 }
 
 /* ---- rooms and messages ---- */

@@ -36,7 +36,7 @@ void call_ok(struct slack_call *call);
 /* `error` is Slack's name for it, and a string constant. */
 void call_fail(struct slack_call *call, int status, const char *error, const char *message);
 /* For a command that was not accepted. */
-void call_fail_as_chat(struct slack_call *call, const struct command_response *response);
+void call_fail_as_chat(struct slack_call *call, const struct outcome *outcome);
 
 /* These return false if they have ended the call. The method may then be called again with a
  * new call, once this node has all events. So use them before the method changes anything. */

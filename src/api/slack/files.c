@@ -72,12 +72,12 @@ static void fail_as_gone(struct slack_call *call)
               "A file is not this bot's, was not uploaded in full, or was sent already.");
 }
 
-static void on_sent(void *owner, const struct command_response *response)
+static void on_sent(void *owner, const struct outcome *outcome)
 {
-    if (response->kind == RESPONSE_ACCEPTED)
+    if (outcome->status == 0)
         call_ok(owner);
     else
-        call_fail_as_chat(owner, response);
+        call_fail_as_chat(owner, outcome);
 }
 
 static void send_files(struct slack_call *call)

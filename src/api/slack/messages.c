@@ -55,14 +55,14 @@ static void on_stored(void *owner, int status)
         call_fail(call, 200, "internal_error", "The message was sent, but its ts is not known.");
 }
 
-static void on_posted(void *owner, const struct command_response *response)
+static void on_posted(void *owner, const struct outcome *outcome)
 {
     struct slack_call *call = owner;
-    call->number = response->number;
-    if (response->kind != RESPONSE_ACCEPTED)
-        call_fail_as_chat(call, response);
-    else if (response->index != 0)
-        respond_posted(call, response->at_ms);
+    call->number = outcome->number;
+    if (outcome->status != 0)
+        call_fail_as_chat(call, outcome);
+    else if (outcome->index != 0)
+        respond_posted(call, outcome->at_ms);
     else /* The command was repeated for a new leader, and only the store has its time. */
         web_thread_barrier(call->post.thread, on_stored, call);
 }
@@ -75,12 +75,13 @@ void slack_post_message(struct slack_call *call)
 
 /* ---- changes ---- */
 
-static void on_changed(void *owner, struct command_msg *msg)
+static void on_changed(void *owner, const struct command *command, const struct outcome *outcome)
 {
-    if (msg->response.kind == RESPONSE_ACCEPTED)
+    (void)command;
+    if (outcome->status == 0)
         call_ok(owner);
     else
-        call_fail_as_chat(owner, &msg->response);
+        call_fail_as_chat(owner, outcome);
 }
 
 static void change(struct slack_call *call, enum event_kind kind)
@@ -91,7 +92,7 @@ static void change(struct slack_call *call, enum event_kind kind)
                                             .room = buf_slice(&post->room),
                                             .about = call->number,
                                             .text = buf_slice(&post->text)},
-                                .on_response = on_changed,
+                                .on_outcome = on_changed,
                                 .owner = call});
 }
 

@@ -75,25 +75,25 @@ void post_add_words(struct post *post, struct slice words, unsigned syntax)
 static void send_next(void *owner);
 
 /* A text that has begun waits for the rate limit, because the tool would repeat all of it. */
-static bool may_wait(const struct post *post, const struct command_response *response)
+static bool may_wait(const struct post *post, const struct outcome *outcome)
 {
-    return response->rejection == CHAT_TOO_FAST && post->first.number != 0 &&
-           !post->thread->is_draining && clock_ms() + response->wait_ms < post->deadline_ms;
+    return outcome->rejection == CHAT_TOO_FAST && post->first.number != 0 &&
+           !post->thread->is_draining && clock_ms() + outcome->wait_ms < post->deadline_ms;
 }
 
-static void on_response(void *owner, struct command_msg *msg)
+static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct post *post = owner;
-    const struct command_response *response = &msg->response;
-    if (response->kind == RESPONSE_ACCEPTED) {
-        if (post->first.number == 0) post->first = *response;
+    (void)command;
+    if (outcome->status == 0) {
+        if (post->first.number == 0) post->first = *outcome;
         buf_reset(&post->files);
         post->unsent = post->after;
         send_next(post);
-    } else if (response->kind == RESPONSE_REJECTED && may_wait(post, response)) {
-        background_later(post->thread->background, response->wait_ms, send_next, post);
+    } else if (may_wait(post, outcome)) {
+        background_later(post->thread->background, outcome->wait_ms, send_next, post);
     } else {
-        post->done(post->owner, response);
+        post->done(post->owner, outcome);
     }
 }
 
@@ -113,22 +113,22 @@ static void send_next(void *owner)
                                             .files = buf_slice(&post->files),
                                             .thread = post->parent,
                                             .is_broadcast = post->is_broadcast},
-                                .on_response = on_response,
+                                .on_outcome = on_outcome,
                                 .owner = post});
 }
 
 /* Short texts are always sent: COMMANDS_WAITING_MAX limits their memory. */
-void post_send(struct post *post, void (*done)(void *, const struct command_response *),
-               void *owner)
+void post_send(struct post *post, void (*done)(void *, const struct outcome *), void *owner)
 {
     post->done = done;
     post->owner = owner;
-    post->first.kind = RESPONSE_ACCEPTED;
     if (post->text.len > CHAT_TEXT_MAX) post->held = post->text.len;
     post->thread->hooks_held += post->held;
     post->unsent.rest = buf_slice(&post->text);
-    if (post->held > 0 && post->thread->hooks_held > HOOKS_HELD_MAX)
-        done(owner, &(struct command_response){.kind = RESPONSE_REJECTED, .rejection = CHAT_BUSY});
-    else
+    if (post->held == 0 || post->thread->hooks_held <= HOOKS_HELD_MAX) {
         send_next(post);
+        return;
+    }
+    struct outcome busy = outcome_rejected(CHAT_BUSY);
+    done(owner, &busy);
 }

@@ -3,8 +3,8 @@
  */
 #pragma once
 #include "api/context.h"
+#include "chat/outcome.h"
 #include "chat/split.h"
-#include "cluster/requests.h"
 
 struct json;
 
@@ -27,12 +27,12 @@ struct post {
     bool is_broadcast; /* the replies also go to the room */
 
     /* ---- private ---- */
-    struct split unsent, after;    /* from the message on its way, and after it */
-    struct buf part;               /* for split_next */
-    struct command_response first; /* its number is 0 until a message is accepted */
-    size_t held;                   /* bytes that it has added to thread->hooks_held */
-    uint64_t deadline_ms;          /* it waits for the rate limit until then */
-    void (*done)(void *owner, const struct command_response *response);
+    struct split unsent, after; /* from the message on its way, and after it */
+    struct buf part;            /* for split_next */
+    struct outcome first;       /* its number is 0 until a message is accepted */
+    size_t held;                /* bytes that it has added to thread->hooks_held */
+    uint64_t deadline_ms;       /* it waits for the rate limit until then */
+    void (*done)(void *owner, const struct outcome *outcome);
     void *owner;
 };
 
@@ -42,9 +42,8 @@ void post_close(struct post *post);
 void post_add(struct post *post, const struct json *payload);
 /* Appends a bare string. `syntax` is a set of enum slack_syntax (slack/mrkdwn.h). */
 void post_add_words(struct post *post, struct slice words, unsigned syntax);
-/* Calls `done`, now or later: with the first message's response if all were accepted, otherwise
+/* Calls `done`, now or later: with the first message's outcome if all were accepted, otherwise
  * with that of the message that failed. */
-void post_send(struct post *post, void (*done)(void *, const struct command_response *),
-               void *owner);
+void post_send(struct post *post, void (*done)(void *, const struct outcome *), void *owner);
 /* Counts a refusal for `livetea webhooks` and the metrics. `cause` is a string constant. */
 void post_count_refusal(const struct post *post, const char *cause);

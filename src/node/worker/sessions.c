@@ -11,10 +11,12 @@ enum { CLOSE_COME_BACK = 1012, CLOSE_TRY_LATER = 1013, FRESH_PAGE_S = 10 };
 
 /* ---- renewal ---- */
 
-static void on_renewed(void *owner, struct command_msg *msg)
+static void on_renewed(void *owner, const struct command *command, const struct outcome *outcome)
 {
-    (void)owner;
-    msg->thread->is_renewing = false;
+    struct web_thread *thread = owner;
+    (void)command;
+    (void)outcome;
+    thread->is_renewing = false;
 }
 
 /* One at a time, so that a morning's renewals never queue up in front of messages. */
@@ -35,7 +37,8 @@ void sessions_use(struct web_thread *thread, const struct credential_ref *ref)
            &(struct submission){.command = {.kind = EVENT_SESSION_RENEWED,
                                             .account = account->id,
                                             .text = slice_from(number)},
-                                .on_response = on_renewed});
+                                .on_outcome = on_renewed,
+                                .owner = thread});
 }
 
 /* ---- sockets ---- */

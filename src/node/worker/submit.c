@@ -5,6 +5,7 @@
 #include "base/ip.h"
 #include "base/mem.h"
 #include "cluster/replicate/forward.h"
+#include "live/file_tokens.h"
 #include "node/worker/rooms.h"
 #include "store/about.h"
 #include "store/read_all.h"
@@ -29,11 +30,97 @@ static struct command_msg *command_msg_new(struct web_thread *thread, const stru
     return msg;
 }
 
+/* ---- the outcome ---- */
+
+static struct outcome explain_unknown(const struct command_msg *msg)
+{
+    const char *message =
+        "It is not known whether this was done. Check, and try again if it was not.";
+    if (msg->has_id && msg->request.command.kind == EVENT_MESSAGE_SENT)
+        message = "It is not known whether the message was sent. Send it again with the same id to "
+                  "find out.";
+    else if (msg->has_id)
+        message = "It is not known whether this was done. Repeat it with the same id to find out.";
+    return outcome_failed(OUTCOME_UNKNOWN, "unknown", "%s", message);
+}
+
+static struct outcome explain_rejection(const struct command_msg *msg)
+{
+    const struct command *command = &msg->request.command;
+    const struct overview *overview = msg->thread->overview;
+    struct outcome outcome = outcome_rejected(msg->response.rejection);
+    outcome.wait_ms = msg->response.wait_ms;
+    if (outcome.rejection == CHAT_TEXT_TOO_LONG && command->kind == EVENT_ROOM_DESCRIBED)
+        errmsg_set(&outcome.message, "A description has at most %d characters.",
+                   (int)DESCRIPTION_CODE_POINTS_MAX);
+    else if (outcome.rejection == CHAT_TEXT_TOO_LONG)
+        chat_explain_length(&outcome.message, command->text, msg->thread->config->chat.message_max);
+    else if (outcome.status == 503 && overview != NULL && overview->health == HEALTH_NO_MAJORITY)
+        errmsg_set(&outcome.message, "%s", overview->summary);
+    return outcome;
+}
+
+static struct outcome outcome_of(const struct command_msg *msg)
+{
+    const struct command_response *response = &msg->response;
+    if (response->kind == RESPONSE_REJECTED) return explain_rejection(msg);
+    if (response->kind != RESPONSE_ACCEPTED) return explain_unknown(msg);
+    return (struct outcome){
+        .number = response->number, .index = response->index, .at_ms = response->at_ms};
+}
+
+static void finish(struct command_msg *msg)
+{
+    struct outcome outcome = outcome_of(msg);
+    if (msg->on_outcome != NULL) msg->on_outcome(msg->owner, &msg->request.command, &outcome);
+    if (msg->on_response != NULL) msg->on_response(msg->owner, msg);
+    mem_free(msg);
+}
+
+/* Somebody who writes in a public room from a page wants it in their sidebar. */
+static bool wants_to_join(const struct command_msg *msg)
+{
+    const struct command *sent = &msg->request.command;
+    struct room_id room;
+    if (msg->source == SOURCE_PROGRAM || msg->response.kind != RESPONSE_ACCEPTED ||
+        sent->kind != EVENT_MESSAGE_SENT || msg->principal.kind != PRINCIPAL_ACCOUNT ||
+        msg->thread->is_draining || room_is_private(sent->room))
+        return false;
+    room_id_of(&room, sent->room);
+    const struct account *account = accounts_find(msg->thread->accounts, &sent->sender_id);
+    return account_membership(account, &room) == NULL;
+}
+
+static void on_joined(void *owner, const struct command *command, const struct outcome *outcome)
+{
+    (void)command;
+    (void)outcome; /* if it has failed, the page still offers to join */
+    finish(owner);
+}
+
+/* A live page shows the membership when it comes. The page after a form is rendered only once, so
+ * its outcome waits for the membership. */
+static void join_and_finish(struct command_msg *msg)
+{
+    const struct command *sent = &msg->request.command;
+    bool waits = msg->source == SOURCE_FORM;
+    LOCAL_BUF(body, 2 * sizeof sent->sender_id);
+    buf_add_hex(&body, &sent->sender_id, sizeof sent->sender_id);
+    struct command join = {
+        .kind = EVENT_MEMBERS_ADDED, .room = sent->room, .text = buf_slice(&body)};
+    submit(msg->thread, &msg->principal, NULL,
+           &(struct submission){
+               .command = join, .on_outcome = waits ? on_joined : NULL, .owner = msg});
+    if (!waits) finish(msg);
+}
+
 static void deliver(struct web_thread *thread, struct command_msg *msg)
 {
     histogram_add(&thread->counters.command_duration, (clock_ns() - msg->started_ns) / 1000);
-    msg->on_response(msg->owner, msg);
-    mem_free(msg);
+    if (wants_to_join(msg))
+        join_and_finish(msg);
+    else
+        finish(msg);
 }
 
 static void deliver_later(void *owner)
@@ -41,6 +128,8 @@ static void deliver_later(void *owner)
     struct command_msg *msg = owner;
     deliver(msg->thread, msg);
 }
+
+/* ---- deduplication ---- */
 
 static int find(struct event_reader *reader, const struct command_id *id, struct event *event)
 {
@@ -216,6 +305,8 @@ static int look_in_store(struct web_thread *thread, struct command_msg *msg)
     return rv;
 }
 
+/* ---- sending ---- */
+
 static void send_checked(struct web_thread *thread, struct command_msg *msg);
 
 static void send_again(void *owner)
@@ -312,13 +403,15 @@ static enum chat_rejection check(struct command command)
     return chat_check(&limits, &command);
 }
 
-/* Completes the command with what follows from the principal and the room. */
+/* Builds the command that is sent, from the submission, the principal and the room. */
 static struct command complete(const struct principal *principal, const struct room_access *room,
-                               const struct submission *submission)
+                               const struct submission *submission, struct slice files)
 {
     struct command command = submission->command;
     struct file_info file;
     uint8_t random[10];
+    if (submission->uploads != NULL) command.files = files;
+    if (command.thread == 0) command.is_broadcast = false;
     /* Nobody is in a room before it is created. Only the node chooses the key for that. */
     if (command.kind != EVENT_ROOM_CREATED)
         command.room = room == NULL ? slice_make(NULL, 0) : room_access_name(room);
@@ -353,16 +446,21 @@ static enum chat_rejection admit(const struct principal *principal, const struct
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
             const struct submission *submission)
 {
+    LOCAL_BUF(files, FILE_LIST_MAX);
+    enum chat_rejection rejection = uploads_read_json(&files, &thread->keys, submission->uploads);
     struct room_access *room = web_thread_room(thread, principal, submission->command.room);
-    struct command command = complete(principal, room, submission);
+    struct command command = complete(principal, room, submission, buf_slice(&files));
     if (principal->kind == PRINCIPAL_ANONYMOUS) command.address = ip_number(conn_ip(from));
     bool lacks_room = command.room.len == 0 && !is_roomless_kind(command.kind);
-    enum chat_rejection rejection =
-        lacks_room ? room_access_refusal(thread->accounts, submission->command.room)
-                   : admit(principal, &command);
+    if (rejection == CHAT_ACCEPTED)
+        rejection = lacks_room ? room_access_refusal(thread->accounts, submission->command.room)
+                               : admit(principal, &command);
     struct command_msg *msg = command_msg_new(thread, &command);
     room_access_unref(room);
     msg->principal = *principal;
+    msg->has_id = submission->has_id;
+    msg->source = submission->source;
+    msg->on_outcome = submission->on_outcome;
     msg->is_for_page = submission->is_for_page;
     msg->on_response = submission->on_response;
     msg->owner = submission->owner;
@@ -394,6 +492,8 @@ const char *submit_explain(struct errmsg *out, const struct command_msg *msg)
     }
     return out->text;
 }
+
+/* ---- the response ---- */
 
 /* Has the leader rejected the id as used, though the earlier message may be the same one, or from
  * another sender? Only the store can tell, and it may not have that message yet. */
@@ -450,7 +550,8 @@ void responses_add(struct responses *responses, struct command_msg *msg)
 
 static bool has_to_wait(struct web_thread *thread, const struct command_msg *msg)
 {
-    return msg->is_for_page && rooms_is_resting(thread->rooms, msg->request.command.room);
+    return (msg->is_for_page || msg->source == SOURCE_SOCKET) &&
+           rooms_is_resting(thread->rooms, msg->request.command.room);
 }
 
 size_t responses_deliver(struct web_thread *thread, struct responses *responses, bool all)

@@ -1,5 +1,5 @@
 /* The only way to write: checks a principal's command, sends it to the domain thread, and delivers
- * the response.
+ * its outcome (chat/outcome.h).
  *
  * A command's id is its idempotency key. For deduplication, this node's event store is searched for
  * the command's id first. If it has the id, the response is known. If not, the domain thread gets
@@ -30,21 +30,28 @@
  * copy of a command that another has accepted under an own id.
  */
 #pragma once
+#include "chat/outcome.h"
 #include "node/worker/web_thread.h"
 
+struct json;
+
 struct submission {
-    /* Set its kind, text, files, `about`, and its room as the client typed it or its account. */
+    /* Set its kind, text, `about`, thread, and its room as the client typed it or its account. */
     struct command command;
-    bool has_id;      /* otherwise it gets a new one, or that of its first file */
-    bool is_for_page; /* the room's pages get the message before on_response is called */
-    void (*on_response)(void *owner, struct command_msg *msg); /* must not free `msg` */
+    const struct json *uploads; /* a message's member "files", which replaces command.files */
+    bool has_id;                /* otherwise it gets a new one, or that of its first file */
+    enum command_source source;
+    /* May be NULL. The command has its room's key, and is only valid during the call. */
+    void (*on_outcome)(void *owner, const struct command *command, const struct outcome *outcome);
     void *owner;
+    bool is_for_page;
+    void (*on_response)(void *owner, struct command_msg *msg);
 };
 
-/* Checks the room, the principal's permission, the command and the rate limit, and sends a copy of
- * the command. on_response follows in a later turn of the loop. `from` is the client's connection.
- * It may be NULL for accounts, bots and operators, who do not share the rate limit of their IP
- * address. */
+/* Completes the command, checks the room, the principal's permission, the command and the rate
+ * limit, and sends a copy. on_outcome follows in a later turn of the loop. `from` is the client's
+ * connection. It may be NULL for accounts, bots and operators, who do not share the rate limit of
+ * their IP address. */
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
             const struct submission *submission);
 

@@ -66,16 +66,14 @@ static void finish(struct sweeper *sweeper)
 
 static void send_some(void *owner);
 
-static void on_response(void *owner, struct command_msg *msg)
+static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct sweeper *sweeper = owner;
-    const struct command_response *response = &msg->response;
-    bool is_rejected = response->kind == RESPONSE_REJECTED;
-    bool is_done =
-        response->kind == RESPONSE_ACCEPTED || (is_rejected && response->rejection == CHAT_REMOVED);
+    bool is_done = outcome->status == 0 || outcome->rejection == CHAT_REMOVED;
+    (void)command;
     if (!is_done && !sweeper->has_failed && may_work(sweeper->thread)) {
         log_warn("deleting messages is delayed", "reason=%s",
-                 is_rejected ? chat_rejection_code(response->rejection) : "no_response");
+                 outcome->status == OUTCOME_UNKNOWN ? "no_response" : outcome->code);
     }
     sweeper->has_failed |= !is_done;
     if (--sweeper->open == 0)
@@ -99,7 +97,7 @@ static void send_some(void *owner)
                                                 .room = slice_from(chore->room),
                                                 .about = chore->about,
                                                 .text = slice_from(chore->text)},
-                                    .on_response = on_response,
+                                    .on_outcome = on_outcome,
                                     .owner = sweeper});
     }
 }
@@ -140,12 +138,7 @@ void sweeper_look(struct sweeper *sweeper)
                                          send_some, sweeper) == 0;
 }
 
-static void on_ended(void *owner, struct command_msg *msg)
-{
-    (void)owner;
-    (void)msg; /* if it has failed, the next push finds the subscription gone again */
-}
-
+/* If a command fails, the next push finds the subscription gone again. */
 void sweeper_end_subscriptions(struct web_thread *thread, const struct push_gone *gone)
 {
     struct principal principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
@@ -154,7 +147,6 @@ void sweeper_end_subscriptions(struct web_thread *thread, const struct push_gone
         snprintf(number, sizeof number, "%" PRIu64, gone->all[i].subscription);
         struct command command = {
             .kind = EVENT_PUSH_ENDED, .account = gone->all[i].account, .text = slice_from(number)};
-        submit(thread, &principal, NULL,
-               &(struct submission){.command = command, .on_response = on_ended});
+        submit(thread, &principal, NULL, &(struct submission){.command = command});
     }
 }
