@@ -44,14 +44,13 @@ static void print(FILE *file, const struct buf *text)
 
 /* ---- loading settings and reporting errors ---- */
 
-static int load(const struct cli *cli, int argc, char *const *argv, struct config *config,
-                struct buf *warnings)
+static int load(const struct args *args, struct config *config, struct buf *warnings)
 {
     LOCAL_BUF(errors, TEXT_MAX);
-    int rv = config_load(
-        config, &(struct config_input){.argc = argc, .argv = argv, .environment = cli->environment},
-        &errors, warnings);
-    print(cli->err, &errors);
+    struct config_input input = {
+        .argc = args->argc, .argv = args->argv, .environment = args->cli->environment};
+    int rv = config_load(config, &input, &errors, warnings);
+    print(args->cli->err, &errors);
     return rv;
 }
 
@@ -152,28 +151,28 @@ static int start(const struct cli *cli, struct config *config, struct buf *warni
 }
 
 /* Loads the settings again afterwards, with those of the cluster. */
-static int use_join_token(const struct cli *cli, struct config *config, struct buf *warnings)
+static int use_join_token(const struct args *args, struct config *config, struct buf *warnings)
 {
     struct errmsg errmsg;
     int rv = join_before_serving(config, &errmsg);
     if (rv != 0) {
-        fprintf(cli->err, "livetea serve: cannot join: %s\n", errmsg.text);
+        fprintf(args->cli->err, "livetea serve: cannot join: %s\n", errmsg.text);
         return rv == ERR_IO || rv == ERR_FULL ? CLI_REJECTED : CLI_USAGE;
     }
     buf_reset(warnings);
-    rv = load(cli, config->input.argc, config->input.argv, config, warnings);
+    rv = load(args, config, warnings);
     return rv == 0 ? CLI_DONE : CLI_USAGE;
 }
 
-static int run_serve(const struct cli *cli, int argc, char *const *argv)
+static int run_serve(const struct args *args)
 {
     struct config *config = mem_new(sizeof *config);
     LOCAL_BUF(warnings, TEXT_MAX);
     harden();
-    int code = load(cli, argc, argv, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
+    int code = load(args, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
     if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
-        code = use_join_token(cli, config, &warnings);
-    if (code == CLI_DONE) code = start(cli, config, &warnings);
+        code = use_join_token(args, config, &warnings);
+    if (code == CLI_DONE) code = start(args->cli, config, &warnings);
     mem_free(config);
     return code;
 }
@@ -186,6 +185,7 @@ const struct cli_command serve_command = {
             "log file and reads the log level again. SIGUSR1 logs the node's status.\n"
             "Exit: 0 stopped as asked, 1 failed while running, 2 invalid configuration, 3 data\n"
             "not usable, 4 cannot listen on an address.",
+    .takes_settings = true,
     .more_help = settings_help,
     .run = run_serve};
 
@@ -252,20 +252,20 @@ static int check_paths(const struct cli *cli, const struct config *config)
     return code;
 }
 
-static int run_check_config(const struct cli *cli, int argc, char *const *argv)
+static int run_check_config(const struct args *args)
 {
     struct config *config = mem_new(sizeof *config);
     LOCAL_BUF(warnings, TEXT_MAX);
     LOCAL_BUF(text, TEXT_MAX);
-    int code = load(cli, argc, argv, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
-    print(cli->err, &warnings);
-    if (code == CLI_DONE) code = check_paths(cli, config);
+    int code = load(args, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
+    print(args->cli->err, &warnings);
+    if (code == CLI_DONE) code = check_paths(args->cli, config);
     if (code == CLI_DONE) {
         config_show(&text, config);
-        print(cli->out, &text);
+        print(args->cli->out, &text);
     }
     mem_free(config);
-    return cli_finish(cli, code);
+    return cli_finish(args->cli, code);
 }
 
 const struct cli_command check_config_command = {
@@ -273,6 +273,7 @@ const struct cli_command check_config_command = {
     .arguments = "[-c FILE] [--SECTION-KEY VALUE ...]",
     .summary = "checks the configuration, and shows each value and its source",
     .help = "Exit: 0 valid, 2 invalid. All errors are reported.",
+    .takes_settings = true,
     .more_help = settings_help,
     .run = run_check_config};
 
@@ -315,20 +316,12 @@ static_assert((int)SECRETS_MAX == (int)CLI_TOKENS_MAX && (int)ADMIN_TOKEN_LEN <=
 
 /* ---- other commands ---- */
 
-static int no_arguments(const struct cli *cli, const char *command, int argc, char *const *argv)
+static int run_default_config(const struct args *args)
 {
-    if (argc == 0) return 0;
-    return cli_usage_error(cli, command, "unexpected argument '%s'", argv[0]);
-}
-
-static int run_default_config(const struct cli *cli, int argc, char *const *argv)
-{
-    int code = no_arguments(cli, "default-config", argc, argv);
-    if (code != 0) return code;
     LOCAL_BUF(text, TEXT_MAX);
     config_default_file(&text);
-    print(cli->out, &text);
-    return cli_finish(cli, CLI_DONE);
+    print(args->cli->out, &text);
+    return cli_finish(args->cli, CLI_DONE);
 }
 
 const struct cli_command default_config_command = {
@@ -337,15 +330,13 @@ const struct cli_command default_config_command = {
     .summary = "prints a file with all settings and their defaults",
     .run = run_default_config};
 
-static int run_gen_secret(const struct cli *cli, int argc, char *const *argv)
+static int run_gen_secret(const struct args *args)
 {
-    int code = no_arguments(cli, "gen-secret", argc, argv);
-    if (code != 0) return code;
     LOCAL_BUF(text, SECRET_MAX);
     secret_generate(&text);
-    print(cli->out, &text);
+    print(args->cli->out, &text);
     crypto_forget(text.at, text.len);
-    return cli_finish(cli, CLI_DONE);
+    return cli_finish(args->cli, CLI_DONE);
 }
 
 const struct cli_command gen_secret_command = {
@@ -359,13 +350,11 @@ const struct cli_command gen_secret_command = {
         "restart all nodes at the same time. Remove the old line later.",
     .run = run_gen_secret};
 
-static int run_version(const struct cli *cli, int argc, char *const *argv)
+static int run_version(const struct args *args)
 {
-    int code = no_arguments(cli, "version", argc, argv);
-    if (code != 0) return code;
-    fprintf(cli->out, "livetea    " LIVETEA_VERSION "\ncommit     " LIVETEA_COMMIT
-                      "\ncompiler   " LIVETEA_COMPILER "\n" LIVETEA_LIBRARIES);
-    return cli_finish(cli, CLI_DONE);
+    fprintf(args->cli->out, "livetea    " LIVETEA_VERSION "\ncommit     " LIVETEA_COMMIT
+                            "\ncompiler   " LIVETEA_COMPILER "\n" LIVETEA_LIBRARIES);
+    return cli_finish(args->cli, CLI_DONE);
 }
 
 const struct cli_command version_command = {.name = "version",

@@ -45,12 +45,14 @@ static void take_setting(struct manual_option *option, const struct setting *set
 size_t manual_options(const struct cli_command *command,
                       struct manual_option options[MANUAL_OPTIONS_MAX])
 {
-    static const struct option_spec help = {"help", 'h', NULL, "Prints all options."},
-                                    config = {"config", 'c', "FILE", "The file with the settings."};
+    static const struct option_spec help = {
+        .name = "help", .letter = 'h', .help = "Prints all options."};
+    static const struct option_spec config = {
+        .name = "config", .letter = 'c', .argument = "FILE", .help = "The file with the settings."};
     size_t count = 0;
     for (size_t i = 0; i < command->options_count; i++)
         take_spec(&options[count++], &command->options[i]);
-    if (command->more_help != NULL) { /* serve and check-config: all settings are options */
+    if (command->takes_settings) {
         take_spec(&options[count++], &config);
         for (size_t i = 0; i < settings_count; i++)
             take_setting(&options[count++], &settings[i]);

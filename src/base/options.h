@@ -4,14 +4,26 @@
  * Pure; values point into argv.
  */
 #pragma once
+#include "base/duration.h"
 #include "base/err.h"
 #include "base/slice.h"
+
+enum value_type {
+    VALUE_TEXT,   /* any bytes; also the type of a switch */
+    VALUE_NUMBER, /* whole, from `least` to `most` */
+    VALUE_TIME,   /* in one of `units`, from `least` to `most` milliseconds */
+    VALUE_CHOICE  /* one of the words in `argument`, as in "table|json" */
+};
 
 struct option_spec {
     const char *name;     /* without "--"; NULL = the option has only a letter */
     char letter;          /* 0 = the option has only a name */
     const char *argument; /* the value's name in the help; NULL = a switch */
     const char *help;     /* half a line */
+    enum value_type type; /* cli/args.h checks the value; options_next does not */
+    unsigned units;       /* a set of enum duration_units */
+    uint64_t least, most;
+    const char *expected; /* completes "must be ..." in errors; NULL = the type and range do */
 };
 
 struct options {

@@ -1,7 +1,7 @@
 livetea_layer(cli
     SOURCES
-        accounts.c admin.c backup.c bearer.c bots.c claim_links.c cli.c deleting.c diagnosis.c
+        accounts.c admin.c args.c backup.c bearer.c bots.c claim_links.c cli.c deleting.c
         export.c file_copies.c file_pruning.c file_words.c finish_upgrade.c hand_over.c history.c
         members.c new_file.c search.c send.c status.c table.c tail.c upload.c webhooks.c
-        backup_room.c write_request.c
+        backup_room.c diagnosis.c write_request.c
     BELOW client store chat base)

@@ -4,22 +4,19 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/json.h"
 #include "cli/diagnosis.h"
 
-enum {
-    DURATION_MIN_MS = 1000,
-    CAUSE_MS = 300 /* part of --timeout that is reserved to find out why a change failed */
-};
+enum { CAUSE_MS = 300 }; /* part of --timeout that is reserved to find out why a change failed */
 
-bool admin_option(struct admin *admin, int place, const char *value)
+struct admin admin_of(const struct args *args)
 {
-    switch (place) {
-    case ADMIN_NODE: admin->nodes = value; return true;
-    case ADMIN_SECRET: admin->secret_file = value; return true;
-    case ADMIN_CONFIG: admin->config_file = value; return true;
-    case ADMIN_OLD_TOKEN: admin->sends_token = true; return true;
-    default: return false;
-    }
+    return (struct admin){.cli = args->cli,
+                          .command = args->command->name,
+                          .nodes = args_text(args, "node"),
+                          .secret_file = args_text(args, "secret-file"),
+                          .config_file = args_text(args, "config"),
+                          .sends_token = args_has(args, "old-token")};
 }
 
 int admin_open(struct admin *admin)
@@ -109,6 +106,50 @@ int admin_tell(const struct admin *admin, int rv, const struct client_response *
     return CLI_REJECTED;
 }
 
+static bool is_expected(const struct admin_call *call, const struct client_response *response)
+{
+    return response->status / 100 == 2 ||
+           (call->is_expected != NULL && call->is_expected(response));
+}
+
+static bool tell_cause(struct admin *admin, const struct admin_call *call, const char *outcome)
+{
+    return call->if_stuck != NULL &&
+           diagnosis_print(admin->cli, admin->command, &admin->client, outcome);
+}
+
+int admin_call(struct admin *admin, const struct admin_call *call, struct json **result)
+{
+    struct client_request request = {.method = call->method,
+                                     .path = call->path,
+                                     .body = call->body,
+                                     .kept = call->kept,
+                                     .deadline_ms = call->deadline_ms == 0 ? ADMIN_CHANGE_MS
+                                                                           : call->deadline_ms,
+                                     .once = call->if_unknown != NULL};
+    struct client_response response;
+    struct errmsg errmsg = {{0}};
+    int code = CLI_REJECTED;
+    client_response_init(&response);
+    int rv = admin_ask(admin, &request, &response, &errmsg);
+    if (call->may_be_lost) response.was_sent = false;
+    if (rv == 0 && is_expected(call, &response)) {
+        if (result == NULL || json_parse(result, buf_slice(&response.body), NULL) == 0)
+            code = CLI_DONE;
+        else
+            fprintf(admin->cli->err, "livetea %s: %s does not answer in JSON\n", admin->command,
+                    response.node);
+    } else if (request.once && (rv != 0 ? response.was_sent : response.status == 504)) {
+        if (!tell_cause(admin, call, call->if_unknown))
+            fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, call->if_unknown);
+        code = CLI_UNKNOWN;
+    } else if (rv != 0 || response.status != 503 || !tell_cause(admin, call, call->if_stuck)) {
+        code = admin_tell(admin, rv, &response, &errmsg);
+    }
+    client_response_close(&response);
+    return code;
+}
+
 static bool is_one_of(const struct client_response *response, const char *const *words,
                       size_t words_count)
 {
@@ -174,32 +215,6 @@ int admin_change(struct admin *admin, const struct admin_change *change)
 }
 
 /* ---- time ---- */
-
-int admin_duration(const struct admin *admin, const char *option, const char *text,
-                   uint64_t most_ms, uint64_t *ms)
-{
-    struct slice number = slice_from(text);
-    uint64_t factor = 1000;
-    if (number.len > 2 && slice_is(slice_skip(number, number.len - 2), "ms")) {
-        number.len -= 2;
-        factor = 1;
-    } else if (number.len > 1 && number.at[number.len - 1] == 'm') {
-        number.len -= 1;
-        factor = 60 * 1000;
-    } else if (number.len > 1 && number.at[number.len - 1] == 'h') {
-        number.len -= 1;
-        factor = UINT64_C(3600000);
-    } else if (number.len > 1 && number.at[number.len - 1] == 's') {
-        number.len -= 1;
-    }
-    if (slice_to_u64(number, ms) && *ms <= most_ms && *ms * factor >= DURATION_MIN_MS &&
-        *ms * factor <= most_ms) {
-        *ms *= factor;
-        return 0;
-    }
-    return cli_usage_error(admin->cli, admin->command, "%s '%s': must be 1s to %dm", option, text,
-                           (int)(most_ms / 60000));
-}
 
 void admin_rest(unsigned ms)
 {

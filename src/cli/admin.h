@@ -11,23 +11,22 @@
 #include "cli/cli.h"
 #include "client/client.h"
 
-/* The first options of each of these commands. A command numbers its own from ADMIN_OPTIONS. */
-enum { ADMIN_NODE, ADMIN_SECRET, ADMIN_CONFIG, ADMIN_OLD_TOKEN, ADMIN_OPTIONS };
 /* clang-format off */
-#define ADMIN_OPTION_ROWS                                                              \
-    [ADMIN_NODE] = {.name = "node",                                                    \
-                    .letter = 'n',                                                     \
-                    .argument = "NODE[,...]",                                          \
-                    .help = "The node to ask; with several, the first that answers."}, \
-    [ADMIN_SECRET] = {.name = "secret-file",                                           \
-                      .argument = "FILE",                                              \
-                      .help = "The cluster's secret, if not /etc/livetea/secret."},    \
-    [ADMIN_CONFIG] = {.name = "config",                                                \
-                      .letter = 'c',                                                   \
-                      .argument = "FILE",                                              \
-                      .help = "A node's settings, which may name that file."},         \
-    [ADMIN_OLD_TOKEN] = {.name = "old-token",                                          \
-                         .help = "Send the token that nodes of 0.1.0 need. It can be intercepted."}
+#define SECRET_OPTION_ROWS                                          \
+    {.name = "secret-file", .argument = "FILE",                     \
+     .help = "The cluster's secret, if not /etc/livetea/secret."},  \
+    {.name = "config", .letter = 'c', .argument = "FILE",           \
+     .help = "A node's settings, which may name that file."}
+/* The first options of each of these commands. */
+#define ADMIN_OPTION_ROWS \
+    NODE_OPTION_ROW,      \
+    SECRET_OPTION_ROWS,   \
+    {.name = "old-token", .help = "Send the token that nodes of 0.1.0 need. It can be intercepted."}
+#define ADMIN_OPTION_NAMES "node secret-file config old-token"
+/* A time of at least a second, such as "30s", "2m" or "30". */
+#define TIME_OPTION_ROW(option, most_ms, words)                                \
+    {.name = (option), .argument = "TIME", .help = (words), .type = VALUE_TIME, \
+     .units = DURATION_ANY, .least = 1000, .most = (most_ms)}
 /* clang-format on */
 
 /* Longer than a node's own limit, after which it responds with 504. */
@@ -43,8 +42,8 @@ struct admin {
     size_t token; /* index in `tokens` of the line to use next */
 };
 
-/* Stores the value of a shared option. Returns false for any other option. */
-bool admin_option(struct admin *admin, int place, const char *value);
+/* Takes the values of ADMIN_OPTION_ROWS. */
+struct admin admin_of(const struct args *args);
 /* Reads the nodes and the secret. Returns 0 or an exit code; errors are reported on err. */
 int admin_open(struct admin *admin);
 /* For commands that act on one node. Returns 0, or CLI_USAGE, reported, if the user named
@@ -64,6 +63,27 @@ const char *admin_why_not_signed(const struct admin *admin, const struct client_
 int admin_tell(const struct admin *admin, int rv, const struct client_response *response,
                const struct errmsg *errmsg);
 
+struct admin_call {
+    const char *method;
+    struct slice path, body;
+    unsigned deadline_ms;     /* for each node; 0 = ADMIN_CHANGE_MS */
+    struct client_kept *kept; /* NULL = a connection of its own */
+    /* Marks a change, which is never sent twice. Printed if it is not known whether it was made. */
+    const char *if_unknown;
+    /* Printed after the cause if the cluster cannot write. NULL = do not look for a cause. */
+    const char *if_stuck;
+    bool may_be_lost; /* without a response, the code is CLI_UNREACHABLE and not CLI_UNKNOWN */
+    /* Picks error responses that the caller gets like a success. May be NULL. */
+    bool (*is_expected)(const struct client_response *response);
+};
+
+struct json;
+
+/* Sends a signed request. Returns CLI_DONE and the response's body, which the caller frees, or
+ * another exit code, reported. With a NULL `result` the body is ignored. */
+int admin_call(struct admin *admin, const struct admin_call *call, struct json **result);
+
+/* A change of the cluster itself: of its members, its leader or its format. */
 struct admin_change {
     const char *method;
     struct slice path, body;
@@ -78,9 +98,5 @@ enum { ADMIN_WAIT = -1 };
  * anything, prints why. */
 int admin_change(struct admin *admin, const struct admin_change *change);
 
-/* Parses "30s", "1500ms", "2m" or "1h", from 1 s to `most_ms`. Returns 0, or CLI_USAGE,
- * reported. */
-int admin_duration(const struct admin *admin, const char *option, const char *text,
-                   uint64_t most_ms, uint64_t *ms);
 /* Sleeps. */
 void admin_rest(unsigned ms);

@@ -18,8 +18,8 @@ enum { REPORT_MS = 5000 };
 
 static const struct option_spec backup_options[] = {
     HISTORY_OPTION_ROWS,
-    [HISTORY_FORCE] = {.name = "force", .help = "Replace FILE if it is there."},
-    [HISTORY_QUIET] = {.name = "quiet", .help = "Print nothing on success."}};
+    {.name = "force", .help = "Replace FILE if it is there."},
+    {.name = "quiet", .help = "Print nothing on success."}};
 
 enum old_kind {
     OLD_NOTHING,   /* no file, or an empty one */
@@ -152,20 +152,21 @@ static void report_backup(struct history *history)
     client_response_close(&response);
 }
 
-static int run_backup(const struct cli *cli, int argc, char *const *argv)
+static int run_backup(const struct args *args)
 {
-    struct backup backup = {.history.admin = {.cli = cli, .command = "backup"}};
+    const struct cli *cli = args->cli;
+    struct backup backup = {0};
     struct new_file *file = &backup.file;
-    int code = history_options(&backup.history, &backup_command, argc, argv);
+    int code = history_open(&backup.history, args);
     if (code != 0) return code;
     *file = (struct new_file){.cli = cli,
                               .command = "backup",
                               .path = backup.history.path,
-                              .may_replace = backup.history.force,
+                              .may_replace = args_has(args, "force"),
                               .way_out = "--force replaces it",
                               .is_quiet = backup.history.is_quiet};
     if (new_file_is_stream(file) && cli->is_terminal)
-        return cli_usage_error(cli, "backup", "a backup is nothing to read");
+        return args_error(args, "a backup is nothing to read");
     code = new_file_open(file);
     if (code != 0) return cli_finish(cli, code);
     code = history_close(&backup.history, file, copy_all(&backup));
@@ -197,4 +198,5 @@ const struct cli_command backup_command = {
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
     .options = backup_options,
     .options_count = sizeof backup_options / sizeof *backup_options,
+    .words_max = 1,
     .run = run_backup};

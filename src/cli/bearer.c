@@ -14,30 +14,28 @@ static bool take(struct bearer *bearer, const char *given)
     return true;
 }
 
-int bearer_load(struct bearer *bearer, const struct cli *cli, const char *command, const char *file)
+int bearer_load(struct bearer *bearer, const struct args *args)
 {
-    const char *given = cli_environment(cli, "LIVETEA_TOKEN");
+    const char *given = cli_environment(args->cli, "LIVETEA_TOKEN");
+    const char *file = args_text(args, "token-file");
     char line[2 * BEARER_MAX] = "";
     *bearer = (struct bearer){0};
     if (file != NULL) {
         FILE *stream = fopen(file, "re");
-        if (stream == NULL)
-            return cli_usage_error(cli, command, "--token-file %s: %s", file, strerror(errno));
+        if (stream == NULL) return args_error(args, "--token-file %s: %s", file, strerror(errno));
         given = fgets(line, sizeof line, stream);
         fclose(stream);
-        if (given == NULL)
-            return cli_usage_error(cli, command, "--token-file %s: it is empty", file);
+        if (given == NULL) return args_error(args, "--token-file %s: it is empty", file);
     }
     if (given == NULL || take(bearer, given)) return 0;
-    return cli_usage_error(cli, command, "%s does not contain a valid token",
-                           file != NULL ? file : "LIVETEA_TOKEN");
+    return args_error(args, "%s does not contain a valid token",
+                      file != NULL ? file : "LIVETEA_TOKEN");
 }
 
-int bearer_load_for_reading(struct bearer *bearer, const struct cli *cli, const char *command,
-                            const char *file)
+int bearer_load_for_reading(struct bearer *bearer, const struct args *args)
 {
-    if (file != NULL) return bearer_load(bearer, cli, command, file);
-    const char *given = cli_environment(cli, "LIVETEA_TOKEN");
+    if (args_has(args, "token-file")) return bearer_load(bearer, args);
+    const char *given = cli_environment(args->cli, "LIVETEA_TOKEN");
     *bearer = (struct bearer){0};
     bearer->is_optional = given != NULL && take(bearer, given);
     return 0;

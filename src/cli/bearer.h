@@ -16,15 +16,13 @@ struct bearer {
     bool is_optional;           /* bearer_get also tries without it */
 };
 
-/* Reads the token from the first line of `file`, or from LIVETEA_TOKEN if that is NULL. No option
- * takes the token itself, because process lists show options. Returns 0, or CLI_USAGE, reported. */
-int bearer_load(struct bearer *bearer, const struct cli *cli, const char *command,
-                const char *file);
+/* Reads the token from the first line of --token-file, else from LIVETEA_TOKEN. No option takes the
+ * token itself, because process lists show options. Returns 0, or CLI_USAGE, reported. */
+int bearer_load(struct bearer *bearer, const struct args *args);
 
 /* The same for commands that only read. A script may have set LIVETEA_TOKEN for its other commands,
  * so that token is optional, and ignored if it is invalid. */
-int bearer_load_for_reading(struct bearer *bearer, const struct cli *cli, const char *command,
-                            const char *file);
+int bearer_load_for_reading(struct bearer *bearer, const struct args *args);
 
 /* Sends a GET with client_ask. If an optional token is rejected and the request succeeds without
  * it, forgets the token. */

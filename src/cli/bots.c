@@ -6,34 +6,22 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/admin.h"
-#include "cli/diagnosis.h"
 #include "cli/table.h"
 
 enum { ASK_MS = 5000, OUT_MAX = 64 * 1024, PATH_MAX_BYTES = 1024 };
 
 static const char bots_path[] = "/api/cluster/programs";
+static const char if_stuck[] = "Nothing was changed.";
 
-enum { OPTION_OUTPUT = ADMIN_OPTIONS, OPTION_READ };
 static const struct option_spec bots_options[] = {
     ADMIN_OPTION_ROWS,
-    [OPTION_OUTPUT] = {.name = "output",
-                       .letter = 'o',
-                       .argument = "table|json",
-                       .help = "Format of the list. Default: table on a terminal, else JSON."},
-    [OPTION_READ] = {.name = "read",
-                     .help =
-                         "With add: the token may also read with accounts or a proxy's login."}};
+    OUTPUT_OPTION_ROW("table|json", "Format of the list. Default: table on a terminal, else JSON."),
+    {.name = "read",
+     .help = "With add: the token may also read with accounts or a proxy's login."}};
 
 enum { NAME, CREATED, COLUMNS };
 static const struct table_column columns[COLUMNS] = {
     [NAME] = {.title = "NAME", .width_min = 8}, [CREATED] = {.title = "CREATED"}};
-
-struct wishes {
-    struct admin admin;
-    const char *words[2]; /* add NAME, remove NAME */
-    size_t words_count;
-    bool is_table, may_read;
-};
 
 /* ---- the list ---- */
 
@@ -75,175 +63,87 @@ static void print_json(struct buf *out, const struct json *bots)
     buf_add(out, slice_of("]}\n"));
 }
 
-static int tell_list(const struct wishes *wishes, const struct client_response *response)
+static int list(const struct args *args)
 {
-    struct json *body = NULL;
-    if (json_parse(&body, buf_slice(&response->body), NULL) != 0) {
-        fprintf(wishes->admin.cli->err, "livetea bots: the answer of %s is not a list\n",
-                response->node);
-        return CLI_REJECTED;
-    }
+    const struct admin_call call = {.method = "GET",
+                                    .path = slice_from(bots_path),
+                                    .deadline_ms = ASK_MS,
+                                    .if_stuck = if_stuck};
+    struct admin admin = admin_of(args);
+    struct json *result = NULL;
+    int code = admin_open(&admin);
+    if (code == 0) code = admin_call(&admin, &call, &result);
+    if (code != 0) return code;
     LOCAL_BUF(out, OUT_MAX);
-    (wishes->is_table ? print_table : print_json)(&out, json_get(body, "programs"));
-    fwrite(out.at, 1, out.len, wishes->admin.cli->out);
-    json_free(body);
+    bool is_json = args_wants_json(args, !args->cli->is_terminal);
+    (is_json ? print_json : print_table)(&out, json_get(result, "programs"));
+    fwrite(out.at, 1, out.len, args->cli->out);
+    json_free(result);
     return CLI_DONE;
 }
 
 /* ---- changes ---- */
 
-/* Only the token goes to standard output, so that a shell can redirect it to a file. */
-static int tell_token(const struct wishes *wishes, const struct client_response *response)
+/* Checks the bot's name, and returns like admin_call. */
+static int change(const struct args *args, struct admin_call call, struct json **result)
 {
-    const struct cli *cli = wishes->admin.cli;
-    struct json *body = NULL;
-    (void)json_parse(&body, buf_slice(&response->body), NULL);
-    LOCAL_BUF(token, 256);
-    text_add_plain(&token, json_slice(json_get(body, "token")));
-    json_free(body);
-    bool is_there = token.len > 0;
-    if (is_there) {
-        fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
-        fprintf(cli->err, "This token is not shown again. Keep it where only %s can read it.\n",
-                wishes->words[1]);
-    } else {
-        fprintf(cli->err, "livetea bots: the answer of %s has no token\n", response->node);
-    }
-    return is_there ? CLI_DONE : CLI_REJECTED;
+    const char *name = args->words[1];
+    struct admin admin = admin_of(args);
+    if (name[0] == '\0' || strlen(name) > BOT_NAME_MAX || !text_valid(slice_from(name)))
+        return args_error(args, "'%s': must be a bot's name", name);
+    call.if_stuck = if_stuck;
+    call.if_unknown =
+        "It is not known whether the change was made: check 'livetea bots'. If the bot is "
+        "there but you did not get its token, remove it and add it again";
+    int code = admin_open(&admin);
+    return code != 0 ? code : admin_call(&admin, &call, result);
 }
 
-static int tell_removed(const struct wishes *wishes, const struct client_response *response)
+/* Only the token goes to standard output, so that a shell can redirect it to a file. */
+static int add(const struct args *args)
 {
-    (void)response;
-    fprintf(wishes->admin.cli->out, "The token of %s is revoked.\n", wishes->words[1]);
+    const struct cli *cli = args->cli;
+    struct json *result = NULL;
+    LOCAL_BUF(body, PATH_MAX_BYTES);
+    buf_add_char(&body, '{');
+    json_add_text(&body, "name", slice_from(args->words[1]));
+    if (args_has(args, "read")) json_add_bool(&body, "read", true);
+    buf_add_char(&body, '}');
+    struct admin_call call = {
+        .method = "POST", .path = slice_from(bots_path), .body = buf_slice(&body)};
+    int code = change(args, call, &result);
+    if (code != 0) return code;
+    LOCAL_BUF(token, 256);
+    text_add_plain(&token, json_slice(json_get(result, "token")));
+    json_free(result);
+    if (token.len == 0) {
+        fputs("livetea bots: the answer has no token\n", cli->err);
+        return CLI_REJECTED;
+    }
+    fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
+    fprintf(cli->err, "This token is not shown again. Keep it where only %s can read it.\n",
+            args->words[1]);
     return CLI_DONE;
 }
 
-static int tell_unknown(struct wishes *wishes)
-{
-    static const char outcome[] =
-        "It is not known whether the change was made: check 'livetea bots'. If the bot is "
-        "there but you did not get its token, remove it and add it again";
-    struct admin *admin = &wishes->admin;
-    if (!diagnosis_print(admin->cli, admin->command, &admin->client, outcome))
-        fprintf(admin->cli->err, "livetea bots: %s\n", outcome);
-    return CLI_UNKNOWN;
-}
-
-/* ---- requests ---- */
-
-typedef int (*tell_fn)(const struct wishes *wishes, const struct client_response *response);
-
-static int ask(struct wishes *wishes, const struct client_request *request, tell_fn tell)
-{
-    struct admin *admin = &wishes->admin;
-    struct client_response response;
-    struct errmsg errmsg = {{0}};
-    int code = admin_open(admin);
-    if (code != 0) return code;
-    client_response_init(&response);
-    int rv = admin_ask(admin, request, &response, &errmsg);
-    bool is_unknown = rv != 0 ? response.was_sent : response.status == 504;
-    if (rv == 0 && response.status >= 200 && response.status < 300)
-        code = tell(wishes, &response);
-    else if (is_unknown && request->once)
-        code = tell_unknown(wishes);
-    else if (rv == 0 && response.status == 503 &&
-             diagnosis_print(admin->cli, admin->command, &admin->client, "Nothing was changed."))
-        code = CLI_REJECTED;
-    else
-        code = admin_tell(admin, rv, &response, &errmsg);
-    client_response_close(&response);
-    return code;
-}
-
-static int list(struct wishes *wishes)
-{
-    return ask(wishes,
-               &(struct client_request){
-                   .method = "GET", .path = slice_from(bots_path), .deadline_ms = ASK_MS},
-               tell_list);
-}
-
-static int add(struct wishes *wishes)
-{
-    LOCAL_BUF(body, PATH_MAX_BYTES);
-    buf_add_char(&body, '{');
-    json_add_text(&body, "name", slice_from(wishes->words[1]));
-    if (wishes->may_read) json_add_bool(&body, "read", true);
-    buf_add_char(&body, '}');
-    return ask(wishes,
-               &(struct client_request){.method = "POST",
-                                        .path = slice_from(bots_path),
-                                        .body = buf_slice(&body),
-                                        .deadline_ms = ADMIN_CHANGE_MS,
-                                        .once = true},
-               tell_token);
-}
-
-static int remove_bot(struct wishes *wishes)
+static int remove_bot(const struct args *args)
 {
     LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "%s/", bots_path);
-    text_escape_url(&path, slice_from(wishes->words[1]));
-    return ask(wishes,
-               &(struct client_request){.method = "DELETE",
-                                        .path = buf_slice(&path),
-                                        .deadline_ms = ADMIN_CHANGE_MS,
-                                        .once = true},
-               tell_removed);
+    text_escape_url(&path, slice_from(args->words[1]));
+    int code =
+        change(args, (struct admin_call){.method = "DELETE", .path = buf_slice(&path)}, NULL);
+    if (code == 0) fprintf(args->cli->out, "The token of %s is revoked.\n", args->words[1]);
+    return code;
 }
 
-static int change(struct wishes *wishes)
-{
-    const struct cli *cli = wishes->admin.cli;
-    const char *verb = wishes->words[0], *name = wishes->words[1];
-    bool is_add = strcmp(verb, "add") == 0;
-    if (!is_add && strcmp(verb, "remove") != 0)
-        return cli_usage_error(cli, "bots", "'%s': must be add or remove", verb);
-    if (name == NULL) return cli_usage_error(cli, "bots", "'%s' needs NAME", verb);
-    if (name[0] == '\0' || strlen(name) > BOT_NAME_MAX || !text_valid(slice_from(name)))
-        return cli_usage_error(cli, "bots", "'%s': must be a bot's name", name);
-    return is_add ? add(wishes) : remove_bot(wishes);
-}
+static const struct verb verbs[] = {{"add", "NAME", add}, {"remove", "NAME", remove_bot}, {0}};
 
-static int read_wishes(const struct cli *cli, int argc, char *const *argv, struct wishes *wishes)
+static int run_bots(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    *wishes =
-        (struct wishes){.admin = {.cli = cli, .command = "bots"}, .is_table = cli->is_terminal};
-    for (;;) {
-        int place = options_next(&options, bots_options, sizeof bots_options / sizeof *bots_options,
-                                 &value, &errmsg);
-        switch (place) {
-        case OPTIONS_END: return 0;
-        case OPTIONS_BAD: return cli_usage_error(cli, "bots", "%s", errmsg.text);
-        case OPTIONS_WORD:
-            if (wishes->words_count == 2)
-                return cli_usage_error(cli, "bots", "unexpected argument '%s'", value);
-            wishes->words[wishes->words_count++] = value;
-            break;
-        case OPTION_OUTPUT:
-            wishes->is_table = strcmp(value, "table") == 0;
-            if (!wishes->is_table && strcmp(value, "json") != 0)
-                return cli_usage_error(cli, "bots", "-o '%s': must be table or json", value);
-            break;
-        case OPTION_READ: wishes->may_read = true; break;
-        default: admin_option(&wishes->admin, place, value); break;
-        }
-    }
-}
-
-static int run_bots(const struct cli *cli, int argc, char *const *argv)
-{
-    struct wishes wishes;
-    int rv = read_wishes(cli, argc, argv, &wishes);
-    if (rv != 0) return rv;
-    if (wishes.may_read && (wishes.words_count == 0 || strcmp(wishes.words[0], "add") != 0))
-        return cli_usage_error(cli, "bots", "--read needs 'add NAME'");
-    return cli_finish(cli, wishes.words_count == 0 ? list(&wishes) : change(&wishes));
+    if (args_has(args, "read") && !slice_is(slice_from(args->words[0]), "add"))
+        return args_error(args, "--read needs 'add NAME'");
+    return cli_finish(args->cli, args->words_count == 0 ? list(args) : args_run_verb(args, verbs));
 }
 
 const struct cli_command bots_command = {
@@ -260,4 +160,5 @@ const struct cli_command bots_command = {
         "5 result unknown (check the list).",
     .options = bots_options,
     .options_count = sizeof bots_options / sizeof *bots_options,
+    .words_max = 2,
     .run = run_bots};

@@ -13,38 +13,12 @@ struct claiming {
     struct admin *admin;
     struct slice body;
     struct client_kept connection;
-    struct client_response response;
     struct buf text;
     struct buf owners;    /* the text of OWNERS_FILE_NAME; may be empty */
     size_t made, kept;    /* links */
     size_t without_owner; /* new links whose account is not in `owners` */
     bool has_admin;
 };
-
-/* Sends a request to the path in `text`. Returns like client_ask. */
-static int ask(struct claiming *claiming, struct slice body, struct errmsg *errmsg)
-{
-    struct client_request request = {.method = body.len == 0 ? "GET" : "POST",
-                                     .path = buf_slice(&claiming->text),
-                                     .body = body,
-                                     .kept = &claiming->connection,
-                                     .deadline_ms = ADMIN_CHANGE_MS,
-                                     .once = body.len > 0};
-    return admin_ask(claiming->admin, &request, &claiming->response, errmsg);
-}
-
-/* Returns an exit code. On success, the caller frees `body`. */
-static int read_response(struct claiming *claiming, int rv, const struct errmsg *errmsg,
-                         struct json **body)
-{
-    const struct client_response *response = &claiming->response;
-    if (rv != 0 || response->status / 100 != 2)
-        return admin_tell(claiming->admin, rv, response, errmsg);
-    if (json_parse(body, buf_slice(&response->body), NULL) == 0) return CLI_DONE;
-    fprintf(claiming->admin->cli->err, "livetea accounts: %s does not answer in JSON\n",
-            response->node);
-    return CLI_REJECTED;
-}
 
 static void add_cell(struct buf *line, struct slice text)
 {
@@ -67,34 +41,41 @@ static void add_owner(struct claiming *claiming, struct slice id)
     claiming->without_owner++;
 }
 
+/* The person has a link already, or was claimed or deactivated just now. */
+static bool is_conflict(const struct client_response *response)
+{
+    return response->status == 409;
+}
+
 static int invite(struct claiming *claiming, const struct json *person)
 {
     const struct cli *cli = claiming->admin->cli;
-    const struct client_response *response = &claiming->response;
     struct slice login = json_slice(json_get(person, "login"));
     struct buf *text = &claiming->text;
-    struct errmsg errmsg = {{0}};
+    struct errmsg if_unknown;
     struct json *link = NULL;
-    buf_reset(text);
-    buf_add(text, slice_of("/api/accounts/"));
-    text_escape_url(text, login);
-    buf_add(text, slice_of("/reset"));
-    int rv = ask(claiming, claiming->body, &errmsg);
-    if (rv == 0 && response->status == 409) { /* or was claimed or deactivated just now */
-        claiming->kept += client_response_is(response, "has_link");
-        return CLI_DONE;
-    }
+    LOCAL_BUF(path, TEXT_MAX);
+    buf_add(&path, slice_of("/api/accounts/"));
+    text_escape_url(&path, login);
+    buf_add(&path, slice_of("/reset"));
     buf_reset(text);
     text_add_plain(text, login);
-    if (rv != 0 ? response->was_sent : response->status == 504) {
-        fprintf(cli->err,
-                "livetea accounts: no answer came for %.*s. Run this again for the others. If it "
-                "skips that person, use 'livetea accounts reset'\n",
-                (int)text->len, text->at);
-        return CLI_UNKNOWN;
+    errmsg_set(&if_unknown,
+               "no answer came for %.*s. Run this again for the others. If it skips that person, "
+               "use 'livetea accounts reset'",
+               (int)text->len, text->at);
+    struct admin_call call = {.method = "POST",
+                              .path = buf_slice(&path),
+                              .body = claiming->body,
+                              .kept = &claiming->connection,
+                              .if_unknown = if_unknown.text,
+                              .is_expected = is_conflict};
+    int code = admin_call(claiming->admin, &call, &link);
+    if (code != CLI_DONE || json_get(link, "error") != NULL) {
+        claiming->kept += slice_is(json_slice(json_get(link, "error")), "has_link");
+        json_free(link);
+        return code;
     }
-    int code = read_response(claiming, rv, &errmsg, &link);
-    if (code != CLI_DONE) return code;
     add_cell(text, json_slice(json_get(person, "name")));
     buf_add_char(text, '\t');
     text_add_plain(text, json_slice(json_get(link, "url")));
@@ -123,13 +104,14 @@ static int invite_all(struct claiming *claiming)
     struct slice after = slice_of("");
     int code;
     do {
-        struct errmsg errmsg = {{0}};
         buf_reset(&claiming->text);
         buf_printf(&claiming->text, "/api/accounts%s", after.len > 0 ? "?after=" : "");
         text_escape_url(&claiming->text, after);
         json_free(page);
         page = NULL;
-        code = read_response(claiming, ask(claiming, slice_of(""), &errmsg), &errmsg, &page);
+        struct admin_call call = {
+            .method = "GET", .path = buf_slice(&claiming->text), .kept = &claiming->connection};
+        code = admin_call(claiming->admin, &call, &page);
         if (code == CLI_DONE) code = invite_page(claiming, json_get(page, "accounts"));
         after = json_slice(json_get(page, "next"));
     } while (code == CLI_DONE && after.len > 0);
@@ -172,7 +154,6 @@ int claim_links_print(struct admin *admin, struct slice body, const char *data_d
         buf_close(&claiming.owners);
         return cli_usage_error(admin->cli, "accounts", "--data-dir: %s", errmsg.text);
     }
-    client_response_init(&claiming.response);
     buf_init(&claiming.text, TEXT_MAX);
     int code = invite_all(&claiming);
     if (code == CLI_DONE)
@@ -181,7 +162,6 @@ int claim_links_print(struct admin *admin, struct slice body, const char *data_d
         fputs("Keep the links so far. The next run prints only the others.\n", admin->cli->err);
     buf_close(&claiming.owners);
     buf_close(&claiming.text);
-    client_response_close(&claiming.response);
     client_kept_close(&claiming.connection);
     return code;
 }

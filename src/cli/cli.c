@@ -1,7 +1,6 @@
 #include "cli/cli.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,17 +20,6 @@ const char *cli_environment(const struct cli *cli, const char *name)
             return *entry + len + 1;
     }
     return NULL;
-}
-
-int cli_usage_error(const struct cli *cli, const char *command, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    fprintf(cli->err, "livetea %s: ", command);
-    vfprintf(cli->err, format, args);
-    fprintf(cli->err, "\nSee 'livetea %s --help'.\n", command);
-    va_end(args);
-    return CLI_USAGE;
 }
 
 int cli_client(const struct cli *cli, const char *command, const char *nodes, struct client *client)
@@ -178,6 +166,15 @@ static bool asks_for_help(int argc, char *const *argv)
     return false;
 }
 
+int cli_call(const struct cli *cli, const struct cli_command *command, int argc, char *const *argv)
+{
+    struct args args = {.cli = cli, .command = command, .argc = argc, .argv = argv};
+    int code = command->takes_settings ? 0 : args_parse(&args);
+    if (code == 0) code = command->run(&args);
+    args_close(&args);
+    return code;
+}
+
 int cli_run(const struct cli *cli, int argc, char *const *argv)
 {
     if (argc < 2) {
@@ -194,7 +191,7 @@ int cli_run(const struct cli *cli, int argc, char *const *argv)
     const struct cli_command *command = find(cli, argv[1]);
     if (command == NULL) return unknown_command(cli, argv[1]);
     if (asks_for_help(argc - 2, argv + 2)) return help_on(cli, command->name);
-    return command->run(cli, argc - 2, argv + 2);
+    return cli_call(cli, command, argc - 2, argv + 2);
 }
 
 int cli_confirm(const struct cli *cli, const char *command)

@@ -1,4 +1,4 @@
-/* The command line: finds the command, runs it and prints help.
+/* The command line: finds the command, parses its arguments (args.h), runs it and prints help.
  *
  *     livetea COMMAND [options]
  *
@@ -12,7 +12,7 @@
 
 #include "base/crypto.h"
 #include "base/err.h"
-#include "base/options.h"
+#include "cli/args.h"
 
 enum cli_exit {
     CLI_DONE = 0,
@@ -22,9 +22,6 @@ enum cli_exit {
     CLI_UNREACHABLE = 4, /* from serve: cannot bind */
     CLI_UNKNOWN = 5      /* it is not known whether the request was carried out */
 };
-
-struct cli_command;
-struct cli;
 
 enum { CLI_TOKENS_MAX = 2, CLI_TOKEN_MAX = 63 };
 
@@ -63,10 +60,21 @@ struct cli_command {
     const char *help;      /* paragraphs, or NULL */
     const struct option_spec *options;
     size_t options_count;
+    size_t words_max;          /* of the arguments that are not options; SIZE_MAX = no limit */
+    const char *without_words; /* the error if there is no word; NULL = words are optional */
+    bool takes_text;           /* one word too many is probably a part of a text without quotes */
+    bool takes_settings;       /* config_load parses its options, so `run` gets only argv */
     void (*more_help)(const struct cli *cli); /* prints further options; may be NULL */
-    /* `argv` starts after the command's name. Returns an enum cli_exit. */
-    int (*run)(const struct cli *cli, int argc, char *const *argv);
+    int (*run)(const struct args *args);      /* returns an enum cli_exit */
 };
+
+/* clang-format off */
+#define NODE_OPTION_ROW                                       \
+    {.name = "node", .letter = 'n', .argument = "NODE[,...]", \
+     .help = "The node to ask; with several, the first that answers."}
+#define OUTPUT_OPTION_ROW(formats, words) \
+    {.name = "output", .letter = 'o', .argument = (formats), .help = (words), .type = VALUE_CHOICE}
+/* clang-format on */
 
 extern const struct cli_command status_command, members_command, transfer_command, drain_command,
     backup_command, export_command, send_command, tail_command, finish_upgrade_command,
@@ -79,14 +87,11 @@ extern const char cli_node_help[];
 
 /* Runs the command in argv[1]; argv[0] is the program's name. Returns an enum cli_exit. */
 int cli_run(const struct cli *cli, int argc, char *const *argv);
+/* Runs this command; `argv` starts after its name. */
+int cli_call(const struct cli *cli, const struct cli_command *command, int argc, char *const *argv);
 
 /* Returns an environment variable, or NULL if it is unset or empty. */
 const char *cli_environment(const struct cli *cli, const char *name);
-
-/* Prints "livetea COMMAND: REASON" and a pointer to the help on err. Returns CLI_USAGE. */
-__attribute__((format(printf, 3, 4))) int cli_usage_error(const struct cli *cli,
-                                                          const char *command, const char *format,
-                                                          ...);
 
 /* Asks at the terminal whether to go on. Returns CLI_DONE, or another exit code, reported. */
 int cli_confirm(const struct cli *cli, const char *command);

@@ -36,11 +36,12 @@ static int copy_all(struct export *export)
     return code;
 }
 
-static int run_export(const struct cli *cli, int argc, char *const *argv)
+static int run_export(const struct args *args)
 {
-    struct export export = {.history.admin = {.cli = cli, .command = "export"}};
+    const struct cli *cli = args->cli;
+    struct export export = {0};
     struct new_file *file = &export.file;
-    int code = history_options(&export.history, &export_command, argc, argv);
+    int code = history_open(&export.history, args);
     if (code != 0) return code;
     *file = (struct new_file){.cli = cli,
                               .command = "export",
@@ -68,4 +69,5 @@ const struct cli_command export_command = {
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
     .options = export_options,
     .options_count = sizeof export_options / sizeof *export_options,
+    .words_max = 1,
     .run = run_export};

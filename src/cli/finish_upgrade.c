@@ -3,28 +3,16 @@
 
 static const struct option_spec finish_options[] = {ADMIN_OPTION_ROWS};
 
-static int run_finish_upgrade(const struct cli *cli, int argc, char *const *argv)
+static int run_finish_upgrade(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct admin admin = {.cli = cli, .command = "finish-upgrade"};
-    struct errmsg errmsg;
-    const char *value;
-    for (;;) {
-        int place = options_next(&options, finish_options,
-                                 sizeof finish_options / sizeof *finish_options, &value, &errmsg);
-        if (place == OPTIONS_END) break;
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, "finish-upgrade", "%s", errmsg.text);
-        if (place == OPTIONS_WORD)
-            return cli_usage_error(cli, "finish-upgrade", "unexpected argument '%s'", value);
-        admin_option(&admin, place, value);
-    }
+    struct admin admin = admin_of(args);
     int code = admin_open(&admin);
     if (code != 0) return code;
     const struct admin_change change = {.method = "POST",
                                         .path = slice_of("/api/cluster/finish-upgrade"),
                                         .body = slice_of("{}"),
                                         .done = "The cluster uses the newest data format."};
-    return cli_finish(cli, admin_change(&admin, &change));
+    return cli_finish(args->cli, admin_change(&admin, &change));
 }
 
 const struct cli_command finish_upgrade_command = {

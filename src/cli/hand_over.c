@@ -28,27 +28,14 @@ static int transfer(struct admin *admin, const char *to)
                                                       .done = done});
 }
 
-static int run_transfer(const struct cli *cli, int argc, char *const *argv)
+static int run_transfer(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct admin admin = {.cli = cli, .command = "transfer"};
-    struct errmsg errmsg;
-    const char *value, *to = NULL;
-    for (;;) {
-        int place =
-            options_next(&options, transfer_options,
-                         sizeof transfer_options / sizeof *transfer_options, &value, &errmsg);
-        if (place == OPTIONS_END) break;
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, "transfer", "%s", errmsg.text);
-        if (place == OPTIONS_WORD && to != NULL)
-            return cli_usage_error(cli, "transfer", "unexpected argument '%s'", value);
-        if (place == OPTIONS_WORD) to = value;
-        admin_option(&admin, place, value);
-    }
+    struct admin admin = admin_of(args);
+    const char *to = args->words[0];
     if (to != NULL && (!text_valid(slice_from(to)) || strlen(to) > NODE_NAME_MAX))
-        return cli_usage_error(cli, "transfer", "the node's name is invalid or too long");
+        return args_error(args, "the node's name is invalid or too long");
     int code = admin_open(&admin);
-    return cli_finish(cli, code != 0 ? code : transfer(&admin, to));
+    return cli_finish(args->cli, code != 0 ? code : transfer(&admin, to));
 }
 
 const struct cli_command transfer_command = {
@@ -59,16 +46,14 @@ const struct cli_command transfer_command = {
             "5 result unknown.",
     .options = transfer_options,
     .options_count = sizeof transfer_options / sizeof *transfer_options,
+    .words_max = 1,
     .run = run_transfer};
 
 /* ---- drain ---- */
 
-enum { DRAIN_TIMEOUT = ADMIN_OPTIONS };
 static const struct option_spec drain_options[] = {
-    ADMIN_OPTION_ROWS, [DRAIN_TIMEOUT] = {
-                           .name = "timeout",
-                           .argument = "TIME",
-                           .help = "Time for browsers to leave, 1s to 5m. Default: 30s."}};
+    ADMIN_OPTION_ROWS, TIME_OPTION_ROW("timeout", DRAIN_MAX_MS,
+                                       "Time for browsers to leave, 1s to 5m. Default: 30s.")};
 
 /* The node keeps the connection open until its process ends. */
 static int wait_for_end(struct admin *admin, struct client_response *response)
@@ -116,29 +101,13 @@ static int drain(struct admin *admin, uint64_t timeout_ms)
     return code;
 }
 
-static int run_drain(const struct cli *cli, int argc, char *const *argv)
+static int run_drain(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct admin admin = {.cli = cli, .command = "drain"};
-    struct errmsg errmsg;
-    const char *value;
-    uint64_t timeout_ms = DRAIN_DEFAULT_MS;
-    for (;;) {
-        int place = options_next(&options, drain_options,
-                                 sizeof drain_options / sizeof *drain_options, &value, &errmsg);
-        if (place == OPTIONS_END) break;
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, "drain", "%s", errmsg.text);
-        if (place == OPTIONS_WORD)
-            return cli_usage_error(cli, "drain", "unexpected argument '%s'", value);
-        int rv = place == DRAIN_TIMEOUT
-                     ? admin_duration(&admin, "--timeout", value, DRAIN_MAX_MS, &timeout_ms)
-                     : 0;
-        if (rv != 0) return rv;
-        admin_option(&admin, place, value);
-    }
+    struct admin admin = admin_of(args);
+    uint64_t timeout_ms = args_number(args, "timeout", DRAIN_DEFAULT_MS);
     int code = admin_open(&admin);
     if (code == 0) code = admin_one_node(&admin);
-    return cli_finish(cli, code != 0 ? code : drain(&admin, timeout_ms));
+    return cli_finish(args->cli, code != 0 ? code : drain(&admin, timeout_ms));
 }
 
 const struct cli_command drain_command = {

@@ -311,42 +311,18 @@ static const char *place_files(struct history *history, const char *dir)
     return (size_t)len < sizeof files->dir ? NULL : "the path is too long";
 }
 
-static void take_option(struct history *history, int place, const char *value)
+int history_open(struct history *history, const struct args *args)
 {
-    switch (place) {
-    case OPTIONS_WORD: history->path = value; break;
-    case HISTORY_STALE: history->is_stale = true; break;
-    case HISTORY_FORCE: history->force = true; break;
-    case HISTORY_QUIET: history->is_quiet = true; break;
-    case HISTORY_WITHOUT_FILES: history->files.is_off = true; break;
-    case HISTORY_PRUNE: history->files.must_prune = true; break;
-    case HISTORY_KEEP_FOR: history->files.keep_for = value; break;
-    default: admin_option(&history->admin, place, value); break;
-    }
-}
-
-int history_options(struct history *history, const struct cli_command *command, int argc,
-                    char *const *argv)
-{
-    const struct cli *cli = history->admin.cli;
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value, *files_dir = NULL;
-    for (;;) {
-        int place =
-            options_next(&options, command->options, command->options_count, &value, &errmsg);
-        if (place == OPTIONS_END) break;
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, command->name, "%s", errmsg.text);
-        if (place == OPTIONS_WORD && history->path != NULL)
-            return cli_usage_error(cli, command->name, "unexpected argument '%s'", value);
-        if (place == HISTORY_FILES) files_dir = value;
-        take_option(history, place, value);
-    }
-    if (history->path == NULL || history->path[0] == '\0')
-        return cli_usage_error(cli, command->name, "into which file?");
-    const char *problem = place_files(history, files_dir);
-    if (problem != NULL) return cli_usage_error(cli, command->name, "%s", problem);
-    return admin_open(&history->admin);
+    *history = (struct history){.admin = admin_of(args),
+                                .path = args->words[0],
+                                .is_stale = args_has(args, "stale"),
+                                .is_quiet = args_has(args, "quiet"),
+                                .files = {.is_off = args_has(args, "without-files"),
+                                          .must_prune = args_has(args, "prune"),
+                                          .keep_for = args_text(args, "keep-for")}};
+    if (slice_from(history->path).len == 0) return args_error(args, "into which file?");
+    const char *problem = place_files(history, args_text(args, "files"));
+    return problem != NULL ? args_error(args, "%s", problem) : admin_open(&history->admin);
 }
 
 int history_close(struct history *history, struct new_file *file, int code)

@@ -12,32 +12,22 @@
 #include "cli/new_file.h"
 #include "store/backup.h"
 
-/* The options of these commands; `export` has no --force and no --quiet. */
-enum {
-    HISTORY_STALE = ADMIN_OPTIONS,
-    HISTORY_FILES,
-    HISTORY_WITHOUT_FILES,
-    HISTORY_PRUNE,
-    HISTORY_KEEP_FOR,
-    HISTORY_FORCE,
-    HISTORY_QUIET
-};
 /* clang-format off */
-#define HISTORY_OPTION_ROWS \
-    ADMIN_OPTION_ROWS,      \
-    [HISTORY_STALE] = {.name = "stale", .help = "Take what a node has, without a majority too."}, \
-    [HISTORY_FILES] = {.name = "files", .argument = "DIR",                                         \
-                       .help = "The folder for uploaded files. Default: FILE.files."},             \
-    [HISTORY_WITHOUT_FILES] = {.name = "without-files", .help = "Leave out uploaded files."},      \
-    [HISTORY_PRUNE] = {.name = "prune",                                                            \
-                       .help = "Delete the files that FILE does not need from that folder."},      \
-    [HISTORY_KEEP_FOR] = {.name = "keep-for", .argument = "DIR",                                   \
-                          .help = "With --prune: keep the files of all backups in DIR, too."}
+#define HISTORY_OPTION_ROWS                                                                 \
+    ADMIN_OPTION_ROWS,                                                                      \
+    {.name = "stale", .help = "Take what a node has, without a majority too."},             \
+    {.name = "files", .argument = "DIR",                                                    \
+     .help = "The folder for uploaded files. Default: FILE.files."},                        \
+    {.name = "without-files", .help = "Leave out uploaded files."},                         \
+    {.name = "prune",                                                                       \
+     .help = "Delete the files that FILE does not need from that folder."},                 \
+    {.name = "keep-for", .argument = "DIR",                                                 \
+     .help = "With --prune: keep the files of all backups in DIR, too."}
 /* clang-format on */
 
-struct history { /* the caller sets admin.cli and admin.command */
+struct history {
     struct admin admin;
-    bool is_stale, force, is_quiet;
+    bool is_stale, is_quiet;
     const char *path; /* FILE */
     struct backup_head head;
     uint64_t number; /* of the last event that was read */
@@ -50,9 +40,8 @@ struct event;
 /* `framed`: the event as it is in a backup, with its length. Returns 0 or an exit code. */
 typedef int (*history_event_fn)(void *owner, const struct event *event, struct slice framed);
 
-/* Reads the options and FILE. Returns 0 or CLI_USAGE, reported. */
-int history_options(struct history *history, const struct cli_command *command, int argc,
-                    char *const *argv);
+/* Takes the options and FILE. Returns 0 or CLI_USAGE, reported. */
+int history_open(struct history *history, const struct args *args);
 /* Fills `head`. Returns 0 or an exit code, reported, like the next. */
 int history_find(struct history *history);
 int history_read(struct history *history, history_event_fn on_event, void *owner);

@@ -20,21 +20,13 @@ enum {
     OUT_MAX = 256 * 1024
 };
 
-enum { OPTION_OUTPUT = ADMIN_OPTIONS, OPTION_PROMOTE, OPTION_EXPIRES, OPTION_TIMEOUT };
 static const struct option_spec members_options[] = {
     ADMIN_OPTION_ROWS,
-    [OPTION_OUTPUT] = {.name = "output",
-                       .letter = 'o',
-                       .argument = "table|json",
-                       .help = "Format of the list. Default: table on a terminal, else JSON."},
-    [OPTION_PROMOTE] = {.name = "promote",
-                        .help = "With add: make it a voter as soon as it has caught up."},
-    [OPTION_EXPIRES] = {.name = "expires",
-                        .argument = "TIME",
-                        .help = "With invite: valid for 1s to 24h. Default: 1h."},
-    [OPTION_TIMEOUT] = {.name = "timeout",
-                        .argument = "TIME",
-                        .help = "Limit for the whole command, 1s to 60m. Default for add: 60s."}};
+    OUTPUT_OPTION_ROW("table|json", "Format of the list. Default: table on a terminal, else JSON."),
+    {.name = "promote", .help = "With add: make it a voter as soon as it has caught up."},
+    TIME_OPTION_ROW("expires", EXPIRES_MAX_MS, "With invite: valid for 1s to 24h. Default: 1h."),
+    TIME_OPTION_ROW("timeout", TIMEOUT_MAX_MS,
+                    "Limit for the whole command, 1s to 60m. Default for add: 60s.")};
 
 enum { NAME, ROLE, STATE, NUMBER, BEHIND, ADDRESS, COLUMNS };
 static const struct table_column columns[COLUMNS] = {
@@ -45,19 +37,11 @@ static const struct table_column columns[COLUMNS] = {
     [BEHIND] = {.title = "BEHIND", .is_right = true},
     [ADDRESS] = {.title = "ADDRESS"}};
 
-struct wishes {
-    struct admin admin;
-    const char *words[2]; /* add NAME=HOST:PORT, ... */
-    size_t words_count;
-    uint64_t timeout_ms, expires_ms; /* 0 = not given */
-    bool is_table, promote;
-};
-
 /* Sets the deadline. `usual_ms` is the limit without --timeout; 0 = no limit. */
-static void begin(struct wishes *wishes, uint64_t usual_ms)
+static void begin(struct admin *admin, const struct args *args, uint64_t usual_ms)
 {
-    uint64_t ms = wishes->timeout_ms != 0 ? wishes->timeout_ms : usual_ms;
-    if (ms != 0) wishes->admin.client.until_ms = clock_ms() + ms;
+    uint64_t ms = args_number(args, "timeout", usual_ms);
+    if (ms != 0) admin->client.until_ms = clock_ms() + ms;
 }
 
 /* ---- the list ---- */
@@ -112,16 +96,17 @@ static void add_object(struct buf *out, const struct json *member)
     buf_add_char(out, '}');
 }
 
-static int list(struct wishes *wishes)
+static int list(const struct args *args)
 {
-    struct admin *admin = &wishes->admin;
+    struct admin admin = admin_of(args);
+    bool is_table = !args_wants_json(args, !args->cli->is_terminal);
     struct errmsg errmsg;
-    int code = cli_client(admin->cli, admin->command, admin->nodes, &admin->client);
+    int code = cli_client(admin.cli, admin.command, admin.nodes, &admin.client);
     if (code != 0) return code;
-    begin(wishes, 0);
-    struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
+    begin(&admin, args, 0);
+    struct json *status = diagnosis_fetch_status(&admin.client, &errmsg);
     if (status == NULL) {
-        fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, errmsg.text);
+        fprintf(admin.cli->err, "livetea %s: %s\n", admin.command, errmsg.text);
         return CLI_UNREACHABLE;
     }
 
@@ -129,20 +114,20 @@ static int list(struct wishes *wishes)
     const struct json *members = json_get(status, "members");
     LOCAL_BUF(out, OUT_MAX);
     table_init(&table, columns, COLUMNS);
-    if (!wishes->is_table) buf_add(&out, slice_of("{\"members\":["));
+    if (!is_table) buf_add(&out, slice_of("{\"members\":["));
     for (size_t i = 0; i < json_count(members); i++) {
-        if (wishes->is_table)
+        if (is_table)
             add_row(&table, json_at(members, i));
         else
             add_object(&out, json_at(members, i));
     }
-    if (wishes->is_table)
+    if (is_table)
         table_print(&table, &out);
     else
         buf_add(&out, slice_of("]}\n"));
-    fwrite(out.at, 1, out.len, admin->cli->out);
+    fwrite(out.at, 1, out.len, admin.cli->out);
     if (diagnosis_is_hidden(status))
-        fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, DIAGNOSIS_HIDDEN);
+        fprintf(admin.cli->err, "livetea %s: %s\n", admin.command, DIAGNOSIS_HIDDEN);
     table_close(&table);
     json_free(status);
     return CLI_DONE;
@@ -175,17 +160,6 @@ static int promote(struct admin *admin, struct slice name, bool is_addition)
                                                       .already = already});
 }
 
-static int remove_member(struct admin *admin, struct slice name)
-{
-    LOCAL_BUF(path, 1024);
-    LOCAL_BUF(done, 1024);
-    add_path(&path, name);
-    buf_printf(&done, "%.*s is no longer a member.", (int)name.len, name.at);
-    buf_add_char(&done, '\0');
-    return admin_change(admin, &(struct admin_change){
-                                   .method = "DELETE", .path = buf_slice(&path), .done = done.at});
-}
-
 /* Returns how many events a member lacks, or -1 if it is away, still fetches old events, or is not
  * in this status yet. */
 static int64_t lacks(const struct json *status, struct slice name)
@@ -214,9 +188,8 @@ static bool has_time(const struct admin *admin, unsigned ms)
     return clock_ms() + ms < admin->client.until_ms;
 }
 
-static int promote_when_level(struct wishes *wishes, struct slice name)
+static int promote_when_level(struct admin *admin, struct slice name)
 {
-    struct admin *admin = &wishes->admin;
     struct errmsg errmsg = {{0}};
     bool was_silent = false;
     fprintf(admin->cli->err, "waiting until it has caught up\n");
@@ -241,9 +214,8 @@ static int promote_when_level(struct wishes *wishes, struct slice name)
     return was_silent ? CLI_UNREACHABLE : CLI_REJECTED;
 }
 
-static int add(struct wishes *wishes, struct slice name, struct slice address)
+static int add(struct admin *admin, struct slice name, struct slice address)
 {
-    struct admin *admin = &wishes->admin;
     LOCAL_BUF(body, 4096);
     LOCAL_BUF(done, 1024);
     buf_add_char(&body, '{');
@@ -259,16 +231,11 @@ static int add(struct wishes *wishes, struct slice name, struct slice address)
     fprintf(admin->cli->err, "waiting for %.*s to ask to join; start it with cluster.join\n",
             (int)name.len, name.at);
     fflush(admin->cli->err);
-    int code;
-    for (;;) {
+    for (;; admin_rest(POLL_MS)) {
         change.may_wait = has_time(admin, POLL_MS + LAST_TRY_MS);
-        code = admin_change(admin, &change);
-        if (code != ADMIN_WAIT) break;
-        admin_rest(POLL_MS);
+        int code = admin_change(admin, &change);
+        if (code != ADMIN_WAIT) return code;
     }
-    if (code != CLI_DONE || !wishes->promote) return code;
-    fflush(admin->cli->out);
-    return promote_when_level(wishes, name);
 }
 
 static void print_token(const struct cli *cli, const struct json *body)
@@ -283,113 +250,93 @@ static void print_token(const struct cli *cli, const struct json *body)
     fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
 }
 
-static int invite(struct wishes *wishes)
+/* ---- the verbs ---- */
+
+static int run_invite(const struct args *args)
 {
-    struct admin *admin = &wishes->admin;
-    struct client_response response;
-    struct errmsg errmsg = {{0}};
-    struct json *body = NULL;
-    char wish[64] = "";
-    if (wishes->words_count > 1)
-        return cli_usage_error(admin->cli, "members", "unexpected argument '%s'", wishes->words[1]);
-    int code = admin_open(admin);
+    struct admin admin = admin_of(args);
+    struct json *result = NULL;
+    char body[64] = "";
+    int code = admin_open(&admin);
     if (code != 0) return code;
-    begin(wishes, 0);
-    if (wishes->expires_ms != 0)
-        snprintf(wish, sizeof wish, "{\"expires_in\":%u}", (unsigned)(wishes->expires_ms / 1000));
-    struct client_request request = {.method = "POST",
-                                     .path = slice_of("/api/cluster/join-tokens"),
-                                     .body = slice_from(wish),
-                                     .deadline_ms = INVITE_MS};
-    client_response_init(&response);
-    int rv = admin_ask(admin, &request, &response, &errmsg);
-    response.was_sent = false; /* a lost token changes nothing */
-    if (rv == 0 && response.status == 201 &&
-        json_parse(&body, buf_slice(&response.body), NULL) == 0)
-        print_token(admin->cli, body);
-    else
-        code = admin_tell(admin, rv, &response, &errmsg);
-    json_free(body);
-    client_response_close(&response);
+    begin(&admin, args, 0);
+    uint64_t expires_ms = args_number(args, "expires", 0);
+    if (expires_ms != 0)
+        snprintf(body, sizeof body, "{\"expires_in\":%u}", (unsigned)(expires_ms / 1000));
+    struct admin_call call = {.method = "POST",
+                              .path = slice_of("/api/cluster/join-tokens"),
+                              .body = slice_from(body),
+                              .deadline_ms = INVITE_MS,
+                              .may_be_lost = true}; /* a lost token changes nothing */
+    code = admin_call(&admin, &call, &result);
+    if (code == 0) print_token(args->cli, result);
+    json_free(result);
     return code;
 }
 
-static int change(struct wishes *wishes)
+/* Prepares a change of the member `name`. `expected` describes the verb's argument. */
+static int open_for(struct admin *admin, const struct args *args, struct slice name,
+                    const char *expected)
 {
-    const char *verb = wishes->words[0];
-    struct admin *admin = &wishes->admin;
-    struct slice address = slice_from(wishes->words[1]);
-    bool is_add = strcmp(verb, "add") == 0, is_promote = strcmp(verb, "promote") == 0;
-    if (strcmp(verb, "invite") == 0) return invite(wishes);
-    if (wishes->expires_ms != 0)
-        return cli_usage_error(admin->cli, "members", "--expires is only for invite");
-    if (!is_add && !is_promote && strcmp(verb, "remove") != 0) {
-        return cli_usage_error(admin->cli, "members",
-                               "'%s': must be invite, add, promote or remove", verb);
-    }
-    if (wishes->words_count < 2) {
-        return cli_usage_error(admin->cli, "members", "'%s' needs %s", verb,
-                               is_add ? "NAME=HOST:PORT" : "NAME");
-    }
-    if (!text_valid(address))
-        return cli_usage_error(admin->cli, "members", "the name is not valid UTF-8");
-    struct slice name = is_add ? slice_cut(&address, '=') : address;
-    if (name.len == 0 || name.len > NODE_NAME_MAX || (is_add && address.len == 0)) {
-        return cli_usage_error(admin->cli, "members", "'%s': must be %s", wishes->words[1],
-                               is_add ? "NAME=HOST:PORT, its cluster port" : "a node's name");
-    }
+    *admin = admin_of(args);
+    if (!text_valid(slice_from(args->words[1])))
+        return args_error(args, "the name is not valid UTF-8");
+    if (name.len == 0 || name.len > NODE_NAME_MAX)
+        return args_error(args, "'%s': must be %s", args->words[1], expected);
     int code = admin_open(admin);
+    begin(admin, args, 0);
+    return code;
+}
+
+static int run_add(const struct args *args)
+{
+    static const char expected[] = "NAME=HOST:PORT, its cluster port";
+    struct admin admin;
+    struct slice address = slice_from(args->words[1]), name = slice_cut(&address, '=');
+    if (address.len == 0) return args_error(args, "'%s': must be %s", args->words[1], expected);
+    int code = open_for(&admin, args, name, expected);
     if (code != 0) return code;
-    begin(wishes, is_add ? ADD_MS : 0);
-    if (is_add) return add(wishes, name, address);
-    return is_promote ? promote(admin, name, false) : remove_member(admin, name);
+    begin(&admin, args, ADD_MS);
+    code = add(&admin, name, address);
+    if (code != CLI_DONE || !args_has(args, "promote")) return code;
+    fflush(args->cli->out);
+    return promote_when_level(&admin, name);
 }
 
-static int read_wishes(const struct cli *cli, int argc, char *const *argv, struct wishes *wishes)
+static int run_promote(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    *wishes =
-        (struct wishes){.admin = {.cli = cli, .command = "members"}, .is_table = cli->is_terminal};
-    for (;;) {
-        int place = options_next(&options, members_options,
-                                 sizeof members_options / sizeof *members_options, &value, &errmsg);
-        int rv = 0;
-        switch (place) {
-        case OPTIONS_END: return 0;
-        case OPTIONS_BAD: return cli_usage_error(cli, "members", "%s", errmsg.text);
-        case OPTIONS_WORD:
-            if (wishes->words_count == 2)
-                return cli_usage_error(cli, "members", "unexpected argument '%s'", value);
-            wishes->words[wishes->words_count++] = value;
-            break;
-        case OPTION_PROMOTE: wishes->promote = true; break;
-        case OPTION_EXPIRES:
-            rv = admin_duration(&wishes->admin, "--expires", value, EXPIRES_MAX_MS,
-                                &wishes->expires_ms);
-            break;
-        case OPTION_TIMEOUT:
-            rv = admin_duration(&wishes->admin, "--timeout", value, TIMEOUT_MAX_MS,
-                                &wishes->timeout_ms);
-            break;
-        case OPTION_OUTPUT:
-            wishes->is_table = strcmp(value, "table") == 0;
-            if (!wishes->is_table && strcmp(value, "json") != 0)
-                rv = cli_usage_error(cli, "members", "-o '%s': must be table or json", value);
-            break;
-        default: admin_option(&wishes->admin, place, value); break;
-        }
-        if (rv != 0) return rv;
-    }
+    struct admin admin;
+    struct slice name = slice_from(args->words[1]);
+    int code = open_for(&admin, args, name, "a node's name");
+    return code != 0 ? code : promote(&admin, name, false);
 }
 
-static int run_members(const struct cli *cli, int argc, char *const *argv)
+static int run_remove(const struct args *args)
 {
-    struct wishes wishes;
-    int rv = read_wishes(cli, argc, argv, &wishes);
-    if (rv != 0) return rv;
-    return cli_finish(cli, wishes.words_count == 0 ? list(&wishes) : change(&wishes));
+    struct admin admin;
+    struct slice name = slice_from(args->words[1]);
+    char done[128];
+    int code = open_for(&admin, args, name, "a node's name");
+    if (code != 0) return code;
+    LOCAL_BUF(path, 1024);
+    add_path(&path, name);
+    snprintf(done, sizeof done, "%.*s is no longer a member.", NODE_NAME_MAX, name.at);
+    return admin_change(
+        &admin, &(struct admin_change){.method = "DELETE", .path = buf_slice(&path), .done = done});
+}
+
+static const struct verb verbs[] = {{"invite", "", run_invite},
+                                    {"add", "NAME=HOST:PORT", run_add},
+                                    {"promote", "NAME", run_promote},
+                                    {"remove", "NAME", run_remove},
+                                    {0}};
+
+static int run_members(const struct args *args)
+{
+    if (args->words_count == 0) return cli_finish(args->cli, list(args));
+    if (args_has(args, "expires") && strcmp(args->words[0], "invite") != 0)
+        return args_error(args, "--expires is only for invite");
+    return cli_finish(args->cli, args_run_verb(args, verbs));
 }
 
 const struct cli_command members_command = {
@@ -409,4 +356,5 @@ const struct cli_command members_command = {
         "5 result unknown (check the list).",
     .options = members_options,
     .options_count = sizeof members_options / sizeof *members_options,
+    .words_max = 2,
     .run = run_members};

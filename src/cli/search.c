@@ -2,7 +2,6 @@
 #include <inttypes.h>
 
 #include "base/json.h"
-#include "base/options.h"
 #include "base/text.h"
 #include "cli/bearer.h"
 #include "cli/cli.h"
@@ -18,25 +17,20 @@ enum {
     ASK_MS = 15000
 };
 
-enum { SEARCH_NODE, SEARCH_LINES, SEARCH_OUTPUT, SEARCH_TOKEN };
 static const struct option_spec search_options[] = {
-    [SEARCH_NODE] = {.name = "node",
-                     .letter = 'n',
-                     .argument = "NODE[,...]",
-                     .help = "The node to ask; with several, the first that answers."},
-    [SEARCH_LINES] = {.name = "lines",
-                      .argument = "N",
-                      .help = "Number of messages to find, 1 to 10000. Default: 20."},
-    [SEARCH_OUTPUT] = {.name = "output",
-                       .letter = 'o',
-                       .argument = "text|json",
-                       .help = "Text, or JSON with one object per line. Default: text."},
-    [SEARCH_TOKEN] = BEARER_OPTION_ROW};
+    NODE_OPTION_ROW,
+    {.name = "lines",
+     .argument = "N",
+     .help = "Number of messages to find, 1 to 10000. Default: 20.",
+     .type = VALUE_NUMBER,
+     .least = 1,
+     .most = LINES_MAX},
+    OUTPUT_OPTION_ROW("text|json", "Text, or JSON with one object per line. Default: text."),
+    BEARER_OPTION_ROW};
 
-struct wishes {
-    const char *nodes, *token_file;
+struct search {
     struct bearer bearer;
-    struct buf words;
+    struct slice words;
     uint64_t lines;  /* still to be found */
     uint64_t before; /* where the search goes on; 0 = at the newest message */
     bool is_json;
@@ -56,37 +50,6 @@ static void add_word(struct buf *words, struct slice word)
     if (needs_quotes) buf_add_char(words, '"');
     buf_add(words, word);
     if (needs_quotes) buf_add_char(words, '"');
-}
-
-static int read_wishes(const struct cli *cli, int argc, char *const *argv, struct wishes *wishes)
-{
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    for (;;) {
-        switch (options_next(&options, search_options,
-                             sizeof search_options / sizeof *search_options, &value, &errmsg)) {
-        case OPTIONS_END:
-            if (wishes->words.len > 0) return 0;
-            return cli_usage_error(cli, "search", "the words are missing");
-        case OPTIONS_BAD: return cli_usage_error(cli, "search", "%s", errmsg.text);
-        case OPTIONS_WORD: add_word(&wishes->words, slice_from(value)); break;
-        case SEARCH_NODE: wishes->nodes = value; break;
-        case SEARCH_TOKEN: wishes->token_file = value; break;
-        case SEARCH_LINES:
-            if (!slice_to_u64(slice_from(value), &wishes->lines) || wishes->lines == 0 ||
-                wishes->lines > LINES_MAX)
-                return cli_usage_error(cli, "search", "--lines '%s': must be 1 to %d", value,
-                                       (int)LINES_MAX);
-            break;
-        case SEARCH_OUTPUT:
-            wishes->is_json = strcmp(value, "json") == 0;
-            if (!wishes->is_json && strcmp(value, "text") != 0)
-                return cli_usage_error(cli, "search", "-o '%s': must be text or json", value);
-            break;
-        default: break;
-        }
-    }
 }
 
 /* "2026-12-23T08:47:03.000Z lobby/48214 Kari: hello". Later lines of a text are indented. */
@@ -110,7 +73,7 @@ static void add_text(struct buf *out, const struct json *message)
 }
 
 /* Prints a response. Returns false if it is not one of a node. */
-static bool print_results(const struct cli *cli, struct wishes *wishes, struct slice body)
+static bool print_results(const struct cli *cli, struct search *search, struct slice body)
 {
     struct json *tree = NULL;
     int64_t next = 0;
@@ -119,7 +82,7 @@ static bool print_results(const struct cli *cli, struct wishes *wishes, struct s
     bool is_response = json_type(results) == JSON_T_ARRAY;
     LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
     for (size_t i = 0; is_response && i < json_count(results); i++) {
-        if (wishes->is_json) {
+        if (search->is_json) {
             json_add_tree(&out, json_at(results, i));
             buf_add_char(&out, '\n');
         } else {
@@ -127,14 +90,14 @@ static bool print_results(const struct cli *cli, struct wishes *wishes, struct s
         }
     }
     if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
-    wishes->lines -= json_count(results) < wishes->lines ? json_count(results) : wishes->lines;
-    wishes->before = json_to_i64(json_get(tree, "next"), &next) ? (uint64_t)next : 0;
+    search->lines -= json_count(results) < search->lines ? json_count(results) : search->lines;
+    search->before = json_to_i64(json_get(tree, "next"), &next) ? (uint64_t)next : 0;
     json_free(tree);
     return is_response;
 }
 
 /* Requests the next results. Returns 0 or an exit code. */
-static int search_part(const struct cli *cli, struct client *client, struct wishes *wishes)
+static int search_part(const struct cli *cli, struct client *client, struct search *search)
 {
     struct client_response response;
     struct errmsg errmsg;
@@ -142,17 +105,17 @@ static int search_part(const struct cli *cli, struct client *client, struct wish
     client_response_init(&response);
     LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "/api/search?wait_ms=2000&limit=%d",
-               (int)(wishes->lines < PART_MAX ? wishes->lines : PART_MAX));
-    if (wishes->before > 0) buf_printf(&path, "&before=%" PRIu64, wishes->before);
+               (int)(search->lines < PART_MAX ? search->lines : PART_MAX));
+    if (search->before > 0) buf_printf(&path, "&before=%" PRIu64, search->before);
     buf_add(&path, slice_of("&q="));
-    text_escape_url(&path, buf_slice(&wishes->words));
-    if (bearer_get(&wishes->bearer, client, buf_slice(&path), ASK_MS, &response, &errmsg) != 0) {
+    text_escape_url(&path, search->words);
+    if (bearer_get(&search->bearer, client, buf_slice(&path), ASK_MS, &response, &errmsg) != 0) {
         fprintf(cli->err, "livetea search: %s\n", errmsg.text);
         code = CLI_UNREACHABLE;
     } else if (response.status != 200) {
         cli_tell_response(cli, "search", &response);
         code = response.status >= 500 ? CLI_UNREACHABLE : CLI_REJECTED;
-    } else if (!print_results(cli, wishes, buf_slice(&response.body))) {
+    } else if (!print_results(cli, search, buf_slice(&response.body))) {
         fprintf(cli->err, "livetea search: %s is not a Live Tea node\n", response.node);
         code = CLI_UNREACHABLE;
     }
@@ -160,20 +123,23 @@ static int search_part(const struct cli *cli, struct client *client, struct wish
     return code;
 }
 
-static int run_search(const struct cli *cli, int argc, char *const *argv)
+static int run_search(const struct args *args)
 {
-    struct wishes wishes = {.lines = LINES_DEFAULT};
+    const struct cli *cli = args->cli;
     struct client client;
-    buf_init(&wishes.words, PATH_MAX_BYTES / 4);
-    int code = read_wishes(cli, argc, argv, &wishes);
-    if (code == 0) code = cli_client(cli, "search", wishes.nodes, &client);
-    if (code == 0) code = bearer_load_for_reading(&wishes.bearer, cli, "search", wishes.token_file);
-    if (code == 0) {
-        do {
-            code = search_part(cli, &client, &wishes);
-        } while (code == 0 && wishes.lines > 0 && wishes.before > 0 && fflush(cli->out) == 0);
-    }
-    buf_close(&wishes.words);
+    LOCAL_BUF(words, PATH_MAX_BYTES / 4);
+    for (size_t i = 0; i < args->words_count; i++)
+        add_word(&words, slice_from(args->words[i]));
+    if (words.len == 0) return args_error(args, "the words are missing");
+    struct search search = {.words = buf_slice(&words),
+                            .lines = args_number(args, "lines", LINES_DEFAULT),
+                            .is_json = args_wants_json(args, false)};
+    int code = cli_client(cli, "search", args_text(args, "node"), &client);
+    if (code == 0) code = bearer_load_for_reading(&search.bearer, args);
+    if (code != 0) return code;
+    do {
+        code = search_part(cli, &client, &search);
+    } while (code == 0 && search.lines > 0 && search.before > 0 && fflush(cli->out) == 0);
     return cli_finish(cli, code);
 }
 
@@ -185,4 +151,5 @@ const struct cli_command search_command = {
             "until:2026-12-24. Exit: 0 done, 1 refused, 4 no node could be reached.",
     .options = search_options,
     .options_count = sizeof search_options / sizeof *search_options,
+    .words_max = SIZE_MAX,
     .run = run_search};

@@ -20,35 +20,32 @@
 static int add_message(struct write_request *write)
 {
     uint64_t number;
-    int code = write_request_take_number(write, write->words[1], &number);
-    write_request_add_room(&write->path, write->words[0]);
+    int code = write_request_take_number(write, write->args->words[1], &number);
+    write_request_add_room(&write->path, write->args->words[0]);
     buf_printf(&write->path, "/messages/%llu", (unsigned long long)number);
     return code;
 }
 
+/* Continues that path with "/reactions/EMOJI". */
+static int add_reaction(struct write_request *write, const char *emoji)
+{
+    buf_add(&write->path, slice_of("/reactions/"));
+    text_escape_url(&write->path, slice_from(emoji));
+    return slice_from(emoji).len > 0 ? 0 : args_error(write->args, "the emoji is missing");
+}
+
 /* ---- send ---- */
 
-enum {
-    SEND_AS = WRITE_REQUEST_OPTIONS,
-    SEND_REPLY,
-    SEND_THREAD,
-    SEND_IN_ROOM,
-    SEND_SPLIT,
-    SEND_FILE
-};
 static const struct option_spec send_options[] = {
     WRITE_REQUEST_OPTION_ROWS,
-    [SEND_AS] = AS_ROW,
-    [SEND_REPLY] = {.name = "reply-to",
-                    .argument = "N",
-                    .help = "The number of the message that this one answers."},
-    [SEND_THREAD] = {.name = "thread",
-                     .argument = "N",
-                     .help = "Send it into the thread of message N."},
-    [SEND_IN_ROOM] = {.name = "in-room", .help = "With --thread: show it in the room, too."},
-    [SEND_SPLIT] = {.name = "split", .help = "Send a long text as several messages."},
-    [SEND_FILE] = {
-        .name = "file", .argument = "PATH", .help = "Attach a file. Repeat it for up to ten."}};
+    AS_ROW,
+    {.name = "reply-to",
+     .argument = "N",
+     .help = "The number of the message that this one answers."},
+    {.name = "thread", .argument = "N", .help = "Send it into the thread of message N."},
+    {.name = "in-room", .help = "With --thread: show it in the room, too."},
+    {.name = "split", .help = "Send a long text as several messages."},
+    {.name = "file", .argument = "PATH", .help = "Attach a file. Repeat it for up to ten."}};
 
 struct placing { /* of a new message; 0 = no such message */
     uint64_t reply_to, thread;
@@ -57,11 +54,11 @@ struct placing { /* of a new message; 0 = no such message */
 
 static int take_placing(const struct write_request *write, struct placing *placing)
 {
-    const char *reply = write->more[SEND_REPLY - WRITE_REQUEST_OPTIONS];
-    const char *thread = write->more[SEND_THREAD - WRITE_REQUEST_OPTIONS];
-    placing->is_in_room = write->more[SEND_IN_ROOM - WRITE_REQUEST_OPTIONS] != NULL;
+    const char *reply = args_text(write->args, "reply-to");
+    const char *thread = args_text(write->args, "thread");
+    placing->is_in_room = args_has(write->args, "in-room");
     if (placing->is_in_room && thread == NULL)
-        return cli_usage_error(write->admin.cli, "send", "--in-room needs --thread");
+        return args_error(write->args, "--in-room needs --thread");
     int code = reply == NULL ? 0 : write_request_take_number(write, reply, &placing->reply_to);
     if (code != 0 || thread == NULL) return code;
     return write_request_take_number(write, thread, &placing->thread);
@@ -107,29 +104,30 @@ static int send_text(struct write_request *write, const struct placing *placing,
     return code;
 }
 
-static int run_send(const struct cli *cli, int argc, char *const *argv)
+static int send_message(struct write_request *write)
 {
-    struct write_request write;
+    const struct args *args = write->args;
     struct placing placing = {.reply_to = 0};
     struct uploads uploads = {.count = 0};
-    int code = write_request_open(&write, cli, &send_command, 2, argc, argv);
-    write.sender = write.more[SEND_AS - WRITE_REQUEST_OPTIONS];
-    write.is_split = write.more[SEND_SPLIT - WRITE_REQUEST_OPTIONS] != NULL;
-    if (!write.is_split) write.too_long_hint = "Use --split to send it as several messages.";
-    if (code == 0) code = write_request_take_sender(&write);
-    if (code == 0) code = take_placing(&write, &placing);
-    if (code == 0) code = uploads_open(&uploads, &write);
+    const char *text = args->words[1];
+    write->is_split = args_has(args, "split");
+    if (!write->is_split) write->too_long_hint = "Use --split to send it as several messages.";
+    int code = write_request_take_sender(write);
+    if (code == 0) code = take_placing(write, &placing);
+    if (code == 0) code = uploads_open(&uploads, args);
     /* In a shell's loop, standard input is the rest of the loop's lines. */
-    if (write.words[1] == NULL && uploads.count > 0) write.words[1] = "";
-    if (code == 0) code = write_request_take_text(&write, write.words[1]);
-    if (code == 0) {
-        write_request_add_room(&write.path, write.words[0]);
-        buf_add(&write.path, slice_of("/messages"));
-        code = send_text(&write, &placing, &uploads);
-    }
+    if (text == NULL && uploads.count > 0) text = "";
+    if (code == 0) code = write_request_take_text(write, text);
+    write_request_add_room(&write->path, args->words[0]);
+    buf_add(&write->path, slice_of("/messages"));
+    if (code == 0) code = send_text(write, &placing, &uploads);
     uploads_close(&uploads);
-    write_request_close(&write);
     return code;
+}
+
+static int run_send(const struct args *args)
+{
+    return write_request_run(args, send_message);
 }
 
 const struct cli_command send_command = {
@@ -145,6 +143,9 @@ const struct cli_command send_command = {
             "5 result unknown (try again with the same --id).",
     .options = send_options,
     .options_count = sizeof send_options / sizeof *send_options,
+    .words_max = 2,
+    .without_words = "the room is missing",
+    .takes_text = true,
     .run = run_send};
 
 /* ---- edit ---- */
@@ -152,26 +153,26 @@ const struct cli_command send_command = {
 static int need_token(const struct write_request *write)
 {
     if (write->bearer.token[0] != '\0') return 0;
-    return cli_usage_error(write->admin.cli, write->command->name,
-                           "this needs the token of the bot that sent it: use --token-file");
+    return args_error(write->args,
+                      "this needs the token of the bot that sent it: use --token-file");
 }
 
 static const struct option_spec edit_options[] = {WRITE_REQUEST_OPTION_ROWS};
 
-static int run_edit(const struct cli *cli, int argc, char *const *argv)
+static int edit(struct write_request *write)
 {
-    struct write_request write;
-    int code = write_request_open(&write, cli, &edit_command, 3, argc, argv);
-    if (code == 0) code = add_message(&write);
-    if (code == 0) code = need_token(&write);
-    if (code == 0) code = write_request_take_text(&write, write.words[2]);
-    if (code == 0) {
-        write.done = "The message was edited.";
-        json_add_text(&write.body, "text", buf_slice(&write.text));
-        code = write_request_send(&write, "PATCH");
-    }
-    write_request_close(&write);
-    return code;
+    int code = add_message(write);
+    if (code == 0) code = need_token(write);
+    if (code == 0) code = write_request_take_text(write, write->args->words[2]);
+    if (code != 0) return code;
+    write->done = "The message was edited.";
+    json_add_text(&write->body, "text", buf_slice(&write->text));
+    return write_request_send(write, "PATCH");
+}
+
+static int run_edit(const struct args *args)
+{
+    return write_request_run(args, edit);
 }
 
 const struct cli_command edit_command = {
@@ -183,30 +184,24 @@ const struct cli_command edit_command = {
         "edit it, with their token.\n" EXIT_WORDS,
     .options = edit_options,
     .options_count = sizeof edit_options / sizeof *edit_options,
+    .words_max = 3,
+    .without_words = "the room is missing",
+    .takes_text = true,
     .run = run_edit};
 
 /* ---- remove ---- */
 
-enum { REMOVE_SECRET = WRITE_REQUEST_OPTIONS, REMOVE_CONFIG, REMOVE_REACTION };
 static const struct option_spec remove_options[] = {
     WRITE_REQUEST_OPTION_ROWS,
-    [REMOVE_SECRET] = {.name = "secret-file",
-                       .argument = "FILE",
-                       .help = "The cluster's secret, if not /etc/livetea/secret."},
-    [REMOVE_CONFIG] = {.name = "config",
-                       .letter = 'c',
-                       .argument = "FILE",
-                       .help = "A node's settings, which may name that file."},
-    [REMOVE_REACTION] = {.name = "reaction",
-                         .argument = "EMOJI",
-                         .help = "Remove only this reaction, of everybody. Needs the secret."}};
+    SECRET_OPTION_ROWS,
+    {.name = "reaction",
+     .argument = "EMOJI",
+     .help = "Remove only this reaction, of everybody. Needs the secret."}};
 
 /* Without a token, an administrator removes the message. */
 static int sign(struct write_request *write)
 {
     write->is_signed = true;
-    write->admin.secret_file = write->more[REMOVE_SECRET - WRITE_REQUEST_OPTIONS];
-    write->admin.config_file = write->more[REMOVE_CONFIG - WRITE_REQUEST_OPTIONS];
     LOCAL_BUF(rest, WRITE_REQUEST_PATH_MAX);
     buf_add(&rest, slice_skip(buf_slice(&write->path), strlen("/api")));
     buf_truncate(&write->path, strlen("/api"));
@@ -215,23 +210,19 @@ static int sign(struct write_request *write)
     return admin_open(&write->admin);
 }
 
-static int run_remove(const struct cli *cli, int argc, char *const *argv)
+static int remove_message(struct write_request *write)
 {
-    struct write_request write;
-    int code = write_request_open(&write, cli, &remove_command, 2, argc, argv);
-    if (code == 0) code = add_message(&write);
-    const char *emoji = write.more[REMOVE_REACTION - WRITE_REQUEST_OPTIONS];
-    if (code == 0 && emoji != NULL) {
-        buf_add(&write.path, slice_of("/reactions/"));
-        text_escape_url(&write.path, slice_from(emoji));
-    }
-    if (code == 0 && emoji != NULL && emoji[0] == '\0')
-        code = cli_usage_error(cli, "remove", "the emoji is missing");
-    if (code == 0 && (write.bearer.token[0] == '\0' || emoji != NULL)) code = sign(&write);
-    write.done = emoji == NULL ? "The message was removed." : "The reaction was removed.";
-    if (code == 0) code = write_request_send(&write, "DELETE");
-    write_request_close(&write);
-    return code;
+    const char *emoji = args_text(write->args, "reaction");
+    int code = add_message(write);
+    if (code == 0 && emoji != NULL) code = add_reaction(write, emoji);
+    if (code == 0 && (write->bearer.token[0] == '\0' || emoji != NULL)) code = sign(write);
+    write->done = emoji == NULL ? "The message was removed." : "The reaction was removed.";
+    return code != 0 ? code : write_request_send(write, "DELETE");
+}
+
+static int run_remove(const struct args *args)
+{
+    return write_request_run(args, remove_message);
 }
 
 const struct cli_command remove_command = {
@@ -243,33 +234,31 @@ const struct cli_command remove_command = {
             "description: see GET /api/events?kinds=room_described.\n" EXIT_WORDS,
     .options = remove_options,
     .options_count = sizeof remove_options / sizeof *remove_options,
+    .words_max = 2,
+    .without_words = "the room is missing",
+    .takes_text = true,
     .run = run_remove};
 
 /* ---- react ---- */
 
-enum { REACT_AS = WRITE_REQUEST_OPTIONS, REACT_UNDO };
 static const struct option_spec react_options[] = {
-    WRITE_REQUEST_OPTION_ROWS, [REACT_AS] = AS_ROW,
-    [REACT_UNDO] = {.name = "undo", .help = "Take the reaction back. Needs a token."}};
+    WRITE_REQUEST_OPTION_ROWS,
+    AS_ROW,
+    {.name = "undo", .help = "Take the reaction back. Needs a token."}};
 
-static int run_react(const struct cli *cli, int argc, char *const *argv)
+static int react(struct write_request *write)
 {
-    struct write_request write;
-    int code = write_request_open(&write, cli, &react_command, 3, argc, argv);
-    bool is_undo = write.more[REACT_UNDO - WRITE_REQUEST_OPTIONS] != NULL;
-    write.sender = write.more[REACT_AS - WRITE_REQUEST_OPTIONS];
-    if (code == 0) code = add_message(&write);
-    if (code == 0 && (write.words[2] == NULL || write.words[2][0] == '\0'))
-        code = cli_usage_error(cli, "react", "the emoji is missing");
-    if (code == 0) code = is_undo ? need_token(&write) : write_request_take_sender(&write);
-    if (code == 0) {
-        write.done = is_undo ? "The reaction was taken back." : "The reaction was added.";
-        buf_add(&write.path, slice_of("/reactions/"));
-        text_escape_url(&write.path, slice_from(write.words[2]));
-        code = write_request_send(&write, is_undo ? "DELETE" : "PUT");
-    }
-    write_request_close(&write);
-    return code;
+    bool is_undo = args_has(write->args, "undo");
+    int code = add_message(write);
+    if (code == 0) code = add_reaction(write, write->args->words[2]);
+    if (code == 0) code = is_undo ? need_token(write) : write_request_take_sender(write);
+    write->done = is_undo ? "The reaction was taken back." : "The reaction was added.";
+    return code != 0 ? code : write_request_send(write, is_undo ? "DELETE" : "PUT");
+}
+
+static int run_react(const struct args *args)
+{
+    return write_request_run(args, react);
 }
 
 const struct cli_command react_command = {
@@ -279,32 +268,33 @@ const struct cli_command react_command = {
     .help = "An emoji counts once for each sender and message.\n" EXIT_WORDS,
     .options = react_options,
     .options_count = sizeof react_options / sizeof *react_options,
+    .words_max = 3,
+    .without_words = "the room is missing",
+    .takes_text = true,
     .run = run_react};
 
 /* ---- pin ---- */
 
-enum { PIN_AS = WRITE_REQUEST_OPTIONS, PIN_UNDO };
 static const struct option_spec pin_options[] = {
-    WRITE_REQUEST_OPTION_ROWS, [PIN_AS] = AS_ROW,
-    [PIN_UNDO] = {.name = "undo", .help = "Unpin the message. Needs a token."}};
+    WRITE_REQUEST_OPTION_ROWS,
+    AS_ROW,
+    {.name = "undo", .help = "Unpin the message. Needs a token."}};
 
-static int run_pin(const struct cli *cli, int argc, char *const *argv)
+static int pin(struct write_request *write)
 {
-    struct write_request write;
-    int code = write_request_open(&write, cli, &pin_command, 2, argc, argv);
-    bool is_undo = write.more[PIN_UNDO - WRITE_REQUEST_OPTIONS] != NULL;
-    write.sender = write.more[PIN_AS - WRITE_REQUEST_OPTIONS];
-    if (code == 0) code = add_message(&write);
-    if (code == 0 && is_undo && write.bearer.token[0] == '\0')
-        code = cli_usage_error(cli, "pin", "--undo needs a token: use --token-file");
-    if (code == 0) code = write_request_take_sender(&write);
-    if (code == 0) {
-        write.done = is_undo ? "The message was unpinned." : "The message was pinned.";
-        json_add_bool(&write.body, "pinned", !is_undo);
-        code = write_request_send(&write, "PATCH");
-    }
-    write_request_close(&write);
-    return code;
+    bool is_undo = args_has(write->args, "undo");
+    int code = add_message(write);
+    if (code == 0 && is_undo && write->bearer.token[0] == '\0')
+        return args_error(write->args, "--undo needs a token: use --token-file");
+    if (code == 0) code = write_request_take_sender(write);
+    write->done = is_undo ? "The message was unpinned." : "The message was pinned.";
+    json_add_bool(&write->body, "pinned", !is_undo);
+    return code != 0 ? code : write_request_send(write, "PATCH");
+}
+
+static int run_pin(const struct args *args)
+{
+    return write_request_run(args, pin);
 }
 
 const struct cli_command pin_command = {
@@ -314,29 +304,29 @@ const struct cli_command pin_command = {
     .help = "A room has up to 50 pins. 'livetea tail ROOM --pinned' prints them.\n" EXIT_WORDS,
     .options = pin_options,
     .options_count = sizeof pin_options / sizeof *pin_options,
+    .words_max = 2,
+    .without_words = "the room is missing",
+    .takes_text = true,
     .run = run_pin};
 
 /* ---- describe ---- */
 
-enum { DESCRIBE_AS = WRITE_REQUEST_OPTIONS };
-static const struct option_spec describe_options[] = {WRITE_REQUEST_OPTION_ROWS, [DESCRIBE_AS] =
-                                                                                     AS_ROW};
+static const struct option_spec describe_options[] = {WRITE_REQUEST_OPTION_ROWS, AS_ROW};
 
-static int run_describe(const struct cli *cli, int argc, char *const *argv)
+static int describe(struct write_request *write)
 {
-    struct write_request write;
-    int code = write_request_open(&write, cli, &describe_command, 2, argc, argv);
-    write.sender = write.more[DESCRIBE_AS - WRITE_REQUEST_OPTIONS];
-    if (code == 0) code = write_request_take_sender(&write);
-    if (code == 0) code = write_request_take_text(&write, write.words[1]);
-    if (code == 0) {
-        write.done = "The description was changed.";
-        write_request_add_room(&write.path, write.words[0]);
-        json_add_text(&write.body, "description", buf_slice(&write.text));
-        code = write_request_send(&write, "PATCH");
-    }
-    write_request_close(&write);
-    return code;
+    int code = write_request_take_sender(write);
+    if (code == 0) code = write_request_take_text(write, write->args->words[1]);
+    if (code != 0) return code;
+    write->done = "The description was changed.";
+    write_request_add_room(&write->path, write->args->words[0]);
+    json_add_text(&write->body, "description", buf_slice(&write->text));
+    return write_request_send(write, "PATCH");
+}
+
+static int run_describe(const struct args *args)
+{
+    return write_request_run(args, describe);
 }
 
 const struct cli_command describe_command = {
@@ -347,4 +337,7 @@ const struct cli_command describe_command = {
             "it.\n" EXIT_WORDS,
     .options = describe_options,
     .options_count = sizeof describe_options / sizeof *describe_options,
+    .words_max = 2,
+    .without_words = "the room is missing",
+    .takes_text = true,
     .run = run_describe};

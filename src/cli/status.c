@@ -1,29 +1,20 @@
 /* The command `status`: shows /status of one node as a table. */
-#include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/json.h"
 #include "base/text.h"
-#include "cli/cli.h"
+#include "cli/admin.h"
 #include "cli/diagnosis.h"
 #include "cli/table.h"
 #include "client/client.h"
 
 enum { ASK_MS = 1000, WATCH_MS = 1000, OUT_MAX = 256 * 1024 };
 
-enum { OPTION_NODE, OPTION_WATCH, OPTION_READY, OPTION_OUTPUT };
 static const struct option_spec status_options[] = {
-    [OPTION_NODE] = {.name = "node",
-                     .letter = 'n',
-                     .argument = "NODE[,...]",
-                     .help = "The node to ask; with several, the first that answers."},
-    [OPTION_WATCH] = {.name = "watch", .help = "Repeat every second, until stopped."},
-    [OPTION_READY] = {.name = "ready", .help = "No output; exit 0 if the node is ready, else 1."},
-    [OPTION_OUTPUT] = {.name = "output",
-                       .letter = 'o',
-                       .argument = "table|json",
-                       .help = "Default: table on a terminal, else JSON."}};
+    NODE_OPTION_ROW,
+    {.name = "watch", .help = "Repeat every second, until stopped."},
+    {.name = "ready", .help = "No output; exit 0 if the node is ready, else 1."},
+    OUTPUT_OPTION_ROW("table|json", "Default: table on a terminal, else JSON.")};
 
 enum { NODE, ROLE, TERM, APPLIED, BEHIND, RTT, BROWSERS, DISK, UP, VERSION, ADDRESS, COLUMNS };
 static const struct table_column columns[COLUMNS] = {
@@ -38,11 +29,6 @@ static const struct table_column columns[COLUMNS] = {
     [UP] = {.title = "UP", .width_min = 6},
     [VERSION] = {.title = "VERSION"},
     [ADDRESS] = {.title = "ADDRESS"}};
-
-struct wishes {
-    const char *nodes;
-    bool watch, ready, is_table;
-};
 
 /* Adds " 83 %", the member's share of the history. It never shows 100 before it has caught up. */
 static void add_percent(struct buf *out, const struct json *member)
@@ -227,7 +213,7 @@ static int ask_ready(struct client *client)
     return code;
 }
 
-static int show_once(const struct cli *cli, struct client *client, const struct wishes *wishes)
+static int show_once(const struct cli *cli, struct client *client, bool is_table)
 {
     struct client_response response;
     struct errmsg errmsg;
@@ -257,13 +243,12 @@ static int show_once(const struct cli *cli, struct client *client, const struct 
         fprintf(cli->err, "livetea status: %s is not a Live Tea node: it answers /status with %d\n",
                 response.node, response.status);
     } else {
-        if (wishes->is_table) {
+        if (is_table) {
             print_status(&out, status);
         } else {
             buf_add(&out, buf_slice(&response.body));
         }
-        if (!wishes->is_table && out.len > 0 && out.at[out.len - 1] != '\n')
-            buf_add_char(&out, '\n');
+        if (!is_table && out.len > 0 && out.at[out.len - 1] != '\n') buf_add_char(&out, '\n');
         if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
         code = exit_code(status);
     }
@@ -272,56 +257,28 @@ static int show_once(const struct cli *cli, struct client *client, const struct 
     return code;
 }
 
-static int watch(const struct cli *cli, struct client *client, const struct wishes *wishes)
+static int watch(const struct cli *cli, struct client *client, bool is_table)
 {
     for (;;) {
         /* Moves to the top left corner and clears the screen. */
-        if (cli->is_terminal && wishes->is_table) fputs("\033[H\033[2J", cli->out);
-        show_once(cli, client, wishes);
-        if (!cli->is_terminal && wishes->is_table) fputc('\n', cli->out);
+        if (cli->is_terminal && is_table) fputs("\033[H\033[2J", cli->out);
+        show_once(cli, client, is_table);
+        if (!cli->is_terminal && is_table) fputc('\n', cli->out);
         if (fflush(cli->out) != 0) return CLI_DONE; /* the reader has closed the pipe */
-        struct timespec rest = {.tv_sec = WATCH_MS / 1000};
-        while (nanosleep(&rest, &rest) != 0 && errno == EINTR)
-            continue;
+        admin_rest(WATCH_MS);
     }
 }
 
-static int read_wishes(const struct cli *cli, int argc, char *const *argv, struct wishes *wishes)
+static int run_status(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    *wishes = (struct wishes){.is_table = cli->is_terminal};
-    for (;;) {
-        switch (options_next(&options, status_options,
-                             sizeof status_options / sizeof *status_options, &value, &errmsg)) {
-        case OPTIONS_END: return 0;
-        case OPTIONS_BAD: return cli_usage_error(cli, "status", "%s", errmsg.text);
-        case OPTIONS_WORD: return cli_usage_error(cli, "status", "unexpected argument '%s'", value);
-        case OPTION_NODE: wishes->nodes = value; break;
-        case OPTION_WATCH: wishes->watch = true; break;
-        case OPTION_READY: wishes->ready = true; break;
-        case OPTION_OUTPUT:
-            wishes->is_table = strcmp(value, "table") == 0;
-            if (!wishes->is_table && strcmp(value, "json") != 0)
-                return cli_usage_error(cli, "status", "-o '%s': must be table or json", value);
-            break;
-        default: break;
-        }
-    }
-}
-
-static int run_status(const struct cli *cli, int argc, char *const *argv)
-{
-    struct wishes wishes;
+    const struct cli *cli = args->cli;
     struct client client;
-    int rv = read_wishes(cli, argc, argv, &wishes);
+    bool is_table = !args_wants_json(args, !cli->is_terminal);
+    int rv = cli_client(cli, "status", args_text(args, "node"), &client);
     if (rv != 0) return rv;
-    rv = cli_client(cli, "status", wishes.nodes, &client);
-    if (rv != 0) return rv;
-    if (wishes.ready) return ask_ready(&client);
-    if (wishes.watch) return watch(cli, &client, &wishes);
-    return cli_finish(cli, show_once(cli, &client, &wishes));
+    if (args_has(args, "ready")) return ask_ready(&client);
+    if (args_has(args, "watch")) return watch(cli, &client, is_table);
+    return cli_finish(cli, show_once(cli, &client, is_table));
 }
 
 const struct cli_command status_command = {

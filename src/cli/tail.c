@@ -1,7 +1,5 @@
 /* livetea tail: prints a room's messages. */
-#include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/json.h"
 #include "base/text.h"
@@ -12,43 +10,31 @@
 #include "cli/write_request.h"
 #include "client/client.h"
 
-enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_S = 1, LINES_DEFAULT = 50 };
+enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_MS = 1000, LINES_DEFAULT = 50 };
 
-enum {
-    TAIL_NODE,
-    TAIL_FOLLOW,
-    TAIL_LINES,
-    TAIL_ALL,
-    TAIL_OUTPUT,
-    TAIL_CHANGES,
-    TAIL_THREAD,
-    TAIL_PINNED,
-    TAIL_TOKEN
-};
 static const struct option_spec tail_options[] = {
-    [TAIL_NODE] = {.name = "node",
-                   .letter = 'n',
-                   .argument = "NODE[,...]",
-                   .help = "The node to ask; with several, the first that answers."},
-    [TAIL_FOLLOW] = {.name = "follow",
-                     .letter = 'f',
-                     .help = "Also print new messages as they come."},
-    [TAIL_LINES] = {.name = "lines",
-                    .argument = "N",
-                    .help = "Number of newest messages to print, 0 to 500. Default: 50."},
-    [TAIL_ALL] = {.name = "all", .help = "All messages, from the first."},
-    [TAIL_OUTPUT] = {.name = "output",
-                     .letter = 'o',
-                     .argument = "text|json",
-                     .help = "Text, or JSON with one object per line. Default: text."},
-    [TAIL_CHANGES] = {.name = "changes",
-                      .help = "Print numbers and marks, and with -f also edits and removals."},
-    [TAIL_THREAD] = {.name = "thread", .argument = "N", .help = "Only the thread of message N."},
-    [TAIL_PINNED] = {.name = "pinned", .help = "Only pinned messages."},
-    [TAIL_TOKEN] = BEARER_OPTION_ROW};
+    NODE_OPTION_ROW,
+    {.name = "follow", .letter = 'f', .help = "Also print new messages as they come."},
+    {.name = "lines",
+     .argument = "N",
+     .help = "Number of newest messages to print, 0 to 500. Default: 50.",
+     .type = VALUE_NUMBER,
+     .most = API_MESSAGES_MAX},
+    {.name = "all", .help = "All messages, from the first."},
+    OUTPUT_OPTION_ROW("text|json", "Text, or JSON with one object per line. Default: text."),
+    {.name = "changes", .help = "Print numbers and marks, and with -f also edits and removals."},
+    {.name = "thread",
+     .argument = "N",
+     .help = "Only the thread of message N.",
+     .type = VALUE_NUMBER,
+     .least = 1,
+     .most = UINT64_MAX,
+     .expected = "a message's number"},
+    {.name = "pinned", .help = "Only pinned messages."},
+    BEARER_OPTION_ROW};
 
 struct reading {
-    const char *nodes, *room, *token_file;
+    const char *room;
     struct bearer bearer;
     uint64_t lines;  /* how many of the newest messages are still to be read */
     uint64_t before; /* they have smaller numbers than this; 0 = no limit */
@@ -58,62 +44,6 @@ struct reading {
     bool changes;   /* --changes */
     bool has_marks; /* show which messages were edited, removed, pinned or in a thread */
 };
-
-static int check_reading(const struct cli *cli, const struct reading *reading)
-{
-    const char *problem = NULL;
-    if (reading->room == NULL)
-        problem = "the room is missing";
-    else if (reading->is_pinned && (reading->follow || reading->thread != 0))
-        problem = "--pinned cannot be used with -f or --thread";
-    else if (reading->thread != 0 && reading->follow && reading->changes)
-        problem = "--thread cannot be used with -f --changes";
-    return problem == NULL ? 0 : cli_usage_error(cli, "tail", "%s", problem);
-}
-
-static int read_reading(const struct cli *cli, int argc, char *const *argv, struct reading *reading)
-{
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    *reading = (struct reading){.lines = LINES_DEFAULT};
-    for (;;) {
-        switch (options_next(&options, tail_options, sizeof tail_options / sizeof *tail_options,
-                             &value, &errmsg)) {
-        case OPTIONS_END: return check_reading(cli, reading);
-        case OPTIONS_BAD: return cli_usage_error(cli, "tail", "%s", errmsg.text);
-        case OPTIONS_WORD:
-            if (reading->room != NULL)
-                return cli_usage_error(cli, "tail", "unexpected argument '%s'", value);
-            reading->room = value;
-            break;
-        case TAIL_NODE: reading->nodes = value; break;
-        case TAIL_TOKEN: reading->token_file = value; break;
-        case TAIL_FOLLOW: reading->follow = true; break;
-        case TAIL_ALL: reading->all = true; break;
-        case TAIL_CHANGES: reading->changes = true; break;
-        case TAIL_PINNED: reading->is_pinned = true; break;
-        case TAIL_THREAD:
-            if (!slice_to_u64(slice_from(value), &reading->thread) || reading->thread == 0)
-                return cli_usage_error(cli, "tail", "--thread '%s': must be a message's number",
-                                       value);
-            break;
-        case TAIL_LINES:
-            if (!slice_to_u64(slice_from(value), &reading->lines) ||
-                reading->lines > API_MESSAGES_MAX) {
-                return cli_usage_error(cli, "tail", "--lines '%s': must be 0 to %d", value,
-                                       (int)API_MESSAGES_MAX);
-            }
-            break;
-        case TAIL_OUTPUT:
-            reading->is_json = strcmp(value, "json") == 0;
-            if (!reading->is_json && strcmp(value, "text") != 0)
-                return cli_usage_error(cli, "tail", "-o '%s': must be text or json", value);
-            break;
-        default: break;
-        }
-    }
-}
 
 static void copy_text(struct buf *out, const struct json *message, const char *key)
 {
@@ -367,19 +297,28 @@ static int follow(const struct cli *cli, struct client *client, struct reading *
         if (count == -CLI_REJECTED) return CLI_REJECTED;
         if (count >= 0) continue;
         client->preferred = (client->preferred + 1) % client->nodes_count;
-        struct timespec rest = {.tv_sec = AGAIN_S};
-        while (nanosleep(&rest, &rest) != 0 && errno == EINTR)
-            continue;
+        admin_rest(AGAIN_MS);
     }
 }
 
-static int run_tail(const struct cli *cli, int argc, char *const *argv)
+static int run_tail(const struct args *args)
 {
-    struct reading reading;
+    const struct cli *cli = args->cli;
     struct client client;
-    int code = read_reading(cli, argc, argv, &reading);
-    if (code == 0) code = cli_client(cli, "tail", reading.nodes, &client);
-    if (code == 0) code = bearer_load_for_reading(&reading.bearer, cli, "tail", reading.token_file);
+    struct reading reading = {.room = args->words[0],
+                              .lines = args_number(args, "lines", LINES_DEFAULT),
+                              .thread = args_number(args, "thread", 0),
+                              .follow = args_has(args, "follow"),
+                              .all = args_has(args, "all"),
+                              .is_json = args_wants_json(args, false),
+                              .is_pinned = args_has(args, "pinned"),
+                              .changes = args_has(args, "changes")};
+    if (reading.is_pinned && (reading.follow || reading.thread != 0))
+        return args_error(args, "--pinned cannot be used with -f or --thread");
+    if (reading.thread != 0 && reading.follow && reading.changes)
+        return args_error(args, "--thread cannot be used with -f --changes");
+    int code = cli_client(cli, "tail", args_text(args, "node"), &client);
+    if (code == 0) code = bearer_load_for_reading(&reading.bearer, args);
     if (code != 0) return code;
 
     int count;
@@ -406,4 +345,6 @@ const struct cli_command tail_command = {
             "Exit: 0 done, 1 refused, 4 no node could be reached.",
     .options = tail_options,
     .options_count = sizeof tail_options / sizeof *tail_options,
+    .words_max = 1,
+    .without_words = "the room is missing",
     .run = run_tail};

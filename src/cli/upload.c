@@ -40,16 +40,17 @@ static const char *open_file(struct upload *file)
     return NULL;
 }
 
-int uploads_open(struct uploads *uploads, const struct write_request *write)
+int uploads_open(struct uploads *uploads, const struct args *args)
 {
-    for (size_t i = 0; i < write->files_count; i++) {
+    if (args_nth(args, "file", FILES_MAX) != NULL)
+        return args_error(args, "a message can have at most %d files", (int)FILES_MAX);
+    for (const char *path; (path = args_nth(args, "file", uploads->count)) != NULL;) {
         struct upload *file = &uploads->files[uploads->count++];
-        file->path = write->files[i];
+        file->path = path;
         buf_init(&file->ticket, SIGNED_MAX);
         buf_init(&file->token, SIGNED_MAX);
         const char *problem = open_file(file);
-        if (problem != NULL)
-            return cli_usage_error(write->admin.cli, "send", "%s: %s", file->path, problem);
+        if (problem != NULL) return args_error(args, "%s: %s", path, problem);
     }
     return 0;
 }

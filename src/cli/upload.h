@@ -18,8 +18,8 @@ struct uploads { /* begins as zeros */
     bool is_careful;  /* a request has failed, so each has only one piece from now on */
 };
 
-/* Opens write->files. Call uploads_close in any case. */
-int uploads_open(struct uploads *uploads, const struct write_request *write);
+/* Opens the files of --file. Call uploads_close in any case. */
+int uploads_open(struct uploads *uploads, const struct args *args);
 void uploads_close(struct uploads *uploads);
 /* Uploads all files anew, and adds the member "files" to write->body. */
 int uploads_send(struct uploads *uploads, struct write_request *write);

@@ -109,35 +109,23 @@ static int skip(struct admin *admin, struct slice name, uint64_t number)
     buf_add(&path, slice_of("/skip"));
     snprintf(body, sizeof body, "{\"number\":%" PRIu64 "}", number);
     snprintf(done, sizeof done, "Delivery continues after event %" PRIu64 ".", number);
-    code = admin_change(admin, &(struct admin_change){.method = "POST",
+    return admin_change(admin, &(struct admin_change){.method = "POST",
                                                       .path = buf_slice(&path),
                                                       .body = slice_from(body),
                                                       .done = done});
-    return code;
 }
 
-static int run_webhooks(const struct cli *cli, int argc, char *const *argv)
+static int run_webhooks(const struct args *args)
 {
-    struct options options = {.argc = argc, .argv = argv};
-    struct admin admin = {.cli = cli, .command = "webhooks"};
-    struct errmsg errmsg;
-    const char *value, *words[WORDS_MAX];
-    size_t count = 0;
+    const struct cli *cli = args->cli;
+    const char **words = args->words;
+    struct admin admin = admin_of(args);
     uint64_t number;
-    for (;;) {
-        int place = options_next(&options, webhooks_options, ADMIN_OPTIONS, &value, &errmsg);
-        if (place == OPTIONS_END) break;
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, "webhooks", "%s", errmsg.text);
-        if (admin_option(&admin, place, value)) continue;
-        if (count == WORDS_MAX)
-            return cli_usage_error(cli, "webhooks", "unexpected argument '%s'", value);
-        words[count++] = value;
-    }
-    if (count == 0) return cli_finish(cli, list(&admin));
-    if (count < WORDS_MAX || strcmp(words[0], "skip") != 0 || words[1][0] == '\0')
-        return cli_usage_error(cli, "webhooks", "the arguments must be: skip NAME NUMBER");
+    if (args->words_count == 0) return cli_finish(cli, list(&admin));
+    if (args->words_count < WORDS_MAX || strcmp(words[0], "skip") != 0 || words[1][0] == '\0')
+        return args_error(args, "the arguments must be: skip NAME NUMBER");
     if (!slice_to_u64(slice_from(words[2]), &number) || number == 0 || number > INT64_MAX)
-        return cli_usage_error(cli, "webhooks", "'%s': must be an event's number", words[2]);
+        return args_error(args, "'%s': must be an event's number", words[2]);
     return cli_finish(cli, skip(&admin, slice_from(words[1]), number));
 }
 
@@ -149,5 +137,6 @@ const struct cli_command webhooks_command = {
             "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown (check the list).",
     .options = webhooks_options,
-    .options_count = ADMIN_OPTIONS,
+    .options_count = sizeof webhooks_options / sizeof *webhooks_options,
+    .words_max = WORDS_MAX,
     .run = run_webhooks};

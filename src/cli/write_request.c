@@ -16,11 +16,6 @@ enum {
     BODY_MAX = 8 * CHAT_TEXT_MAX
 };
 
-static int wrong(const struct write_request *write, const char *why)
-{
-    return cli_usage_error(write->admin.cli, write->command->name, "%s", why);
-}
-
 /* ---- the command line ---- */
 
 static void make_id(struct write_request *write)
@@ -33,65 +28,26 @@ static void make_id(struct write_request *write)
     write->id = write->fresh_id;
 }
 
-static int read_words(struct write_request *write, size_t words_max, int argc, char *const *argv)
+int write_request_run(const struct args *args, int (*fill_and_send)(struct write_request *write))
 {
-    const struct cli_command *command = write->command;
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    size_t words = 0;
-    for (;;) {
-        int place =
-            options_next(&options, command->options, command->options_count, &value, &errmsg);
-        switch (place) {
-        case OPTIONS_END: return words == 0 ? wrong(write, "the room is missing") : 0;
-        case OPTIONS_BAD: return wrong(write, errmsg.text);
-        case OPTIONS_WORD:
-            if (words == words_max)
-                return cli_usage_error(write->admin.cli, command->name,
-                                       "unexpected argument '%s': put the text in quotes", value);
-            write->words[words++] = value;
-            break;
-        case WRITE_REQUEST_NODE: write->admin.nodes = value; break;
-        case WRITE_REQUEST_ID: write->id = value; break;
-        case WRITE_REQUEST_TOKEN: write->token_file = value; break;
-        case WRITE_REQUEST_NO_WAIT: write->is_impatient = true; break;
-        default:
-            write->more[place - WRITE_REQUEST_OPTIONS] = value == NULL ? "" : value;
-            if (strcmp(command->options[place].name, "file") != 0) break;
-            if (write->files_count == FILES_MAX)
-                return cli_usage_error(write->admin.cli, command->name,
-                                       "a message can have at most %d files", (int)FILES_MAX);
-            write->files[write->files_count++] = value;
-            break;
-        }
-    }
-}
-
-int write_request_open(struct write_request *write, const struct cli *cli,
-                       const struct cli_command *command, size_t words_max, int argc,
-                       char *const *argv)
-{
-    *write =
-        (struct write_request){.admin = {.cli = cli, .command = command->name}, .command = command};
-    buf_init(&write->text, WRITE_REQUEST_INPUT_MAX);
-    buf_init(&write->path, WRITE_REQUEST_PATH_MAX);
-    buf_init(&write->body, BODY_MAX);
-    buf_add_char(&write->body, '{');
-    int code = read_words(write, words_max, argc, argv);
-    if (code == 0) code = cli_client(cli, command->name, write->admin.nodes, &write->admin.client);
-    if (code == 0) code = bearer_load(&write->bearer, cli, command->name, write->token_file);
-    if (code == 0 && write->id == NULL) make_id(write);
-    if (code == 0 && !text_valid(slice_from(write->id)))
-        code = wrong(write, "the id must be UTF-8");
+    struct write_request write = {.admin = admin_of(args),
+                                  .args = args,
+                                  .id = args_text(args, "id"),
+                                  .sender = args_text(args, "as")};
+    int code = cli_client(args->cli, write.admin.command, write.admin.nodes, &write.admin.client);
+    if (code == 0) code = bearer_load(&write.bearer, args);
+    if (code != 0) return code;
+    if (write.id == NULL) make_id(&write);
+    if (!text_valid(slice_from(write.id))) return args_error(args, "the id must be UTF-8");
+    buf_init(&write.text, WRITE_REQUEST_INPUT_MAX);
+    buf_init(&write.path, WRITE_REQUEST_PATH_MAX);
+    buf_init(&write.body, BODY_MAX);
+    buf_add_char(&write.body, '{');
+    code = fill_and_send(&write);
+    buf_close(&write.text);
+    buf_close(&write.path);
+    buf_close(&write.body);
     return code;
-}
-
-void write_request_close(struct write_request *write)
-{
-    buf_close(&write->text);
-    buf_close(&write->path);
-    buf_close(&write->body);
 }
 
 static bool is_between(struct slice text, size_t place, char first, char last)
@@ -141,10 +97,10 @@ static int read_input(struct write_request *write)
         buf_append(&input, block, got);
     bool is_too_long = input.overflowed;
     add_cleaned(&write->text, buf_slice(&input));
-    if (ferror(cli->in)) return wrong(write, "standard input cannot be read");
+    if (ferror(cli->in)) return args_error(write->args, "standard input cannot be read");
     if (!is_too_long) return 0;
-    return cli_usage_error(cli, write->command->name, "standard input is longer than %d bytes",
-                           (int)WRITE_REQUEST_INPUT_MAX);
+    return args_error(write->args, "standard input is longer than %d bytes",
+                      (int)WRITE_REQUEST_INPUT_MAX);
 }
 
 int write_request_take_text(struct write_request *write, const char *word)
@@ -155,10 +111,10 @@ int write_request_take_text(struct write_request *write, const char *word)
     if (code != 0) return code;
     buf_add(&write->text, slice_from(word));
     if (write->text.overflowed || write->text.len > (size_t)most)
-        return cli_usage_error(write->admin.cli, write->command->name,
-                               "the text is longer than %d bytes%s%s", most,
-                               hint == NULL ? "" : ". ", hint == NULL ? "" : hint);
-    return text_valid(buf_slice(&write->text)) ? 0 : wrong(write, "the text must be UTF-8");
+        return args_error(write->args, "the text is longer than %d bytes%s%s", most,
+                          hint == NULL ? "" : ". ", hint == NULL ? "" : hint);
+    return text_valid(buf_slice(&write->text)) ? 0
+                                               : args_error(write->args, "the text must be UTF-8");
 }
 
 int write_request_take_sender(struct write_request *write)
@@ -167,16 +123,18 @@ int write_request_take_sender(struct write_request *write)
     if (write->bearer.token[0] != '\0') return 0; /* the token names the sender */
     if (write->sender == NULL) write->sender = cli_environment(cli, "USER");
     if (write->sender == NULL) write->sender = cli_environment(cli, "LOGNAME");
-    if (write->sender == NULL) return wrong(write, "the sender's name is missing: use --as NAME");
-    return text_valid(slice_from(write->sender)) ? 0 : wrong(write, "the sender must be UTF-8");
+    if (write->sender == NULL)
+        return args_error(write->args, "the sender's name is missing: use --as NAME");
+    return text_valid(slice_from(write->sender))
+               ? 0
+               : args_error(write->args, "the sender must be UTF-8");
 }
 
 int write_request_take_number(const struct write_request *write, const char *word, uint64_t *number)
 {
-    if (word == NULL) return wrong(write, "the number of the message is missing");
+    if (word == NULL) return args_error(write->args, "the number of the message is missing");
     if (slice_to_u64(slice_from(word), number) && *number > 0) return 0;
-    return cli_usage_error(write->admin.cli, write->command->name,
-                           "'%s' is not the number of a message", word);
+    return args_error(write->args, "'%s' is not the number of a message", word);
 }
 
 void write_request_add_room(struct buf *path, const char *room)
@@ -195,8 +153,8 @@ static int tell_unknown(struct write_request *write, const char *why)
     struct errmsg outcome;
     errmsg_set(&outcome, "It is not known whether %s: try again with --id %s",
                write->done == NULL ? "the message was sent" : "this was done", write->id);
-    if (!diagnosis_print(cli, write->command->name, &write->admin.client, outcome.text))
-        fprintf(cli->err, "livetea %s: %s. %s\n", write->command->name, why, outcome.text);
+    if (!diagnosis_print(cli, write->admin.command, &write->admin.client, outcome.text))
+        fprintf(cli->err, "livetea %s: %s. %s\n", write->admin.command, why, outcome.text);
     return CLI_UNKNOWN;
 }
 
@@ -218,7 +176,7 @@ static int tell_number(struct write_request *write, const struct client_response
 static int judge(struct write_request *write, const struct client_response *response)
 {
     const struct cli *cli = write->admin.cli;
-    const char *name = write->command->name;
+    const char *name = write->admin.command;
     const char *undone = write->done == NULL ? "The message was not sent." : "Nothing was changed.";
     if (response->status == 201 || response->status == 200) return tell_number(write, response);
     if (write->again_on != NULL && client_response_is(response, write->again_on))
@@ -254,7 +212,7 @@ static void add_id(struct write_request *write)
 int write_request_ask(struct write_request *write, const struct client_request *request,
                       struct client_response *response, struct errmsg *errmsg)
 {
-    unsigned left_s = write->is_impatient ? 0 : WRITE_REQUEST_WAIT_MAX_S;
+    unsigned left_s = args_has(write->args, "no-wait") ? 0 : WRITE_REQUEST_WAIT_MAX_S;
     for (bool was_sent = false;;) {
         int rv = write->is_signed ? admin_ask(&write->admin, request, response, errmsg)
                                   : client_ask(&write->admin.client, request, response, errmsg);
@@ -277,7 +235,7 @@ int write_request_send(struct write_request *write, const char *method)
     if (write->sender != NULL) json_add_text(body, "sender", slice_from(write->sender));
     buf_add_char(body, '}');
     if (write->path.overflowed || body->overflowed)
-        return wrong(write, "the room's name or the sender's is too long");
+        return args_error(write->args, "the room's name or the sender's is too long");
     struct client_request request = {.method = method,
                                      .path = buf_slice(&write->path),
                                      .body = buf_slice(body),
@@ -289,7 +247,7 @@ int write_request_send(struct write_request *write, const char *method)
     } else if (response.was_sent) {
         code = tell_unknown(write, errmsg.text);
     } else {
-        fprintf(write->admin.cli->err, "livetea %s: %s\n", write->command->name, errmsg.text);
+        fprintf(write->admin.cli->err, "livetea %s: %s\n", write->admin.command, errmsg.text);
         code = CLI_UNREACHABLE;
     }
     client_response_close(&response);

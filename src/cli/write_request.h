@@ -6,32 +6,18 @@
 #include "cli/admin.h"
 #include "cli/bearer.h"
 
-/* The first options of each of these commands. A command numbers its own from
- * WRITE_REQUEST_OPTIONS. */
-enum {
-    WRITE_REQUEST_NODE,
-    WRITE_REQUEST_ID,
-    WRITE_REQUEST_TOKEN,
-    WRITE_REQUEST_NO_WAIT,
-    WRITE_REQUEST_OPTIONS
-};
+/* The first options of each of these commands. */
 /* clang-format off */
-#define WRITE_REQUEST_OPTION_ROWS                                                                     \
-    [WRITE_REQUEST_NODE] = {.name = "node",                                                           \
-                     .letter = 'n',                                                            \
-                     .argument = "NODE[,...]",                                                 \
-                     .help = "The node to send to; with several, the first that takes it."},   \
-    [WRITE_REQUEST_ID] = {.name = "id",                                                               \
-                   .argument = "KEY",                                                          \
-                   .help = "Any text. With the same one this is done only once."},             \
-    [WRITE_REQUEST_TOKEN] = BEARER_OPTION_ROW,                                                        \
-    [WRITE_REQUEST_NO_WAIT] = {.name = "no-wait",                                                     \
-                        .help = "Fail at the rate limit. Default: retry for up to a minute."}
+#define WRITE_REQUEST_OPTION_ROWS                                                                 \
+    {.name = "node", .letter = 'n', .argument = "NODE[,...]",                                     \
+     .help = "The node to send to; with several, the first that takes it."},                      \
+    {.name = "id", .argument = "KEY",                                                             \
+     .help = "Any text. With the same one this is done only once."},                              \
+    BEARER_OPTION_ROW,                                                                            \
+    {.name = "no-wait", .help = "Fail at the rate limit. Default: retry for up to a minute."}
 /* clang-format on */
 
 enum {
-    WRITE_REQUEST_WORDS_MAX = 3,
-    WRITE_REQUEST_MORE_MAX = 6,
     WRITE_REQUEST_PATH_MAX = 4096,
     WRITE_REQUEST_INPUT_MAX = 1024 * 1024, /* bytes of standard input */
     WRITE_REQUEST_WAIT_MAX_S = 60          /* total wait of one request for the rate limit */
@@ -39,19 +25,13 @@ enum {
 
 struct write_request {
     struct admin admin; /* its cli and client are used without a signature, too */
-    const struct cli_command *command;
-    const char *words[WRITE_REQUEST_WORDS_MAX]; /* ROOM and what follows; NULL = not given */
-    const char
-        *more[WRITE_REQUEST_MORE_MAX]; /* values of the command's own options; "" for a switch */
-    const char *files[FILES_MAX];      /* the values of --file */
-    size_t files_count;
-    const char *id, *token_file, *sender;
+    const struct args *args;
+    const char *id, *sender;
     struct bearer bearer;
     char fresh_id[COMMAND_ID_TEXT + 1];
     struct buf text;
     struct buf path, body;     /* of the request; write_request_send completes the body's object */
     bool is_signed;            /* by an administrator */
-    bool is_impatient;         /* --no-wait */
     bool is_split;             /* `text` may be longer than one message */
     unsigned part;             /* messages of a split text that were sent so far */
     const char *again_on;      /* an error word that the caller can mend; may be NULL */
@@ -59,12 +39,9 @@ struct write_request {
     const char *done; /* printed after success; NULL = the number of the event is printed */
 };
 
-/* Reads the options, and up to `words_max` words. Call write_request_close in any case. Like the
+/* Prepares a request from the options, lets `fill_and_send` use it, and releases it. Like the
  * functions below, returns 0, or an exit code after it has reported the error. */
-int write_request_open(struct write_request *write, const struct cli *cli,
-                       const struct cli_command *command, size_t words_max, int argc,
-                       char *const *argv);
-void write_request_close(struct write_request *write);
+int write_request_run(const struct args *args, int (*fill_and_send)(struct write_request *write));
 
 /* Sets `text` to this word, or to standard input if it is NULL. Cleans standard input of what only
  * a terminal understands, such as colour codes and carriage returns, and repairs its encoding. */

@@ -30,10 +30,11 @@ enum {
     SILENT_MAX = 5        /* files in a row without a response */
 };
 
-enum { OPTION_FILES, OPTION_TOKEN, OPTIONS };
-static const struct option_spec fetch_options[OPTIONS] = {
-    [OPTION_FILES] = {"files", 0, "DIR", "The folder for the files. It is created if necessary."},
-    [OPTION_TOKEN] = {"token-file", 0, "FILE", "A Slack token with the scope files:read."}};
+static const struct option_spec fetch_options[] = {
+    {.name = "files",
+     .argument = "DIR",
+     .help = "The folder for the files. It is created if necessary."},
+    {.name = "token-file", .argument = "FILE", .help = "A Slack token with the scope files:read."}};
 
 enum outcome { FETCHED, PRESENT, NO_BYTES, TOO_LARGE, MISSING, OUTCOMES };
 
@@ -46,7 +47,7 @@ struct wanted {
 
 struct fetch {
     const struct cli *cli;
-    const char *path, *values[OPTIONS];
+    const char *path, *files_dir;
     struct slack_export *source;
     struct outgoing *outgoing;
     struct buf headers;
@@ -232,7 +233,7 @@ static bool is_present(const struct fetch *fetch, const struct wanted *file, con
 static int fetch_one(struct fetch *fetch, struct wanted *file)
 {
     char path[PATH_MAX];
-    snprintf(path, sizeof path, "%s/%s", fetch->values[OPTION_FILES], file->id);
+    snprintf(path, sizeof path, "%s/%s", fetch->files_dir, file->id);
     if (is_present(fetch, file, path))
         note(fetch, file, PRESENT);
     else if (file->url == NULL)
@@ -291,8 +292,8 @@ static int fetch_all(struct fetch *fetch)
     int code = 0, rv = export_open(&fetch->source, fetch->path, &errmsg);
     if (rv == 0) rv = outgoing_new(&fetch->outgoing, &errmsg);
     if (rv != 0) return data_failed(fetch->cli, &fetch_command, data_exit(rv), &errmsg);
-    if (mkdir(fetch->values[OPTION_FILES], 0700) != 0 && errno != EEXIST) {
-        errmsg_set(&errmsg, "%s: %s", fetch->values[OPTION_FILES], strerror(errno));
+    if (mkdir(fetch->files_dir, 0700) != 0 && errno != EEXIST) {
+        errmsg_set(&errmsg, "%s: %s", fetch->files_dir, strerror(errno));
         return data_failed(fetch->cli, &fetch_command, CLI_REJECTED, &errmsg);
     }
     list_files(fetch);
@@ -310,47 +311,28 @@ static int fetch_all(struct fetch *fetch)
 
 /* ---- the command line ---- */
 
-static int read_arguments(struct fetch *fetch, int argc, char *const *argv)
-{
-    const struct cli *cli = fetch->cli;
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value, *words[2] = {"", NULL};
-    size_t count = 0;
-    for (int place; (place = options_next(&options, fetch_options, OPTIONS, &value, &errmsg)) !=
-                    OPTIONS_END;) {
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, "fetch", "%s", errmsg.text);
-        if (place == OPTIONS_WORD && count == 2)
-            return cli_usage_error(cli, "fetch", "unexpected argument '%s'", value);
-        if (place == OPTIONS_WORD)
-            words[count++] = value;
-        else
-            fetch->values[place] = value;
-    }
-    size_t len = slice_from(fetch->values[OPTION_FILES]).len;
-    fetch->path = words[1];
-    if (count < 2 || strcmp(words[0], "slack") != 0 || len == 0)
-        return cli_usage_error(cli, "fetch", "give: slack EXPORT --files DIR");
-    return len < PATH_MAX / 8 ? 0 : cli_usage_error(cli, "fetch", "--files: the path is too long");
-}
-
 /* Only from a file: LIVETEA_TOKEN has a token of the chat, which Slack must not get. */
-static int read_token(struct fetch *fetch)
+static int read_token(struct fetch *fetch, const struct args *args)
 {
     struct bearer bearer;
-    if (fetch->values[OPTION_TOKEN] == NULL) return 0;
-    int code = bearer_load(&bearer, fetch->cli, "fetch", fetch->values[OPTION_TOKEN]);
+    if (!args_has(args, "token-file")) return 0;
+    int code = bearer_load(&bearer, args);
     if (code == 0) buf_printf(&fetch->headers, "Authorization: Bearer %s\n", bearer.token);
     return code;
 }
 
-static int run_fetch(const struct cli *cli, int argc, char *const *argv)
+static int run_fetch(const struct args *args)
 {
-    struct fetch fetch = {.cli = cli};
+    const struct cli *cli = args->cli;
+    struct fetch fetch = {
+        .cli = cli, .path = args->words[1], .files_dir = args_text(args, "files")};
+    size_t len = slice_from(fetch.files_dir).len;
+    if (fetch.path == NULL || strcmp(args->words[0], "slack") != 0 || len == 0)
+        return args_error(args, "give: slack EXPORT --files DIR");
+    if (len >= PATH_MAX / 8) return args_error(args, "--files: the path is too long");
     (void)signal(SIGPIPE, SIG_IGN);
     buf_init(&fetch.headers, 2 * (size_t)BEARER_MAX);
-    int code = read_arguments(&fetch, argc, argv);
-    if (code == 0) code = read_token(&fetch);
+    int code = read_token(&fetch, args);
     if (cli->keep_reserves != NULL) cli->keep_reserves(cli->environment, NULL);
     if (code == 0) code = fetch_all(&fetch);
     for (size_t i = 0; i < fetch.files_count; i++)
@@ -371,5 +353,6 @@ const struct cli_command fetch_command = {
             "Exit: 0 done, 1 files are missing, 2 bad option, 3 the export is damaged,\n"
             "4 Slack does not answer.",
     .options = fetch_options,
-    .options_count = OPTIONS,
+    .options_count = sizeof fetch_options / sizeof *fetch_options,
+    .words_max = 2,
     .run = run_fetch};

@@ -139,21 +139,17 @@ static int run_real(struct import *import)
     return 0;
 }
 
-static int run_slack(const struct cli *cli, int argc, char *const *argv)
+static int import_slack(const struct args *args, const struct data_options *options)
 {
-    struct data_options options;
-    char name[NODE_NAME_MAX + 1];
-    int code = data_options_read(cli, &import_any_command, true, argc, argv, &options);
-    if (code == 0 && !options.dry_run) code = data_options_name_node(cli, &options, name);
-    if (code != 0) return code;
-    if (options.without_files)
-        return cli_usage_error(
-            cli, "import", "--without-files is not for Slack: missing files are always skipped");
-    struct import import = {.cli = cli, .options = &options, .now_ms = clock_wall_ms()};
+    const struct cli *cli = args->cli;
+    if (options->without_files)
+        return args_error(args,
+                          "--without-files is not for Slack: missing files are always skipped");
+    struct import import = {.cli = cli, .options = options, .now_ms = clock_wall_ms()};
     report_init(&import.report);
     buf_init(&import.warnings, SIZE_MAX / 2);
     int rv = read_lists(&import);
-    if (rv == 0) rv = options.dry_run ? run_dry(&import) : run_real(&import);
+    if (rv == 0) rv = options->dry_run ? run_dry(&import) : run_real(&import);
     export_close(import.source);
     report_close(&import.report);
     people_close(&import);
@@ -168,35 +164,23 @@ static int run_slack(const struct cli *cli, int argc, char *const *argv)
 
 /* ---- which import? ---- */
 
-/* Returns the place of the word "slack", or -1. Without a second word it may name a file. */
-static int find_slack(int argc, char *const *argv)
+static int run_import(const struct args *args)
 {
-    struct options words = {.argc = argc, .argv = argv};
-    struct errmsg ignored;
-    const char *value;
-    int found = -1;
-    for (;;) {
-        int place = options_next(&words, import_options, import_any_command.options_count, &value,
-                                 &ignored);
-        if (place == OPTIONS_END || place == OPTIONS_BAD)
-            return access("slack", F_OK) == 0 ? -1 : found;
-        if (place != OPTIONS_WORD) continue;
-        if (found >= 0 || strcmp(value, "slack") != 0) return found;
-        found = words.at - 1;
-    }
-}
-
-static int run_import(const struct cli *cli, int argc, char *const *argv)
-{
-    int place = find_slack(argc, argv), count = 0;
-    if (place < 0) return import_command.run(cli, argc, argv);
-    char **others = mem_new_array((size_t)argc, sizeof(char *));
-    for (int i = 0; i < argc; i++) {
-        if (i != place) others[count++] = argv[i];
-    }
-    int code = run_slack(cli, count, others);
-    mem_free(others);
-    return code;
+    struct data_options options;
+    char name[NODE_NAME_MAX + 1];
+    /* Without a second word, "slack" may name a file. */
+    bool is_slack = slice_is(slice_from(args->words[0]), "slack") &&
+                    (args->words_count > 1 || access("slack", F_OK) != 0);
+    const char **words = args->words + is_slack;
+    if (!is_slack && args_has(args, "dry-run"))
+        return args_error(args, "unknown option '--dry-run'");
+    if (!is_slack && args_has(args, "people")) return args_error(args, "unknown option '--people'");
+    if (words[0] == NULL) return args_error(args, "which file?");
+    if (words[1] != NULL) return args_error(args, "unexpected argument '%s'", words[1]);
+    int code = data_options_read(args, words[0], &options);
+    if (code == 0 && !options.dry_run) code = data_options_name_node(args->cli, &options, name);
+    if (code != 0) return code;
+    return is_slack ? import_slack(args, &options) : import_ndjson(args, &options);
 }
 
 const struct cli_command import_any_command = {
@@ -215,4 +199,5 @@ const struct cli_command import_any_command = {
         "error nothing stays on disk.",
     .options = import_options,
     .options_count = sizeof import_options / sizeof *import_options,
+    .words_max = SIZE_MAX,
     .run = run_import};

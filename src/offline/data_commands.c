@@ -17,63 +17,33 @@ const char *data_problem(const char *section, const char *key, const char *value
     return setting->check == NULL ? NULL : setting->check(slice_from(value));
 }
 
-static int check(const struct cli *cli, const struct cli_command *command, bool wants_file,
-                 const struct data_options *options)
+/* Checks an option like the setting that it stands for. */
+static int check_as(const struct args *args, const char *option, const char *section,
+                    const char *key)
 {
-    if (wants_file && options->file == NULL) {
-        return cli_usage_error(cli, command->name, "which file?");
-    }
-    if (options->data_dir == NULL && options->dry_run) return 0;
+    const char *value = args_text(args, option);
+    const char *problem = value == NULL ? NULL : data_problem(section, key, value);
+    return problem == NULL ? 0 : args_error(args, "--%s '%s': %s", option, value, problem);
+}
+
+int data_options_read(const struct args *args, const char *file, struct data_options *options)
+{
+    *options = (struct data_options){.file = file,
+                                     .data_dir = args_text(args, "data-dir"),
+                                     .node_name = args_text(args, "node-name"),
+                                     .files = args_text(args, "files"),
+                                     .files_dir = args_text(args, "files-dir"),
+                                     .people = args_text(args, "people"),
+                                     .incomplete = args_has(args, "incomplete"),
+                                     .without_files = args_has(args, "without-files"),
+                                     .dry_run = args_has(args, "dry-run")};
+    if (args->cli->keep_reserves != NULL) args->cli->keep_reserves(args->cli->environment, NULL);
     if (options->data_dir == NULL)
-        return cli_usage_error(cli, command->name, "which directory? Name it with --data-dir DIR");
-    const char *problem = data_problem("node", "data_dir", options->data_dir);
-    if (problem != NULL)
-        return cli_usage_error(cli, command->name, "--data-dir '%s': %s", options->data_dir,
-                               problem);
-    if (options->files_dir != NULL) problem = data_problem("files", "dir", options->files_dir);
-    if (problem != NULL)
-        return cli_usage_error(cli, command->name, "--files-dir '%s': %s", options->files_dir,
-                               problem);
-    if (options->node_name == NULL) return 0;
-    problem = data_problem("node", "name", options->node_name);
-    if (problem == NULL) return 0;
-    return cli_usage_error(cli, command->name, "--node-name '%s': %s", options->node_name, problem);
-}
-
-static void take_option(struct data_options *options, const char *name, const char *value)
-{
-    if (strcmp(name, "data-dir") == 0) options->data_dir = value;
-    if (strcmp(name, "node-name") == 0) options->node_name = value;
-    if (strcmp(name, "files") == 0) options->files = value;
-    if (strcmp(name, "files-dir") == 0) options->files_dir = value;
-    if (strcmp(name, "people") == 0) options->people = value;
-    if (strcmp(name, "dry-run") == 0) options->dry_run = true;
-    if (strcmp(name, "rebuild") == 0) options->rebuild = true;
-    if (strcmp(name, "yes") == 0) options->yes = true;
-    if (strcmp(name, "incomplete") == 0) options->incomplete = true;
-    if (strcmp(name, "without-files") == 0) options->without_files = true;
-}
-
-int data_options_read(const struct cli *cli, const struct cli_command *command, bool wants_file,
-                      int argc, char *const *argv, struct data_options *options)
-{
-    struct options words = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    const char *value;
-    *options = (struct data_options){.file = NULL};
-    if (cli->keep_reserves != NULL) cli->keep_reserves(cli->environment, NULL);
-    for (;;) {
-        int place = options_next(&words, command->options, command->options_count, &value, &errmsg);
-        if (place == OPTIONS_END) return check(cli, command, wants_file, options);
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, command->name, "%s", errmsg.text);
-        if (place == OPTIONS_WORD) {
-            if (!wants_file || options->file != NULL)
-                return cli_usage_error(cli, command->name, "unexpected argument '%s'", value);
-            options->file = value;
-            continue;
-        }
-        take_option(options, command->options[place].name, value);
-    }
+        return options->dry_run ? 0
+                                : args_error(args, "which directory? Name it with --data-dir DIR");
+    int code = check_as(args, "data-dir", "node", "data_dir");
+    if (code == 0) code = check_as(args, "files-dir", "files", "dir");
+    return code != 0 ? code : check_as(args, "node-name", "node", "name");
 }
 
 int data_options_name_node(const struct cli *cli, struct data_options *options,

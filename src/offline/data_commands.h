@@ -9,7 +9,7 @@
 #include "cli/cli.h"
 #include "store/data_dir.h"
 
-extern const struct cli_command verify_command, restore_command, import_command, recover_command;
+extern const struct cli_command verify_command, restore_command, recover_command;
 
 enum { DATA_NOT_USABLE = 3 };
 
@@ -19,17 +19,18 @@ struct data_options {
     const char *files;     /* the folder with a backup's files */
     const char *files_dir; /* the node's own */
     const char *people;
-    bool rebuild, yes, incomplete, without_files, dry_run;
+    bool incomplete, without_files, dry_run;
 };
 
-/* Reads the options of the command's table and, with `wants_file`, the name of a file. Returns 0,
- * or reports the error and returns CLI_USAGE. */
-int data_options_read(const struct cli *cli, const struct cli_command *command, bool wants_file,
-                      int argc, char *const *argv, struct data_options *options);
+/* Takes and checks the options; `file` is the word that names the input, or NULL. Returns 0, or
+ * reports the error and returns CLI_USAGE. */
+int data_options_read(const struct args *args, const char *file, struct data_options *options);
 /* Sets the name of an imported node if no option has: from the environment, else the host's, which
  * goes into `name`. Returns like data_options_read. */
 int data_options_name_node(const struct cli *cli, struct data_options *options,
                            char name[NODE_NAME_MAX + 1]);
+/* Imports NDJSON. The command is in import/import_command.c, because it also imports from Slack. */
+int import_ndjson(const struct args *args, const struct data_options *options);
 /* Returns why a setting cannot have this value, or NULL. */
 const char *data_problem(const char *section, const char *key, const char *value);
 /* The exit code for an ERR_ code. */

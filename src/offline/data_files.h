@@ -15,11 +15,6 @@
      .help = "The node's files.dir. Default: as in its settings, else files in its directory."}
 #define DATA_FILES_ROW(default_words) \
     {.name = "files", .argument = "DIR", .help = "The folder with a backup's files." default_words}
-/* The options of restore and import. */
-#define DATA_FILES_ROWS                                                                    \
-    DATA_FILES_ROW(" Default: FILE.files, else files beside FILE."),                       \
-    {.name = "without-files", .help = "Go on without the files that are missing or damaged."}, \
-    DATA_FILES_DIR_ROW
 /* clang-format on */
 
 struct data_files {

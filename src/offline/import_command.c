@@ -29,12 +29,6 @@ enum {
     BLOCK = 256 * 1024
 };
 
-/* The help is in import/import_command.c, together with that of `import slack`. */
-static const struct option_spec import_options[] = {{.name = "data-dir", .argument = "DIR"},
-                                                    {.name = "node-name", .argument = "NAME"},
-                                                    {.name = "incomplete"},
-                                                    DATA_FILES_ROWS};
-
 struct import {
     const char *name; /* of the file */
     FILE *file;
@@ -273,8 +267,9 @@ static int fill(struct import *import, const struct cli *cli, const char *data_d
     return rv;
 }
 
-static int import_file(const struct cli *cli, const struct data_options *options, const char *node)
+int import_ndjson(const struct args *args, const struct data_options *options)
 {
+    const struct cli *cli = args->cli;
     static struct import import;
     import = (struct import){.name = options->file,
                              .file = cli->in,
@@ -287,34 +282,16 @@ static int import_file(const struct cli *cli, const struct data_options *options
     }
     if (import.file == NULL) {
         errmsg_set(&import.errmsg, "cannot open %s: %s", options->file, strerror(errno));
-        return data_failed(cli, &import_command, CLI_REJECTED, &import.errmsg);
+        return data_failed(cli, args->command, CLI_REJECTED, &import.errmsg);
     }
     buf_init(&import.text, LINE_MAX_BYTES + BLOCK);
-    data_files_init(&import.files, cli, &import_command, options);
-    int rv = fill(&import, cli, options->data_dir, node);
+    data_files_init(&import.files, cli, args->command, options);
+    int rv = fill(&import, cli, options->data_dir, options->node_name);
     data_files_close(&import.files);
     buf_close(&import.text);
     if (import.file != cli->in) fclose(import.file);
-    if (rv != 0) return data_failed(cli, &import_command, data_exit(rv), &import.errmsg);
+    if (rv != 0) return data_failed(cli, args->command, data_exit(rv), &import.errmsg);
     data_tell_format(cli, import.format);
-    data_tell_start(cli, options->data_dir, node);
+    data_tell_start(cli, options->data_dir, options->node_name);
     return cli_finish(cli, CLI_DONE);
 }
-
-static int run_import(const struct cli *cli, int argc, char *const *argv)
-{
-    struct data_options options;
-    char name[NODE_NAME_MAX + 1];
-    int code = data_options_read(cli, &import_command, true, argc, argv, &options);
-    if (code == 0) code = data_options_name_node(cli, &options, name);
-    if (code != 0) return code;
-    return import_file(cli, &options, options.node_name);
-}
-
-const struct cli_command import_command = {
-    .name = "import",
-    .arguments = "FILE --data-dir DIR [--node-name NAME] [--files DIR] [--incomplete]",
-    .summary = "creates the data directory of a new one-node cluster from NDJSON",
-    .options = import_options,
-    .options_count = sizeof import_options / sizeof *import_options,
-    .run = run_import};

@@ -344,11 +344,12 @@ static int recover_dir(struct recover *recover, bool yes)
     return cli_finish(cli, CLI_DONE);
 }
 
-static int run_recover(const struct cli *cli, int argc, char *const *argv)
+static int run_recover(const struct args *args)
 {
+    const struct cli *cli = args->cli;
     static const struct chat_limits no_limits;
     struct data_options options;
-    int code = data_options_read(cli, &recover_command, false, argc, argv, &options);
+    int code = data_options_read(args, NULL, &options);
     if (code != 0) return code;
     struct recover *recover = mem_new(sizeof *recover);
     recover->cli = cli;
@@ -358,7 +359,7 @@ static int run_recover(const struct cli *cli, int argc, char *const *argv)
         code = data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);
     } else {
         data_files_init(&recover->files, cli, &recover_command, &options);
-        code = recover_dir(recover, options.yes);
+        code = recover_dir(recover, args_has(args, "yes"));
         data_files_close(&recover->files);
         chat_close(&recover->chat);
         event_store_close(recover->store);

@@ -21,7 +21,9 @@ static const struct option_spec restore_options[] = {
     {.name = "node-name",
      .argument = "NAME",
      .help = "The node's name. Default: as in the backup."},
-    DATA_FILES_ROWS};
+    DATA_FILES_ROW(" Default: FILE.files, else files beside FILE."),
+    {.name = "without-files", .help = "Go on without the files that are missing or damaged."},
+    DATA_FILES_DIR_ROW};
 
 struct restore {
     const struct cli *cli;
@@ -177,11 +179,12 @@ static void tell(const struct restore *restore, const struct data_options *optio
     data_tell_start(restore->cli, options->data_dir, node);
 }
 
-static int run_restore(const struct cli *cli, int argc, char *const *argv)
+static int run_restore(const struct args *args)
 {
+    const struct cli *cli = args->cli;
     struct data_options options;
     static struct restore restore;
-    int code = data_options_read(cli, &restore_command, true, argc, argv, &options);
+    int code = data_options_read(args, args->words[0], &options);
     if (code != 0) return code;
     restore = (struct restore){.cli = cli, .name = options.file, .file = cli->in};
     if (strcmp(options.file, "-") != 0) {
@@ -216,4 +219,6 @@ const struct cli_command restore_command = {
         "error nothing stays on disk.",
     .options = restore_options,
     .options_count = sizeof restore_options / sizeof *restore_options,
+    .words_max = 1,
+    .without_words = "which file?",
     .run = run_restore};

@@ -321,15 +321,16 @@ static int look(struct verify *verify)
     return CLI_DONE;
 }
 
-static int run_verify(const struct cli *cli, int argc, char *const *argv)
+static int run_verify(const struct args *args)
 {
+    const struct cli *cli = args->cli;
     struct data_options options;
     struct errmsg errmsg = {.text = ""};
-    int code = data_options_read(cli, &verify_command, false, argc, argv, &options);
+    int code = data_options_read(args, NULL, &options);
     if (code != 0) return code;
     struct verify *verify = mem_new(sizeof *verify);
     verify->cli = cli;
-    verify->must_rebuild = options.rebuild;
+    verify->must_rebuild = args_has(args, "rebuild");
     int rv = data_open(&verify->dir, options.data_dir, &errmsg);
     if (rv != 0) {
         code = data_failed(cli, &verify_command, data_exit(rv), &errmsg);

@@ -20,10 +20,11 @@ static const char *data_dir_of(const struct setup *setup)
 }
 
 /* `usual` is this machine's address, for a node that has none yet. */
-static bool want_node(struct setup *setup, const struct wishes *wishes, const char *usual)
+static bool want_node(struct setup *setup, const char *usual)
 {
-    const char *name = wishes->values[OPTION_NODE_NAME], *listen = wishes->values[OPTION_LISTEN];
-    const char *given = wishes->values[OPTION_ADVERTISE];
+    const char *name = args_text(setup->args, "node-name"),
+               *listen = args_text(setup->args, "listen");
+    const char *given = args_text(setup->args, "advertise");
     const struct config *config = &setup->config;
     char host[NODE_NAME_MAX + 1], stored[NODE_NAME_MAX + 1], address[2 * ADDRESS_MAX], all[16];
     bool has_name = settings_file_has(setup, "node.name"), has_host = config_host_name(host);
@@ -65,31 +66,31 @@ static bool want_path(struct setup *setup, const char *name, const char *path)
     return settings_file_want(setup, name, whole);
 }
 
-static bool want_certificate(struct setup *setup, const struct wishes *wishes)
+static bool want_certificate(struct setup *setup)
 {
-    const char *certificate = wishes->values[OPTION_CERTIFICATE],
-               *acme = wishes->values[OPTION_ACME];
+    const char *certificate = args_text(setup->args, "certificate"),
+               *acme = args_text(setup->args, "acme");
     if (certificate != NULL)
         return settings_file_want(setup, "caddy.acme_url", "") &&
                want_path(setup, "caddy.certificate_file", certificate) &&
-               want_path(setup, "caddy.key_file", wishes->values[OPTION_KEY]);
-    if (acme == NULL && (setup_has_caddy(setup) || wishes->url[0] == '\0')) return true;
+               want_path(setup, "caddy.key_file", args_text(setup->args, "key"));
+    if (acme == NULL && (setup_has_caddy(setup) || setup->url[0] == '\0')) return true;
     return settings_file_want(setup, "caddy.acme_url", acme == NULL ? LETS_ENCRYPT : acme) &&
            settings_file_want(setup, "caddy.certificate_file", "") &&
            settings_file_want(setup, "caddy.key_file", "");
 }
 
-bool plan_chat(struct setup *setup, const struct wishes *wishes)
+bool plan_chat(struct setup *setup)
 {
     struct host_addresses found;
     char own[IP_TEXT_SIZE];
-    if (setup_has_caddy(setup) && strcmp(setup->config.http.public_url, wishes->url) != 0) {
+    if (setup_has_caddy(setup) && strcmp(setup->config.http.public_url, setup->url) != 0) {
         setup_note(setup,
                    "This replaces the name %s. If the chat has other machines, run the same "
                    "command on each.",
                    setup_name(setup));
     }
-    if (!settings_file_want(setup, "http.public_url", wishes->url)) return false;
+    if (!settings_file_want(setup, "http.public_url", setup->url)) return false;
     const char *problem = addresses_find(&found, slice_from(setup_name(setup)));
     bool is_local = found.source[0] == '\0' || addresses_are_local(&found);
     if (!is_local || !addresses_any_own(own)) snprintf(own, sizeof own, "%s", found.source);
@@ -100,11 +101,11 @@ bool plan_chat(struct setup *setup, const struct wishes *wishes)
             "in your DNS with this machine's public address. Then run setup again.",
             setup_name(setup), problem);
     }
-    if (!want_node(setup, wishes, own[0] == '\0' ? "127.0.0.1" : own)) return false;
+    if (!want_node(setup, own[0] == '\0' ? "127.0.0.1" : own)) return false;
     if (!dial_error_is_loopback(setup->config.http.listen))
         (void)settings_file_want(setup, "http.listen", "127.0.0.1:4000");
     (void)settings_file_want(setup, "http.behind_proxy", "true");
-    if (!want_certificate(setup, wishes)) return false;
+    if (!want_certificate(setup)) return false;
     if (addresses_are_local(&found) && strcmp(setup->config.caddy.acme_url, LETS_ENCRYPT) == 0) {
         setup_note(setup,
                    "%s has only a loopback address here, probably from /etc/hosts. Let's Encrypt "
@@ -132,8 +133,7 @@ static bool put_received(struct setup *setup, enum welcome_part part, struct sli
     return is_put && (setting == NULL || settings_file_want(setup, setting, path));
 }
 
-static bool take_welcome(struct setup *setup, const struct wishes *wishes,
-                         const struct welcome *welcome)
+static bool take_welcome(struct setup *setup, const struct welcome *welcome)
 {
     char name[2 * SETTING_NAME_MAX], text[CONFIG_LIST_MAX + 2];
     for (struct slice lines = welcome->parts[WELCOME_SETTINGS], value; lines.len > 0;) {
@@ -143,18 +143,18 @@ static bool take_welcome(struct setup *setup, const struct wishes *wishes,
         snprintf(text, sizeof text, "%.*s", (int)value.len, value.len == 0 ? "" : value.at);
         if (!settings_file_want(setup, name, text)) return false;
     }
-    snprintf(text, sizeof text, "issuer=%s", wishes->token.address);
+    snprintf(text, sizeof text, "issuer=%s", setup->token.address);
     return settings_file_want(setup, "cluster.join", text) &&
            put_received(setup, WELCOME_SECRET, welcome->parts[WELCOME_SECRET], NULL) &&
            put_received(setup, WELCOME_HOOKS, welcome->parts[WELCOME_HOOKS], "node.hooks_file") &&
            put_received(setup, WELCOME_OIDC, welcome->parts[WELCOME_OIDC],
                         "accounts.oidc_secret_file") &&
            settings_file_write(setup) && (unlink(SETUP_MEMBERS_FILE) == 0 || errno == ENOENT) &&
-           setup_put(setup, SETUP_FOLDER "/used-token", slice_from(wishes->token_text),
+           setup_put(setup, SETUP_FOLDER "/used-token", slice_from(setup->token_text),
                      READ_BY_ROOT);
 }
 
-static bool use_token(struct setup *setup, const struct wishes *wishes)
+static bool use_token(struct setup *setup)
 {
     char self[SELF_SIZE];
     struct welcome welcome;
@@ -169,23 +169,23 @@ static bool use_token(struct setup *setup, const struct wishes *wishes)
                           " is your own file, so setup does not change "
                           "it. Move it away, and run setup again: the shared settings come "
                           "with the token.");
-    if (!setup_step(setup, "get the secret and the shared settings from %s", wishes->token.address))
+    if (!setup_step(setup, "get the secret and the shared settings from %s", setup->token.address))
         return true;
     snprintf(self, sizeof self, "%s=%s", setup->config.node.name, setup->config.cluster.advertise);
     LOCAL_BUF(bytes, WELCOME_MAX);
-    return join_receive(&welcome, &bytes, &wishes->token, self, &errmsg) == 0
-               ? take_welcome(setup, wishes, &welcome)
+    return join_receive(&welcome, &bytes, &setup->token, self, &errmsg) == 0
+               ? take_welcome(setup, &welcome)
                : setup_fail(setup, "cannot join: %s", errmsg.text);
 }
 
-bool plan_join(struct setup *setup, const struct wishes *wishes)
+bool plan_join(struct setup *setup)
 {
     char own[ADDRESS_MAX + 1];
     struct errmsg errmsg;
-    if (join_own_address(own, &wishes->token, ":7000", &errmsg) != 0)
+    if (join_own_address(own, &setup->token, ":7000", &errmsg) != 0)
         return setup_fail(setup, "%s.", errmsg.text);
-    if (!want_node(setup, wishes, own) || !check_node_ports(setup)) return false;
-    if (!join_was_used(SETUP_FOLDER, wishes->token_text) && !use_token(setup, wishes)) return false;
-    return want_certificate(setup, wishes) && (!setup_has_caddy(setup) || check_caddy(setup)) &&
+    if (!want_node(setup, own) || !check_node_ports(setup)) return false;
+    if (!join_was_used(SETUP_FOLDER, setup->token_text) && !use_token(setup)) return false;
+    return want_certificate(setup) && (!setup_has_caddy(setup) || check_caddy(setup)) &&
            settings_file_write(setup);
 }

@@ -75,22 +75,18 @@ static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary
                       setup->config.cluster.advertise, summary->text);
 }
 
+static bool is_accounts_off(const struct client_response *response)
+{
+    return client_response_is(response, "accounts_off");
+}
+
 /* Returns the parsed response, or NULL. */
 static struct json *ask(struct setup *setup, const char *method, const char *path)
 {
-    struct client_request request = {
-        .method = method, .path = slice_from(path), .deadline_ms = ADMIN_CHANGE_MS};
-    struct client_response response;
-    struct errmsg errmsg = {{0}};
-    struct json *body = NULL;
-    client_response_init(&response);
-    int rv = admin_ask(&setup->admin, &request, &response, &errmsg);
-    if (rv == 0 && (response.status / 100 == 2 || client_response_is(&response, "accounts_off")))
-        (void)json_parse(&body, buf_slice(&response.body), NULL);
-    else
-        (void)admin_tell(&setup->admin, rv, &response, &errmsg);
-    client_response_close(&response);
-    return body;
+    struct admin_call call = {
+        .method = method, .path = slice_from(path), .is_expected = is_accounts_off};
+    struct json *result = NULL;
+    return admin_call(&setup->admin, &call, &result) == 0 ? result : NULL;
 }
 
 /* Links of earlier runs may lie in logs. */

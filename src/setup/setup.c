@@ -9,25 +9,32 @@
 
 enum { TIMEOUT_MS = 60 * 1000, TIMEOUT_MAX_MS = 60 * 60 * 1000 };
 
-static const struct option_spec setup_options[OPTIONS] = {
-    [OPTION_JOIN] = {"join", 0, "TOKEN",
-                     "Join a chat, with a token from `livetea members invite`."},
-    [OPTION_DRY_RUN] = {"dry-run", 0, NULL, "Check and list the steps, but change nothing."},
-    [OPTION_CERTIFICATE] = {"certificate", 0, "FILE",
-                            "Your own certificate with its chain, in PEM."},
-    [OPTION_KEY] = {"key", 0, "FILE", "The private key for --certificate."},
-    [OPTION_ACME] = {"acme", 0, "URL", "The ACME directory to use. Default: Let's Encrypt."},
-    [OPTION_NODE_NAME] = {"node-name", 0, "NAME", "This node's name. Default: the host name."},
-    [OPTION_ADVERTISE] = {"advertise", 0, "HOST[:PORT]", "This machine's address for the others."},
-    [OPTION_LISTEN] = {"listen", 0, "HOST:PORT",
-                       "The node's address for Caddy, if not 127.0.0.1:4000."},
-    [OPTION_TIMEOUT] = {"timeout", 0, "TIME", "Limit for each wait, 1s to 60m. Default: 60s."},
-    [OPTION_FOLLOW] = {"follow", 0, NULL, "For livetea-caddy.service: keep Caddy's site current."}};
+static const struct option_spec setup_options[] = {
+    {.name = "join",
+     .argument = "TOKEN",
+     .help = "Join a chat, with a token from `livetea members invite`."},
+    {.name = "dry-run", .help = "Check and list the steps, but change nothing."},
+    {.name = "certificate",
+     .argument = "FILE",
+     .help = "Your own certificate with its chain, in PEM."},
+    {.name = "key", .argument = "FILE", .help = "The private key for --certificate."},
+    {.name = "acme",
+     .argument = "URL",
+     .help = "The ACME directory to use. Default: Let's Encrypt."},
+    {.name = "node-name", .argument = "NAME", .help = "This node's name. Default: the host name."},
+    {.name = "advertise",
+     .argument = "HOST[:PORT]",
+     .help = "This machine's address for the others."},
+    {.name = "listen",
+     .argument = "HOST:PORT",
+     .help = "The node's address for Caddy, if not 127.0.0.1:4000."},
+    TIME_OPTION_ROW("timeout", TIMEOUT_MAX_MS, "Limit for each wait, 1s to 60m. Default: 60s."),
+    {.name = "follow", .help = "For livetea-caddy.service: keep Caddy's site current."}};
 
 /* Also takes the name as a URL, and in upper case. */
-static int read_name(const struct cli *cli, struct wishes *wishes, const char *typed)
+static int read_name(struct setup *setup, const struct args *args)
 {
-    struct slice name = slice_from(typed);
+    struct slice name = slice_from(args->words[0]);
     if (slice_starts(name, slice_of("https://"))) name = slice_skip(name, strlen("https://"));
     while (name.len > 0 && (name.at[name.len - 1] == '/' || name.at[name.len - 1] == '.'))
         name.len--;
@@ -36,88 +43,68 @@ static int read_name(const struct cli *cli, struct wishes *wishes, const char *t
     for (size_t i = 0; is_valid && i < name.len; i++)
         is_valid = text_is_alnum(name.at[i]) || name.at[i] == '-' || name.at[i] == '.';
     if (slice_starts(name, slice_of("lvj_")))
-        return cli_usage_error(cli, "setup", "a token needs --join before it");
+        return args_error(args, "a token needs --join before it");
     if (!is_valid)
-        return cli_usage_error(cli, "setup",
-                               "the name must be a DNS name in ASCII such as chat.example.com, "
-                               "without a port or path");
-    snprintf(wishes->url, sizeof wishes->url, "https://%.*s", (int)name.len, name.at);
-    for (char *c = wishes->url; *c != '\0'; c++)
+        return args_error(args, "the name must be a DNS name in ASCII such as chat.example.com, "
+                                "without a port or path");
+    snprintf(setup->url, sizeof setup->url, "https://%.*s", (int)name.len, name.at);
+    for (char *c = setup->url; *c != '\0'; c++)
         *c = (char)tolower((unsigned char)*c);
     return 0;
 }
 
-static int read_wishes(const struct cli *cli, struct wishes *wishes, int argc, char *const *argv)
+static int check_arguments(struct setup *setup, const struct args *args)
 {
-    const char **values = wishes->values, *value;
-    struct options options = {.argc = argc, .argv = argv};
-    struct errmsg errmsg;
-    for (int place; (place = options_next(&options, setup_options, OPTIONS, &value, &errmsg)) !=
-                    OPTIONS_END;) {
-        if (place == OPTIONS_BAD) return cli_usage_error(cli, "setup", "%s", errmsg.text);
-        if (place == OPTIONS_WORD && wishes->url[0] != '\0')
-            return cli_usage_error(cli, "setup", "unexpected argument '%s'", value);
-        if (place == OPTIONS_WORD && read_name(cli, wishes, value) != 0) return CLI_USAGE;
-        if (place == OPTIONS_WORD) continue;
-        if (value != NULL && value[0] == '\0')
-            return cli_usage_error(cli, "setup", "--%s is empty", setup_options[place].name);
-        values[place] = value == NULL ? "" : value;
+    const char *join = args_text(args, "join");
+    if (args->words_count > 0 && read_name(setup, args) != 0) return CLI_USAGE;
+    for (size_t i = 0; i < args->options_count; i++) {
+        const struct given_option *given = &args->options[i];
+        if (given->spec->argument != NULL && given->text[0] == '\0')
+            return args_error(args, "--%s is empty", given->spec->name);
     }
+    if (args_has(args, "follow"))
+        return args->argc == 1 ? 0 : args_error(args, "--follow takes no other arguments");
+    if ((args->words_count == 0) == (join == NULL))
+        return args_error(args, "give either the chat's DNS name, or --join TOKEN");
+    if (args_has(args, "certificate") != args_has(args, "key"))
+        return args_error(args, "--certificate and --key need each other");
+    if (args_has(args, "certificate") && args_has(args, "acme"))
+        return args_error(args, "give either --certificate or --acme");
+    if (join == NULL) return 0;
+    struct slice token = slice_trim(slice_from(join)); /* copied with blanks */
+    const char *problem = join_token_read(&setup->token, token);
+    if (problem != NULL) return args_error(args, "%s", problem);
+    memcpy(setup->token_text, token.at, token.len);
     return 0;
 }
 
-static int check_wishes(struct setup *setup, struct wishes *wishes, int argc)
+static bool set_up(struct setup *setup)
 {
-    const struct cli *cli = setup->cli;
-    const char **values = wishes->values;
-    setup->is_dry_run = values[OPTION_DRY_RUN] != NULL;
-    if (values[OPTION_FOLLOW] != NULL)
-        return argc == 1 ? 0 : cli_usage_error(cli, "setup", "--follow takes no other arguments");
-    if ((wishes->url[0] == '\0') == (values[OPTION_JOIN] == NULL))
-        return cli_usage_error(cli, "setup", "give either the chat's DNS name, or --join TOKEN");
-    if ((values[OPTION_CERTIFICATE] == NULL) != (values[OPTION_KEY] == NULL))
-        return cli_usage_error(cli, "setup", "--certificate and --key need each other");
-    if (values[OPTION_CERTIFICATE] != NULL && values[OPTION_ACME] != NULL)
-        return cli_usage_error(cli, "setup", "give either --certificate or --acme");
-    struct slice token = slice_trim(slice_from(values[OPTION_JOIN])); /* copied with blanks */
-    const char *problem =
-        values[OPTION_JOIN] == NULL ? NULL : join_token_read(&wishes->token, token);
-    if (problem != NULL) return cli_usage_error(cli, "setup", "%s", problem);
-    if (token.len > 0) memcpy(wishes->token_text, token.at, token.len);
-    if (values[OPTION_TIMEOUT] == NULL) return 0;
-    return admin_duration(&setup->admin, "--timeout", values[OPTION_TIMEOUT], TIMEOUT_MAX_MS,
-                          &setup->timeout_ms);
-}
-
-static bool set_up(struct setup *setup, const struct wishes *wishes)
-{
-    bool is_join = wishes->url[0] == '\0';
+    bool is_join = setup->url[0] == '\0';
     if (!setup->is_dry_run && !check_system(setup)) return false;
     if (!setup->is_dry_run && mkdir(SETUP_FOLDER, 0755) == 0) (void)chmod(SETUP_FOLDER, 0755);
     (void)secret_read(&setup->secret, SECRET_SHARED_FILE, NULL);
-    if (!settings_file_read(setup) || !(is_join ? plan_join : plan_chat)(setup, wishes))
-        return false;
+    if (!settings_file_read(setup) || !(is_join ? plan_join : plan_chat)(setup)) return false;
     LOCAL_BUF(link, 2 * (size_t)URL_MAX);
     return services_start(setup, is_join, &link);
 }
 
-static int run_setup(const struct cli *cli, int argc, char *const *argv)
+static int run_setup(const struct args *args)
 {
     struct setup *setup = mem_new(sizeof *setup);
-    struct wishes wishes = {.url = ""};
-    setup->cli = cli;
-    setup->admin = (struct admin){.cli = cli, .command = "setup"};
-    setup->timeout_ms = TIMEOUT_MS;
+    setup->cli = args->cli;
+    setup->args = args;
+    setup->is_dry_run = args_has(args, "dry-run");
+    setup->timeout_ms = args_number(args, "timeout", TIMEOUT_MS);
     buf_init(&setup->missing, SETUP_FILE_MAX);
     (void)signal(SIGPIPE, SIG_IGN);
-    int code = read_wishes(cli, &wishes, argc, argv);
-    if (code == 0) code = check_wishes(setup, &wishes, argc);
-    if (code == 0 && wishes.values[OPTION_FOLLOW] != NULL) services_follow(setup);
-    if (code == 0) code = set_up(setup, &wishes) ? CLI_DONE : CLI_REJECTED;
+    int code = check_arguments(setup, args);
+    if (code == 0 && args_has(args, "follow")) services_follow(setup);
+    if (code == 0) code = set_up(setup) ? CLI_DONE : CLI_REJECTED;
     buf_close(&setup->missing);
     crypto_forget(setup, sizeof *setup);
     mem_free(setup);
-    return cli_finish(cli, code);
+    return cli_finish(args->cli, code);
 }
 
 const struct cli_command setup_command = {
@@ -132,5 +119,6 @@ const struct cli_command setup_command = {
         "livetea.conf that you have edited.\n"
         "Exit: 0 done, 1 failed, 2 bad option.",
     .options = setup_options,
-    .options_count = OPTIONS,
+    .options_count = sizeof setup_options / sizeof *setup_options,
+    .words_max = 1,
     .run = run_setup};

@@ -22,29 +22,12 @@
 
 enum { SETUP_FILE_MAX = 1024 * 1024, SITE_TAG_SIZE = 32, SITE_TAG_CLUSTER_LEN = 16 };
 
-enum {
-    OPTION_JOIN,
-    OPTION_DRY_RUN,
-    OPTION_CERTIFICATE,
-    OPTION_KEY,
-    OPTION_ACME,
-    OPTION_NODE_NAME,
-    OPTION_ADVERTISE,
-    OPTION_LISTEN,
-    OPTION_TIMEOUT,
-    OPTION_FOLLOW,
-    OPTIONS
-};
-
-struct wishes {
-    char url[URL_MAX + 1];       /* https:// and the chat's name; empty with --join */
-    const char *values[OPTIONS]; /* NULL = not given; "" for a switch */
-    struct join_token token;
-    char token_text[JOIN_TOKEN_MAX + 1];
-};
-
 struct setup {
     const struct cli *cli;
+    const struct args *args;
+    char url[URL_MAX + 1]; /* https:// and the chat's name; empty with --join */
+    struct join_token token;
+    char token_text[JOIN_TOKEN_MAX + 1];
     bool is_dry_run;
     uint64_t timeout_ms; /* for each wait */
     unsigned changes;    /* files that were written */
@@ -70,8 +53,8 @@ static inline bool setup_has_caddy(const struct setup *setup)
 
 /* ---- plan.c: these write livetea.conf ---- */
 
-bool plan_chat(struct setup *setup, const struct wishes *wishes);
-bool plan_join(struct setup *setup, const struct wishes *wishes);
+bool plan_chat(struct setup *setup);
+bool plan_join(struct setup *setup);
 
 /* ---- services.c ---- */
 

@@ -99,7 +99,7 @@ static int run(const struct cli_command *command, char *const *arguments, struct
                       .err = fmemopen(err, sizeof err, "w"),
                       .environment = environment};
     FUZZ_HOLDS(cli.in != NULL && cli.out != NULL && cli.err != NULL);
-    int code = command->run(&cli, count, arguments);
+    int code = cli_call(&cli, command, count, arguments);
     fclose(cli.in);
     fclose(cli.out);
     fclose(cli.err);

@@ -355,6 +355,20 @@ static void invalid_arguments_cause_no_request(void **state)
     expect(NOTHING, WORDS("drain", "--timeout", "99m"), 2, "", "'99m': must be 1s to 5m", NULL);
 }
 
+static void an_invitation_may_last_a_day(void **state)
+{
+    static const char *const days[] = {"1d", "24h", "1440m", "86400"};
+    (void)state;
+    for (size_t i = 0; i < sizeof days / sizeof *days; i++)
+        expect(ANSWERS("HTTP/1.1 201 Created\r\n\r\n{\"token\":\"lvj_x\"}"),
+               WORDS("members", "invite", "--expires", days[i]), 0, "lvj_x\n", NULL,
+               "{\"expires_in\":86400}");
+    expect(NOTHING, WORDS("members", "invite", "--expires", "2d"), 2, "", "'2d': must be", NULL);
+    expect(ANSWERS(""), WORDS("members", "invite"), 4, "", NULL, NULL);
+    expect(ANSWERS(OK("<html>")), WORDS("members", "invite"), 1, "", "does not answer in JSON",
+           NULL);
+}
+
 /* ---- drain ---- */
 
 /* The e2e tests check that a node really ends, or does not. */
@@ -390,6 +404,7 @@ int main(void)
         cmocka_unit_test(a_timeout_is_for_the_whole_command),
         cmocka_unit_test(a_new_member_is_promoted_when_it_has_caught_up),
         cmocka_unit_test(invalid_arguments_cause_no_request),
+        cmocka_unit_test(an_invitation_may_last_a_day),
         cmocka_unit_test(drain_sends_its_timeout_and_reports_refusals),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -20,11 +20,11 @@ struct run {
     int code;
 };
 
-static int on_echo(const struct cli *cli, int argc, char *const *argv)
+static int on_echo(const struct args *args)
 {
-    for (int i = 0; i < argc; i++)
-        fprintf(cli->out, "<%s>", argv[i]);
-    return cli_finish(cli, CLI_DONE);
+    for (size_t i = 0; i < args->words_count; i++)
+        fprintf(args->cli->out, "<%s>", args->words[i]);
+    return cli_finish(args->cli, CLI_DONE);
 }
 
 static const struct option_spec echo_options[] = {
@@ -36,9 +36,45 @@ static const struct cli_command echo_command = {.name = "echo",
                                                 .summary = "says it again",
                                                 .options = echo_options,
                                                 .options_count = 2,
+                                                .words_max = SIZE_MAX,
                                                 .run = on_echo};
-static const struct cli_command *const commands[] = {&echo_command, &status_command, &send_command,
-                                                     &tail_command};
+
+static int on_brew(const struct args *args)
+{
+    fprintf(args->cli->out, "%s cups=%d steep=%d json=%d hot=%d second=%s",
+            args->words[1] == NULL ? "-" : args->words[1], (int)args_number(args, "cups", 2),
+            (int)args_number(args, "steep", 0), args_wants_json(args, false), args_has(args, "hot"),
+            args_nth(args, "cups", 1) == NULL ? "-" : args_nth(args, "cups", 1));
+    return cli_finish(args->cli, CLI_DONE);
+}
+
+static int on_pot(const struct args *args)
+{
+    static const struct verb verbs[] = {
+        {"brew", "KIND", on_brew}, {"rinse", "", on_brew}, {"mix", "A B", on_echo}, {0}};
+    return args_run_verb(args, verbs);
+}
+
+static const struct option_spec pot_options[] = {
+    {.name = "hot"},
+    {.name = "cups", .argument = "N", .type = VALUE_NUMBER, .least = 1, .most = 12},
+    {.name = "steep",
+     .argument = "TIME",
+     .type = VALUE_TIME,
+     .units = DURATION_S | DURATION_M,
+     .least = 1000,
+     .most = 300000,
+     .expected = "1s to five minutes"},
+    OUTPUT_OPTION_ROW("table|text|json", "The format.")};
+static const struct cli_command pot_command = {.name = "pot",
+                                               .options = pot_options,
+                                               .options_count = 4,
+                                               .words_max = 3,
+                                               .without_words = "do what?",
+                                               .run = on_pot};
+
+static const struct cli_command *const commands[] = {&echo_command, &pot_command, &status_command,
+                                                     &send_command, &tail_command};
 
 static void run(struct run *run, char *const *environment, const char *const *words)
 {
@@ -126,8 +162,47 @@ static void arguments_reach_the_command(void **state)
 {
     (void)state;
     RUN("echo", "a", "--", "--help");
-    assert_string_equal(it.out, "<a><--><--help>");
+    assert_string_equal(it.out, "<a><--help>");
     run_close(&it);
+}
+
+static void a_command_line_is_checked_by_its_table(void **state)
+{
+    const struct {
+        const char *words[5];
+        int code;
+        const char *said;
+    } cases[] = {
+        {{"rinse"}, 0, "- cups=2 steep=0 json=0 hot=0 second=-"},
+        {{"--hot", "brew", "-ojson", "green", "--steep=5m"},
+         0,
+         "green cups=2 steep=300000 json=1 hot=1"},
+        {{"rinse", "--cups", "1", "--cups=12"}, 0, "cups=12 steep=0 json=0 hot=0 second=12"},
+        {{"rinse", "--cups=1", "--steep=1s"}, 0, "cups=1 steep=1000"},
+        {{"mix", "--", "--hot", ""}, 0, "<mix><--hot><>"},
+        {{"rinse", "--cups=0"},
+         2,
+         "livetea pot: --cups '0': must be 1 to 12\nSee 'livetea pot --help'.\n"},
+        {{"rinse", "--cups=1", "--cups=13"}, 2, "--cups '13': must be 1 to 12"},
+        {{"rinse", "--cups="}, 2, "--cups '': must be 1 to 12"},
+        {{"rinse", "--steep=301s"}, 2, "--steep '301s': must be 1s to five minutes"},
+        {{"rinse", "--steep=30"}, 2, "--steep '30': must be"},
+        {{"rinse", "-o", "tab"}, 2, "-o 'tab': must be table, text or json"},
+        {{"--hot"}, 2, "do what?"},
+        {{"mix", "a", "b", "c"}, 2, "unexpected argument 'c'\n"},
+        {{"rinse", "a"}, 2, "unexpected argument 'a'"},
+        {{"mix", "a"}, 2, "'mix' needs A B"},
+        {{"pour"}, 2, "'pour': must be brew, rinse or mix"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const char *const *words = cases[i].words;
+        RUN("pot", words[0], words[1], words[2], words[3], words[4]);
+        if (it.code != cases[i].code ||
+            strstr(it.code == 0 ? it.out : it.err, cases[i].said) == NULL)
+            fail_msg("case %zu: exit code %d: %s%s", i, it.code, it.out, it.err);
+        run_close(&it);
+    }
 }
 
 static void invalid_options_end_with_2(void **state)
@@ -310,6 +385,7 @@ int main(void)
         cmocka_unit_test(a_misspelt_command_gets_a_suggestion),
         cmocka_unit_test(the_version_is_a_line),
         cmocka_unit_test(arguments_reach_the_command),
+        cmocka_unit_test(a_command_line_is_checked_by_its_table),
         cmocka_unit_test(invalid_options_end_with_2),
         cmocka_unit_test(a_node_that_is_not_there_ends_with_4),
         cmocka_unit_test(options_have_many_forms),

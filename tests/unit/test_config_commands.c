@@ -48,7 +48,7 @@ static int run(const struct cli_command *command, const char *option, const char
     char *environment[] = {NULL};
     struct cli cli = {.in = stdin, .out = said, .err = said, .environment = environment};
     snprintf(value, sizeof value, "%s=%s", option, path);
-    return command->run(&cli, 3, argv);
+    return cli_call(&cli, command, 3, argv);
 }
 
 static int run_serve(const char *option, const char *path)
@@ -115,7 +115,7 @@ static bool warns_of_few_connections(const char *setting)
     if (pid == 0) {
         const struct rlimit few = {.rlim_cur = 1024, .rlim_max = 1024};
         if (setrlimit(RLIMIT_NOFILE, &few) != 0) _exit(0);
-        _exit(serve_command.run(&cli, setting == NULL ? 3 : 4, argv));
+        _exit(cli_call(&cli, &serve_command, setting == NULL ? 3 : 4, argv));
     }
     assert_int_equal(waitpid(pid, &status, 0), pid);
     assert_true(WIFEXITED(status) && WEXITSTATUS(status) == 3);

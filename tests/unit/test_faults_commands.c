@@ -19,6 +19,7 @@
 #include "config/settings.h"
 #include "fake_node.h"
 #include "faulty_io.h"
+#include "import/import_command.h"
 #include "offline/data_commands.h"
 #include "scratch.h"
 #include "store/backup.h"
@@ -169,7 +170,7 @@ static int run(const struct cli_command *command, const char *const *environment
                       .err = open_memstream(&err, &err_len),
                       .environment = (char *const *)(uintptr_t)environment,
                       .tokens = give_tokens};
-    int code = command->run(&cli, argc, argv);
+    int code = cli_call(&cli, command, argc, argv);
     fclose(cli.out);
     fclose(cli.err);
     if (code != 0) errmsg_set(errmsg, "%.400s", err);
@@ -230,7 +231,7 @@ static int restore(struct errmsg *errmsg)
 
 static int import(struct errmsg *errmsg)
 {
-    return RUN(import_command, FIXTURES "/three.ndjson", "--data-dir", path, "--node-name",
+    return RUN(import_any_command, FIXTURES "/three.ndjson", "--data-dir", path, "--node-name",
                "tea-1");
 }
 

@@ -164,7 +164,7 @@ static void run(struct trial *trial, const struct cli_command *command, const ch
                       .err = open_memstream(&trial->err, &trial->err_len),
                       .environment = environment,
                       .tokens = give_tokens};
-    trial->code = command->run(&cli, option == NULL ? 1 : 2, arguments);
+    trial->code = cli_call(&cli, command, option == NULL ? 1 : 2, arguments);
     fclose(cli.out);
     fclose(cli.err);
     for (size_t i = 0; i < trial->nodes_count; i++)

@@ -12,6 +12,7 @@
 
 #include "base/buf.h"
 #include "chat/event_json.h"
+#include "import/import_command.h"
 #include "offline/data_commands.h"
 
 enum { EVENTS = 3, TEXT_MAX = 64 * 1024 };
@@ -88,7 +89,7 @@ static int import(struct trial *trial, struct slice text, const char *option)
     struct cli cli = {.in = in,
                       .out = open_memstream(&trial->out, &trial->out_len),
                       .err = open_memstream(&trial->err, &trial->err_len)};
-    int code = import_command.run(&cli, option == NULL ? 5 : 6, arguments);
+    int code = cli_call(&cli, &import_any_command, option == NULL ? 5 : 6, arguments);
     fclose(in);
     fclose(cli.out);
     fclose(cli.err);
