@@ -1,6 +1,7 @@
 #include "cli/admin.h"
 
 #include <errno.h>
+#include <stdarg.h>
 #include <string.h>
 #include <time.h>
 
@@ -67,42 +68,44 @@ int admin_ask(struct admin *admin, const struct client_request *request,
 
 /* ---- results ---- */
 
+int admin_report(const struct admin *admin, int code, const char *format, ...)
+{
+    va_list values;
+    va_start(values, format);
+    fprintf(admin->cli->err, "livetea %s: ", admin->command);
+    vfprintf(admin->cli->err, format, values);
+    fputc('\n', admin->cli->err);
+    va_end(values);
+    return code;
+}
+
 static int tell_unknown(const struct admin *admin, const char *why)
 {
-    fprintf(
-        admin->cli->err,
-        "livetea %s: %s. It is not known whether the change was made: check 'livetea members'\n",
-        admin->command, why);
-    return CLI_UNKNOWN;
+    return admin_report(admin, CLI_UNKNOWN,
+                        "%s. It is not known whether the change was made: check 'livetea members'",
+                        why);
 }
 
 int admin_tell(const struct admin *admin, int rv, const struct client_response *response,
                const struct errmsg *errmsg)
 {
-    FILE *err = admin->cli->err;
     if (rv != 0 && response->was_sent) return tell_unknown(admin, errmsg->text);
-    if (rv != 0) {
-        fprintf(err, "livetea %s: %s\n", admin->command, errmsg->text);
-        return CLI_UNREACHABLE;
-    }
+    if (rv != 0) return admin_report(admin, CLI_UNREACHABLE, "%s", errmsg->text);
     if (response->status == 504) return tell_unknown(admin, "no answer from the leader in time");
     const char *why_not_signed = admin_why_not_signed(admin, response);
-    if (why_not_signed != NULL) {
-        fprintf(err, "livetea %s: %s: %s\n", admin->command, response->node, why_not_signed);
-    } else if (client_response_is(response, "unauthorized")) {
-        fprintf(err,
-                "livetea %s: %s does not accept the secret in %s. Give the node's own with "
-                "--secret-file\n",
-                admin->command, response->node, admin->tokens.from);
-    } else if (client_response_is(response, "not_found")) {
-        fprintf(
-            err,
-            "livetea %s: %s does not know this request. With http.admin_listen set, a node takes "
-            "it only there; an older release may lack this command\n",
-            admin->command, response->node);
-    } else {
-        cli_tell_response(admin->cli, admin->command, response);
-    }
+    if (why_not_signed != NULL)
+        return admin_report(admin, CLI_REJECTED, "%s: %s", response->node, why_not_signed);
+    if (client_response_is(response, "unauthorized"))
+        return admin_report(
+            admin, CLI_REJECTED,
+            "%s does not accept the secret in %s. Give the node's own with --secret-file",
+            response->node, admin->tokens.from);
+    if (client_response_is(response, "not_found"))
+        return admin_report(admin, CLI_REJECTED,
+                            "%s does not know this request. With http.admin_listen set, a node "
+                            "takes it only there; an older release may lack this command",
+                            response->node);
+    cli_tell_response(admin->cli, admin->command, response);
     return CLI_REJECTED;
 }
 
@@ -127,27 +130,22 @@ int admin_call(struct admin *admin, const struct admin_call *call, struct json *
                                      .deadline_ms = call->deadline_ms == 0 ? ADMIN_CHANGE_MS
                                                                            : call->deadline_ms,
                                      .once = call->if_unknown != NULL};
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg = {{0}};
-    int code = CLI_REJECTED;
-    client_response_init(&response);
     int rv = admin_ask(admin, &request, &response, &errmsg);
     if (call->may_be_lost) response.was_sent = false;
     if (rv == 0 && is_expected(call, &response)) {
         if (result == NULL || json_parse(result, buf_slice(&response.body), NULL) == 0)
-            code = CLI_DONE;
-        else
-            fprintf(admin->cli->err, "livetea %s: %s does not answer in JSON\n", admin->command,
-                    response.node);
-    } else if (request.once && (rv != 0 ? response.was_sent : response.status == 504)) {
-        if (!tell_cause(admin, call, call->if_unknown))
-            fprintf(admin->cli->err, "livetea %s: %s\n", admin->command, call->if_unknown);
-        code = CLI_UNKNOWN;
-    } else if (rv != 0 || response.status != 503 || !tell_cause(admin, call, call->if_stuck)) {
-        code = admin_tell(admin, rv, &response, &errmsg);
+            return CLI_DONE;
+        return admin_report(admin, CLI_REJECTED, "%s does not answer in JSON", response.node);
     }
-    client_response_close(&response);
-    return code;
+    if (request.once && (rv != 0 ? response.was_sent : response.status == 504)) {
+        if (tell_cause(admin, call, call->if_unknown)) return CLI_UNKNOWN;
+        return admin_report(admin, CLI_UNKNOWN, "%s", call->if_unknown);
+    }
+    if (rv == 0 && response.status == 503 && tell_cause(admin, call, call->if_stuck))
+        return CLI_REJECTED;
+    return admin_tell(admin, rv, &response, &errmsg);
 }
 
 static bool is_one_of(const struct client_response *response, const char *const *words,
@@ -184,7 +182,7 @@ static bool may_be_stuck(int rv, const struct client_response *response)
 
 int admin_change(struct admin *admin, const struct admin_change *change)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg = {{0}};
     struct client_request request = {.method = change->method,
                                      .path = change->path,
@@ -192,7 +190,6 @@ int admin_change(struct admin *admin, const struct admin_change *change)
                                      .deadline_ms = ADMIN_CHANGE_MS,
                                      .once = true};
     int code = CLI_DONE;
-    client_response_init(&response);
     uint64_t until_ms = admin->client.until_ms;
     if (until_ms != 0) admin->client.until_ms -= CAUSE_MS;
     int rv = admin_ask(admin, &request, &response, &errmsg);
@@ -210,7 +207,6 @@ int admin_change(struct admin *admin, const struct admin_change *change)
         code = is_unknown ? CLI_UNKNOWN : CLI_REJECTED;
     else
         code = admin_tell(admin, rv, &response, &errmsg);
-    client_response_close(&response);
     return code;
 }
 

@@ -58,6 +58,10 @@ int admin_ask(struct admin *admin, const struct client_request *request,
  * Returns NULL for any other answer. */
 const char *admin_why_not_signed(const struct admin *admin, const struct client_response *response);
 
+/* Prints "livetea COMMAND: TEXT" as a line on err. Returns `code`. */
+__attribute__((format(printf, 3, 4))) int admin_report(const struct admin *admin, int code,
+                                                       const char *format, ...);
+
 /* Reports a failed request on err; `rv` is the result of admin_ask. Returns the exit code:
  * CLI_REJECTED, CLI_UNREACHABLE or CLI_UNKNOWN. */
 int admin_tell(const struct admin *admin, int rv, const struct client_response *response,

@@ -138,9 +138,8 @@ static void report_backup(struct history *history)
 {
     struct client_request request = {
         .method = "POST", .path = slice_of("/api/cluster/backup"), .deadline_ms = REPORT_MS};
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg why = {{0}};
-    client_response_init(&response);
     int rv = admin_ask(&history->admin, &request, &response, &why);
     if (rv == 0)
         errmsg_set(&why, "%s answers with status %d%s", response.node, response.status,
@@ -149,7 +148,6 @@ static void report_backup(struct history *history)
         fprintf(history->admin.cli->err,
                 "livetea backup: the backup is good, but 'livetea status' may not show it: %s\n",
                 why.text);
-    client_response_close(&response);
 }
 
 static int run_backup(const struct args *args)

@@ -105,6 +105,11 @@ int cli_client(const struct cli *cli, const char *command, const char *nodes,
 
 struct client_response;
 
+/* Declares a response that is closed when its block ends. Needs client/client.h. */
+#define LOCAL_RESPONSE(name)                                                     \
+    __attribute__((cleanup(client_response_close))) struct client_response name; \
+    client_response_init(&(name))
+
 /* Was /status rejected? The proxies of deploy/ do that. CLI_PRIVATE_WORDS explains it, and takes
  * the response's node and status. */
 bool cli_is_private(const struct client_response *response);

@@ -8,18 +8,16 @@ enum { ASK_MS = 1000, CAUSE_MAX = 8192 };
 
 struct json *diagnosis_fetch_status(struct client *client, struct errmsg *errmsg)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct json *status = NULL;
     struct client_request request = {
         .method = "GET", .path = slice_of("/status"), .deadline_ms = ASK_MS};
-    client_response_init(&response);
     bool has_response = client_ask(client, &request, &response, errmsg) == 0;
     if (has_response && cli_is_private(&response))
         errmsg_set(errmsg, CLI_PRIVATE_WORDS, response.node, response.status);
     else if (has_response &&
              (response.status != 200 || json_parse(&status, buf_slice(&response.body), NULL) != 0))
         errmsg_set(errmsg, "%s answers /status with %d", response.node, response.status);
-    client_response_close(&response);
     return status;
 }
 

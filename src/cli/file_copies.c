@@ -28,9 +28,7 @@ enum {
 
 int file_copies_fail(const struct file_copies *copies, const char *path)
 {
-    fprintf(copies->admin->cli->err, "livetea %s: %s: %s\n", copies->admin->command, path,
-            strerror(errno));
-    return CLI_REJECTED;
+    return admin_report(copies->admin, CLI_REJECTED, "%s: %s", path, strerror(errno));
 }
 
 int file_copies_open(struct file_copies *copies)
@@ -135,9 +133,7 @@ static int check_room(const struct file_copies *copies, int fd, uint64_t bytes)
 {
     struct errmsg why;
     if (reserve_check_file(fd, bytes, &why) == 0) return 0;
-    fprintf(copies->admin->cli->err, "livetea %s: %s: %s\n", copies->admin->command, copies->dir,
-            why.text);
-    return CLI_REJECTED;
+    return admin_report(copies->admin, CLI_REJECTED, "%s: %s", copies->dir, why.text);
 }
 
 static int write_pieces(struct download *download, int fd)

@@ -122,8 +122,7 @@ static int list(struct file_copies *copies, const char *dir, file_name_fn on_nam
     struct errmsg errmsg = {{0}};
     int rv = file_list(dir, on_name, copies, &errmsg);
     if (rv >= 0) return rv;
-    fprintf(copies->admin->cli->err, "livetea %s: %s\n", copies->admin->command, errmsg.text);
-    return CLI_REJECTED;
+    return admin_report(copies->admin, CLI_REJECTED, "%s", errmsg.text);
 }
 
 enum { HAS_SPARE = 100 }; /* no exit code */

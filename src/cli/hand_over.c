@@ -65,15 +65,15 @@ static int wait_for_end(struct admin *admin, struct client_response *response)
         fprintf(admin->cli->out, "%s has stopped.\n", url);
         return CLI_DONE;
     }
-    fprintf(admin->cli->err, "livetea drain: %s is draining, but %s\n", url,
-            rv == ERR_TIMEOUT ? "has not stopped in time"
-                              : "the connection to it broke, so it is not known when it stops");
-    return CLI_UNKNOWN;
+    return admin_report(admin, CLI_UNKNOWN, "%s is draining, but %s", url,
+                        rv == ERR_TIMEOUT
+                            ? "has not stopped in time"
+                            : "the connection to it broke, so it is not known when it stops");
 }
 
 static int drain(struct admin *admin, uint64_t timeout_ms)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg = {{0}};
     char body[64];
     int len = snprintf(body, sizeof body, "{\"timeout_ms\":%llu}", (unsigned long long)timeout_ms);
@@ -83,22 +83,14 @@ static int drain(struct admin *admin, uint64_t timeout_ms)
                                      .deadline_ms = ADMIN_CHANGE_MS,
                                      .once = true,
                                      .hold = true};
-    client_response_init(&response);
     admin->client.until_ms = clock_ms() + timeout_ms + STOP_MORE_MS;
-    int code, rv = admin_ask(admin, &request, &response, &errmsg);
-    if (rv == 0 && response.is_held) {
-        code = wait_for_end(admin, &response);
-    } else if (rv == 0 && response.status == 202) {
-        fprintf(admin->cli->err,
-                "livetea drain: a node behind %s is draining. Through a proxy, this command cannot "
-                "see when its process ends\n",
-                response.node);
-        code = CLI_UNKNOWN;
-    } else {
-        code = admin_tell(admin, rv, &response, &errmsg);
-    }
-    client_response_close(&response);
-    return code;
+    int rv = admin_ask(admin, &request, &response, &errmsg);
+    if (rv == 0 && response.is_held) return wait_for_end(admin, &response);
+    if (rv != 0 || response.status != 202) return admin_tell(admin, rv, &response, &errmsg);
+    return admin_report(admin, CLI_UNKNOWN,
+                        "a node behind %s is draining. Through a proxy, this command cannot see "
+                        "when its process ends",
+                        response.node);
 }
 
 static int run_drain(const struct args *args)

@@ -18,9 +18,8 @@ static const char may_lack[] = "which may lack messages that other nodes have";
 static int reject_node(const struct history *history, const char *why)
 {
     const struct client *client = &history->admin.client;
-    fprintf(history->admin.cli->err, "livetea %s: %s: %s\n", history->admin.command,
-            client->nodes[client->preferred].url, why);
-    return CLI_REJECTED;
+    return admin_report(&history->admin, CLI_REJECTED, "%s: %s",
+                        client->nodes[client->preferred].url, why);
 }
 
 static void ask_only(struct history *history, const struct address *node)
@@ -124,15 +123,13 @@ static int try_node(struct search *search, struct client_response *response)
 static int try_all(struct search *search, const struct client *all)
 {
     struct history *history = search->history;
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     int code = 0;
-    client_response_init(&response);
     for (size_t i = 0; i < all->nodes_count && code == 0; i++) {
         ask_only(history, &all->nodes[i]);
         code = try_node(search, &response);
         if (search->has_best && history->head.number > 0 && !history->is_stale) break;
     }
-    client_response_close(&response);
     return code;
 }
 
@@ -200,17 +197,15 @@ static int check_event(const struct history *history, struct slice bytes, struct
 static bool is_removed(void *owner, const struct event *event)
 {
     struct history *history = owner;
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct event now;
     char path[128];
     if (history->removed == event->number) return false; /* a broken node: do not loop */
     snprintf(path, sizeof path, "/api/cluster/backup?from=%" PRIu64 "&to=%" PRIu64, event->number,
              event->number);
-    client_response_init(&response);
     bool is_erased = ask_part(history, path, &response) == 0 && response.body.len > 4 &&
                      event_decode(&now, slice_skip(buf_slice(&response.body), 4), NULL) == 0 &&
                      now.is_erased;
-    client_response_close(&response);
     if (is_erased) history->removed = event->number;
     return is_erased;
 }
@@ -247,9 +242,8 @@ static void tell_progress(const struct history *history)
 
 int history_read(struct history *history, history_event_fn on_event, void *owner)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     int code = 0;
-    client_response_init(&response);
     while (code == 0 && history->number < history->head.number) {
         char path[128];
         snprintf(path, sizeof path, "/api/cluster/backup?from=%" PRIu64 "&to=%" PRIu64,
@@ -258,7 +252,6 @@ int history_read(struct history *history, history_event_fn on_event, void *owner
         if (code == 0) code = take_events(history, buf_slice(&response.body), on_event, owner);
         if (code == 0 && !history->files.is_counting) tell_progress(history);
     }
-    client_response_close(&response);
     if (code == 0) code = file_copies_sync(&history->files);
     if (code != 0 || memcmp(&history->digest, &history->head.digest, sizeof history->digest) == 0)
         return code;
@@ -270,9 +263,8 @@ int history_read(struct history *history, history_event_fn on_event, void *owner
 int history_read_markers(struct history *history,
                          int (*on_marker)(void *owner, struct slice record), void *owner)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     int code = 0;
-    client_response_init(&response);
     for (size_t first = 0, last = 0; code == 0 && first < READ_BUCKETS; first = last + 1) {
         char path[64];
         snprintf(path, sizeof path, "/api/cluster/backup?markers=%zu", first);
@@ -289,7 +281,6 @@ int history_read_markers(struct history *history,
                        : reject_node(history, "it sent an invalid read marker");
         }
     }
-    client_response_close(&response);
     return code;
 }
 

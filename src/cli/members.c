@@ -105,10 +105,7 @@ static int list(const struct args *args)
     if (code != 0) return code;
     begin(&admin, args, 0);
     struct json *status = diagnosis_fetch_status(&admin.client, &errmsg);
-    if (status == NULL) {
-        fprintf(admin.cli->err, "livetea %s: %s\n", admin.command, errmsg.text);
-        return CLI_UNREACHABLE;
-    }
+    if (status == NULL) return admin_report(&admin, CLI_UNREACHABLE, "%s", errmsg.text);
 
     struct table table;
     const struct json *members = json_get(status, "members");
@@ -205,13 +202,12 @@ static int promote_when_level(struct admin *admin, struct slice name)
         if (is_level && code != ADMIN_WAIT) return code;
         admin_rest(POLL_MS);
     }
-    fprintf(admin->cli->err,
-            "livetea members: %.*s is a member without a vote; %s within --timeout. Then: livetea "
-            "members promote %.*s\n",
-            (int)name.len, name.at,
-            was_silent ? "no node could be reached" : "it has not caught up", (int)name.len,
-            name.at);
-    return was_silent ? CLI_UNREACHABLE : CLI_REJECTED;
+    return admin_report(admin, was_silent ? CLI_UNREACHABLE : CLI_REJECTED,
+                        "%.*s is a member without a vote; %s within --timeout. Then: livetea "
+                        "members promote %.*s",
+                        (int)name.len, name.at,
+                        was_silent ? "no node could be reached" : "it has not caught up",
+                        (int)name.len, name.at);
 }
 
 static int add(struct admin *admin, struct slice name, struct slice address)

@@ -99,10 +99,9 @@ static bool print_results(const struct cli *cli, struct search *search, struct s
 /* Requests the next results. Returns 0 or an exit code. */
 static int search_part(const struct cli *cli, struct client *client, struct search *search)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg;
     int code = 0;
-    client_response_init(&response);
     LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "/api/search?wait_ms=2000&limit=%d",
                (int)(search->lines < PART_MAX ? search->lines : PART_MAX));
@@ -119,7 +118,6 @@ static int search_part(const struct cli *cli, struct client *client, struct sear
         fprintf(cli->err, "livetea search: %s is not a Live Tea node\n", response.node);
         code = CLI_UNREACHABLE;
     }
-    client_response_close(&response);
     return code;
 }
 

@@ -201,25 +201,21 @@ static int exit_code(const struct json *status)
 
 static int ask_ready(struct client *client)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg;
-    client_response_init(&response);
     int rv = client_ask(client,
                         &(struct client_request){
                             .method = "GET", .path = slice_of("/readyz"), .deadline_ms = ASK_MS},
                         &response, &errmsg);
-    int code = rv != 0 ? CLI_UNREACHABLE : response.status == 200 ? CLI_DONE : CLI_REJECTED;
-    client_response_close(&response);
-    return code;
+    return rv != 0 ? CLI_UNREACHABLE : response.status == 200 ? CLI_DONE : CLI_REJECTED;
 }
 
 static int show_once(const struct cli *cli, struct client *client, bool is_table)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg;
     struct json *status = NULL;
     int code = CLI_UNREACHABLE;
-    client_response_init(&response);
     LOCAL_BUF(out, OUT_MAX);
     int rv = client_ask(client,
                         &(struct client_request){
@@ -253,7 +249,6 @@ static int show_once(const struct cli *cli, struct client *client, bool is_table
         code = exit_code(status);
     }
     json_free(status);
-    client_response_close(&response);
     return code;
 }
 

@@ -270,9 +270,8 @@ static int show_response(const struct cli *cli, struct client *client, struct re
 static int show_part(const struct cli *cli, struct client *client, struct reading *reading,
                      enum part part)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg;
-    client_response_init(&response);
     int count = -CLI_UNREACHABLE;
     if (ask_messages(client, reading, part, &response, &errmsg) != 0) {
         fprintf(cli->err, "livetea tail: %s\n", errmsg.text);
@@ -284,7 +283,6 @@ static int show_part(const struct cli *cli, struct client *client, struct readin
     } else {
         count = show_response(cli, client, reading, part, &response);
     }
-    client_response_close(&response);
     return count;
 }
 

@@ -77,9 +77,8 @@ struct transfer { /* of one file */
 
 static int give_up(const struct transfer *transfer, int code, const char *why)
 {
-    fprintf(transfer->write->admin.cli->err, "livetea send: %s: %s. The message was not sent.\n",
-            transfer->file->path, why);
-    return code;
+    return admin_report(&transfer->write->admin, code, "%s: %s. The message was not sent.",
+                        transfer->file->path, why);
 }
 
 static int tell_refusal(const struct transfer *transfer)

@@ -88,9 +88,8 @@ static int list(struct admin *admin)
     if (code != 0) return code;
     struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
     if (status == NULL || diagnosis_is_hidden(status)) {
-        fprintf(admin->cli->err, "livetea webhooks: %s\n",
-                status == NULL ? errmsg.text : DIAGNOSIS_HIDDEN);
-        code = status == NULL ? CLI_UNREACHABLE : CLI_REJECTED;
+        code = admin_report(admin, status == NULL ? CLI_UNREACHABLE : CLI_REJECTED, "%s",
+                            status == NULL ? errmsg.text : DIAGNOSIS_HIDDEN);
     } else {
         print_list(admin->cli->out, status);
     }

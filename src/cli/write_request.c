@@ -227,7 +227,7 @@ int write_request_ask(struct write_request *write, const struct client_request *
 
 int write_request_send(struct write_request *write, const char *method)
 {
-    struct client_response response;
+    LOCAL_RESPONSE(response);
     struct errmsg errmsg;
     struct buf *body = &write->body;
     int code;
@@ -241,16 +241,13 @@ int write_request_send(struct write_request *write, const char *method)
                                      .body = buf_slice(body),
                                      .deadline_ms = SEND_DEADLINE_MS};
     if (write->bearer.token[0] != '\0') request.bearer = write->bearer.token;
-    client_response_init(&response);
     if (write_request_ask(write, &request, &response, &errmsg) == 0) {
         code = judge(write, &response);
     } else if (response.was_sent) {
         code = tell_unknown(write, errmsg.text);
     } else {
-        fprintf(write->admin.cli->err, "livetea %s: %s\n", write->admin.command, errmsg.text);
-        code = CLI_UNREACHABLE;
+        code = admin_report(&write->admin, CLI_UNREACHABLE, "%s", errmsg.text);
     }
-    client_response_close(&response);
     buf_truncate(body, strlen("{"));
     return cli_finish(write->admin.cli, code);
 }
