@@ -2,15 +2,15 @@
  * programs of release 0.1.0 know nothing else.
  */
 #include "api/parameters.h"
+#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "chat/event_json.h"
-#include "node/worker/web_thread.h"
+#include "node/worker/history.h"
 
 enum {
     EVENTS_BYTES_MAX = 2 * 1024 * 1024, /* of one response; the client then asks for what follows */
-    EVENTS_STEP = 20000,                /* events in one read; the next one goes on after them */
-    EVENTS_POLL_MS = 50
+    EVENTS_STEP = 20000                 /* events in one read; the next one goes on after them */
 };
 
 struct history { /* a request for /api/events */
@@ -67,15 +67,13 @@ static void read_history(void *owner, struct event_reader *reader, int status)
     history->status = status == ERR_NOT_FOUND ? 0 : status;
 }
 
-static void respond(struct history *history)
+static void respond(struct history *history, struct outcome outcome)
 {
-    struct request_context *ctx = history->ctx;
     if (history->has_more) event_json_add_more(&history->body);
-    if (history->status != 0) {
-        context_error(ctx, 500, "unreadable", "The history could not be read.");
-    } else {
-        context_respond_with(ctx, 200, "application/x-ndjson", buf_slice(&history->body));
-    }
+    if (outcome.status != 0)
+        outcome_respond(history->ctx, &outcome);
+    else
+        context_respond_with(history->ctx, 200, "application/x-ndjson", buf_slice(&history->body));
     buf_close(&history->body);
     mem_free(history);
 }
@@ -87,39 +85,28 @@ static void start_read(struct history *history)
     struct request_context *ctx = history->ctx;
     context_update(ctx);
     if (background_read(ctx->thread->background, context_ip(ctx), read_history, on_history_read,
-                        history) == 0)
-        return;
-    context_retry_after(ctx, 503, "busy",
-                        "Too many requests are reading the history. Try again in a moment.", 1000);
-    buf_close(&history->body);
-    mem_free(history);
+                        history) != 0)
+        respond(history, history_busy());
 }
 
-static bool is_there(struct history *history)
+/* How long the next step of a long poll lasts; 0 = the poll is over. */
+static uint32_t step_ms(const struct history *history)
 {
-    struct web_thread *thread = history->ctx->thread;
-    uint64_t number;
-    if (newest_stored(&thread->newest_stored, uv_now(&thread->loop), &number) != 0)
-        return true; /* the read will report the error */
-    return number > history->seen;
-}
-
-static bool is_over(const struct history *history)
-{
-    return history->ctx->thread->is_draining || clock_ms() >= history->deadline_ms ||
-           context_is_revoked(history->ctx);
+    const struct request_context *ctx = history->ctx;
+    return context_is_revoked(ctx) ? 0 : history_step_ms(ctx->thread, history->deadline_ms);
 }
 
 static void wait_for_history(void *owner)
 {
     struct history *history = owner;
+    struct web_thread *thread = history->ctx->thread;
+    uint32_t ms = step_ms(history);
     if (history->ctx->conn == NULL)
-        respond(history); /* the client is gone */
-    else if (is_over(history) || is_there(history))
+        respond(history, (struct outcome){0}); /* the client is gone */
+    else if (ms == 0 || history_stored(thread) > history->seen)
         start_read(history);
     else
-        background_later(history->ctx->thread->background, EVENTS_POLL_MS, wait_for_history,
-                         history);
+        history_await(thread, history->seen + 1, ms, wait_for_history, history);
 }
 
 static void on_history_read(void *owner)
@@ -133,14 +120,15 @@ static void on_history_read(void *owner)
         history->count = 0;
         history->has_more = is_at_end = false;
     }
-    if (history->status != 0 || history->has_more || history->ctx->conn == NULL)
-        respond(history);
-    else if (!is_at_end)
+    bool goes_on = !history->has_more && ctx->conn != NULL;
+    if (history->status != 0)
+        respond(history, history_unreadable());
+    else if (goes_on && !is_at_end)
         start_read(history);
-    else if (history->count == 0 && !is_over(history))
+    else if (goes_on && history->count == 0 && step_ms(history) > 0)
         wait_for_history(history);
     else
-        respond(history);
+        respond(history, (struct outcome){0});
 }
 
 void handle_events(struct request_context *ctx, const struct http_request *request,
@@ -155,6 +143,7 @@ void handle_events(struct request_context *ctx, const struct http_request *reque
         memcpy(query.room, card->key.at, card->key.len);
         query.room_len = card->key.len;
     }
+    if (query.after == UINT64_MAX) query.after--; /* so that the next number does not wrap */
     struct history *history = mem_new(sizeof *history);
     *history = (struct history){
         .ctx = ctx, .query = query, .seen = query.after, .deadline_ms = clock_ms() + query.wait_ms};

@@ -3,15 +3,13 @@
 #include "api/access.h"
 #include "api/rejection.h"
 #include "api/slack/channel.h"
-#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "live/file_tokens.h"
+#include "node/worker/history.h"
 #include "node/worker/submit.h"
 #include "node/worker/web_thread.h"
-
-enum { KNOWN_POLL_MS = 10, KNOWN_MAX_MS = 2000 };
 
 /* Which members the body of this command may have: "'sender', 'text' and 'id'". */
 static const char *allowed(enum event_kind kind, struct errmsg *out)
@@ -141,43 +139,19 @@ static void respond_sent(struct request_context *ctx, const struct outcome *outc
 struct known {
     struct request_context *ctx;
     struct outcome outcome;
-    uint64_t deadline_ms;
 };
 
-static bool on_known(void *owner, const struct event *event, struct slice bytes)
-{
-    struct outcome *outcome = owner;
-    (void)bytes;
-    outcome->index = event->index;
-    outcome->at_ms = event->at_ms;
-    return false;
-}
-
-static bool read_known(struct known *known)
-{
-    struct event_reader *reader = known->ctx->thread->reader;
-    struct feed feed = {.accounts = known->ctx->thread->accounts,
-                        .next = known->outcome.number,
-                        .limit = 1,
-                        .on_event = on_known,
-                        .owner = &known->outcome};
-    if (event_reader_begin(reader, NULL) != 0) return false;
-    (void)event_reader_feed(reader, &known->ctx->caller.principal, &feed);
-    event_reader_end(reader);
-    return feed.next > known->outcome.number;
-}
-
-static void look_for_known(void *owner)
+static void respond_known(void *owner)
 {
     struct known *known = owner;
-    struct web_thread *thread = known->ctx->thread;
-    bool is_over =
-        known->ctx->conn == NULL || thread->is_draining || clock_ms() >= known->deadline_ms;
-    if (!read_known(known) && !is_over) {
-        background_later(thread->background, KNOWN_POLL_MS, look_for_known, known);
-        return;
+    struct request_context *ctx = known->ctx;
+    struct message stored;
+    if (history_event(ctx->thread, &ctx->caller.principal, known->outcome.number, &stored)) {
+        known->outcome.index = stored.event.index;
+        known->outcome.at_ms = stored.event.at_ms;
+        message_drop(&stored);
     }
-    respond_sent(known->ctx, &known->outcome);
+    respond_sent(ctx, &known->outcome);
     mem_free(known);
 }
 
@@ -190,9 +164,9 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     } else if (outcome->index != 0) {
         respond_sent(ctx, outcome);
     } else {
-        struct known known = {
-            .ctx = ctx, .outcome = *outcome, .deadline_ms = clock_ms() + KNOWN_MAX_MS};
-        look_for_known(mem_copy(&known, sizeof known));
+        struct known known = {.ctx = ctx, .outcome = *outcome};
+        history_await(ctx->thread, outcome->number, HISTORY_STORE_MAX_MS, respond_known,
+                      mem_copy(&known, sizeof known));
     }
 }
 

@@ -53,6 +53,13 @@ void message_keep(struct message *message, struct shared *bytes, const struct ev
     set_changes(message, event->changes.len == 0 ? NULL : shared_copy(event->changes));
 }
 
+void message_keep_copy(struct message *message, struct slice bytes, const struct event *event)
+{
+    struct shared *copy = shared_copy(bytes);
+    message_keep(message, copy, event);
+    shared_unref(copy);
+}
+
 void message_drop(struct message *message)
 {
     shared_unref(message->bytes);
@@ -128,6 +135,14 @@ const struct message *recent_at(const struct recent_messages *recent, size_t pla
 {
     assert(place < recent->count);
     return &recent->ring[(recent->first + place) % RECENT_MAX];
+}
+
+size_t recent_above(const struct recent_messages *recent, uint64_t number)
+{
+    size_t place = recent->count;
+    while (place > 0 && recent_at(recent, place - 1)->event.number > number)
+        place--;
+    return place;
 }
 
 bool recent_whole(const struct recent_messages *recent)

@@ -16,6 +16,8 @@ struct message {                    /* one event, decoded; its slices point into
 /* Keeps a reference to `bytes`, which contain the event, and a copy of event->changes. The slices
  * of `event` may point elsewhere, as those of chat_apply do. */
 void message_keep(struct message *message, struct shared *bytes, const struct event *event);
+/* The same with a copy of `bytes`, such as those that the store lends. */
+void message_keep_copy(struct message *message, struct slice bytes, const struct event *event);
 /* Releases what message_keep has kept. */
 void message_drop(struct message *message);
 /* Makes another reference to the same bytes. */
@@ -49,5 +51,7 @@ const struct message *recent_change(struct recent_messages *recent, const struct
 bool recent_cut(struct recent_messages *recent, uint64_t gone_seq, uint64_t gone_number);
 /* Place 0 is the oldest message that the cache has. */
 const struct message *recent_at(const struct recent_messages *recent, size_t place);
+/* The place of the first message with a number above `number`, or recent->count. */
+size_t recent_above(const struct recent_messages *recent, uint64_t number);
 /* Does it have the room's first message? */
 bool recent_whole(const struct recent_messages *recent);

@@ -124,7 +124,7 @@ static int copy_all(struct backup *backup)
     if (code == 0) code = history_begin(&backup->history);
     if (code == 0) code = reject_shorter(backup);
     if (code == 0) code = write_head(backup);
-    if (code == 0) code = history_read(&backup->history, on_event, backup);
+    if (code == 0) code = history_read_events(&backup->history, on_event, backup);
     if (code == 0 && backup->history.head.version >= BACKUP_MARKERS_VERSION)
         code = history_read_markers(&backup->history, on_marker, backup);
     if (code != 0) return code;

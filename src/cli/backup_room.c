@@ -86,7 +86,7 @@ static int check_room(struct history *history, const struct client *all)
 
     /* The folder may have most files already. Only the events can tell, so read them twice. */
     files->is_counting = true;
-    int code = history_read(history, count_event, &events_bytes);
+    int code = history_read_events(history, count_event, &events_bytes);
     files->is_counting = false;
     history->number = 0;
     history->digest = (struct digest){{0}};

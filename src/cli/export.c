@@ -31,7 +31,7 @@ static int copy_all(struct export *export)
     int code = history_begin(&export->history);
     if (code != 0) return code;
     buf_init(&export->line, LINE_BYTES_MAX);
-    code = history_read(&export->history, on_event, export);
+    code = history_read_events(&export->history, on_event, export);
     buf_close(&export->line);
     return code;
 }

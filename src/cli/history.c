@@ -240,7 +240,7 @@ static void tell_progress(const struct history *history)
     fflush(cli->err);
 }
 
-int history_read(struct history *history, history_event_fn on_event, void *owner)
+int history_read_events(struct history *history, history_event_fn on_event, void *owner)
 {
     LOCAL_RESPONSE(response);
     int code = 0;

@@ -44,7 +44,7 @@ typedef int (*history_event_fn)(void *owner, const struct event *event, struct s
 int history_open(struct history *history, const struct args *args);
 /* Fills `head`. Returns 0 or an exit code, reported, like the next. */
 int history_find(struct history *history);
-int history_read(struct history *history, history_event_fn on_event, void *owner);
+int history_read_events(struct history *history, history_event_fn on_event, void *owner);
 /* Passes on each of the node's read markers, once it is checked (store/read_markers.h). */
 int history_read_markers(struct history *history,
                          int (*on_marker)(void *owner, struct slice record), void *owner);

@@ -6,7 +6,7 @@ livetea_layer(node
         domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
         domain/next_backup.c domain/owners_pruning.c domain/stats.c
         push/audience.c push/payload.c push/push_thread.c
-        worker/background.c worker/history_page.c worker/newest_stored.c worker/notices.c
+        worker/background.c worker/history.c worker/history_page.c worker/notices.c
         worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/sweeper.c
         worker/upload_rules.c worker/viewers.c worker/web_thread.c
     BELOW config push webhooks pages live web cluster store chat base)

@@ -49,7 +49,7 @@ enum msg_kind {
     MSG_PUSH_TEST,    /* web -> push: returns when the push service has answered */
     MSG_RETURNED,     /* any -> web: a struct round_trip with its result */
     MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
-    MSG_DURABLE,      /* store -> domain: a commit has ended, or has found no room */
+    MSG_DURABLE,      /* store -> domain -> web: a commit has ended, or has found no room */
     MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
     MSG_DRAIN,        /* main -> domain: hand leadership over; main -> web: close connections */
     MSG_LOG_STATUS,   /* main -> domain: log the node's status */

@@ -146,8 +146,9 @@ livetea_unit(event_waits app)
 livetea_unit(background app)
 target_link_options(test_background PRIVATE -Wl,--wrap=event_reader_open
     -Wl,--wrap=event_reader_begin -Wl,--wrap=event_reader_end)
-livetea_unit(newest_stored app)
-target_link_options(test_newest_stored PRIVATE -Wl,--wrap=event_reader_begin,--wrap=event_reader_end)
+livetea_unit(history_read store_fixture app)
+target_link_options(test_history_read PRIVATE
+    -Wl,--wrap=web_thread_to_domain,--wrap=web_thread_barrier)
 livetea_unit(submit app)
 livetea_unit(config_commands app)
 livetea_unit(serve app)

@@ -10,6 +10,7 @@
 #include "api/rejection.h"
 #include "base/mem.h"
 #include "chat/changes.h"
+#include "node/worker/history.h"
 #include "node/worker/rooms.h"
 
 struct lookup {
@@ -20,30 +21,6 @@ struct lookup {
     bool has_waited;    /* for all events that any node had accepted */
     int barrier_status; /* of that wait */
 };
-
-static bool keep_event(void *owner, const struct event *event, struct slice bytes)
-{
-    struct shared *copy = shared_copy(bytes);
-    message_keep(owner, copy, event);
-    shared_unref(copy);
-    return false;
-}
-
-/* Returns the number of the newest stored event. Sets `found`, unless it is NULL. */
-static uint64_t read_store(const struct lookup *lookup, struct message *found)
-{
-    const struct request_context *ctx = lookup->ctx;
-    struct event_meta meta;
-    struct feed feed = {.accounts = ctx->thread->accounts,
-                        .next = lookup->number,
-                        .limit = 1,
-                        .on_event = keep_event,
-                        .owner = found};
-    if (event_reader_begin(ctx->thread->reader, &meta) != 0) return 0;
-    if (found != NULL) (void)event_reader_feed(ctx->thread->reader, &ctx->caller.principal, &feed);
-    event_reader_end(ctx->thread->reader);
-    return meta.number;
-}
 
 /* The store erases a list of files a moment after this thread has learnt that it is gone. */
 static bool is_readable(const struct lookup *lookup, const struct event *event)
@@ -88,26 +65,26 @@ static void look(struct lookup *lookup)
 {
     struct request_context *ctx = lookup->ctx;
     struct web_thread *thread = ctx->thread;
-    struct message found = {.bytes = NULL};
+    struct message found;
     struct file_info file;
-    bool is_in_room = ctx->route == ROUTE_FILE;
-    uint64_t stored = read_store(lookup, is_in_room ? NULL : &found);
-    if (is_in_room && !rooms_read(thread->rooms, ctx->room, lookup->number, &found))
-        found.bytes = NULL;
+    uint64_t stored = history_stored(thread);
+    bool is_found = ctx->route == ROUTE_FILE
+                        ? rooms_read(thread->rooms, ctx->room, lookup->number, &found)
+                        : history_event(thread, &ctx->caller.principal, lookup->number, &found);
     /* A page shows a message before it is stored, and may have it from another node. */
-    bool may_come = found.bytes == NULL && lookup->number > stored && ctx->conn != NULL;
+    bool may_come = !is_found && lookup->number > stored && ctx->conn != NULL;
     if (may_come && !lookup->has_waited) {
         web_thread_barrier(thread, on_barrier, lookup);
         return;
     }
     if (may_come && lookup->barrier_status != 0)
         rejection_outdated(ctx, lookup->barrier_status);
-    else if (found.bytes != NULL && is_readable(lookup, &found.event) &&
+    else if (is_found && is_readable(lookup, &found.event) &&
              file_list_at(found.event.files, lookup->place, &file))
         download_start(ctx, lookup->request, &found.event, &file);
     else
         respond_missing(ctx);
-    if (found.bytes != NULL) message_drop(&found);
+    if (is_found) message_drop(&found);
     lookup_free(lookup, thread);
 }
 

@@ -7,6 +7,7 @@
 #include "api/slack/channel.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "node/worker/history.h"
 #include "node/worker/web_thread.h"
 
 struct slack_call *call_new(struct request_context *ctx, const struct http_request *request)
@@ -167,13 +168,9 @@ bool call_read_time(const struct slack_call *call, uint64_t number, int64_t *at_
 /* Tries one message for each million events of the history. */
 static bool find_ts(const struct slack_call *call, struct slice ts, uint64_t *number)
 {
-    uint64_t seconds;
-    struct event_meta meta;
-    struct event_reader *reader = call->post.thread->reader;
-    if (event_reader_begin(reader, &meta) != 0) return false;
-    event_reader_end(reader);
+    uint64_t seconds, stored = history_stored(call->post.thread);
     if (!arguments_read_ts(ts, &seconds, number)) return false;
-    for (; *number <= meta.number; *number += TS_NUMBERS) {
+    for (; *number <= stored; *number += TS_NUMBERS) {
         int64_t at_ms;
         if (*number > 0 && call_read_time(call, *number, &at_ms) &&
             (uint64_t)at_ms / 1000 == seconds)

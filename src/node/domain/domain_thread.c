@@ -691,6 +691,8 @@ static void take_durable(struct domain_thread *domain, struct durable_msg *msg)
     }
     domain->stats.durable = msg->number;
     domain->stats.store_fsync = msg->fsync;
+    for (int i = 0; i < domain->web_count; i++)
+        mailbox_send(domain->web[i], mem_copy(msg, sizeof *msg));
     mem_free(msg);
     mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
     settle_barriers(domain);

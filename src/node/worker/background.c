@@ -16,7 +16,8 @@ static_assert(SEARCHES_RUNNING_MAX > 0, "searches have a reader, and leave one f
 
 struct later {
     uv_timer_t timer;
-    struct background *background;
+    struct later **list; /* the one that it is in */
+    uint64_t number;     /* of the event that it awaits */
     void (*run)(void *owner);
     void *owner;
     struct later *next, *prev;
@@ -51,7 +52,7 @@ struct read {
 struct background {
     uv_loop_t *loop;
     struct event_store *store;
-    struct later *laters;
+    struct later *laters, *awaiting; /* the second have a `number` */
     struct quota searches, others;
     struct read *waiting; /* reads not yet running */
     bool is_stopping;
@@ -66,7 +67,7 @@ struct background *background_new(uv_loop_t *loop, struct event_store *store)
 
 void background_free(struct background *background)
 {
-    assert(background->laters == NULL);
+    assert(background->laters == NULL && background->awaiting == NULL);
     assert(background->searches.reads == 0 && background->others.reads == 0);
     mem_free(background);
 }
@@ -80,8 +81,7 @@ static void run_later(struct later *later)
 {
     void (*run)(void *owner) = later->run;
     void *owner = later->owner;
-    DL_DELETE(later->background->laters, later);
-    uv_close((uv_handle_t *)&later->timer, on_later_closed);
+    background_cancel(later);
     run(owner);
 }
 
@@ -93,15 +93,15 @@ static void on_later(uv_timer_t *timer)
 void background_stop(struct background *background)
 {
     background->is_stopping = true;
-    while (background->laters != NULL)
-        run_later(background->laters);
+    while (background->laters != NULL || background->awaiting != NULL)
+        run_later(background->laters != NULL ? background->laters : background->awaiting);
 }
 
 struct later *background_later(struct background *background, uint32_t ms, void (*run)(void *owner),
                                void *owner)
 {
     struct later *later = mem_new(sizeof *later);
-    *later = (struct later){.background = background, .run = run, .owner = owner};
+    *later = (struct later){.list = &background->laters, .run = run, .owner = owner};
     uv_timer_init(background->loop, &later->timer);
     later->timer.data = later;
     DL_APPEND(background->laters, later);
@@ -109,9 +109,27 @@ struct later *background_later(struct background *background, uint32_t ms, void 
     return later;
 }
 
+struct later *background_await(struct background *background, uint64_t number, uint32_t most_ms,
+                               void (*run)(void *owner), void *owner)
+{
+    struct later *later = background_later(background, most_ms, run, owner);
+    DL_DELETE(background->laters, later);
+    DL_APPEND(background->awaiting, later);
+    later->list = &background->awaiting;
+    later->number = number;
+    return later;
+}
+
+void background_stored(struct background *background, uint64_t number)
+{
+    struct later *later;
+    DL_FOREACH(background->awaiting, later)
+        if (later->number <= number) uv_timer_start(&later->timer, on_later, 0, 0);
+}
+
 void background_cancel(struct later *later)
 {
-    DL_DELETE(later->background->laters, later);
+    DL_DELETE(*later->list, later);
     uv_close((uv_handle_t *)&later->timer, on_later_closed);
 }
 

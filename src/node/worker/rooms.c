@@ -249,11 +249,7 @@ static bool read_message(struct rooms *rooms, const struct room_access *access, 
     if (event_reader_begin(reader, NULL) != 0) return false;
     bool is_found = event_reader_one(reader, access, number, &event, &bytes) == 0 &&
                     !is_too_new(rooms->thread, &event);
-    if (is_found) {
-        struct shared *copy = shared_copy(bytes);
-        message_keep(message, copy, &event);
-        shared_unref(copy);
-    }
+    if (is_found) message_keep_copy(message, bytes, &event);
     event_reader_end(reader);
     return is_found;
 }

@@ -212,6 +212,9 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_MARKERS:
         page_markers_take(viewers_markers(thread->viewers), (struct markers_msg *)msg);
         break;
+    case MSG_DURABLE:
+        background_stored(thread->background, ((const struct durable_msg *)msg)->number);
+        break;
     case MSG_REPORT: take_report(thread, ((struct report_msg *)msg)->report); break;
     case MSG_DRAIN: drain(thread); break;
     case MSG_STOP: stop(thread); break;
@@ -351,7 +354,6 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     uv_loop_init(&thread->loop);
     int rv = event_reader_open(&thread->reader, options->store, errmsg);
     if (rv != 0) return rv; /* the process ends, so nothing is freed */
-    thread->newest_stored.reader = thread->reader;
     rate_init(&thread->ip_rate, IP_RATE * config->chat.rate, config->chat.rate_window_ms);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);
     start_timers(thread);

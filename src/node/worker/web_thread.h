@@ -9,6 +9,7 @@
  *     viewers       what the LiveView engine needs from its thread
  *     sessions      closes the sockets of people who have lost access
  *     sweeper       deletes expired messages, and those of a purge
+ *     history       reads and searches, and waits for the store
  *     background    reads on libuv's pool, timers
  *     src/api       answers to HTTP requests
  *
@@ -25,7 +26,6 @@
 #include "node/loop_delay.h"
 #include "node/thread_messages.h"
 #include "node/worker/background.h"
-#include "node/worker/newest_stored.h"
 #include "web/conn.h"
 
 struct bot_rooms;
@@ -48,7 +48,6 @@ struct web_thread {
     struct token_keys keys;    /* sign sessions and CSRF tokens */
     struct background *background;
     struct event_reader *reader; /* for short reads of the store in one turn of the loop */
-    struct newest_stored newest_stored;
     struct rooms *rooms;
     struct viewers *viewers;
     struct sweeper *sweeper; /* NULL except in the first thread */

@@ -1,0 +1,578 @@
+#include "node/worker/history.h"
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "node/worker/rooms.h"
+#include "store/find.h"
+#include "store/threads.h"
+#include "web/ip_counts.h"
+
+enum {
+    OPEN_MAX_MS = 5000,              /* for the domain thread to deliver a room's newest messages */
+    STEP_MS = 500,                   /* between checks whether a long poll must end */
+    READ_BYTES_MAX = 4 * 1024 * 1024 /* of the messages that one read keeps */
+};
+
+/* ---- single events ---- */
+
+uint64_t history_stored(const struct web_thread *thread)
+{
+    struct event_meta meta;
+    if (event_reader_begin(thread->reader, &meta) != 0) return 0;
+    event_reader_end(thread->reader);
+    return meta.number;
+}
+
+struct later *history_await(struct web_thread *thread, uint64_t number, uint32_t most_ms,
+                            void (*run)(void *owner), void *owner)
+{
+    if (history_stored(thread) >= number) most_ms = 0;
+    return background_await(thread->background, number, most_ms, run, owner);
+}
+
+uint32_t history_step_ms(const struct web_thread *thread, uint64_t deadline_ms)
+{
+    uint64_t now_ms = clock_ms();
+    if (thread->is_draining || now_ms >= deadline_ms) return 0;
+    return deadline_ms - now_ms < STEP_MS ? (uint32_t)(deadline_ms - now_ms) : STEP_MS;
+}
+
+static bool keep_event(void *owner, const struct event *event, struct slice bytes)
+{
+    message_keep_copy(owner, bytes, event);
+    return false;
+}
+
+bool history_event(const struct web_thread *thread, const struct principal *principal,
+                   uint64_t number, struct message *event)
+{
+    struct feed feed = {.accounts = thread->accounts,
+                        .next = number,
+                        .limit = 1,
+                        .on_event = keep_event,
+                        .owner = event};
+    event->bytes = NULL;
+    if (event_reader_begin(thread->reader, NULL) != 0) return false;
+    (void)event_reader_feed(thread->reader, principal, &feed);
+    event_reader_end(thread->reader);
+    return event->bytes != NULL;
+}
+
+struct outcome history_outdated(int status)
+{
+    if (status == ERR_BUSY)
+        return outcome_failed(503, "busy",
+                              "This node has not written the newest messages to its disk yet.");
+    if (status == ERR_TIMEOUT)
+        return outcome_failed(503, "catching_up",
+                              "This node did not get the newest messages from the leader in time.");
+    if (status == ERR_CLOSED) return outcome_failed(503, "stopping", "This node is stopping.");
+    return outcome_failed(
+        503, "no_leader",
+        "This node reaches no majority of the cluster, so its history may lack messages.");
+}
+
+struct outcome history_busy(void)
+{
+    return outcome_failed(503, "busy",
+                          "Too many requests are reading the history. Try again in a moment.");
+}
+
+struct outcome history_unreadable(void)
+{
+    return outcome_failed(500, "unreadable", "The history could not be read.");
+}
+
+/* ---- what a read and a search share ---- */
+
+struct request {
+    struct web_thread *thread;
+    struct history_asker asker; /* points to the two copies below */
+    struct principal principal;
+    char client[ADDRESS_TEXT_MAX];
+    struct history_result result;
+    struct message *messages; /* of the result; the pool adds to them while it reads */
+    size_t capacity;
+    int status; /* of the last read on the pool */
+};
+
+static void request_init(struct request *request, struct web_thread *thread,
+                         const struct history_asker *asker)
+{
+    struct slice client = slice_first(asker->client, sizeof request->client);
+    if (client.len > 0) memcpy(request->client, client.at, client.len);
+    request->thread = thread;
+    request->principal = *asker->principal;
+    request->asker = *asker;
+    request->asker.principal = &request->principal;
+    request->asker.client = slice_make(request->client, client.len);
+}
+
+static bool is_wanted(const struct request *request)
+{
+    return request->asker.is_there == NULL || request->asker.is_there(request->asker.owner);
+}
+
+/* Adds a place to the result, which the caller fills. */
+static struct message *add_message(struct request *request)
+{
+    if (request->result.count == request->capacity) {
+        request->capacity = 2 * request->capacity + PAGE_MESSAGES;
+        request->messages =
+            mem_grow(request->messages, request->capacity * sizeof *request->messages);
+    }
+    return &request->messages[request->result.count++];
+}
+
+static void drop_messages(struct request *request)
+{
+    while (request->result.count > 0)
+        message_drop(&request->messages[--request->result.count]);
+}
+
+static void deliver(struct request *request)
+{
+    request->result.messages = request->messages;
+    request->asker.done(request->asker.owner, &request->result);
+    drop_messages(request);
+    mem_free(request->messages);
+}
+
+/* ---- reading a room ---- */
+
+struct reading {
+    struct room_waiter waiter; /* must be first */
+    struct request request;
+    struct history_query query;
+    struct later *later;  /* the timer that it waits for, or NULL */
+    uint64_t deadline_ms; /* of a long poll */
+    bool is_polling;      /* `later` is a step of the long poll */
+    bool has_news;        /* the room has got events since the present look began */
+    /* A look goes through the range once, and shrinks it with each message that it passes. */
+    uint64_t after, before;
+    bool is_upwards;
+    bool is_ahead;   /* it only finds the end of the range for query.around */
+    bool is_over;    /* it needs no more messages */
+    size_t bytes;    /* of the messages in the result */
+    uint64_t needed; /* the store must have this event before it is read */
+    uint64_t stored; /* the store had this event when the read on the pool was started */
+    uint64_t gone_seq, gone_number; /* copied from the cache, for the pool */
+};
+
+/* Only the store knows which messages a thread has, and which are pinned. */
+static bool is_selection(const struct reading *reading)
+{
+    return reading->query.thread != 0 || reading->query.is_pinned;
+}
+
+/* Passes the next message in the look's direction. Returns its place in the result, or NULL. */
+static struct message *pass(struct reading *reading, const struct event *event, size_t len)
+{
+    struct request *request = &reading->request;
+    bool is_early = event->number <= reading->after, is_late = event->number >= reading->before;
+    reading->is_over = reading->is_upwards ? is_late : is_early;
+    if (is_early || is_late) return NULL;
+    if (reading->is_upwards) {
+        reading->after = event->number;
+    } else {
+        reading->before = event->number;
+        request->result.reached_start = event->seq <= reading->gone_seq + 1;
+    }
+    if (reading->query.is_for_log && !is_shown_in_room(event, reading->gone_number)) return NULL;
+    size_t limit = reading->is_ahead ? reading->query.around.ahead : reading->query.limit;
+    reading->bytes += len + event->changes.len;
+    reading->is_over = request->result.count + 1 == limit || reading->bytes >= READ_BYTES_MAX;
+    return add_message(request);
+}
+
+/* The cache has all of the room's messages above the returned number. */
+static uint64_t cached_after(const struct reading *reading)
+{
+    const struct recent_messages *recent = room_recent(reading->waiter.room);
+    if (recent_whole(recent)) return 0;
+    return recent->count > 0 ? recent_at(recent, 0)->event.number - 1
+                             : reading->request.thread->applied;
+}
+
+/* Passes what the cache has of the range. Returns false if the store has the next messages. */
+static bool read_cache(struct reading *reading)
+{
+    const struct recent_messages *recent = room_recent(reading->waiter.room);
+    bool has_all = reading->after >= cached_after(reading);
+    if (reading->is_upwards && !has_all) return false;
+    size_t from = recent_above(recent, reading->is_upwards ? reading->after : reading->before - 1);
+    size_t count = reading->is_upwards ? recent->count - from : from;
+    for (size_t i = 0; i < count && !reading->is_over; i++) {
+        const struct message *message =
+            recent_at(recent, reading->is_upwards ? from + i : from - 1 - i);
+        struct message *kept = pass(reading, &message->event, message->bytes->len);
+        if (kept != NULL) *kept = message_copy(message);
+    }
+    return has_all || reading->is_over;
+}
+
+static bool pass_stored(void *owner, const struct event *event, struct slice bytes)
+{
+    struct reading *reading = owner;
+    struct message *kept = pass(reading, event, bytes.len);
+    if (kept != NULL) message_keep_copy(kept, bytes, event);
+    return !reading->is_over;
+}
+
+static bool take_event(void *owner, const struct event *event, struct slice bytes)
+{
+    (void)bytes;
+    *(struct history_place *)owner =
+        (struct history_place){.number = event->number, .seq = event->seq};
+    return false;
+}
+
+static int read_range(struct reading *reading, struct event_reader *reader)
+{
+    const struct room_access *room = reading->query.room;
+    struct history_place end = {.seq = 0};
+    if (reading->is_upwards)
+        return event_reader_after(reader, room, reading->after, SIZE_MAX, pass_stored, reading);
+    int rv = event_reader_after(reader, room, reading->before - 1, 1, take_event, &end);
+    if (rv != 0 && rv != ERR_NOT_FOUND) return rv;
+    return event_reader_before(reader, room, end.seq, SIZE_MAX, pass_stored, reading);
+}
+
+static int read_selection(struct reading *reading, struct event_reader *reader)
+{
+    const struct history_query *query = &reading->query;
+    struct message_numbers numbers;
+    int rv = query->is_pinned ? threads_list_pins(&numbers, reader, query->room)
+                              : threads_list(&numbers, reader, query->room, query->thread);
+    for (size_t i = 0; rv == 0 && i < numbers.count && !reading->is_over; i++) {
+        struct event event;
+        struct slice bytes;
+        uint64_t number = numbers.all[reading->is_upwards ? i : numbers.count - 1 - i];
+        if (reading->is_upwards ? number <= reading->after : number >= reading->before) continue;
+        rv = event_reader_one(reader, query->room, number, &event, &bytes);
+        if (rv == 0) pass_stored(reading, &event, bytes);
+    }
+    return rv;
+}
+
+/* On the pool. */
+static void read_store(void *owner, struct event_reader *reader, int status)
+{
+    struct reading *reading = owner;
+    if (status == 0)
+        status =
+            is_selection(reading) ? read_selection(reading, reader) : read_range(reading, reader);
+    reading->request.status = status;
+}
+
+static bool may_read(const struct reading *reading)
+{
+    return may_read_room(reading->request.thread->accounts, &reading->request.principal,
+                         room_access_name(reading->query.room));
+}
+
+static void stop_waiting(struct reading *reading)
+{
+    if (reading->later != NULL) background_cancel(reading->later);
+    reading->later = NULL;
+    reading->is_polling = false;
+}
+
+static void finish(struct reading *reading)
+{
+    struct request *request = &reading->request;
+    bool is_allowed = may_read(reading);
+    if (!is_allowed || reading->is_ahead) drop_messages(request);
+    if (!is_allowed) request->result.outcome = outcome_rejected(CHAT_NO_ROOM);
+    stop_waiting(reading);
+    deliver(request);
+    rooms_leave(request->thread->rooms, &reading->waiter);
+    room_access_unref(reading->query.room);
+    mem_free(reading);
+}
+
+static void fail(struct reading *reading, struct outcome outcome)
+{
+    reading->request.result.outcome = outcome;
+    finish(reading);
+}
+
+static void look(struct reading *reading);
+
+/* A long poll that has found nothing waits for news, in steps. */
+static void poll_on(void *owner)
+{
+    struct reading *reading = owner;
+    struct web_thread *thread = reading->request.thread;
+    uint32_t ms = history_step_ms(thread, reading->deadline_ms);
+    reading->later = NULL;
+    if (ms == 0 || !is_wanted(&reading->request) || !may_read(reading)) {
+        finish(reading);
+    } else if (reading->has_news) {
+        look(reading);
+    } else {
+        reading->later = background_later(thread->background, ms, poll_on, reading);
+        reading->is_polling = true;
+    }
+}
+
+static void end_look(struct reading *reading)
+{
+    struct history_result *result = &reading->request.result;
+    if (reading->is_ahead) {
+        drop_messages(&reading->request);
+        reading->is_ahead = false;
+        reading->query.before = reading->after + 1;
+        look(reading);
+        return;
+    }
+    if (!reading->is_upwards && reading->after <= reading->gone_number)
+        result->reached_start |= !reading->is_over || result->count == 0;
+    if (result->count > 0 || reading->is_over)
+        finish(reading);
+    else
+        poll_on(reading);
+}
+
+static void need_store(struct reading *reading, uint64_t needed);
+
+static void on_store_read(void *owner)
+{
+    struct reading *reading = owner;
+    const struct request *request = &reading->request;
+    if (request->status == ERR_NOT_FOUND && is_selection(reading)) {
+        fail(reading, outcome_rejected(CHAT_NO_MESSAGE));
+        return;
+    }
+    if (request->status != 0 && request->status != ERR_NOT_FOUND) {
+        fail(reading, history_unreadable());
+        return;
+    }
+    /* Upwards, the cache continues where the store ends. If messages between them are still being
+     * written, the result ends before those, or waits for them if it would be empty. */
+    if (reading->is_upwards && !reading->is_over && !is_selection(reading)) {
+        if (reading->after < reading->stored) reading->after = reading->stored;
+        if (!read_cache(reading) && request->result.count == 0) {
+            need_store(reading, cached_after(reading));
+            return;
+        }
+    }
+    end_look(reading);
+}
+
+static void start_read(void *owner)
+{
+    struct reading *reading = owner;
+    const struct request *request = &reading->request;
+    reading->later = NULL;
+    reading->stored = history_stored(request->thread);
+    if (reading->stored < reading->needed)
+        fail(reading,
+             outcome_failed(503, "busy", "The history is being written. Try again in a moment."));
+    else if (background_read(request->thread->background, request->asker.client, read_store,
+                             on_store_read, reading) != 0)
+        fail(reading, history_busy());
+}
+
+static void need_store(struct reading *reading, uint64_t needed)
+{
+    struct web_thread *thread = reading->request.thread;
+    reading->needed = needed;
+    reading->later = history_await(thread, needed, HISTORY_STORE_MAX_MS, start_read, reading);
+}
+
+static void look(struct reading *reading)
+{
+    const struct history_query *query = &reading->query;
+    const struct recent_messages *recent = room_recent(reading->waiter.room);
+    stop_waiting(reading);
+    reading->has_news = reading->is_over = false;
+    reading->bytes = 0;
+    reading->gone_seq = recent->gone_seq;
+    reading->gone_number = query->includes_gone ? 0 : recent->gone_number;
+    reading->after = query->after > reading->gone_number ? query->after : reading->gone_number;
+    reading->before = query->before == 0 ? UINT64_MAX : query->before;
+    reading->is_upwards = query->is_upwards || reading->is_ahead;
+    if (reading->is_ahead) {
+        reading->after = query->around.number - 1;
+        reading->before = UINT64_MAX;
+    }
+    if (is_selection(reading)) {
+        need_store(reading, reading->request.thread->applied);
+    } else if (read_cache(reading)) {
+        end_look(reading);
+    } else if (reading->is_upwards) {
+        need_store(reading, 0);
+    } else {
+        if (reading->before > cached_after(reading)) reading->before = cached_after(reading) + 1;
+        need_store(reading, reading->before - 1);
+    }
+}
+
+/* Completes query.around with the message's number. Returns false if the room lacks the message. */
+static bool find_place(struct reading *reading)
+{
+    const struct web_thread *thread = reading->request.thread;
+    const struct recent_messages *recent = room_recent(reading->waiter.room);
+    struct history_place *around = &reading->query.around, found = {.number = around->number};
+    uint64_t first_seq = recent->next_seq - recent->count;
+    struct message message;
+    if (around->seq >= first_seq && around->seq < recent->next_seq) {
+        found.number = recent_at(recent, around->seq - first_seq)->event.number;
+    } else if (around->seq != 0 && event_reader_begin(thread->reader, NULL) == 0) {
+        (void)event_reader_before(thread->reader, reading->query.room, around->seq + 1, 1,
+                                  take_event, &found);
+        event_reader_end(thread->reader);
+    }
+    if (!rooms_read(thread->rooms, reading->query.room, found.number, &message)) return false;
+    message_drop(&message);
+    reading->query.before = around->number = found.number;
+    reading->is_ahead = around->ahead > 0;
+    return true;
+}
+
+static void on_room_ready(struct room_waiter *waiter, int status)
+{
+    struct reading *reading = (struct reading *)waiter;
+    const struct history_place *around = &reading->query.around;
+    reading->request.result.room = waiter->room;
+    if (status != 0)
+        fail(reading, outcome_failed(503, "unreadable",
+                                     "The room could not be read. Try again in a moment."));
+    else if ((around->number != 0 || around->seq != 0) && !find_place(reading))
+        fail(reading, outcome_rejected(CHAT_NO_MESSAGE));
+    else
+        look(reading);
+}
+
+static void on_room_news(struct room_waiter *waiter)
+{
+    struct reading *reading = (struct reading *)waiter;
+    reading->has_news = true;
+    if (reading->is_polling) look(reading);
+}
+
+static void on_open_too_long(void *owner)
+{
+    struct reading *reading = owner;
+    reading->later = NULL;
+    fail(reading, outcome_failed(503, "busy", "This node is busy. Try again in a moment."));
+}
+
+static void open_room(void *owner)
+{
+    struct reading *reading = owner;
+    struct web_thread *thread = reading->request.thread;
+    reading->deadline_ms = clock_ms() + reading->query.wait_ms;
+    /* Set the time limit first: rooms_open may finish the read before it returns. */
+    reading->later = background_later(thread->background, OPEN_MAX_MS, on_open_too_long, reading);
+    rooms_open(thread->rooms, &reading->waiter, reading->query.room);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    if (status == 0 || status == ERR_BUSY) /* ERR_BUSY: it has all, but not on disk yet */
+        open_room(owner);
+    else
+        fail(owner, history_outdated(status));
+}
+
+void history_read(struct web_thread *thread, const struct history_query *query,
+                  const struct history_asker *asker)
+{
+    struct reading *reading = mem_new(sizeof *reading);
+    request_init(&reading->request, thread, asker);
+    reading->query = *query;
+    reading->waiter = (struct room_waiter){.on_ready = on_room_ready, .on_messages = on_room_news};
+    room_access_ref(query->room);
+    if (query->at_least > thread->applied)
+        web_thread_barrier(thread, on_barrier, reading);
+    else if (asker->is_in_hurry)
+        open_room(reading);
+    else
+        background_later(thread->background, 0, open_room, reading);
+}
+
+/* ---- searching ---- */
+
+struct searching {
+    struct request request;
+    struct accounts *accounts; /* the tables that it began with; a reference each */
+    struct catalog *catalog;
+    struct search search;
+    struct finding finding;
+};
+
+static bool keep_found(void *owner, const struct event *event, struct slice bytes)
+{
+    message_keep_copy(add_message(owner), bytes, event);
+    return true;
+}
+
+/* On the pool. */
+static void search_slice(void *owner, struct event_reader *reader, int status)
+{
+    struct searching *searching = owner;
+    if (status == 0) status = event_reader_find_slice(reader, &searching->finding);
+    searching->request.status = status;
+    searching->request.result.next = searching->finding.before;
+}
+
+static void end_search(void *owner)
+{
+    struct searching *searching = owner;
+    struct request *request = &searching->request;
+    if (request->status != 0) request->result.outcome = history_unreadable();
+    if (has_lost_a_room(searching->accounts, request->thread->accounts, &request->principal)) {
+        drop_messages(request);
+        request->result.outcome =
+            outcome_failed(503, "busy", "Your rooms have just changed. Search again.");
+    }
+    deliver(request);
+    accounts_unref(searching->accounts);
+    catalog_unref(searching->catalog);
+    mem_free(searching);
+}
+
+/* If a later slice is refused, the search ends with what it has. */
+static void on_slice(void *owner)
+{
+    struct searching *searching = owner;
+    const struct request *request = &searching->request;
+    if (request->status != 0 || finding_is_over(&searching->finding) || !is_wanted(request) ||
+        background_search(request->thread->background, request->asker.client, search_slice,
+                          on_slice, searching) != 0)
+        end_search(searching);
+}
+
+void history_search(struct web_thread *thread, const struct search_query *query,
+                    const struct history_asker *asker)
+{
+    struct errmsg errmsg;
+    struct searching *searching = mem_new(sizeof *searching);
+    struct request *request = &searching->request;
+    request_init(request, thread, asker);
+    searching->accounts = accounts_ref(thread->accounts);
+    searching->catalog = catalog_ref(thread->catalog);
+    searching->finding =
+        (struct finding){.principal = &request->principal,
+                         .search = &searching->search,
+                         .filter = thread->search_filter,
+                         .before = query->before,
+                         .limit = query->limit,
+                         .deadline_ns = clock_ns() + (uint64_t)query->wait_ms * 1000000,
+                         .on_found = keep_found,
+                         .owner = request};
+    if (search_parse(&searching->search, query->words, &errmsg) != 0) {
+        request->result.outcome = outcome_failed(400, "bad_parameter", "%s", errmsg.text);
+    } else {
+        search_set_reader(&searching->search, &request->principal.id, searching->accounts,
+                          searching->catalog);
+        searching->search.zone = query->zone;
+        if (background_search(thread->background, request->asker.client, search_slice, on_slice,
+                              searching) == 0)
+            return;
+        request->result.outcome = history_busy();
+    }
+    background_later(thread->background, 0, end_search, searching);
+}
