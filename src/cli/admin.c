@@ -95,16 +95,18 @@ int admin_tell(const struct admin *admin, int rv, const struct client_response *
     const char *why_not_signed = admin_why_not_signed(admin, response);
     if (why_not_signed != NULL)
         return admin_report(admin, CLI_REJECTED, "%s: %s", response->node, why_not_signed);
-    if (client_response_is(response, "unauthorized"))
+    if (client_response_is(response, "unauthorized")) {
         return admin_report(
             admin, CLI_REJECTED,
             "%s does not accept the secret in %s. Give the node's own with --secret-file",
             response->node, admin->tokens.from);
-    if (client_response_is(response, "not_found"))
+    }
+    if (client_response_is(response, "not_found")) {
         return admin_report(admin, CLI_REJECTED,
                             "%s does not know this request. With http.admin_listen set, a node "
                             "takes it only there; an older release may lack this command",
                             response->node);
+    }
     cli_tell_response(admin->cli, admin->command, response);
     return CLI_REJECTED;
 }
