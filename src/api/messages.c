@@ -8,22 +8,28 @@
 
 enum { PAGE_BYTES_MAX = 2 * 1024 * 1024 }; /* bytes at which no more messages are added */
 
-/* Adds the oldest message first. A large page loses the messages that were read last. */
+/* A large page loses the messages that were read last. */
+static size_t count_fitting(const struct accounts *accounts, const struct history_result *result)
+{
+    enum { GROWTH_MAX = 8 }; /* from a stored message to its JSON */
+    size_t count = 0;
+    if (result->bytes < PAGE_BYTES_MAX / GROWTH_MAX) return result->count;
+    LOCAL_BUF(text, 2 * (size_t)PAGE_BYTES_MAX);
+    while (count < result->count && text.len < PAGE_BYTES_MAX)
+        event_json_add(&text, &result->messages[count++].event, accounts);
+    return count;
+}
+
+/* Adds the oldest message first. */
 static void add_messages(struct buf *out, const struct accounts *accounts,
                          const struct history_result *result)
 {
-    size_t starts[API_MESSAGES_MAX + 1] = {0}, count = 0; /* of each message in `text` */
-    LOCAL_BUF(text, 2 * (size_t)PAGE_BYTES_MAX);
-    for (; count < result->count && text.len < PAGE_BYTES_MAX; count++) {
-        event_json_add(&text, &result->messages[count].event, accounts);
-        starts[count + 1] = text.len;
-    }
-    bool is_reversed =
-        count > 1 && result->messages[0].event.number > result->messages[1].event.number;
+    const struct message *messages = result->messages;
+    size_t count = count_fitting(accounts, result);
+    bool is_reversed = count > 1 && messages[0].event.number > messages[1].event.number;
     for (size_t i = 0; i < count; i++) {
-        size_t place = is_reversed ? count - 1 - i : i;
         json_add_key(out, NULL);
-        buf_append(out, text.at + starts[place], starts[place + 1] - starts[place]);
+        event_json_add(out, &messages[is_reversed ? count - 1 - i : i].event, accounts);
     }
 }
 

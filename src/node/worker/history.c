@@ -51,7 +51,7 @@ bool history_event(const struct web_thread *thread, const struct principal *prin
                         .limit = 1,
                         .on_event = keep_event,
                         .owner = event};
-    event->bytes = NULL;
+    *event = (struct message){.bytes = NULL};
     if (event_reader_begin(thread->reader, NULL) != 0) return false;
     (void)event_reader_feed(thread->reader, principal, &feed);
     event_reader_end(thread->reader);
@@ -128,6 +128,7 @@ static void drop_messages(struct request *request)
 {
     while (request->result.count > 0)
         message_drop(&request->messages[--request->result.count]);
+    request->result.bytes = 0;
 }
 
 static void deliver(struct request *request)
@@ -153,7 +154,6 @@ struct reading {
     bool is_upwards;
     bool is_ahead;   /* it only finds the end of the range for query.around */
     bool is_over;    /* it needs no more messages */
-    size_t bytes;    /* of the messages in the result */
     uint64_t needed; /* the store must have this event before it is read */
     uint64_t stored; /* the store had this event when the read on the pool was started */
     uint64_t gone_seq, gone_number; /* copied from the cache, for the pool */
@@ -180,8 +180,9 @@ static struct message *pass(struct reading *reading, const struct event *event, 
     }
     if (reading->query.is_for_log && !is_shown_in_room(event, reading->gone_number)) return NULL;
     size_t limit = reading->is_ahead ? reading->query.around.ahead : reading->query.limit;
-    reading->bytes += len + event->changes.len;
-    reading->is_over = request->result.count + 1 == limit || reading->bytes >= READ_BYTES_MAX;
+    request->result.bytes += len + event->changes.len;
+    reading->is_over =
+        request->result.count + 1 == limit || request->result.bytes >= READ_BYTES_MAX;
     return add_message(request);
 }
 
@@ -387,7 +388,6 @@ static void look(struct reading *reading)
     const struct recent_messages *recent = room_recent(reading->waiter.room);
     stop_waiting(reading);
     reading->has_news = reading->is_over = false;
-    reading->bytes = 0;
     reading->gone_seq = recent->gone_seq;
     reading->gone_number = query->includes_gone ? 0 : recent->gone_number;
     reading->after = query->after > reading->gone_number ? query->after : reading->gone_number;

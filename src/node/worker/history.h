@@ -26,6 +26,7 @@ struct history_result { /* valid until `done` returns */
      * more exist. After a failure, these were read before it; after a loss of access, none. */
     const struct message *messages;
     size_t count;
+    size_t bytes;            /* of a read: the size of these messages as they are stored */
     const struct room *room; /* of a read; NULL if the room could not be opened */
     bool reached_start;      /* of a read downwards: the room has no older messages */
     uint64_t next;           /* of a search: the `before` that continues it; 0 = it is complete */
