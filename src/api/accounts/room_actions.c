@@ -88,7 +88,8 @@ static bool take_people(struct task *task, struct id_list *people)
     people->count = 0;
     for (struct slice rest = buf_slice(&task->list); rest.len > 0;)
         if (!take_line(task, people, slice_cut(&rest, '\n'), &count)) return false;
-    if (!take_line(task, people, task_target(task, "members"), &count)) return false;
+    if (task->list.len == 0 && !take_line(task, people, task_target(task, "members"), &count))
+        return false;
     for (size_t i = 0; i < task->params.count; i++) {
         struct slice name = task->params.fields[i].name;
         if (slice_starts(name, slice_of("@")) && !take_member(task, people, name, &count))
