@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "api/access.h"
+#include "api/input.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -12,6 +12,27 @@
 enum { PATIENCE_MIN_MS = 500 };
 
 /* ---- parsing requests ---- */
+
+static const struct field add_fields[] = {{"name", .type = FIELD_TEXT, .is_required = true},
+                                          {"address", .type = FIELD_TEXT, .is_required = true},
+                                          {0}};
+static const struct field promote_fields[] = {
+    {"role", .type = FIELD_CHOICE, .choices = "voter", .is_required = true}, {0}};
+static const struct field transfer_fields[] = {{"to", .type = FIELD_TEXT}, {0}};
+static const struct field bot_fields[] = {
+    {"name", .type = FIELD_TEXT, .is_required = true}, {"read", .type = FIELD_FLAG}, {0}};
+const struct field admin_drain_fields[] = {
+    {"timeout_ms", .type = FIELD_NUMBER, .most = DRAIN_MAX_MS}, {0}};
+
+const struct admin_change admin_changes[] = {
+    [CHANGE_ADD] = {"add", add_fields},
+    [CHANGE_PROMOTE] = {"promote", promote_fields},
+    [CHANGE_REMOVE] = {"remove", NULL},
+    [CHANGE_TRANSFER] = {"transfer", transfer_fields},
+    [CHANGE_FORMAT] = {"format", NULL},
+    [CHANGE_BOT_ADD] = {"add_program", bot_fields},
+    [CHANGE_BOT_REMOVE] = {"remove_program", NULL},
+};
 
 /* Checks one member by the rules of the setting `peers`. */
 static bool take_member(struct peer *member, struct slice name, struct slice address)
@@ -41,36 +62,10 @@ static int take_name(struct change_request *change, struct slice name, struct er
     return ERR_FORMAT;
 }
 
-/* Reads a string from the body. False, with an error message for the client, if it is not one. */
-static bool take_text(struct slice *out, const struct json *body, const char *key,
-                      struct errmsg *errmsg)
+static int take_address(struct change_request *change, struct slice address, struct errmsg *errmsg)
 {
-    const struct json *value = json_get(body, key);
-    *out = json_slice(value);
-    if (json_is_string(value)) return true;
-    errmsg_set(errmsg, "The body's member '%s' %s.", key,
-               value == NULL ? "is missing" : "must be a string");
-    return false;
-}
-
-static int must_hold(const struct json *body, size_t count, const char *what, struct errmsg *errmsg)
-{
-    bool is_object = body == NULL || json_type(body) == JSON_T_OBJECT;
-    if (is_object && json_count(body) == count) return 0;
-    errmsg_set(errmsg, "The body must be %s and contain nothing else.", what);
-    return ERR_FORMAT;
-}
-
-static int parse_add(struct change_request *change, const struct json *body, struct errmsg *errmsg)
-{
-    struct slice name, address;
     struct peer member;
-    change->kind = CHANGE_ADD;
-    if (!take_text(&name, body, "name", errmsg)) return ERR_FORMAT;
-    if (!take_text(&address, body, "address", errmsg)) return ERR_FORMAT;
-    if (must_hold(body, 2, "{\"name\",\"address\"}", errmsg) != 0) return ERR_FORMAT;
-    if (take_name(change, name, errmsg) != 0) return ERR_FORMAT;
-    if (take_member(&member, name, address)) {
+    if (take_member(&member, slice_from(change->name), address)) {
         memcpy(change->address, member.address, sizeof change->address);
         return 0;
     }
@@ -78,31 +73,8 @@ static int parse_add(struct change_request *change, const struct json *body, str
     return ERR_FORMAT;
 }
 
-static int parse_member(struct change_request *change, bool is_delete, struct slice name,
-                        const struct json *body, struct errmsg *errmsg)
+static int take_bot_name(struct change_request *change, struct slice name, struct errmsg *errmsg)
 {
-    struct slice role;
-    change->kind = is_delete ? CHANGE_REMOVE : CHANGE_PROMOTE;
-    if (take_name(change, name, errmsg) != 0) return ERR_FORMAT;
-    if (is_delete) return must_hold(body, 0, "empty", errmsg);
-    if (!take_text(&role, body, "role", errmsg)) return ERR_FORMAT;
-    if (slice_is(role, "voter")) return must_hold(body, 1, "{\"role\":\"voter\"}", errmsg);
-    errmsg_set(errmsg, "'role' must be \"voter\".");
-    return ERR_FORMAT;
-}
-
-static int parse_bot(struct change_request *change, bool is_delete, struct slice name,
-                     const struct json *body, struct errmsg *errmsg)
-{
-    change->kind = is_delete ? CHANGE_BOT_REMOVE : CHANGE_BOT_ADD;
-    if (!is_delete && !take_text(&name, body, "name", errmsg)) return ERR_FORMAT;
-    const struct json *read = json_get(body, "read");
-    if (read != NULL && json_type(read) != JSON_T_BOOL) {
-        errmsg_set(errmsg, "The body's member 'read' must be true or false.");
-        return ERR_FORMAT;
-    }
-    const char *what = is_delete ? "empty" : "{\"name\"} or {\"name\",\"read\"}";
-    if (must_hold(body, is_delete ? 0 : read == NULL ? 1 : 2, what, errmsg) != 0) return ERR_FORMAT;
     if (bots_name_valid(name)) {
         memcpy(change->name, name.at, name.len);
         return 0;
@@ -112,38 +84,18 @@ static int parse_bot(struct change_request *change, bool is_delete, struct slice
     return ERR_FORMAT;
 }
 
-int admin_change_parse(struct change_request *change, enum web_route route, bool is_delete,
-                       struct slice name, const struct json *body, struct errmsg *errmsg)
+int admin_change_take(struct change_request *change, enum change_kind kind, struct slice name,
+                      const struct params *body, struct errmsg *errmsg)
 {
-    struct slice to;
-    *change = (struct change_request){.kind = CHANGE_TRANSFER};
-    if (route == ROUTE_MEMBERS) return parse_add(change, body, errmsg);
-    if (route == ROUTE_MEMBER) return parse_member(change, is_delete, name, body, errmsg);
-    if (route == ROUTE_BOTS || route == ROUTE_BOT)
-        return parse_bot(change, is_delete, name, body, errmsg);
-    if (route == ROUTE_FINISH_UPGRADE) {
-        change->kind = CHANGE_FORMAT;
-        return must_hold(body, 0, "empty", errmsg);
-    }
-    bool has_to = json_get(body, "to") != NULL;
-    if (must_hold(body, has_to ? 1 : 0, "{\"to\"} or empty", errmsg) != 0) return ERR_FORMAT;
-    if (!has_to) return 0;
-    if (!take_text(&to, body, "to", errmsg)) return ERR_FORMAT;
-    return take_name(change, to, errmsg);
-}
-
-int admin_drain_parse(uint32_t *timeout_ms, const struct json *body, struct errmsg *errmsg)
-{
-    int64_t number = DRAIN_DEFAULT_MS;
-    const struct json *value = json_get(body, "timeout_ms");
-    if (must_hold(body, value == NULL ? 0 : 1, "{\"timeout_ms\"} or empty", errmsg) != 0)
-        return ERR_FORMAT;
-    if (value != NULL && (!json_to_i64(value, &number) || number < 0 || number > DRAIN_MAX_MS)) {
-        errmsg_set(errmsg, "'timeout_ms' must be a number from 0 to %d.", (int)DRAIN_MAX_MS);
-        return ERR_FORMAT;
-    }
-    *timeout_ms = (uint32_t)number;
-    return 0;
+    *change = (struct change_request){.kind = kind};
+    if (kind == CHANGE_FORMAT) return 0;
+    if (kind == CHANGE_TRANSFER)
+        return params_has(body, "to") ? take_name(change, params_get(body, "to"), errmsg) : 0;
+    if (params_has(body, "name")) name = params_get(body, "name");
+    if (kind == CHANGE_BOT_ADD || kind == CHANGE_BOT_REMOVE)
+        return take_bot_name(change, name, errmsg);
+    if (take_name(change, name, errmsg) != 0) return ERR_FORMAT;
+    return kind == CHANGE_ADD ? take_address(change, params_get(body, "address"), errmsg) : 0;
 }
 
 /* ---- changes ---- */
@@ -157,14 +109,6 @@ int admin_change_status(const struct change_response *response)
                      strcmp(response->error_code, "stopping") == 0;
     return is_nobody ? 503 : 409;
 }
-
-static const char *const kind_words[] = {[CHANGE_ADD] = "add",
-                                         [CHANGE_PROMOTE] = "promote",
-                                         [CHANGE_REMOVE] = "remove",
-                                         [CHANGE_TRANSFER] = "transfer",
-                                         [CHANGE_FORMAT] = "format",
-                                         [CHANGE_BOT_ADD] = "add_program",
-                                         [CHANGE_BOT_REMOVE] = "remove_program"};
 
 /* Adds the full stop that messages from the cluster lack. */
 static const char *with_full_stop(struct errmsg *out, const char *error_message)
@@ -182,8 +126,8 @@ void admin_change_respond(struct request_context *ctx, const struct change_reque
     int status = admin_change_status(response);
     const char *error_message = with_full_stop(&whole, response->error_message);
     log_info("change asked for by an administrator", "kind=%s name=%s status=%d word=%s",
-             kind_words[request->kind], request->name[0] == '\0' ? "-" : request->name, status,
-             response->error_code[0] == '\0' ? "-" : response->error_code);
+             admin_changes[request->kind].word, request->name[0] == '\0' ? "-" : request->name,
+             status, response->error_code[0] == '\0' ? "-" : response->error_code);
     if (status == 503) {
         context_retry_after(ctx, status, response->error_code, error_message, 1000);
         return;
@@ -248,31 +192,12 @@ static uint32_t patience_of(const struct http_request *request)
     return seconds == 0 ? PATIENCE_MIN_MS : (uint32_t)seconds * 1000;
 }
 
-bool admin_body_read(struct request_context *ctx, const struct http_request *request,
-                     struct json **body)
-{
-    struct errmsg errmsg, error_message;
-    *body = NULL;
-    if (!access_may_change(ctx, request)) return false;
-    if (request->body.len == 0 || json_parse(body, request->body, &errmsg) == 0) return true;
-    errmsg_set(&error_message, "The body is invalid: %s.", errmsg.text);
-    context_error(ctx, 400, "bad_json", error_message.text);
-    return false;
-}
-
 void handle_drain(struct request_context *ctx, const struct http_request *request,
                   const struct route_match *match)
 {
-    struct json *body;
-    struct errmsg errmsg;
-    uint32_t timeout_ms;
+    const struct params *body = input_body(ctx, request, admin_drain_fields);
     (void)match;
-    if (!admin_body_read(ctx, request, &body)) return;
-    if (admin_drain_parse(&timeout_ms, body, &errmsg) == 0)
-        drain(ctx, timeout_ms);
-    else
-        context_error(ctx, 400, "bad_body", errmsg.text);
-    json_free(body);
+    if (body != NULL) drain(ctx, (uint32_t)params_number(body, "timeout_ms", DRAIN_DEFAULT_MS));
 }
 
 static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
@@ -296,44 +221,52 @@ static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
 void handle_join_token(struct request_context *ctx, const struct http_request *request,
                        const struct route_match *match)
 {
+    static const struct field fields[] = {
+        {"expires_in", .type = FIELD_NUMBER, .least = 1, .most = JOIN_TOKEN_MAX_S}, {0}};
     const struct report *report = ctx->thread->report;
-    struct json *body;
-    struct errmsg errmsg;
-    int64_t lifetime_s = JOIN_TOKEN_DEFAULT_S;
+    const struct params *body = input_body(ctx, request, fields);
     (void)match;
-    if (!admin_body_read(ctx, request, &body)) return;
-    const struct json *value = json_get(body, "expires_in");
-    if (value != NULL && !json_to_i64(value, &lifetime_s)) lifetime_s = 0;
-    if (must_hold(body, value == NULL ? 0 : 1, "{\"expires_in\"} or empty", &errmsg) != 0)
-        context_error(ctx, 400, "bad_body", errmsg.text);
-    else if (lifetime_s < 1 || lifetime_s > JOIN_TOKEN_MAX_S)
-        context_error(ctx, 400, "bad_body", "'expires_in' must be 1 to 86400 seconds.");
-    else if (report == NULL || report->cluster.is_forming || report->cluster.is_joining)
+    if (body == NULL) return;
+    if (report == NULL || report->cluster.is_forming || report->cluster.is_joining)
         context_retry_after(ctx, 503, "joining", "This node is not a member of a cluster yet.",
                             1000);
     else
-        respond_join_token(ctx, lifetime_s);
-    json_free(body);
+        respond_join_token(ctx, (int64_t)params_number(body, "expires_in", JOIN_TOKEN_DEFAULT_S));
 }
 
-bool admin_change_read(struct request_context *ctx, const struct http_request *request,
-                       struct slice name, const struct json *body, struct change_request *change)
+const struct params *admin_change_read(struct request_context *ctx,
+                                       const struct http_request *request, enum change_kind kind,
+                                       struct slice name, struct change_request *change)
 {
     struct errmsg errmsg;
-    int rv = admin_change_parse(change, ctx->route, request->method == HTTP_METHOD_DELETE, name,
-                                body, &errmsg);
+    const struct params *body = input_body(ctx, request, admin_changes[kind].fields);
+    if (body == NULL) return NULL;
+    if (admin_change_take(change, kind, name, body, &errmsg) != 0) {
+        context_error(ctx, 400, "bad_body", errmsg.text);
+        return NULL;
+    }
     change->patience_ms = patience_of(request);
-    if (rv != 0) context_error(ctx, 400, "bad_body", errmsg.text);
-    return rv == 0;
+    return body;
+}
+
+static enum change_kind kind_of(const struct request_context *ctx)
+{
+    if (ctx->method == HTTP_METHOD_DELETE) return CHANGE_REMOVE;
+    if (ctx->route == ROUTE_MEMBERS) return CHANGE_ADD;
+    if (ctx->route == ROUTE_MEMBER) return CHANGE_PROMOTE;
+    return ctx->route == ROUTE_FINISH_UPGRADE ? CHANGE_FORMAT : CHANGE_TRANSFER;
 }
 
 void handle_change(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
     struct change_request change;
-    struct json *body;
-    if (!admin_body_read(ctx, request, &body)) return;
-    if (admin_change_read(ctx, request, match->values[0], body, &change))
+    if (admin_change_read(ctx, request, kind_of(ctx), match->values[0], &change) != NULL)
         web_thread_change(ctx->thread, &change, on_changed, ctx);
-    json_free(body);
+}
+
+bool admin_body_read(struct request_context *ctx, const struct http_request *request,
+                     struct json **body)
+{
+    return input_json(ctx, request, body);
 }

@@ -18,30 +18,37 @@
  */
 #pragma once
 #include "api/context.h"
+#include "base/fields.h"
 #include "node/thread_messages.h"
 
-struct json;
-
-/* Parses the body, which the caller frees. An empty one is NULL. If the request is not allowed or
- * the body is not JSON, responds and returns false. */
-bool admin_body_read(struct request_context *ctx, const struct http_request *request,
-                     struct json **body);
-/* Reads a requested change. If it is invalid, responds and returns false. `name`: from the path. */
-bool admin_change_read(struct request_context *ctx, const struct http_request *request,
-                       struct slice name, const struct json *body, struct change_request *change);
+/* Reads a requested change. `name`: from the path. Returns the body, as input_body does. */
+const struct params *admin_change_read(struct request_context *ctx,
+                                       const struct http_request *request, enum change_kind kind,
+                                       struct slice name, struct change_request *change);
 void admin_change_respond(struct request_context *ctx, const struct change_request *request,
                           const struct change_response *response);
+
+/* The same as input_json. */
+bool admin_body_read(struct request_context *ctx, const struct http_request *request,
+                     struct json **body);
 
 /* Responds with the bots, as this member of an object. In bots_api.c. */
 void bots_respond_list(struct request_context *ctx, const char *member);
 
 /* ---- for tests; pure ---- */
 
-/* Parses a requested change. `name` comes from the path; `body` may be NULL, which means {}.
- * Returns 0, or ERR_FORMAT with an error message for the client. */
-int admin_change_parse(struct change_request *change, enum web_route route, bool is_delete,
-                       struct slice name, const struct json *body, struct errmsg *errmsg);
-int admin_drain_parse(uint32_t *timeout_ms, const struct json *body, struct errmsg *errmsg);
+struct admin_change {
+    const char *word;           /* in the log */
+    const struct field *fields; /* of the body */
+};
+
+extern const struct admin_change admin_changes[]; /* by enum change_kind */
+extern const struct field admin_drain_fields[];
+
+/* Takes a body with the kind's fields. `name` comes from the path. Returns 0, or ERR_FORMAT with an
+ * error message for the client. */
+int admin_change_take(struct change_request *change, enum change_kind kind, struct slice name,
+                      const struct params *body, struct errmsg *errmsg);
 
 /* The HTTP status for a response. */
 int admin_change_status(const struct change_response *response);

@@ -3,10 +3,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "api/admin_api.h"
+#include "api/input.h"
 #include "api/rejection.h"
 #include "base/clock.h"
-#include "base/json.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
 #include "node/worker/page_markers.h"
@@ -20,32 +19,23 @@ enum { GONE_MS = 5000 }; /* a voter that is away for longer counts as gone */
 static_assert(BACKUP_RESPONSE_BYTES + READ_LASTING_BUCKET_MAX * READ_RECORD_SIZE < RESPONSE_MAX,
               "a response has room for one more bucket of read markers");
 
-int backup_portion_parse(struct backup_portion *portion, struct slice query, struct errmsg *errmsg)
+const struct field backup_fields[] = {
+    {"from", .type = FIELD_NUMBER, .least = 1},
+    {"to", .type = FIELD_NUMBER, .least = 1},
+    {"stale", .type = FIELD_SWITCH},
+    {"markers", .type = FIELD_NUMBER, .most = READ_BUCKETS - 1},
+    {0},
+};
+
+bool backup_portion_read(struct backup_portion *portion, const struct params *query)
 {
-    *portion = (struct backup_portion){0};
-    bool is_good = true;
-    portion->is_stale = slice_is(query, "stale") || slice_is(query, "stale=");
-    if (query.len == 0 || portion->is_stale) return 0;
-    portion->is_markers = slice_starts(query, slice_of("markers="));
-    if (portion->is_markers) {
-        slice_cut(&query, '=');
-        if (slice_to_u64(query, &portion->bucket) && portion->bucket < READ_BUCKETS) return 0;
-        errmsg_set(errmsg, "'markers' must be a bucket from 0 to %d.", READ_BUCKETS - 1);
-        return ERR_FORMAT;
-    }
-    while (is_good && query.len > 0) {
-        struct slice value = slice_cut(&query, '&');
-        struct slice name = slice_cut(&value, '=');
-        uint64_t *place = slice_is(name, "from") ? &portion->from
-                          : slice_is(name, "to") ? &portion->to
-                                                 : NULL;
-        is_good = place != NULL && *place == 0 && slice_to_u64(value, place) && *place > 0;
-    }
-    if (is_good && portion->from > 0 && portion->to >= portion->from) return 0;
-    errmsg_set(errmsg,
-               "The parameters here are 'from' and 'to', the numbers of the first and the "
-               "last event, or 'stale' for the head of an incomplete history, or 'markers'.");
-    return ERR_FORMAT;
+    *portion = (struct backup_portion){.from = params_number(query, "from", 0),
+                                       .to = params_number(query, "to", 0),
+                                       .is_stale = params_has(query, "stale"),
+                                       .is_markers = params_has(query, "markers"),
+                                       .bucket = params_number(query, "markers", 0)};
+    if (portion->from == 0) return portion->to == 0 && query->count <= 1;
+    return portion->to >= portion->from && query->count == 2;
 }
 
 struct copy { /* a request that is being answered */
@@ -219,18 +209,12 @@ static bool has_no_head(struct request_context *ctx, const struct cluster_status
 
 static void take_report(struct request_context *ctx, const struct http_request *request)
 {
-    struct json *body;
-    if (!admin_body_read(ctx, request, &body)) return;
-    bool is_empty = body == NULL || (json_type(body) == JSON_T_OBJECT && json_count(body) == 0);
-    json_free(body);
-    if (!is_empty) {
-        context_error(ctx, 400, "bad_body", "The body must be empty or {}.");
-    } else if (!has_no_head(ctx, &ctx->thread->report->cluster, true)) {
-        struct msg *msg = mem_new(sizeof *msg);
-        msg->kind = MSG_BACKUP_MADE;
-        web_thread_to_domain(ctx->thread, msg);
-        context_json(ctx, 202, slice_of("{\"noted\":true}\n"));
-    }
+    if (input_body(ctx, request, NULL) == NULL) return;
+    if (has_no_head(ctx, &ctx->thread->report->cluster, true)) return;
+    struct msg *msg = mem_new(sizeof *msg);
+    msg->kind = MSG_BACKUP_MADE;
+    web_thread_to_domain(ctx->thread, msg);
+    context_json(ctx, 202, slice_of("{\"noted\":true}\n"));
 }
 
 void handle_backup(struct request_context *ctx, const struct http_request *request,
@@ -239,9 +223,12 @@ void handle_backup(struct request_context *ctx, const struct http_request *reque
     (void)match;
     const struct report *report = ctx->thread->report;
     struct backup_portion portion;
-    struct errmsg errmsg;
-    if (backup_portion_parse(&portion, request->query, &errmsg) != 0) {
-        context_error(ctx, 400, "bad_parameter", errmsg.text);
+    const struct params *query = input_query(ctx, request, backup_fields, QUERY_STRICT);
+    if (query == NULL) return;
+    if (!backup_portion_read(&portion, query)) {
+        context_error(ctx, 400, "bad_parameter",
+                      "Give 'from' and 'to', the numbers of the first and the last event, or "
+                      "'stale' for the head of an incomplete history, or 'markers'.");
         return;
     }
     if (report == NULL) {

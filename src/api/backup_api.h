@@ -14,6 +14,7 @@
  * the history only grows, the events up to that one are the same in every later request.
  */
 #pragma once
+#include "base/fields.h"
 #include "cluster/node.h"
 
 /* ---- for tests; pure ---- */
@@ -28,5 +29,6 @@ struct backup_portion { /* a request for the head, unless it has `from` or `is_m
 /* Is a majority of the voters away for more than a moment, so that no leader will answer? */
 bool backup_is_cut_off(const struct cluster_status *cluster);
 
-/* Parses a query string. Returns 0, or ERR_FORMAT with an error message for the client. */
-int backup_portion_parse(struct backup_portion *portion, struct slice query, struct errmsg *errmsg);
+extern const struct field backup_fields[];
+/* Takes a query with those fields. Returns false if they do not go together. */
+bool backup_portion_read(struct backup_portion *portion, const struct params *query);

@@ -135,7 +135,6 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
 {
     const struct report *report = ctx->thread->report;
     struct change_request wanted;
-    struct json *body;
     if (report == NULL) {
         context_starting(ctx);
         return;
@@ -144,16 +143,14 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
         if (access_may_change(ctx, request)) bots_respond_list(ctx, "programs");
         return;
     }
-    if (!admin_body_read(ctx, request, &body)) return;
-    if (admin_change_read(ctx, request, match->values[0], body, &wanted)) {
-        struct bot_change *change = mem_new(sizeof *change);
-        *change = (struct bot_change){.ctx = ctx, .request = wanted};
-        if (wanted.kind == CHANGE_BOT_ADD)
-            make_token(change, json_to_bool(json_get(body, "read"), false));
-        if (report->cluster.format >= FORMAT_ACCOUNTS)
-            change_account(change);
-        else
-            web_thread_change(change->ctx->thread, &change->request, on_list_changed, change);
-    }
-    json_free(body);
+    enum change_kind kind = ctx->method == HTTP_METHOD_DELETE ? CHANGE_BOT_REMOVE : CHANGE_BOT_ADD;
+    const struct params *body = admin_change_read(ctx, request, kind, match->values[0], &wanted);
+    if (body == NULL) return;
+    struct bot_change *change = mem_new(sizeof *change);
+    *change = (struct bot_change){.ctx = ctx, .request = wanted};
+    if (kind == CHANGE_BOT_ADD) make_token(change, params_flag(body, "read"));
+    if (report->cluster.format >= FORMAT_ACCOUNTS)
+        change_account(change);
+    else
+        web_thread_change(ctx->thread, &change->request, on_list_changed, change);
 }

@@ -13,6 +13,7 @@
 #include "auth/origin.h"
 #include "base/err.h"
 #include "base/limits.h"
+#include "base/params.h"
 #include "web/http.h"
 
 struct report;
@@ -31,7 +32,8 @@ struct api { /* what the requests of one web thread share; app/dispatch.h makes 
     unsigned drains_held; /* connections that stay open until the process ends */
     /* Handles the request again when this node has all events, with has_waited set. */
     void (*wait_for_events)(struct request_context *ctx, const struct http_request *request);
-    struct buf decoded; /* values from the path of the current request */
+    struct buf decoded;  /* values from the path of the current request */
+    struct params input; /* its query or body: input.h */
 };
 
 enum user_kind { USER_REQUEST, USER_BROWSER }; /* what a connection's user pointer points to */

@@ -1,7 +1,5 @@
 /* GET /livez, /readyz, /status and /metrics. */
-#include <string.h>
-
-#include "api/context.h"
+#include "api/input.h"
 #include "api/metrics.h"
 #include "api/status.h"
 #include "base/clock.h"
@@ -27,34 +25,20 @@ void handle_livez(struct request_context *ctx, const struct http_request *reques
     }
 }
 
-static bool is_flag(struct slice query, const char *name)
-{
-    return slice_is(query, name) ||
-           (query.len == strlen(name) + 1 && slice_starts(query, slice_from(name)) &&
-            query.at[query.len - 1] == '=');
-}
-
-static bool takes_flag(struct request_context *ctx, struct slice query, const char *name)
-{
-    struct errmsg errmsg;
-    if (query.len == 0 || is_flag(query, name)) return true;
-    errmsg_set(&errmsg, "The only parameter here is '%s'.", name);
-    context_error(ctx, 400, "bad_parameter", errmsg.text);
-    return false;
-}
-
 void handle_readyz(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
+    static const struct field fields[] = {{"verbose", .type = FIELD_SWITCH}, {0}};
     (void)match;
-    if (!takes_flag(ctx, request->query, "verbose")) return;
+    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
+    if (query == NULL) return;
     LOCAL_BUF(lines, 4096);
     bool ready = readiness_write(&lines, ctx->thread->report, ctx->caller.is_trusted);
     if (ready && ctx->thread->is_draining) {
         ready = false;
         buf_add(&lines, slice_of("[-]not_draining draining\n"));
     }
-    if (request->query.len == 0) buf_reset(&lines);
+    if (!params_has(query, "verbose")) buf_reset(&lines);
     buf_add(&lines, ready ? slice_of("ready\n") : slice_of("not ready\n"));
     context_respond_with(ctx, ready ? 200 : 503, text_type, buf_slice(&lines));
 }
@@ -62,9 +46,11 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
 void handle_status(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
+    static const struct field fields[] = {{"pretty", .type = FIELD_SWITCH}, {0}};
     (void)match;
     const struct report *report = ctx->thread->report;
-    if (!takes_flag(ctx, request->query, "pretty")) return;
+    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
+    if (query == NULL) return;
     if (report == NULL) {
         context_starting(ctx);
         return;
@@ -75,7 +61,7 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
                  &(struct status_view){.version = LIVETEA_VERSION,
                                        .commit = LIVETEA_COMMIT,
                                        .is_trusted = ctx->caller.is_trusted});
-    if (request->query.len > 0) {
+    if (params_has(query, "pretty")) {
         status_pretty(&pretty, buf_slice(&plain));
     } else {
         buf_add(&pretty, buf_slice(&plain));

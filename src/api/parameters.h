@@ -4,6 +4,7 @@
  */
 #pragma once
 #include "api/context.h"
+#include "base/fields.h"
 
 struct api_query {  /* of a GET under /api */
     bool is_single; /* for one message, which is the response itself */
@@ -21,10 +22,12 @@ struct api_query {  /* of a GET under /api */
 #define ALL_KINDS ((UINT64_C(1) << EVENT_KINDS) - 1)
 enum { API_EVENTS_MAX = 10000, API_EVENTS_DEFAULT = 1000, API_MESSAGES_DEFAULT = 50 };
 
-/* Parses a query string. Returns 0, or ERR_FORMAT with an error message for the client. */
-int api_query_parse(struct api_query *query, struct slice text, enum web_route route,
-                    struct errmsg *errmsg);
-
 /* Parses the request's query. If it is invalid, responds and returns false. */
 bool api_query_read(struct request_context *ctx, const struct http_request *request,
                     struct api_query *query);
+
+/* ---- for tests; pure ---- */
+
+extern const struct field api_messages_fields[], api_events_fields[];
+/* Takes a query with those fields. `limit` is the default. Returns NULL, or what is wrong. */
+const char *api_query_take(struct api_query *query, const struct params *params, uint32_t limit);

@@ -1,6 +1,7 @@
 #include "api/search.h"
 
 #include "api/access.h"
+#include "api/input.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
@@ -92,16 +93,6 @@ static void run(struct searching *searching)
     searching_free(searching);
 }
 
-/* Reads a number between `least` and `most`. A missing one keeps its default. */
-static bool read_number(const struct http_request *request, const char *name, uint64_t least,
-                        uint64_t most, uint64_t *value)
-{
-    LOCAL_BUF(text, 64);
-    bool is_there = http_query_get(request, name, &text);
-    return !is_there ||
-           (slice_to_u64(buf_slice(&text), value) && *value >= least && *value <= most);
-}
-
 void searching_start(struct searching *searching, uint64_t before, size_t limit, uint64_t wait_ms)
 {
     const struct request_context *ctx = searching->ctx;
@@ -117,32 +108,6 @@ void searching_start(struct searching *searching, uint64_t before, size_t limit,
     run(searching);
 }
 
-/* These two return NULL, or what is wrong with the parameters. */
-static const char *read_words(struct search *search, const struct http_request *request,
-                              struct errmsg *errmsg)
-{
-    const char *wrong = NULL;
-    LOCAL_BUF(words, 2 * SEARCH_BYTES_MAX);
-    if (!http_query_get(request, "q", &words))
-        wrong = "The parameter 'q' is missing: the words to search for.";
-    else if (search_parse(search, buf_slice(&words), errmsg) != 0)
-        wrong = errmsg->text;
-    return wrong;
-}
-
-static const char *start_as_asked(struct searching *searching, const struct http_request *request)
-{
-    uint64_t limit = RESULTS_DEFAULT, wait_ms = FIND_WAIT_MS, before = 0;
-    if (!read_number(request, "limit", 1, RESULTS_MAX, &limit))
-        return "The parameter 'limit' must be 1 to 100.";
-    if (!read_number(request, "wait_ms", 0, WAIT_MAX_MS, &wait_ms))
-        return "The parameter 'wait_ms' must be 0 to 5000.";
-    if (!read_number(request, "before", 1, UINT64_MAX, &before))
-        return "The parameter 'before' must be a number.";
-    searching_start(searching, before, (size_t)limit, wait_ms);
-    return NULL;
-}
-
 struct searching *searching_new(struct request_context *ctx)
 {
     struct searching *searching = mem_new(sizeof *searching);
@@ -154,16 +119,28 @@ struct searching *searching_new(struct request_context *ctx)
 void handle_search(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
+    static const struct field fields[] = {
+        {"q", .type = FIELD_TEXT, .is_required = true},
+        {"limit", .type = FIELD_NUMBER, .least = 1, .most = RESULTS_MAX},
+        {"wait_ms", .type = FIELD_NUMBER, .most = WAIT_MAX_MS},
+        {"before", .type = FIELD_NUMBER, .least = 1},
+        {0},
+    };
     struct errmsg errmsg;
     (void)match;
     if (access_is_old(ctx)) return;
+    const struct params *query = input_query(ctx, request, fields, QUERY_LENIENT);
+    if (query == NULL) return;
     struct searching *searching = searching_new(ctx);
+    if (search_parse(&searching->search, params_get(query, "q"), &errmsg) != 0) {
+        context_error(ctx, 400, "bad_parameter", errmsg.text);
+        searching_free(searching);
+        return;
+    }
     searching->add_result = add_json;
     searching->respond = respond_json;
     buf_add(&searching->body, slice_of("{\"results\":["));
-    const char *wrong = read_words(&searching->search, request, &errmsg);
-    if (wrong == NULL) wrong = start_as_asked(searching, request);
-    if (wrong == NULL) return;
-    context_error(ctx, 400, "bad_parameter", wrong);
-    searching_free(searching);
+    searching_start(searching, params_number(query, "before", 0),
+                    (size_t)params_number(query, "limit", RESULTS_DEFAULT),
+                    params_number(query, "wait_ms", FIND_WAIT_MS));
 }

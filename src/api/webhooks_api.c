@@ -1,8 +1,7 @@
 /* POST /api/cluster/webhooks/:name/skip: gives up on events that an outgoing webhook rejects. */
 #include <inttypes.h>
 
-#include "api/admin_api.h"
-#include "base/json.h"
+#include "api/input.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
@@ -28,30 +27,26 @@ static void skip(struct request_context *ctx, const struct webhook_status *webho
 void handle_webhook_skip(struct request_context *ctx, const struct http_request *request,
                          const struct route_match *match)
 {
+    static const struct field fields[] = {
+        {"number", .type = FIELD_NUMBER, .least = 1, .is_required = true}, {0}};
     const struct report *report = ctx->thread->report;
-    struct json *body;
     struct errmsg error_message;
-    int64_t number = 0;
     if (report == NULL) {
         context_starting(ctx);
         return;
     }
-    if (!admin_body_read(ctx, request, &body)) return;
-    bool is_valid = json_count(body) == 1 && json_to_i64(json_get(body, "number"), &number);
-    json_free(body);
-
+    const struct params *body = input_body(ctx, request, fields);
+    if (body == NULL) return;
+    uint64_t number = params_number(body, "number", 0); /* of the last event to skip */
     const struct webhook_status *webhook = find_webhook(report, match->values[0]);
-    if (!is_valid || number < 1) {
-        context_error(ctx, 400, "bad_body",
-                      "The body must be {\"number\":N}, with the last event to skip.");
-    } else if (webhook == NULL) {
+    if (webhook == NULL) {
         context_error(ctx, 404, "no_webhook",
                       "This node's hooks_file has no webhook with that name.");
-    } else if ((uint64_t)number > report->events) {
-        errmsg_set(&error_message, "There is no event %" PRId64 " yet. The newest is %" PRIu64 ".",
+    } else if (number > report->events) {
+        errmsg_set(&error_message, "There is no event %" PRIu64 " yet. The newest is %" PRIu64 ".",
                    number, report->events);
         context_error(ctx, 409, "no_event", error_message.text);
     } else {
-        skip(ctx, webhook, (uint64_t)number);
+        skip(ctx, webhook, number);
     }
 }

@@ -473,6 +473,7 @@ struct api *api_new(struct web_thread *thread, const struct trusted_networks *tr
     piece_pools_init(&api->uploads, &api->downloads, thread->background);
     api->site = site_new(api);
     buf_init(&api->decoded, HTTP_LINE_MAX);
+    params_init(&api->input);
     return api;
 }
 
@@ -480,5 +481,6 @@ void api_free(struct api *api)
 {
     site_free(api->site);
     buf_close(&api->decoded);
+    params_close(&api->input);
     mem_free(api);
 }

@@ -23,6 +23,11 @@ struct params {
 
 void params_init(struct params *params);
 void params_close(struct params *params);
+/* Declares empty params that are closed when their scope ends. */
+#define LOCAL_PARAMS(name)                                     \
+    __attribute__((cleanup(params_close))) struct params name; \
+    params_init(&(name))
+
 /* Removes all fields, and reserves `room` bytes of text, so that slices of it stay valid. */
 void params_reset(struct params *params, size_t room);
 /* Both remove earlier fields. */

@@ -83,15 +83,23 @@ static void find_route(struct slice rest)
     buf_close(&decoded);
 }
 
+static bool read_fields(struct params *params, const struct field *fields, struct slice query)
+{
+    struct field_error error;
+    bool is_valid = fields_read_query(params, fields, query, QUERY_STRICT, &error);
+    if (!is_valid) check_words(&error.message);
+    return is_valid;
+}
+
 static void read_query(struct slice text, enum web_route route)
 {
     struct api_query query;
-    struct errmsg errmsg = {""};
-    uint32_t most = route == ROUTE_API_EVENTS ? API_EVENTS_MAX : 500;
-    if (api_query_parse(&query, text, route, &errmsg) != 0) {
-        check_words(&errmsg);
+    bool is_events = route == ROUTE_API_EVENTS;
+    uint32_t most = is_events ? API_EVENTS_MAX : 500;
+    LOCAL_PARAMS(params);
+    if (!read_fields(&params, is_events ? api_events_fields : api_messages_fields, text) ||
+        api_query_take(&query, &params, 1) != NULL)
         return;
-    }
     FUZZ_HOLDS(query.limit >= 1 && query.limit <= most && query.wait_ms <= 30000);
     FUZZ_HOLDS(query.wait_ms == 0 || query.has_after);
 }
@@ -99,11 +107,9 @@ static void read_query(struct slice text, enum web_route route)
 static void read_portion(struct slice text)
 {
     struct backup_portion portion;
-    struct errmsg errmsg = {""};
-    if (backup_portion_parse(&portion, text, &errmsg) != 0) {
-        check_words(&errmsg);
+    LOCAL_PARAMS(params);
+    if (!read_fields(&params, backup_fields, text) || !backup_portion_read(&portion, &params))
         return;
-    }
     FUZZ_HOLDS(portion.from <= portion.to || portion.from == 0);
 }
 
@@ -129,12 +135,21 @@ static bool is_node_name(const char *name)
     return name[0] != '\0';
 }
 
-static void read_change(const struct json *body, enum web_route route, bool is_delete,
-                        struct slice name)
+static bool read_members(struct params *params, const struct field *fields, const struct json *body)
+{
+    struct field_error error;
+    bool is_valid = fields_read_json(params, fields, body, &error);
+    if (!is_valid) check_words(&error.message);
+    return is_valid;
+}
+
+static void read_change(const struct json *body, enum change_kind kind, struct slice name)
 {
     struct change_request change;
     struct errmsg errmsg = {""};
-    if (admin_change_parse(&change, route, is_delete, name, body, &errmsg) != 0) {
+    LOCAL_PARAMS(params);
+    if (!read_members(&params, admin_changes[kind].fields, body)) return;
+    if (admin_change_take(&change, kind, name, &params, &errmsg) != 0) {
         check_words(&errmsg);
         return;
     }
@@ -142,17 +157,14 @@ static void read_change(const struct json *body, enum web_route route, bool is_d
     FUZZ_HOLDS(may_be_anybody || is_node_name(change.name));
     FUZZ_HOLDS((change.kind == CHANGE_ADD) == (change.address[0] != '\0'));
     FUZZ_HOLDS(strpbrk(change.address, " ,=\t\r\n") == NULL);
-    FUZZ_HOLDS(route != ROUTE_MEMBER || slice_is(name, change.name));
+    FUZZ_HOLDS((kind != CHANGE_PROMOTE && kind != CHANGE_REMOVE) || slice_is(name, change.name));
 }
 
 static void read_drain(const struct json *body)
 {
-    uint32_t timeout_ms = UINT32_MAX;
-    struct errmsg errmsg = {""};
-    if (admin_drain_parse(&timeout_ms, body, &errmsg) != 0)
-        check_words(&errmsg);
-    else
-        FUZZ_HOLDS(timeout_ms <= DRAIN_MAX_MS);
+    LOCAL_PARAMS(params);
+    if (read_members(&params, admin_drain_fields, body))
+        FUZZ_HOLDS(params_number(&params, "timeout_ms", 0) <= DRAIN_MAX_MS);
 }
 
 static void read_body(char kind, struct slice name, struct slice text)
@@ -168,10 +180,10 @@ static void read_body(char kind, struct slice name, struct slice text)
         for (int of = 0; of < EVENT_KINDS; of++)
             read_post(body, (enum event_kind)of);
         break;
-    case 'm': read_change(body, ROUTE_MEMBERS, false, name); break;
-    case 'M': read_change(body, ROUTE_MEMBER, false, name); break;
-    case 'D': read_change(body, ROUTE_MEMBER, true, name); break;
-    case 't': read_change(body, ROUTE_TRANSFER, false, name); break;
+    case 'm': read_change(body, CHANGE_ADD, name); break;
+    case 'M': read_change(body, CHANGE_PROMOTE, name); break;
+    case 'D': read_change(body, CHANGE_REMOVE, name); break;
+    case 't': read_change(body, CHANGE_TRANSFER, name); break;
     default: read_drain(body); break;
     }
     json_free(body);

@@ -92,26 +92,36 @@ static void other_tokens_are_rejected(void **state)
 
 /* ---- changes ---- */
 
-static int parse(struct change_request *change, enum web_route route, const char *name,
-                 const char *text, struct errmsg *errmsg)
+static bool read_body(struct params *params, const struct field *fields, const char *text,
+                      struct errmsg *errmsg)
 {
     struct json *body = NULL;
+    struct field_error error;
     if (text != NULL) assert_int_equal(json_parse(&body, slice_from(text), errmsg), 0);
-    int rv = admin_change_parse(change, route, text == NULL && route == ROUTE_MEMBER,
-                                slice_from(name), body, errmsg);
+    bool is_valid = fields_read_json(params, fields, body, &error);
     json_free(body);
-    return rv;
+    if (!is_valid) errmsg_set(errmsg, "%s", error.message.text);
+    return is_valid;
+}
+
+static int parse(struct change_request *change, enum change_kind kind, const char *name,
+                 const char *text, struct errmsg *errmsg)
+{
+    LOCAL_PARAMS(body);
+    *change = (struct change_request){0};
+    if (!read_body(&body, admin_changes[kind].fields, text, errmsg)) return ERR_FORMAT;
+    return admin_change_take(change, kind, slice_from(name), &body, errmsg);
 }
 
 static void a_transfer_can_name_the_next_leader(void **state)
 {
     struct change_request change;
     (void)state;
-    assert_int_equal(parse(&change, ROUTE_TRANSFER, NULL, NULL, NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_TRANSFER, NULL, NULL, NULL), 0);
     assert_int_equal(change.kind, CHANGE_TRANSFER);
     assert_string_equal(change.name, "");
-    assert_int_equal(parse(&change, ROUTE_TRANSFER, NULL, "{}", NULL), 0);
-    assert_int_equal(parse(&change, ROUTE_TRANSFER, NULL, "{\"to\":\"tea-2\"}", NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_TRANSFER, NULL, "{}", NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_TRANSFER, NULL, "{\"to\":\"tea-2\"}", NULL), 0);
     assert_string_equal(change.name, "tea-2");
 }
 
@@ -119,9 +129,9 @@ static void finishing_an_upgrade_takes_no_fields(void **state)
 {
     struct change_request change;
     (void)state;
-    assert_int_equal(parse(&change, ROUTE_FINISH_UPGRADE, NULL, "{}", NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_FORMAT, NULL, "{}", NULL), 0);
     assert_int_equal(change.kind, CHANGE_FORMAT);
-    assert_int_not_equal(parse(&change, ROUTE_FINISH_UPGRADE, NULL, "{\"format\":2}", NULL), 0);
+    assert_int_not_equal(parse(&change, CHANGE_FORMAT, NULL, "{\"format\":2}", NULL), 0);
 }
 
 static void programs_have_names_like_words(void **state)
@@ -129,15 +139,14 @@ static void programs_have_names_like_words(void **state)
     struct change_request change;
     struct errmsg errmsg;
     (void)state;
-    assert_int_equal(parse(&change, ROUTE_BOTS, NULL, "{\"name\":\"backup\"}", NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_BOT_ADD, NULL, "{\"name\":\"backup\"}", NULL), 0);
     assert_int_equal(change.kind, CHANGE_BOT_ADD);
     assert_string_equal(change.name, "backup");
-    assert_int_not_equal(parse(&change, ROUTE_BOTS, NULL, "{\"name\":\"a b\"}", &errmsg), 0);
+    assert_int_not_equal(parse(&change, CHANGE_BOT_ADD, NULL, "{\"name\":\"a b\"}", &errmsg), 0);
     assert_non_null(strstr(errmsg.text, "1 to 32 letters"));
-    assert_int_not_equal(parse(&change, ROUTE_BOTS, NULL, "{}", NULL), 0);
-    assert_int_not_equal(parse(&change, ROUTE_BOTS, NULL, "{\"name\":\"a\",\"x\":1}", NULL), 0);
-    assert_int_equal(admin_change_parse(&change, ROUTE_BOT, true, slice_of("backup"), NULL, NULL),
-                     0);
+    assert_int_not_equal(parse(&change, CHANGE_BOT_ADD, NULL, "{}", NULL), 0);
+    assert_int_not_equal(parse(&change, CHANGE_BOT_ADD, NULL, "{\"name\":\"a\",\"x\":1}", NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_BOT_REMOVE, "backup", NULL, NULL), 0);
     assert_int_equal(change.kind, CHANGE_BOT_REMOVE);
     assert_string_equal(change.name, "backup");
 }
@@ -146,15 +155,15 @@ static void members_are_added_promoted_and_removed(void **state)
 {
     struct change_request change;
     (void)state;
-    assert_int_equal(parse(&change, ROUTE_MEMBERS, NULL,
+    assert_int_equal(parse(&change, CHANGE_ADD, NULL,
                            "{\"name\":\"tea-4\",\"address\":\"10.0.0.14:7000\"}", NULL),
                      0);
     assert_int_equal(change.kind, CHANGE_ADD);
     assert_string_equal(change.name, "tea-4");
     assert_string_equal(change.address, "10.0.0.14:7000");
-    assert_int_equal(parse(&change, ROUTE_MEMBER, "tea-4", "{\"role\":\"voter\"}", NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_PROMOTE, "tea-4", "{\"role\":\"voter\"}", NULL), 0);
     assert_int_equal(change.kind, CHANGE_PROMOTE);
-    assert_int_equal(parse(&change, ROUTE_MEMBER, "tea-4", NULL, NULL), 0);
+    assert_int_equal(parse(&change, CHANGE_REMOVE, "tea-4", NULL, NULL), 0);
     assert_int_equal(change.kind, CHANGE_REMOVE);
     assert_string_equal(change.name, "tea-4");
 }
@@ -162,35 +171,36 @@ static void members_are_added_promoted_and_removed(void **state)
 static void an_invalid_change_is_rejected_with_a_sentence(void **state)
 {
     static const struct {
-        enum web_route route;
+        enum change_kind kind;
         const char *name, *body, *words;
     } bad[] = {
-        {ROUTE_TRANSFER, NULL, "[]", "must be {\"to\"}"},
-        {ROUTE_TRANSFER, NULL, "{\"too\":\"tea-2\"}", "contain nothing else"},
-        {ROUTE_TRANSFER, NULL, "{\"to\":2}", "'to' must be a string"},
-        {ROUTE_TRANSFER, NULL, "{\"to\":\"\"}", "A node's name"},
-        {ROUTE_TRANSFER, NULL, "{\"to\":\"Tea 2\"}", "A node's name"},
-        {ROUTE_MEMBERS, NULL, "{}", "'name' is missing"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea-4\"}", "'address' is missing"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea-4\",\"address\":\"h:1\",\"x\":1}", "nothing else"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea 4\",\"address\":\"h:1\"}", "A node's name"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"a=b:1, c\",\"address\":\"h:1\"}", "A node's name"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\" tea-4\",\"address\":\"h:1\"}", "A node's name"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea-4\",\"address\":\"h:1 \"}", "host:port"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea-4\",\"address\":\"h\"}", "host:port"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea-4\",\"address\":\"h:1, tea-5=h:2\"}", "host:port"},
-        {ROUTE_MEMBERS, NULL, "{\"name\":\"tea-4\",\"address\":\"h:99999\"}", "host:port"},
-        {ROUTE_MEMBER, "tea-4", "{}", "'role' is missing"},
-        {ROUTE_MEMBER, "tea-4", "{\"role\":\"standby\"}", "'role' must be \"voter\""},
-        {ROUTE_MEMBER, "tea 4", "{\"role\":\"voter\"}", "A node's name"},
-        {ROUTE_MEMBER, "-tea", NULL, "A node's name"},
-        {ROUTE_MEMBER, "a-name-that-is-longer-than-32-chars", NULL, "A node's name"},
+        {CHANGE_TRANSFER, NULL, "[]", "must be an object"},
+        {CHANGE_TRANSFER, NULL, "{\"too\":\"tea-2\"}",
+         "\"too\" is unknown. There may be 'to', and nothing else"},
+        {CHANGE_TRANSFER, NULL, "{\"to\":2}", "'to' must be a string"},
+        {CHANGE_TRANSFER, NULL, "{\"to\":\"\"}", "A node's name"},
+        {CHANGE_TRANSFER, NULL, "{\"to\":\"Tea 2\"}", "A node's name"},
+        {CHANGE_ADD, NULL, "{}", "'name' is missing"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea-4\"}", "'address' is missing"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea-4\",\"address\":\"h:1\",\"x\":1}", "nothing else"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea 4\",\"address\":\"h:1\"}", "A node's name"},
+        {CHANGE_ADD, NULL, "{\"name\":\"a=b:1, c\",\"address\":\"h:1\"}", "A node's name"},
+        {CHANGE_ADD, NULL, "{\"name\":\" tea-4\",\"address\":\"h:1\"}", "A node's name"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea-4\",\"address\":\"h:1 \"}", "host:port"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea-4\",\"address\":\"h\"}", "host:port"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea-4\",\"address\":\"h:1, tea-5=h:2\"}", "host:port"},
+        {CHANGE_ADD, NULL, "{\"name\":\"tea-4\",\"address\":\"h:99999\"}", "host:port"},
+        {CHANGE_PROMOTE, "tea-4", "{}", "'role' is missing"},
+        {CHANGE_PROMOTE, "tea-4", "{\"role\":\"standby\"}", "'role' must be \"voter\""},
+        {CHANGE_PROMOTE, "tea 4", "{\"role\":\"voter\"}", "A node's name"},
+        {CHANGE_REMOVE, "-tea", NULL, "A node's name"},
+        {CHANGE_REMOVE, "a-name-that-is-longer-than-32-chars", NULL, "A node's name"},
     };
     struct change_request change;
     struct errmsg errmsg;
     (void)state;
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {
-        int rv = parse(&change, bad[i].route, bad[i].name, bad[i].body, &errmsg);
+        int rv = parse(&change, bad[i].kind, bad[i].name, bad[i].body, &errmsg);
         if (rv != ERR_FORMAT) fail_msg("taken: %s", bad[i].body == NULL ? "-" : bad[i].body);
         if (strstr(errmsg.text, bad[i].words) == NULL)
             fail_msg("'%s' is not in: %s", bad[i].words, errmsg.text);
@@ -214,11 +224,10 @@ static void rejected_and_unknown_changes_have_a_status(void **state)
 
 static int parse_drain(uint32_t *timeout_ms, const char *text, struct errmsg *errmsg)
 {
-    struct json *body = NULL;
-    if (text != NULL) assert_int_equal(json_parse(&body, slice_from(text), errmsg), 0);
-    int rv = admin_drain_parse(timeout_ms, body, errmsg);
-    json_free(body);
-    return rv;
+    LOCAL_PARAMS(body);
+    bool is_valid = read_body(&body, admin_drain_fields, text, errmsg);
+    *timeout_ms = (uint32_t)params_number(&body, "timeout_ms", DRAIN_DEFAULT_MS);
+    return is_valid ? 0 : ERR_FORMAT;
 }
 
 static void a_drain_has_a_time_limit(void **state)
@@ -242,25 +251,45 @@ static void a_drain_has_a_time_limit(void **state)
 
 /* ---- a backup ---- */
 
+static bool parse_portion(struct backup_portion *portion, const char *text)
+{
+    struct field_error error;
+    LOCAL_PARAMS(query);
+    *portion = (struct backup_portion){0};
+    return fields_read_query(&query, backup_fields, slice_from(text), QUERY_STRICT, &error) &&
+           backup_portion_read(portion, &query);
+}
+
 static void a_portion_of_a_backup_needs_both_its_ends(void **state)
 {
-    static const char *const bad[] = {"from=1",      "to=1",          "from=0&to=1",
-                                      "from=2&to=1", "from=1&to=x",   "from=1&from=2&to=3",
-                                      "x=1",         "from=1&to=2&x", "&",
-                                      "markers=",    "markers=1024",  "markers=1&from=1&to=2"};
+    static const char *const bad[] = {"from=1",
+                                      "to=1",
+                                      "from=0&to=1",
+                                      "from=2&to=1",
+                                      "from=1&to=x",
+                                      "from=1&from=2&to=3",
+                                      "x=1",
+                                      "from=1&to=2&x",
+                                      "stale&from=1&to=2",
+                                      "stale&markers=1",
+                                      "stale=1",
+                                      "markers=",
+                                      "markers=1024",
+                                      "markers=1&from=1&to=2"};
     struct backup_portion portion;
-    struct errmsg errmsg;
     (void)state;
-    assert_int_equal(backup_portion_parse(&portion, slice_of(""), NULL), 0);
-    assert_int_equal(portion.from, 0);
-    assert_int_equal(backup_portion_parse(&portion, slice_of("from=7&to=7"), NULL), 0);
+    assert_true(parse_portion(&portion, ""));
+    assert_true(portion.from == 0 && !portion.is_stale);
+    assert_true(parse_portion(&portion, "stale"));
+    assert_true(portion.from == 0 && portion.is_stale);
+    assert_true(parse_portion(&portion, "from=7&to=7"));
     assert_int_equal(portion.from, 7);
-    assert_int_equal(backup_portion_parse(&portion, slice_of("to=9&from=8"), NULL), 0);
+    assert_true(parse_portion(&portion, "to=9&from=8"));
     assert_int_equal(portion.to, 9);
-    assert_int_equal(backup_portion_parse(&portion, slice_of("markers=1023"), NULL), 0);
+    assert_true(parse_portion(&portion, "markers=1023"));
     assert_true(portion.is_markers && portion.bucket == 1023);
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
-        assert_int_equal(backup_portion_parse(&portion, slice_from(bad[i]), &errmsg), ERR_FORMAT);
+        assert_false(parse_portion(&portion, bad[i]));
 }
 
 int main(void)

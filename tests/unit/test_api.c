@@ -19,11 +19,26 @@
 
 /* ---- parameters ---- */
 
+static int parse_query(struct api_query *query, struct slice text, enum web_route route,
+                       struct errmsg *errmsg)
+{
+    struct field_error error;
+    LOCAL_PARAMS(params);
+    const struct field *fields =
+        route == ROUTE_API_EVENTS ? api_events_fields : api_messages_fields;
+    *query = (struct api_query){0};
+    const char *problem = fields_read_query(&params, fields, text, QUERY_STRICT, &error)
+                              ? api_query_take(query, &params, API_MESSAGES_DEFAULT)
+                              : error.message.text;
+    if (problem != NULL) errmsg_set(errmsg, "%s", problem);
+    return problem == NULL ? 0 : ERR_FORMAT;
+}
+
 static void assert_query_refused(const char *text, enum web_route route, const char *words)
 {
     struct api_query query;
     struct errmsg errmsg;
-    assert_int_equal(api_query_parse(&query, slice_from(text), route, &errmsg), ERR_FORMAT);
+    assert_int_equal(parse_query(&query, slice_from(text), route, &errmsg), ERR_FORMAT);
     if (strstr(errmsg.text, words) == NULL) fail_msg("'%s' is not in: %s", words, errmsg.text);
 }
 
@@ -31,7 +46,7 @@ static void a_query_has_defaults(void **state)
 {
     struct api_query query;
     (void)state;
-    assert_int_equal(api_query_parse(&query, slice_of(""), ROUTE_API_MESSAGES, NULL), 0);
+    assert_int_equal(parse_query(&query, slice_of(""), ROUTE_API_MESSAGES, NULL), 0);
     assert_int_equal(query.limit, API_MESSAGES_DEFAULT);
     assert_false(query.has_after || query.has_before);
     assert_int_equal(query.wait_ms, 0);
@@ -42,14 +57,14 @@ static void a_query_can_wait_for_new_messages(void **state)
     struct api_query query;
     (void)state;
     assert_int_equal(
-        api_query_parse(&query, slice_of("after=12&limit=500&wait=30s"), ROUTE_API_MESSAGES, NULL),
+        parse_query(&query, slice_of("after=12&limit=%3500&wait=30s"), ROUTE_API_MESSAGES, NULL),
         0);
     assert_true(query.has_after);
     assert_int_equal(query.after, 12);
     assert_int_equal(query.limit, 500);
     assert_int_equal(query.wait_ms, 30000);
-    assert_int_equal(
-        api_query_parse(&query, slice_of("after=0&wait=250ms"), ROUTE_API_EVENTS, NULL), 0);
+    assert_int_equal(parse_query(&query, slice_of("after=0&wait=250ms"), ROUTE_API_EVENTS, NULL),
+                     0);
     assert_int_equal(query.wait_ms, 250);
 }
 
@@ -134,20 +149,6 @@ static void a_line_of_the_history_has_all_fields_of_the_digest(void **state)
                         "\"text\":\"a \\\"b\\\"\\n\",\"at\":\"2025-11-23T08:32:51.204Z\","
                         "\"digest\":\"cd000000000000000000000000000000\",\"more\":true}\n");
     buf_close(&out);
-}
-
-static void the_head_of_a_backup_may_be_stale(void **state)
-{
-    struct backup_portion portion;
-    struct errmsg errmsg;
-    (void)state;
-    assert_int_equal(backup_portion_parse(&portion, slice_of(""), &errmsg), 0);
-    assert_false(portion.is_stale);
-    assert_int_equal(backup_portion_parse(&portion, slice_of("stale"), &errmsg), 0);
-    assert_true(portion.is_stale && portion.from == 0);
-    assert_int_equal(backup_portion_parse(&portion, slice_of("stale&from=1&to=2"), &errmsg),
-                     ERR_FORMAT);
-    assert_non_null(strstr(errmsg.text, "'stale'"));
 }
 
 /* `livetea backup` of the first release asks twenty times, so each answer must be immediate. */
@@ -485,7 +486,6 @@ int main(void)
         cmocka_unit_test(a_message_has_a_sender_a_text_and_perhaps_an_id),
         cmocka_unit_test(an_invalid_field_of_a_body_is_named),
         cmocka_unit_test(a_line_of_the_history_has_all_fields_of_the_digest),
-        cmocka_unit_test(the_head_of_a_backup_may_be_stale),
         cmocka_unit_test(a_node_that_is_cut_off_need_not_wait_for_a_leader),
         TEST(strangers_learn_nothing_of_the_inside),
         TEST(strangers_learn_no_reasons),

@@ -6,17 +6,9 @@
  *     POST  /api/uploads/slack/:ticket       all of it at once, for Slack's clients
  */
 #include "api/access.h"
-#include "api/admin_api.h"
 #include "api/files/upload.h"
+#include "api/input.h"
 #include "base/clock.h"
-#include "base/json.h"
-
-/* Is the query empty, or just this parameter? */
-static bool has_only(struct slice query, const char *name)
-{
-    return query.len == 0 ||
-           (slice_find(query, '&') == query.len && slice_is(slice_cut(&query, '='), name));
-}
 
 /* The file would be stored compressed, under its plain name. */
 static bool is_encoded(struct request_context *ctx, const struct http_request *request)
@@ -31,17 +23,14 @@ static bool is_encoded(struct request_context *ctx, const struct http_request *r
 void handle_upload(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
+    static const struct field fields[] = {{"name", .type = FIELD_BYTES}, {0}};
     (void)match;
     if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
+    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
+    if (query == NULL) return;
     struct ticket ticket = upload_begin(ctx->thread, &ctx->caller.principal, context_ip(ctx));
-    LOCAL_BUF(name, HTTP_LINE_MAX);
-    bool has_name = http_query_get(request, "name", &name);
-    if (has_name) ticket_set_name(&ticket, buf_slice(&name));
-    if (has_only(request->query, "name") && has_name == (request->query.len > 0))
-        upload_whole(ctx, request, &ticket);
-    else
-        upload_error(ctx, 400, "bad_parameter",
-                     "The only parameter here is 'name', which must be percent-encoded.");
+    if (params_has(query, "name")) ticket_set_name(&ticket, params_get(query, "name"));
+    upload_whole(ctx, request, &ticket);
 }
 
 static void on_ticket(void *owner, struct slice ticket, const struct upload_refusal *refusal)
@@ -58,24 +47,20 @@ static void on_ticket(void *owner, struct slice ticket, const struct upload_refu
 void handle_tickets(struct request_context *ctx, const struct http_request *request,
                     const struct route_match *match)
 {
-    struct json *body;
-    int64_t size = 0;
+    static const struct field fields[] = {
+        {"name", .type = FIELD_TEXT, .is_required = true},
+        {"size", .type = FIELD_NUMBER, .is_required = true, .expected = "a number of bytes"},
+        {0},
+    };
     (void)match;
-    if (!admin_body_read(ctx, request, &body)) return;
-    const struct json *name = json_get(body, "name");
-    if (json_count(body) == 2 && json_is_string(name) &&
-        json_to_i64(json_get(body, "size"), &size) && size >= 0) {
-        upload_ticket(ctx->thread, &(struct ticket_order){.principal = &ctx->caller.principal,
-                                                          .address = context_ip(ctx),
-                                                          .name = json_slice(name),
-                                                          .size = (uint64_t)size,
-                                                          .done = on_ticket,
-                                                          .owner = ctx});
-    } else {
-        upload_error(ctx, 400, "bad_body",
-                     "The body must have a 'name' and a 'size' in bytes, and nothing else.");
-    }
-    json_free(body);
+    const struct params *body = input_body(ctx, request, fields);
+    if (body == NULL) return;
+    upload_ticket(ctx->thread, &(struct ticket_order){.principal = &ctx->caller.principal,
+                                                      .address = context_ip(ctx),
+                                                      .name = params_get(body, "name"),
+                                                      .size = params_number(body, "size", 0),
+                                                      .done = on_ticket,
+                                                      .owner = ctx});
 }
 
 static void reject_ticket(struct request_context *ctx)
@@ -94,14 +79,14 @@ void handle_exact_upload(struct request_context *ctx, const struct http_request 
         reject_ticket(ctx);
 }
 
-static bool read_offset(uint64_t *offset, struct slice query, uint64_t size)
+/* Not by input_query, because pages of other members must be able to read the error. */
+static bool read_offset(uint64_t *offset, struct params *params, struct slice query, uint64_t size)
 {
-    *offset = 0;
-    if (!has_only(query, "offset")) return false;
-    if (query.len == 0) return true;
-    (void)slice_cut(&query, '=');
-    return slice_to_u64(query, offset) && *offset % FILE_PIECE == 0 &&
-           (*offset < size || *offset == 0);
+    static const struct field fields[] = {{"offset", .type = FIELD_NUMBER}, {0}};
+    struct field_error error;
+    if (!fields_read_query(params, fields, query, QUERY_STRICT, &error)) return false;
+    *offset = params_number(params, "offset", 0);
+    return *offset % FILE_PIECE == 0 && (*offset < size || *offset == 0);
 }
 
 void handle_pieces(struct request_context *ctx, const struct http_request *request,
@@ -118,7 +103,7 @@ void handle_pieces(struct request_context *ctx, const struct http_request *reque
         context_respond(ctx, &(struct http_response){.status = 204, .headers = preflight});
     else if (!ticket_read(&ticket, &ctx->thread->keys, match->values[0], clock_wall_ms()))
         reject_ticket(ctx);
-    else if (!read_offset(&offset, request->query, ticket.size))
+    else if (!read_offset(&offset, &ctx->api->input, request->query, ticket.size))
         upload_error(ctx, 400, "bad_parameter",
                      "The only parameter here is 'offset': a multiple of 524288 within the file.");
     else
