@@ -33,15 +33,15 @@ tools   base tools
 # header (a pattern) | files that may include it (patterns). store/read_all.h reads without a
 # permission check.
 wrappers='
-llhttp.h        src/web/http.* src/client/response.c
+llhttp.h        src/web/http.*
 wslay/*         src/web/ws.*
 lmdb.h          src/store/event_store_internal.h src/store/fault.*
 msgpack.h       src/chat/packing.h
 msgpack/*       src/chat/packing.h
 jansson.h       src/base/json.*
-openssl/*       src/base/crypto.* src/client/tls.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c src/push/crypto.c
+openssl/*       src/base/crypto.* src/client/requester.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c src/push/crypto.c
 utf8proc.h      src/base/text.c src/base/fold.c
-curl/*          src/client/outgoing.c
+curl/*          src/client/easy.h
 zip.h           src/import/export.c
 sodium.h        src/auth/password.c
 cjose/*         src/auth/id_token.c

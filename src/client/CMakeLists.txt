@@ -1,4 +1,4 @@
 livetea_layer(client
-    SOURCES address.c client.c connection.c outgoing.c response.c tls.c
+    SOURCES address.c client.c easy.c outgoing.c requester.c
     BELOW base
-    USES livetea_llhttp PkgConfig::CURL PkgConfig::SSL)
+    USES PkgConfig::CURL PkgConfig::CRYPTO)

@@ -164,3 +164,13 @@ int address_parse(struct address *address, struct slice text, struct errmsg *err
     }
     return wrong == NULL ? 0 : reject(errmsg, text, wrong);
 }
+
+void address_add_origin(struct buf *out, const struct address *address, bool with_zone)
+{
+    struct slice zone = slice_from(address->host), host = slice_cut(&zone, '%');
+    bool is_v6 = slice_find(host, ':') < host.len;
+    buf_printf(out, "%s://%s%.*s", address->is_https ? "https" : "http", is_v6 ? "[" : "",
+               (int)host.len, host.at);
+    if (with_zone && zone.len > 0) buf_printf(out, "%%25%.*s", (int)zone.len, zone.at);
+    buf_printf(out, "%s:%s", is_v6 ? "]" : "", address->port);
+}

@@ -8,9 +8,9 @@
  * Pure.
  */
 #pragma once
+#include "base/buf.h"
 #include "base/err.h"
 #include "base/limits.h"
-#include "base/slice.h"
 
 struct address {
     char host[ADDRESS_MAX + 1]; /* without brackets */
@@ -22,3 +22,6 @@ struct address {
 
 /* Returns 0, or ERR_CONFIG with the reason. The message never repeats a password. */
 int address_parse(struct address *address, struct slice text, struct errmsg *errmsg);
+/* Appends "http://tea-1:4000", always with the port. An IPv6 address may have a zone, such as
+ * %eth0, which only this machine understands. */
+void address_add_origin(struct buf *out, const struct address *address, bool with_zone);

@@ -10,11 +10,10 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/json.h"
-#include "client/connection.h"
-#include "client/response.h"
+#include "client/requester.h"
 
 enum {
-    HEAD_MAX = 16 * 1024,
+    HEADERS_MAX = 16 * 1024,
     TRIES_MAX = 3 /* of a signed request, whose nonce may be too old or from another node */
 };
 
@@ -37,7 +36,7 @@ int client_init(struct client *client, const char *nodes, struct errmsg *errmsg)
     return ERR_CONFIG;
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 void client_response_init(struct client_response *response)
 {
@@ -80,112 +79,6 @@ bool client_may_ask_next(const struct client_response *response)
 
 /* ---- one node ---- */
 
-struct line { /* a connection to a node */
-    const struct address *node;
-    struct connection connection;
-    bool is_open;
-    bool may_stay; /* for more than one request */
-};
-
-static void hang_up(struct line *line)
-{
-    if (line->is_open) connection_close(&line->connection);
-    line->is_open = false;
-}
-
-static void add_host(struct buf *out, const struct address *node)
-{
-    bool is_v6 = strchr(node->host, ':') != NULL;
-    buf_printf(out, "%s%.*s%s", is_v6 ? "[" : "", (int)strcspn(node->host, "%"), node->host,
-               is_v6 ? "]" : "");
-}
-
-static void add_signature(struct buf *head, const struct line *line,
-                          const struct client_request *request, const char *nonce)
-{
-    const struct address *node = line->node;
-    struct sockaddr_storage peer = {0};
-    socklen_t len = sizeof peer;
-    char address[SIGNATURE_AUDIENCE_MAX + 1] = "";
-    if (getpeername(line->connection.fd, (struct sockaddr *)&peer, &len) == 0)
-        signature_audience(address, (const struct sockaddr *)&peer);
-    LOCAL_BUF(url, 2 * URL_MAX);
-    buf_printf(&url, "%s://", node->is_https ? "https" : "http");
-    add_host(&url, node);
-    buf_printf(&url, ":%s", node->port);
-    buf_add(head, slice_of("Authorization: "));
-    signature_add(head, request->key,
-                  &(struct signed_request){.method = slice_from(request->method),
-                                           .target = request->path,
-                                           .body = request->body,
-                                           .node = buf_slice(&url),
-                                           .address = slice_from(address),
-                                           .nonce = slice_from(nonce)});
-    buf_add(head, slice_of("\r\n"));
-}
-
-/* `wait_s`: the node must answer within this time; -1 = the node decides. */
-static void add_request(struct buf *out, const struct client *client, const struct line *line,
-                        const struct client_request *request, int wait_s)
-{
-    const struct address *node = line->node;
-    bool is_usual = strcmp(node->port, node->is_https ? "443" : "80") == 0;
-    buf_printf(out, "%s %.*s HTTP/1.1\r\nHost: ", request->method, (int)request->path.len,
-               request->path.at);
-    add_host(out, node);
-    buf_printf(out, "%s%s\r\n", is_usual ? "" : ":", is_usual ? "" : node->port);
-    if (!line->may_stay) buf_add(out, slice_of("Connection: close\r\n"));
-    if (request->bearer != NULL) buf_printf(out, "Authorization: Bearer %s\r\n", request->bearer);
-    if (request->key != NULL) add_signature(out, line, request, client->nonce);
-    if (wait_s >= 0) buf_printf(out, "Prefer: wait=%d\r\n", wait_s);
-    if (request->range_len > 0) {
-        buf_printf(out, "Range: bytes=%" PRIu64 "-%" PRIu64 "\r\n", request->range_from,
-                   request->range_from + request->range_len - 1);
-    }
-    if (request->body.len > 0 || request->is_binary) {
-        buf_printf(out, "Content-Type: application/%s\r\nContent-Length: %zu\r\n",
-                   request->is_binary ? "octet-stream" : "json", request->body.len);
-    } else if (strcmp(request->method, "POST") == 0) {
-        buf_add(out, slice_of("Content-Length: 0\r\n"));
-    }
-    buf_add(out, slice_of("\r\n"));
-    buf_add(out, request->body);
-}
-
-/* Replaces `answer` only by a complete one. Otherwise an earlier node's response is still
- * needed. */
-static int receive(struct line *line, uint64_t deadline_ms, struct client_response *response)
-{
-    char block[16 * 1024];
-    struct client_response fresh;
-    client_response_init(&fresh);
-    struct response_reader *reader = response_reader_new(&fresh);
-    enum response_progress progress = RESPONSE_MORE;
-    bool is_silent = true;
-    int rv = 0;
-    while (rv == 0 && progress == RESPONSE_MORE) {
-        size_t got;
-        rv = connection_read(&line->connection, block, sizeof block, deadline_ms, &got);
-        if (rv == 0 && got == 0 && is_silent) {
-            errno = ECONNRESET;
-            rv = ERR_IO;
-        }
-        if (rv == 0) progress = response_read(reader, slice_make(block, got));
-        is_silent = false;
-    }
-    line->may_stay = line->may_stay && rv == 0 && response_reader_may_go_on(reader);
-    response_reader_free(reader);
-    if (rv == 0 && progress == RESPONSE_BAD) rv = ERR_FORMAT;
-    if (rv == 0) {
-        fresh.was_sent = response->was_sent;
-        client_response_close(response);
-        *response = fresh;
-    } else {
-        client_response_close(&fresh);
-    }
-    return rv;
-}
-
 struct times {
     uint64_t open_ms;     /* deadline for the connection, on clock_ms */
     uint64_t response_ms; /* deadline for the whole response, on clock_ms */
@@ -217,92 +110,140 @@ static int wait_of(const struct client *client, const struct client_request *req
     return left_s > 1 ? (int)left_s - 1 : 0;
 }
 
-static void keep_nonce(struct client *client, const struct address *node,
-                       const struct client_response *response)
+/* One node's turn to answer a request. */
+struct turn {
+    struct client *client;
+    const struct address *node;
+    struct requester *requester;
+    struct times times;
+    bool may_stay; /* the connection is for more than one request */
+};
+
+static void add_signature(struct buf *out, const struct turn *turn,
+                          const struct client_request *request)
 {
-    memcpy(client->nonce, response->nonce, sizeof client->nonce);
-    memcpy(client->nonce_from, node->url, sizeof client->nonce_from);
+    LOCAL_BUF(origin, 2 * URL_MAX);
+    address_add_origin(&origin, turn->node, false);
+    buf_add(out, slice_of("Authorization: "));
+    signature_add(out, request->key,
+                  &(struct signed_request){.method = slice_from(request->method),
+                                           .target = request->path,
+                                           .body = request->body,
+                                           .node = buf_slice(&origin),
+                                           .address = slice_from(turn->client->nonce_peer),
+                                           .nonce = slice_from(turn->client->nonce)});
+    buf_add_char(out, '\n');
 }
 
-/* Sends a request and receives the response. Leaves the line open if `may_stay` allows it. */
-static int ctx(struct client *client, struct line *line, struct times times,
-               const struct client_request *request, struct client_response *response,
-               struct errmsg *errmsg)
+static void add_headers(struct buf *out, const struct turn *turn,
+                        const struct client_request *request)
 {
-    const struct address *node = line->node;
-    int rv = line->is_open
-                 ? 0
-                 : connection_open(&line->connection, node, client->ca_file, times.open_ms, errmsg);
-    if (rv != 0) return rv;
-    line->is_open = true;
+    int wait_s = wait_of(turn->client, request, &turn->times);
+    if (!turn->may_stay) buf_add(out, slice_of("Connection: close\n"));
+    if (request->bearer != NULL) buf_printf(out, "Authorization: Bearer %s\n", request->bearer);
+    if (request->key != NULL) add_signature(out, turn, request);
+    if (wait_s >= 0) buf_printf(out, "Prefer: wait=%d\n", wait_s);
+    if (request->range_len > 0) {
+        buf_printf(out, "Range: bytes=%" PRIu64 "-%" PRIu64 "\n", request->range_from,
+                   request->range_from + request->range_len - 1);
+    }
+    if (request->body.len > 0 || request->is_binary) {
+        buf_printf(out, "Content-Type: application/%s\nContent-Length: %zu\n",
+                   request->is_binary ? "octet-stream" : "json", request->body.len);
+    } else if (strcmp(request->method, "POST") == 0) {
+        buf_add(out, slice_of("Content-Length: 0\n"));
+    }
+}
 
-    LOCAL_BUF(bytes, HEAD_MAX + CLIENT_BODY_MAX);
-    add_request(&bytes, client, line, request, wait_of(client, request, &times));
+static void replace(struct client_response *response, struct client_response *fresh)
+{
+    fresh->was_sent = response->was_sent;
+    client_response_close(response);
+    *response = *fresh;
+}
+
+/* Sends a request and receives the response. Replaces `response` only by a complete one, because an
+ * earlier node's response is still needed otherwise. */
+static int exchange(const struct turn *turn, const struct client_request *request,
+                    struct client_response *response, struct errmsg *errmsg)
+{
+    struct client *client = turn->client;
+    struct client_response fresh;
+    LOCAL_BUF(headers, HEADERS_MAX);
+    add_headers(&headers, turn, request);
     if (request->key != NULL) client->nonce[0] = '\0'; /* it is used */
-    rv = connection_write(&line->connection, buf_slice(&bytes), times.response_ms);
-    /* A node that rejects early closes the connection while we still send. Read its response. */
-    if (rv != ERR_TIMEOUT) rv = receive(line, times.response_ms, response);
-    if (rv == ERR_FORMAT) {
-        errmsg_set(errmsg, "%s: the answer is not valid HTTP, or is too long", node->url);
-    } else if (rv != 0) {
-        errmsg_set(errmsg, "%s: %s", node->url,
-                   rv == ERR_TIMEOUT ? "no answer in time" : strerror(errno));
+    client_response_init(&fresh);
+    int rv = requester_ask(
+        turn->requester,
+        &(struct plain_request){.method = request->method,
+                                .path = request->path,
+                                .headers = buf_slice(&headers),
+                                .body = request->body,
+                                .peer = request->key != NULL ? client->nonce_peer : NULL,
+                                .hold = request->hold,
+                                .open_ms = turn->times.open_ms,
+                                .response_ms = turn->times.response_ms},
+        &fresh, errmsg);
+    if (rv != 0) {
+        response->was_sent |= fresh.was_sent;
+        client_response_close(&fresh);
+        return rv;
     }
-    if (rv != 0) response->was_sent = true;
-    if (rv == 0 && response->nonce[0] != '\0') keep_nonce(client, node, response);
-    if (rv == 0 && request->hold && response->status == 202 && line->connection.tls == NULL) {
-        response->is_held = true;
-        response->held_fd = line->connection.fd;
-        line->is_open = false;
+    if (fresh.nonce[0] != '\0') {
+        memcpy(client->nonce, fresh.nonce, sizeof client->nonce);
+        memcpy(client->nonce_from, turn->node->url, sizeof client->nonce_from);
+        memcpy(client->nonce_peer, requester_peer(turn->requester), sizeof client->nonce_peer);
     }
-    if (!line->may_stay) hang_up(line);
-    return rv;
+    replace(response, &fresh);
+    return 0;
 }
 
-/* Gets a nonce: a node sends one when it rejects an unsigned request. If there is none, `answer`
+/* Gets a nonce: a node sends one when it rejects an unsigned request. If there is none, `response`
  * becomes that rejection. */
-static int get_nonce(struct client *client, struct line *line, struct times times,
-                     struct client_response *response, struct errmsg *errmsg)
+static int get_nonce(const struct turn *turn, struct client_response *response,
+                     struct errmsg *errmsg)
 {
     const struct client_request question = {.method = "GET",
                                             .path = slice_of("/api/cluster/backup")};
     struct client_response rejection;
     client_response_init(&rejection);
-    client->nonce[0] = '\0';
-    int rv = ctx(client, line, times, &question, &rejection, errmsg);
+    turn->client->nonce[0] = '\0';
+    int rv = exchange(turn, &question, &rejection, errmsg);
     if (rv == 0 && rejection.status < 300) {
-        errmsg_set(errmsg, "%s is not a Live Tea node", line->node->url);
+        errmsg_set(errmsg, "%s is not a Live Tea node", turn->node->url);
         rv = ERR_FORMAT;
     }
-    if (rv == 0 && client->nonce[0] == '\0') {
-        rejection.was_sent = response->was_sent;
-        client_response_close(response);
-        *response = rejection;
-    } else {
+    if (rv == 0 && turn->client->nonce[0] == '\0')
+        replace(response, &rejection);
+    else
         client_response_close(&rejection);
-    }
     return rv;
 }
 
-/* Sends the request on the connection that brought its nonce. A new connection to the same address
- * may end at another node, which does not know the nonce. */
-static int ask_signed(struct client *client, struct line *line, struct times times,
-                      const struct client_request *request, struct client_response *response,
-                      struct errmsg *errmsg)
+/* Signs the request for the address that sent the nonce, and sends it there, on the same connection
+ * if that is still open. A new connection may end at another node, which does not know the nonce,
+ * or at another address of the same name, to which the requester sends nothing. */
+static int ask_signed(const struct turn *turn, const struct client_request *request,
+                      struct client_response *response, struct errmsg *errmsg)
 {
-    bool has_nonce = client->nonce[0] != '\0' && strcmp(client->nonce_from, line->node->url) == 0;
-    int rv = has_nonce ? 0 : get_nonce(client, line, times, response, errmsg);
-    for (int tries = 0; rv == 0 && client->nonce[0] != '\0' && tries < TRIES_MAX; tries++) {
-        rv = ctx(client, line, times, request, response, errmsg);
-        if (rv != 0 || !client_response_is(response, "nonce_used")) break;
+    const struct client *client = turn->client;
+    bool has_nonce = client->nonce[0] != '\0' && strcmp(client->nonce_from, turn->node->url) == 0;
+    int rv = has_nonce ? 0 : get_nonce(turn, response, errmsg);
+    for (int tries = 1; rv == 0 && client->nonce[0] != '\0'; tries++) {
+        rv = exchange(turn, request, response, errmsg);
+        if (tries == TRIES_MAX) break;
+        if (rv == ERR_NOT_FOUND)
+            rv = get_nonce(turn, response, errmsg);
+        else if (rv == 0 && !client_response_is(response, "nonce_used"))
+            break;
     }
     return rv;
 }
 
 void client_kept_close(struct client_kept *kept)
 {
-    if (kept->node != NULL) connection_close(&kept->connection);
-    kept->node = NULL;
+    requester_free(kept->requester);
+    *kept = (struct client_kept){0};
 }
 
 static int ask_node(struct client *client, const struct address *node, struct times times,
@@ -310,18 +251,19 @@ static int ask_node(struct client *client, const struct address *node, struct ti
                     struct errmsg *errmsg)
 {
     bool is_signed = request->key != NULL;
-    struct client_kept *kept = request->kept;
-    struct line line = {.node = node, .may_stay = is_signed || kept != NULL};
-    if (kept != NULL && kept->node == node) {
-        line.connection = kept->connection;
-        line.is_open = true;
-        kept->node = NULL;
+    struct client_kept own = {0}, *kept = request->kept != NULL ? request->kept : &own;
+    if (kept->node != node) {
+        client_kept_close(kept);
+        *kept =
+            (struct client_kept){.requester = requester_new(node, client->ca_file), .node = node};
     }
-    int rv = (is_signed ? ask_signed : ctx)(client, &line, times, request, response, errmsg);
-    if (kept != NULL && kept->node == NULL && rv == 0 && line.is_open)
-        *kept = (struct client_kept){.connection = line.connection, .node = node};
-    else
-        hang_up(&line);
+    const struct turn turn = {.client = client,
+                              .node = node,
+                              .requester = kept->requester,
+                              .times = times,
+                              .may_stay = is_signed || kept != &own};
+    int rv = (is_signed ? ask_signed : exchange)(&turn, request, response, errmsg);
+    client_kept_close(&own);
     return rv;
 }
 
@@ -346,7 +288,7 @@ int client_ask(struct client *client, const struct client_request *request,
         struct times times = times_of(client, request, client->nodes_count - i);
         rv = ask_node(client, node, times, request, response, errmsg);
         if (rv != 0 && request->once && response->was_sent) return rv;
-        if (rv != 0) continue; /* `answer` still has an earlier node's response */
+        if (rv != 0) continue; /* `response` still has an earlier node's response */
         responded = true;
         response->node = node->url;
         client->preferred = place;

@@ -18,7 +18,6 @@
 #include "base/buf.h"
 #include "base/signature.h"
 #include "client/address.h"
-#include "client/connection.h"
 
 enum { CLIENT_NODES_MAX = 16, CLIENT_BODY_MAX = JSON_TEXT_MAX };
 
@@ -30,12 +29,13 @@ struct client {
     const char *ca_file; /* more CA certificates for https; NULL = only the system's */
     char nonce[SIGNATURE_NONCE_MAX + 1]; /* for the next request to `nonce_from`; empty = none */
     char nonce_from[URL_MAX + 1];
+    char nonce_peer[SIGNATURE_AUDIENCE_MAX + 1]; /* IP address and port that sent the nonce */
 };
 
 /* A connection that stays open between requests to one node. Thousands of connections in a minute
- * would use up the local ports. The node may close it at any time; then the next request fails. */
+ * would use up the local ports. If the node closes it just as a request leaves, that one fails. */
 struct client_kept {
-    struct connection connection;
+    struct requester *requester;
     const struct address *node; /* NULL = it is closed */
 };
 
@@ -82,7 +82,7 @@ bool client_may_ask_next(const struct client_response *response);
 bool client_response_is(const struct client_response *response, const char *error_code);
 
 /* Returns 0 after a response with any status. If no node answered, returns an ERR_ code with the
- * reason of the last one. `answer` may be used again. */
+ * reason of the last one. `response` may be used again. */
 int client_ask(struct client *client, const struct client_request *request,
                struct client_response *response, struct errmsg *errmsg);
 

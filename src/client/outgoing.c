@@ -1,14 +1,11 @@
 #include "client/outgoing.h"
 
-#include <curl/curl.h>
-#include <stdlib.h>
-
 #include <utlist.h>
 
-#include "base/buf.h"
 #include "base/ip.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "client/easy.h"
 
 struct transfer {
     CURL *easy;
@@ -63,26 +60,11 @@ void outgoing_free(struct outgoing *outgoing)
     mem_free(outgoing);
 }
 
-/* libcurl fails to make a handle or a list only if memory runs out. */
-static void *must(void *allocated)
-{
-    if (allocated == NULL) mem_exhausted(0);
-    return allocated;
-}
-
-/* Returns the final status, or 0 if none has arrived. */
-static int status_of(const struct transfer *transfer)
-{
-    long status = 0;
-    curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
-    return status >= 200 ? (int)status : 0;
-}
-
 static size_t on_header(const char *line, size_t size, size_t count, void *owner)
 {
     struct transfer *transfer = owner;
-    bool is_empty = count > 0 && (line[0] == '\r' || line[0] == '\n');
-    if (is_empty && status_of(transfer) != 0) transfer->has_headers = true;
+    if (easy_is_head_end(transfer->easy, slice_make(line, size * count)))
+        transfer->has_headers = true;
     return size * count;
 }
 
@@ -104,54 +86,21 @@ static curl_socket_t open_public(void *owner, curlsocktype purpose, struct curl_
     return CURL_SOCKET_BAD;
 }
 
-static struct curl_slist *header_list(struct slice lines)
-{
-    /* Without this line, libcurl waits for "100 Continue" before it sends a large body. */
-    struct curl_slist *list = must(curl_slist_append(NULL, "Expect:"));
-    LOCAL_BUF(line, lines.len + 1);
-    while (lines.len > 0) {
-        buf_reset(&line);
-        buf_add(&line, slice_cut(&lines, '\n'));
-        buf_add_char(&line, '\0');
-        list = must(curl_slist_append(list, line.at));
-    }
-    return list;
-}
-
-static void set_from_environment(CURL *easy, CURLoption option, const char *variable)
-{
-    const char *value = getenv(variable);
-    if (value != NULL && value[0] != '\0') curl_easy_setopt(easy, option, value);
-}
-
 static struct transfer *transfer_new(const struct outgoing_post *post)
 {
     struct transfer *transfer = mem_new(sizeof *transfer);
-    CURL *easy = must(curl_easy_init());
+    CURL *easy = easy_new(post->url, transfer->error);
     *transfer = (struct transfer){.easy = easy,
-                                  .headers = header_list(post->headers),
+                                  .headers = easy_set_headers(easy, post->headers),
                                   .on_response = post->on_response,
                                   .owner = post->owner};
-    curl_easy_setopt(easy, CURLOPT_URL, post->url);
-    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-    /* With HTTP/2, a timeout leaves a dead connection in use for all later requests. */
-    curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);
-    curl_easy_setopt(easy, CURLOPT_PROXY, "");
-    curl_easy_setopt(easy, CURLOPT_USERAGENT, "livetea");
-    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
     curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)post->body.len);
     curl_easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, post->body.len > 0 ? post->body.at : "");
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)post->timeout_ms);
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* never wait for a name lookup that hangs */
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard_body);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
-    curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
-    set_from_environment(easy, CURLOPT_CAINFO, "SSL_CERT_FILE");
-    set_from_environment(easy, CURLOPT_CAPATH, "SSL_CERT_DIR");
     if (post->ca_file != NULL) curl_easy_setopt(easy, CURLOPT_CAINFO, post->ca_file);
     if (post->is_public_only) {
         curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_public);
@@ -160,7 +109,8 @@ static struct transfer *transfer_new(const struct outgoing_post *post)
     if (post->address != NULL) {
         char rule[ADDRESS_MAX + 4];
         snprintf(rule, sizeof rule, "::%s:", post->address);
-        transfer->connect_to = must(curl_slist_append(NULL, rule));
+        transfer->connect_to = curl_slist_append(NULL, rule);
+        if (transfer->connect_to == NULL) mem_exhausted(0);
         curl_easy_setopt(easy, CURLOPT_CONNECT_TO, transfer->connect_to);
     }
     return transfer;
@@ -186,19 +136,11 @@ static void explain(struct errmsg *error, const struct transfer *transfer, CURLc
                    : "");
 }
 
-static size_t keep_body(const char *bytes, size_t size, size_t count, void *owner)
-{
-    struct buf *body = owner;
-    buf_append(body, bytes, size * count);
-    return body->overflowed ? 0 : size * count;
-}
-
 static struct transfer *transfer_into(const struct outgoing_post *request, struct buf *body)
 {
     struct transfer *transfer = transfer_new(request);
     if (request->body.len == 0) curl_easy_setopt(transfer->easy, CURLOPT_HTTPGET, 1L);
-    curl_easy_setopt(transfer->easy, CURLOPT_WRITEFUNCTION, keep_body);
-    curl_easy_setopt(transfer->easy, CURLOPT_WRITEDATA, body);
+    easy_keep_body(transfer->easy, body);
     return transfer;
 }
 
@@ -222,7 +164,7 @@ void outgoing_download(struct outgoing *outgoing, const struct outgoing_post *re
     const CURLMsg *message = curl_multi_info_read(outgoing->multi, &count);
     if (message != NULL) result = message->data.result;
     *response = (struct outgoing_response){
-        .status = result == CURLE_OK || body->overflowed ? status_of(transfer) : 0,
+        .status = result == CURLE_OK || body->overflowed ? easy_status(transfer->easy) : 0,
         .retry_after_s = retry_after_s_of(transfer)};
     if (response->status == 0) explain(&response->error, transfer, result);
     transfer_end(outgoing, transfer);
@@ -233,8 +175,9 @@ void outgoing_fetch(const struct outgoing_post *request, struct outgoing_respons
 {
     struct transfer *transfer = transfer_into(request, body);
     CURLcode result = curl_easy_perform(transfer->easy);
-    *response = (struct outgoing_response){.status = result == CURLE_OK ? status_of(transfer) : 0,
-                                           .is_late = result == CURLE_OPERATION_TIMEDOUT};
+    *response =
+        (struct outgoing_response){.status = result == CURLE_OK ? easy_status(transfer->easy) : 0,
+                                   .is_late = result == CURLE_OPERATION_TIMEDOUT};
     if (response->status == 0) explain(&response->error, transfer, result);
     transfer_free(transfer);
 }
@@ -243,7 +186,7 @@ void outgoing_fetch(const struct outgoing_post *request, struct outgoing_respons
  * complete, and closes it otherwise. */
 static void finish(struct outgoing *outgoing, struct transfer *transfer, CURLcode result)
 {
-    struct outgoing_response response = {.status = status_of(transfer),
+    struct outgoing_response response = {.status = easy_status(transfer->easy),
                                          .retry_after_s = retry_after_s_of(transfer)};
     if (response.status == 0) explain(&response.error, transfer, result);
     transfer->on_response(transfer->owner, &response);
@@ -267,7 +210,7 @@ void outgoing_run(struct outgoing *outgoing, int wait_ms)
     for (struct transfer *transfer = outgoing->transfers, *next; transfer != NULL;
          transfer = next) {
         next = transfer->next;
-        if (transfer->has_headers || status_of(transfer) / 100 == 2)
+        if (transfer->has_headers || easy_status(transfer->easy) / 100 == 2)
             finish(outgoing, transfer, CURLE_OK);
     }
 }

@@ -1,9 +1,8 @@
-/* HTTP requests that a node sends to other servers, several in parallel. Uses libcurl.
+/* HTTP requests that a node sends to other servers, several in parallel.
  *
  * A request ends with its status, without waiting for the body. If the whole response has arrived
  * by then, the connection is kept for the next request.
- * Redirects are not followed, and http_proxy is ignored.
- * Certificates are checked against the system's authorities, SSL_CERT_FILE and SSL_CERT_DIR.
+ * Uses libcurl, with the rules for redirects, proxies and certificates in easy.h.
  *
  * For one thread, except outgoing_wake and outgoing_fetch.
  */

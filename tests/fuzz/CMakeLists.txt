@@ -31,7 +31,7 @@ function(livetea_fuzz name mutants)
     set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz TIMEOUT 240)
 endfunction()
 
-livetea_fuzz(http 40000 web client base)
+livetea_fuzz(http 40000 web base)
 livetea_fuzz(multipart 30000 web base)
 livetea_fuzz(media 100000 chat)
 livetea_fuzz(ws 30000 web base)

@@ -1,9 +1,8 @@
-/* Requests and responses, in pieces: byte 0 is the size of a piece. A request is read twice, and
- * has the same body when it is streamed. */
+/* Requests, in pieces: byte 0 is the size of a piece. A request is read twice, and has the same
+ * body when it is streamed. */
 #include "base/buf.h"
 #include "base/limits.h"
 #include "base/mem.h"
-#include "client/response.h"
 #include "fuzz.h"
 #include "web/http.h"
 
@@ -82,22 +81,6 @@ static bool read_streamed(struct buf *body, struct slice bytes, size_t step)
     return progress == HTTP_READ_ALL;
 }
 
-/* As the subcommands read a node's response. */
-static void read_response(struct slice bytes, size_t step)
-{
-    struct client_response response;
-    enum response_progress progress = RESPONSE_MORE;
-    size_t size = bytes.len;
-    client_response_init(&response);
-    struct response_reader *reader = response_reader_new(&response);
-    for (; progress == RESPONSE_MORE; bytes = slice_skip(bytes, step))
-        progress = response_read(reader, slice_first(bytes, step));
-    FUZZ_HOLDS(progress == RESPONSE_BAD || (response.status >= 200 && response.body.len < size));
-    FUZZ_HOLDS(strpbrk(response.nonce, "\r\n") == NULL); /* it goes into the next request */
-    response_reader_free(reader);
-    client_response_close(&response);
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     if (size < 1) return 0;
@@ -109,7 +92,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     bool is_streamed = read_streamed(&body, bytes, data[0] + 1u);
     if (read_all(reader, bytes, step))
         FUZZ_HOLDS(is_streamed && slice_equal(buf_slice(&body), http_reader_request(reader)->body));
-    if (slice_starts(bytes, slice_of("HTTP/"))) read_response(bytes, step);
     buf_close(&body);
     http_reader_free(reader);
     return 0;

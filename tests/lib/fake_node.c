@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -86,6 +87,7 @@ static void serve(int listener, int heard_fd, const struct fake_answer *response
                   SSL_CTX *tls)
 {
     alarm(UNASKED_S); /* if no client comes, the test fails instead of hanging */
+    if (tls != NULL) (void)signal(SIGPIPE, SIG_IGN);
     for (size_t i = 0; i < count;) {
         struct line line = {.fd = accept(listener, NULL, NULL)};
         if (line.fd < 0) _exit(1);
@@ -93,7 +95,8 @@ static void serve(int listener, int heard_fd, const struct fake_answer *response
             line.ssl = SSL_new(tls);
             SSL_set_fd(line.ssl, line.fd);
         }
-        if (line.ssl == NULL || SSL_accept(line.ssl) == 1) {
+        char first; /* a client may leave after the handshake, if the certificate is another's */
+        if (line.ssl == NULL || (SSL_accept(line.ssl) == 1 && SSL_peek(line.ssl, &first, 1) > 0)) {
             bool has_no_nonce = responses[i].len > 0 && responses[i].at[0] == FAKE_NO_NONCE[0];
             bool is_besides = hear(&line, heard_fd) && !has_no_nonce;
             struct fake_answer response = is_besides ? nonce : responses[i];
@@ -178,9 +181,10 @@ static X509 *make_certificate(EVP_PKEY *key, const struct fake_certificate *abou
     X509_set_version(made, X509_VERSION_3);
     X509_gmtime_adj(X509_getm_notBefore(made), -86400);
     X509_gmtime_adj(X509_getm_notAfter(made), about->ends_in_s);
+    const char *common_name = about->subject != NULL ? about->subject : "a test";
     X509_NAME *subject = X509_NAME_new();
-    X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const unsigned char *)"a test", -1, -1,
-                               0);
+    X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const unsigned char *)common_name, -1,
+                               -1, 0);
     X509_set_subject_name(made, subject);
     X509_set_issuer_name(made, subject);
     X509_NAME_free(subject);

@@ -36,6 +36,7 @@ struct fake_certificate { /* self-signed */
     const char *names;    /* "DNS:localhost, IP:127.0.0.1" */
     long ends_in_s;       /* from now; negative: it has expired */
     const char *file;     /* where to write it, for clients that should trust it */
+    const char *subject;  /* NULL = "a test" */
 };
 
 /* The same with TLS, like a node behind a proxy. A failed handshake counts as an answer. */

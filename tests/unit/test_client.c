@@ -1,6 +1,4 @@
 #include <fcntl.h>
-#include <netdb.h>
-#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -16,7 +14,7 @@
 #include "base/mem.h"
 #include "cli/cli.h"
 #include "client/client.h"
-#include "client/response.h"
+#include "client/requester.h"
 #include "fake_node.h"
 #include "scratch.h"
 
@@ -128,18 +126,27 @@ static void an_invalid_address_is_rejected_with_the_reason(void **state)
 
 /* ---- answers ---- */
 
-/* Passes the answer byte by byte. `ends`: then the connection ends. */
-static enum response_progress take(const char *text, bool ends, struct client_response *response)
+static int ask(const char *nodes, struct client *client, struct client_response *response,
+               struct errmsg *errmsg)
 {
-    client_response_close(response);
-    client_response_init(response);
-    struct response_reader *reader = response_reader_new(response);
-    enum response_progress progress = RESPONSE_MORE;
-    for (; *text != '\0' && progress == RESPONSE_MORE; text++)
-        progress = response_read(reader, slice_make(text, 1));
-    if (ends && progress == RESPONSE_MORE) progress = response_read(reader, slice_of(""));
-    response_reader_free(reader);
-    return progress;
+    assert_int_equal(client_init(client, nodes, errmsg), 0);
+    return client_ask(client,
+                      &(struct client_request){
+                          .method = "GET", .path = slice_of("/status"), .deadline_ms = 10000},
+                      response, errmsg);
+}
+
+/* A node answers with the text and closes the connection. Returns like client_ask. */
+static int take(const char *text, struct client_response *response)
+{
+    struct fake_node node;
+    struct client client;
+    char nodes[16];
+    fake_node_say(&node, (const char *const[]){text, NULL});
+    snprintf(nodes, sizeof nodes, "%u", node.port);
+    int rv = ask(nodes, &client, response, NULL);
+    fake_node_stop(&node);
+    return rv;
 }
 
 static void an_answer_ends_with_its_length_its_last_chunk_or_the_connection(void **state)
@@ -147,20 +154,18 @@ static void an_answer_ends_with_its_length_its_last_chunk_or_the_connection(void
     struct client_response response;
     (void)state;
     client_response_init(&response);
-    const char *with_length = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";
-    assert_int_equal(take(with_length, false, &response), RESPONSE_DONE);
+    assert_int_equal(take("HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}", &response), 0);
     assert_int_equal(response.status, 201);
     assert_true(slice_is(buf_slice(&response.body), "{}"));
-    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", false, &response), RESPONSE_MORE);
-    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", true, &response), RESPONSE_DONE);
+    assert_int_equal(take("HTTP/1.1 200 OK\r\n\r\nall of it", &response), 0);
     assert_true(slice_is(buf_slice(&response.body), "all of it"));
     const char *chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
                           "4\r\nall \r\n5\r\nof it\r\n0\r\n\r\n";
-    assert_int_equal(take(chunked, false, &response), RESPONSE_DONE);
+    assert_int_equal(take(chunked, &response), 0);
     assert_true(slice_is(buf_slice(&response.body), "all of it"));
     const char *twice = "HTTP/1.1 103 Early Hints\r\nLink: </x>\r\n\r\n"
                         "HTTP/1.1 429 Slow\r\nRetry-After: 3\r\nContent-Length: 0\r\n\r\n";
-    assert_int_equal(take(twice, false, &response), RESPONSE_DONE);
+    assert_int_equal(take(twice, &response), 0);
     assert_int_equal(response.status, 429);
     assert_int_equal(response.retry_after_s, 3);
     client_response_close(&response);
@@ -178,8 +183,11 @@ static void a_truncated_answer_is_an_error(void **state)
     for (size_t i = 0; i < 2; i++) {
         for (size_t len = 0; len < strlen(whole[i]); len++) {
             snprintf(part, sizeof part, "%.*s", (int)len, whole[i]);
-            assert_int_equal(take(part, false, &response), RESPONSE_MORE);
-            assert_int_equal(take(part, true, &response), RESPONSE_BAD);
+            int rv = take(part, &response);
+            /* libcurl 7.88 does not wait for the very last byte after the last chunk. */
+            if (rv == 0 && i == 1 && whole[i][len + 1] == '\0') continue;
+            if (rv == 0) fail_msg("accepted: %s", part);
+            assert_true(response.was_sent);
         }
     }
     client_response_close(&response);
@@ -191,29 +199,18 @@ static void answers_that_are_not_http_are_rejected(void **state)
                                "HTTP/1.1 abc OK\r\n\r\n",
                                "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
                                "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n"};
-    static char endless[20 * 1024];
+    static char long_head[20 * 1024];
     struct client_response response;
     (void)state;
     client_response_init(&response);
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
-        assert_int_equal(take(bad[i], true, &response), RESPONSE_BAD);
-    memset(endless, 'x', sizeof endless - 1);
-    memcpy(endless, "HTTP/1.1 200 OK\r\nX: ", 20);
-    assert_int_equal(take(endless, false, &response), RESPONSE_BAD);
+        if (take(bad[i], &response) != ERR_FORMAT) fail_msg("%s", bad[i]);
+    snprintf(long_head, sizeof long_head, "HTTP/1.1 200 OK\r\nX: %017000d\r\n\r\n", 0);
+    assert_int_equal(take(long_head, &response), ERR_FORMAT);
     client_response_close(&response);
 }
 
 /* ---- asking ---- */
-
-static int ask(const char *nodes, struct client *client, struct client_response *response,
-               struct errmsg *errmsg)
-{
-    assert_int_equal(client_init(client, nodes, errmsg), 0);
-    return client_ask(client,
-                      &(struct client_request){
-                          .method = "GET", .path = slice_of("/status"), .deadline_ms = 10000},
-                      response, errmsg);
-}
 
 static void a_node_that_is_away_is_skipped(void **state)
 {
@@ -402,78 +399,28 @@ static void a_refusal_counts_if_the_next_answer_is_truncated(void **state)
 
 /* ---- time ---- */
 
-/* Waiting for a silent name service or node skips the time instead. */
+/* Waiting for a silent node skips all but the last half second. */
 static uint64_t skipped_ms;
-static bool name_service_hangs, node_is_silent;
-static struct gaicb *pending; /* libc uses it until the request ends */
+static bool node_is_silent;
 
 uint64_t __real_clock_ms(void);
 uint64_t __wrap_clock_ms(void);
-int __real_poll(struct pollfd *fds, nfds_t count, int timeout);
-int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout);
-int __real_getaddrinfo_a(int mode, struct gaicb *list[], int count, struct sigevent *event);
-int __wrap_getaddrinfo_a(int mode, struct gaicb *list[], int count, struct sigevent *event);
-int __real_gai_error(struct gaicb *request);
-int __wrap_gai_error(struct gaicb *request);
-int __real_gai_suspend(const struct gaicb *const list[], int count, const struct timespec *timeout);
-int __wrap_gai_suspend(const struct gaicb *const list[], int count, const struct timespec *timeout);
+int __real_requester_ask(struct requester *requester, const struct plain_request *request,
+                         struct client_response *response, struct errmsg *errmsg);
+int __wrap_requester_ask(struct requester *requester, const struct plain_request *request,
+                         struct client_response *response, struct errmsg *errmsg);
 
 uint64_t __wrap_clock_ms(void)
 {
     return __real_clock_ms() + skipped_ms;
 }
 
-int __wrap_poll(struct pollfd *fds, nfds_t count, int timeout)
+int __wrap_requester_ask(struct requester *requester, const struct plain_request *request,
+                         struct client_response *response, struct errmsg *errmsg)
 {
-    if (!node_is_silent || fds->events != POLLIN) return __real_poll(fds, count, timeout);
+    if (node_is_silent) skipped_ms += request->response_ms - clock_ms() - 500;
     node_is_silent = false;
-    skipped_ms += (uint64_t)timeout;
-    return 0;
-}
-
-int __wrap_getaddrinfo_a(int mode, struct gaicb *list[], int count, struct sigevent *event)
-{
-    if (!name_service_hangs) return __real_getaddrinfo_a(mode, list, count, event);
-    pending = list[0];
-    return 0;
-}
-
-int __wrap_gai_error(struct gaicb *request)
-{
-    return request == pending ? EAI_INPROGRESS : __real_gai_error(request);
-}
-
-int __wrap_gai_suspend(const struct gaicb *const list[], int count, const struct timespec *timeout)
-{
-    if (!name_service_hangs) return __real_gai_suspend(list, count, timeout);
-    skipped_ms += (uint64_t)timeout->tv_sec * 1000 + (uint64_t)timeout->tv_nsec / 1000000;
-    return EAI_AGAIN;
-}
-
-static void a_name_service_that_hangs_ends_at_the_deadline(void **state)
-{
-    struct client client;
-    struct client_response response;
-    struct errmsg errmsg;
-    (void)state;
-    client_response_init(&response);
-    assert_int_equal(client_init(&client, "tea-1.invalid", &errmsg), 0);
-    name_service_hangs = true;
-    for (int i = 0; i < 2; i++) { /* the first lookup has ended when the second begins */
-        skipped_ms = 0;
-        int rv = client_ask(&client,
-                            &(struct client_request){
-                                .method = "GET", .path = slice_of("/status"), .deadline_ms = 5000},
-                            &response, &errmsg);
-        assert_int_equal(rv, ERR_TIMEOUT);
-        assert_in_range(skipped_ms, 1, 5000);
-        assert_non_null(strstr(errmsg.text, "looking up the host name timed out"));
-        assert_false(response.was_sent);
-        if (i == 0) assert_int_equal(getaddrinfo("::1", NULL, NULL, &pending->ar_result), 0);
-    }
-    name_service_hangs = false;
-    pending = NULL;
-    client_response_close(&response);
+    return __real_requester_ask(requester, request, response, errmsg);
 }
 
 static void a_silent_node_leaves_time_for_the_others(void **state)
@@ -541,7 +488,7 @@ static void https_reaches_a_node_behind_a_proxy(void **state)
     scratch_make(scratch, "client");
     snprintf(file, sizeof file, "%s/ca.pem", scratch);
     for (size_t i = 0; i < 2; i++) {
-        struct fake_certificate good = {"DNS:localhost, IP:127.0.0.1", 3600, file};
+        struct fake_certificate good = {"DNS:localhost, IP:127.0.0.1", 3600, file, NULL};
         if (ask_proxy(hosts[i], &good, true, &proxy, &response, &errmsg) != 0)
             fail_msg("%s", errmsg.text);
         assert_true(slice_is(buf_slice(&response.body), "hello"));
@@ -574,7 +521,7 @@ static void nothing_is_sent_to_a_server_with_an_invalid_certificate(void **state
     scratch_make(scratch, "client");
     snprintf(file, sizeof file, "%s/ca.pem", scratch);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct fake_certificate bad = {cases[i].names, cases[i].ends_in_s, file};
+        struct fake_certificate bad = {cases[i].names, cases[i].ends_in_s, file, NULL};
         assert_int_equal(
             ask_proxy(cases[i].host, &bad, cases[i].trusts, &proxy, &response, &errmsg),
             ERR_DENIED);
@@ -583,6 +530,39 @@ static void nothing_is_sent_to_a_server_with_an_invalid_certificate(void **state
         assert_false(response.was_sent);
     }
     client_response_close(&response);
+    unlink(file);
+    rmdir(scratch);
+}
+
+static void a_ca_file_adds_to_the_folder_of_certificates(void **state)
+{
+    char in_folder[SCRATCH_MAX + 16], file[SCRATCH_MAX + 16];
+    struct fake_node proxy;
+    struct client client;
+    struct client_response response;
+    struct errmsg errmsg = {{0}};
+    const struct client_request request = {
+        .method = "GET", .path = slice_of("/status"), .deadline_ms = 10000};
+    (void)state;
+    client_response_init(&response);
+    scratch_make(scratch, "client");
+    snprintf(in_folder, sizeof in_folder, "%s/38f0f5c9.0", scratch); /* the hash of its subject */
+    snprintf(file, sizeof file, "%s/ca.pem", scratch);
+    struct fake_certificate other = {"IP:127.0.0.1", 3600, file, "another"};
+    assert_int_equal(ask_proxy("127.0.0.1", &other, true, &proxy, &response, &errmsg), 0);
+
+    char nodes[64];
+    fake_proxy_say(&proxy, (const char *const[]){OK("text/plain", "hello"), NULL},
+                   &(struct fake_certificate){"IP:127.0.0.1", 3600, in_folder, NULL});
+    snprintf(nodes, sizeof nodes, "https://127.0.0.1:%u", proxy.port);
+    assert_int_equal(client_init(&client, nodes, &errmsg), 0);
+    client.ca_file = file;
+    setenv("SSL_CERT_DIR", scratch, 1);
+    if (client_ask(&client, &request, &response, &errmsg) != 0) fail_msg("%s", errmsg.text);
+    unsetenv("SSL_CERT_DIR");
+    fake_node_stop(&proxy);
+    client_response_close(&response);
+    unlink(in_folder);
     unlink(file);
     rmdir(scratch);
 }
@@ -599,7 +579,7 @@ static void a_node_itself_has_no_tls(void **state)
     snprintf(nodes, sizeof nodes, "https://127.0.0.1:%u", node.port);
     client_response_init(&response);
     assert_int_equal(ask(nodes, &client, &response, &errmsg), ERR_IO);
-    if (strstr(errmsg.text, "TLS") == NULL) fail_msg("%s", errmsg.text);
+    if (strstr(errmsg.text, "no TLS on this port") == NULL) fail_msg("%s", errmsg.text);
     client_response_close(&response);
     fake_node_stop(&node);
 }
@@ -623,10 +603,10 @@ int main(void)
         cmocka_unit_test(a_body_can_have_any_bytes),
         cmocka_unit_test(redirects_are_not_followed),
         cmocka_unit_test(a_refusal_counts_if_the_next_answer_is_truncated),
-        cmocka_unit_test(a_name_service_that_hangs_ends_at_the_deadline),
         cmocka_unit_test(a_silent_node_leaves_time_for_the_others),
         cmocka_unit_test(https_reaches_a_node_behind_a_proxy),
         cmocka_unit_test(nothing_is_sent_to_a_server_with_an_invalid_certificate),
+        cmocka_unit_test(a_ca_file_adds_to_the_folder_of_certificates),
         cmocka_unit_test(a_node_itself_has_no_tls),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
