@@ -1,6 +1,6 @@
 /* Exchanges read markers between nodes (store/read_markers.h).
  *
- *   news        Each node sends the positions that its own readers raise to all other nodes, about
+ *   news        Each node sends the markers that its own readers raise to all other nodes, about
  *               once a second. Nobody passes them on. If a node dies, its readers may lose the
  *               last two seconds.
  *   comparing   News get lost when a link breaks or a node is away. So each node also compares its
@@ -12,7 +12,7 @@
  * A new or replaced node gets the whole table in this way, and two nodes that cannot reach each
  * other get each other's news through a third.
  *
- * There is one question to a node at a time, and the next one waits for the response. So positions
+ * There is one question to a node at a time, and the next one waits for the response. So markers
  * never pile up in front of heartbeats and messages.
  *
  *   question   first bucket u32 | digest u64 of each bucket from there on

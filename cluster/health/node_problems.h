@@ -55,8 +55,8 @@ bool node_is_elsewhere(const struct node *node, uint64_t id);
 /* Is the node running? It is if any node hears it, or if it accepts connections but does not reach
  * this node. */
 bool node_runs(const struct node *node, uint64_t id);
-/* Returns false if `who` has not heard the running node `whom` for DEAF_MS. This node knows at once
- * whom it does not hear. */
+/* Returns false if the listener has not heard the running speaker for DEAF_MS. This node knows at
+ * once whom it does not hear. */
 bool node_hears(const struct node *node, uint64_t listener_id, uint64_t speaker_id);
 /* Has its log not grown for STUCK_MS, although it should have? */
 bool node_is_stuck(const struct node *node, uint64_t id);

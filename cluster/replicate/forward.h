@@ -67,7 +67,7 @@ struct command_response forward_not_taken(const struct command *command,
 
 /* Sends what is due, if there is a leader. Call it at the end of each turn of the loop. */
 void forward_flush(struct forward *forward, bool has_leader, uint64_t now_ms);
-/* Finds the commands that must be sent again, and responses those whose time is up. Call it about
+/* Finds the commands that must be sent again, and answers those whose time is up. Call it about
  * every 50 ms. */
 void forward_tick(struct forward *forward, uint64_t now_ms);
 

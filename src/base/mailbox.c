@@ -69,7 +69,7 @@ bool mailbox_has_more(struct mailbox *box)
 void mailbox_close(struct mailbox *box)
 {
     deliver_taken(box);
-    while (box->first != NULL) { /* on_msg may have sent another thread messages */
+    while (box->first != NULL) { /* on_msg may have sent another message */
         take_all(box);
         deliver_taken(box);
     }

@@ -170,7 +170,7 @@ void conn_joined(struct conn *conn);
 void conn_set_lifetime(struct conn *conn, uint32_t ms);
 
 /* Lets the client learn when this process ends. Call it while a request waits for its response.
- * That answer is then the connection's last, but the stream stays open until the process ends,
+ * That response is then the connection's last, but the stream stays open until the process ends,
  * through a copy of the descriptor that is never closed. False if there is no free descriptor. The
  * caller limits how often this happens. */
 bool conn_outlive(struct conn *conn);

@@ -164,8 +164,8 @@ static void raise_one(struct read_markers *markers, size_t bucket, unsigned pers
 }
 
 /* Returns how many answers it took, and sets `largest` to the bytes of the largest one. */
-static unsigned ctx(struct read_markers *asking, const struct read_markers *answering,
-                    size_t *largest)
+static unsigned exchange(struct read_markers *asking, const struct read_markers *answering,
+                         size_t *largest)
 {
     struct marker_sync_peer peer = {.next = 0};
     struct buf question, response;
@@ -192,7 +192,7 @@ static void a_new_node_gets_a_large_table_in_small_frames(void **state)
     size_t largest;
     for (unsigned i = 0; i < 50 * READ_BUCKETS; i++)
         raise_one(answering, i % READ_BUCKETS, i / READ_BUCKETS, true);
-    assert_true(ctx(asking, answering, &largest) > 1);
+    assert_true(exchange(asking, answering, &largest) > 1);
     assert_memory_equal(asking->digests, answering->digests, sizeof asking->digests);
     assert_int_equal(markers_count(asking), 50 * READ_BUCKETS);
     assert_in_range(largest, READ_FRAME_MAX / 2,
@@ -212,7 +212,7 @@ static void what_stays_different_does_not_hold_up_the_rest(void **state)
     for (size_t i = 0; i < 20 * READ_BUCKETS; i++)
         raise_one(answering, i % READ_BUCKETS, (unsigned)(i / READ_BUCKETS), false);
     raise_one(answering, READ_BUCKETS - 1, 99, true);
-    assert_true(ctx(asking, answering, &largest) > 1);
+    assert_true(exchange(asking, answering, &largest) > 1);
     assert_int_equal(markers_count(asking), 1);
     markers_free(asking);
     markers_free(answering);

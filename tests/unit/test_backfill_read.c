@@ -386,7 +386,7 @@ static void to_client(void *owner, uint64_t peer, uint64_t request, struct slice
 }
 
 /* Until no answer brings another question: there are no ticks here. */
-static void ctx(struct world *world)
+static void exchange(struct world *world)
 {
     struct buf body;
     for (;;) {
@@ -419,7 +419,7 @@ static void an_empty_node_gets_the_same_history(void **state)
     struct backfill_peer peer = {.id = PEER, .number = 2500, .is_up = true};
     backfill_want(client.backfill, 0, 2500, 1000);
     backfill_tick(client.backfill, &peer, 1, 1000);
-    ctx(world);
+    exchange(world);
     assert_int_equal(client.chat.number, 2500);
     assert_memory_equal(&client.chat.digest, &world->chat.digest, sizeof world->chat.digest);
     backfill_free(client.backfill);

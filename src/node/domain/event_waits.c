@@ -63,8 +63,7 @@ void event_waits_add(struct event_waits *reach, struct event_wait *msg, uint64_t
         reach->size = reach->size == 0 ? SIZE_FIRST : 2 * reach->size;
         reach->by_number = mem_grow(reach->by_number, reach->size * sizeof *reach->by_number);
     }
-    /* At the limit, a new thread messages gets the deadline 0, so event_waits_next returns it
-     * next. */
+    /* At the limit, a new wait gets the deadline 0, so event_waits_next returns it next. */
     bool is_one_too_many = reach->count >= REACH_WAITING_MAX;
     msg->deadline_ms = is_one_too_many ? 0 : now_ms + SEEN_HOLD_MS;
     if (is_one_too_many)

@@ -57,7 +57,7 @@ void rooms_place_free(struct topic *place);
 struct topic *rooms_page_topic(struct rooms *rooms, size_t page, struct zone zone);
 
 /* ---- for web_thread ---- */
-/* Handles thread messages from the domain thread. Does not free it. */
+/* Handles a message from the domain thread. Does not free it. */
 void rooms_loaded(struct rooms *rooms, struct room_msg *msg);
 /* Adds a new event to its room, if the thread shows it. `applied_ns`: see struct events_msg. */
 void rooms_add(struct rooms *rooms, const struct event *event, struct shared *bytes,
