@@ -3,7 +3,6 @@
 #include "api/rejection.h"
 #include "base/json.h"
 #include "chat/event_json.h"
-#include "node/worker/history.h"
 #include "node/worker/rooms.h"
 
 enum { PAGE_BYTES_MAX = 2 * 1024 * 1024 }; /* bytes at which no more messages are added */
@@ -33,8 +32,7 @@ static void add_messages(struct buf *out, const struct accounts *accounts,
     }
 }
 
-/* Returns false if the read has not failed. */
-static bool respond_failure(struct request_context *ctx, const struct outcome *outcome)
+bool messages_respond_failure(struct request_context *ctx, const struct outcome *outcome)
 {
     if (outcome->status == 0) return false;
     if (context_is_revoked(ctx)) /* which may be why the room is lost */
@@ -47,7 +45,7 @@ static bool respond_failure(struct request_context *ctx, const struct outcome *o
 static void on_list(void *owner, const struct history_result *result)
 {
     struct request_context *ctx = owner;
-    if (respond_failure(ctx, &result->outcome)) return;
+    if (messages_respond_failure(ctx, &result->outcome)) return;
     struct room_state state = room_state_of(result->room);
     uint32_t seconds =
         retention_in(state.retention_s, ctx->thread->overview->deletions.retention_s);
@@ -66,7 +64,7 @@ static void on_list(void *owner, const struct history_result *result)
 static void on_single(void *owner, const struct history_result *result)
 {
     struct request_context *ctx = owner;
-    if (respond_failure(ctx, &result->outcome)) return;
+    if (messages_respond_failure(ctx, &result->outcome)) return;
     if (result->count == 0) {
         rejection_respond(ctx, CHAT_NO_MESSAGE);
         return;
@@ -83,7 +81,7 @@ static bool is_client_there(void *owner)
     return ctx->conn != NULL && !context_is_revoked(ctx);
 }
 
-static struct history_asker context_asker(struct request_context *ctx, history_fn done)
+struct history_asker messages_asker(struct request_context *ctx, history_fn done)
 {
     return (struct history_asker){.principal = &ctx->caller.principal,
                                   .client = context_client(ctx),
@@ -95,7 +93,7 @@ static struct history_asker context_asker(struct request_context *ctx, history_f
 
 void messages_respond(struct request_context *ctx, const struct api_query *query)
 {
-    struct history_asker asker = context_asker(ctx, query->is_single ? on_single : on_list);
+    struct history_asker asker = messages_asker(ctx, query->is_single ? on_single : on_list);
     /* No message is below 1 either, and 0 would mean no bound. */
     uint64_t before = query->has_before && query->before == 0 ? 1 : query->before;
     history_read(

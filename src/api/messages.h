@@ -11,6 +11,14 @@
  */
 #pragma once
 #include "api/parameters.h"
+#include "node/worker/history.h"
 
 /* Answers now or later, with messages of ctx->room. */
 void messages_respond(struct request_context *ctx, const struct api_query *query);
+
+/* ---- for every handler that calls history_read or history_search ---- */
+
+/* The request's caller as the reader. `done` gets the context as its owner. */
+struct history_asker messages_asker(struct request_context *ctx, history_fn done);
+/* Responds and returns true if the read has failed. */
+bool messages_respond_failure(struct request_context *ctx, const struct outcome *outcome);

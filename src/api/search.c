@@ -2,6 +2,7 @@
 
 #include "api/access.h"
 #include "api/input.h"
+#include "api/messages.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
@@ -11,7 +12,7 @@
 enum { WAIT_MAX_MS = 5000, RESULTS_DEFAULT = 20, RESULTS_MAX = 100 };
 enum { BODY_MAX = RESULTS_MAX * 80 * 1024 }; /* the longest text, with ten files and previews */
 
-static bool on_found(void *owner, const struct event *event, struct slice bytes)
+static bool on_match(void *owner, const struct event *event, struct slice bytes)
 {
     struct searching *searching = owner;
     (void)bytes;
@@ -33,24 +34,6 @@ void searching_free(struct searching *searching)
     buf_close(&searching->body);
     mem_free(searching->request);
     mem_free(searching);
-}
-
-static void add_json(struct searching *searching, const struct event *message)
-{
-    json_add_key(&searching->body, NULL);
-    event_json_add(&searching->body, message, searching->ctx->accounts);
-}
-
-static void respond_json(struct searching *searching)
-{
-    struct buf *body = &searching->body;
-    buf_add(body, slice_of("]"));
-    if (searching->next == 0)
-        json_add_null(body, "next");
-    else
-        json_add_u64(body, "next", searching->next);
-    buf_add(body, slice_of("}\n"));
-    context_json(searching->ctx, 200, buf_slice(body));
 }
 
 static void respond(struct searching *searching)
@@ -103,7 +86,7 @@ void searching_start(struct searching *searching, uint64_t before, size_t limit,
                                           .before = before,
                                           .limit = limit,
                                           .deadline_ns = clock_ns() + wait_ms * 1000000,
-                                          .on_found = on_found,
+                                          .on_found = on_match,
                                           .owner = searching};
     run(searching);
 }
@@ -116,6 +99,25 @@ struct searching *searching_new(struct request_context *ctx)
     return searching;
 }
 
+static void on_found(void *owner, const struct history_result *result)
+{
+    struct request_context *ctx = owner;
+    if (messages_respond_failure(ctx, &result->outcome)) return;
+    LOCAL_BUF(body, BODY_MAX);
+    buf_add(&body, slice_of("{\"results\":["));
+    for (size_t i = 0; i < result->count; i++) {
+        json_add_key(&body, NULL);
+        event_json_add(&body, &result->messages[i].event, ctx->thread->accounts);
+    }
+    buf_add_char(&body, ']');
+    if (result->next == 0)
+        json_add_null(&body, "next");
+    else
+        json_add_u64(&body, "next", result->next);
+    buf_add(&body, slice_of("}\n"));
+    context_json(ctx, 200, buf_slice(&body));
+}
+
 void handle_search(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
@@ -126,21 +128,15 @@ void handle_search(struct request_context *ctx, const struct http_request *reque
         {"before", .type = FIELD_NUMBER, .least = 1},
         {0},
     };
-    struct errmsg errmsg;
     (void)match;
     if (access_is_old(ctx)) return;
     const struct params *query = input_query(ctx, request, fields, QUERY_LENIENT);
     if (query == NULL) return;
-    struct searching *searching = searching_new(ctx);
-    if (search_parse(&searching->search, params_get(query, "q"), &errmsg) != 0) {
-        context_error(ctx, 400, "bad_parameter", errmsg.text);
-        searching_free(searching);
-        return;
-    }
-    searching->add_result = add_json;
-    searching->respond = respond_json;
-    buf_add(&searching->body, slice_of("{\"results\":["));
-    searching_start(searching, params_number(query, "before", 0),
-                    (size_t)params_number(query, "limit", RESULTS_DEFAULT),
-                    params_number(query, "wait_ms", FIND_WAIT_MS));
+    struct search_query search = {.words = params_get(query, "q"),
+                                  .before = params_number(query, "before", 0),
+                                  .limit = (size_t)params_number(query, "limit", RESULTS_DEFAULT),
+                                  .wait_ms =
+                                      (uint32_t)params_number(query, "wait_ms", FIND_WAIT_MS)};
+    struct history_asker asker = messages_asker(ctx, on_found);
+    history_search(ctx->thread, &search, &asker);
 }
