@@ -10,6 +10,7 @@
 #include "chat/account_rules.h"
 #include "chat/bot_rooms.h"
 #include "chat/changes.h"
+#include "chat/message_rules.h"
 #include "chat/permissions.h"
 #include "chat/room_rules.h"
 
@@ -177,7 +178,7 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
 {
     enum chat_rejection rejection = check_lawful(command);
     if (rejection != CHAT_ACCEPTED) return rejection;
-    bool is_typed = event_kinds[command->kind].member != NULL;
+    bool is_typed = kind_has(command->kind, KIND_TYPED);
     if (is_typed && text_code_points(command->text) > limits->text_code_points_max)
         return CHAT_TEXT_TOO_LONG;
     if (adds_reaction(command) && !text_is_emoji(slice_skip(command->text, 1)))
@@ -191,47 +192,6 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
     if (!is_plain_word(command->room) && !is_normal(command->room, text_room))
         return CHAT_ROOM_INVALID;
     return CHAT_ACCEPTED;
-}
-
-static struct room_state state_of(const struct chat *chat, const struct command *command)
-{
-    const struct chat_room *room = chat_find_room(chat, command->room);
-    return room_state_read(shared_slice_or_empty(room == NULL ? NULL : room->state));
-}
-
-static bool is_thread_reply(const struct command *command)
-{
-    return command->kind == EVENT_MESSAGE_SENT && command->thread != 0;
-}
-
-/* Is the message that the command is about gone, or was it removed by one of the last WINDOW_EVENTS
- * events? The first node has looked for earlier removals. */
-static bool is_removed(const struct chat *chat, const struct command *command)
-{
-    const struct chat_removed *removed;
-    if (is_thread_reply(command) && command->thread <= state_of(chat, command).gone_number)
-        return true;
-    if (command->about == 0 || command->kind == EVENT_MESSAGES_EXPIRED) return false;
-    const struct chat_room *room = chat_find_room(chat, command->room);
-    if (room != NULL && command->about_seq != 0 && command->about_seq <= room->uncounted.gone_seq)
-        return true;
-    HASH_FIND(hh, chat->removed, &command->about, sizeof command->about, removed);
-    return removed != NULL && removed->number >= chat->window.first;
-}
-
-/* In an open cluster only a message can create a room. With accounts, room_judge decides. */
-static bool has_room(const struct chat *chat, const struct command *command)
-{
-    if (command->kind == EVENT_MESSAGE_SENT || !is_conversation_kind(command->kind)) return true;
-    const struct chat_room *room = chat_find_room(chat, command->room);
-    return accounts_enabled(chat->accounts) || (room != NULL && !room->is_deleted);
-}
-
-static bool has_too_many_pins(const struct chat *chat, const struct command *command)
-{
-    if (command->kind != EVENT_MESSAGE_PINNED || !slice_is(command->text, "yes")) return false;
-    struct room_state state = state_of(chat, command);
-    return room_state_pins(&state) == PINS_MAX && !room_state_has_pin(&state, command->about);
 }
 
 static int64_t time_of(const struct chat *chat, const struct command *command)
@@ -248,7 +208,7 @@ static enum chat_rejection judge_state(const struct chat *chat, const struct com
         return deletion_judge(chat, chat_find_room(chat, command->room), command);
     rejection = room_judge(chat, command);
     if (rejection != CHAT_ACCEPTED) return rejection;
-    return has_too_many_pins(chat, command) ? CHAT_PINS_FULL : CHAT_ACCEPTED;
+    return message_has_too_many_pins(chat, command) ? CHAT_PINS_FULL : CHAT_ACCEPTED;
 }
 
 static enum chat_rejection judge_account(const struct chat *chat, const struct command *command)
@@ -278,8 +238,8 @@ enum chat_rejection chat_judge(const struct chat *chat, const struct command *co
     if (text_has_unseen(command->room) && chat_find_room(chat, command->room) == NULL)
         return CHAT_ROOM_INVALID;
     if (known != NULL) return CHAT_ID_USED;
-    if (!has_room(chat, command)) return CHAT_NO_MESSAGE;
-    if (is_removed(chat, command)) return CHAT_REMOVED;
+    if (!message_has_room(chat, command)) return CHAT_NO_MESSAGE;
+    if (message_is_removed(chat, command)) return CHAT_REMOVED;
     if (is_account_kind(command->kind)) return judge_account(chat, command);
     /* Checked last, because a message that is in the log may be older than the bot. */
     bool is_allowed = accounts_allow(chat_accounts(chat), command->sender, &command->sender_id);
@@ -342,14 +302,6 @@ enum chat_rejection chat_execute(struct chat *chat, const struct command *comman
 
 /* ---- apply ---- */
 
-struct chat_room *chat_find_room(const struct chat *chat, struct slice name)
-{
-    struct chat_room *room = NULL;
-    if (name.len == 0 || name.len > ROOM_MAX) return NULL;
-    HASH_FIND(hh, chat->rooms, name.at, name.len, room);
-    return room;
-}
-
 static void mark_stale(struct chat *chat, struct chat_room *room)
 {
     if (room->is_stale) return;
@@ -396,48 +348,6 @@ static uint32_t run_of(const struct chat_room *room, const struct event *event)
     return room->run + 1 >= RUN_MAX ? 0 : room->run + 1;
 }
 
-static void remember_removed(struct chat *chat, const struct event *event)
-{
-    struct chat_removed *removed, *next;
-    size_t count = HASH_COUNT(chat->removed);
-    /* Now and then drops those that is_removed ignores. */
-    if (count >= 64 && (count & (count - 1)) == 0) {
-        HASH_ITER(hh, chat->removed, removed, next) {
-            if (removed->number >= chat->window.first) continue;
-            HASH_DEL(chat->removed, removed);
-            mem_free(removed);
-        }
-    }
-    HASH_FIND(hh, chat->removed, &event->about, sizeof event->about, removed);
-    if (removed != NULL) return;
-    removed = mem_new(sizeof *removed);
-    *removed = (struct chat_removed){.about = event->about, .number = event->number};
-    HASH_ADD(hh, chat->removed, about, sizeof removed->about, removed);
-}
-
-static void remember_change(struct chat *chat, const struct event *event)
-{
-    if (!is_change(event) && event->thread == 0) return;
-    chat->latest_changes[chat->changes_count++ % CHAT_LATEST_CHANGES] = (struct chat_change){
-        .about = is_change(event) ? event->about : event->thread, .number = event->number};
-    if (event->kind == EVENT_MESSAGE_REMOVED) remember_removed(chat, event);
-}
-
-/* May later changes have used up what the message could take when the first node looked? */
-static bool is_crowded(const struct chat *chat, const struct command *command)
-{
-    uint64_t left = command->changes_left;
-    uint64_t about = is_thread_reply(command) ? command->thread : command->about;
-    if (left == 0) return false;
-    for (size_t i = 1; i <= CHAT_LATEST_CHANGES; i++) {
-        const struct chat_change *change =
-            &chat->latest_changes[(chat->changes_count - i) % CHAT_LATEST_CHANGES];
-        if (change->number <= command->unseen_up_to) return false;
-        if (change->about == about && --left == 0) return true;
-    }
-    return true;
-}
-
 /* Copies what the room's state says about deletions. */
 static void follow_state(struct chat *chat, struct chat_room *room)
 {
@@ -468,7 +378,7 @@ static void update_room(struct chat *chat, const struct event *event)
                       event->is_erased || is_only_in_thread(event));
         make_newest(chat, room);
     }
-    remember_change(chat, event);
+    message_remember_change(chat, event);
     if (event->kind == EVENT_MESSAGE_REMOVED)
         uncounted_set(&room->uncounted, room->seq, event->seq, true);
     bool has_new_state = room_state_follows(room->state, event);
@@ -566,10 +476,11 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
         return CHAT_KNOWN;
     }
     if (!is_decidable(chat, command)) return CHAT_SEARCH_AGAIN;
-    if (command->about > chat->number || command->thread > chat->number || !has_room(chat, command))
+    if (command->about > chat->number || command->thread > chat->number ||
+        !message_has_room(chat, command))
         return CHAT_INVALID;
-    if (is_removed(chat, command)) return CHAT_GONE;
-    if (is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
+    if (message_is_removed(chat, command)) return CHAT_GONE;
+    if (message_is_crowded(chat, command)) return CHAT_SEARCH_AGAIN;
     /* The leader has judged by another state, or a link has just expired. It judges again. */
     if (judge_state(chat, command) != CHAT_ACCEPTED) return CHAT_SEARCH_AGAIN;
 
@@ -680,7 +591,7 @@ void chat_restore_event(struct chat *chat, const struct event *event)
 {
     if (chat->window.first > chat->window.last) dedup_reset(&chat->window, event->number);
     dedup_add(&chat->window, event->number, &event->id, event_content(event));
-    remember_change(chat, event);
+    message_remember_change(chat, event);
 }
 
 void chat_restore(struct chat *chat, uint64_t number, uint64_t index, int64_t at_ms,

@@ -197,7 +197,14 @@ static inline struct accounts *chat_accounts(const struct chat *chat)
     return chat->accounts == NULL ? chat->listed_accounts : chat->accounts;
 }
 
-struct chat_room *chat_find_room(const struct chat *chat, struct slice name);
+static inline struct chat_room *chat_find_room(const struct chat *chat, struct slice name)
+{
+    struct chat_room *room = NULL;
+    if (name.len == 0 || name.len > ROOM_MAX) return NULL;
+    HASH_FIND(hh, chat->rooms, name.at, name.len, room);
+    return room;
+}
+
 static inline struct slice chat_room_name(const struct chat_room *room)
 {
     return slice_make(room->name, room->name_len);

@@ -4,22 +4,6 @@
 #include "chat/chat.h"
 #include "chat/room.h"
 
-const struct event_kind_row event_kinds[EVENT_KINDS] = {
-#define EVENT_KIND_ROW(name, type, format, subject, author, member) \
-    [name] = {SLICE(type), format, subject, author, member},
-    EVENT_KIND_TABLE(EVENT_KIND_ROW)
-#undef EVENT_KIND_ROW
-};
-
-bool event_find_kind(struct slice type, enum event_kind *kind)
-{
-    for (size_t i = 0; i < EVENT_KINDS; i++) {
-        *kind = (enum event_kind)i;
-        if (slice_equal(event_kinds[i].type, type)) return true;
-    }
-    return false;
-}
-
 /* ---- what a body may contain ---- */
 
 /* The results stay the same for ever, with any version of Unicode's tables: chat_apply uses them,
@@ -75,53 +59,78 @@ static enum chat_rejection check_title(struct slice text)
     return is_lawful ? CHAT_ACCEPTED : CHAT_TITLE_INVALID;
 }
 
-static enum chat_rejection check_management(enum event_kind kind, struct slice body)
+static enum chat_rejection check_digest(struct slice body)
+{
+    struct digest digest;
+    return slice_to_bytes(body, &digest, sizeof digest) ? CHAT_ACCEPTED : CHAT_NO_MESSAGE;
+}
+
+static enum chat_rejection check_reaction(struct slice body)
+{
+    bool has_sign = slice_starts(body, slice_of("+")) || slice_starts(body, slice_of("-"));
+    return has_sign ? check_emoji(slice_skip(body, 1)) : CHAT_REACTION_INVALID;
+}
+
+static enum chat_rejection check_shown(struct slice body)
+{
+    return valid_if(body.len == 0 || slice_is(body, DESCRIPTION_SHOWN));
+}
+
+static enum chat_rejection check_direct(struct slice body)
 {
     struct id_list people;
+    return valid_if(id_list_read(&people, body) && people.count <= DIRECT_PEOPLE_MAX);
+}
+
+static enum chat_rejection check_people(struct slice body)
+{
+    struct id_list people;
+    return valid_if(id_list_read(&people, body) && people.count > 0);
+}
+
+static enum chat_rejection check_person(struct slice body)
+{
+    struct id_list people;
+    return valid_if(id_list_read(&people, body) && people.count == 1);
+}
+
+static enum chat_rejection check_mark(struct slice body)
+{
     unsigned mark;
-    bool is_list = id_list_read(&people, body);
-    switch ((int)kind) {
-    case EVENT_ROOM_CREATED: return valid_if(is_list && people.count <= DIRECT_PEOPLE_MAX);
-    case EVENT_ROOM_RENAMED: return check_title(body);
-    case EVENT_MEMBERS_ADDED: return valid_if(is_list && people.count > 0);
-    case EVENT_MEMBER_REMOVED: return valid_if(is_list && people.count == 1);
-    case EVENT_ROOM_MARKED: return valid_if(membership_mark_read(&mark, body));
-    default: return check_yes_or_no(body);
+    return valid_if(membership_mark_read(&mark, body));
+}
+
+/* ---- the table ---- */
+
+const struct event_kind_row event_kinds[EVENT_KINDS] = {
+#define EVENT_KIND_ROW(name, word, ...) [name] = {.type = SLICE(word), __VA_ARGS__},
+    EVENT_KIND_TABLE(EVENT_KIND_ROW)
+#undef EVENT_KIND_ROW
+};
+
+bool event_find_kind(struct slice type, enum event_kind *kind)
+{
+    for (size_t i = 0; i < EVENT_KINDS; i++) {
+        *kind = (enum event_kind)i;
+        if (slice_equal(event_kinds[i].type, type)) return true;
     }
+    return false;
 }
 
 static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about_seq)
 {
     if (event_kinds[kind].subject == SUBJECT_TALK) return true;
     if (event_kinds[kind].subject == SUBJECT_MESSAGE) return about != 0 && about_seq != 0;
-    return (about != 0) == (kind == EVENT_DESCRIPTION_REMOVED || kind == EVENT_MESSAGES_EXPIRED);
+    return (about != 0) == kind_has(kind, KIND_ABOUT);
 }
 
 enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
                                     uint64_t about_seq)
 {
-    uint8_t digest[SHA256_SIZE];
     struct account_body account;
     if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
     if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
     if (is_account_kind(kind)) return valid_if(account_body_read(&account, kind, body));
     if (is_deletion_kind(kind)) return deletion_check_body(kind, body);
-    if (is_management_kind(kind)) return check_management(kind, body);
-    switch ((int)kind) {
-    case EVENT_MESSAGE_SENT:
-    case EVENT_MESSAGE_EDITED: return check_text(body);
-    case EVENT_MESSAGE_REMOVED:
-        return slice_to_bytes(body, digest, sizeof(struct digest)) ? CHAT_ACCEPTED
-                                                                   : CHAT_NO_MESSAGE;
-    case EVENT_REACTION_CHANGED:
-        if (!slice_starts(body, slice_of("+")) && !slice_starts(body, slice_of("-")))
-            return CHAT_REACTION_INVALID;
-        return check_emoji(slice_skip(body, 1));
-    case EVENT_REACTION_REMOVED: return check_emoji(body);
-    case EVENT_MESSAGE_PINNED: return check_yes_or_no(body);
-    case EVENT_ROOM_DESCRIBED: return check_description(body);
-    case EVENT_DESCRIPTION_REMOVED:
-        return valid_if(body.len == 0 || slice_is(body, DESCRIPTION_SHOWN));
-    default: return CHAT_TEXT_INVALID;
-    }
+    return event_kinds[kind].check(body);
 }

@@ -28,13 +28,19 @@
  * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
  * order and without blanks.
  *
- * To add a kind, append a row to the table, check its body in kinds.c, and apply it to its subject
- * in changes.c, room.c, membership.c, account.c or deletions.c. Then give it a route in src/api,
- * and show it in src/pages. The store and the cluster pass it on unread. But every node must know
- * it, so it belongs to a data format that has not been released (cluster/formats.h).
+ * To add a kind, append a row to the table, and apply the event to its subject in changes.c, room.c,
+ * membership.c, account.c or deletions.c. Every node must know the kind, so it belongs to a data
+ * format that has not been released (cluster/formats.h).
+ *
+ * The leader batches commands by KIND_BATCHED, and the store keeps the states of rooms and accounts
+ * by calling this layer. So neither needs code for a kind that changes only such a state. The store
+ * does name the kinds that it indexes, looks up or erases: messages, edits, removals, reactions,
+ * pins, descriptions, deletions and those of the audit log. The cluster names two kinds, with which
+ * it turns the old list of bots into accounts.
  */
 #pragma once
 #include "base/slice.h"
+#include "chat/rejections.h"
 
 enum kind_subject {
     SUBJECT_TALK,    /* a new message */
@@ -55,52 +61,91 @@ enum kind_author { /* see permissions.h */
                    BY_OPERATOR
 };
 
-/* name, type, first data format, subject, author, the member for its body in API requests */
-#define EVENT_KIND_TABLE(X)                                                                 \
-    X(EVENT_MESSAGE_SENT, "message_sent", 1, SUBJECT_TALK, BY_ANYBODY, "text")              \
-    X(EVENT_MESSAGE_EDITED, "message_edited", 2, SUBJECT_MESSAGE, BY_AUTHOR, "text")        \
-    X(EVENT_MESSAGE_REMOVED, "message_removed", 2, SUBJECT_MESSAGE, BY_AUTHOR, NULL)        \
-    X(EVENT_REACTION_CHANGED, "reaction_changed", 2, SUBJECT_MESSAGE, BY_ANYBODY, NULL)     \
-    X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, "description")   \
-    X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, NULL)    \
-    X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, NULL) \
-    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
-    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                     \
-    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL) \
-    X(EVENT_ACCOUNTS_ENABLED, "accounts_enabled", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)    \
-    X(EVENT_ACCOUNT_ACTIVATED, "account_activated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)     \
-    X(EVENT_ACCOUNT_ERASED, "account_erased", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)           \
-    X(EVENT_LOGIN_SET, "login_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                     \
-    X(EVENT_NAME_SET, "name_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                       \
-    X(EVENT_ROLE_SET, "role_set", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)                       \
-    X(EVENT_PASSWORD_SET, "password_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)               \
-    X(EVENT_IDENTITY_LINKED, "identity_linked", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
-    X(EVENT_SESSION_BEGAN, "session_began", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)             \
-    X(EVENT_SESSION_RENEWED, "session_renewed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
-    X(EVENT_INVITATION_MADE, "invitation_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)         \
-    X(EVENT_RESET_LINK_MADE, "reset_link_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL)         \
-    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)       \
-    X(EVENT_ROOM_CREATED, "room_created", 3, SUBJECT_ROOM, BY_MEMBER, NULL)                 \
-    X(EVENT_ROOM_RENAMED, "room_renamed", 3, SUBJECT_ROOM, BY_MANAGER, NULL)                \
-    X(EVENT_ROOM_ARCHIVED, "room_archived", 3, SUBJECT_ROOM, BY_MANAGER, NULL)              \
-    X(EVENT_ROOM_DEFAULT_SET, "room_default_set", 3, SUBJECT_ROOM, BY_MANAGER, NULL)        \
-    X(EVENT_MEMBERS_ADDED, "members_added", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)            \
-    X(EVENT_MEMBER_REMOVED, "member_removed", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)          \
-    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, NULL)                \
-    X(EVENT_MESSAGES_EXPIRED, "messages_expired", 3, SUBJECT_ROOM, BY_OPERATOR, NULL)       \
-    X(EVENT_ROOM_RETENTION_SET, "room_retention_set", 3, SUBJECT_ROOM, BY_ADMIN, NULL)      \
-    X(EVENT_ROOM_DELETED, "room_deleted", 3, SUBJECT_ROOM, BY_ADMIN, NULL)                  \
-    X(EVENT_RETENTION_SET, "retention_set", 3, SUBJECT_CHAT, BY_ADMIN, NULL)                \
-    X(EVENT_PURGE_BEGAN, "purge_began", 3, SUBJECT_CHAT, BY_ADMIN, NULL)                    \
-    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, NULL)                 \
-    X(EVENT_MESSAGE_PINNED, "message_pinned", 3, SUBJECT_MESSAGE, BY_ANYBODY, NULL)         \
-    X(EVENT_PICTURE_SET, "picture_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)                 \
-    X(EVENT_NOTIFICATIONS_SET, "notifications_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)     \
-    X(EVENT_PUSH_KEY_MADE, "push_key_made", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL)          \
-    X(EVENT_PUSH_SUBSCRIBED, "push_subscribed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)         \
-    X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL)
+enum kind_flag {
+    KIND_TYPED = 1 << 0,      /* a person types the body, so the setting message_max limits it */
+    KIND_ABOUT = 1 << 1,      /* needs `about`, although its subject is not a message */
+    KIND_PUBLISHED = 1 << 2,  /* webhooks and the event feed get it */
+    KIND_SECRET = 1 << 3,     /* backups contain the body, but exports and the event feed do not */
+    KIND_ERASABLE = 1 << 4,   /* an event may lack its body */
+    KIND_BATCHED = 1 << 5,    /* the leader may judge the next command before this one is applied */
+    KIND_HARMLESS = 1 << 6,   /* takes nothing back that a room has shown: retractions.h */
+    KIND_IN_ARCHIVE = 1 << 7, /* room_rules.c allows it in an archived room */
+    KIND_MEMBERSHIP = 1 << 8, /* changes memberships, which are part of accounts */
+    KIND_CREDENTIAL = 1 << 9, /* makes a token, a session or a link */
+    KIND_DELETION = 1 << 10,  /* deletions.h checks, judges and applies it */
+    KIND_CUT = 1 << 11        /* deletes a room's messages up to some point: deletions.h */
+};
 
-#define EVENT_KIND_ENUM(name, type, format, subject, author, member) name,
+/* name, type, first data format, subject, author, the body's check in kinds.c, flags. Accounts and
+ * deletions have no check here, because their modules parse their bodies. */
+#define EVENT_KIND_TABLE(X)                                                                        \
+    X(EVENT_MESSAGE_SENT, "message_sent", 1, SUBJECT_TALK, BY_ANYBODY, check_text,                 \
+      KIND_TYPED | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS, "text")          \
+    X(EVENT_MESSAGE_EDITED, "message_edited", 2, SUBJECT_MESSAGE, BY_AUTHOR, check_text,           \
+      KIND_TYPED | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "text")                          \
+    X(EVENT_MESSAGE_REMOVED, "message_removed", 2, SUBJECT_MESSAGE, BY_AUTHOR, check_digest,       \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                             \
+    X(EVENT_REACTION_CHANGED, "reaction_changed", 2, SUBJECT_MESSAGE, BY_ANYBODY, check_reaction,  \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS)                               \
+    X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, check_description,      \
+      KIND_TYPED | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "description")                   \
+    X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, check_emoji,    \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                             \
+    X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, check_shown, \
+      KIND_ABOUT | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                \
+    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)             \
+    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                            \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
+    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)     \
+    X(EVENT_ACCOUNTS_ENABLED, "accounts_enabled", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL, 0)        \
+    X(EVENT_ACCOUNT_ACTIVATED, "account_activated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)         \
+    X(EVENT_ACCOUNT_ERASED, "account_erased", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)               \
+    X(EVENT_LOGIN_SET, "login_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)             \
+    X(EVENT_NAME_SET, "name_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)               \
+    X(EVENT_ROLE_SET, "role_set", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)                           \
+    X(EVENT_PASSWORD_SET, "password_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                      \
+      KIND_SECRET | KIND_ERASABLE)                                                                 \
+    X(EVENT_IDENTITY_LINKED, "identity_linked", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE) \
+    X(EVENT_SESSION_BEGAN, "session_began", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                    \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
+    X(EVENT_SESSION_RENEWED, "session_renewed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)             \
+    X(EVENT_INVITATION_MADE, "invitation_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL,                \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
+    X(EVENT_RESET_LINK_MADE, "reset_link_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL,                \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
+    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
+    X(EVENT_ROOM_CREATED, "room_created", 3, SUBJECT_ROOM, BY_MEMBER, check_direct,                \
+      KIND_HARMLESS | KIND_MEMBERSHIP)                                                             \
+    X(EVENT_ROOM_RENAMED, "room_renamed", 3, SUBJECT_ROOM, BY_MANAGER, check_title, KIND_ERASABLE) \
+    X(EVENT_ROOM_ARCHIVED, "room_archived", 3, SUBJECT_ROOM, BY_MANAGER, check_yes_or_no,          \
+      KIND_IN_ARCHIVE)                                                                             \
+    X(EVENT_ROOM_DEFAULT_SET, "room_default_set", 3, SUBJECT_ROOM, BY_MANAGER, check_yes_or_no, 0) \
+    X(EVENT_MEMBERS_ADDED, "members_added", 3, SUBJECT_MEMBERS, BY_MEMBER, check_people,           \
+      KIND_HARMLESS | KIND_MEMBERSHIP)                                                             \
+    X(EVENT_MEMBER_REMOVED, "member_removed", 3, SUBJECT_MEMBERS, BY_MEMBER, check_person,         \
+      KIND_IN_ARCHIVE | KIND_MEMBERSHIP)                                                           \
+    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, check_mark,                 \
+      KIND_HARMLESS | KIND_IN_ARCHIVE | KIND_MEMBERSHIP)                                           \
+    X(EVENT_MESSAGES_EXPIRED, "messages_expired", 3, SUBJECT_ROOM, BY_OPERATOR, NULL,              \
+      KIND_DELETION | KIND_CUT | KIND_ABOUT | KIND_PUBLISHED)                                      \
+    X(EVENT_ROOM_RETENTION_SET, "room_retention_set", 3, SUBJECT_ROOM, BY_ADMIN, NULL,             \
+      KIND_DELETION)                                                                               \
+    X(EVENT_ROOM_DELETED, "room_deleted", 3, SUBJECT_ROOM, BY_ADMIN, NULL,                         \
+      KIND_DELETION | KIND_CUT | KIND_PUBLISHED | KIND_MEMBERSHIP)                                 \
+    X(EVENT_RETENTION_SET, "retention_set", 3, SUBJECT_CHAT, BY_ADMIN, NULL, KIND_DELETION)        \
+    X(EVENT_PURGE_BEGAN, "purge_began", 3, SUBJECT_CHAT, BY_ADMIN, NULL, KIND_DELETION)            \
+    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, NULL, KIND_DELETION)         \
+    X(EVENT_MESSAGE_PINNED, "message_pinned", 3, SUBJECT_MESSAGE, BY_ANYBODY, check_yes_or_no,     \
+      KIND_PUBLISHED | KIND_HARMLESS)                                                              \
+    X(EVENT_PICTURE_SET, "picture_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)         \
+    X(EVENT_NOTIFICATIONS_SET, "notifications_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)         \
+    X(EVENT_PUSH_KEY_MADE, "push_key_made", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL,                 \
+      KIND_SECRET | KIND_ERASABLE)                                                                 \
+    X(EVENT_PUSH_SUBSCRIBED, "push_subscribed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                \
+      KIND_SECRET | KIND_ERASABLE)                                                                 \
+    X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)
+
+#define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
 #undef EVENT_KIND_ENUM
 
@@ -109,10 +154,17 @@ struct event_kind_row {
     uint32_t format;
     enum kind_subject subject;
     enum kind_author author;
-    const char *member; /* NULL: the URL has the body */
+    enum chat_rejection (*check)(struct slice body); /* use chat_check_body */
+    unsigned flags;
+    const char *member; /* for a typed body in API requests */
 };
 
 extern const struct event_kind_row event_kinds[EVENT_KINDS];
+
+static inline bool kind_has(enum event_kind kind, enum kind_flag flag)
+{
+    return (event_kinds[kind].flags & flag) != 0;
+}
 
 static inline bool is_account_kind(enum event_kind kind)
 {
@@ -124,17 +176,14 @@ static inline bool is_roomless_kind(enum event_kind kind)
     return is_account_kind(kind) || event_kinds[kind].subject == SUBJECT_CHAT;
 }
 
-/* Does it delete a room's messages up to some point? That is called a cut (deletions.h). */
 static inline bool is_cut_kind(enum event_kind kind)
 {
-    return kind == EVENT_MESSAGES_EXPIRED || kind == EVENT_ROOM_DELETED;
+    return kind_has(kind, KIND_CUT);
 }
 
-/* Is it one of the kinds of deletions.h? */
 static inline bool is_deletion_kind(enum event_kind kind)
 {
-    return is_cut_kind(kind) || kind == EVENT_ROOM_RETENTION_SET ||
-           event_kinds[kind].subject == SUBJECT_CHAT;
+    return kind_has(kind, KIND_DELETION);
 }
 
 /* Does it manage a room? That needs accounts. */
@@ -149,40 +198,30 @@ static inline bool is_conversation_kind(enum event_kind kind)
     return !is_account_kind(kind) && !is_management_kind(kind) && !is_deletion_kind(kind);
 }
 
-/* Do webhooks and the event feed get it? */
 static inline bool is_published_kind(enum event_kind kind)
 {
-    return is_conversation_kind(kind) || is_cut_kind(kind);
+    return kind_has(kind, KIND_PUBLISHED);
 }
 
 /* An account includes its memberships, so some events in a room change accounts, too. */
 static inline bool changes_accounts(enum event_kind kind)
 {
-    return is_account_kind(kind) || event_kinds[kind].subject == SUBJECT_MEMBERS ||
-           kind == EVENT_ROOM_CREATED || kind == EVENT_ROOM_DELETED;
+    return is_account_kind(kind) || kind_has(kind, KIND_MEMBERSHIP);
 }
 
-/* Does it make a token, a session or a link? */
 static inline bool is_credential_kind(enum event_kind kind)
 {
-    return kind == EVENT_TOKEN_SET || kind == EVENT_SESSION_BEGAN ||
-           kind == EVENT_INVITATION_MADE || kind == EVENT_RESET_LINK_MADE;
+    return kind_has(kind, KIND_CREDENTIAL);
 }
 
-/* Is its body secret? Backups contain such a body, but exports and the event feed do not. */
 static inline bool is_secret_kind(enum event_kind kind)
 {
-    return is_credential_kind(kind) || kind == EVENT_PASSWORD_SET || kind == EVENT_PUSH_KEY_MADE ||
-           kind == EVENT_PUSH_SUBSCRIBED;
+    return kind_has(kind, KIND_SECRET);
 }
 
-/* May an event of this kind lack its body? */
 static inline bool is_erasable_kind(enum event_kind kind)
 {
-    if (kind == EVENT_MESSAGE_PINNED) return false;
-    return is_conversation_kind(kind) || is_secret_kind(kind) || kind == EVENT_LOGIN_SET ||
-           kind == EVENT_NAME_SET || kind == EVENT_PICTURE_SET || kind == EVENT_IDENTITY_LINKED ||
-           kind == EVENT_ROOM_RENAMED;
+    return kind_has(kind, KIND_ERASABLE);
 }
 
 /* Returns false for an unknown type. */

@@ -1,17 +1,8 @@
 #include "chat/retractions.h"
 
-/* Lists the harmless kinds, so that a new kind counts as a retraction. */
-static bool is_retraction(const struct event *event)
-{
-    enum event_kind kind = event->kind;
-    return !is_roomless_kind(kind) && kind != EVENT_MESSAGE_SENT &&
-           kind != EVENT_REACTION_CHANGED && kind != EVENT_MESSAGE_PINNED &&
-           kind != EVENT_MEMBERS_ADDED && kind != EVENT_ROOM_MARKED && kind != EVENT_ROOM_CREATED;
-}
-
 void retractions_apply(struct retractions *retractions, const struct event *event)
 {
-    if (is_retraction(event))
+    if (!is_roomless_kind(event->kind) && !kind_has(event->kind, KIND_HARMLESS))
         room_id_of(&retractions->rooms[retractions->count++ % RETRACTIONS_MAX], event->room);
     /* The person's name may be in any room. An overflow concerns them all. */
     if (event->kind == EVENT_ACCOUNT_ERASED) retractions->count += RETRACTIONS_MAX + 1;

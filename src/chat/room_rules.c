@@ -126,13 +126,6 @@ static enum chat_rejection judge_management(const struct judging *judging)
 
 /* ---- all commands ---- */
 
-/* In an archived room, things can still be taken away. */
-static bool adds_something(enum event_kind kind)
-{
-    return event_kinds[kind].author != BY_OPERATOR && kind != EVENT_MESSAGE_REMOVED &&
-           kind != EVENT_MEMBER_REMOVED && kind != EVENT_ROOM_MARKED && kind != EVENT_ROOM_ARCHIVED;
-}
-
 /* A bot's first message creates a public room, so that no alert is lost. */
 static enum chat_rejection judge_missing(const struct judging *judging)
 {
@@ -163,6 +156,6 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
     if (room_is_private(card->key) && account_membership(judging.sender, &card->id) == NULL &&
         !command_is_by_operator(command))
         return CHAT_NO_ROOM;
-    if (card->state.is_archived && adds_something(kind)) return CHAT_ARCHIVED;
+    if (card->state.is_archived && !kind_has(kind, KIND_IN_ARCHIVE)) return CHAT_ARCHIVED;
     return is_management_kind(kind) ? judge_management(&judging) : CHAT_ACCEPTED;
 }

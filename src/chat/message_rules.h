@@ -1,0 +1,18 @@
+/* The rules about messages that depend on the state of the chat: whether a command's message is
+ * still there, and can take another change, reply or pin. chat.c asks them in the order of the log.
+ * Pure.
+ */
+#pragma once
+#include "chat/chat.h"
+
+/* Is the message that the command is about gone, or was it removed by one of the last WINDOW_EVENTS
+ * events? The first node has looked for earlier removals. */
+bool message_is_removed(const struct chat *chat, const struct command *command);
+/* In an open cluster only a message can create a room. With accounts, room_judge decides. */
+bool message_has_room(const struct chat *chat, const struct command *command);
+/* Would the command pin more than PINS_MAX messages? */
+bool message_has_too_many_pins(const struct chat *chat, const struct command *command);
+/* Notes a change or a reply, for message_is_removed and message_is_crowded. */
+void message_remember_change(struct chat *chat, const struct event *event);
+/* May later changes have used up what the message could take when the first node looked? */
+bool message_is_crowded(const struct chat *chat, const struct command *command);
