@@ -405,8 +405,10 @@ static bool node_is_silent;
 
 uint64_t __real_clock_ms(void);
 uint64_t __wrap_clock_ms(void);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 int __real_requester_ask(struct requester *requester, const struct plain_request *request,
                          struct client_response *response, struct errmsg *errmsg);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 int __wrap_requester_ask(struct requester *requester, const struct plain_request *request,
                          struct client_response *response, struct errmsg *errmsg);
 
