@@ -161,8 +161,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         leave_queue(propose, proposal);
         DL_APPEND(propose->in_flight, proposal);
         /* The next command must be judged after this one is applied. */
-        if (!is_conversation_kind(proposal->command.kind)) break;
-        if (proposal->command.kind == EVENT_MESSAGE_PINNED) break;
+        if (!kind_has(proposal->command.kind, KIND_BATCHED)) break;
     }
     return count;
 }

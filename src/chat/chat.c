@@ -178,7 +178,7 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
 {
     enum chat_rejection rejection = check_lawful(command);
     if (rejection != CHAT_ACCEPTED) return rejection;
-    bool is_typed = kind_has(command->kind, KIND_TYPED);
+    bool is_typed = event_kinds[command->kind].member != NULL;
     if (is_typed && text_code_points(command->text) > limits->text_code_points_max)
         return CHAT_TEXT_TOO_LONG;
     if (adds_reaction(command) && !text_is_emoji(slice_skip(command->text, 1)))

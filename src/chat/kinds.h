@@ -28,9 +28,9 @@
  * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
  * order and without blanks.
  *
- * To add a kind, append a row to the table, and apply the event to its subject in changes.c, room.c,
- * membership.c, account.c or deletions.c. Every node must know the kind, so it belongs to a data
- * format that has not been released (cluster/formats.h).
+ * To add a kind, append a row to the table, and apply the event to its subject in changes.c,
+ * room.c, membership.c, account.c or deletions.c. Every node must know the kind, so it belongs to a
+ * data format that has not been released (cluster/formats.h).
  *
  * The leader batches commands by KIND_BATCHED, and the store keeps the states of rooms and accounts
  * by calling this layer. So neither needs code for a kind that changes only such a state. The store
@@ -62,33 +62,32 @@ enum kind_author { /* see permissions.h */
 };
 
 enum kind_flag {
-    KIND_TYPED = 1 << 0,      /* a person types the body, so the setting message_max limits it */
-    KIND_ABOUT = 1 << 1,      /* needs `about`, although its subject is not a message */
-    KIND_PUBLISHED = 1 << 2,  /* webhooks and the event feed get it */
-    KIND_SECRET = 1 << 3,     /* backups contain the body, but exports and the event feed do not */
-    KIND_ERASABLE = 1 << 4,   /* an event may lack its body */
-    KIND_BATCHED = 1 << 5,    /* the leader may judge the next command before this one is applied */
-    KIND_HARMLESS = 1 << 6,   /* takes nothing back that a room has shown: retractions.h */
-    KIND_IN_ARCHIVE = 1 << 7, /* room_rules.c allows it in an archived room */
-    KIND_MEMBERSHIP = 1 << 8, /* changes memberships, which are part of accounts */
-    KIND_CREDENTIAL = 1 << 9, /* makes a token, a session or a link */
-    KIND_DELETION = 1 << 10,  /* deletions.h checks, judges and applies it */
-    KIND_CUT = 1 << 11        /* deletes a room's messages up to some point: deletions.h */
+    KIND_ABOUT = 1 << 0,      /* needs `about`, although its subject is not a message */
+    KIND_PUBLISHED = 1 << 1,  /* webhooks and the event feed get it */
+    KIND_SECRET = 1 << 2,     /* backups contain the body, but exports and the event feed do not */
+    KIND_ERASABLE = 1 << 3,   /* an event may lack its body */
+    KIND_BATCHED = 1 << 4,    /* the leader may judge the next command before this one is applied */
+    KIND_HARMLESS = 1 << 5,   /* takes nothing back that a room has shown: retractions.h */
+    KIND_IN_ARCHIVE = 1 << 6, /* room_rules.c allows it in an archived room */
+    KIND_MEMBERSHIP = 1 << 7, /* changes memberships, which are part of accounts */
+    KIND_CREDENTIAL = 1 << 8, /* makes a token, a session or a link */
+    KIND_DELETION = 1 << 9,   /* deletions.h checks, judges and applies it */
+    KIND_CUT = 1 << 10        /* deletes a room's messages up to some point: deletions.h */
 };
 
-/* name, type, first data format, subject, author, the body's check in kinds.c, flags. Accounts and
- * deletions have no check here, because their modules parse their bodies. */
+/* name, type, first data format, subject, author, the body's check in kinds.c, flags, and perhaps
+ * `member`. Accounts and deletions have no check here, because their modules parse their bodies. */
 #define EVENT_KIND_TABLE(X)                                                                        \
     X(EVENT_MESSAGE_SENT, "message_sent", 1, SUBJECT_TALK, BY_ANYBODY, check_text,                 \
-      KIND_TYPED | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS, "text")          \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS, "text")                       \
     X(EVENT_MESSAGE_EDITED, "message_edited", 2, SUBJECT_MESSAGE, BY_AUTHOR, check_text,           \
-      KIND_TYPED | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "text")                          \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "text")                                       \
     X(EVENT_MESSAGE_REMOVED, "message_removed", 2, SUBJECT_MESSAGE, BY_AUTHOR, check_digest,       \
       KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                             \
     X(EVENT_REACTION_CHANGED, "reaction_changed", 2, SUBJECT_MESSAGE, BY_ANYBODY, check_reaction,  \
       KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS)                               \
     X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, check_description,      \
-      KIND_TYPED | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "description")                   \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "description")                                \
     X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, check_emoji,    \
       KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                             \
     X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, check_shown, \
@@ -156,7 +155,7 @@ struct event_kind_row {
     enum kind_author author;
     enum chat_rejection (*check)(struct slice body); /* use chat_check_body */
     unsigned flags;
-    const char *member; /* for a typed body in API requests */
+    const char *member; /* names a body that people type, in API requests; else NULL */
 };
 
 extern const struct event_kind_row event_kinds[EVENT_KINDS];
