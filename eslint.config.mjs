@@ -31,6 +31,5 @@ export default [
     files: ['assets/*.js'],
     // tsc checks names.
     rules: { quotes: ['error', 'double', { avoidEscape: true }], 'no-undef': 'off' },
-    languageOptions: { sourceType: 'script' },
   },
 ];

@@ -1,75 +1,75 @@
 // Small comforts on the pages about accounts. Except for choosing a picture, all their forms also
 // work without this script.
-{
-  // A reload after a form shows the page, instead of sending the form again.
-  history.replaceState(null, "");
+// A reload after a form shows the page, instead of sending the form again.
+import { Scaler } from "./scaler.js";
 
-  const secret = /** @type {HTMLInputElement | null} */ (document.getElementById("secret"));
-  const copy = document.getElementById("copy");
-  if (secret && copy) {
-    copy.hidden = false;
+history.replaceState(null, "");
+
+const secret = /** @type {HTMLInputElement | null} */ (document.getElementById("secret"));
+const copy = document.getElementById("copy");
+if (secret && copy) {
+  copy.hidden = false;
+  secret.select();
+  copy.onclick = () => {
     secret.select();
-    copy.onclick = () => {
-      secret.select();
-      if (document.execCommand("copy")) copy.textContent = "Copied"; // also works over plain HTTP
-    };
-  }
-
-  /** Uploads the middle of a picture as a small square. Resolves to the upload's token, or rejects
-   * with a sentence. @param {File} file */
-  const uploadPicture = async file => {
-    const whole = await createImageBitmap(file).catch(() => { throw new Error("This browser cannot read that file as a picture. Choose a JPEG or PNG."); });
-    // Scale first: browsers disagree about cropping a photo that its metadata rotates.
-    const small = Scaler.draw(whole, 1024), { width, height } = small, side = Math.min(width, height);
-    const body = await Scaler.scale(await createImageBitmap(small, (width - side) >> 1, (height - side) >> 1, side, side), 256, "image/webp");
-    const answer = await fetch("/api/uploads?name=picture", { method: "POST", body }).then(response => response.json()).catch(() => ({}));
-    if (!answer.upload) throw new Error(answer.message ?? "The picture could not be sent. Try again.");
-    return answer.upload;
+    if (document.execCommand("copy")) copy.textContent = "Copied"; // also works over plain HTTP
   };
-
-  const chooser = /** @type {HTMLInputElement | null} */ (document.getElementById("picture-file"));
-  const [choose, save, said] = ["choose-picture", "save-picture", "picture-said"].map(id => document.getElementById(id));
-  if (chooser && choose && save && said) {
-    choose.hidden = false;
-    choose.onclick = () => chooser.click();
-    chooser.onchange = async () => {
-      const file = chooser.files?.[0];
-      if (!file || !chooser.form) return;
-      said.classList.remove("bad");
-      said.textContent = "Sending your picture…";
-      try {
-        chooser.form.upload.value = await uploadPicture(file);
-        save.click();
-      } catch (error) {
-        said.classList.add("bad");
-        said.textContent = /** @type {Error} */ (error).message;
-      }
-      chooser.value = "";
-    };
-  }
-
-  /** Deletes the drafts and unsent messages in this browser. Returns false if the user keeps them. */
-  const mayLeave = () => {
-    try {
-      const keys = Object.keys(localStorage).filter(key => key.startsWith("livetea "));
-      const isUnsent = keys.some(key => / (draft|message) /.test(key));
-      if (isUnsent && !confirm("You have drafts or messages that are not sent. Signing out deletes them.")) return false;
-      for (const key of keys) localStorage.removeItem(key);
-      indexedDB.deleteDatabase("livetea"); // the bytes of unsent files
-    } catch {
-      // The user has blocked the storage, so it has nothing.
-    }
-    return true;
-  };
-
-  document.addEventListener("submit", event => {
-    const form = /** @type {HTMLFormElement} */ (event.target), { submitter } = event;
-    const question = submitter?.dataset.confirm, about = form.closest("li")?.querySelector("b")?.textContent;
-    const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(about ? `${about}: ${question}` : question);
-    if (submitter?.getAttribute("value") === "find") return;
-    // A double click must not send the form twice: the first may have used up its link.
-    if (!isWanted || form.ariaBusy) event.preventDefault();
-    else form.ariaBusy = "true";
-    setTimeout(() => { form.ariaBusy = null; }, 5000);
-  });
 }
+
+/** Uploads the middle of a picture as a small square. Resolves to the upload's token, or rejects
+ * with a sentence. @param {File} file */
+const uploadPicture = async file => {
+  const whole = await createImageBitmap(file).catch(() => { throw new Error("This browser cannot read that file as a picture. Choose a JPEG or PNG."); });
+  // Scale first: browsers disagree about cropping a photo that its metadata rotates.
+  const small = Scaler.draw(whole, 1024), { width, height } = small, side = Math.min(width, height);
+  const body = await Scaler.scale(await createImageBitmap(small, (width - side) >> 1, (height - side) >> 1, side, side), 256, "image/webp");
+  const answer = await fetch("/api/uploads?name=picture", { method: "POST", body }).then(response => response.json()).catch(() => ({}));
+  if (!answer.upload) throw new Error(answer.message ?? "The picture could not be sent. Try again.");
+  return answer.upload;
+};
+
+const chooser = /** @type {HTMLInputElement | null} */ (document.getElementById("picture-file"));
+const [choose, save, said] = ["choose-picture", "save-picture", "picture-said"].map(id => document.getElementById(id));
+if (chooser && choose && save && said) {
+  choose.hidden = false;
+  choose.onclick = () => chooser.click();
+  chooser.onchange = async () => {
+    const file = chooser.files?.[0];
+    if (!file || !chooser.form) return;
+    said.classList.remove("bad");
+    said.textContent = "Sending your picture…";
+    try {
+      chooser.form.upload.value = await uploadPicture(file);
+      save.click();
+    } catch (error) {
+      said.classList.add("bad");
+      said.textContent = /** @type {Error} */ (error).message;
+    }
+    chooser.value = "";
+  };
+}
+
+/** Deletes the drafts and unsent messages in this browser. Returns false if the user keeps them. */
+const mayLeave = () => {
+  try {
+    const keys = Object.keys(localStorage).filter(key => key.startsWith("livetea "));
+    const isUnsent = keys.some(key => / (draft|message) /.test(key));
+    if (isUnsent && !confirm("You have drafts or messages that are not sent. Signing out deletes them.")) return false;
+    for (const key of keys) localStorage.removeItem(key);
+    indexedDB.deleteDatabase("livetea"); // the bytes of unsent files
+  } catch {
+    // The user has blocked the storage, so it has nothing.
+  }
+  return true;
+};
+
+document.addEventListener("submit", event => {
+  const form = /** @type {HTMLFormElement} */ (event.target), { submitter } = event;
+  const question = submitter?.dataset.confirm, about = form.closest("li")?.querySelector("b")?.textContent;
+  const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(about ? `${about}: ${question}` : question);
+  if (submitter?.getAttribute("value") === "find") return;
+  // A double click must not send the form twice: the first may have used up its link.
+  if (!isWanted || form.ariaBusy) event.preventDefault();
+  else form.ariaBusy = "true";
+  setTimeout(() => { form.ariaBusy = null; }, 5000);
+});

@@ -1,7 +1,14 @@
 // The actions on a message, such as react, edit and pin. MessageBar and Sheet offer them.
-/* exported Actions */
+import { Ask } from "./ask.js";
+import { Box } from "./box.js";
+import { Emoji } from "./emoji.js";
+import { Lines } from "./lines.js";
+import { People } from "./people.js";
+import { Reactions } from "./reactions.js";
+import { Unsent } from "./unsent.js";
+/** @import { Message } from "./outbox.js" */
 
-class Actions {
+export class Actions {
   static EMOJI = ["👍", "❤️", "😂", "🎉", "👀", "✅"];
   static NOTE_MS = 6000;
 

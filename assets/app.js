@@ -1,16 +1,23 @@
 // Sets up the stock LiveView client, and moves the page to another node when its own is gone.
 // docs/liveview.md explains the parameters and the topic "say".
-/* exported outbox, push, ask */
+import { Box } from "./box.js";
+import { FileUrls } from "./file_urls.js";
+import { Outbox } from "./outbox.js";
+import { connectNextTo, heartbeatMs, overrideClients, setHeartbeatMs } from "./overrides.js";
+import { PushDevice } from "./push_device.js";
+import { Store } from "./store.js";
+import { Wake } from "./wake.js";
+/** @import { Answer, Message } from "./outbox.js" */
 
 /** @param {string} name */
 const meta = name => document.querySelector(`meta[name=${name}]`)?.getAttribute("content") ?? "";
-const csrf = meta("csrf-token");
-const nodes = meta("nodes").split(" ").filter(Boolean); // empty behind a proxy
+export const csrf = meta("csrf-token");
+export const nodes = meta("nodes").split(" ").filter(Boolean); // empty behind a proxy
 if (nodes.length && !nodes.includes(location.origin)) nodes.unshift(location.origin);
 const wait = [10, 50, 100, 150, 200, 250, 500, 1000, 2000];
 let at = nodes.indexOf(location.origin);
 /** Returns the origin of the node that serves the page now. */
-const serving = () => nodes[at] ?? location.origin;
+export const serving = () => nodes[at] ?? location.origin;
 let wasOpen = false;
 // Only the page's first connection asks for a compressed join: later ones come in storms.
 let gzip = meta("join-encoding") === "gzip" && "DecompressionStream" in window;
@@ -56,14 +63,14 @@ async function explain() {
 const PATIENCE_MS = 4000;
 
 /** @param {number} ms */
-const bePatient = ms => { live.socket.heartbeatIntervalMs = Math.min(Math.max(ms, PATIENCE_MS), 30_000); };
+const bePatient = ms => setHeartbeatMs(live.socket, Math.min(Math.max(ms, PATIENCE_MS), 30_000));
 
 /** A WebSocket that gives up early. A browser would wait minutes for a machine that is gone. */
 class Line extends WebSocket {
   /** @param {string} url @param {string[]} [protocols] */
   constructor(url, protocols) {
     super(url, protocols);
-    const ms = live.socket.heartbeatIntervalMs;
+    const ms = heartbeatMs(live.socket);
     setTimeout(() => {
       if (this.readyState !== WebSocket.CONNECTING) return;
       bePatient(2 * ms);
@@ -73,7 +80,7 @@ class Line extends WebSocket {
 }
 
 // Each setup_*.js makes the objects of one part of the page, and adds its functions here.
-const hooks = {
+export const hooks = {
   /** @type {(() => void)[]} once, before the page connects */
   start: [],
   /** @type {(() => void)[]} on each connection, once messages can be sent */
@@ -89,9 +96,13 @@ const hooks = {
   /** For functions that read positions, which makes the browser compute its layout. They run once
    * for each frame that it draws, not for each change. @type {(() => void)[]} */
   afterFrame: [],
+  /** @type {(() => void)[]} whenever the log is found at the place where its room opens */
+  placed: [],
+  /** @type {(() => void)[]} when the page is closed, before its uploads stop */
+  pageHide: [],
 };
 /** @param {(() => void)[]} list */
-const run = list => { for (const hook of list) hook(); };
+export const run = list => { for (const hook of list) hook(); };
 
 let isDrawn = 0;
 function afterFrame() {
@@ -102,8 +113,8 @@ function afterFrame() {
 const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 document.cookie = `livetea-zone=${zone}; path=/; max-age=31536000; samesite=lax`; // for the search
 
-const store = new Store("localStorage");
-const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
+export const store = new Store("localStorage");
+export const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
   localStorage: /** @type {any} */ (store),
   sessionStorage: /** @type {any} */ (new Store("sessionStorage")),
   transport: Line,
@@ -127,62 +138,25 @@ const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
     gzip,
     ...Object.assign({}, ...hooks.params.map(hook => hook())),
   }),
-  // The socket reads endPoint at each attempt. The random factor keeps all pages from coming back
-  // at the same time.
+  // The random factor keeps all pages from coming back at the same time.
   reconnectAfterMs: (/** @type {number} */ tries) => {
     // Only a proxy has a login. A failover needs a few tries.
     if (wasOpen ? !nodes.length && tries > 4 : tries === 1) explain().catch(() => {});
     if (nodes.length) {
       at = (at + 1) % nodes.length;
-      live.socket.endPoint = `${nodes[at].replace(/^http/, "ws")}/live/websocket`;
+      connectNextTo(live.socket, nodes[at]);
     }
     return (wait[tries - 1] || 5000) * (0.5 + Math.random());
   },
 });
+overrideClients(live);
 live.socket.onClose(() => { gzip = false; });
 
-// A binary frame is a text frame in gzip. Later frames wait until it is decompressed.
-const { decode } = live.socket;
-/** @type {Promise<void> | null} */
-let decoding = null;
-live.socket.decode = (data, deliver) => {
-  if (typeof data === "string" && !decoding) return decode(data, deliver);
-  const read = () => typeof data === "string" ? data :
-    new Response(new Blob([data]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
-  const done = Promise.resolve(decoding).then(read).then(text => decode(text, deliver), () => live.socket.conn?.close(4001))
-    .catch(reportError).then(() => { if (decoding === done) decoding = null; });
-  decoding = done;
-};
-
-// If the connection breaks during a change of rooms, the client would load the new room from this
-// page's node, which may be gone. Repeat the request after the next join instead.
-/** @type {import("phoenix").Push[]} requests for another page; the last one counts */
-let patches = [];
-let repeats = 0;
-const { push: pushOn } = Phoenix.Channel.prototype, reload = live.reloadWithJitter.bind(live);
-Phoenix.Channel.prototype.push = function (event, ...rest) {
-  const request = pushOn.call(this, event, ...rest);
-  if (event === "live_patch") [patches, repeats] = [[...patches.filter(one => !one.receivedResp), request], 0];
-  return request;
-};
-live.reloadWithJitter = (view, log) => {
-  const last = patches.at(-1), waiting = last?.channel.pushBuffer;
-  if (last && waiting?.includes(last)) return;
-  if (log || !last || last.receivedResp || ++repeats > 3) return reload(view, log);
-  for (const request of patches) request.cancelTimeout();
-  patches = [last];
-  waiting?.push(last);
-};
-
-// The client loads the page again by going to its address. With a fragment, that would only scroll.
-const redirect = live.redirect.bind(live);
-live.redirect = (to, ...rest) => redirect(to.split("#")[0], ...rest);
-
-const wake = new Wake(live.socket);
+export const wake = new Wake(live.socket);
 live.socket.onOpen(() => {
   if (wasOpen) gzip = false; // the client can replace a connection without reporting its close
   wasOpen = true;
-  bePatient(2 * live.socket.heartbeatIntervalMs); // until the ping has measured this connection
+  bePatient(2 * heartbeatMs(live.socket)); // until the ping has measured this connection
   live.socket.ping((/** @type {number} */ ms) => {
     bePatient(2 * ms);
     wake.answered(ms);
@@ -192,16 +166,18 @@ live.socket.onOpen(() => {
 // Everything that the browser stores for a person has keys that start with the id in the page's
 // token. The id stays the same when the person changes their name. When another person opens a
 // page, their predecessor's data is deleted.
-const person = `livetea ${csrf.slice(0, 22)}`;
+export const person = `livetea ${csrf.slice(0, 22)}`;
 for (const key of store.keys("livetea ")) {
   if (!key.startsWith(person)) store.removeItem(key);
 }
 
 const token = () => document.getElementById("lt")?.dataset.phxSession ?? "";
-const say = live.getSocket().channel("say", () => ({ session: token() }));
-const outbox = new Outbox(store, person);
+export const say = live.getSocket().channel("say", () => ({ session: token() }));
+export const outbox = new Outbox(store, person);
+export const fileUrls = new FileUrls(serving);
+export const device = new PushDevice(store, person);
 /** @param {string} event @param {object} value @param {() => void} callback */
-function push(event, value, callback) {
+export function push(event, value, callback) {
   // The client does not update an event's element before the reply, so use an empty one.
   const end = document.getElementById("end");
   if (end) live.js().push(end, event, { value, callback });
@@ -211,7 +187,7 @@ function push(event, value, callback) {
 let lose = () => {};
 
 /** @param {Message} message @param {number} ms @returns {Promise<Answer | null>} */
-const ask = (message, ms) => new Promise(resolve => {
+export const ask = (message, ms) => new Promise(resolve => {
   lose = () => resolve(null);
   say.push("say", message, ms).receive("ok", resolve).receive("error", () => resolve({ wait: 1000 })).receive("timeout", lose);
 });
@@ -224,7 +200,7 @@ say.onError(() => {
 /** Posts a form to /session on another node. The browser may have no cookie for that host, so the
  * form gets the page's token. @param {HTMLFormElement} form @param {string} node
  * @param {Record<string, string>} [fields] */
-function postSession(form, node, fields = {}) {
+export function postSession(form, node, fields = {}) {
   for (const [name, value] of Object.entries({ ...fields, session: token() })) {
     form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   }
@@ -244,14 +220,7 @@ document.addEventListener("submit", event => {
   postSession(form, serving());
 }, true);
 
-// A link to a node with another host name takes the account's session along.
-document.addEventListener("click", event => {
-  const link = links.link(event), isSignedIn = document.querySelector("[href$='/-/settings']");
-  if (!link || link.hostname === location.hostname || !isSignedIn || event.defaultPrevented || event.ctrlKey || event.metaKey) return;
-  event.preventDefault();
-  postSession(document.body.appendChild(document.createElement("form")), link.origin,
-    { _csrf_token: csrf, back: link.pathname + link.search + link.hash });
-});
+addEventListener("pagehide", () => run(hooks.pageHide));
 
 // Warn before drafts and messages are lost that the browser could not store.
 addEventListener("beforeunload", event => {

@@ -1,7 +1,6 @@
 // A small dialog: a question, perhaps with a field, and two buttons.
-/* exported Ask */
 
-class Ask {
+export class Ask {
   /**
    * Resolves to the text of the field, or "" without one. Resolves to null if the user cancels.
    * @param {object} question

@@ -1,8 +1,7 @@
 // Is somebody at this page? It must be visible, have the focus, and have had input in the last
 // three minutes. Otherwise an unattended screen would read all messages, and silence the phone.
-/* exported Attention */
 
-class Attention {
+export class Attention {
   static IDLE_MS = 180_000;
 
   /** @param {() => void} onChange  called when the page becomes idle, and at the next input */

@@ -1,8 +1,8 @@
 // Back closes an open dialog instead of leaving the room. In the installed app it also leads from a
 // page that a notification opened to the list of rooms.
-/* exported Back */
+import { historyState } from "./overrides.js";
 
-class Back {
+export class Back {
   /** @param {() => number} position  the client's number for the history entry that the page shows */
   constructor(position) {
     let isReturning = false;
@@ -25,7 +25,7 @@ class Back {
     if (history.length > 1 || pathname === "/") return;
     const paths = document.getElementById("panel") ? ["/", `/${pathname.split("/")[1]}`] : ["/"];
     for (const [i, path] of paths.entries()) {
-      history.replaceState({ type: "patch", id: "lt", position: i - paths.length }, "", path);
+      history.replaceState(historyState(i - paths.length), "", path);
       history.pushState(null, "", href);
     }
   }

@@ -1,5 +1,13 @@
 // A message box: the room's, or that of the open thread. It keeps drafts, replies and edits.
-/* exported Box */
+import { Ask } from "./ask.js";
+import { Chosen } from "./chosen.js";
+import { Format } from "./format.js";
+import { Lines } from "./lines.js";
+import { Unsent } from "./unsent.js";
+/** @import { Typed } from "./early.js" */
+/** @import { Outbox } from "./outbox.js" */
+/** @import { Store } from "./store.js" */
+/** @import { Uploads } from "./uploads.js" */
 
 /**
  * What the text in the box is about: a message that it answers, or replaces. `text` is the text
@@ -8,7 +16,7 @@
  * @typedef {{kind: string, number: number, name: string, text: string, id?: string}} About
  */
 
-class Box {
+export class Box {
   static PARTS = {
     room: { area: "textarea#compose", lines: "#messages", about: "#answering", unsent: "#outgoing", chosen: "#chosen" },
     thread: { area: "textarea#reply", lines: "#replies", about: "#reply-answering", unsent: "#reply-outgoing", chosen: "#reply-chosen" },

@@ -1,7 +1,7 @@
 // A modal dialog for the finder, the emoji chooser and the list of keys.
-/* exported Chooser */
+import { Options } from "./options.js";
 
-class Chooser {
+export class Chooser {
   /**
    * Shows the dialog. When it closes, it leaves the page and the browser returns the focus.
    * @param {string} className @param {string} name @param {Node[]} content

@@ -1,5 +1,9 @@
 // The files for a box's next message: takes them by paste, drop or button, and shows them above it.
-/* exported Chosen */
+import { Ask } from "./ask.js";
+import { Box } from "./box.js";
+import { Prepare } from "./prepare.js";
+/** @import { Prepared } from "./prepare.js" */
+/** @import { Part } from "./uploads.js" */
 
 /**
  * @typedef {object} ChosenFile
@@ -9,7 +13,7 @@
  * @property {boolean} [isOriginal]  the user wants `file` sent unchanged
  */
 
-class Chosen {
+export class Chosen {
   static MAX = 10;
   /** One picture is decoded at a time, because a phone has no memory for ten. */
   static queue = Promise.resolve();

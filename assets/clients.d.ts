@@ -5,9 +5,6 @@ import type * as PhoenixClient from "phoenix";
 declare global {
     const LiveView: typeof LiveViewClient;
     const Phoenix: typeof PhoenixClient;
-    interface Window {
-        liveSocket: LiveViewClient.LiveSocket;
-    }
 }
 
 declare module "phoenix_live_view" {
@@ -25,6 +22,7 @@ declare module "phoenix" {
     interface Socket {
         endPoint: string; // read at each attempt to connect
         conn: WebSocket | null;
+        closeWasClean: boolean;
         decode: (data: string | ArrayBuffer, deliver: (message: object) => void) => void;
         heartbeatIntervalMs: number; // read at each heartbeat
     }

@@ -1,7 +1,13 @@
 // Completes @people, #rooms and :emoji: in message boxes, and handles their emoji button.
-/* exported Completion */
+import { Box } from "./box.js";
+import { Chooser } from "./chooser.js";
+import { Emoji } from "./emoji.js";
+import { Options } from "./options.js";
+import { People } from "./people.js";
+/** @import { Directory } from "./directory.js" */
+/** @import { Choice } from "./options.js" */
 
-class Completion {
+export class Completion {
   /** @param {Directory} directory */
   constructor(directory) {
     this.directory = directory;

@@ -1,9 +1,8 @@
 // Updates the names of days in the log, because "Today" is another day after midnight. The server
 // puts a day only above its first message. If that is not loaded, this script adds the day above
 // the oldest message on the page. A day's name stays at the top until the next day pushes it out.
-/* exported Days */
 
-class Days {
+export class Days {
   constructor() {
     this.line = Days.make("above");
     setInterval(() => this.show(), Days.EVERY_MS);

@@ -1,7 +1,9 @@
 // Changes the line that describes a room, from the buttons in its head.
-/* exported Describe */
+import { Ask } from "./ask.js";
+/** @import { Box } from "./box.js" */
+/** @import { Outbox } from "./outbox.js" */
 
-class Describe {
+export class Describe {
   static MAX = 250; // characters
 
   /** @param {{box: Box, outbox: Outbox}} world */

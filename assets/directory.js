@@ -1,9 +1,9 @@
 // The rooms and people that lists can offer: those on the page, and those from the server.
-/* exported Directory */
+import { People } from "./people.js";
 
 /** @typedef {{name: string, path: string, login?: string}} Entry */
 
-class Directory {
+export class Directory {
   /** @param {(event: string, payload: object) => Promise<any>} request */
   constructor(request) {
     this.request = request;

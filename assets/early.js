@@ -1,10 +1,13 @@
 // Catches keys and files that come while another room or a thread opens. An invisible field keeps
 // them until their message box is there, and the cover (kept.js) shows them below that room's name.
-/* exported Early */
+import { Box } from "./box.js";
+import { Chosen } from "./chosen.js";
+import { Finder } from "./finder.js";
+import { Options } from "./options.js";
 
 /** @typedef {{text: string, files: File[]}} Typed  in a list, Enter has ended all but the last */
 
-class Early {
+export class Early {
   /**
    * @param {object} world
    * @param {() => boolean} world.isLeaving

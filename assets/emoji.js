@@ -1,10 +1,15 @@
 // All standard emoji by name, and the dialog that chooses one. The list comes over the WebSocket
 // when it is first needed, because the node that served the page may be gone by then.
-/* exported Emoji */
+import { Box } from "./box.js";
+import { Chooser } from "./chooser.js";
+import { Options } from "./options.js";
+import { Reactions } from "./reactions.js";
+/** @import { Choice } from "./options.js" */
+/** @import { Store } from "./store.js" */
 
 /** @typedef {{plain: string, names: string[], words: string, light: string, group: string, isDrawn: boolean}} EmojiEntry */
 
-class Emoji {
+export class Emoji {
   /** @type {{store: Store, person: string, request: (event: string, payload: object) => Promise<any>}} */
   static world;
   /** @type {EmojiEntry[]} empty until it is loaded */

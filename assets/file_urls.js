@@ -1,9 +1,9 @@
 // Keeps files and account pictures loading. When the page has moved to another node, their URLs
 // lead there, with a token, because the browser may have no cookie for that host. A picture or
 // video that fails twice becomes a download.
-/* exported FileUrls */
+import { Options } from "./options.js";
 
-class FileUrls {
+export class FileUrls {
   /** @param {() => string} serving  origin of the node that serves the page now */
   constructor(serving) {
     this.serving = serving;

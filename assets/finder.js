@@ -1,9 +1,16 @@
 // Ctrl+K: a dialog that opens a room, a direct conversation or the search.
-/* exported Finder */
+import { Box } from "./box.js";
+import { Chooser } from "./chooser.js";
+import { Directory } from "./directory.js";
+import { Options } from "./options.js";
+import { People } from "./people.js";
+import { Shortcuts } from "./shortcuts.js";
+/** @import { Early } from "./early.js" */
+/** @import { Choice } from "./options.js" */
 
 /** @typedef {Choice & {login?: string, act?: () => void}} Destination  its value is a path */
 
-class Finder {
+export class Finder {
   /**
    * @param {object} world
    * @param {Directory} world.directory

@@ -1,7 +1,6 @@
 // Keys that put the marks of docs/markup.md around the selected text, or take them away again.
-/* exported Format */
 
-class Format {
+export class Format {
   /** @type {Record<string, string>} with Ctrl, or Cmd on Apple's devices; capitals also need Shift */
   static MARKS = { b: "**", i: "_", X: "~~", C: "`" };
 

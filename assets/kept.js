@@ -1,7 +1,12 @@
 // Keeps a copy of each room that the reader leaves, and shows it at once when they return. It
 // covers the page until the server's answer is at its place. Without a copy, the cover has only the
 // room's name and what is typed for it. docs/decisions/0029 has the reasons.
-/* exported Kept */
+import { Chosen } from "./chosen.js";
+import { Lines } from "./lines.js";
+import { Options } from "./options.js";
+import { Places } from "./places.js";
+/** @import { Log } from "./log.js" */
+/** @import { Place } from "./places.js" */
 
 /**
  * @typedef {object} Copy
@@ -10,7 +15,7 @@
  * @property {number} [unread]  number of the first message that the reader has not seen
  */
 
-class Kept {
+export class Kept {
   static WAIT_MS = 30_000; // as long as the client waits for the next room
 
   /**

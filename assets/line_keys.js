@@ -1,9 +1,11 @@
 // Keys for messages. Shift+Tab leads from a box to its newest message, and Escape back. Up and down
 // lead from message to message, left and right to a message's links and reactions. Tab and Enter
 // lead into the toolbar.
-/* exported LineKeys */
+import { Lines } from "./lines.js";
+/** @import { Actions } from "./actions.js" */
+/** @import { MessageBar } from "./message_bar.js" */
 
-class LineKeys {
+export class LineKeys {
   /** @param {Actions} actions @param {MessageBar} bar */
   constructor(actions, bar) {
     this.actions = actions;

@@ -1,7 +1,6 @@
 // Reads the messages on the page: who wrote one, and what it says.
-/* exported Lines */
 
-class Lines {
+export class Lines {
   /** The room's messages, and those of the open thread. */
   static LISTS = ":is(#messages, #replies)";
   static ALL = `${Lines.LISTS} > li`;

@@ -1,9 +1,9 @@
 // Links within the chat lead to the node that serves the page now, because the node in their
 // address may be gone. They open in the same tab, and those to messages without a page load.
 // A click on a message's time puts its link into the address bar.
-/* exported Links */
+import { Places } from "./places.js";
 
-class Links {
+export class Links {
   /**
    * @param {object} world
    * @param {string[]} world.nodes                 origins of all nodes
@@ -15,7 +15,7 @@ class Links {
     this.serving = serving;
     this.open = open;
     for (const type of ["click", "auxclick", "contextmenu"]) document.addEventListener(type, event => this.direct(event), true);
-    // On the body, it runs before app.js takes a link to another node.
+    // On the body, it runs before setup_reading.js takes a link to another node.
     document.body.addEventListener("click", event => this.onClick(event));
   }
 

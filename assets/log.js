@@ -10,11 +10,12 @@
 //
 // The client walks over the whole page at each change. So this script removes the oldest messages
 // when there are many and the reader is at the newest. They are loaded again when needed.
-/* exported Log */
+import { Days } from "./days.js";
+import { Lines } from "./lines.js";
 
 /** @typedef {"older" | "newer" | "around"} Load */
 
-class Log {
+export class Log {
   static RETRY_MS = 1000; // after a busy node returned no messages
   static AHEAD_SCREENS = 2;
   static RISING_SCREENS = 5; // above a reader who has scrolled up

@@ -1,8 +1,11 @@
 // The toolbar of the message that is under the mouse or has the focus. One toolbar serves all
 // messages, so they cost no more bytes.
-/* exported MessageBar */
+import { Actions } from "./actions.js";
+import { Ask } from "./ask.js";
+import { Lines } from "./lines.js";
+import { Sheet } from "./sheet.js";
 
-class MessageBar {
+export class MessageBar {
   /** @param {Actions} actions */
   constructor(actions) {
     const sheet = new Sheet(actions);

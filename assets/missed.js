@@ -1,7 +1,6 @@
 // The button that leads to the first missed message, if that is further up or not loaded yet.
-/* exported Missed */
 
-class Missed {
+export class Missed {
   /** @param {() => void} onClick */
   constructor(onClick) {
     this.reached = 0; // number of the missed message that was in sight

@@ -2,13 +2,14 @@
 // of the rooms that the reader has chosen with the bell. The server sends them whichever page is
 // open. They show the text without formatting. This file also draws the bell of an open cluster.
 // With accounts, the server draws it and stores the choices.
-/* exported Notices */
+import { Box } from "./box.js";
+/** @import { Store } from "./store.js" */
 
 /** @typedef {{number: number, room: string, sender: string, text: string, title?: string,
  * pushed?: boolean}} Notice
  * room: a path. title: of the room, with accounts; empty for a direct conversation */
 
-class Notices {
+export class Notices {
   static WAIT_MS = 300; // for another tab to report that it has the focus
   static SHOWN_MAX = 20; // open notifications; one more closes the oldest
 

@@ -1,6 +1,5 @@
 // A list of options that belongs to a text field. The field keeps the focus, and its arrow keys
 // move through the list. Completion, the finder and the emoji chooser use it.
-/* exported Options */
 
 /**
  * @typedef {object} Choice
@@ -13,7 +12,7 @@
  */
 
 /** @template {Choice} T */
-class Options {
+export class Options {
   /** @param {string} id @param {string} name @param {(choice: T) => void} onChoose */
   constructor(id, name, onChoose) {
     this.onChoose = onChoose;

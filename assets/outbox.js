@@ -4,7 +4,8 @@
 // it. Repeating is safe, because the server accepts an id only once. Messages are sent one at a
 // time, to keep their order. If this tab closes, another tab or the next visit sends the rest.
 // Only a message whose files are not uploaded yet (uploads.js) lets later ones pass.
-/* exported Outbox */
+/** @import { Store } from "./store.js" */
+/** @import { Part } from "./uploads.js" */
 
 /**
  * @typedef {object} Message
@@ -27,7 +28,7 @@
  *   docs/liveview.md
  */
 
-class Outbox {
+export class Outbox {
   static PATIENCE_MS = 10_000; // without a reply, the message is sent again after this time
   static LEASE_MS = 15_000;    // if the sending tab is silent for this long, another one takes over
   static FRAME_MAX = 64_000;   // bytes; the server closes the connection after 64 KiB

@@ -1,8 +1,11 @@
 // The panel beside a room (src/pages/panel.h): scrolls it to its place, keeps the reader's place in
 // it, and reports which replies of a thread were in sight while somebody was at the page.
-/* exported Panel */
+import { Actions } from "./actions.js";
+import { live } from "./app.js";
+import { Lines } from "./lines.js";
+/** @import { Attention } from "./attention.js" */
 
-class Panel {
+export class Panel {
   static END_PX = 40; // within this distance the panel follows new replies
   static EVERY_MS = 100; // between reports while it scrolls
 

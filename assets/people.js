@@ -1,7 +1,6 @@
 // With accounts, a click on a name or a mention opens a direct conversation.
-/* exported People */
 
-class People {
+export class People {
   /** @param {(person: {login?: string, mark?: string}) => void} openDirect */
   constructor(openDirect) {
     document.addEventListener("click", ({ target }) => {

@@ -1,8 +1,8 @@
 // The bytes of unsent files, in IndexedDB. They are ArrayBuffers, because Safari's private windows
 // refuse Blobs. A piece's key is [message id, place of the file, offset].
-/* exported Pieces */
+import { Upload } from "./upload.js";
 
-class Pieces {
+export class Pieces {
   /** Runs one transaction. Rejects if the storage is blocked or full.
    * @template T @param {(pieces: IDBObjectStore) => IDBRequest<T>} work @returns {Promise<T>} */
   static use(work) {

@@ -6,12 +6,14 @@
 //   4. the end
 //
 // If that message is not loaded, one request gets the page around it.
-/* exported Places */
+import { Lines } from "./lines.js";
+import { Log } from "./log.js";
+/** @import { Missed } from "./missed.js" */
 
 /** @typedef {{number: number, top?: number}} Place  number: of a message; 0 = the end.
  * top: its distance from the upper edge of the log; without it, the message is pointed out */
 
-class Places {
+export class Places {
   static SAVE_MS = 200; // browsers limit how often a page may change its history
   static ABOVE_PX = 96; // of read messages above the "New" line
   static TRIES_MAX = 3;

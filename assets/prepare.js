@@ -1,5 +1,5 @@
 // Prepares a chosen file for sending: removes a picture's location, and makes its preview.
-/* exported Prepare */
+import { Scaler } from "./scaler.js";
 
 /**
  * @typedef {object} Prepared
@@ -9,7 +9,7 @@
  * @property {string} [warning] set if `file` may contain a location
  */
 
-class Prepare {
+export class Prepare {
   static PREVIEW = 1280; // pixels
   static HEAVY = 1 << 20; // bytes; a larger picture gets a preview whatever its dimensions
   static AREA_MAX = 1e8; // pixels; a small PNG can need more memory than the tab has

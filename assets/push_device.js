@@ -2,12 +2,12 @@
 //
 // The browser stores who turned it on, and what the server was told. That record outlasts the
 // session, so the same person gets pushes again after signing in, and another person does not.
-/* exported PushDevice */
+/** @import { Store } from "./store.js" */
 
 /** @typedef {{person: string, session: number, key: string, endpoint: string}} PushRecord
  * endpoint: empty while the device gets no pushes */
 
-class PushDevice {
+export class PushDevice {
   static RECORD = "livetea-push"; // without the prefix of the keys that signing out deletes
   static isPossible = "serviceWorker" in navigator && "PushManager" in window && "Notification" in window;
 

@@ -1,9 +1,10 @@
 // Shows who reacted: above a reaction under the mouse or with the focus, and all in a dialog.
-/* exported Reactions */
+import { Ask } from "./ask.js";
+import { Lines } from "./lines.js";
 
 /** @typedef {{emoji: string, names: string[], count: number}} Reactors  docs/liveview.md */
 
-class Reactions {
+export class Reactions {
   static HOVER_MS = 200; // a mouse that only passes by causes no request
 
   /** @param {(number: number) => Promise<Reactors[]>} load */

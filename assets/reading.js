@@ -4,11 +4,13 @@
 //
 // `look` has the number of the newest message while that is in sight, else 0. Further up, `read`
 // has the lowest message that was in sight.
-/* exported Reading */
+import { Lines } from "./lines.js";
+/** @import { Attention } from "./attention.js" */
+/** @import { Log } from "./log.js" */
 
 /** @typedef {{number: number, away: boolean, active: boolean}} Look */
 
-class Reading {
+export class Reading {
   static EVERY_MS = 1000;
   static END_PX = 40; // the newest message counts as seen within this distance
 

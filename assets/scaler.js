@@ -1,7 +1,6 @@
 // Draws a picture anew, upright and perhaps smaller. The result has no metadata.
-/* exported Scaler */
 
-class Scaler {
+export class Scaler {
   static AREA_MAX = 16e6; // pixels; Safari on phones has no larger canvas
 
   /** Browsers that resist fingerprinting return noise, and report no error. Some only change the

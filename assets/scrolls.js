@@ -1,7 +1,7 @@
 // Back and Forward return to the same place in a list or in the panel. Places does that for rooms.
-/* exported Scrolls */
+import { Places } from "./places.js";
 
-class Scrolls {
+export class Scrolls {
   static BOXES = ".page, #panel-log";
 
   /** @param {() => boolean} isLeaving  the address is already that of the next page */

@@ -1,25 +1,31 @@
-// Lists to choose from, keys for the whole page, and keys that are typed while a page opens.
-/* exported early */
-const early = new Early({ isLeaving, boxes, onChange: () => showEarly() });
-{
-  /** Resolves to the reply, or to {} without a connection.
-   * @param {string} event @param {object} payload @returns {Promise<any>} */
-  const request = (event, payload) => new Promise(resolve => {
-    if (!outbox.ask) return resolve({});
-    say.push(event, payload).receive("ok", resolve).receive("error", () => resolve({})).receive("timeout", () => resolve({}));
-  });
-  /** The form for a new room is not live. A link to it reaches the node that serves this page.
-   * @param {string} href */
-  const go = href => {
-    if (!href.startsWith("/-/rooms")) return live.js().patch(href);
-    const link = document.body.appendChild(Options.make("a", { href }));
-    link.click();
-    link.remove();
-  };
-  const directory = new Directory(request), { options } = new Completion(directory);
-  new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
-  new People(who => push("direct", who, () => {}));
-  Emoji.world = { store, person, request };
+// Lists to choose from, and keys for the whole page.
+import { hooks, live, outbox, person, push, say, store } from "./app.js";
+import { Completion } from "./completion.js";
+import { Directory } from "./directory.js";
+import { Emoji } from "./emoji.js";
+import { Finder } from "./finder.js";
+import { Options } from "./options.js";
+import { People } from "./people.js";
+import { early } from "./setup_leaving.js";
+import { Shortcuts } from "./shortcuts.js";
 
-  hooks.beforeUpdate.push((from, to) => { if (from === options.field) options.describe(to); });
-}
+/** Resolves to the reply, or to {} without a connection.
+ * @param {string} event @param {object} payload @returns {Promise<any>} */
+const request = (event, payload) => new Promise(resolve => {
+  if (!outbox.ask) return resolve({});
+  say.push(event, payload).receive("ok", resolve).receive("error", () => resolve({})).receive("timeout", () => resolve({}));
+});
+/** The form for a new room is not live. A link to it reaches the node that serves this page.
+ * @param {string} href */
+const go = href => {
+  if (!href.startsWith("/-/rooms")) return live.js().patch(href);
+  const link = document.body.appendChild(Options.make("a", { href }));
+  link.click();
+  link.remove();
+};
+const directory = new Directory(request), { options } = new Completion(directory);
+new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
+new People(who => push("direct", who, () => {}));
+Emoji.world = { store, person, request };
+
+hooks.beforeUpdate.push((from, to) => { if (from === options.field) options.describe(to); });

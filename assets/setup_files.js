@@ -1,5 +1,9 @@
 // The files that messages show, and account pictures.
-const fileUrls = new FileUrls(serving), viewer = new Viewer(fileUrls);
+import { fileUrls, hooks, say } from "./app.js";
+import { FileUrls } from "./file_urls.js";
+import { Viewer } from "./viewer.js";
+
+const viewer = new Viewer(fileUrls);
 
 let renewing = 0;
 /** Requests a token for files while another node serves the page. @param {() => void} then */

@@ -1,36 +1,38 @@
 // Makes the page behave like an app, above all on a phone's home screen.
-{
-  new Back(() => /** @type {any} */ (live).currentHistoryPosition);
-  if (matchMedia("(display-mode: standalone)").matches) {
-    Back.addWayHome();
-    // A file that is shown in the app's window would have no button to leave it.
-    document.addEventListener("click", ({ target }) => /** @type {Element} */ (target).closest("a.file")?.setAttribute("download", ""));
-  }
+import { hooks, live } from "./app.js";
+import { Back } from "./back.js";
+import { historyPosition } from "./overrides.js";
 
-  // The number on the app's icon. The reader's private style has it (src/pages/my_rooms.c).
-  let badge = -1;
-  const showBadge = () => {
-    const count = Number(/--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0);
-    if (count !== badge) navigator.setAppBadge?.(badge = count).catch(() => {});
-  };
-  // A push may have set another number while the page slept.
-  const correctBadge = () => {
-    badge = -1;
-    showBadge();
-  };
-  document.addEventListener("visibilitychange", () => document.hidden || correctBadge());
-  hooks.joined.push(correctBadge);
-  hooks.afterPatch.push(showBadge);
-
-  // Android shrinks the page for its keyboard (interactive-widget). iOS covers the page, and
-  // scrolls its head out of sight.
-  const root = document.documentElement, view = visualViewport;
-  const fit = () => {
-    if (!view) return;
-    const covered = Math.round(root.clientHeight - view.height * view.scale);
-    const isCovered = covered > 40; // more than a scroll bar
-    root.style.setProperty("--keyboard", isCovered ? `${covered}px` : "");
-    if (isCovered && view.scale < 1.01) scrollTo(0, 0);
-  };
-  for (const type of ["resize", "scroll"]) view?.addEventListener(type, fit);
+new Back(() => historyPosition(live));
+if (matchMedia("(display-mode: standalone)").matches) {
+  Back.addWayHome();
+  // A file that is shown in the app's window would have no button to leave it.
+  document.addEventListener("click", ({ target }) => /** @type {Element} */ (target).closest("a.file")?.setAttribute("download", ""));
 }
+
+// The number on the app's icon. The reader's private style has it (src/pages/my_rooms.c).
+let badge = -1;
+const showBadge = () => {
+  const count = Number(/--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0);
+  if (count !== badge) navigator.setAppBadge?.(badge = count).catch(() => {});
+};
+// A push may have set another number while the page slept.
+const correctBadge = () => {
+  badge = -1;
+  showBadge();
+};
+document.addEventListener("visibilitychange", () => document.hidden || correctBadge());
+hooks.joined.push(correctBadge);
+hooks.afterPatch.push(showBadge);
+
+// Android shrinks the page for its keyboard (interactive-widget). iOS covers the page, and
+// scrolls its head out of sight.
+const root = document.documentElement, view = visualViewport;
+const fit = () => {
+  if (!view) return;
+  const covered = Math.round(root.clientHeight - view.height * view.scale);
+  const isCovered = covered > 40; // more than a scroll bar
+  root.style.setProperty("--keyboard", isCovered ? `${covered}px` : "");
+  if (isCovered && view.scale < 1.01) scrollTo(0, 0);
+};
+for (const type of ["resize", "scroll"]) view?.addEventListener(type, fit);

@@ -1,6 +1,10 @@
 // Web Push on chat pages: the subscription, this device's part of the bell's menu, and clicks on
 // notifications (sw.js).
-const device = new PushDevice(store, person);
+import { device, hooks, live, say } from "./app.js";
+import { PushDevice } from "./push_device.js";
+import { isLive } from "./setup_reading.js";
+import { notices } from "./setup_shell.js";
+
 // A tab may stay open for days, while the push service forgets the subscription.
 notices.isSilent = pushed => {
   if (device.isOn && !pushed) device.renew().catch(() => {});

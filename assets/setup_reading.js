@@ -1,12 +1,22 @@
 // Scrolling, and what the reader has seen.
-/* exported markUnread, links, showEarly */
+import { csrf, device, hooks, live, nodes, outbox, postSession, push, run, say, serving } from "./app.js";
+import { Attention } from "./attention.js";
+import { Days } from "./days.js";
+import { Links } from "./links.js";
+import { Log } from "./log.js";
+import { Missed } from "./missed.js";
+import { hasPendingLink } from "./overrides.js";
+import { Panel } from "./panel.js";
+import { Places } from "./places.js";
+import { Reading } from "./reading.js";
+import { Scrolls } from "./scrolls.js";
 
 /** After Back, the address is already the next page's while the last one is still shown. */
-const isLeaving = () => /** @type {any} */ (live).hasPendingLink();
-const isLive = () => !!document.querySelector("#lt.phx-connected") && !isLeaving();
+export const isLeaving = () => hasPendingLink(live);
+export const isLive = () => !!document.querySelector("#lt.phx-connected") && !isLeaving();
 
 /** @type {Log} */
-const log = new Log({
+export const log = new Log({
   isLive,
   request: (event, id, done) => push(event, { id }, done),
   onRoom: () => {
@@ -17,13 +27,13 @@ const log = new Log({
   onIdle: showLog,
 });
 /** @type {Missed} */
-const missed = new Missed(() => places.toUnread());
+export const missed = new Missed(() => places.toUnread());
 const places = new Places({ log, missed, isLive, isLeaving });
 const attention = new Attention(() => {
   showLog();
   panel.look();
 });
-const reading = new Reading({
+export const reading = new Reading({
   log,
   attention,
   isLive,
@@ -44,6 +54,15 @@ const links = new Links({ nodes: nodes.length ? nodes : [location.origin], servi
   return live.isConnected() || places.lead(path);
 } });
 
+// A link to a node with another host name takes the account's session along.
+document.addEventListener("click", event => {
+  const link = links.link(event), isSignedIn = document.querySelector("[href$='/-/settings']");
+  if (!link || link.hostname === location.hostname || !isSignedIn || event.defaultPrevented || event.ctrlKey || event.metaKey) return;
+  event.preventDefault();
+  postSession(document.body.appendChild(document.createElement("form")), link.origin,
+    { _csrf_token: csrf, back: link.pathname + link.search + link.hash });
+});
+
 /** Closes the notifications of loaded messages up to this one.
  * @param {"m" | "t"} prefix  of their ids: in the room, or in the thread @param {number} last */
 function closeRead(prefix, last) {
@@ -51,7 +70,7 @@ function closeRead(prefix, last) {
 }
 
 /** @param {string} id */
-function markUnread(id) {
+export function markUnread(id) {
   reading.keepUnread();
   push("mark_unread", { id }, () => {});
 }
@@ -59,10 +78,7 @@ function markUnread(id) {
 function showLog() {
   scrolls.show();
   places.show();
-  if (!isLeaving() && !early.isWaiting && !places.isBusy) {
-    kept.copies.delete(log.room);
-    kept.hide();
-  }
+  if (!isLeaving() && !places.isBusy) run(hooks.placed);
   days.fit();
   missed.show(places.isBusy);
   reading.look();
@@ -112,79 +128,3 @@ hooks.joined.push(() => {
 hooks.beforePatch.push(() => panel.hold());
 hooks.afterPatch.push(() => panel.show());
 hooks.afterFrame.push(() => panel.look());
-
-const kept = new Kept({
-  log,
-  unread: () => Math.max(missed.line || Infinity, reading.keepsUnread ? 0 : reading.toldLowest + 1),
-  request: take => { if (outbox.ask) say.push("keep", {}, Kept.WAIT_MS).receive("ok", ({ id }) => id && take(id)); },
-});
-
-/** Call this before the client requests a page. @param {string} href @param {Place} [place] */
-function navigate(href, place) {
-  const { pathname } = new URL(href, location.href), isOther = `/${pathname.split("/")[1]}` !== log.room;
-  const wasCovered = kept.cover.isConnected;
-  early.turnTo(pathname);
-  kept.hide();
-  // Stale lines may have been removed while the page had no connection.
-  if (isOther && isLive() && !log.stale.size) kept.leave();
-  if (isOther) kept.show(pathname, place);
-  showEarly(wasCovered);
-}
-
-/** Blocks the boxes while the cover shows another room. On a phone no keys wait for that room. */
-function blockBoxes() {
-  kept.block(kept.cover.isConnected && (early.isWaiting || kept.room !== log.room));
-}
-
-/** While keys wait for another page, the cover hides the room that is being left, and shows them.
- * @param {boolean} [isUrgent]  show the cover without its delay */
-function showEarly(isUrgent) {
-  const { room, path, isThread, isEmpty, typed } = early;
-  if (!early.isWaiting) return kept.room ? blockBoxes() : kept.hide();
-  if (kept.room && kept.room !== room) kept.hide(); // the finder has chosen another room
-  const isStaying = path && room === (log.room ?? "");
-  if (isStaying && (isEmpty || !room)) return;
-  const name = document.getElementById(room)?.querySelector(".name")?.textContent || early.name ||
-    (/^\/[^~]/.test(room) ? decodeURI(room.slice(1)) : "Opening…");
-  kept.showEmpty(isThread ? `Thread in ${name}` : name, !!room || !path);
-  document.getElementById(room)?.classList.add("next");
-  if (isUrgent || !isEmpty) kept.cover.classList.remove("late");
-  const draft = isThread ? { text: "", files: [] } : box.draftIn(room);
-  typed[0] = { text: draft.text + typed[0].text, files: [...draft.files, ...typed[0].files] };
-  const unsent = outbox.messages.filter(one => one.room === room && !one.thread && !isThread && Unsent.isNew(one));
-  kept.write([...unsent.map(({ text, parts }) => ({ text, files: parts?.filter(part => !part.isPreview) ?? [] })), ...typed]);
-}
-
-/** Without a connection the page would not learn of removals. @param {number} [id]  only this copy */
-function dropCopies(id) {
-  const wasCopy = !!kept.room;
-  kept.forget(id);
-  showEarly(wasCopy);
-}
-
-addEventListener("phx:page-loading-start", event => {
-  const { kind, to } = /** @type {CustomEvent} */ (event).detail;
-  if (kind === "patch") navigate(to);
-  else dropCopies();
-});
-// The client reports no loading for Back and Forward.
-addEventListener("phx:navigate", event => {
-  const { pop, href } = /** @type {CustomEvent} */ (event).detail;
-  if (!pop) return;
-  navigate(href, history.state?.place);
-  early.holdUnreported();
-});
-addEventListener("pagehide", () => {
-  early.turnTo("");
-  early.drop();
-  dropCopies();
-});
-// A copy may still cover a room that has opened. It must not hide what the reader writes there.
-for (const type of ["input", "paste", "drop"]) addEventListener(type, () => { if (!early.isWaiting && !isLeaving()) kept.hide(); });
-say.onError(() => dropCopies());
-say.on("forget", ({ id }) => dropCopies(id));
-hooks.beforePatch.push(() => kept.save());
-hooks.afterPatch.push(() => {
-  blockBoxes();
-  if (early.isWaiting && isLeaving()) showEarly(); // a join has shown the room that is being left
-});

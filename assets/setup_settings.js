@@ -1,86 +1,87 @@
 // Notifications on the pages about accounts. src/site/settings.heex has the text of each state.
-{
-  const csrf = document.querySelector(".forms [name=_csrf_token]")?.getAttribute("value");
-  const person = `livetea ${csrf?.slice(0, 22)}`; // as in app.js
-  const device = new PushDevice(new Store("localStorage"), person);
-  const renewed = csrf ? device.renew().catch(() => {}) : Promise.resolve();
+import { PushDevice } from "./push_device.js";
+import { Store } from "./store.js";
 
-  // The server ends the subscription with the session, but only if the cluster is up. This listener
-  // runs after the one in account.js, which may cancel the form.
-  const LEAVE_MS = 2000;
-  addEventListener("submit", async event => {
-    const form = /** @type {HTMLFormElement} */ (event.target);
-    if (!form.matches(".sign-out") || event.defaultPrevented || !device.record) return;
-    event.preventDefault();
-    const ended = Promise.allSettled([renewed.then(() => device.unsubscribe()), navigator.clearAppBadge?.()]);
-    await Promise.race([ended, new Promise(done => { setTimeout(done, LEAVE_MS); })]);
-    form.submit();
-  });
+const csrf = document.querySelector(".forms [name=_csrf_token]")?.getAttribute("value");
+const person = `livetea ${csrf?.slice(0, 22)}`; // as in app.js
+const device = new PushDevice(new Store("localStorage"), person);
+const renewed = csrf ? device.renew().catch(() => {}) : Promise.resolve();
 
-  const stateOf = () => {
-    // An iPad calls itself a Mac. Only Apple's devices have `standalone`.
-    const isInAppleTab = navigator.maxTouchPoints > 0 && (/iPhone|iPad/.test(navigator.userAgent) || "standalone" in navigator);
-    if (!isSecureContext) return "insecure";
-    if (!PushDevice.isPossible) return isInAppleTab ? "iphone" : "unsupported";
-    if (Notification.permission === "denied") return "blocked";
-    return device.isOn && Notification.permission === "granted" ? "on" : "off";
+// The server ends the subscription with the session, but only if the cluster is up. This listener
+// runs after the one in account.js, which may cancel the form.
+const LEAVE_MS = 2000;
+addEventListener("submit", async event => {
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  if (!form.matches(".sign-out") || event.defaultPrevented || !device.record) return;
+  event.preventDefault();
+  const ended = Promise.allSettled([renewed.then(() => device.unsubscribe()), navigator.clearAppBadge?.()]);
+  await Promise.race([ended, new Promise(done => { setTimeout(done, LEAVE_MS); })]);
+  form.submit();
+});
+
+const stateOf = () => {
+  // An iPad calls itself a Mac. Only Apple's devices have `standalone`.
+  const isInAppleTab = navigator.maxTouchPoints > 0 && (/iPhone|iPad/.test(navigator.userAgent) || "standalone" in navigator);
+  if (!isSecureContext) return "insecure";
+  if (!PushDevice.isPossible) return isInAppleTab ? "iphone" : "unsupported";
+  if (Notification.permission === "denied") return "blocked";
+  return device.isOn && Notification.permission === "granted" ? "on" : "off";
+};
+
+const [place, said, toggle, test] = ["device", "device-said", "push-toggle", "push-test"].map(id => document.getElementById(id));
+if (place && said && toggle && test) {
+  const show = () => {
+    const state = stateOf();
+    for (const text of place.querySelectorAll("p")) if (text.dataset.state) text.hidden = text.dataset.state !== state;
+    toggle.hidden = state !== "on" && state !== "off";
+    toggle.textContent = state === "on" ? "Turn off on this device" : "Turn on for this device";
+    toggle.classList.toggle("quiet", state === "on");
+    test.hidden = state !== "on";
+    if (state === "iphone") document.getElementById("iphone")?.setAttribute("open", "");
   };
 
-  const [place, said, toggle, test] = ["device", "device-said", "push-toggle", "push-test"].map(id => document.getElementById(id));
-  if (place && said && toggle && test) {
-    const show = () => {
-      const state = stateOf();
-      for (const text of place.querySelectorAll("p")) if (text.dataset.state) text.hidden = text.dataset.state !== state;
-      toggle.hidden = state !== "on" && state !== "off";
-      toggle.textContent = state === "on" ? "Turn off on this device" : "Turn on for this device";
-      toggle.classList.toggle("quiet", state === "on");
-      test.hidden = state !== "on";
-      if (state === "iphone") document.getElementById("iphone")?.setAttribute("open", "");
-    };
-
-    /** Runs one job at a time, and shows its result. @param {() => Promise<string>} job */
-    const work = async job => {
-      if (place.dataset.busy) return;
-      place.dataset.busy = "true";
-      said.classList.remove("bad");
-      said.textContent = "One moment…";
-      said.textContent = await job().catch(error => {
-        said.classList.add("bad");
-        return error.message;
-      });
-      delete place.dataset.busy;
-      show();
-    };
-
-    toggle.onclick = () => work(async () => {
-      if (stateOf() === "on") {
-        await device.turnOff();
-        await PushDevice.ask("DELETE").catch(() => {}); // else the push service tells the server
-        return "";
-      }
-      await device.turnOn();
-      return Notification.permission === "default" ? "Your browser did not get your permission. Try again, and choose Allow." : "";
+  /** Runs one job at a time, and shows its result. @param {() => Promise<string>} job */
+  const work = async job => {
+    if (place.dataset.busy) return;
+    place.dataset.busy = "true";
+    said.classList.remove("bad");
+    said.textContent = "One moment…";
+    said.textContent = await job().catch(error => {
+      said.classList.add("bad");
+      return error.message;
     });
-
-    test.onclick = () => work(async () => {
-      await PushDevice.ask("POST", {}, "/test").catch(async error => {
-        if ([409, 410].includes(error.cause)) await device.turnOff();
-        throw error;
-      });
-      return "Your browser's push service has accepted the test. If nothing appears, check Do Not Disturb and this device's notification settings.";
-    });
-
+    delete place.dataset.busy;
     show();
-    renewed.then(show);
-    addEventListener("focus", show); // the user may have changed the permission
-  }
+  };
 
-  const zone = /** @type {HTMLInputElement | null} */ (document.getElementById("time-zone")), useZone = document.getElementById("use-zone");
-  if (zone && useZone) {
-    const here = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    zone.value ||= here;
-    useZone.hidden = zone.value === here;
-    useZone.textContent = `Use ${here}`;
-    useZone.onclick = () => { zone.value = here; };
-  }
+  toggle.onclick = () => work(async () => {
+    if (stateOf() === "on") {
+      await device.turnOff();
+      await PushDevice.ask("DELETE").catch(() => {}); // else the push service tells the server
+      return "";
+    }
+    await device.turnOn();
+    return Notification.permission === "default" ? "Your browser did not get your permission. Try again, and choose Allow." : "";
+  });
+
+  test.onclick = () => work(async () => {
+    await PushDevice.ask("POST", {}, "/test").catch(async error => {
+      if ([409, 410].includes(error.cause)) await device.turnOff();
+      throw error;
+    });
+    return "Your browser's push service has accepted the test. If nothing appears, check Do Not Disturb and this device's notification settings.";
+  });
+
+  show();
+  renewed.then(show);
+  addEventListener("focus", show); // the user may have changed the permission
+}
+
+const zone = /** @type {HTMLInputElement | null} */ (document.getElementById("time-zone")), useZone = document.getElementById("use-zone");
+if (zone && useZone) {
+  const here = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  zone.value ||= here;
+  useZone.hidden = zone.value === here;
+  useZone.textContent = `Use ${here}`;
+  useZone.onclick = () => { zone.value = here; };
 }

@@ -1,8 +1,11 @@
 // The menu of a message. It opens at the toolbar's last button. After a long press on a touch
 // screen it opens at the bottom, and also has the message's text and the toolbar's buttons.
-/* exported Sheet */
+import { Actions } from "./actions.js";
+import { Ask } from "./ask.js";
+import { Box } from "./box.js";
+import { Lines } from "./lines.js";
 
-class Sheet {
+export class Sheet {
   static PRESS_MS = 500;
   static PRESS_PX = 10; // a finger that moves further scrolls
   static LIFT_MS = 400; // a click within this time after a long press comes from the same finger

@@ -1,7 +1,10 @@
 // Keys that work on every page, and the dialog that lists all keys.
-/* exported Shortcuts */
+import { Chooser } from "./chooser.js";
+import { Directory } from "./directory.js";
+import { Options } from "./options.js";
+/** @import { Finder } from "./finder.js" */
 
-class Shortcuts {
+export class Shortcuts {
   /** @param {{finder: Finder, go: (path: string) => void}} world */
   constructor({ finder, go }) {
     addEventListener("keydown", event => {

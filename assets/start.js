@@ -1,4 +1,29 @@
-// The last script: connects the page.
+// The chat's pages: the build bundles this module and its imports as /assets/app.js.
+//
+// The modules below add listeners and hooks, which run in this order. So each of them imports only
+// earlier ones. All other modules do nothing when they are loaded.
+import "./copy.js";
+import "./installed.js";
+import "./times.js";
+import { ask, hooks, live, outbox, run, say, wake } from "./app.js";
+import { markUnread } from "./setup_reading.js";
+import "./setup_messages.js";
+import "./setup_shell.js";
+import "./setup_leaving.js";
+import "./setup_lines.js";
+import "./setup_removed.js";
+import "./setup_choosers.js";
+import "./setup_files.js";
+import "./setup_installed.js";
+import "./setup_push.js";
+
+import { Directory } from "./directory.js";
+import { Emoji } from "./emoji.js";
+import { Lines } from "./lines.js";
+import { Reading } from "./reading.js";
+import { Upload } from "./upload.js";
+import { Wake } from "./wake.js";
+
 document.documentElement.classList.add("scripted");
 run(hooks.start);
 live.connect();
@@ -7,4 +32,9 @@ say.join().receive("ok", () => {
   outbox.send();
   run(hooks.joined);
 });
-window.liveSocket = live; // for tests and the browser's console
+
+// Only for tests and the browser's console.
+Object.assign(window, {
+  liveSocket: live,
+  livetea: { markUnread, outbox, wake, Directory, Emoji, Lines, Reading, Upload, Wake },
+});

@@ -1,8 +1,7 @@
 // Browser storage for the page.
-/* exported Store */
 
 /** Local or session storage. If that is blocked or full, values stay in the page's memory. */
-class Store {
+export class Store {
   /** @param {"localStorage" | "sessionStorage"} name */
   constructor(name) {
     /** @type {Map<string, string>} values that the browser did not store */

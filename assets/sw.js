@@ -1,7 +1,7 @@
 // The service worker: shows pushes (src/node/push/payload.h), and opens their messages.
 //
 // It has no fetch handler and no cache, because stored pages would have stale tokens and an old
-// client. It is served alone, not joined with the other scripts.
+// client. It is a bundle of its own.
 
 /** TypeScript knows only the types of pages here.
  * @type {Record<string, any> &

@@ -1,7 +1,12 @@
 // Shows the unsent messages of a box below its log, until they appear in the log.
-/* exported Unsent */
+import { Ask } from "./ask.js";
+import { Chosen } from "./chosen.js";
+import { Lines } from "./lines.js";
+import { Prepare } from "./prepare.js";
+/** @import { Box } from "./box.js" */
+/** @import { Message } from "./outbox.js" */
 
-class Unsent {
+export class Unsent {
   /** @param {Box} box */
   constructor(box) {
     this.box = box;

@@ -1,5 +1,4 @@
 // Uploads one file, piece by piece, at whichever node is there (docs/http-api.md).
-/* exported Upload */
 
 /**
  * @typedef {object} UploadState  with this, another tab or the next visit can continue
@@ -16,7 +15,7 @@
  * @property {AbortSignal} [signal]
  */
 
-class Upload {
+export class Upload {
   static PIECE = 512 * 1024;
   static PATIENCE_MS = 15_000; // a request without progress is repeated after this time
   static BLOCKED_MAX = 8;      // requests in a row that reach no node, although the chat works

@@ -3,7 +3,13 @@
 //
 // One tab has a lease on each message. It keeps the progress there, so that other tabs can show it,
 // and can continue when the lease ends.
-/* exported Uploads */
+import { Chosen } from "./chosen.js";
+import { Outbox } from "./outbox.js";
+import { Pieces } from "./pieces.js";
+import { Upload } from "./upload.js";
+/** @import { ChosenFile } from "./chosen.js" */
+/** @import { Message } from "./outbox.js" */
+/** @import { UploadState, UploadWorld } from "./upload.js" */
 
 /**
  * @typedef {object} Part  a file of an unsent message, or a preview of the file before it
@@ -20,7 +26,7 @@
  * @property {string} [trouble]  why the upload makes no progress
  */
 
-class Uploads {
+export class Uploads {
   static LEASE_MS = 15_000;
   static HELD_LEASE_MS = 90_000; // if no other tab has the bytes; hidden tabs run once a minute
   static STORED_MAX = 1 << 28;   // bytes; a larger file is not copied, and is probably refused

@@ -1,8 +1,10 @@
 // Shows a picture at full size. Arrow keys, buttons and swipes lead to the other pictures in its
 // list of messages. A click zooms. A GIF with a still plays in its place after the first click.
-/* exported Viewer */
+import { Ask } from "./ask.js";
+import { FileUrls } from "./file_urls.js";
+import { Options } from "./options.js";
 
-class Viewer {
+export class Viewer {
   /** @param {FileUrls} urls */
   constructor(urls) {
     this.urls = urls;

@@ -1,8 +1,8 @@
 // After sleep or a change of network, a socket may look open although it is dead. This tests it at
 // once, and reconnects without waiting for heartbeats or the backoff.
-/* exported Wake */
+import { connectionOf, isClosedOnPurpose } from "./overrides.js";
 
-class Wake {
+export class Wake {
   static ANSWER_MS = 1000; // for a ping, in addition to two round trips
 
   /** @param {any} socket  Phoenix's */
@@ -22,13 +22,13 @@ class Wake {
   }
 
   check() {
-    const { socket } = this, { conn } = socket;
+    const { socket } = this, conn = connectionOf(socket);
     clearTimeout(this.timer);
     // A connection that is opening gets as long as a ping. Any other is replaced now.
     const isPending = socket.ping((/** @type {number} */ ms) => this.answered(ms)) || conn?.readyState === WebSocket.CONNECTING;
     this.timer = setTimeout(() => {
       // The page closes its socket on purpose when its login has ended.
-      if (socket.closeWasClean || (socket.conn && socket.conn !== conn)) return;
+      if (isClosedOnPurpose(socket) || (connectionOf(socket) ?? conn) !== conn) return;
       socket.disconnect();
       socket.connect();
     }, isPending ? Wake.ANSWER_MS + 2 * Math.min(this.roundTripMs, 5000) : 0);

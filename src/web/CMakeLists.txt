@@ -2,32 +2,29 @@
 set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
 set(BUILT ${CMAKE_CURRENT_BINARY_DIR})
 
-# livetea_minify(NAME source...): joins our sources into the file NAME here (docs/decisions/0028).
-# Scripts keep their global names. Styles only lose comments and blanks.
-function(livetea_minify name)
-    set(how --minify)
-    if(name MATCHES "\\.css$")
-        set(how --minify-whitespace --loader=css)
-    endif()
+# livetea_bundle(NAME module): joins it and its imports into NAME (docs/decisions/0028).
+file(GLOB MODULES CONFIGURE_DEPENDS ${ASSETS}/*.js)
+function(livetea_bundle name module)
     add_custom_command(
         OUTPUT ${BUILT}/${name}
-        COMMAND ${CMAKE_COMMAND} -E cat ${ARGN} |
-            ${ESBUILD} ${how} --charset=utf8 --log-level=warning > ${BUILT}/${name}
+        COMMAND ${ESBUILD} ${ASSETS}/${module} --bundle --format=iife --minify --charset=utf8
+            --log-level=warning --outfile=${BUILT}/${name}
+        DEPENDS ${MODULES}
+        COMMENT "Bundling ${name}" VERBATIM)
+endfunction()
+livetea_bundle(app.js start.js)
+livetea_bundle(account.js start_account.js)
+livetea_bundle(sw.js sw.js)
+
+# livetea_minify(NAME source...): joins styles into the file NAME, without comments and blanks.
+function(livetea_minify name)
+    add_custom_command(
+        OUTPUT ${BUILT}/${name}
+        COMMAND ${CMAKE_COMMAND} -E cat ${ARGN} | ${ESBUILD} --minify-whitespace --loader=css
+            --charset=utf8 --log-level=warning > ${BUILT}/${name}
         DEPENDS ${ARGN}
         COMMENT "Minifying ${name}" VERBATIM)
 endfunction()
-
-# The classes, the connection, and then the scripts that use both.
-file(GLOB CLASSES CONFIGURE_DEPENDS ${ASSETS}/*.js)
-list(FILTER CLASSES EXCLUDE REGEX "/(account|app|start|sw|setup_[a-z]+)\\.js$")
-set(SCRIPTS app setup_reading setup_messages setup_shell setup_choosers setup_files setup_installed
-    setup_push start)
-list(TRANSFORM SCRIPTS REPLACE "(.+)" "${ASSETS}/\\1.js")
-livetea_minify(app.js ${CLASSES} ${SCRIPTS})
-set(ACCOUNT_JS installed scaler account store push_device setup_settings)
-list(TRANSFORM ACCOUNT_JS REPLACE "(.+)" "${ASSETS}/\\1.js")
-livetea_minify(account.js ${ACCOUNT_JS})
-livetea_minify(sw.js ${ASSETS}/sw.js)
 
 file(GLOB STYLES CONFIGURE_DEPENDS ${ASSETS}/styles/*.css)
 file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*.js ${CMAKE_SOURCE_DIR}/src/pages/*.c

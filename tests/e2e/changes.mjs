@@ -299,8 +299,7 @@ describe('the toolbar', () => {
     await tab.page.locator('#outgoing').getByRole('button', { name: 'Edit' }).click();
     assert.equal((await tab.text).length, 4001);
     await tab.page.keyboard.press('Escape');
-    /* global outbox */
-    await tab.page.evaluate(about => outbox.add('/toolbar', '+tea', { kind: 'reaction_changed', about }), number);
+    await tab.page.evaluate(about => window.livetea.outbox.add('/toolbar', '+tea', { kind: 'reaction_changed', about }), number);
     await tab.page.locator('.note', { hasText: 'A reaction must be an emoji.' }).waitFor();
   });
 

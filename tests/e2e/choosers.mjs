@@ -197,7 +197,7 @@ describe('in an open cluster', () => {
     await openEmoji();
     await press('Enter');
     await holds('👍🏽👍🏽');
-    await tab.page.evaluate('void Emoji.choose(document.querySelector(".box")).then(emoji => { window.chosen = [emoji]; })');
+    await tab.page.evaluate('void livetea.Emoji.choose(document.querySelector(".box")).then(emoji => { window.chosen = [emoji]; })');
     await press('Escape');
     await becomes(() => tab.page.evaluate(() => window.chosen), [null]);
     assert.equal(await tab.hasFocus(), true);
@@ -235,13 +235,13 @@ describe('in an open cluster', () => {
   test('keys go to the next room and the next unread one, and a dialog lists all keys', limit, async () => {
     await tab.page.locator('.side a[href="/web-design"]').click();
     await tab.sees('Welcome to web-design.');
-    await until('it is read', () => tab.page.evaluate('!Directory.listed.find(room => room.name === "web-design").isUnread'));
+    await until('it is read', () => tab.page.evaluate('!livetea.Directory.listed.find(room => room.name === "web-design").isUnread'));
     await tab.page.locator('.side a[href="/lobby"]').click();
     await reaches('/lobby');
     await press('Alt+ArrowUp');
     await reaches('/design');
     await node.post('tea-house', 'news');
-    await until('the room is bold', () => tab.page.evaluate('Directory.listed.some(room => room.name === "tea-house" && room.isUnread)'));
+    await until('the room is bold', () => tab.page.evaluate('livetea.Directory.listed.some(room => room.name === "tea-house" && room.isUnread)'));
     await press('Alt+Shift+ArrowUp');
     await reaches('/tea-house');
     await press('Alt+ArrowDown');

@@ -176,7 +176,7 @@ test('after sleep, the page replaces a dead connection and keeps a live one', li
   const wakeUp = () => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true })));
   await stopTimers();
   await wakeUp();
-  await page.evaluate('new Promise(done => { setTimeout(done, Wake.ANSWER_MS + 2 * wake.roundTripMs + 200); })');
+  await page.evaluate('new Promise(done => { setTimeout(done, livetea.Wake.ANSWER_MS + 2 * livetea.wake.roundTripMs + 200); })');
   assert.equal((await tab.sockets()).length, 1);
 
   for (const socket of link.sockets) socket.removeAllListeners('data');

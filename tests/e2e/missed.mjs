@@ -153,7 +153,7 @@ describe('missed messages', () => {
     const [empty, other] = [freshRoom(), freshRoom()];
     const a = await enter(empty);
     // The report that it was seen comes after the new lists, as it does on a slow connection.
-    await a.page.evaluate('Reading.EVERY_MS = 60_000');
+    await a.page.evaluate('livetea.Reading.EVERY_MS = 60_000');
     await a.say('first');
     await post(other, 'elsewhere');
     await a.page.locator(`.side a[href="/${other}"]`).waitFor();

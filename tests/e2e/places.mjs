@@ -296,7 +296,7 @@ describe('with accounts', () => {
     await tab.open(`${one.url}/${room}`);
     await shows(tab, numbers[1]);
     await hasReadInSight(tab, numbers);
-    await tab.page.evaluate(`markUnread("m-${numbers[5]}")`);
+    await tab.page.evaluate(`livetea.markUnread("m-${numbers[5]}")`);
     await hasUnread(tab, 86);
     await tab.page.locator('.jump a').dispatchEvent('click');
     await patch(tab, '/-/mentions');

@@ -186,7 +186,7 @@ test('a window without focus notifies, also of replies and edits; a click opens 
   const mei = await browser.visit(node.url, '/ops', { name: 'Mei Chen' });
   await mei.say('who knows?');
   const about = Number((await mei.messages()).at(-1).id.slice(2));
-  await mei.page.evaluate(`outbox.add('/ops', 'who knows? @Kari', { kind: 'message_edited', about: ${about} })`);
+  await mei.page.evaluate(`livetea.outbox.add('/ops', 'who knows? @Kari', { kind: 'message_edited', about: ${about} })`);
   await until('both have notified', async () => (await notifications()).length >= 2);
   assert.deepEqual(await notifications(), ['an answer', 'who knows? @Kari']);
   await mei.context.close();

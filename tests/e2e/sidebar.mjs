@@ -171,7 +171,7 @@ describe('with accounts', () => {
     await press(kari, 'Mark all as read');
     await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | lobby | Direct messages | Ola H');
     await enter(kari, 'ant');
-    await kari.page.evaluate(`markUnread('${await kari.page.locator('#messages > li', { hasText: 'news' }).getAttribute('id')}')`);
+    await kari.page.evaluate(`livetea.markUnread('${await kari.page.locator('#messages > li', { hasText: 'news' }).getAttribute('id')}')`);
     const unread = '*Mentions @1 | Starred | zoo | Rooms | *ant @1 | lobby | Direct messages | Ola H';
     for (const tab of [kari, phone]) await shows(tab, unread);
     const replies = () => kari.received.filter(frame => frame[4].response?.rendered).length, joins = replies();

@@ -19,8 +19,8 @@ const equals = (what, read, wanted) => until(`${what} is ${JSON.stringify(wanted
   if (is === JSON.stringify(wanted)) return true;
   throw new Error(`it is ${is}`);
 });
-const beside = tab => tab.page.evaluate('[...document.querySelectorAll("#replies > li")].map(Lines.text)');
-const inRoom = tab => tab.page.evaluate('[...document.querySelectorAll("#messages > li")].map(Lines.text)');
+const beside = tab => tab.page.evaluate('[...document.querySelectorAll("#replies > li")].map(livetea.Lines.text)');
+const inRoom = tab => tab.page.evaluate('[...document.querySelectorAll("#messages > li")].map(livetea.Lines.text)');
 const patch = (tab, path) => tab.page.evaluate(to => window.liveSocket.js().patch(to), path);
 const badge = (tab, link) => tab.page.locator(`.side ${link} .badge`).evaluate(element =>
   (getComputedStyle(element).display === 'none' ? 0 : Number(getComputedStyle(element, '::before').content.replace(/\D/g, ''))));

@@ -1,0 +1,90 @@
+// The functions that we replace in the stock Phoenix and LiveView clients, and the private state
+// that we use (docs/decisions/0004). tests/e2e/stock_clients.mjs fails if an upgrade removes one.
+/** @import { Push, Socket } from "phoenix" */
+/** @import { LiveSocket } from "phoenix_live_view" */
+
+// ---- replaced functions ----
+
+/** The server may compress a join, which the client cannot read. A binary frame is a text frame in
+ * gzip. Later frames wait until it is decompressed. @param {Socket} socket */
+function decodeGzip(socket) {
+  const { decode } = socket;
+  /** @type {Promise<void> | null} */
+  let decoding = null;
+  socket.decode = (data, deliver) => {
+    if (typeof data === "string" && !decoding) return decode(data, deliver);
+    const read = () => typeof data === "string" ? data :
+      new Response(new Blob([data]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
+    const done = Promise.resolve(decoding).then(read).then(text => decode(text, deliver), () => socket.conn?.close(4001))
+      .catch(reportError).then(() => { if (decoding === done) decoding = null; });
+    decoding = done;
+  };
+}
+
+/** If the connection breaks during a change of rooms, the client would load the new room from this
+ * page's node, which may be gone. Repeat the request after the next join instead. `push` remembers
+ * the request, and `reloadWithJitter` queues it again. @param {LiveSocket} live */
+function repeatPatches(live) {
+  /** @type {Push[]} requests for another page; the last one counts */
+  let patches = [];
+  let repeats = 0;
+  const { push } = Phoenix.Channel.prototype, reload = live.reloadWithJitter.bind(live);
+  Phoenix.Channel.prototype.push = function (event, ...rest) {
+    const request = push.call(this, event, ...rest);
+    if (event === "live_patch") [patches, repeats] = [[...patches.filter(one => !one.receivedResp), request], 0];
+    return request;
+  };
+  live.reloadWithJitter = (view, log) => {
+    const last = patches.at(-1), waiting = last?.channel.pushBuffer;
+    if (last && waiting?.includes(last)) return;
+    if (log || !last || last.receivedResp || ++repeats > 3) return reload(view, log);
+    for (const request of patches) request.cancelTimeout();
+    patches = [last];
+    waiting?.push(last);
+  };
+}
+
+/** The client loads the page again by going to its address. With a fragment, that would only
+ * scroll. @param {LiveSocket} live */
+function redirectWithoutFragment(live) {
+  const redirect = live.redirect.bind(live);
+  live.redirect = (to, ...rest) => redirect(to.split("#")[0], ...rest);
+}
+
+/** Call this once, before the client connects. @param {LiveSocket} live */
+export function overrideClients(live) {
+  decodeGzip(live.socket);
+  repeatPatches(live);
+  redirectWithoutFragment(live);
+}
+
+// ---- private state ----
+
+/** The client knows only one server, but reads its URL at each attempt to connect.
+ * @param {Socket} socket @param {string} origin */
+export function connectNextTo(socket, origin) { socket.endPoint = `${origin.replace(/^http/, "ws")}/live/websocket`; }
+
+/** The client's interval is fixed, but it reads it at each heartbeat. Ours follows the network.
+ * @param {Socket} socket @param {number} ms */
+export function setHeartbeatMs(socket, ms) { socket.heartbeatIntervalMs = ms; }
+
+/** @param {Socket} socket */
+export const heartbeatMs = socket => socket.heartbeatIntervalMs;
+
+/** The WebSocket, which the client may replace without reporting it. @param {Socket} socket */
+export const connectionOf = socket => socket.conn;
+
+/** Was the socket closed by `disconnect`? Then it must stay closed. @param {Socket} socket */
+export const isClosedOnPurpose = socket => socket.closeWasClean;
+
+/** Does the client wait for another page? It reports no loading for Back and Forward.
+ * @param {LiveSocket} live */
+export const hasPendingLink = live => live.hasPendingLink();
+
+/** The client's number for the history entry that the page shows. Only this number tells Back from
+ * Forward. @param {LiveSocket} live */
+export const historyPosition = live => live.currentHistoryPosition;
+
+/** The state that makes the client open a history entry of ours as a patch.
+ * @param {number} position */
+export const historyState = position => ({ type: "patch", id: "lt", position });
