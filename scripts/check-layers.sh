@@ -12,7 +12,8 @@ store   base chat store
 cluster base chat store cluster
 web     base web
 live    base chat live
-pages   base chat live pages
+actions base chat store live push config actions
+pages   base chat live actions pages
 slack   base slack
 client  base client
 cli     base chat store client cli
@@ -22,10 +23,10 @@ config  base chat store cluster webhooks push config
 offline base chat store cluster cli config offline
 import  base chat store cluster slack client cli config offline import
 setup   base chat store cluster client cli config setup
-node    base chat store cluster web live pages webhooks push config node
+node    base chat store cluster web live actions pages webhooks push config auth node
 auth    base chat store web live pages client config auth
-api     base chat store cluster web live pages slack push config node auth api
-site    base chat store web live pages node auth api site
+api     base chat store cluster web live actions pages slack push config node auth api
+site    base chat store web live actions pages node auth api site
 app     base chat store cluster web live pages cli webhooks config offline import setup node auth api site app
 tools   base tools
 '

@@ -38,7 +38,7 @@ bool access_is_foreign(struct request_context *ctx, const struct http_request *r
 
 bool access_may_change(struct request_context *ctx, const struct http_request *request)
 {
-    bool may_say_nothing = ctx->route != ROUTE_API_MESSAGES && request->body.len == 0 &&
+    bool may_say_nothing = ctx->route != ROUTE_SEND && request->body.len == 0 &&
                            http_header_get(request, "content-type").len == 0;
     if (access_is_foreign(ctx, request)) return false;
     if (!may_say_nothing && !is_json(request)) {

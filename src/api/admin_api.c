@@ -264,9 +264,3 @@ void handle_change(struct request_context *ctx, const struct http_request *reque
     if (admin_change_read(ctx, request, kind_of(ctx), match->values[0], &change) != NULL)
         web_thread_change(ctx->thread, &change, on_changed, ctx);
 }
-
-bool admin_body_read(struct request_context *ctx, const struct http_request *request,
-                     struct json **body)
-{
-    return input_json(ctx, request, body);
-}

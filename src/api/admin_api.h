@@ -28,10 +28,6 @@ const struct params *admin_change_read(struct request_context *ctx,
 void admin_change_respond(struct request_context *ctx, const struct change_request *request,
                           const struct change_response *response);
 
-/* The same as input_json. */
-bool admin_body_read(struct request_context *ctx, const struct http_request *request,
-                     struct json **body);
-
 /* Responds with the bots, as this member of an object. In bots_api.c. */
 void bots_respond_list(struct request_context *ctx, const char *member);
 

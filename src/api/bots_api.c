@@ -7,15 +7,15 @@
  * Nodes store only the token's digest, so only this one response contains the token. Before data
  * format 3, the leader changes a list instead of accounts (cluster/members/node_bots.h).
  */
+#include "actions/actions.h"
 #include "api/access.h"
 #include "api/accounts/lists.h"
 #include "api/admin_api.h"
-#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "cluster/formats.h"
-#include "node/worker/submit.h"
+#include "node/worker/tasks.h"
 
 enum { LIST_MAX = 64 * 1024 };
 
@@ -39,11 +39,13 @@ void bots_respond_list(struct request_context *ctx, const char *member)
 
 struct bot_change { /* until the cluster has committed it */
     struct request_context *ctx;
-    struct change_request request; /* `address` has the digest of a new token, in hex */
-    char token[BOT_READ_TOKEN_LEN + 1];
+    struct change_request request;      /* `address` has the digest of a new token, in hex */
+    char token[BOT_READ_TOKEN_LEN + 1]; /* for the list; the action makes its own */
+    bool may_read;
 };
 
-static void finish(struct bot_change *change, const struct change_response *response)
+static void finish(struct bot_change *change, const struct change_response *response,
+                   struct slice token)
 {
     if (response->result == CHANGE_DONE && change->request.kind == CHANGE_BOT_ADD) {
         log_info("change asked for by an administrator",
@@ -51,7 +53,7 @@ static void finish(struct bot_change *change, const struct change_response *resp
         LOCAL_BUF(body, 1024);
         buf_add_char(&body, '{');
         json_add_text(&body, "name", slice_from(change->request.name));
-        json_add_text(&body, "token", slice_from(change->token));
+        json_add_text(&body, "token", token);
         buf_add(&body, slice_of("}\n"));
         context_json(change->ctx, 201, buf_slice(&body));
         crypto_forget(body.at, body.len);
@@ -62,68 +64,49 @@ static void finish(struct bot_change *change, const struct change_response *resp
     mem_free(change);
 }
 
-static void on_response(void *owner, struct command_msg *msg);
-
-static void send_command(struct bot_change *change, enum event_kind kind, struct slice body)
+static void on_done(const struct task *task)
 {
-    struct submission submission = {
-        .command = {.kind = kind, .text = body}, .on_response = on_response, .owner = change};
-    sender_id_of_bot(&submission.command.account, slice_from(change->request.name));
-    submit(change->ctx->thread, &change->ctx->caller.principal, NULL, &submission);
-}
-
-static void on_response(void *owner, struct command_msg *msg)
-{
-    struct bot_change *change = owner;
+    struct bot_change *change = task->owner;
+    const struct outcome *outcome = &task->outcome;
     struct change_response response;
-    enum chat_rejection rejection = msg->response.rejection;
-    const char *name = change->request.name;
-    if (msg->response.kind == RESPONSE_ACCEPTED &&
-        msg->request.command.kind == EVENT_ACCOUNT_CREATED) {
-        send_command(change, EVENT_TOKEN_SET, slice_from(change->request.address));
-        return;
-    }
-    if (msg->response.kind == RESPONSE_ACCEPTED)
-        change_say(&response, CHANGE_DONE, "done", "%s no longer has a token", name);
-    else if (msg->response.kind != RESPONSE_REJECTED)
-        change_say(&response, CHANGE_UNKNOWN, "unknown",
-                   "The result is unknown. Check `livetea bots`");
-    else if (rejection == CHAT_BOT_EXISTS)
-        change_say(&response, CHANGE_REJECTED, "name_used",
-                   "%s is the name of another bot, or looks like one", name);
+    if (outcome->status == 0)
+        change_say(&response, CHANGE_DONE, "done", "%s no longer has a token", task->name);
+    else if (outcome->rejection == CHAT_BOT_EXISTS)
+        change_say(&response, CHANGE_REJECTED, outcome->code,
+                   "%s is the name of another bot, or looks like one", task->name);
     else
-        change_say(&response, CHANGE_REJECTED, chat_rejection_code(rejection), "%s",
-                   chat_rejection_message(rejection));
-    finish(change, &response);
+        change_say(&response, outcome->status == OUTCOME_UNKNOWN ? CHANGE_UNKNOWN : CHANGE_REJECTED,
+                   outcome->code, "%s", outcome->message.text);
+    finish(change, &response, buf_slice(&task->token));
 }
 
 static void change_account(struct bot_change *change)
 {
     bool is_added = change->request.kind == CHANGE_BOT_ADD;
-    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
-    if (is_added) {
-        account_body_add(&body, EVENT_ACCOUNT_CREATED,
-                         &(struct account_body){.role = ROLE_BOT,
-                                                .created_ms = clock_wall_ms(),
-                                                .text = slice_from(change->request.name)});
-    }
-    send_command(change, is_added ? EVENT_ACCOUNT_CREATED : EVENT_ACCOUNT_DEACTIVATED,
-                 buf_slice(&body));
+    struct params params;
+    params_init(&params);
+    params_set(&params, "read", slice_from(change->may_read ? "true" : "false"));
+    struct deed deed = {.action = is_added ? &action_add_program : &action_remove_program,
+                        .target = slice_from(change->request.name),
+                        .params = &params};
+    tasks_run(change->ctx->thread, &change->ctx->caller.principal, &deed, on_done, change);
+    params_close(&params);
 }
 
 static void on_list_changed(void *owner, const struct round_trip *trip)
 {
     const struct change_msg *msg = (const struct change_msg *)trip;
+    struct bot_change *change = owner;
     if (strcmp(msg->response.error_code, "new_format") == 0)
-        change_account(owner); /* the cluster has switched since the last report */
+        change_account(change); /* the cluster has switched since the last report */
     else
-        finish(owner, &msg->response);
+        finish(change, &msg->response, slice_from(change->token));
 }
 
-static void make_token(struct bot_change *change, bool may_read)
+static void make_token(struct bot_change *change)
 {
     uint8_t digest[SHA256_SIZE];
-    bot_token_make(change->token, may_read);
+    bot_token_make(change->token, change->may_read);
     bot_token_digest(digest, slice_from(change->token));
     LOCAL_BUF(hex, 2 * sizeof digest);
     buf_add_hex(&hex, digest, sizeof digest);
@@ -147,8 +130,9 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
     const struct params *body = admin_change_read(ctx, request, kind, match->values[0], &wanted);
     if (body == NULL) return;
     struct bot_change *change = mem_new(sizeof *change);
-    *change = (struct bot_change){.ctx = ctx, .request = wanted};
-    if (kind == CHANGE_BOT_ADD) make_token(change, params_flag(body, "read"));
+    *change =
+        (struct bot_change){.ctx = ctx, .request = wanted, .may_read = params_flag(body, "read")};
+    if (kind == CHANGE_BOT_ADD) make_token(change);
     if (report->cluster.format >= FORMAT_ACCOUNTS)
         change_account(change);
     else

@@ -53,6 +53,7 @@ struct request_context {
     bool has_waited;           /* for all events that any node had accepted */
     bool is_outdated;          /* that wait has failed */
     uint64_t awaited;          /* number of the event that this wait needs in bot_rooms */
+    route_reply *reply;        /* for its task: acting.h */
     void *data;                /* the owner's */
     /* Called when a stream can go on (web/stream.h), or `conn` has become NULL. May be NULL. */
     void (*on_stream)(struct request_context *ctx);

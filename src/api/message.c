@@ -6,6 +6,7 @@
  *     DELETE              /api/cluster/rooms/:room/messages/:number[/reactions/:emoji] (operators)
  */
 #include "api/access.h"
+#include "api/input.h"
 #include "api/messages.h"
 #include "api/rejection.h"
 #include "api/send.h"
@@ -21,16 +22,15 @@ static bool take_number(struct request_context *ctx, const struct route_match *m
 }
 
 /* Responds with the message as it is now. */
-static void read_message(struct request_context *ctx, const struct http_request *request,
-                         struct slice name, uint64_t number)
+void handle_message(struct request_context *ctx, const struct http_request *request,
+                    const struct route_match *match)
 {
-    if (request->query.len > 0) {
-        context_error(ctx, 400, "bad_parameter", "There are no parameters here.");
+    uint64_t number;
+    if (!take_number(ctx, match, &number) ||
+        input_query(ctx, request, NULL, QUERY_STRICT) == NULL || access_is_old(ctx))
         return;
-    }
-    if (access_is_old(ctx)) return;
     if (ctx->room == NULL) {
-        bool is_private = room_access_refusal(ctx->accounts, name) == CHAT_NO_ROOM;
+        bool is_private = room_access_refusal(ctx->accounts, match->values[0]) == CHAT_NO_ROOM;
         rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE);
         return;
     }
@@ -51,18 +51,11 @@ static enum event_kind kind_of_patch(const struct http_request *request)
     return is_pin ? EVENT_MESSAGE_PINNED : EVENT_MESSAGE_EDITED;
 }
 
-/* ---- the routes ---- */
-
-void handle_message(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_message_change(struct request_context *ctx, const struct http_request *request,
+                           const struct route_match *match)
 {
-    struct api_target target = {.kind = EVENT_MESSAGE_REMOVED, .room = match->values[0]};
-    if (!take_number(ctx, match, &target.about)) return;
-    if (ctx->method == HTTP_METHOD_PATCH) target.kind = kind_of_patch(request);
-    if (ctx->method == HTTP_METHOD_DELETE || ctx->method == HTTP_METHOD_PATCH)
-        api_send(ctx, request, &target);
-    else
-        read_message(ctx, request, target.room, target.about);
+    struct api_target target = {.kind = kind_of_patch(request), .room = match->values[0]};
+    if (take_number(ctx, match, &target.about)) api_send(ctx, request, &target);
 }
 
 void handle_removal(struct request_context *ctx, const struct http_request *request,

@@ -269,6 +269,18 @@ static void add_browsers(struct buf *out, const struct report *report)
     gauge(out, "livetea_people_present", report->people, "People present on all nodes.");
 }
 
+/* The rows with one pattern share a label. The first gets the durations of all, the others none. */
+static struct histogram durations_of(const struct web_counters *web, enum web_route route)
+{
+    struct histogram all = {.count = 0};
+    for (size_t i = 0; i < WEB_ROUTES; i++) {
+        if (strcmp(web_route_pattern((enum web_route)i), web_route_pattern(route)) != 0) continue;
+        if (i < route) break;
+        histogram_merge(&all, &web->http_duration[i]);
+    }
+    return all;
+}
+
 static void add_http(struct buf *out, const struct web_counters *web)
 {
     static const char *const methods[] = {
@@ -288,9 +300,10 @@ static void add_http(struct buf *out, const struct web_counters *web)
     add_head(out, "livetea_http_request_duration_seconds", "histogram",
              "Time from a request to its answer, by route.");
     for (size_t i = 0; i < WEB_ROUTES; i++) {
-        if (web->http_duration[i].count == 0) continue;
+        struct histogram durations = durations_of(web, (enum web_route)i);
+        if (durations.count == 0) continue;
         snprintf(labels, sizeof labels, "route=\"%s\"", web_route_pattern((enum web_route)i));
-        add_histogram(out, "livetea_http_request_duration_seconds", labels, &web->http_duration[i],
+        add_histogram(out, "livetea_http_request_duration_seconds", labels, &durations,
                       (struct span){50, 10000000});
     }
 }

@@ -1,7 +1,9 @@
 /* The routes of rooms: /api/rooms, a room's messages and members, and /api/direct. */
+#include "actions/actions.h"
 #include "api/access.h"
-#include "api/accounts/actions.h"
 #include "api/accounts/lists.h"
+#include "api/acting.h"
+#include "api/input.h"
 #include "api/messages.h"
 #include "api/rejection.h"
 #include "api/send.h"
@@ -92,14 +94,12 @@ static size_t add_cards(struct buf *out, const struct request_context *ctx)
     return cards.count;
 }
 
-static void respond_rooms(struct request_context *ctx, const struct http_request *request)
+void handle_rooms(struct request_context *ctx, const struct http_request *request,
+                  const struct route_match *match)
 {
     struct buf body;
-    if (request->query.len > 0) {
-        context_error(ctx, 400, "bad_parameter", "There are no parameters here.");
-        return;
-    }
-    if (access_is_old(ctx)) return;
+    (void)match;
+    if (input_query(ctx, request, NULL, QUERY_STRICT) == NULL || access_is_old(ctx)) return;
     buf_init(&body, RESPONSE_MAX);
     buf_add(&body, slice_of("{\"rooms\":["));
     size_t total = accounts_enabled(ctx->accounts) ? add_cards(&body, ctx)
@@ -111,49 +111,13 @@ static void respond_rooms(struct request_context *ctx, const struct http_request
 
 /* ---- managing rooms ---- */
 
-static void on_done(struct task *task)
+void reply_room(struct request_context *ctx, const struct task *task)
 {
     struct buf body;
-    if (task->failure.status != 0) {
-        task_respond_failure(task);
-        return;
-    }
     buf_init(&body, HTTP_LINE_MAX);
     buf_add_char(&body, '{');
     json_add_text(&body, "room", task->room);
-    respond(task->ctx, task->action == &action_create_room ? 201 : 200, &body);
-}
-
-/* Responds and returns true in an open cluster, or if the route names a room that the caller cannot
- * see. That comes before any other check, so that no error tells more. */
-static bool is_refused(struct request_context *ctx, bool has_room)
-{
-    if (!accounts_enabled(ctx->accounts))
-        rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
-    else if (has_room &&
-             (ctx->room == NULL || catalog_find(ctx->catalog, room_access_name(ctx->room)) == NULL))
-        rejection_respond(ctx, CHAT_NO_ROOM);
-    else
-        return false;
-    return true;
-}
-
-void handle_rooms(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
-{
-    (void)match;
-    if (context_is_read(ctx))
-        respond_rooms(ctx, request);
-    else if (!is_refused(ctx, false))
-        task_start_json(ctx, request, &action_create_room, slice_of(""), on_done);
-}
-
-void handle_direct(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
-{
-    (void)match;
-    if (!is_refused(ctx, false))
-        task_start_json(ctx, request, &action_open_direct, slice_of(""), on_done);
+    respond(ctx, task->action == &action_create_room ? 201 : 200, &body);
 }
 
 /* A description is part of the conversation, so it has a sender and an id like a message. */
@@ -169,21 +133,22 @@ void handle_room_change(struct request_context *ctx, const struct http_request *
     if (!manages)
         api_send(ctx, request,
                  &(struct api_target){.kind = EVENT_ROOM_DESCRIBED, .room = match->values[0]});
-    else if (!is_refused(ctx, true))
-        task_start_json(ctx, request, &action_change_room, slice_of(""), on_done);
+    else
+        acting_handle(ctx, request, match, &action_change_room, reply_room);
 }
 
-static void respond_members(struct request_context *ctx, struct slice query)
+void handle_members(struct request_context *ctx, const struct http_request *request,
+                    const struct route_match *match)
 {
     struct room_id room;
     struct buf body;
-    if (query.len > 0 && !slice_is(slice_cut(&query, '='), "after")) {
-        context_error(ctx, 400, "bad_parameter", "This list does not have that parameter.");
-        return;
-    }
+    (void)match;
+    if (access_is_old(ctx) || acting_lacks_room(ctx)) return;
+    const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
+    if (query == NULL) return;
     room_id_of(&room, room_access_name(ctx->room));
     struct list list = list_members(ctx->accounts, &room);
-    size_t place = list_after(&list, query);
+    size_t place = list_after(&list, params_get(query, "after"));
     buf_init(&body, RESPONSE_MAX);
     buf_add(&body, slice_of("{\"members\":["));
     for (size_t end = place + MEMBERS_PAGE; place < list.count && place < end; place++) {
@@ -200,30 +165,20 @@ static void respond_members(struct request_context *ctx, struct slice query)
     respond(ctx, 200, &body);
 }
 
-void handle_members(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
-{
-    if (access_is_old(ctx) || is_refused(ctx, true)) return;
-    if (context_is_read(ctx)) {
-        respond_members(ctx, request->query);
-        return;
-    }
-    bool adds = ctx->method == HTTP_METHOD_PUT;
-    task_start_json(ctx, request, adds ? &action_add_members : &action_remove_member,
-                    match->values[1], on_done);
-}
-
 /* ---- messages ---- */
+
+void handle_send(struct request_context *ctx, const struct http_request *request,
+                 const struct route_match *match)
+{
+    api_send(ctx, request,
+             &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = match->values[0]});
+}
 
 void handle_messages(struct request_context *ctx, const struct http_request *request,
                      const struct route_match *match)
 {
     struct slice room = match->values[0];
     struct api_query query;
-    if (ctx->method == HTTP_METHOD_POST) {
-        api_send(ctx, request, &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = room});
-        return;
-    }
     if (!api_query_read(ctx, request, &query) || access_is_old(ctx)) return;
     if (ctx->room == NULL)
         context_error(ctx, 404, "no_room",

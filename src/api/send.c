@@ -1,6 +1,7 @@
 #include "api/send.h"
 
 #include "api/access.h"
+#include "api/input.h"
 #include "api/rejection.h"
 #include "api/slack/channel.h"
 #include "base/json.h"
@@ -11,111 +12,54 @@
 #include "node/worker/submit.h"
 #include "node/worker/web_thread.h"
 
-/* Which members the body of this command may have: "'sender', 'text' and 'id'". */
-static const char *allowed(enum event_kind kind, struct errmsg *out)
+/* ---- the body ---- */
+
+static const struct field message_fields[] = {
+    {"sender", .type = FIELD_TEXT},
+    {"id", .type = FIELD_TEXT},
+    {"text", .type = FIELD_TEXT},
+    {"files", .type = FIELD_JSON},
+    {"reply_to", .type = FIELD_NUMBER, .least = 1, .expected = "the number of a message"},
+    {"thread", .type = FIELD_NUMBER, .least = 1, .expected = "the number of a message"},
+    {"in_room", .type = FIELD_FLAG},
+    {0},
+};
+
+/* Checks the rules that involve two members of a message. Returns what is wrong, or NULL. */
+static const char *check_message(const struct params *params, const struct json *files)
 {
-    const char *member = event_kinds[kind].member;
-    if (kind == EVENT_MESSAGE_SENT)
-        errmsg_set(out, "'sender', 'text', 'files', 'id', 'reply_to', 'thread' and 'in_room'");
-    else if (kind == EVENT_MESSAGE_PINNED)
-        errmsg_set(out, "'sender', 'pinned' and 'id'");
-    else if (member == NULL)
-        errmsg_set(out, "'sender' and 'id'");
-    else
-        errmsg_set(out, "'sender', '%s' and 'id'", member);
-    return out->text;
+    if (files == NULL && !params_has(params, "text")) return "The body's member 'text' is missing.";
+    if (files != NULL && !uploads_is_json(files))
+        return "The body's member 'files' must be an array of the tokens of uploads, or of objects "
+               "with 'upload' and 'preview'.";
+    if (params_flag(params, "in_room") && !params_has(params, "thread"))
+        return "The body's member 'in_room' needs 'thread'.";
+    return NULL;
 }
 
-/* These parse one member, if the body has it, and count it in `known`. */
-
-static int parse_number(uint64_t *number, const struct json *body, const char *name, size_t *known,
-                        struct errmsg *errmsg)
+bool api_send_read(struct params *params, enum event_kind kind, const struct json *body,
+                   struct field_error *error)
 {
-    int64_t value = 0;
-    if (json_get(body, name) == NULL) return 0;
-    if (!json_to_i64(json_get(body, name), &value) || value <= 0) {
-        errmsg_set(errmsg, "The body's member '%s' must be the number of a message.", name);
-        return ERR_FORMAT;
-    }
-    *number = (uint64_t)value;
-    ++*known;
-    return 0;
+    /* The other commands have at most one member of their own. */
+    struct field fields[] = {
+        {.name = "sender"}, {.name = "id"}, {event_kinds[kind].member, .is_required = true}, {0}};
+    if (kind == EVENT_MESSAGE_PINNED) fields[2] = (struct field){"pinned", .type = FIELD_FLAG};
+    if (kind != EVENT_MESSAGE_SENT) return fields_read_json(params, fields, body, error);
+    if (!fields_read_json(params, message_fields, body, error)) return false;
+    const char *wrong = check_message(params, json_get(body, "files"));
+    if (wrong != NULL) errmsg_set(&error->message, "%s", wrong);
+    return wrong == NULL;
 }
 
-static int parse_flag(bool *flag, const struct json *body, const char *name, size_t *known,
-                      struct errmsg *errmsg)
+static struct slice text_of(const struct api_target *target, const struct params *params)
 {
-    const struct json *value = json_get(body, name);
-    if (value == NULL) return 0;
-    *flag = json_to_bool(value, false);
-    if (*flag != json_to_bool(value, true)) {
-        errmsg_set(errmsg, "The body's member '%s' must be true or false.", name);
-        return ERR_FORMAT;
-    }
-    ++*known;
-    return 0;
+    const char *member = event_kinds[target->kind].member;
+    if (target->kind == EVENT_MESSAGE_PINNED)
+        return slice_from(params_flag(params, "pinned") ? "yes" : "no");
+    return member == NULL ? target->reaction : params_get(params, member);
 }
 
-static int parse_message(struct api_post *post, const struct json *body, size_t *known,
-                         struct errmsg *errmsg)
-{
-    if (post->files != NULL && !uploads_is_json(post->files)) {
-        errmsg_set(errmsg,
-                   "The body's member 'files' must be an array of the tokens of uploads, or "
-                   "of objects with 'upload' and 'preview'.");
-        return ERR_FORMAT;
-    }
-    if (post->files != NULL) ++*known;
-    int rv = parse_number(&post->reply_to, body, "reply_to", known, errmsg);
-    if (rv == 0) rv = parse_number(&post->thread, body, "thread", known, errmsg);
-    if (rv == 0) rv = parse_flag(&post->is_in_room, body, "in_room", known, errmsg);
-    if (rv != 0 || !post->is_in_room || post->thread != 0) return rv;
-    errmsg_set(errmsg, "The body's member 'in_room' needs 'thread'.");
-    return ERR_FORMAT;
-}
-
-static int parse_pin(struct api_post *post, const struct json *body, size_t *known,
-                     struct errmsg *errmsg)
-{
-    bool is_pinned = false;
-    int rv = parse_flag(&is_pinned, body, "pinned", known, errmsg);
-    post->text = slice_from(is_pinned ? "yes" : "no");
-    return rv;
-}
-
-int api_post_parse(struct api_post *post, enum event_kind kind, const struct json *body,
-                   struct errmsg *errmsg)
-{
-    const char *const names[] = {"sender", "id", event_kinds[kind].member};
-    struct slice *const places[] = {&post->sender, &post->id, &post->text};
-    size_t known = 0;
-    struct errmsg members;
-    *post = (struct api_post){0};
-    if (json_type(body) != JSON_T_OBJECT) {
-        errmsg_set(errmsg, "The body must be an object with %s.", allowed(kind, &members));
-        return ERR_FORMAT;
-    }
-    if (kind == EVENT_MESSAGE_SENT) post->files = json_get(body, "files");
-    for (size_t i = 0; i < sizeof names / sizeof *names && names[i] != NULL; i++) {
-        const struct json *value = json_get(body, names[i]);
-        if (value == NULL && (places[i] != &post->text || post->files != NULL)) continue;
-        if (!json_is_string(value)) {
-            errmsg_set(errmsg, "The body's member '%s' %s.", names[i],
-                       value == NULL ? "is missing" : "must be a string");
-            return ERR_FORMAT;
-        }
-        *places[i] = json_slice(value);
-        known++;
-        if (places[i] == &post->id) post->has_id = true;
-    }
-    if (kind == EVENT_MESSAGE_SENT && parse_message(post, body, &known, errmsg) != 0)
-        return ERR_FORMAT;
-    if (kind == EVENT_MESSAGE_PINNED && parse_pin(post, body, &known, errmsg) != 0)
-        return ERR_FORMAT;
-    if (json_count(body) == known) return 0;
-    errmsg_set(errmsg, "The body may contain %s, and nothing else.", allowed(kind, &members));
-    return ERR_FORMAT;
-}
+/* ---- the response ---- */
 
 static void respond_sent(struct request_context *ctx, const struct outcome *outcome)
 {
@@ -170,26 +114,21 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     }
 }
 
-static void respond_bad_json(struct request_context *ctx, const struct errmsg *why)
-{
-    struct errmsg error_message;
-    errmsg_set(&error_message, "The body is invalid: %s.", why->text);
-    context_error(ctx, 400, "bad_json", error_message.text);
-}
+/* ---- the request ---- */
 
 /* Anonymous clients and operators may choose their name. If something is wrong, responds and
  * returns false. */
-static bool take_sender(struct request_context *ctx, const struct api_post *post,
+static bool take_sender(struct request_context *ctx, const struct params *params,
                         struct principal *principal)
 {
     struct errmsg errmsg;
-    struct slice name = principal_name(principal);
-    bool has_sender = post->sender.at != NULL;
+    struct slice name = principal_name(principal), sender = params_get(params, "sender");
+    bool has_sender = params_has(params, "sender");
     if (principal->kind == PRINCIPAL_ANONYMOUS && !has_sender) {
         context_error(ctx, 400, "bad_body", "The body's member 'sender' is missing.");
         return false;
     }
-    if (principal->kind == PRINCIPAL_BOT && has_sender && !slice_equal(post->sender, name)) {
+    if (principal->kind == PRINCIPAL_BOT && has_sender && !slice_equal(sender, name)) {
         errmsg_set(&errmsg, "This is the token of %.*s: leave 'sender' out.", (int)name.len,
                    name.at);
         context_error(ctx, 400, "bad_body", errmsg.text);
@@ -197,23 +136,24 @@ static bool take_sender(struct request_context *ctx, const struct api_post *post
     }
     if (has_sender &&
         (principal->kind == PRINCIPAL_ANONYMOUS || principal->kind == PRINCIPAL_OPERATOR))
-        *principal = principal_named(principal->kind, post->sender);
+        *principal = principal_named(principal->kind, sender);
     return true;
 }
 
 static void take_post(struct request_context *ctx, const struct api_target *target,
-                      const struct api_post *post)
+                      const struct params *params, const struct json *files)
 {
     struct principal principal = ctx->caller.principal;
+    struct slice id = params_get(params, "id");
     struct submission submission = {
         .command = {.kind = target->kind,
                     .room = target->room,
-                    .about = target->kind == EVENT_MESSAGE_SENT ? post->reply_to : target->about,
-                    .thread = post->thread,
-                    .is_broadcast = post->is_in_room,
-                    .text = target->reaction.len > 0 ? target->reaction : post->text},
-        .uploads = post->files,
-        .has_id = post->has_id,
+                    .about = params_number(params, "reply_to", target->about),
+                    .thread = params_number(params, "thread", 0),
+                    .is_broadcast = params_flag(params, "in_room"),
+                    .text = text_of(target, params)},
+        .uploads = files,
+        .has_id = params_has(params, "id"),
         .on_outcome = on_outcome,
         .owner = ctx};
     struct command *command = &submission.command;
@@ -222,9 +162,9 @@ static void take_post(struct request_context *ctx, const struct api_target *targ
         rejection_respond(ctx, CHAT_NEEDS_TOKEN);
         return;
     }
-    if (!take_sender(ctx, post, &principal)) return;
-    command->id_is_text = post->has_id && !command_id_parse(&command->id, post->id);
-    if (post->has_id && !command_id_from(&command->id, post->id))
+    if (!take_sender(ctx, params, &principal)) return;
+    command->id_is_text = submission.has_id && !command_id_parse(&command->id, id);
+    if (submission.has_id && !command_id_from(&command->id, id))
         context_error(ctx, 400, "bad_id", "'id' must be a UUID or 1 to 64 bytes of text.");
     else
         submit(ctx->thread, &principal, ctx->conn, &submission);
@@ -233,10 +173,11 @@ static void take_post(struct request_context *ctx, const struct api_target *targ
 /* A bot's text must not land in a public room if the name means a private one. This API takes a
  * private room only by its key. */
 static void take_bot_post(struct request_context *ctx, const struct http_request *request,
-                          struct api_target target, const struct api_post *post)
+                          struct api_target target, const struct params *params,
+                          const struct json *files)
 {
     char bot[6 * BOT_NAME_MAX], room[6 * ROOM_CODE_POINTS_MAX + 3];
-    bool has_message = post->reply_to != 0 || post->thread != 0;
+    bool has_message = params_has(params, "reply_to") || params_has(params, "thread");
     LOCAL_BUF(key, ROOM_MAX);
     enum channel_result result = slack_channel_by_name(
         &key, ctx, target.room, has_message ? CHANNEL_TO_CHANGE : CHANNEL_TO_CREATE);
@@ -247,7 +188,7 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
         rejection_outdated(ctx, ERR_BUSY);
     } else if (result == CHANNEL_MISSING || (result == CHANNEL_FOUND && !is_title)) {
         if (result == CHANNEL_FOUND) target.room = buf_slice(&key);
-        take_post(ctx, &target, post);
+        take_post(ctx, &target, params, files);
     } else {
         buf_reset(&key);
         slack_channel_add_name(&key, target.room);
@@ -263,20 +204,18 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
 void api_send(struct request_context *ctx, const struct http_request *request,
               const struct api_target *target)
 {
-    struct json *body = NULL;
-    struct api_post post;
-    struct errmsg errmsg;
-    bool may_be_empty = event_kinds[target->kind].member == NULL && request->body.len == 0;
-    if (!access_may_change(ctx, request) || access_is_closed(ctx)) return;
-    if (json_parse(&body, may_be_empty ? slice_of("{}") : request->body, &errmsg) != 0) {
-        respond_bad_json(ctx, &errmsg);
-    } else if (api_post_parse(&post, target->kind, body, &errmsg) != 0) {
-        context_error(ctx, 400, "bad_body", errmsg.text);
-    } else if (ctx->caller.principal.kind == PRINCIPAL_BOT && !room_is_private(target->room) &&
-               target->about == 0) {
-        take_bot_post(ctx, request, *target, &post);
-    } else {
-        take_post(ctx, target, &post);
-    }
+    struct params *params = &ctx->api->input;
+    struct field_error error;
+    struct json *body;
+    if (access_is_closed(ctx) || !input_json(ctx, request, &body)) return;
+    if (body == NULL && event_kinds[target->kind].member != NULL)
+        context_error(ctx, 400, "bad_json", "The body is empty.");
+    else if (!api_send_read(params, target->kind, body, &error))
+        context_error(ctx, 400, "bad_body", error.message.text);
+    else if (ctx->caller.principal.kind == PRINCIPAL_BOT && !room_is_private(target->room) &&
+             target->about == 0)
+        take_bot_post(ctx, request, *target, params, json_get(body, "files"));
+    else
+        take_post(ctx, target, params, json_get(body, "files"));
     json_free(body);
 }

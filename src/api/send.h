@@ -11,7 +11,7 @@
  */
 #pragma once
 #include "api/context.h"
-#include "chat/ids.h"
+#include "base/fields.h"
 #include "chat/kinds.h"
 
 struct json;
@@ -29,14 +29,6 @@ void api_send(struct request_context *ctx, const struct http_request *request,
 
 /* ---- for tests; pure ---- */
 
-struct api_post { /* the slices point into the parsed body */
-    struct slice sender, text, id;
-    uint64_t reply_to;        /* the message that it quotes, or 0 */
-    uint64_t thread;          /* a message of the thread that it is in, or 0 */
-    const struct json *files; /* or NULL */
-    bool has_id, is_in_room;
-};
-
-/* Returns 0, or ERR_FORMAT with an error message for the client. */
-int api_post_parse(struct api_post *post, enum event_kind kind, const struct json *body,
-                   struct errmsg *errmsg);
+/* Reads the body of a command of this kind. If it returns false, error->message is set. */
+bool api_send_read(struct params *params, enum event_kind kind, const struct json *body,
+                   struct field_error *error);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "api/access.h"
+#include "api/acting.h"
 #include "api/rejection.h"
 #include "api/slack/post.h"
 #include "api/slack/token.h"
@@ -30,11 +31,16 @@ struct browser { /* one WebSocket */
 
 static const struct {
     enum route_access access;
-    route_handler *handler;
+    route_handler *handler; /* NULL if it has an action */
+    const struct action *action;
+    route_reply *reply;
 } handlers[] = {
-#define WEB_ROUTE_HANDLER(id, pattern, methods, access, handler) [id] = {(access), (handler)},
-    WEB_ROUTE_TABLE(WEB_ROUTE_HANDLER)
-#undef WEB_ROUTE_HANDLER
+#define HANDLER_ROW(id, pattern, methods, access, handler) [id] = {(access), (handler), NULL, NULL},
+#define ACTION_ROW(id, pattern, method, access, action, reply) \
+    [id] = {(access), NULL, &(action), (reply)},
+    WEB_ROUTE_TABLE(HANDLER_ROW) ACTION_ROUTE_TABLE(ACTION_ROW)
+#undef HANDLER_ROW
+#undef ACTION_ROW
 };
 
 /* ---- requests ---- */
@@ -266,10 +272,12 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
             site_not_found(api->site, ctx, request->path);
         return;
     }
-    if (find_room(ctx, route, &match))
+    if (!find_room(ctx, route, &match))
+        wait_for_events(ctx, received);
+    else if (handlers[route->id].handler != NULL)
         handlers[route->id].handler(ctx, request, &match);
     else
-        wait_for_events(ctx, received);
+        acting_handle(ctx, request, &match, handlers[route->id].action, handlers[route->id].reply);
 }
 
 static void on_events(void *owner, int status)

@@ -29,7 +29,6 @@
 
 #include <uv.h>
 
-#include "api/accounts/services.h"
 #include "app/dispatch.h"
 #include "auth/nonces.h"
 #include "base/clock.h"
@@ -44,6 +43,7 @@
 #include "node/files_thread.h"
 #include "node/push/push_thread.h"
 #include "node/search_thread.h"
+#include "node/sign_in_services.h"
 #include "node/store_thread.h"
 #include "node/worker/web_thread.h"
 #include "webhooks/delivery.h"

@@ -6,8 +6,6 @@
 #pragma once
 #include "chat/account.h"
 
-enum { PASSWORD_CODE_POINTS_MIN = 8, PASSWORD_CODE_POINTS_MAX = 256 };
-
 void password_hash(char out[PASSWORD_HASH_MAX + 1], struct slice password);
 /* An empty hash matches nothing, but takes as long as any other. */
 bool password_matches(const char *hash, struct slice password);

@@ -4,6 +4,7 @@
  */
 #pragma once
 #include "base/crypto.h"
+#include "chat/credentials.h"
 #include "config/config.h"
 
 struct json;
@@ -18,14 +19,6 @@ struct provider_flow { /* one sign-in */
     struct slice redirect_uri, state, nonce, verifier;
     struct slice code, issuer; /* what the browser brings back; `issuer` may be empty */
     uint64_t until_ms;         /* of clock_ms; no request lasts longer */
-};
-
-enum { PROVIDER_NAME_MAX = 255 };
-
-struct provider_person {
-    char identity[2 * SHA256_SIZE + 1]; /* the SHA-256 of issuer and subject, in hex */
-    char login[PROVIDER_NAME_MAX + 1], name[PROVIDER_NAME_MAX + 1]; /* suggestions; may be empty */
-    bool is_allowed; /* accounts.oidc_allow lets them in without an invitation */
 };
 
 void provider_close(struct provider *provider);

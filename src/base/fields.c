@@ -103,6 +103,7 @@ static bool fail_value(struct field_error *error, const struct source *source,
     add_expected(&expected, field);
     fail(error, source, field, "must be ", buf_slice(&expected));
     error->is_out_of_range = field->type == FIELD_NUMBER || field->type == FIELD_CHOICE;
+    error->code = field->code;
     return false;
 }
 
@@ -141,7 +142,10 @@ static bool check_values(const struct params *params, const struct field *fields
     for (const struct field *field = fields; !is_end(field); field++) {
         if (field->type == FIELD_JSON) continue;
         if (!params_has(params, field->name)) {
-            if (field->is_required) return fail(error, source, field, "is missing", slice_of(""));
+            if (!field->is_required) continue;
+            fail(error, source, field, "is missing", slice_of(""));
+            error->code = field->code;
+            return false;
         } else if (!is_valid(field, params_get(params, field->name))) {
             return fail_value(error, source, field);
         }

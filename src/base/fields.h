@@ -37,11 +37,13 @@ struct field {
     uint64_t least, most; /* of a number; most 0 = no limit */
     const char *choices;  /* separated by blanks */
     const char *expected; /* completes "must be ..." in errors; NULL = the type or range does */
+    const char *code;     /* the error code for a missing or out-of-range value, or NULL */
 };
 
 struct field_error {
     const char *field;     /* its name in the table; NULL if no declared field is at fault */
     bool is_out_of_range;  /* the input has the right shape, but a number or choice is invalid */
+    const char *code;      /* the field's, if its value is missing or out of range */
     struct errmsg message; /* a whole sentence for the client: the field and the cause */
 };
 

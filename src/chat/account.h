@@ -38,6 +38,8 @@
 #include "chat/membership.h"
 #include "chat/notifications.h"
 
+enum { PASSWORD_CODE_POINTS_MIN = 8, PASSWORD_CODE_POINTS_MAX = 256 };
+
 enum {
     LOGIN_MAX = 32,          /* bytes */
     PASSWORD_HASH_MAX = 127, /* bytes */

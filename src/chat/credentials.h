@@ -16,6 +16,14 @@ struct credential_ref {
     uint8_t digest[16]; /* the start of the credential's digest */
 };
 
+enum { PROVIDER_NAME_MAX = 255 };
+
+struct provider_person {                /* whom an OpenID provider has named */
+    char identity[2 * SHA256_SIZE + 1]; /* the SHA-256 of issuer and subject, in hex */
+    char login[PROVIDER_NAME_MAX + 1], name[PROVIDER_NAME_MAX + 1]; /* suggestions; may be empty */
+    bool is_allowed; /* accounts.oidc_allow lets them in without an invitation */
+};
+
 struct directory { /* all that decides whether a credential is valid */
     const struct accounts *accounts;
     uint8_t cluster[CLUSTER_TAG_SIZE];

@@ -7,7 +7,7 @@
  * One thread.
  */
 #pragma once
-#include "pages/arena.h"
+#include "base/arena.h"
 #include "pages/overview.h"
 
 enum { ROOM_MARK = 10, LISTS_PEOPLE_SLOTS = 2 * 2048 };

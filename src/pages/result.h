@@ -4,9 +4,9 @@
  * it is removed, or when the reader loses its room.
  */
 #pragma once
+#include "base/arena.h"
 #include "chat/search.h"
 #include "live/live.h"
-#include "pages/arena.h"
 
 struct result { /* the texts are in the arena */
     struct slice id, path, sender, when;

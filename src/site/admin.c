@@ -291,18 +291,6 @@ static void show(struct form_page *page)
     }
 }
 
-static const char *notice_of(const struct action *action)
-{
-    if (action == &action_set_role) return "The role is changed.";
-    if (action == &action_deactivate) return "The person is deactivated and signed out.";
-    if (action == &action_activate) return "The person can sign in again.";
-    if (action == &action_erase) return "The name is erased.";
-    if (action == &action_remove_picture) return "The picture is removed.";
-    if (action == &action_retain) return "Saved.";
-    if (action == &action_purge) return "The messages are being deleted.";
-    return action == &action_revoke ? "The invitation is revoked." : "The bot is removed.";
-}
-
 static bool on_success(struct form_page *page)
 {
     const struct task *task = page->task;
@@ -316,8 +304,6 @@ static bool on_success(struct form_page *page)
         page->view.secret_label = task->action == &action_invite
                                       ? slice_of("Send this link to those whom you invite")
                                       : join(page, "Send this link to ", slice_from(task->login));
-    } else {
-        page->view.notice = slice_from(notice_of(task->action));
     }
     return false;
 }
@@ -325,19 +311,21 @@ static bool on_success(struct form_page *page)
 void handle_admin(struct request_context *ctx, const struct http_request *request,
                   const struct route_match *match)
 {
-    static const struct action *const actions[] = {&action_invite,
-                                                   &action_revoke,
-                                                   &action_set_role,
-                                                   &action_deactivate,
-                                                   &action_activate,
-                                                   &action_make_reset_link,
-                                                   &action_erase,
-                                                   &action_add_bot,
-                                                   &action_remove_bot,
-                                                   &action_retain,
-                                                   &action_purge,
-                                                   &action_remove_picture,
-                                                   NULL};
+    static const struct form forms[] = {
+        {"invite", &action_invite, NULL},
+        {"revoke", &action_revoke, "The invitation is revoked."},
+        {"role", &action_set_role, "The role is changed."},
+        {"deactivate", &action_deactivate, "The person is deactivated and signed out."},
+        {"activate", &action_activate, "The person can sign in again."},
+        {"reset", &action_make_reset_link, NULL},
+        {"erase", &action_erase, "The name is erased."},
+        {"add-bot", &action_add_bot, NULL},
+        {"remove-bot", &action_remove_bot, "The bot is removed."},
+        {"retain", &action_retain, "Saved."},
+        {"purge", &action_purge, "The messages are being deleted."},
+        {"remove-picture", &action_remove_picture, "The picture is removed."},
+        {0},
+    };
     (void)match;
     if (accounts_enabled(ctx->accounts) && !ctx->caller.principal.is_admin) {
         site_reject_login(ctx->api->site, ctx, 403, "Only administrators can open this page.");
@@ -345,11 +333,6 @@ void handle_admin(struct request_context *ctx, const struct http_request *reques
     }
     struct form_page *page = form_page_new(ctx, request, show);
     if (page == NULL) return;
-    if (context_is_read(ctx)) {
-        show(page);
-        return;
-    }
     page->on_success = on_success;
-    struct task *task = form_page_read(page);
-    if (task != NULL) form_page_start(task, actions);
+    form_page_serve(page, forms);
 }

@@ -40,7 +40,7 @@ struct form_page *form_page_new(struct request_context *ctx, const struct http_r
     page->view.csrf = form_page_keep(page, &site->text);
     if (config->accounts.oidc_issuer[0] != '\0')
         page->view.provider = slice_from(config->accounts.oidc_name);
-    if (!task_takes_passwords(ctx, request)) page->view.needs_tls = slice_from(task_needs_tls);
+    if (!acting_takes_passwords(ctx, request)) page->view.needs_tls = slice_from(tasks_need_tls);
     return page;
 }
 
@@ -65,7 +65,7 @@ void form_page_render(struct form_page *page, struct render *render)
     if (page->ctx->caller.cookie.needs_cookie) site_add_cookie(site, &page->ctx->caller.cookie);
     if (page->status == 429 || page->status == 503)
         buf_printf(&site->headers, "Retry-After: %u\r\n",
-                   page->task == NULL ? 1 : 1 + (unsigned)page->task->failure.wait_ms / 1000);
+                   page->task == NULL ? 1 : 1 + (unsigned)page->task->outcome.wait_ms / 1000);
     render_init(render, RENDER_HTML, RENDER_ALL, &site->html);
 }
 
@@ -105,34 +105,35 @@ static void enter(struct form_page *page)
     form_page_redirect(page, page->back);
 }
 
-static void on_done(struct task *task)
+static void on_done(const struct task *task)
 {
     struct form_page *page = task->owner;
     page->task = task;
+    context_update(page->ctx);
     buf_reset(&page->ctx->api->site->headers);
-    if (task->failure.status != 0) {
+    if (task->outcome.status != 0) {
         /* A 401 needs a challenge, which a form does not have. */
-        form_page_fail(page, task->failure.status == 401 ? 403 : task->failure.status,
-                       task->failure.message.text);
+        form_page_fail(page, task->outcome.status == 401 ? 403 : task->outcome.status,
+                       task->outcome.message.text);
     } else if (task->is_unconfirmed) {
         page->view.question = task->summary;
-        page->view.action = slice_from(task->action->name);
+        page->view.action = slice_from(page->form->name);
         page->view.keep = task_field(task, "keep");
         page->view.sender = task_field(task, "sender");
         page->show(page);
     } else if (task->credential.number != 0 && task->credential.kind == CREDENTIAL_SESSION) {
         enter(page);
-    } else if (page->on_success == NULL || !page->on_success(page)) {
-        page->show(page);
+    } else {
+        if (page->form != NULL) page->view.notice = slice_from(page->form->notice);
+        if (page->on_success == NULL || !page->on_success(page)) page->show(page);
     }
 }
 
-struct task *form_page_task(struct form_page *page)
+void form_page_start(struct form_page *page, struct task *task, const struct action *action)
 {
-    struct task *task = task_new(page->ctx, page->request);
-    task->on_done = on_done;
+    task->action = action;
     task->owner = page;
-    return task;
+    acting_start(page->ctx, page->request, task, on_done);
 }
 
 struct task *form_page_read(struct form_page *page)
@@ -145,7 +146,7 @@ struct task *form_page_read(struct form_page *page)
         form_page_free(page);
         return NULL;
     }
-    struct task *task = form_page_task(page);
+    struct task *task = acting_new(ctx, page->request);
     LOCAL_BUF(form, HTTP_BODY_MAX + TEXT_MAX);
     if (page->link.len > 0) buf_printf(&form, "link=%.*s&", (int)page->link.len, page->link.at);
     buf_add(&form, page->request->body);
@@ -158,21 +159,30 @@ struct task *form_page_read(struct form_page *page)
     return task;
 }
 
-void form_page_start(struct task *task, const struct action *const actions[])
+void form_page_post(struct form_page *page, struct task *task, const struct form forms[])
 {
-    task->action = actions[0];
-    for (size_t i = 0; actions[i] != NULL; i++)
-        if (slice_is(task_field(task, "do"), actions[i]->name)) task->action = actions[i];
-    if (!task->params.is_broken && !slice_is(task_field(task, "do"), task->action->name))
+    for (const struct form *form = forms; form->name != NULL; form++)
+        if (slice_is(task_field(task, "do"), form->name)) page->form = form;
+    if (!task->params.is_broken && page->form == NULL)
         task_fail(task, 400, "invalid_form", NULL, "This page has no such form.");
-    task_start(task);
+    form_page_start(page, task, page->form == NULL ? forms->action : page->form->action);
+}
+
+void form_page_serve(struct form_page *page, const struct form forms[])
+{
+    if (context_is_read(page->ctx)) {
+        page->show(page);
+        return;
+    }
+    struct task *task = form_page_read(page);
+    if (task != NULL) form_page_post(page, task, forms);
 }
 
 /* ---- for views ---- */
 
 static bool has_failed(const struct form_page *page, const struct action *action)
 {
-    return page->task != NULL && page->task->action == action && page->task->failure.status != 0;
+    return page->task != NULL && page->task->action == action && page->task->outcome.status != 0;
 }
 
 struct slice form_page_typed(const struct form_page *page, const struct action *action,
@@ -183,7 +193,7 @@ struct slice form_page_typed(const struct form_page *page, const struct action *
 
 bool form_page_blames(const struct form_page *page, const struct action *action, const char *field)
 {
-    return has_failed(page, action) && slice_is(slice_from(page->task->failure.field), field);
+    return has_failed(page, action) && slice_is(slice_from(page->task->outcome.field), field);
 }
 
 struct slice form_page_when(struct form_page *page, int64_t ms)

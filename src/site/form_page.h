@@ -1,13 +1,14 @@
 /* Shared code of the account pages. They are not live: each is plain HTML with forms, which
  * password managers understand and which work without JavaScript.
  *
- * A form posts to its own page, and names an action (api/accounts/actions.h) in the field "do". The
- * page is then shown again with the result, and with what was typed if that was rejected.
+ * A form posts to its own page, and names a row of the page's `struct form` table in the field
+ * "do". The page is then shown again with the result, and with what was typed if that was rejected.
  */
 #pragma once
-#include "api/accounts/actions.h"
+#include "actions/actions.h"
+#include "api/acting.h"
+#include "base/arena.h"
 #include "live/render.h"
-#include "pages/arena.h"
 #include "site/site_internal.h"
 
 struct form_view {                         /* the fields that every template has */
@@ -24,6 +25,12 @@ struct form_choice { /* an option of a select */
     bool is_chosen;
 };
 
+struct form {         /* a row of a page's table, which ends with {0} */
+    const char *name; /* the field "do" */
+    const struct action *action;
+    const char *notice; /* shown after it has succeeded, or NULL */
+};
+
 struct form_page {
     struct request_context *ctx;
     struct http_request *request; /* a copy */
@@ -32,6 +39,7 @@ struct form_page {
     struct slice back;       /* a path of this site, for after signing in */
     const struct task *task; /* the one that has just ended, or NULL */
     struct arena arena;      /* for the texts of the view */
+    const struct form *form; /* that was posted, or NULL */
     struct form_view view;
     int status;
     void (*show)(struct form_page *page); /* must end with form_page_respond, perhaps later */
@@ -43,13 +51,15 @@ struct form_page {
 struct form_page *form_page_new(struct request_context *ctx, const struct http_request *request,
                                 void (*show)(struct form_page *page));
 
-/* Reads the posted form into a new task, without an action. Returns NULL if it has responded. If
- * the form is outdated, the task has failed already. */
+/* Shows the page for a GET, and runs the form's action for a POST. */
+void form_page_serve(struct form_page *page, const struct form forms[]);
+
+/* The two halves of a POST. The first reads the form into a new task, without an action. It returns
+ * NULL if it has responded. If the form is outdated, the task has failed already. */
 struct task *form_page_read(struct form_page *page);
-/* Makes a task without a form. */
-struct task *form_page_task(struct form_page *page);
-/* Starts the task with the action that its form names. `actions` ends with NULL. */
-void form_page_start(struct task *task, const struct action *const actions[]);
+void form_page_post(struct form_page *page, struct task *task, const struct form forms[]);
+/* Starts a task from acting_new, without a form. */
+void form_page_start(struct form_page *page, struct task *task, const struct action *action);
 
 /* These respond and free the page. site->html has the content; site->headers may have lines. */
 void form_page_respond(struct form_page *page, const char *title);

@@ -223,12 +223,3 @@ void handle_form(struct request_context *ctx, const struct http_request *request
     (void)match;
     post_form(ctx->api->site, ctx, request);
 }
-
-void handle_room(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
-{
-    if (ctx->method == HTTP_METHOD_POST)
-        handle_form(ctx, request, match);
-    else
-        handle_page(ctx, request, match);
-}

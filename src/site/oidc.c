@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "node/sign_in_services.h"
 #include "site/form_page.h"
 
 enum {
@@ -200,15 +201,15 @@ static void on_finished(void *owner)
         fail(trip, 400, "The browser has left.");
         return;
     }
-    struct task *task = form_page_task(trip->page);
-    struct slice fields = http_cookie_get(trip->page->request, cookie_name);
-    task->action = &action_let_in;
+    struct form_page *page = trip->page;
+    struct task *task = acting_new(page->ctx, page->request);
+    struct slice fields = http_cookie_get(page->request, cookie_name);
     task->outsider = (struct outsider){.way = WAY_PROVIDER, .person = trip->person};
     sender_id_of_session(&task->outsider.id, slice_from(trip->person.identity));
     (void)slice_to_u64(params_get(&trip->state, "proof"), &task->outsider.proof);
     params_read_form(&task->params, fields); /* for "link" and "keep" */
     trip_free(trip);
-    task_start(task);
+    form_page_start(page, task, &action_let_in);
 }
 
 static void fail_as_told(struct trip *trip, struct slice error)

@@ -189,24 +189,20 @@ static bool on_success(struct form_page *page)
         form_page_redirect(page, card->path);
         return true;
     }
-    page->view.notice = slice_of("Saved.");
     return false;
 }
 
 void handle_room_settings(struct request_context *ctx, const struct http_request *request,
                           const struct route_match *match)
 {
-    static const struct action *const actions[] = {&action_change_room,   &action_add_members,
-                                                   &action_remove_member, &action_retain_room,
-                                                   &action_delete_room,   NULL};
+    static const struct form forms[] = {
+        {"change", &action_change_room, "Saved."},   {"add", &action_add_members, "Saved."},
+        {"remove", &action_remove_member, "Saved."}, {"retain", &action_retain_room, "Saved."},
+        {"delete", &action_delete_room, "Saved."},   {0},
+    };
     if (accounts_enabled(ctx->accounts) && site_lacks_room(ctx, match->values[0])) return;
     struct form_page *page = form_page_new(ctx, request, show);
     if (page == NULL) return;
-    if (context_is_read(ctx)) {
-        show(page);
-        return;
-    }
     page->on_success = on_success;
-    struct task *task = form_page_read(page);
-    if (task != NULL) form_page_start(task, actions);
+    form_page_serve(page, forms);
 }

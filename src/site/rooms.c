@@ -101,7 +101,11 @@ static bool wants_list(const struct request_context *ctx, const struct http_requ
 void handle_browse(struct request_context *ctx, const struct http_request *request,
                    const struct route_match *match)
 {
-    static const struct action *const actions[] = {&action_create_room, &action_open_direct, NULL};
+    static const struct form forms[] = {
+        {"create", &action_create_room, NULL},
+        {"direct", &action_open_direct, NULL},
+        {0},
+    };
     if (wants_list(ctx, request)) {
         handle_page(ctx, request, match);
         return;
@@ -109,11 +113,9 @@ void handle_browse(struct request_context *ctx, const struct http_request *reque
     struct form_page *page = form_page_new(ctx, request, show);
     if (page == NULL) return;
     if (!context_is_read(ctx)) params_read_form(&page->query, request->body);
-    if (context_is_read(ctx) || slice_is(params_get(&page->query, "do"), "find")) {
-        show(page);
-        return;
-    }
     page->on_success = open_new;
-    struct task *task = form_page_read(page);
-    if (task != NULL) form_page_start(task, actions);
+    if (slice_is(params_get(&page->query, "do"), "find"))
+        show(page);
+    else
+        form_page_serve(page, forms);
 }

@@ -90,7 +90,7 @@ static void fill_notifications(struct form_page *page, struct settings_page *vie
         view->quiet_from = time_of_day(page, choices->quiet_from);
         view->quiet_until = time_of_day(page, choices->quiet_until);
     }
-    if (task != NULL && task->action == &action_set_notifications && task->failure.status != 0) {
+    if (task != NULL && task->action == &action_set_notifications && task->outcome.status != 0) {
         view->quiet_from = task_field(task, "quiet_from");
         view->quiet_until = task_field(task, "quiet_until");
         view->time_zone = task_field(task, "time_zone");
@@ -105,7 +105,7 @@ static bool is_signing_out(const struct form_page *page)
     return page->task != NULL && page->task->action == &action_end_session &&
            slice_to_u64(task_field(page->task, "id"), &number) &&
            number == page->ctx->caller.credential.number &&
-           (page->task->failure.status == 0 || page->task->failure.status >= 500);
+           (page->task->outcome.status == 0 || page->task->outcome.status >= 500);
 }
 
 /* The cookie goes even if the cluster is down: the next person at this computer must not get in. */
@@ -115,7 +115,7 @@ static void sign_out(struct form_page *page)
     buf_reset(&ctx->api->site->headers);
     cookie_forget(&ctx->api->site->headers, &ctx->thread->keys, &ctx->caller.cookie,
                   config_is_secure(ctx->thread->config));
-    form_page_redirect(page, page->task->failure.status == 0 ? slice_of("/-/sign-in?done=out")
+    form_page_redirect(page, page->task->outcome.status == 0 ? slice_of("/-/sign-in?done=out")
                                                              : slice_of("/-/sign-in?done=here"));
 }
 
@@ -155,19 +155,11 @@ static void show(struct form_page *page)
 
 static bool on_success(struct form_page *page)
 {
-    const struct action *action = page->task->action;
-    if (action == &action_check_password) {
+    if (page->task->action == &action_check_password) {
         page->back = slice_of("/-/settings?done=link");
         oidc_begin(page, &(struct oidc_wish){.proof = page->task->proof});
         return true;
     }
-    if (action == &action_rename) page->view.notice = slice_of("Your name is saved.");
-    if (action == &action_set_picture) page->view.notice = slice_of("Your picture is saved.");
-    if (action == &action_drop_picture) page->view.notice = slice_of("Your picture is removed.");
-    if (action == &action_set_notifications)
-        page->view.notice = slice_of("Your notification settings are saved.");
-    if (action == &action_end_session) page->view.notice = slice_of("That session has ended.");
-    if (action == &action_end_token) page->view.notice = slice_of("Your token is revoked.");
     page->view.secret = buf_slice(&page->task->token);
     page->view.secret_label = slice_of("Your new token");
     return false;
@@ -176,25 +168,22 @@ static bool on_success(struct form_page *page)
 void handle_settings(struct request_context *ctx, const struct http_request *request,
                      const struct route_match *match)
 {
-    static const struct action *const actions[] = {&action_rename,
-                                                   &action_set_picture,
-                                                   &action_drop_picture,
-                                                   &action_change_password,
-                                                   &action_check_password,
-                                                   &action_end_session,
-                                                   &action_make_token,
-                                                   &action_end_token,
-                                                   &action_set_notifications,
-                                                   NULL};
+    static const struct form forms[] = {
+        {"rename", &action_rename, "Your name is saved."},
+        {"picture", &action_set_picture, "Your picture is saved."},
+        {"drop-picture", &action_drop_picture, "Your picture is removed."},
+        {"password", &action_change_password, NULL},
+        {"link", &action_check_password, NULL},
+        {"end-session", &action_end_session, "That session has ended."},
+        {"token", &action_make_token, NULL},
+        {"end-token", &action_end_token, "Your token is revoked."},
+        {"notifications", &action_set_notifications, "Your notification settings are saved."},
+        {0},
+    };
     struct form_page *page = form_page_new(ctx, request, show);
     (void)match;
     if (page == NULL) return;
-    if (context_is_read(ctx)) {
-        show(page);
-        return;
-    }
     page->on_success = on_success;
     page->back = slice_of("/-/settings?done=password");
-    struct task *task = form_page_read(page);
-    if (task != NULL) form_page_start(task, actions);
+    form_page_serve(page, forms);
 }

@@ -91,7 +91,8 @@ static void fill_join(struct form_page *page, struct sign_in_page *view, enum ro
                       ? slice_of("Create your account. You will be an administrator.")
                       : slice_of("Create your account to join the chat.");
     view->joins = true;
-    if (visitor_may_be_adopted(ctx)) view->visitor = session_name(&ctx->caller.cookie.session);
+    if (visitor_may_be_adopted(ctx->accounts, &ctx->caller.cookie.session.principal))
+        view->visitor = session_name(&ctx->caller.cookie.session);
     view->keeps = page->task == NULL || task_field(page->task, "keep").len > 0;
     view->name = page->task == NULL ? view->visitor : form_page_typed(page, &action_join, "name");
     view->login = form_page_typed(page, &action_join, "login");
@@ -130,7 +131,9 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
         view->login = slice_from(account->login);
         view->password = form_page_typed(page, &action_reset, "new_password");
         if (account_is_unclaimed(account)) fill_welcome(page, view, account);
-    } else if (link != NULL && (link->uses_left > 0 || link_begun(page->ctx, link) != NULL)) {
+    } else if (link != NULL &&
+               (link->uses_left > 0 ||
+                link_begun(directory.accounts, &page->ctx->caller.cookie.visitor, link) != NULL)) {
         fill_join(page, view, link->role);
     } else {
         view->heading = "This link no longer works";
@@ -162,14 +165,19 @@ void sign_in_show(struct form_page *page)
 
 static void post(struct form_page *page)
 {
-    static const struct action *const actions[] = {&action_sign_in, &action_join, &action_reset,
-                                                   &action_let_in, NULL};
+    static const struct form forms[] = {
+        {"sign-in", &action_sign_in, NULL},
+        {"join", &action_join, NULL},
+        {"reset", &action_reset, NULL},
+        {"let-in", &action_let_in, NULL},
+        {0},
+    };
     struct task *task = form_page_read(page);
     if (task == NULL) return;
-    bool is_outside = slice_is(task_field(task, "do"), action_let_in.name);
-    if (!is_outside || task->failure.status != 0 ||
+    bool is_outside = slice_is(task_field(task, "do"), "let-in");
+    if (!is_outside || task->outcome.status != 0 ||
         (page->ctx->route == ROUTE_JOIN && read_proxy(page, &task->outsider))) {
-        form_page_start(task, actions);
+        form_page_post(page, task, forms);
         return;
     }
     oidc_begin(page,
@@ -206,10 +214,9 @@ static void get_sign_in(struct form_page *page)
                !read_proxy(page, &named)) {
         sign_in_show(page);
     } else {
-        struct task *task = form_page_task(page);
-        task->action = &action_let_in;
+        struct task *task = acting_new(page->ctx, page->request);
         task->outsider = named;
-        task_start(task);
+        form_page_start(page, task, &action_let_in);
     }
 }
 
@@ -229,13 +236,14 @@ void handle_sign_in(struct request_context *ctx, const struct http_request *requ
 {
     struct credential_ref ref;
     const struct account *account;
+    struct directory directory = web_thread_directory(ctx->thread);
     struct form_page *page = form_page_new(ctx, request, sign_in_show);
     if (page == NULL) return;
     struct slice link = match->values[0];
     /* Punctuation may have been copied with it. */
     if (link.len > CREDENTIAL_TOKEN_LEN) link.len = CREDENTIAL_TOKEN_LEN;
     if (credential_token_read(&ref, link)) page->link = arena_keep(&page->arena, link);
-    if (ctx->route == ROUTE_JOIN || link_find_claim(ctx, page->link, &account) != NULL)
+    if (ctx->route == ROUTE_JOIN || link_find_claim(&directory, page->link, &account) != NULL)
         page->back = first_room(page);
     if (ctx->method == HTTP_METHOD_POST)
         post(page);

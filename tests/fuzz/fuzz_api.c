@@ -117,15 +117,17 @@ static void read_portion(struct slice text)
 
 static void read_post(const struct json *body, enum event_kind kind)
 {
-    struct api_post post;
-    struct errmsg errmsg = {""};
-    if (api_post_parse(&post, kind, body, &errmsg) != 0) {
-        check_words(&errmsg);
-        return;
+    struct params params;
+    struct field_error error;
+    params_init(&params);
+    if (api_send_read(&params, kind, body, &error)) {
+        for (size_t i = 0; i < params.count; i++)
+            FUZZ_HOLDS(text_valid(params.fields[i].value));
+        FUZZ_HOLDS(params_number(&params, "thread", 0) != 0 || !params_flag(&params, "in_room"));
+    } else {
+        check_words(&error.message);
     }
-    FUZZ_HOLDS(text_valid(post.sender) && text_valid(post.text) && text_valid(post.id));
-    FUZZ_HOLDS(post.thread != 0 || !post.is_in_room);
-    FUZZ_HOLDS(post.has_id || post.id.len == 0);
+    params_close(&params);
 }
 
 static bool is_node_name(const char *name)

@@ -88,11 +88,15 @@ static void an_invalid_parameter_is_named(void **state)
 static int parse_body(enum event_kind kind, const char *text, struct errmsg *errmsg)
 {
     struct json *body = NULL;
-    struct api_post post;
+    struct params params;
+    struct field_error error;
     assert_int_equal(json_parse(&body, slice_from(text), NULL), 0);
-    int rv = api_post_parse(&post, kind, body, errmsg);
+    params_init(&params);
+    bool is_valid = api_send_read(&params, kind, body, &error);
+    if (!is_valid) *errmsg = error.message;
+    params_close(&params);
     json_free(body);
-    return rv;
+    return is_valid ? 0 : ERR_FORMAT;
 }
 
 static int parse_post(const char *text, struct errmsg *errmsg)

@@ -2,11 +2,39 @@
 
 #include <stdlib.h>
 
+#include "api/access.h"
+#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "node/worker/web_thread.h"
+
+const struct field list_fields[] = {{.name = "after"}, {0}};
+
+static bool is_allowed(struct request_context *ctx, bool has_role, const char *needed)
+{
+    if (access_is_closed(ctx)) return false;
+    if (!accounts_enabled(ctx->accounts))
+        rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
+    else if (!has_role)
+        context_error(ctx, 403, "forbidden", needed);
+    else
+        return true;
+    return false;
+}
+
+bool list_is_for_person(struct request_context *ctx)
+{
+    return is_allowed(ctx, ctx->caller.principal.kind == PRINCIPAL_ACCOUNT,
+                      chat_rejection_message(CHAT_NEEDS_PERSON));
+}
+
+bool list_is_for_admin(struct request_context *ctx)
+{
+    return is_allowed(ctx, principal_is_admin(&ctx->caller.principal),
+                      chat_rejection_message(CHAT_FORBIDDEN));
+}
 
 enum { AUDIT_SLICE_MS = 100, AUDIT_SLICES_MAX = 50, FOLDED_MAX = 32 * 1024 };
 

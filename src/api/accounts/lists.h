@@ -3,7 +3,12 @@
  */
 #pragma once
 #include "api/context.h"
+#include "base/fields.h"
 #include "store/audit.h"
+
+/* These respond and return false unless the caller of the API may read such a list. */
+bool list_is_for_person(struct request_context *ctx);
+bool list_is_for_admin(struct request_context *ctx);
 
 struct listed {
     const struct account *account;
@@ -26,6 +31,7 @@ struct list list_members(const struct accounts *accounts, const struct room_id *
  * JSON array with the member "next" if the page ends before `place`. */
 size_t list_after(const struct list *list, struct slice login);
 void list_add_next(struct buf *json, const struct list *list, size_t place);
+extern const struct field list_fields[]; /* the parameter "after" */
 
 struct cards {
     const struct room_card **items; /* the caller frees them */

@@ -3,13 +3,13 @@
  */
 #include <inttypes.h>
 
-#include "api/access.h"
-#include "api/accounts/actions.h"
+#include "actions/actions.h"
 #include "api/accounts/lists.h"
 #include "api/admin_api.h"
-#include "api/rejection.h"
+#include "api/input.h"
 #include "base/json.h"
 #include "base/mem.h"
+#include "node/worker/web_thread.h"
 
 enum { PEOPLE_PAGE = 1000, INVITATIONS_PAGE = 10000, HEADERS_MAX = 1024 };
 
@@ -63,17 +63,6 @@ static void respond_body(struct request_context *ctx, struct buf *body)
 
 /* ---- actions ---- */
 
-void task_respond_failure(const struct task *task)
-{
-    const struct task_failure *failure = &task->failure;
-    if (failure->status == 429 || failure->status == 503)
-        context_retry_after(task->ctx, failure->status, failure->code, failure->message.text,
-                            failure->wait_ms);
-    else
-        context_reject(task->ctx, failure->status, failure->code, failure->message.text,
-                       slice_from(failure->status == 401 ? "WWW-Authenticate: Bearer\r\n" : ""));
-}
-
 static void add_secret(struct buf *body, const struct task *task)
 {
     add_credential(body, &task->credential);
@@ -86,15 +75,11 @@ static void add_secret(struct buf *body, const struct task *task)
     json_add_text(body, "url", buf_slice(&link));
 }
 
-static void respond_done(struct task *task)
+/* Responds with the secret that the task has made, or else with the person that it is about. */
+void reply_account(struct request_context *ctx, const struct task *task)
 {
-    struct request_context *ctx = task->ctx;
     const struct account *account = accounts_find(ctx->accounts, &task->account);
     bool has_secret = task->credential.number != 0;
-    if (task->failure.status != 0) {
-        task_respond_failure(task);
-        return;
-    }
     struct buf body = begin_body("{");
     if (has_secret)
         add_secret(&body, task);
@@ -116,107 +101,23 @@ static void respond_done(struct task *task)
     buf_close(&body);
 }
 
-static bool has_word(struct slice words, struct slice word)
-{
-    while (words.len > 0)
-        if (slice_equal(slice_cut(&words, ' '), word)) return true;
-    return false;
-}
-
-static enum json_type type_of_field(struct slice name)
-{
-    if (has_word(slice_of("read private archived default starred muted hidden confirm show_text "
-                          "unclaimed replace"),
-                 name))
-        return JSON_T_BOOL;
-    if (has_word(slice_of("members with"), name)) return JSON_T_ARRAY;
-    return has_word(slice_of("uses expires_in"), name) ? JSON_T_NUMBER : JSON_T_STRING;
-}
-
-static bool take_list(struct task *task, const struct json *array)
-{
-    for (size_t i = 0; i < json_count(array); i++) {
-        if (json_slice(json_at(array, i)).len == 0) return false;
-        buf_add(&task->list, json_slice(json_at(array, i)));
-        buf_add_char(&task->list, '\n');
-    }
-    return true;
-}
-
-static void check_body(struct task *task, const struct json *body)
-{
-    static const char *const types[] = {[JSON_T_BOOL] = "true or false",
-                                        [JSON_T_NUMBER] = "a number",
-                                        [JSON_T_STRING] = "a string",
-                                        [JSON_T_ARRAY] = "an array of logins"};
-    const char *fields = task->action->fields;
-    struct errmsg message = {{0}};
-    struct slice key;
-    void *walk = NULL;
-    bool is_known = body == NULL || json_type(body) == JSON_T_OBJECT;
-    for (const struct json *value; is_known && (value = json_member(body, &walk, &key)) != NULL;) {
-        is_known = has_word(slice_from(fields), key);
-        bool is_right = json_type(value) == type_of_field(key) &&
-                        (json_type(value) != JSON_T_ARRAY || take_list(task, value));
-        if (is_known && !is_right)
-            errmsg_set(&message, "The body's member '%.*s' must be %s.", (int)key.len, key.at,
-                       types[type_of_field(key)]);
-    }
-    if (!is_known && fields[0] == '\0') errmsg_set(&message, "The body must be empty.");
-    if (!is_known && fields[0] != '\0')
-        errmsg_set(&message, "The body must be an object with only these members: %s.", fields);
-    if (message.text[0] != '\0') task_fail(task, 400, "bad_body", NULL, message.text);
-}
-
-void task_start_json(struct request_context *ctx, const struct http_request *request,
-                     const struct action *action, struct slice target,
-                     void (*on_done)(struct task *task))
-{
-    struct json *body;
-    if (access_is_closed(ctx) || !admin_body_read(ctx, request, &body)) return;
-    struct task *task = task_new(ctx, request);
-    task->action = action;
-    task->on_done = on_done;
-    buf_add(&task->target, target);
-    check_body(task, body);
-    params_read_json(&task->params, body);
-    json_free(body);
-    task_start(task);
-}
-
 /* ---- lists ---- */
 
-bool account_may_list(struct request_context *ctx, enum action_access access)
+void handle_me(struct request_context *ctx, const struct http_request *request,
+               const struct route_match *match)
 {
-    const struct principal *principal = &ctx->caller.principal;
-    if (access_is_closed(ctx)) return false;
-    if (!accounts_enabled(ctx->accounts))
-        rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
-    else if (access == ACTION_ADMIN && !principal_is_admin(principal))
-        rejection_respond(ctx, CHAT_FORBIDDEN);
-    else if (access == ACTION_PERSON && principal->kind != PRINCIPAL_ACCOUNT)
-        context_error(ctx, 403, "forbidden", "This needs a person's session or token.");
-    else
-        return true;
-    return false;
+    (void)match;
+    if (!list_is_for_person(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
+    struct buf body = begin_body("{");
+    add_person(&body, accounts_find(ctx->accounts, &ctx->caller.principal.id));
+    respond_body(ctx, &body);
 }
 
-/* Reads the only parameter that a list may have. If there is another, responds and returns
- * false. */
-static bool take_parameter(struct request_context *ctx, const struct http_request *request,
-                           const char *name, struct slice *value)
+void handle_sessions(struct request_context *ctx, const struct http_request *request,
+                     const struct route_match *match)
 {
-    *value = request->query;
-    if (value->len == 0) return true;
-    if (name != NULL && slice_is(slice_cut(value, '='), name) &&
-        slice_find(*value, '&') == value->len)
-        return true;
-    context_error(ctx, 400, "bad_parameter", "This list does not have that parameter.");
-    return false;
-}
-
-static void respond_sessions(struct request_context *ctx)
-{
+    (void)match;
+    if (!list_is_for_person(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct directory directory = web_thread_directory(ctx->thread);
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
     struct buf body = begin_body("{\"sessions\":[");
@@ -234,11 +135,16 @@ static void respond_sessions(struct request_context *ctx)
     respond_body(ctx, &body);
 }
 
-static void respond_people(struct request_context *ctx, struct slice after)
+void handle_people(struct request_context *ctx, const struct http_request *request,
+                   const struct route_match *match)
 {
+    (void)match;
+    if (!list_is_for_admin(ctx)) return;
+    const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
+    if (query == NULL) return;
     struct list list = list_people(ctx->accounts);
     struct buf body = begin_body("{\"accounts\":[");
-    size_t place = list_after(&list, after);
+    size_t place = list_after(&list, params_get(query, "after"));
     for (size_t end = place + PEOPLE_PAGE; place < list.count && place < end; place++) {
         json_open(&body, NULL);
         add_person(&body, list.items[place].account);
@@ -249,8 +155,11 @@ static void respond_people(struct request_context *ctx, struct slice after)
     respond_body(ctx, &body);
 }
 
-static void respond_invitations(struct request_context *ctx)
+void handle_invitations(struct request_context *ctx, const struct http_request *request,
+                        const struct route_match *match)
 {
+    (void)match;
+    if (!list_is_for_admin(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct directory directory = web_thread_directory(ctx->thread);
     struct list list = list_invitations(&directory);
     struct buf body = begin_body("{\"invitations\":[");
@@ -263,6 +172,14 @@ static void respond_invitations(struct request_context *ctx)
     buf_add_char(&body, ']');
     mem_free(list.items);
     respond_body(ctx, &body);
+}
+
+void handle_team_bots(struct request_context *ctx, const struct http_request *request,
+                      const struct route_match *match)
+{
+    (void)match;
+    if (list_is_for_admin(ctx) && input_query(ctx, request, NULL, QUERY_STRICT) != NULL)
+        bots_respond_list(ctx, "bots");
 }
 
 static void on_audit(void *owner, const struct audit *audit)
@@ -295,67 +212,18 @@ static void on_audit(void *owner, const struct audit *audit)
     respond_body(ctx, &body);
 }
 
-static void respond_list(struct request_context *ctx, const struct http_request *request)
+void handle_audit(struct request_context *ctx, const struct http_request *request,
+                  const struct route_match *match)
 {
-    enum web_route route = ctx->route;
-    const char *parameter = route == ROUTE_AUDIT ? "before" : NULL;
-    struct slice value;
+    static const struct field fields[] = {{.name = "before"}, {0}};
     uint64_t before = 0;
-    if (route == ROUTE_PEOPLE) parameter = "after";
-    if (!account_may_list(ctx, route == ROUTE_ME || route == ROUTE_SESSIONS ? ACTION_PERSON
-                                                                            : ACTION_ADMIN) ||
-        !take_parameter(ctx, request, parameter, &value))
-        return;
-    if (route == ROUTE_ME) {
-        struct buf body = begin_body("{");
-        add_person(&body, accounts_find(ctx->accounts, &ctx->caller.principal.id));
-        respond_body(ctx, &body);
-    } else if (route == ROUTE_SESSIONS) {
-        respond_sessions(ctx);
-    } else if (route == ROUTE_PEOPLE) {
-        respond_people(ctx, value);
-    } else if (route == ROUTE_INVITATIONS) {
-        respond_invitations(ctx);
-    } else if (route == ROUTE_TEAM_BOTS) {
-        bots_respond_list(ctx, "bots");
-    } else if (value.len > 0 && !slice_to_u64(value, &before)) {
+    (void)match;
+    if (!list_is_for_admin(ctx)) return;
+    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
+    if (query == NULL) return;
+    struct slice value = params_get(query, "before"); /* empty for the first page */
+    if (value.len > 0 && !slice_to_u64(value, &before))
         context_error(ctx, 400, "bad_parameter", "The parameter 'before' must be a number.");
-    } else {
-        list_audit(ctx, before, on_audit, ctx);
-    }
-}
-
-/* ---- the routes ---- */
-
-void handle_accounts(struct request_context *ctx, const struct http_request *request,
-                     const struct route_match *match)
-{
-    static const struct action *const actions[WEB_ROUTES] = {
-        [ROUTE_SIGN_IN] = &action_sign_in,
-        [ROUTE_END_SESSION] = &action_end_session,
-        [ROUTE_ME] = &action_rename,
-        [ROUTE_MY_PASSWORD] = &action_change_password,
-        [ROUTE_MY_TOKEN] = &action_make_token,
-        [ROUTE_PEOPLE] = &action_add,
-        [ROUTE_ENABLE] = &action_enable,
-        [ROUTE_ERASE] = &action_erase,
-        [ROUTE_ROLE] = &action_set_role,
-        [ROUTE_DEACTIVATE] = &action_deactivate,
-        [ROUTE_ACTIVATE] = &action_activate,
-        [ROUTE_RESET_LINK] = &action_make_reset_link,
-        [ROUTE_INVITATIONS] = &action_invite,
-        [ROUTE_INVITATION] = &action_revoke,
-        [ROUTE_TEAM_BOTS] = &action_add_bot,
-        [ROUTE_TEAM_BOT] = &action_remove_bot,
-        [ROUTE_MY_PICTURE] = &action_set_picture,
-        [ROUTE_PICTURE_REMOVAL] = &action_remove_picture};
-    const struct action *action = actions[ctx->route];
-    if (ctx->method == HTTP_METHOD_DELETE && ctx->route == ROUTE_MY_TOKEN)
-        action = &action_end_token;
-    if (ctx->method == HTTP_METHOD_DELETE && ctx->route == ROUTE_MY_PICTURE)
-        action = &action_drop_picture;
-    if (context_is_read(ctx))
-        respond_list(ctx, request);
     else
-        task_start_json(ctx, request, action, match->values[0], respond_done);
+        list_audit(ctx, before, on_audit, ctx);
 }

@@ -1,5 +1,5 @@
 /* The actions of administrators on accounts, invitations and bots. */
-#include "api/accounts/actions.h"
+#include "actions/actions.h"
 #include "chat/account_rules.h"
 
 enum {
@@ -12,25 +12,14 @@ enum {
 
 static int64_t in_seconds(const struct task *task, uint64_t seconds)
 {
-    return web_thread_directory(task->ctx->thread).now_ms + (int64_t)seconds * 1000;
+    return task->tables.directory.now_ms + (int64_t)seconds * 1000;
 }
 
-/* A missing field keeps its default. */
-static bool take_number(struct task *task, const char *field, uint64_t max, uint64_t *value)
+/* The checker has seen that the field is valid or missing. */
+static enum role role_of(const struct task *task)
 {
-    struct errmsg message;
-    if (!params_has(&task->params, field)) return true;
-    if (slice_to_u64(task_field(task, field), value) && *value >= 1 && *value <= max) return true;
-    errmsg_set(&message, "'%s' must be a whole number from 1 to %u.", field, (unsigned)max);
-    return task_fail(task, 422, "invalid_number", field, message.text);
-}
-
-static bool take_role(struct task *task, enum role *role, bool is_optional)
-{
-    *role = ROLE_MEMBER;
-    return (is_optional && !params_has(&task->params, "role")) ||
-           role_read(role, task_field(task, "role")) ||
-           task_fail(task, 422, "invalid_role", "role", "'role' must be member or admin.");
+    enum role role;
+    return role_read(&role, task_field(task, "role")) ? role : ROLE_MEMBER;
 }
 
 /* ---- invitations ---- */
@@ -45,19 +34,15 @@ static void add_invitation(struct task *task, enum role role, uint64_t uses, uin
 
 static void plan_invite(struct task *task)
 {
-    uint64_t uses = 1, seconds = INVITATION_DEFAULT_S;
-    enum role role;
-    if (plan_needs_accounts(task) && take_role(task, &role, true) &&
-        take_number(task, "uses", INVITATION_USES_MAX, &uses) &&
-        take_number(task, "expires_in", INVITATION_MAX_S, &seconds))
-        add_invitation(task, role, uses, seconds);
+    add_invitation(task, role_of(task), params_number(&task->params, "uses", 1),
+                   params_number(&task->params, "expires_in", INVITATION_DEFAULT_S));
 }
 
 static void plan_revoke(struct task *task)
 {
-    const struct accounts *accounts = task->ctx->accounts;
+    const struct accounts *accounts = task->tables.accounts;
     uint64_t number = 0;
-    (void)slice_to_u64(task_target(task, "id"), &number);
+    (void)slice_to_u64(task_field(task, "id"), &number);
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         const struct credential *found = account_credential(accounts_at(accounts, i), number);
         if (found == NULL || found->kind != CREDENTIAL_INVITATION) continue;
@@ -80,7 +65,7 @@ static bool on_event(void *owner, const struct event *event, struct slice bytes)
 /* In an open cluster, only events about bots can come before the first message. */
 static bool has_rooms(const struct task *task)
 {
-    struct event_reader *reader = task->ctx->thread->reader;
+    struct event_reader *reader = task->tables.reader;
     bool has_message = false;
     struct feed feed = {.next = 1, .limit = 10000, .on_event = on_event, .owner = &has_message};
     if (event_reader_begin(reader, NULL) != 0) return true;
@@ -103,7 +88,7 @@ static void add_lobby(struct task *task)
 /* Can be repeated, and makes a new link each time. */
 static void plan_enable(struct task *task)
 {
-    if (!accounts_enabled(task->ctx->accounts)) {
+    if (!accounts_enabled(task->tables.accounts)) {
         task_add(task, EVENT_ACCOUNTS_ENABLED);
         add_lobby(task);
     }
@@ -114,11 +99,9 @@ static void plan_enable(struct task *task)
 
 static void plan_add(struct task *task)
 {
-    enum role role;
     crypto_random(&task->account, sizeof task->account);
-    if (!plan_needs_accounts(task) || !take_role(task, &role, true) || !plan_take_names(task))
-        return;
-    task_add(task, EVENT_ACCOUNT_CREATED)->body.role = role;
+    if (!plan_take_names(task)) return;
+    task_add(task, EVENT_ACCOUNT_CREATED)->body.role = role_of(task);
     task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
     if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
     plan_default_rooms(task);
@@ -129,9 +112,8 @@ static void plan_add(struct task *task)
 static const struct account *take_person(struct task *task)
 {
     const struct account *account = NULL;
-    if (!plan_needs_accounts(task)) return NULL;
-    if (task_take_login(task, task_target(task, "login")))
-        account = accounts_find_login(task->ctx->accounts, slice_from(task->login));
+    if (task_take_login(task, task_field(task, "login")))
+        account = accounts_find_login(task->tables.accounts, slice_from(task->login));
     if (account == NULL)
         task_reject(task, CHAT_NO_ACCOUNT);
     else
@@ -142,9 +124,8 @@ static const struct account *take_person(struct task *task)
 static void plan_set_role(struct task *task)
 {
     const struct account *account = take_person(task);
-    enum role role;
-    if (account != NULL && take_role(task, &role, false) && role != account->role)
-        task_add(task, EVENT_ROLE_SET)->body.role = role;
+    if (account != NULL && role_of(task) != account->role)
+        task_add(task, EVENT_ROLE_SET)->body.role = role_of(task);
 }
 
 static void plan_deactivate(struct task *task)
@@ -178,23 +159,22 @@ static void plan_remove_picture(struct task *task)
 /* The first link of an imported person. Its owner gets no warning, so it needs the secret. */
 static bool take_claim(struct task *task, const struct account *account, uint64_t *seconds)
 {
-    struct directory directory = web_thread_directory(task->ctx->thread);
     const struct credential *link = account_first(account, CREDENTIAL_RESET_LINK);
-    *seconds = CLAIM_DEFAULT_S;
+    *seconds = params_number(&task->params, "expires_in", CLAIM_DEFAULT_S);
     if (task->actor.kind != PRINCIPAL_OPERATOR)
         return task_fail(task, 403, "forbidden", NULL, "'unclaimed' needs the cluster's secret.");
     if (!account_is_unclaimed(account))
         return task_fail(task, 409, "claimed", NULL, "This account is in use already.");
-    if (link != NULL && directory_accepts(&directory, account, link) &&
-        !slice_is(task_field(task, "replace"), "true"))
+    if (link != NULL && directory_accepts(&task->tables.directory, account, link) &&
+        !params_flag(&task->params, "replace"))
         return task_fail(task, 409, "has_link", NULL, "This person has a link that still works.");
-    return take_number(task, "expires_in", INVITATION_MAX_S, seconds);
+    return true;
 }
 
 static void plan_make_reset_link(struct task *task)
 {
     const struct account *account = take_person(task);
-    bool is_claim = slice_is(task_field(task, "unclaimed"), "true");
+    bool is_claim = params_flag(&task->params, "unclaimed");
     uint64_t seconds = RESET_LINK_S;
     if (account == NULL) return;
     if (!account->is_active)
@@ -211,8 +191,7 @@ static void plan_make_reset_link(struct task *task)
 
 static bool take_bot(struct task *task)
 {
-    struct slice name = task_target(task, "name");
-    if (!plan_needs_accounts(task)) return false;
+    struct slice name = task_field(task, "name");
     if (!bots_name_valid(name))
         return task_fail(task, 422, "invalid_name", "name",
                          "A bot's name has 1 to 32 letters, digits, '-', '_' and '.'.");
@@ -227,7 +206,7 @@ static void plan_add_bot(struct task *task)
     if (!take_bot(task)) return;
     task_add(task, EVENT_ACCOUNT_CREATED)->body = (struct account_body){
         .role = ROLE_BOT, .created_ms = in_seconds(task, 0), .text = slice_from(task->name)};
-    bot_token_make(token, slice_is(task_field(task, "read"), "true"));
+    bot_token_make(token, params_flag(&task->params, "read"));
     buf_add(&task->token, slice_from(token));
     bot_token_digest(task_add(task, EVENT_TOKEN_SET)->body.credential.digest, slice_from(token));
     crypto_forget(token, sizeof token);
@@ -238,18 +217,57 @@ static void plan_remove_bot(struct task *task)
     if (take_bot(task)) task_add(task, EVENT_ACCOUNT_DEACTIVATED);
 }
 
-const struct action action_enable = {"enable", "", ACTION_ADMIN, false, plan_enable};
-const struct action action_add = {"add", "login name password role", ACTION_ADMIN, true, plan_add};
-const struct action action_set_role = {"role", "role", ACTION_ADMIN, false, plan_set_role};
-const struct action action_deactivate = {"deactivate", "", ACTION_ADMIN, false, plan_deactivate};
-const struct action action_activate = {"activate", "", ACTION_ADMIN, false, plan_activate};
-const struct action action_erase = {"erase", "", ACTION_ADMIN, false, plan_erase};
-const struct action action_make_reset_link = {"reset", "unclaimed replace expires_in", ACTION_ADMIN,
-                                              false, plan_make_reset_link};
-const struct action action_invite = {"invite", "role uses expires_in", ACTION_ADMIN, false,
-                                     plan_invite};
-const struct action action_revoke = {"revoke", "", ACTION_ADMIN, false, plan_revoke};
-const struct action action_add_bot = {"add-bot", "name read", ACTION_ADMIN, false, plan_add_bot};
-const struct action action_remove_bot = {"remove-bot", "", ACTION_ADMIN, false, plan_remove_bot};
-const struct action action_remove_picture = {"remove-picture", "login", ACTION_ADMIN, false,
-                                             plan_remove_picture};
+#define ROLE_FIELD "role", .type = FIELD_CHOICE, .choices = "member admin", .code = "invalid_role"
+#define COUNT_FIELD(name, max) \
+    name, .type = FIELD_NUMBER, .least = 1, .most = (max), .code = "invalid_number"
+
+const struct action action_enable = {.access = ACTION_ADMIN, .plan = plan_enable};
+const struct action action_add = {
+    .access = ACTION_ADMIN,
+    .fields = FIELDS({.name = "login"}, {.name = "name"}, {.name = "password"}, {ROLE_FIELD}),
+    .needs_accounts = true,
+    .has_password = true,
+    .plan = plan_add};
+const struct action action_set_role = {.access = ACTION_ADMIN,
+                                       .fields = FIELDS({ROLE_FIELD, .is_required = true}),
+                                       .target = "login",
+                                       .needs_accounts = true,
+                                       .plan = plan_set_role};
+const struct action action_deactivate = {
+    .access = ACTION_ADMIN, .target = "login", .needs_accounts = true, .plan = plan_deactivate};
+const struct action action_activate = {
+    .access = ACTION_ADMIN, .target = "login", .needs_accounts = true, .plan = plan_activate};
+const struct action action_erase = {
+    .access = ACTION_ADMIN, .target = "login", .needs_accounts = true, .plan = plan_erase};
+const struct action action_make_reset_link = {
+    .access = ACTION_ADMIN,
+    .fields = FIELDS({"unclaimed", .type = FIELD_FLAG}, {"replace", .type = FIELD_FLAG},
+                     {COUNT_FIELD("expires_in", INVITATION_MAX_S)}),
+    .target = "login",
+    .needs_accounts = true,
+    .plan = plan_make_reset_link};
+const struct action action_invite = {
+    .access = ACTION_ADMIN,
+    .fields = FIELDS({ROLE_FIELD}, {COUNT_FIELD("uses", INVITATION_USES_MAX)},
+                     {COUNT_FIELD("expires_in", INVITATION_MAX_S)}),
+    .needs_accounts = true,
+    .plan = plan_invite};
+const struct action action_revoke = {.access = ACTION_ADMIN, .target = "id", .plan = plan_revoke};
+const struct action action_remove_picture = {.access = ACTION_ADMIN,
+                                             .fields = FIELDS({.name = "login"}),
+                                             .target = "login",
+                                             .needs_accounts = true,
+                                             .plan = plan_remove_picture};
+const struct action action_add_bot = {.access = ACTION_ADMIN,
+                                      .fields =
+                                          FIELDS({.name = "name"}, {"read", .type = FIELD_FLAG}),
+                                      .needs_accounts = true,
+                                      .plan = plan_add_bot};
+const struct action action_remove_bot = {
+    .access = ACTION_ADMIN, .target = "name", .needs_accounts = true, .plan = plan_remove_bot};
+const struct action action_add_program = {.access = ACTION_ADMIN,
+                                          .fields = FIELDS({"read", .type = FIELD_FLAG}),
+                                          .target = "name",
+                                          .plan = plan_add_bot};
+const struct action action_remove_program = {
+    .access = ACTION_ADMIN, .target = "name", .plan = plan_remove_bot};

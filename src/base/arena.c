@@ -1,4 +1,4 @@
-#include "pages/arena.h"
+#include "base/arena.h"
 
 #include <stdalign.h>
 

@@ -1,11 +1,10 @@
 /* The actions of people on their own account. */
-#include "api/accounts/actions.h"
+#include "actions/actions.h"
 #include "live/file_tokens.h"
-#include "node/worker/web_thread.h"
 
 static const struct account *own_account(const struct task *task)
 {
-    return accounts_find(task->ctx->accounts, &task->account);
+    return accounts_find(task->tables.accounts, &task->account);
 }
 
 static void plan_rename(struct task *task)
@@ -39,10 +38,10 @@ static void add_end(struct task *task, const struct credential *credential,
 
 static void plan_end_session(struct task *task)
 {
-    struct slice id = task_target(task, "id");
+    struct slice id = task_field(task, "id");
     uint64_t number = 0;
     if (slice_is(id, "current"))
-        number = task->ctx->caller.credential.number;
+        number = task->session;
     else
         (void)slice_to_u64(id, &number);
     add_end(task, account_credential(own_account(task), number), CREDENTIAL_SESSION);
@@ -63,7 +62,7 @@ static void plan_set_picture(struct task *task)
     LOCAL_BUF(list, FILE_RECORD_MAX);
     if (task_field(task, "upload").len == 0)
         task_fail(task, 400, "bad_body", "upload", "'upload' is missing.");
-    else if (upload_token_read(&list, &task->ctx->thread->keys, task_field(task, "upload"), false))
+    else if (upload_token_read(&list, task->tables.keys, task_field(task, "upload"), false))
         task_add(task, EVENT_PICTURE_SET)->files = arena_keep(&task->texts, buf_slice(&list));
     else
         task_reject(task, CHAT_UPLOAD_GONE);
@@ -74,16 +73,21 @@ static void plan_drop_picture(struct task *task)
     if (own_account(task)->picture_number != 0) task_add(task, EVENT_PICTURE_SET);
 }
 
-const struct action action_rename = {"rename", "name", ACTION_PERSON, false, plan_rename};
-const struct action action_change_password = {"password", "password new_password", ACTION_PERSON,
-                                              true, plan_change_password};
-const struct action action_check_password = {"link", "password", ACTION_PERSON, true,
-                                             plan_check_password};
-const struct action action_end_session = {"end-session", "", ACTION_PERSON, false,
-                                          plan_end_session};
-const struct action action_make_token = {"token", "", ACTION_PERSON, false, plan_make_token};
-const struct action action_end_token = {"end-token", "", ACTION_PERSON, false, plan_end_token};
-const struct action action_set_picture = {"picture", "upload", ACTION_PERSON, false,
-                                          plan_set_picture};
-const struct action action_drop_picture = {"drop-picture", "", ACTION_PERSON, false,
-                                           plan_drop_picture};
+const struct action action_rename = {
+    .access = ACTION_PERSON, .fields = FIELDS({.name = "name"}), .plan = plan_rename};
+const struct action action_change_password = {
+    .access = ACTION_PERSON,
+    .fields = FIELDS({.name = "password"}, {.name = "new_password"}),
+    .has_password = true,
+    .plan = plan_change_password};
+const struct action action_check_password = {.access = ACTION_PERSON,
+                                             .fields = FIELDS({.name = "password"}),
+                                             .has_password = true,
+                                             .plan = plan_check_password};
+const struct action action_end_session = {
+    .access = ACTION_PERSON, .target = "id", .plan = plan_end_session};
+const struct action action_make_token = {.access = ACTION_PERSON, .plan = plan_make_token};
+const struct action action_end_token = {.access = ACTION_PERSON, .plan = plan_end_token};
+const struct action action_set_picture = {
+    .access = ACTION_PERSON, .fields = FIELDS({.name = "upload"}), .plan = plan_set_picture};
+const struct action action_drop_picture = {.access = ACTION_PERSON, .plan = plan_drop_picture};

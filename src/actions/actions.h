@@ -1,6 +1,6 @@
-/* Everything that can be done with accounts. Forms and the API use the same actions (task.h). */
+/* Everything that people do with accounts and rooms. task.h explains how to add an action. */
 #pragma once
-#include "api/accounts/task.h"
+#include "actions/task.h"
 
 /* entering.c: the ways in. Each of these ends with a new session. */
 extern const struct action action_sign_in, action_join, action_reset, action_let_in;
@@ -9,29 +9,33 @@ extern const struct action action_rename, action_change_password, action_check_p
     action_end_session, action_make_token, action_end_token, action_set_picture,
     action_drop_picture;
 /* notifications.c */
-extern const struct action action_set_notifications;
+extern const struct action action_set_notifications, action_prepare_push, action_subscribe,
+    action_unsubscribe, action_test_push;
 /* managing.c: for administrators */
 extern const struct action action_enable, action_add, action_set_role, action_deactivate,
     action_activate, action_erase, action_make_reset_link, action_invite, action_revoke,
     action_add_bot, action_remove_bot, action_remove_picture;
-/* room_actions.c. The room is ctx->room. Afterwards task->room has its key. */
+/* The same two for bots, but also in an open cluster. */
+extern const struct action action_add_program, action_remove_program;
+/* room_actions.c */
 extern const struct action action_create_room, action_open_direct, action_change_room,
     action_add_members, action_remove_member;
 /* deleting.c: for administrators. Without the field "confirm" they only count. */
-extern const struct action action_retain, action_retain_room, action_delete_room, action_purge;
+extern const struct action action_retain, action_retain_room, action_show_retention,
+    action_show_room_retention, action_delete_room, action_purge;
 
 /* Finds the invitation or reset link of a token, and the account that has it. Returns NULL if it is
  * not valid. An invitation may have no uses left. */
 const struct credential *link_find(const struct directory *directory, struct slice token,
                                    enum credential_kind kind, const struct account **account);
 /* The same for the reset link of an unclaimed account. */
-const struct credential *link_find_claim(const struct request_context *ctx, struct slice token,
+const struct credential *link_find_claim(const struct directory *directory, struct slice token,
                                          const struct account **account);
 /* Returns the unfinished account that this browser has begun with the invitation, or NULL. */
-const struct account *link_begun(const struct request_context *ctx,
+const struct account *link_begun(const struct accounts *accounts, const struct sender_id *visitor,
                                  const struct credential *invitation);
 /* May this browser take its visitor's messages into a new account? */
-bool visitor_may_be_adopted(const struct request_context *ctx);
+bool visitor_may_be_adopted(const struct accounts *accounts, const struct principal *visitor);
 
 /* Appends sentences about the rooms that have their own retention time, each after a blank. Names
  * only public rooms. */
@@ -39,7 +43,6 @@ void deleting_add_exceptions(struct buf *out, const struct catalog *catalog);
 
 /* ---- shared by the actions; each fails the task if it returns false ---- */
 
-bool plan_needs_accounts(struct task *task);
 /* Checks the fields "login" and "name", and keeps them in the task. The name may be empty. */
 bool plan_take_names(struct task *task);
 bool plan_take_name(struct task *task, struct slice typed);

@@ -1,5 +1,5 @@
 /* The actions on rooms and direct conversations. room_rules.c decides who may do what. */
-#include "api/accounts/actions.h"
+#include "actions/actions.h"
 #include "base/text.h"
 #include "chat/room_rules.h"
 
@@ -12,7 +12,7 @@ static bool fail_as_no_login(struct task *task, struct slice typed, const struct
 {
     struct errmsg message;
     struct slice shown = text_valid(typed) ? text_beginning(typed, LOGIN_SHOWN_MAX) : slice_of("");
-    const struct account *named = accounts_find_namesake(task->ctx->accounts, shown, except);
+    const struct account *named = accounts_find_namesake(task->tables.accounts, shown, except);
     if (named != NULL)
         errmsg_set(&message, "'%.*s' is the name of @%s. Type the login of the person you mean.",
                    (int)shown.len, shown.at, named->login);
@@ -26,7 +26,7 @@ static bool fail_as_no_login(struct task *task, struct slice typed, const struct
  * name. A name never chooses anybody, because everybody can take any name. */
 static const struct account *find_member(struct task *task, struct slice typed)
 {
-    const struct accounts *accounts = task->ctx->accounts;
+    const struct accounts *accounts = task->tables.accounts;
     struct sender_id bot;
     sender_id_of_bot(&bot, typed);
     const struct account *account = accounts_find(accounts, &bot);
@@ -71,7 +71,7 @@ static bool take_line(struct task *task, struct id_list *people, struct slice li
             struct slice pair =
                 slice_make(previous.at, (size_t)(typed.at - previous.at) + typed.len);
             if (pair.len <= NAME_MAX_BYTES && typed.at[0] != '@' &&
-                accounts_find_namesake(task->ctx->accounts, pair, NULL) != NULL)
+                accounts_find_namesake(task->tables.accounts, pair, NULL) != NULL)
                 return fail_as_no_login(task, pair, NULL);
         }
         if (!take_member(task, people, typed, count)) return false;
@@ -80,15 +80,19 @@ static bool take_line(struct task *task, struct id_list *people, struct slice li
     return true;
 }
 
-/* The logins are in the path, in a JSON array, in the field "members", or the names of check boxes:
- * "@kari". */
+static bool take_lines(struct task *task, struct id_list *people, const char *field, size_t *count)
+{
+    for (struct slice rest = task_field(task, field); rest.len > 0;)
+        if (!take_line(task, people, slice_cut(&rest, '\n'), count)) return false;
+    return true;
+}
+
+/* The logins are in the fields "with" and "members", or the names of check boxes: "@kari". */
 static bool take_people(struct task *task, struct id_list *people)
 {
     size_t count = 0;
     people->count = 0;
-    for (struct slice rest = buf_slice(&task->list); rest.len > 0;)
-        if (!take_line(task, people, slice_cut(&rest, '\n'), &count)) return false;
-    if (task->list.len == 0 && !take_line(task, people, task_target(task, "members"), &count))
+    if (!take_lines(task, people, "with", &count) || !take_lines(task, people, "members", &count))
         return false;
     for (size_t i = 0; i < task->params.count; i++) {
         struct slice name = task->params.fields[i].name;
@@ -111,7 +115,7 @@ void plan_default_rooms(struct task *task)
     struct id_list person = {.count = 1, .ids = {task->account}};
     const struct room_card *card;
     size_t count = 0;
-    for (size_t place = 0; (card = catalog_next(task->ctx->catalog, &place)) != NULL;) {
+    for (size_t place = 0; (card = catalog_next(task->tables.catalog, &place)) != NULL;) {
         if (card->state.is_default && count++ < DEFAULT_ROOMS_MAX)
             add_people(task, EVENT_MEMBERS_ADDED, card->key, &person)->is_optional = true;
     }
@@ -145,19 +149,14 @@ static struct slice private_key(struct task *task, const struct room_id *id)
     return arena_keep(&task->texts, buf_slice(&key));
 }
 
-static bool is_true(const struct task *task, const char *field)
-{
-    return slice_is(task_field(task, field), "true");
-}
-
 /* The others are added last, so that they never see a room without its title. */
 static void plan_create(struct task *task)
 {
-    bool is_private = is_true(task, "private");
+    bool is_private = params_flag(&task->params, "private");
     struct slice name = take_room_name(task, is_private);
     struct id_list people;
     struct room_id id;
-    if (task->failure.status != 0 || !take_people(task, &people)) return;
+    if (task->outcome.status != 0 || !take_people(task, &people)) return;
     crypto_random(&id, sizeof id);
     task->room = is_private ? private_key(task, &id) : name;
     task_add_in(task, EVENT_ROOM_CREATED, task->room, slice_of(""));
@@ -173,7 +172,7 @@ static void plan_direct(struct task *task)
     bool is_right = people.count > 0 && id_list_put(&people, &task->actor.id) &&
                     people.count <= DIRECT_PEOPLE_MAX;
     for (size_t i = 0; is_right && i < people.count; i++)
-        is_right = account_is_person(accounts_find(task->ctx->accounts, &people.ids[i]));
+        is_right = account_is_person(accounts_find(task->tables.accounts, &people.ids[i]));
     if (!is_right) {
         task_fail(task, 422, "invalid_people", "members",
                   "A direct conversation has 1 to 8 people, including you, and no bots.");
@@ -181,7 +180,7 @@ static void plan_direct(struct task *task)
     }
     room_id_of_direct(&id, people.ids, people.count);
     task->room = private_key(task, &id);
-    if (catalog_find_id(task->ctx->catalog, &id) == NULL)
+    if (catalog_find_id(task->tables.catalog, &id) == NULL)
         add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
 }
 
@@ -189,14 +188,9 @@ static void plan_direct(struct task *task)
 
 static const struct room_card *take_room(struct task *task)
 {
-    const struct request_context *ctx = task->ctx;
-    const struct room_card *card = NULL;
-    if (ctx->room != NULL && !context_has_lost_room(ctx))
-        card = catalog_find(ctx->catalog, room_access_name(ctx->room));
-    if (card == NULL)
-        task_reject(task, CHAT_NO_ROOM);
-    else
-        task->room = arena_keep(&task->texts, card->key);
+    if (!task_take_room(task)) return NULL;
+    const struct room_card *card = catalog_find(task->tables.catalog, task->room);
+    if (card == NULL) task_reject(task, CHAT_NO_ROOM);
     return card;
 }
 
@@ -204,26 +198,23 @@ static void add_switch(struct task *task, const char *field, enum event_kind kin
                        const char *off)
 {
     if (params_has(&task->params, field))
-        task_add_in(task, kind, task->room, slice_from(is_true(task, field) ? on : off));
+        task_add_in(task, kind, task->room,
+                    slice_from(params_flag(&task->params, field) ? on : off));
 }
 
 static void add_notify(struct task *task, const struct room_card *card)
 {
     const struct membership *membership =
-        account_membership(accounts_find(task->ctx->accounts, &task->actor.id), &card->id);
+        account_membership(accounts_find(task->tables.accounts, &task->actor.id), &card->id);
     const char *mark = membership_notify_mark(membership == NULL ? 0 : membership->flags,
                                               task_field(task, "notify"));
-    if (mark != NULL)
-        task_add_in(task, EVENT_ROOM_MARKED, task->room, slice_from(mark));
-    else
-        task_fail(task, 422, "invalid_choice", "notify",
-                  "'notify' must be all, mentions or nothing.");
+    task_add_in(task, EVENT_ROOM_MARKED, task->room, slice_from(mark));
 }
 
 /* Even an equal title would erase the earlier one, and so put the room's bots in doubt. */
 static void add_name(struct task *task, const struct room_card *card)
 {
-    const struct accounts *accounts = task->ctx->accounts;
+    const struct accounts *accounts = task->tables.accounts;
     bool is_private = room_is_private(card->key);
     struct slice name = take_room_name(task, is_private);
     if (is_private && !card->state.is_archived && slice_equal(name, card->name) &&
@@ -260,18 +251,38 @@ static void plan_add_members(struct task *task)
 static void plan_remove_member(struct task *task)
 {
     if (take_room(task) == NULL) return;
-    const struct account *account = find_member(task, task_target(task, "login"));
+    const struct account *account = find_member(task, task_field(task, "login"));
     if (account == NULL) return;
     task->account = account->id;
     add_people(task, EVENT_MEMBER_REMOVED, task->room,
                &(struct id_list){.count = 1, .ids = {account->id}});
 }
 
-const struct action action_create_room = {"create", "name private members", ACTION_PERSON, false,
-                                          plan_create};
-const struct action action_open_direct = {"direct", "with", ACTION_PERSON, false, plan_direct};
-const struct action action_change_room = {"change",
-                                          "name archived default starred muted hidden notify",
-                                          ACTION_PERSON, false, plan_change};
-const struct action action_add_members = {"add", "", ACTION_PERSON, false, plan_add_members};
-const struct action action_remove_member = {"remove", "", ACTION_PERSON, false, plan_remove_member};
+static const struct field change_fields[] = {
+    {"name", .type = FIELD_TEXT},
+    {"archived", .type = FIELD_FLAG},
+    {"default", .type = FIELD_FLAG},
+    {"starred", .type = FIELD_FLAG},
+    {"muted", .type = FIELD_FLAG},
+    {"hidden", .type = FIELD_FLAG},
+    {"notify", .type = FIELD_CHOICE, .choices = "all mentions nothing", .code = "invalid_choice"},
+    {0},
+};
+
+const struct action action_create_room = {
+    .access = ACTION_PERSON,
+    .fields =
+        FIELDS({.name = "name"}, {"private", .type = FIELD_FLAG}, {"members", .type = FIELD_LIST}),
+    .manages_rooms = true,
+    .plan = plan_create};
+const struct action action_open_direct = {.access = ACTION_PERSON,
+                                          .fields = FIELDS({"with", .type = FIELD_LIST}),
+                                          .target = "members",
+                                          .manages_rooms = true,
+                                          .plan = plan_direct};
+const struct action action_change_room = {
+    .access = ACTION_PERSON, .fields = change_fields, .manages_rooms = true, .plan = plan_change};
+const struct action action_add_members = {
+    .access = ACTION_PERSON, .target = "members", .manages_rooms = true, .plan = plan_add_members};
+const struct action action_remove_member = {
+    .access = ACTION_PERSON, .target = "login", .manages_rooms = true, .plan = plan_remove_member};

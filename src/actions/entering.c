@@ -8,7 +8,7 @@
  */
 #include <stdio.h>
 
-#include "api/accounts/actions.h"
+#include "actions/actions.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
 
@@ -20,11 +20,6 @@ static void act_as(struct task *task, const struct sender_id *id)
     task->actor = (struct principal){.kind = PRINCIPAL_ACCOUNT, .id = *id};
 }
 
-bool plan_needs_accounts(struct task *task)
-{
-    return accounts_enabled(task->ctx->accounts) || task_reject(task, CHAT_ACCOUNTS_OFF);
-}
-
 /* ---- names ---- */
 
 /* Keeps the name in the task if it is accepted. */
@@ -33,7 +28,7 @@ static enum chat_rejection take_name(struct task *task, struct slice typed)
     LOCAL_BUF(name, NAME_MAX_BYTES);
     enum chat_rejection rejection = CHAT_NAME_INVALID;
     if (text_name(&name, typed))
-        rejection = accounts_judge_name(task->ctx->accounts, &task->account, EVENT_NAME_SET,
+        rejection = accounts_judge_name(task->tables.accounts, &task->account, EVENT_NAME_SET,
                                         buf_slice(&name));
     if (rejection == CHAT_ACCEPTED) memcpy(task->name, name.at, name.len);
     return rejection;
@@ -47,7 +42,7 @@ bool plan_take_name(struct task *task, struct slice typed)
 
 static bool is_login_free(const struct task *task)
 {
-    return accounts_judge_name(task->ctx->accounts, &task->account, EVENT_LOGIN_SET,
+    return accounts_judge_name(task->tables.accounts, &task->account, EVENT_LOGIN_SET,
                                slice_from(task->login)) == CHAT_ACCEPTED;
 }
 
@@ -105,27 +100,26 @@ const struct credential *link_find(const struct directory *directory, struct sli
 }
 
 /* The id of a new account that does not adopt the browser's own. */
-static struct sender_id derived_id(const struct request_context *ctx)
+static struct sender_id derived_id(const struct sender_id *visitor)
 {
     struct sender_id id;
-    sender_id_of_session(&id, slice_make(&ctx->caller.cookie.visitor, sizeof id));
+    sender_id_of_session(&id, slice_make(visitor, sizeof id));
     return id;
 }
 
-const struct credential *link_find_claim(const struct request_context *ctx, struct slice token,
+const struct credential *link_find_claim(const struct directory *directory, struct slice token,
                                          const struct account **account)
 {
-    struct directory directory = web_thread_directory(ctx->thread);
-    const struct credential *link = link_find(&directory, token, CREDENTIAL_RESET_LINK, account);
+    const struct credential *link = link_find(directory, token, CREDENTIAL_RESET_LINK, account);
     return link != NULL && account_is_unclaimed(*account) ? link : NULL;
 }
 
-const struct account *link_begun(const struct request_context *ctx,
+const struct account *link_begun(const struct accounts *accounts, const struct sender_id *visitor,
                                  const struct credential *invitation)
 {
-    const struct sender_id ids[] = {ctx->caller.cookie.visitor, derived_id(ctx)};
+    const struct sender_id ids[] = {*visitor, derived_id(visitor)};
     for (size_t i = 0; i < 2; i++) {
-        const struct account *account = accounts_find(ctx->accounts, &ids[i]);
+        const struct account *account = accounts_find(accounts, &ids[i]);
         if (account != NULL && account->is_active && account_is_unfinished(account) &&
             account->invitation == invitation->number)
             return account;
@@ -133,32 +127,32 @@ const struct account *link_begun(const struct request_context *ctx,
     return NULL;
 }
 
-bool visitor_may_be_adopted(const struct request_context *ctx)
+bool visitor_may_be_adopted(const struct accounts *accounts, const struct principal *visitor)
 {
-    const struct principal *visitor = &ctx->caller.cookie.session.principal;
     return visitor->kind == PRINCIPAL_VISITOR && visitor->name_len > 0 &&
-           accounts_find(ctx->accounts, &visitor->id) == NULL;
+           accounts_find(accounts, &visitor->id) == NULL;
 }
 
 /* Chooses the account for somebody with an invitation, and plans to create it if necessary. The id
  * is `wanted` unless that is taken. */
 static bool plan_invited(struct task *task, struct sender_id wanted, bool may_adopt)
 {
-    const struct request_context *ctx = task->ctx;
-    struct directory directory = web_thread_directory(ctx->thread);
+    const struct accounts *accounts = task->tables.accounts;
     const struct account *inviter;
-    const struct credential *invitation =
-        link_find(&directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
+    const struct credential *invitation = link_find(
+        &task->tables.directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
     if (invitation == NULL) return task_reject(task, CHAT_LINK_INVALID);
-    const struct account *begun = may_adopt ? link_begun(ctx, invitation) : NULL;
+    const struct account *begun =
+        may_adopt ? link_begun(accounts, &task->visitor, invitation) : NULL;
     if (begun != NULL) {
         act_as(task, &begun->id);
         return true;
     }
     if (invitation->uses_left == 0) return task_reject(task, CHAT_LINK_USED);
-    if (may_adopt && task_field(task, "keep").len > 0 && visitor_may_be_adopted(ctx))
-        wanted = ctx->caller.cookie.visitor;
-    if (accounts_find(ctx->accounts, &wanted) != NULL) crypto_random(&wanted, sizeof wanted);
+    if (may_adopt && task_field(task, "keep").len > 0 &&
+        visitor_may_be_adopted(accounts, &task->guest))
+        wanted = task->visitor;
+    if (accounts_find(accounts, &wanted) != NULL) crypto_random(&wanted, sizeof wanted);
     act_as(task, &wanted);
     task_add(task, EVENT_ACCOUNT_CREATED)->body = (struct account_body){
         .role = invitation->role, .inviter = inviter->id, .number = invitation->number};
@@ -176,10 +170,9 @@ static void add_names(struct task *task)
 
 static void plan_sign_in(struct task *task)
 {
-    if (!plan_needs_accounts(task)) return;
     const struct account *account = NULL;
     if (task_take_login(task, task_field(task, "login")))
-        account = accounts_find_login(task->ctx->accounts, slice_from(task->login));
+        account = accounts_find_login(task->tables.accounts, slice_from(task->login));
     if (account != NULL) act_as(task, &account->id);
     task_check_password(task, account);
     task_add_session(task, WAY_PASSWORD);
@@ -187,17 +180,16 @@ static void plan_sign_in(struct task *task)
 
 static void plan_join(struct task *task)
 {
-    if (!plan_invited(task, derived_id(task->ctx), true) || !plan_take_names(task)) return;
+    if (!plan_invited(task, derived_id(&task->visitor), true) || !plan_take_names(task)) return;
     add_names(task);
     if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
 }
 
 static void plan_reset(struct task *task)
 {
-    struct directory directory = web_thread_directory(task->ctx->thread);
     const struct account *account;
-    const struct credential *link =
-        link_find(&directory, task_field(task, "link"), CREDENTIAL_RESET_LINK, &account);
+    const struct credential *link = link_find(&task->tables.directory, task_field(task, "link"),
+                                              CREDENTIAL_RESET_LINK, &account);
     if (link == NULL) {
         task_reject(task, CHAT_LINK_INVALID);
         return;
@@ -243,10 +235,9 @@ static bool plan_claiming(struct task *task, const struct account *account, uint
 
 static bool invites_admin(struct task *task)
 {
-    struct directory directory = web_thread_directory(task->ctx->thread);
     const struct account *inviter;
-    const struct credential *invitation =
-        link_find(&directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
+    const struct credential *invitation = link_find(
+        &task->tables.directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
     return invitation != NULL && invitation->role == ROLE_ADMIN;
 }
 
@@ -270,14 +261,14 @@ static bool has_deactivated_namesake(const struct task *task)
 {
     char stem[LOGIN_MAX + 1];
     make_stem(stem, slice_from(task->outsider.person.login));
-    const struct account *namesake = accounts_find_login(task->ctx->accounts, slice_from(stem));
+    const struct account *namesake = accounts_find_login(task->tables.accounts, slice_from(stem));
     return task->outsider.way == WAY_PROXY && namesake != NULL && !namesake->is_active;
 }
 
 static bool plan_newcomer(struct task *task)
 {
     const struct outsider *outsider = &task->outsider;
-    const struct account *earlier = accounts_find(task->ctx->accounts, &outsider->id);
+    const struct account *earlier = accounts_find(task->tables.accounts, &outsider->id);
     if (earlier != NULL && earlier->is_active && account_is_unfinished(earlier) &&
         !account_is_unclaimed(earlier)) {
         act_as(task, &earlier->id);
@@ -305,13 +296,14 @@ static bool plan_newcomer(struct task *task)
 static void plan_let_in(struct task *task)
 {
     const struct outsider *outsider = &task->outsider;
-    const struct accounts *accounts = task->ctx->accounts;
+    const struct accounts *accounts = task->tables.accounts;
     const struct account *known =
         outsider->way == WAY_PROXY
             ? accounts_find(accounts, &outsider->id)
             : accounts_find_identity(accounts, slice_from(outsider->person.identity));
     const struct account *invited;
-    const struct credential *claim = link_find_claim(task->ctx, task_field(task, "link"), &invited);
+    const struct credential *claim =
+        link_find_claim(&task->tables.directory, task_field(task, "link"), &invited);
     bool is_planned;
     if (outsider->proof != 0)
         is_planned = plan_linking(task, known);
@@ -325,9 +317,21 @@ static void plan_let_in(struct task *task)
     if (is_planned) task_add_session(task, outsider->way);
 }
 
-const struct action action_sign_in = {"sign-in", "login password", ACTION_GUEST, true,
-                                      plan_sign_in};
-const struct action action_join = {"join", "link login name new_password keep", ACTION_GUEST, true,
-                                   plan_join};
-const struct action action_reset = {"reset", "link new_password", ACTION_GUEST, true, plan_reset};
-const struct action action_let_in = {"let-in", "link keep", ACTION_GUEST, false, plan_let_in};
+const struct action action_sign_in = {.access = ACTION_GUEST,
+                                      .fields = FIELDS({.name = "login"}, {.name = "password"}),
+                                      .needs_accounts = true,
+                                      .has_password = true,
+                                      .plan = plan_sign_in};
+const struct action action_join = {.access = ACTION_GUEST,
+                                   .fields =
+                                       FIELDS({.name = "link"}, {.name = "login"}, {.name = "name"},
+                                              {.name = "new_password"}, {.name = "keep"}),
+                                   .has_password = true,
+                                   .plan = plan_join};
+const struct action action_reset = {.access = ACTION_GUEST,
+                                    .fields = FIELDS({.name = "link"}, {.name = "new_password"}),
+                                    .has_password = true,
+                                    .plan = plan_reset};
+const struct action action_let_in = {.access = ACTION_GUEST,
+                                     .fields = FIELDS({.name = "link"}, {.name = "keep"}),
+                                     .plan = plan_let_in};

@@ -1,4 +1,4 @@
-#include "api/accounts/services.h"
+#include "node/sign_in_services.h"
 
 int sign_in_services_start(struct sign_in_services *services, const struct config *config,
                            struct errmsg *errmsg)

@@ -1,0 +1,181 @@
+/* The actions that delete many messages (chat/deletions.h). They work in an open cluster, too.
+ * Each first counts the messages, and goes on only if the field "confirm" is true.
+ */
+#include <inttypes.h>
+
+#include "actions/actions.h"
+#include "base/text.h"
+
+enum { EXCEPTIONS_MAX = 10, TEXT_MAX = 1024 + EXCEPTIONS_MAX * (ROOM_MAX + 32) };
+
+/* ---- after the count ---- */
+
+static void add_retention(struct buf *out, const struct tally *tally, uint32_t seconds)
+{
+    bool is_for_chat = tally->kind == EVENT_RETENTION_SET;
+    buf_add(out, slice_from(is_for_chat ? "The chat keeps messages " : "The room keeps messages "));
+    retention_add_words(out, retention_in(seconds, tally->of_chat));
+    if (is_for_chat) buf_add(out, slice_of(", except in rooms with a time of their own"));
+    if (!is_for_chat && seconds == RETENTION_DEFAULT) buf_add(out, slice_of(", like the chat"));
+    buf_add_char(out, '.');
+}
+
+void deleting_add_exceptions(struct buf *out, const struct catalog *catalog)
+{
+    size_t place = 0, named = 0, others = 0;
+    for (const struct room_card *card; (card = catalog_next(catalog, &place)) != NULL;) {
+        if (card->state.retention_s == RETENTION_DEFAULT) continue;
+        if (room_is_private(card->key) || named == EXCEPTIONS_MAX) {
+            others++;
+            continue;
+        }
+        buf_printf(out, "%s#%.*s ", named++ == 0 ? " With a time of their own: " : ", ",
+                   (int)card->name.len, card->name.at);
+        retention_add_words(out, card->state.retention_s);
+    }
+    if (named > 0) buf_add_char(out, '.');
+    if (others > 0) buf_printf(out, " Other rooms with a time of their own: %zu.", others);
+}
+
+static void add_consequence(struct buf *out, const struct task *task)
+{
+    const struct tally *tally = &task->tally;
+    bool is_purge = tally->kind == EVENT_PURGE_BEGAN;
+    const char *plural = tally->messages == 1 ? "" : "s";
+    if (is_purge) {
+        buf_printf(out, "This deletes %" PRIu64 " message%s of %s, in all rooms.", tally->messages,
+                   plural, task->name);
+    } else if (tally->kind == EVENT_ROOM_DELETED) {
+        const struct room_card *card = catalog_find(task->tables.catalog, task->room);
+        buf_add(out, slice_of("This deletes the room "));
+        struct slice name =
+            card == NULL ? task->room : card->name; /* open clusters have no cards */
+        if (name.len > 0) buf_printf(out, "\"%.*s\" ", (int)name.len, name.at);
+        buf_printf(out, "with its %" PRIu64 " message%s.", tally->messages, plural);
+        if (card != NULL && card->state.is_default)
+            buf_add(out, slice_of(" Newcomers will no longer begin in it."));
+    } else {
+        buf_add(out, slice_of("New setting: "));
+        add_retention(out, tally, tally->retention_s);
+        buf_printf(out, " This deletes %" PRIu64 " message%s now.", tally->messages, plural);
+    }
+}
+
+static void on_counted(struct task *task)
+{
+    struct tally *tally = &task->tally;
+    LOCAL_BUF(text, TEXT_MAX);
+    if (task->steps_count > 0) {
+        add_consequence(&text, task);
+    } else {
+        tally->retention_s = task->room.len == 0 ? tally->of_chat : tally->of_room;
+        add_retention(&text, tally, tally->retention_s);
+        if (task->room.len == 0) deleting_add_exceptions(&text, task->tables.catalog);
+    }
+    task->summary = arena_keep(&task->texts, buf_slice(&text));
+    task->is_unconfirmed = !params_flag(&task->params, "confirm");
+    if (tally->kind == EVENT_PURGE_BEGAN && tally->messages == 0) {
+        task_fail(task, 404, "no_messages", "sender",
+                  "This sender has no messages. Give a login, a bot's name, or the sender_id of a "
+                  "message.");
+    }
+}
+
+/* ---- plans ---- */
+
+/* Returns false if the task has failed. */
+static bool plan_count(struct task *task, enum event_kind kind)
+{
+    task->tally.kind = kind;
+    task->tally.retention_s = RETENTION_FOREVER;
+    task->on_counted = on_counted;
+    if (task->tables.format < event_kinds[kind].format) return task_reject(task, CHAT_NOT_YET);
+    if (is_roomless_kind(kind)) return true;
+    if (!task_take_room(task)) return false;
+    task->tally.room = task->room;
+    return true;
+}
+
+static void plan_retention(struct task *task, enum event_kind kind)
+{
+    struct slice keep = task_field(task, "keep");
+    if (!plan_count(task, kind)) return;
+    if (deletion_check_body(kind, keep) != CHAT_ACCEPTED) {
+        task_reject(task, CHAT_RETENTION_INVALID);
+        return;
+    }
+    (void)retention_read(&task->tally.retention_s, keep);
+    task_add_in(task, kind, task->room, keep);
+}
+
+static void plan_retain(struct task *task)
+{
+    plan_retention(task, EVENT_RETENTION_SET);
+}
+
+static void plan_retain_room(struct task *task)
+{
+    plan_retention(task, EVENT_ROOM_RETENTION_SET);
+}
+
+static void plan_show_retention(struct task *task)
+{
+    (void)plan_count(task, EVENT_RETENTION_SET);
+}
+
+static void plan_show_room_retention(struct task *task)
+{
+    (void)plan_count(task, EVENT_ROOM_RETENTION_SET);
+}
+
+static void plan_delete_room(struct task *task)
+{
+    if (plan_count(task, EVENT_ROOM_DELETED))
+        task_add_in(task, EVENT_ROOM_DELETED, task->room, slice_of(""));
+}
+
+/* Takes a login, a bot's name, a sender id, or the name that an anonymous API client has used.
+ * Visitors' names are not unique, so they need the id. */
+static void find_sender(struct task *task, struct slice typed, struct sender_id *id)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    const struct account *account = NULL;
+    sender_id_of_bot(id, typed);
+    if (task_take_login(task, typed))
+        account = accounts_find_login(accounts, slice_from(task->login));
+    if (account != NULL)
+        *id = account->id;
+    else if (accounts_find(accounts, id) == NULL && !slice_to_bytes(typed, id, sizeof *id))
+        sender_id_of_api(id, typed);
+}
+
+static void plan_purge(struct task *task)
+{
+    struct slice typed = slice_trim(task_field(task, "sender"));
+    if (!plan_count(task, EVENT_PURGE_BEGAN)) return;
+    if (typed.len == 0 || typed.len > NAME_MAX_BYTES || !text_valid(typed)) {
+        task_reject(task, CHAT_NAME_INVALID);
+        return;
+    }
+    memcpy(task->name, typed.at, typed.len);
+    find_sender(task, typed, &task->tally.sender_id);
+    LOCAL_BUF(id, TEXT_MAX);
+    buf_add_hex(&id, &task->tally.sender_id, sizeof task->tally.sender_id);
+    task_add_in(task, EVENT_PURGE_BEGAN, slice_of(""), buf_slice(&id));
+}
+
+static const struct field retain_fields[] = {
+    {.name = "keep"}, {"confirm", .type = FIELD_FLAG}, {0}};
+static const struct field confirm_fields[] = {{"confirm", .type = FIELD_FLAG}, {0}};
+
+const struct action action_retain = {
+    .access = ACTION_ADMIN, .fields = retain_fields, .plan = plan_retain};
+const struct action action_retain_room = {
+    .access = ACTION_ADMIN, .fields = retain_fields, .plan = plan_retain_room};
+const struct action action_show_retention = {.access = ACTION_ADMIN, .plan = plan_show_retention};
+const struct action action_show_room_retention = {.access = ACTION_ADMIN,
+                                                  .plan = plan_show_room_retention};
+const struct action action_delete_room = {
+    .access = ACTION_ADMIN, .fields = confirm_fields, .plan = plan_delete_room};
+const struct action action_purge = {
+    .access = ACTION_ADMIN, .fields = confirm_fields, .target = "sender", .plan = plan_purge};

@@ -1,0 +1,172 @@
+#include "actions/task.h"
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "config/config.h"
+
+/* ---- entry points ---- */
+
+struct task *task_new(const struct principal *actor)
+{
+    struct task *task = mem_new(sizeof *task);
+    task->actor = *actor;
+    task->account = actor->id;
+    params_init(&task->params);
+    buf_init(&task->token, TOKEN_MAX);
+    return task;
+}
+
+void task_free(struct task *task)
+{
+    if (task->params.text.len > 0) crypto_forget(task->params.text.at, task->params.text.len);
+    if (task->token.len > 0) crypto_forget(task->token.at, task->token.len);
+    params_close(&task->params);
+    arena_drop(&task->texts);
+    buf_close(&task->token);
+    crypto_forget(task, sizeof *task);
+    mem_free(task);
+}
+
+void task_set_field(struct task *task, const char *name, struct slice value)
+{
+    params_set(&task->params, name, arena_keep(&task->texts, value));
+}
+
+void task_add_link(struct buf *out, const struct task *task)
+{
+    buf_printf(out, "%s/-/%s/", task->tables.config->http.public_url,
+               task->credential.kind == CREDENTIAL_INVITATION ? "join" : "reset");
+    buf_add(out, buf_slice(&task->token));
+}
+
+/* ---- the checks that all actions share ---- */
+
+bool task_check(struct task *task)
+{
+    enum action_access access = task->action->access;
+    struct field_error error;
+    if (task->params.is_broken)
+        return task_fail(task, 400, "invalid_form", NULL, "The form is not encoded correctly.");
+    if (access == ACTION_ADMIN && !principal_is_admin(&task->actor))
+        return task_reject(task, CHAT_FORBIDDEN);
+    if (access == ACTION_PERSON && task->actor.kind != PRINCIPAL_ACCOUNT)
+        return task_fail(task, 403, "forbidden", NULL, chat_rejection_message(CHAT_NEEDS_PERSON));
+    if (fields_check(&task->params, task->action->fields, &error)) return true;
+    if (error.code != NULL)
+        return task_fail(task, 422, error.code, error.field, error.message.text);
+    return task_fail(task, 400, "invalid_form", error.field, error.message.text);
+}
+
+bool task_plan(struct task *task)
+{
+    if (task->action->needs_accounts && !accounts_enabled(task->tables.accounts))
+        return task_reject(task, CHAT_ACCOUNTS_OFF);
+    task->action->plan(task);
+    return task->outcome.status == 0;
+}
+
+/* ---- planning ---- */
+
+struct slice task_field(const struct task *task, const char *name)
+{
+    return params_get(&task->params, name);
+}
+
+bool task_take_login(struct task *task, struct slice typed)
+{
+    typed = slice_trim(typed);
+    if (slice_starts(typed, slice_of("@"))) typed = slice_skip(typed, 1);
+    memset(task->login, 0, sizeof task->login);
+    for (size_t i = 0; i < typed.len && i < LOGIN_MAX; i++) {
+        char c = typed.at[i];
+        task->login[i] = (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+    }
+    return typed.len <= LOGIN_MAX && login_is_valid(slice_make(task->login, typed.len));
+}
+
+bool task_take_room(struct task *task)
+{
+    struct room_access *room =
+        room_access_new(task->tables.accounts, task->tables.catalog, &task->actor, task->room);
+    if (room == NULL) return task_reject(task, CHAT_NO_ROOM);
+    task->room = arena_keep(&task->texts, room_access_name(room));
+    room_access_unref(room);
+    return true;
+}
+
+bool task_fail(struct task *task, int status, const char *code, const char *field,
+               const char *message)
+{
+    task->outcome = outcome_failed(status, code, "%s", message);
+    task->outcome.field = field;
+    return false;
+}
+
+bool task_reject(struct task *task, enum chat_rejection rejection)
+{
+    struct outcome *outcome = &task->outcome;
+    *outcome = outcome_rejected(rejection);
+    if (rejection == CHAT_LOGIN_INVALID || rejection == CHAT_LOGIN_TAKEN) outcome->field = "login";
+    if (rejection == CHAT_NAME_INVALID || rejection == CHAT_NAME_IMITATES) outcome->field = "name";
+    if (rejection == CHAT_NO_LEADER)
+        errmsg_set(&outcome->message,
+                   "Too few nodes of the cluster can be reached. Try again in a moment.");
+    return false;
+}
+
+struct task_step *task_add(struct task *task, enum event_kind kind)
+{
+    assert(task->steps_count < TASK_STEPS_MAX);
+    struct task_step *step = &task->steps[task->steps_count++];
+    step->kind = kind;
+    return step;
+}
+
+struct task_step *task_add_in(struct task *task, enum event_kind kind, struct slice room,
+                              struct slice body)
+{
+    struct task_step *step = task_add(task, kind);
+    step->room = arena_keep(&task->texts, room);
+    step->body.text = arena_keep(&task->texts, body);
+    return step;
+}
+
+struct credential *task_add_credential(struct task *task, enum event_kind kind)
+{
+    struct credential *credential = &task_add(task, kind)->body.credential;
+    struct slice secret = slice_make(task->secret, sizeof task->secret);
+    crypto_random(task->secret, sizeof task->secret);
+    crypto_sha256(credential->digest, &secret, 1);
+    memcpy(credential->cluster, task->tables.directory.cluster, CLUSTER_TAG_SIZE);
+    return credential;
+}
+
+void task_add_session(struct task *task, enum sign_in_way way)
+{
+    struct credential *session = task_add_credential(task, EVENT_SESSION_BEGAN);
+    session->way = way;
+    memcpy(session->client, task->client, sizeof session->client);
+}
+
+bool task_add_password(struct task *task, const char *field)
+{
+    struct slice password = task_field(task, field);
+    size_t count = text_code_points(password);
+    if (count < PASSWORD_CODE_POINTS_MIN || count > PASSWORD_CODE_POINTS_MAX)
+        return task_fail(task, 422, "invalid_password", field,
+                         "A password has 8 to 256 characters. A few words make a good one.");
+    if (slice_is(password, task->login))
+        return task_fail(task, 422, "invalid_password", field,
+                         "The password must differ from the login.");
+    task->new_password = password;
+    task_add(task, EVENT_PASSWORD_SET);
+    return true;
+}
+
+void task_check_password(struct task *task, const struct account *account)
+{
+    task->must_check = true;
+    if (account == NULL || !account_has_password(account) || account->is_locked) return;
+    memcpy(task->old_hash, account->proof, sizeof task->old_hash);
+    task->proof = account->proof_number;
+}

@@ -1,0 +1,23 @@
+/* Turns an HTTP request into a task (actions/task.h), and its outcome into the API's response. */
+#pragma once
+#include "api/context.h"
+#include "node/worker/tasks.h"
+
+/* Handles a row of ACTION_ROUTE_TABLE: reads the path and the JSON body, and runs the action.
+ * Responds with its failure, or calls `reply`. */
+void acting_handle(struct request_context *ctx, const struct http_request *request,
+                   const struct route_match *match, const struct action *action,
+                   route_reply *reply);
+/* Responds and returns true in an open cluster, or if the route names a room that the caller cannot
+ * see. That comes before any other check, so that no error tells more. */
+bool acting_lacks_room(struct request_context *ctx);
+
+/* ---- the parts, for forms ---- */
+
+/* Makes a task of the request's caller, about ctx->room. Set its action and fields. */
+struct task *acting_new(const struct request_context *ctx, const struct http_request *request);
+/* `on_done` must call context_update before it reads the tables. */
+void acting_start(struct request_context *ctx, const struct http_request *request,
+                  struct task *task, task_done *on_done);
+/* May passwords come the way of this request? */
+bool acting_takes_passwords(const struct request_context *ctx, const struct http_request *request);

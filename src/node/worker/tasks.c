@@ -1,0 +1,318 @@
+#include "node/worker/tasks.h"
+
+#include "actions/actions.h"
+#include "auth/authenticate.h"
+#include "auth/password.h"
+#include "base/clock.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "node/sign_in_services.h"
+#include "node/worker/submit.h"
+
+const char tasks_need_tls[] =
+    "This connection is not encrypted, so others could read your password. An administrator must "
+    "set up HTTPS, or allow this with the setting accounts.plain_http.";
+
+struct run { /* a task that is under way */
+    struct task *task;
+    struct web_thread *thread;
+    struct task_client client; /* zeroed for a live page */
+    task_done *on_done;
+    size_t steps_done;
+    int count_status;
+    struct guess guess;
+    char new_hash[PASSWORD_HASH_MAX + 1];
+    bool has_place; /* on the job thread */
+    bool has_run;   /* the job */
+    bool is_wrong;  /* the password */
+};
+
+static void take_tables(struct run *run)
+{
+    const struct web_thread *thread = run->thread;
+    run->task->tables =
+        (struct task_tables){.accounts = thread->accounts,
+                             .catalog = thread->catalog,
+                             .directory = web_thread_directory(thread),
+                             .format = thread->report == NULL ? 0 : thread->report->cluster.format,
+                             .config = thread->config,
+                             .keys = &thread->keys,
+                             .zones = thread->zones,
+                             .reader = thread->reader};
+}
+
+static bool has_left(const struct run *run)
+{
+    return run->client.conn != NULL && *run->client.conn == NULL;
+}
+
+static struct slice address_of(const struct run *run)
+{
+    return run->client.conn == NULL || has_left(run) ? slice_of("") : conn_ip(*run->client.conn);
+}
+
+/* Fails the task and returns false unless a barrier has found that this node has all events. With
+ * ERR_BUSY it has them, but not on disk yet. */
+static bool has_all_events(struct task *task, int status)
+{
+    return status == 0 || status == ERR_BUSY || task_reject(task, CHAT_NO_LEADER);
+}
+
+static void release_place(struct run *run)
+{
+    if (run->has_place) job_thread_release(run->client.services->passwords);
+    run->has_place = false;
+}
+
+static void finish(void *owner)
+{
+    struct run *run = owner;
+    struct task *task = run->task;
+    int status = task->outcome.status;
+    bool is_guess = run->is_wrong || (status != 0 && !task->must_check && status < 500);
+    if (!is_guess && run->client.services != NULL)
+        guesses_refund(&run->client.services->guesses, &run->guess);
+    release_place(run);
+    run->on_done(task);
+    task_free(task);
+    crypto_forget(run, sizeof *run);
+    mem_free(run);
+}
+
+/* ---- the commands ---- */
+
+static void take_result(struct run *run, enum event_kind kind, const struct outcome *outcome)
+{
+    struct task *task = run->task;
+    task->outcome = *outcome;
+    if (kind == EVENT_PASSWORD_SET || kind == EVENT_IDENTITY_LINKED) {
+        task->proof = outcome->number;
+        return;
+    }
+    if (!is_credential_kind(kind)) return;
+    const struct account *account = accounts_find(run->thread->accounts, &task->account);
+    const struct credential *made = account_credential(account, outcome->number);
+    if (made == NULL) {
+        task_reject(task, CHAT_NO_CREDENTIAL);
+        return;
+    }
+    task->credential = *made;
+    struct credential_ref ref = credential_ref_of(account, made);
+    if (task->token.len == 0) credential_token_add(&task->token, &ref, task->secret);
+}
+
+static void send_next(void *owner);
+
+static void on_overtaken(void *owner, int status)
+{
+    struct run *run = owner;
+    (void)has_all_events(run->task, status);
+    send_next(run);
+}
+
+static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
+{
+    struct run *run = owner;
+    const struct task_step *step = &run->task->steps[run->steps_done];
+    enum chat_rejection rejection = outcome->rejection;
+    /* The rate limit must not leave a task half done. */
+    if (rejection == CHAT_TOO_FAST && run->steps_done > 0 && !run->thread->is_draining) {
+        background_later(run->thread->background, outcome->wait_ms, send_next, run);
+        return;
+    }
+    run->steps_done++;
+    /* The leader has the other command's event, but this node may not have it yet. */
+    if (step->may_be_done && (rejection == CHAT_ROOM_EXISTS || rejection == CHAT_PUSH_KEY_EXISTS ||
+                              rejection == CHAT_NO_CREDENTIAL)) {
+        web_thread_barrier(run->thread, on_overtaken, run);
+        return;
+    }
+    if (rejection == CHAT_ACCEPTED && outcome->status != 0) {
+        run->task->outcome = *outcome;
+    } else if (rejection == CHAT_ACCEPTED) {
+        take_result(run, command->kind, outcome);
+    } else if (!step->is_optional) {
+        task_reject(run->task, rejection);
+        run->task->outcome.wait_ms = outcome->wait_ms;
+    }
+    send_next(run);
+}
+
+static void send_next(void *owner)
+{
+    struct run *run = owner;
+    struct task *task = run->task;
+    if (task->outcome.status != 0 || task->is_unconfirmed || run->steps_done == task->steps_count) {
+        finish(run);
+        return;
+    }
+    struct task_step *step = &task->steps[run->steps_done];
+    if (step->kind == EVENT_PASSWORD_SET) step->body.text = slice_from(run->new_hash);
+    if (step->kind == EVENT_PASSWORD_SET || step->kind == EVENT_IDENTITY_LINKED ||
+        step->kind == EVENT_SESSION_BEGAN)
+        step->body.number = task->proof;
+    LOCAL_BUF(text, ACCOUNT_BODY_MAX);
+    account_body_add(&text, step->kind, &step->body);
+    struct submission submission = {.command = {.kind = step->kind,
+                                                .room = step->room,
+                                                .text = step->body.text,
+                                                .files = step->files},
+                                    .on_outcome = on_outcome,
+                                    .owner = run};
+    if (is_account_kind(step->kind)) {
+        submission.command.account = task->account;
+        submission.command.text = buf_slice(&text);
+    }
+    submit(run->thread, &task->actor, NULL, &submission);
+}
+
+/* ---- passwords ---- */
+
+static void run_passwords(void *owner)
+{
+    struct run *run = owner;
+    const struct task *task = run->task;
+    run->has_run = true;
+    run->is_wrong =
+        task->must_check && !password_matches(task->old_hash, task_field(task, "password"));
+    if (!run->is_wrong && task->new_password.len > 0)
+        password_hash(run->new_hash, task->new_password);
+}
+
+static void on_passwords(void *owner)
+{
+    struct run *run = owner;
+    struct task *task = run->task;
+    struct slice address = address_of(run);
+    release_place(run);
+    if (!run->has_run) {
+        task_fail(task, 503, "stopping", NULL, "This node is stopping. Try again in a moment.");
+    } else if (run->is_wrong) {
+        /* People type passwords into the wrong field, so the login is not logged. */
+        log_warn("wrong password", "address=%.*s", (int)address.len, address.at);
+        if (task->action->access == ACTION_GUEST)
+            task_fail(task, 401, "wrong_password", "password",
+                      "The login or the password is wrong.");
+        else
+            task_fail(task, 403, "wrong_password", "password",
+                      "That is not your current password.");
+    }
+    send_next(run);
+}
+
+static struct guesser guesser_of(const struct run *run)
+{
+    struct task *task = run->task;
+    struct guesser guesser = {.address = address_of(run)};
+    if (task->action->access == ACTION_PERSON) {
+        guesser.login = slice_from(task->actor.login);
+        guesser.is_known = true;
+    } else if (task->action == &action_sign_in &&
+               task_take_login(task, task_field(task, "login"))) {
+        guesser.login = slice_from(task->login);
+        guesser.is_known = cookie_is_known(&run->thread->keys, run->client.known, guesser.login);
+    }
+    return guesser;
+}
+
+/* Reserves a place on the job thread and counts the attempt, or fails the task. */
+static bool admit_password(struct run *run)
+{
+    struct task *task = run->task;
+    struct sign_in_services *services = run->client.services;
+    if (!run->client.is_secure) return task_fail(task, 403, "needs_tls", NULL, tasks_need_tls);
+    struct guesser guesser = guesser_of(run);
+    bool is_admin = task->action->access == ACTION_ADMIN;
+    run->has_place = job_thread_reserve(services->passwords, guesser.is_known || is_admin);
+    if (!run->has_place)
+        return task_fail(task, 503, "busy", NULL,
+                         "Too many people are signing in. Try again in a moment.");
+    uint32_t wait_ms =
+        is_admin ? 0 : guesses_count(&services->guesses, &run->guess, &guesser, clock_ms());
+    if (wait_ms == 0) return true;
+    task->outcome =
+        outcome_failed(429, "too_fast", "There were too many failed attempts. Try again in %u s.",
+                       (unsigned)((wait_ms + 999) / 1000));
+    task->outcome.wait_ms = wait_ms;
+    return false;
+}
+
+/* ---- counting ---- */
+
+static void count_some(void *owner, struct event_reader *reader, int status)
+{
+    struct run *run = owner;
+    run->count_status =
+        status == 0 ? tally_count(&run->task->tally, reader, clock_wall_ms()) : ERR_IO;
+}
+
+static void count(void *owner)
+{
+    struct run *run = owner;
+    if (run->count_status == ERR_BUSY && !has_left(run) &&
+        background_search(run->thread->background, address_of(run), count_some, count, run) == 0)
+        return;
+    take_tables(run);
+    if (run->count_status == 0)
+        run->task->on_counted(run->task);
+    else
+        task_reject(run->task, run->count_status == ERR_NOT_FOUND ? CHAT_NO_ROOM : CHAT_BUSY);
+    send_next(run);
+}
+
+/* ---- the start ---- */
+
+/* The socket of a live page is closed when its person loses access (sessions.h). */
+static bool has_access(const struct run *run)
+{
+    struct task *task = run->task;
+    return task->action->access == ACTION_GUEST || run->client.caller == NULL ||
+           !auth_is_revoked(run->client.caller, &task->tables.directory) ||
+           task_reject(task, CHAT_SIGNED_OUT);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    struct run *run = owner;
+    struct task *task = run->task;
+    take_tables(run);
+    bool is_planned = has_all_events(task, status) && has_access(run) && task_plan(task);
+    /* A count needs all events on disk. */
+    run->count_status = status == 0 ? ERR_BUSY : ERR_TIMEOUT;
+    if (is_planned && task->on_counted != NULL)
+        count(run);
+    else if (is_planned && (task->must_check || task->new_password.len > 0))
+        job_thread_run(run->client.services->passwords, run->thread, run_passwords, on_passwords,
+                       run);
+    else
+        send_next(run);
+}
+
+void tasks_start(struct web_thread *thread, struct task *task, const struct task_client *client,
+                 task_done *on_done)
+{
+    struct run *run = mem_new(sizeof *run);
+    *run = (struct run){.task = task, .thread = thread, .client = *client, .on_done = on_done};
+    if (task->outcome.status == 0 && task_check(task) &&
+        (!task->action->has_password || admit_password(run)))
+        web_thread_barrier(thread, on_barrier, run);
+    else
+        background_later(thread->background, 0, finish, run);
+}
+
+void tasks_run(struct web_thread *thread, const struct principal *principal,
+               const struct deed *deed, task_done *on_done, void *owner)
+{
+    struct task *task = task_new(principal);
+    const struct action *action = task->action = deed->action;
+    task->owner = owner;
+    task->room = arena_keep(&task->texts, deed->room);
+    for (const struct field *field = action->fields; field != NULL && field->name != NULL; field++)
+        if (deed->params != NULL && params_has(deed->params, field->name))
+            task_set_field(task, field->name, params_get(deed->params, field->name));
+    if (deed->target.len > 0)
+        task_set_field(task, action->target, deed->target);
+    else if (deed->params != NULL && action->target != NULL)
+        task_set_field(task, action->target, params_get(deed->params, action->target));
+    tasks_start(thread, task, &(struct task_client){.caller = NULL}, on_done);
+}
