@@ -11,7 +11,7 @@ chat    base chat
 store   base chat store
 cluster base chat store cluster
 web     base web
-live    base chat live
+live    base live
 actions base chat store live push config actions
 pages   base chat live actions pages
 slack   base slack

@@ -1,6 +1,6 @@
 /* The actions of people on their own account. */
 #include "actions/actions.h"
-#include "live/file_tokens.h"
+#include "chat/file_tokens.h"
 
 static const struct account *own_account(const struct task *task)
 {

@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "live/file_tokens.h"
+#include "chat/file_tokens.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
 #include "node/worker/web_thread.h"

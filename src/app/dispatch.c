@@ -15,10 +15,10 @@
 #include "base/mem.h"
 #include "chat/bot_rooms.h"
 #include "config/admin.h"
-#include "live/channel.h"
 #include "node/worker/sessions.h"
 #include "node/worker/viewers.h"
 #include "node/worker/web_thread.h"
+#include "pages/socket.h"
 #include "site/site.h"
 #include "web/assets.h"
 
@@ -26,7 +26,7 @@ enum { BOT_ROOMS_POLL_MS = 5 };
 
 struct browser { /* one WebSocket */
     enum user_kind kind;
-    struct channel channel;
+    struct page_socket socket;
 };
 
 static const struct {
@@ -394,10 +394,10 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     struct browser *browser = mem_new(sizeof *browser);
     browser->kind = USER_BROWSER;
     conn_set_lifetime(conn, login_open_ms(api->thread->config));
-    channel_init(&browser->channel, viewers_host(api->thread->viewers), conn, csrf);
+    page_socket_init(&browser->socket, viewers_host(api->thread->viewers), conn, csrf);
     if (login_read(&named, api->thread->config, conn, request) == LOGIN_KNOWN) {
-        browser->channel.has_proxy_user = true;
-        browser->channel.proxy_user = named.principal.id;
+        browser->socket.has_proxy_user = true;
+        browser->socket.proxy_user = named.principal.id;
     }
     conn_set_user(conn, browser);
     return 0;
@@ -407,7 +407,7 @@ static void on_message(void *owner, struct conn *conn, struct slice text)
 {
     struct browser *browser = conn_user(conn);
     (void)owner;
-    int code = channel_receive(&browser->channel, text);
+    int code = channel_receive(&browser->socket.channel, text);
     if (code != 0) conn_close(conn, code, CONN_END_PROTOCOL);
 }
 
@@ -425,7 +425,7 @@ static void on_closed(void *owner, struct conn *conn, enum conn_end end)
         return;
     }
     struct browser *browser = (struct browser *)(void *)kind;
-    channel_close(&browser->channel);
+    page_socket_close(&browser->socket);
     mem_free(browser);
 }
 

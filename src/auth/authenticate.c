@@ -4,8 +4,8 @@
 #include "auth/nonces.h"
 #include "auth/proxy_login.h"
 #include "base/clock.h"
+#include "chat/file_tokens.h"
 #include "config/admin.h"
-#include "live/file_tokens.h"
 
 static bool fail(struct auth_error *error, enum auth_problem problem, int status, const char *code,
                  const char *message)

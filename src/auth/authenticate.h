@@ -9,7 +9,7 @@
  *   account     such a header with a person's token (chat/credentials.h), or a cookie that names a
  *               session. The API takes the cookie only for reads and uploads
  *   person      a header from the proxy: proxy_login.h
- *   visitor     a cookie: cookie.h. A WebSocket gets its principal with the join (live/token.h)
+ *   visitor     a cookie: cookie.h. A WebSocket gets its principal with the join (chat/token.h)
  *
  * Once accounts are enabled, there are no persons, visitors or anonymous clients any more, and a
  * bot needs a read token to read: the token in a webhook's URL must not open the history.
@@ -34,7 +34,7 @@ enum route_access {
     FOR_GUESTS, /* browsers that need not be signed in */
     FOR_API,
     FOR_SCRIPTS,  /* as FOR_API, or a cookie with an Origin, which the route must check */
-    FOR_FILES,    /* as FOR_API, or a reader's token in the URL (live/file_tokens.h) */
+    FOR_FILES,    /* as FOR_API, or a reader's token in the URL (chat/file_tokens.h) */
     FOR_ACCOUNTS, /* a token, or an operator */
     FOR_WEBHOOKS, /* with a wrong token the principal is anonymous, and the route rejects it */
     FOR_SLACK,    /* the same, also for a wrong token in the header */

@@ -1,4 +1,4 @@
-/* The cookie that carries a browser's session (live/token.h) from one page load to the next.
+/* The cookie that carries a browser's session (chat/token.h) from one page load to the next.
  *
  * The cookie is called "livetea". Browsers send a host's cookies to all its ports, so two clusters
  * on one host name see each other's. If the browser has a "livetea" cookie of another cluster, this
@@ -8,7 +8,7 @@
  * changes the cookie but not that date, so a stolen cookie cannot renew itself.
  */
 #pragma once
-#include "live/token.h"
+#include "chat/token.h"
 #include "web/http.h"
 
 struct cookie {

@@ -1,6 +1,6 @@
 /* The rooms of the newest retractions. A retraction is an event after which a copy of a room may
  * show something that its reader must not see any more: an edit, a removal, a cut, a new name or
- * description, the removal of a member. Pages keep such copies (live/kept.h).
+ * description, the removal of a member. Pages keep such copies (pages/kept.h).
  *
  * In memory only. Pure.
  */

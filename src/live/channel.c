@@ -2,8 +2,6 @@
 
 #include "base/json.h"
 #include "base/mem.h"
-#include "base/params.h"
-#include "live/say.h"
 
 #ifndef LIVETEA_CLIENT_VERSION
 #error "the build must define the client's version"
@@ -12,7 +10,10 @@
 const char channel_client_version[] = LIVETEA_CLIENT_VERSION;
 const struct slice channel_topic = SLICE("lv:lt");
 
-const struct slice say_topic = SLICE("say");
+struct request { /* a frame from the browser; the slices point into its JSON */
+    struct slice join_ref, ref, topic, event;
+    const struct json *payload;
+};
 
 static void add_ref(struct buf *out, struct slice ref)
 {
@@ -68,26 +69,28 @@ void channel_reply(struct channel *channel, struct slice join_ref, struct slice 
     channel_end(channel);
 }
 
-void channel_push(struct channel *channel, struct slice topic, const char *event,
-                  struct slice payload)
+void channel_push(struct channel *channel, const char *event, struct slice payload)
 {
+    if (!channel->has_second) return;
+    struct slice topic = channel->host->app->second->name;
     buf_add(begin(channel, slice_of(""), slice_of(""), topic, event), payload);
     channel_end(channel);
 }
 
-void say_page_joined(struct channel *channel)
+void channel_page_joined(struct channel *channel)
 {
-    struct saying *join = channel->say_join;
+    const struct second_topic *second = channel->host->app->second;
+    struct live_wait *join = channel->second_join;
     if (join == NULL) return;
-    channel_reply(channel, live_ref_text(&join->join_ref), live_ref_text(&join->ref), say_topic,
-                  "ok", slice_of("{\"kinds\":true}"));
+    channel_reply(channel, live_ref_text(&join->join_ref), live_ref_text(&join->ref), second->name,
+                  "ok", second->joined);
     mem_free(join);
-    channel->say_join = NULL;
+    channel->second_join = NULL;
 }
 
 /* ---- requests ---- */
 
-/* Turns "http://host/lobby?x#y" into "/lobby?x". Returns false if the URL cannot be a page's. */
+/* Turns "http://host/page?x#y" into "/page?x". Returns false if the URL cannot be a page's. */
 static bool path_of(struct slice url, struct slice *path)
 {
     size_t colon = slice_find(url, ':');
@@ -102,14 +105,25 @@ static bool path_of(struct slice url, struct slice *path)
     return path->len > 0 && path->at[0] == '/';
 }
 
-enum live_find channel_find(struct channel *channel, struct slice url, struct live_route *address)
+enum live_find channel_find(const struct channel *channel, struct slice url,
+                            struct live_target *target)
 {
     const struct live_host *host = channel->host;
     struct slice path;
     buf_reset(host->words);
-    *address = (struct live_route){.view = NULL};
     if (!path_of(url, &path)) return LIVE_NOWHERE;
-    return host->find(host->owner, path, address, host->words);
+    return host->app->find(channel, path, target, host->words);
+}
+
+/* The same with a new route, which the caller owns if the page was found. */
+static enum live_find find_new(const struct channel *channel, const struct json *url,
+                               struct live_target *target)
+{
+    size_t size = channel->host->app->route_size;
+    *target = (struct live_target){.route = size == 0 ? NULL : mem_new(size)};
+    enum live_find found = channel_find(channel, json_slice(url), target);
+    if (found != LIVE_FOUND) mem_free(target->route);
+    return found;
 }
 
 /* A page joins both topics with the same token. Returns true the second time, so that the token is
@@ -123,26 +137,20 @@ static bool is_proven(struct channel *channel, struct slice token)
     return is_same;
 }
 
-bool channel_identify(struct channel *channel, const struct request *request)
+static bool identify(struct channel *channel, const struct request *request)
 {
-    const struct live_host *host = channel->host;
+    const struct live_app *app = channel->host->app;
     struct slice token = json_slice(json_get(request->payload, "session"));
-    if (is_proven(channel, token)) return true;
-    struct session session;
-    int64_t now_s = host->wall_ms(host->owner) / 1000;
-    if (!token_read_session(&session, &host->keys, token, now_s)) return false;
-    uint8_t difference = 0; /* compares in constant time */
-    for (size_t i = 0; i < sizeof session.csrf; i++)
-        difference |= (uint8_t)(session.csrf[i] ^ channel->csrf[i]);
-    if (difference != 0) return false;
-    if (host->admit != NULL && !host->admit(host->owner, channel, &session)) return false;
-    channel->session = session;
+    if (app->identify == NULL || is_proven(channel, token)) return true;
+    if (!app->identify(channel, token)) return false;
     channel->token = mem_string(token.at, token.len);
     return true;
 }
 
-uint32_t channel_take(const struct channel *channel, uint64_t *full_ms, uint32_t max,
-                      uint32_t every_ms)
+/* A rate limit: allows `max` at once, and then one every `every_ms`. Returns 0, or how many ms to
+ * wait. `full_ms` is its only state: the time when `max` are allowed again, on host->now_ms. */
+static uint32_t take(const struct channel *channel, uint64_t *full_ms, uint32_t max,
+                     uint32_t every_ms)
 {
     const struct live_host *host = channel->host;
     uint64_t now_ms = host->now_ms(host->owner), most_ms = (uint64_t)max * every_ms;
@@ -162,17 +170,16 @@ enum {
     OFFSET_STEP = 15 /* minutes; every zone in use is a multiple of it */
 };
 
-void channel_init(struct channel *channel, const struct live_host *host, void *connection,
-                  const uint8_t csrf[16])
+void channel_init(struct channel *channel, const struct live_host *host, void *connection)
 {
     *channel = (struct channel){.host = host, .connection = connection};
-    memcpy(channel->csrf, csrf, sizeof channel->csrf);
 }
 
 void channel_close(struct channel *channel)
 {
-    if (channel->host->release != NULL) channel->host->release(channel->host->owner, channel);
-    say_close(channel);
+    live_waits_abandon(&channel->waits);
+    mem_free(channel->second_join);
+    channel->second_join = NULL;
     if (channel->live != NULL) live_close(channel->live);
     mem_free(channel->token);
     channel->token = NULL;
@@ -237,7 +244,7 @@ static int64_t read_number(const struct json *params, const char *name)
 /* The page sends the name of its time zone and the zone's current offset. If the zone is unknown or
  * has another offset here, only the offset is used: the browser may know newer rules.
  *
- * Each offset in a room costs another rendering of its messages, so only real ones are accepted. */
+ * Each offset may cost another topic, so only real ones are accepted. */
 static struct zone read_zone(const struct live_host *host, const struct json *params)
 {
     struct zone named, offset = {.rules = NULL};
@@ -249,26 +256,24 @@ static struct zone read_zone(const struct live_host *host, const struct json *pa
     return is_known ? named : offset;
 }
 
-/* May the connection open another view? */
-static bool may_open(struct channel *channel)
+bool channel_may_open(struct channel *channel)
 {
-    return channel_take(channel, &channel->joins_full_ms, CHANNEL_JOINS_MAX,
-                        CHANNEL_JOIN_EVERY_MS) == 0;
+    return take(channel, &channel->joins_full_ms, CHANNEL_JOINS_MAX, CHANNEL_JOIN_EVERY_MS) == 0;
 }
 
 static void on_join(struct channel *channel, const struct request *request)
 {
     if (channel->live != NULL) live_close(channel->live);
     if (request->ref.len == 0) return; /* without a reply, the client cannot show the page */
-    if (!channel_identify(channel, request)) {
+    if (!identify(channel, request)) {
         reply_error(channel, request, slice_of("{\"reason\":\"stale\"}"));
         return;
     }
     const struct json *url = json_get(request->payload, "url");
     bool is_redirect = !json_is_string(url);
     if (is_redirect) url = json_get(request->payload, "redirect");
-    struct live_route address;
-    enum live_find found = channel_find(channel, json_slice(url), &address);
+    struct live_target target;
+    enum live_find found = find_new(channel, url, &target);
     if (found == LIVE_NOWHERE) {
         reply_error(channel, request,
                     slice_of("{\"reason\":\"reload\",\"status\":404,\"token\":\"\"}"));
@@ -279,54 +284,54 @@ static void on_join(struct channel *channel, const struct request *request)
         return;
     }
     const struct json *params = json_get(request->payload, "params");
-    int64_t seen = read_number(params, "seen"), read = read_number(params, "read"),
-            line = read_number(params, "line");
-    bool is_rejoin = read_number(params, "_mounts") > 0;
+    const struct live_host *host = channel->host;
     channel->wants_gzip = json_to_bool(json_get(params, "gzip"), false);
-    live_join(channel, &(struct live_join){.ref = request->ref,
-                                           .join_ref = request->join_ref,
-                                           .address = &address,
-                                           .zone = read_zone(channel->host, params),
-                                           .touch = json_to_bool(json_get(params, "touch"), false),
-                                           .has_say = json_to_bool(json_get(params, "say"), false),
-                                           .from = json_slice(json_get(params, "from")),
-                                           .is_rejoin = is_rejoin,
-                                           .is_redirect = is_redirect && !is_rejoin,
-                                           .seen = seen > 0 ? (uint64_t)seen : 0,
-                                           .read = read > 0 ? (uint64_t)read : 0,
-                                           .line = line > 0 ? (uint64_t)line : 0});
+    struct live *live = live_new(channel, &target);
+    live->is_rejoin = read_number(params, "_mounts") > 0;
+    live->is_redirect = is_redirect && !live->is_rejoin;
+    live->zone = read_zone(host, params);
+    live_ref_set(&live->ref, request->ref);
+    live_ref_set(&live->join_ref, request->join_ref);
+    if (host->app->read_params != NULL) host->app->read_params(live, params);
+    host->open(host->owner, live);
+}
+
+static struct live_event event_of(struct channel *channel, const struct request *request)
+{
+    struct live_event event = {.channel = channel};
+    live_ref_set(&event.join_ref, request->join_ref);
+    live_ref_set(&event.ref, request->ref);
+    return event;
 }
 
 static void on_event(struct channel *channel, const struct request *request)
 {
     const struct json *value = json_get(request->payload, "value");
-    struct slice event = json_slice(json_get(request->payload, "event"));
+    struct slice name = json_slice(json_get(request->payload, "event"));
+    struct live_event event = event_of(channel, request);
     struct params params;
-    struct live_ref ref;
     /* Clients number their events. One without a number could not count as waiting. */
     if (request->ref.len == 0) return;
-    live_ref_set(&ref, request->ref);
     params_init(&params);
     if (json_is_string(value))
         params_read_form(&params, json_slice(value));
     else
         params_read_json(&params, value);
-    /* Pages without a room read messages for each rendering, so it costs like a join. */
-    if (event.len == 0 || params.is_broken ||
-        (channel->live->address.room_len == 0 && !may_open(channel)))
+    event.params = &params;
+    if (name.len == 0 || params.is_broken ||
+        (channel->live->has_costly_events && !channel_may_open(channel)))
         reply_ok(channel, request);
     else
-        live_event(channel->live, &ref, event, &params);
+        live_receive(channel->live, name, &event);
     params_close(&params);
 }
 
 /* Returns 0, or the code to close the connection with. */
 static int on_live_patch(struct channel *channel, const struct request *request)
 {
-    struct slice url = json_slice(json_get(request->payload, "url"));
-    struct live_route address;
+    struct live_target target;
     struct live_ref ref;
-    enum live_find found = channel_find(channel, url, &address);
+    enum live_find found = find_new(channel, json_get(request->payload, "url"), &target);
     if (found == LIVE_ELSEWHERE) {
         reply_redirect(channel, request, "ok");
         return 0;
@@ -336,12 +341,50 @@ static int on_live_patch(struct channel *channel, const struct request *request)
                       slice_of("{\"link_redirect\":true}"));
         return 0;
     }
-    bool opens = !live_route_equal(&channel->live->address, &address) ||
-                 address.panel != PANEL_NONE || address.number != 0;
-    if (opens && !may_open(channel)) return CLOSE_POLICY;
+    if (!(target.is_same && target.is_cheap) && !channel_may_open(channel)) {
+        mem_free(target.route);
+        return CLOSE_POLICY;
+    }
     live_ref_set(&ref, request->ref);
-    live_patch(channel->live, &ref, &address);
+    live_patch(channel->live, &ref, &target);
     return 0;
+}
+
+static bool is_second(const struct channel *channel, const struct request *request)
+{
+    const struct second_topic *second = channel->host->app->second;
+    return second != NULL && slice_equal(request->topic, second->name);
+}
+
+static void join_second(struct channel *channel, const struct request *request, uint32_t wait_ms)
+{
+    channel->has_second = wait_ms == 0 && identify(channel, request);
+    if (!channel->has_second) {
+        reply_error(channel, request, slice_of("{\"reason\":\"stale\"}"));
+        return;
+    }
+    channel_page_joined(channel); /* answers an earlier join */
+    channel->second_join = mem_new(sizeof *channel->second_join);
+    live_ref_set(&channel->second_join->join_ref, request->join_ref);
+    live_ref_set(&channel->second_join->ref, request->ref);
+    if (channel->live == NULL || channel->live->state != LIVE_OPENING) channel_page_joined(channel);
+}
+
+static void on_second(struct channel *channel, const struct request *request)
+{
+    struct live_event event = event_of(channel, request);
+    event.live = channel_mounted(channel);
+    event.payload = request->payload;
+    event.wait_ms =
+        take(channel, &channel->pushes_full_ms, CHANNEL_PUSHES_MAX, CHANNEL_PUSH_EVERY_MS);
+    if (slice_is(request->event, "phx_join")) {
+        join_second(channel, request, event.wait_ms);
+    } else if (!channel->has_second) {
+        reply_error(channel, request, slice_of("{\"reason\":\"unmatched topic\"}"));
+    } else {
+        handle_event(channel->host->app->second->events, request->event, &event);
+        if (!event.is_taken) reply_ok(channel, request);
+    }
 }
 
 static bool is_current(const struct channel *channel, const struct request *request)
@@ -356,7 +399,7 @@ static void on_leave(struct channel *channel, const struct request *request)
 {
     if (slice_equal(request->topic, channel_topic) && is_current(channel, request))
         live_close(channel->live);
-    if (slice_equal(request->topic, say_topic)) channel->may_say = false;
+    if (is_second(channel, request)) channel->has_second = false;
     reply_ok(channel, request);
 }
 
@@ -367,12 +410,12 @@ static int on_request(struct channel *channel, const struct request *request)
         on_leave(channel, request);
     } else if (slice_is(request->topic, "phoenix")) {
         reply_ok(channel, request); /* heartbeat */
-    } else if (slice_equal(request->topic, say_topic)) {
-        say_receive(channel, request);
+    } else if (is_second(channel, request)) {
+        on_second(channel, request);
     } else if (!slice_equal(request->topic, channel_topic)) {
         reply_error(channel, request, slice_of("{\"reason\":\"unmatched topic\"}"));
     } else if (slice_is(request->event, "phx_join")) {
-        if (!may_open(channel)) return CLOSE_POLICY;
+        if (!channel_may_open(channel)) return CLOSE_POLICY;
         on_join(channel, request);
     } else if (channel->live == NULL) {
         reply_error(channel, request, slice_of("{\"reason\":\"unmatched topic\"}"));

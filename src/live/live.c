@@ -10,54 +10,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "chat/room.h"
 #include "live/channel.h"
-#include "live/say.h"
-
-void live_ref_set(struct live_ref *ref, struct slice text)
-{
-    assert(text.len <= REF_MAX);
-    *ref = (struct live_ref){.len = (uint8_t)text.len};
-    if (text.len > 0) memcpy(ref->text, text.at, text.len);
-}
-
-bool live_route_equal(const struct live_route *a, const struct live_route *b)
-{
-    /* The same words again mean that the reader wants new results. */
-    return a->view == b->view && a->words_len == 0 && b->words_len == 0 &&
-           slice_equal(slice_make(a->room, a->room_len), slice_make(b->room, b->room_len));
-}
-
-/* Messages show the current names of their authors. So somebody who has left a private room could
- * still put guesses among its messages. */
-bool live_route_may_compress(const struct live_route *address)
-{
-    return address->room_len > 0 && !room_is_private(live_route_room(address));
-}
-
-/* ---- waiting events ---- */
-
-static void add_pending(struct live *live, const struct live_ref *ref)
-{
-    struct live_pending *pending = mem_new(sizeof *pending);
-    *pending = (struct live_pending){.next = live->pending, .ref = *ref};
-    live->pending = pending;
-    live->pending_count++;
-}
-
-/* Returns false if the event was answered already. */
-static bool take_pending(struct live *live, const struct live_ref *ref)
-{
-    for (struct live_pending **at = &live->pending; *at != NULL; at = &(*at)->next) {
-        struct live_pending *found = *at;
-        if (!slice_equal(live_ref_text(&found->ref), live_ref_text(ref))) continue;
-        *at = found->next;
-        live->pending_count--;
-        mem_free(found);
-        return true;
-    }
-    return false;
-}
 
 static void reply(struct live *live, const struct live_ref *ref, const char *status,
                   struct slice response)
@@ -80,18 +33,20 @@ static size_t hashes_count(const struct view *view)
 
 static void mount(struct live *live, struct topic *topic)
 {
-    const struct view *view = live->address.view;
+    const struct view *view = live->view;
     live->topic = topic;
+    topic->users++;
     live->page = mem_new(view->page_size);
     live->hashes = mem_new_array(hashes_count(view), sizeof *live->hashes);
-    view->mount(live, live->page);
+    if (view->mount != NULL) view->mount(live, live->page);
 }
 
 static void unmount(struct live *live)
 {
-    const struct view *view = live->address.view;
+    const struct view *view = live->view;
     if (live->page == NULL) return;
     if (view->unmount != NULL) view->unmount(live, live->page);
+    live->topic->users--;
     mem_free(live->page);
     mem_free(live->hashes);
     live->page = NULL;
@@ -104,9 +59,8 @@ static void detach(struct live *live)
     if (live->state == LIVE_MOUNTED) topic_remove(live->topic, live);
     live->state = LIVE_OPENING;
     unmount(live); /* before `close`, which may free the topic that the page reads */
-    live->host->close(live->host->owner, live);
+    if (live->host->close != NULL) live->host->close(live->host->owner, live);
     live->topic = NULL;
-    live->thread = 0;
 }
 
 static void forget_wishes(struct live *live)
@@ -120,15 +74,11 @@ static void forget_wishes(struct live *live)
 void live_close(struct live *live)
 {
     live->channel->live = NULL;
-    say_page_joined(live->channel);
+    channel_page_joined(live->channel);
     detach(live);
     forget_wishes(live);
-    while (live->pending != NULL) {
-        struct live_pending *next = live->pending->next;
-        mem_free(live->pending);
-        live->pending = next;
-    }
-    mem_free(live->reader);
+    live_waits_abandon(&live->waits);
+    mem_free(live->route);
     mem_free(live);
 }
 
@@ -138,7 +88,7 @@ void live_close(struct live *live)
  * Returns true if it did. */
 static bool add_title(struct live *live, bool always)
 {
-    const struct view *view = live->address.view;
+    const struct view *view = live->view;
     struct buf *out = live->host->scratch;
     struct buf *title = live->host->words;
     uint64_t *slot = &live->hashes[hashes_count(view) - 1];
@@ -165,14 +115,14 @@ void live_crash(struct live *live)
 /* A diff that does not fit is lost, so the client must join again. */
 static void crash(struct live *live)
 {
-    log_error("page does not fit into an answer", "view=%s", live->address.view->name);
+    log_error("page does not fit into an answer", "view=%s", live->view->name);
     live_crash(live);
 }
 
 /* Sends the page's changes: in the reply to `ref`, or as a message if `ref` is NULL or empty. */
 static void send_changes(struct live *live, const struct live_ref *ref)
 {
-    const struct view *view = live->address.view;
+    const struct view *view = live->view;
     bool is_response = ref != NULL && ref->len > 0;
     struct slice ref_text = is_response ? live_ref_text(ref) : slice_of("");
     struct buf *out = channel_begin(live->channel, live_ref_text(&live->join_ref), ref_text,
@@ -263,8 +213,7 @@ static bool wants_gzip(const struct live *live)
 {
     const struct channel *channel = live->channel;
     bool is_first = !channel->is_joined_once && !live->is_rejoin && !live->is_patch;
-    return channel->wants_gzip && is_first && live->host->send_gzip != NULL &&
-           live_route_may_compress(&live->address);
+    return channel->wants_gzip && is_first && live->host->send_gzip != NULL && live->may_compress;
 }
 
 /* `spans`: what to compress, or NULL for nothing. */
@@ -288,7 +237,7 @@ static void send_spliced(struct live *live, size_t splice_at, const struct spans
  * false. */
 static bool send_tree(struct live *live)
 {
-    const struct view *view = live->address.view;
+    const struct view *view = live->view;
     struct topic *topic = live->topic;
     encode_stream(topic, live->host->scratch);
     struct buf *out = channel_begin(live->channel, live_ref_text(&live->join_ref),
@@ -321,28 +270,54 @@ static bool send_tree(struct live *live)
     return true;
 }
 
-/* ---- for the host ---- */
-
-void live_opened(struct live *live, struct topic *topic, bool behind)
+static void render_get(struct live *live)
 {
-    assert(live->state == LIVE_OPENING && topic->view == live->address.view);
-    live->behind = behind;
-    mount(live, topic);
+    struct live_get *get = live->get;
+    struct render r;
+    buf_reset(get->html);
+    buf_reset(get->title);
+    render_init(&r, RENDER_HTML, RENDER_ALL, get->html);
+    r.spans = get->spans;
+    live->view->render(&r, live->page, live->topic->shared);
+    live->view->title(get->title, live->page, live->topic->shared);
+    unmount(live);
+    forget_wishes(live);
+    mem_free(live);
+    if (get->on_rendered != NULL) get->on_rendered(get);
+}
+
+/* Sends a page for the first time, unless it still waits for a result. */
+static void render_first(struct live *live)
+{
+    if (live->waits.count > 0) return;
+    if (live->state == LIVE_DEAD) {
+        render_get(live);
+        return;
+    }
     if (live->redirect != LIVE_STAY) {
         send_redirect(live, &live->ref, live->is_patch ? "ok" : "error");
         live_close(live);
         return;
     }
     if (!send_tree(live)) {
-        log_error("page does not fit into an answer", "view=%s", live->address.view->name);
+        log_error("page does not fit into an answer", "view=%s", live->view->name);
         live_rejected(live, "too large");
         return;
     }
     live->state = LIVE_MOUNTED;
-    topic_add(topic, live);
+    topic_add(live->topic, live);
     live->is_patch = false;
     live->channel->is_joined_once = true;
-    say_page_joined(live->channel);
+    channel_page_joined(live->channel);
+}
+
+/* ---- for the host ---- */
+
+void live_opened(struct live *live, struct topic *topic)
+{
+    assert(live->state == LIVE_OPENING && topic->view == live->view);
+    mount(live, topic);
+    render_first(live);
 }
 
 void live_rejected(struct live *live, const char *reason)
@@ -375,136 +350,116 @@ void live_send_away(struct live *live, struct slice to)
     live_close(live);
 }
 
-void live_inform(struct live *live, const struct live_ref *ref, const struct live_info *info)
+void live_inform(struct live *live, int kind, const struct page_info *info)
 {
-    if (live->state != LIVE_MOUNTED) return;
-    struct live_ref own = {.len = 0};
-    if (ref != NULL && ref->len > 0 && take_pending(live, ref)) own = *ref;
-    live->running = NULL;
-    if (live->address.view->handle_info != NULL)
-        live->address.view->handle_info(live, live->page, info);
-    respond(live, &own);
+    if (live->state == LIVE_MOUNTED) live_update(live, NULL, kind, info);
 }
 
-/* ---- for the channel ---- */
-
-void live_join(struct channel *channel, const struct live_join *join)
+/* The reader's memory follows the live's, in one allocation. */
+static struct live *allocate(const struct live_host *host)
 {
-    const struct live_host *host = channel->host;
-    struct live *live = mem_new(sizeof *live);
-    *live = (struct live){.channel = channel,
-                          .host = host,
-                          .state = LIVE_OPENING,
-                          .is_rejoin = join->is_rejoin,
-                          .seen = join->is_redirect ? 0 : join->seen,
-                          .touch = join->touch,
-                          .has_say = join->has_say,
-                          .read = join->read,
-                          .line = join->line,
-                          .zone = join->zone,
-                          .address = *join->address,
-                          .session = &channel->session};
-    if (join->from.len > 0 && join->from.len <= NODE_NAME_MAX)
-        memcpy(live->from, join->from.at, join->from.len);
-    live_ref_set(&live->ref, join->ref);
-    live_ref_set(&live->join_ref, join->join_ref);
+    struct live *live = mem_new(sizeof *live + host->app->reader_size);
+    live->host = host;
+    live->reader = (void *)(live + 1);
+    return live;
+}
+
+void live_dead_render(struct live_get *get)
+{
+    struct live *live = allocate(get->host);
+    live->get = get;
+    live->view = get->topic->view;
+    live->state = LIVE_DEAD;
+    live->zone = get->zone;
+    live->session = get->session;
+    live->route = get->route;
+    mount(live, get->topic);
+    render_first(live);
+}
+
+/* ---- for the engine ---- */
+
+static void set_target(struct live *live, const struct live_target *target)
+{
+    mem_free(live->route);
+    live->route = target->route;
+    live->view = target->view;
+    live->has_costly_events = target->has_costly_events;
+    live->may_compress = target->may_compress;
+}
+
+struct live *live_new(struct channel *channel, const struct live_target *target)
+{
+    struct live *live = allocate(channel->host);
+    live->channel = channel;
+    live->session = channel->session;
+    set_target(live, target);
     channel->live = live;
-    host->open(host->owner, live, join->seen);
+    return live;
 }
 
-void live_event(struct live *live, const struct live_ref *ref, struct slice event,
-                const struct params *params)
+void live_receive(struct live *live, struct slice name, struct live_event *event)
 {
-    if (live->state != LIVE_MOUNTED || live->pending_count >= EVENTS_PENDING_MAX) {
-        reply_ok(live, ref);
+    if (live->state != LIVE_MOUNTED || live->waits.count >= EVENTS_PENDING_MAX) {
+        reply_ok(live, &event->ref);
         return;
     }
-    live->running = ref;
-    enum live_reply how = live->address.view->handle_event(live, live->page, event, params);
+    event->live = live;
+    event->page = live->page;
+    live->running = event;
+    handle_event(live->view->events, name, event);
     live->running = NULL;
-    if (how == LIVE_REPLY) {
+    if (event->is_taken)
+        live->stream_shared = NULL; /* it was only for an immediate reply */
+    else
+        respond(live, &event->ref);
+}
+
+void live_update(struct live *live, const struct live_ref *ref, int kind,
+                 const struct page_info *info)
+{
+    if (live->view->handle_info != NULL) live->view->handle_info(live, live->page, kind, info);
+    if (live->state == LIVE_MOUNTED)
         respond(live, ref);
-        return;
-    }
-    live->stream_shared = NULL; /* it was only for an immediate reply */
-    add_pending(live, ref);
+    else
+        render_first(live);
 }
 
-/* Answers all waiting events with {}, before the page goes to another address. */
-static void respond_pending(struct live *live)
+static void stay(struct live *live, const struct live_ref *ref, const struct live_target *target)
 {
-    while (live->pending != NULL) {
-        struct live_ref ref = live->pending->ref;
-        take_pending(live, &ref);
-        reply_ok(live, &ref);
-    }
-}
-
-static void stay(struct live *live, const struct live_ref *ref, const struct live_route *address)
-{
-    live->address = *address;
-    live->address.hint = CHAT_ACCEPTED;
-    if (live->state != LIVE_MOUNTED) {
+    set_target(live, target);
+    if (live->state == LIVE_MOUNTED)
+        live_update(live, ref, LIVE_PATCHED, NULL);
+    else
         reply_ok(live, ref);
-        return;
-    }
-    if (ref->len > 0) add_pending(live, ref);
-    live_inform(live, ref, &(struct live_info){.kind = LIVE_PATCHED});
 }
 
-void live_patch(struct live *live, const struct live_ref *ref, const struct live_route *address)
+void live_patch(struct live *live, const struct live_ref *ref, const struct live_target *target)
 {
-    bool is_joining = live->state == LIVE_OPENING && !live->is_patch;
-    if (live_route_equal(&live->address, address)) {
-        stay(live, ref, address);
+    if (target->is_same) {
+        stay(live, ref, target);
         return;
     }
-    if (is_joining) {
+    if (live->state == LIVE_OPENING && !live->is_patch) {
+        mem_free(target->route);
         reply_ok(live, ref); /* a view cannot be patched before its join is answered */
         return;
     }
     bool was_patching = live->state == LIVE_OPENING;
-    struct live_ref before = live->ref;
     detach(live);
-    respond_pending(live);
+    for (const struct live_wait *wait = live->waits.first; wait != NULL; wait = wait->next)
+        reply_ok(live, &wait->ref);
+    live_waits_abandon(&live->waits);
     forget_wishes(live);
-    if (was_patching) reply_ok(live, &before); /* the user left that page before it came */
+    if (was_patching) reply_ok(live, &live->ref); /* the user left that page before it came */
 
     live->ref = *ref;
-    live->address = *address;
     live->is_patch = true;
-    live->behind = false;
-    live->host->open(live->host->owner, live, 0);
+    set_target(live, target);
+    live->host->open(live->host->owner, live);
 }
 
 /* ---- for pages ---- */
-
-static const struct live_ref nobody = {.len = 0};
-
-static const struct live_ref *waiting(const struct live *live)
-{
-    return live->running == NULL ? &nobody : live->running;
-}
-
-void live_dispatch(struct live *live, struct slice text, const struct command_id *id)
-{
-    if (live->state == LIVE_DEAD) return;
-    struct command command = {.room = live_route_room(&live->address), .text = text, .id = *id};
-    live->host->dispatch(live->host->owner, live, waiting(live), &command);
-}
-
-void live_command(struct live *live, enum event_kind kind, struct slice room, struct slice body)
-{
-    struct command command = {.kind = kind, .room = room, .text = body};
-    live_new_id(live, &command.id);
-    live->host->dispatch(live->host->owner, live, waiting(live), &command);
-}
-
-void live_history(struct live *live, struct live_history wanted)
-{
-    if (live->state == LIVE_DEAD) return;
-    live->host->history(live->host->owner, live, waiting(live), wanted);
-}
 
 void live_wake(struct live *live, uint32_t ms)
 {
@@ -512,48 +467,7 @@ void live_wake(struct live *live, uint32_t ms)
     live->host->wake(live->host->owner, live, ms);
 }
 
-void live_typing(struct live *live)
-{
-    if (live->state == LIVE_DEAD) return;
-    live->host->typing(live->host->owner, live);
-}
-
-void live_read(struct live *live, uint64_t position)
-{
-    if (live->state == LIVE_DEAD) return;
-    live->host->read(live->host->owner, live, position);
-}
-
-void live_mark(const struct live *live, const struct room_key *room, uint64_t position)
-{
-    live->host->mark(live->host->owner, live, room, position);
-}
-
-const struct account *live_account(const struct live *live)
-{
-    const struct principal *principal = &live->session->principal;
-    if (principal->kind != PRINCIPAL_ACCOUNT) return NULL;
-    return accounts_find(live_accounts(live->host), &principal->id);
-}
-
-uint64_t live_read_up_to(const struct live *live, const struct room_key *room)
-{
-    return live->host->read_up_to(live->host->owner, live, room);
-}
-
-int live_hint(const struct live *live)
-{
-    return live->is_rejoin || live->is_patch ? CHAT_ACCEPTED : live->address.hint;
-}
-
-void live_new_id(struct live *live, struct command_id *id)
-{
-    uint8_t random[10];
-    live->host->random(live->host->owner, random, sizeof random);
-    command_id_make(id, live_wall_ms(live), random);
-}
-
-int64_t live_wall_ms(struct live *live)
+int64_t live_wall_ms(const struct live *live)
 {
     return live->host->wall_ms(live->host->owner);
 }
@@ -579,29 +493,4 @@ void live_stream(struct live *live, const void *shared, int at)
 {
     live->stream_shared = shared;
     live->stream_at = at;
-}
-
-/* ---- the HTML for a GET ---- */
-
-/* NOLINTNEXTLINE(readability-function-size): a page needs all of these, and there is one caller */
-void live_dead_render(const struct live_host *host, const struct live_route *address,
-                      const struct session *session, struct topic *topic, struct zone zone,
-                      const char *style_nonce, struct buf *html, struct buf *title,
-                      struct spans *spans)
-{
-    struct live live = {.host = host,
-                        .state = LIVE_DEAD,
-                        .zone = zone,
-                        .address = *address,
-                        .session = session,
-                        .style_nonce = style_nonce};
-    struct render r;
-    mount(&live, topic);
-    render_init(&r, RENDER_HTML, RENDER_ALL, html);
-    r.spans = spans;
-    address->view->render(&r, live.page, topic->shared);
-    address->view->title(title, live.page, topic->shared);
-    unmount(&live);
-    forget_wishes(&live);
-    mem_free(live.reader);
 }

@@ -14,7 +14,7 @@ void topic_init(struct topic *topic, const struct view *view, void *shared)
 
 void topic_close(struct topic *topic)
 {
-    assert(topic->readers == NULL);
+    assert(topic->readers == NULL && topic->users == 0);
     mem_free(topic->hashes);
     shared_unref(topic->stream_json);
     *topic = (struct topic){.view = topic->view};
@@ -101,14 +101,13 @@ bool topic_broadcast_updates(struct topic *topic, const struct live_host *host, 
 
 bool topic_broadcast_reset(struct topic *topic, const struct live_host *host, struct buf *scratch)
 {
-    const struct live_info info = {.kind = LIVE_STREAM_RESET};
     if (!broadcast(topic, host, scratch,
                    &(struct render){.scopes = RENDER_STREAM, .stream_reset = true})) {
         return false;
     }
     for (struct live *live = topic->readers, *next; live != NULL; live = next) {
         next = live->next_reader; /* live_inform may free this live, but no other */
-        live_inform(live, NULL, &info);
+        live_inform(live, LIVE_STREAM_RESET, NULL);
     }
     return true;
 }

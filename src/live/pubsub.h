@@ -23,18 +23,19 @@ struct topic {
     uint64_t *hashes;     /* view->template->shared_slots of them; valid while there are readers */
     struct live *readers; /* linked by live->next_reader */
     size_t readers_count;
+    size_t users; /* pages that are mounted on it: its readers, and those that wait for a result */
     struct shared *stream_json; /* the stream as joins get it; NULL = encode it for the next join */
 };
 
 /* The shared model must live as long as the topic. */
 void topic_init(struct topic *topic, const struct view *view, void *shared);
-/* The topic must not have readers. */
+/* The topic must not have users. */
 void topic_close(struct topic *topic);
 
 /* Sends what has changed in the shared model, and the stream's list. Returns true if it sent
  * anything. Does nothing without readers. `scratch` is the thread's buffer, which is reset. */
 bool topic_broadcast(struct topic *topic, const struct live_host *host, struct buf *scratch);
-/* Sends only the stream's list. For when nothing else can have changed: a message then costs the
+/* Sends only the stream's list. For when nothing else can have changed: an item then costs the
  * same, however long the page's other lists are. */
 bool topic_broadcast_stream(struct topic *topic, const struct live_host *host, struct buf *scratch);
 

@@ -1,6 +1,6 @@
 /* Renders a page from its template, as HTML or as the JSON that the LiveView client expects.
  *
- * The build compiles a template such as room.heex (src/tools/heexc.c) to its statics, which is the
+ * The build compiles a template such as page.heex (src/tools/heexc.c) to its statics, which is the
  * fixed HTML, and a function that calls render_* for each hole between them. The mode decides the
  * output:
  *

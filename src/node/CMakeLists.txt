@@ -7,7 +7,7 @@ livetea_layer(node
         domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
         domain/next_backup.c domain/owners_pruning.c domain/stats.c
         push/audience.c push/payload.c push/push_thread.c
-        worker/background.c worker/history.c worker/history_page.c worker/notices.c
+        worker/background.c worker/history.c worker/page_frames.c worker/page_requests.c worker/notices.c
         worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/sweeper.c
         worker/tasks.c worker/upload_rules.c worker/viewers.c worker/web_thread.c
     BELOW auth config push webhooks pages actions live web cluster store chat base)

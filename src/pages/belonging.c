@@ -1,5 +1,6 @@
 #include "pages/belonging.h"
 
+#include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/markup/markup.h"
@@ -9,7 +10,7 @@ enum { OUTSIDERS_MAX = 10, NAMES_CHECKED_MAX = 50, TEXT_MAX = 4096 };
 
 static const struct room_card *card_of(const struct live *live)
 {
-    return catalog_find(live_catalog(live->host), live_route_room(&live->address));
+    return catalog_find(page_catalog(live->host), route_room(live->route));
 }
 
 void belonging_close(struct belonging *belonging)
@@ -19,20 +20,6 @@ void belonging_close(struct belonging *belonging)
 }
 
 /* ---- events ---- */
-
-static void send_people(struct live *live, enum event_kind kind, const struct id_list *people)
-{
-    struct room_id direct;
-    LOCAL_BUF(key, ROOM_MAX);
-    LOCAL_BUF(body, CHAT_TEXT_MAX);
-    room_id_of_direct(&direct, people->ids, people->count);
-    if (kind == EVENT_ROOM_CREATED)
-        room_key_add_private(&key, &direct);
-    else
-        buf_add(&key, live_route_room(&live->address));
-    id_list_add(&body, people);
-    live_command(live, kind, buf_slice(&key), buf_slice(&body));
-}
 
 /* A mention has a login, and a name has its person's mark (side_add_mark). */
 static const struct account *find_clicked(const struct accounts *accounts,
@@ -49,33 +36,38 @@ static const struct account *find_clicked(const struct accounts *accounts,
     return account_is_person(found) ? found : NULL;
 }
 
-static bool send_notify(struct live *live, const struct account *me, struct slice choice)
+void belonging_open_direct(struct live_event *event)
 {
-    const struct room_card *card = card_of(live);
-    const struct membership *membership = card == NULL ? NULL : account_membership(me, &card->id);
-    const char *mark = membership_notify_mark(membership == NULL ? 0 : membership->flags, choice);
-    if (mark == NULL) return false;
-    live_command(live, EVENT_ROOM_MARKED, live_route_room(&live->address), slice_from(mark));
-    return true;
+    const struct account *other = find_clicked(page_accounts(event->live->host), event->params);
+    if (page_account(event->live) != NULL && other != NULL)
+        page_act_on(event, &action_open_direct, slice_of(""), other);
 }
 
-bool belonging_handle_event(struct belonging *belonging, struct live *live, struct slice event,
-                            const struct params *params)
+void belonging_notify(struct live_event *event)
 {
-    const struct account *me = live_account(live), *other = NULL;
-    struct id_list people = {.count = 0};
-    if (me == NULL) return false;
-    if (slice_is(event, "notify")) return send_notify(live, me, params_get(params, "choice"));
-    if (slice_is(event, "direct")) other = find_clicked(live_accounts(live->host), params);
-    if (other != NULL) id_list_put(&people, &other->id);
-    if (other != NULL || slice_is(event, "join")) id_list_put(&people, &me->id);
-    bool adds = slice_is(event, "add_outsiders");
-    for (size_t i = 0; adds && i < belonging->outsiders_count; i++)
-        id_list_put(&people, &belonging->outsiders[i]);
-    if (adds || slice_is(event, "leave_outside")) belonging_close(belonging);
-    if (people.count > 0)
-        send_people(live, other != NULL ? EVENT_ROOM_CREATED : EVENT_MEMBERS_ADDED, &people);
-    return people.count > 0;
+    struct params params;
+    if (page_account(event->live) == NULL) return;
+    params_init(&params);
+    params_set(&params, "notify", params_get(event->params, "choice"));
+    page_act(event, &(struct deed){.action = &action_change_room,
+                                   .room = route_room(event->live->route),
+                                   .params = &params});
+    params_close(&params);
+}
+
+void belonging_add_outsiders(struct belonging *belonging, struct live_event *event)
+{
+    const struct accounts *accounts = page_accounts(event->live->host);
+    LOCAL_BUF(logins, TEXT_MAX);
+    for (size_t i = 0; i < belonging->outsiders_count; i++) {
+        const struct account *account = accounts_find(accounts, &belonging->outsiders[i]);
+        if (account != NULL) buf_printf(&logins, "@%s ", account->login);
+    }
+    belonging_close(belonging);
+    if (logins.len == 0) return;
+    page_act(event, &(struct deed){.action = &action_add_members,
+                                   .room = route_room(event->live->route),
+                                   .target = slice_trim(buf_slice(&logins))});
 }
 
 /* ---- mentions of people who are not in a private room ---- */
@@ -99,9 +91,9 @@ static void take_name(void *owner, struct slice name)
 
 static void find_outsiders(struct belonging *belonging, const struct live *live, struct slice text)
 {
-    struct full_names full = {.accounts = live_accounts(live->host)};
+    struct full_names full = {.accounts = page_accounts(live->host)};
     const struct names logins = {.has_logins = true, .full = &full};
-    struct outsiders outsiders = {.accounts = live_accounts(live->host), .card = card_of(live)};
+    struct outsiders outsiders = {.accounts = page_accounts(live->host), .card = card_of(live)};
     if (outsiders.card == NULL || card_is_direct(outsiders.card)) return;
     markup_mentions(text, &logins, take_name, &outsiders);
     if (outsiders.found.count == 0) return;
@@ -111,16 +103,13 @@ static void find_outsiders(struct belonging *belonging, const struct live *live,
         mem_copy(outsiders.found.ids, outsiders.found.count * sizeof *belonging->outsiders);
 }
 
-void belonging_sent(struct belonging *belonging, struct live *live, const struct live_info *info)
+void belonging_sent(struct belonging *belonging, const struct live *live,
+                    const struct command *command)
 {
-    bool has_text = info->command == EVENT_MESSAGE_SENT || info->command == EVENT_MESSAGE_EDITED;
-    bool is_here = slice_equal(info->room, live_route_room(&live->address));
-    if (has_text && is_here && room_is_private(info->room))
-        find_outsiders(belonging, live, info->text);
-    if (info->command != EVENT_ROOM_CREATED || is_here) return;
-    LOCAL_BUF(path, ROOM_MAX);
-    side_add_path(&path, info->room);
-    live_navigate(live, buf_slice(&path));
+    bool has_text = command->kind == EVENT_MESSAGE_SENT || command->kind == EVENT_MESSAGE_EDITED;
+    bool is_here = slice_equal(command->room, route_room(live->route));
+    if (has_text && is_here && room_is_private(command->room))
+        find_outsiders(belonging, live, command->text);
 }
 
 /* ---- view ---- */
@@ -129,11 +118,11 @@ void belonging_add_title(struct buf *out, const struct live *live)
 {
     const struct room_card *card = card_of(live);
     if (card != NULL) {
-        card_add_title(out, card, live_accounts(live->host), &live->session->principal.id);
+        card_add_title(out, card, page_accounts(live->host), &live->session->principal.id);
         return;
     }
     buf_add_char(out, '#');
-    buf_add(out, live_route_room(&live->address));
+    buf_add(out, route_room(live->route));
 }
 
 static void add_outsiders(struct buf *out, const struct belonging *belonging,
@@ -142,7 +131,7 @@ static void add_outsiders(struct buf *out, const struct belonging *belonging,
     size_t count = 0;
     for (size_t i = 0; i < belonging->outsiders_count; i++) {
         const struct account *account =
-            accounts_find(live_accounts(live->host), &belonging->outsiders[i]);
+            accounts_find(page_accounts(live->host), &belonging->outsiders[i]);
         if (account_membership(account, &card->id) != NULL) continue;
         if (count++ > 0) buf_add(out, slice_of(", "));
         buf_add(out, account_name(account));
@@ -179,7 +168,7 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
     const struct room_shared *shared = live->topic->shared;
     LOCAL_BUF(text, MARKUP_MAX);
     buf_add(&text, slice_of("/-/search?in="));
-    text_escape_url(&text, live_route_room(&live->address));
+    text_escape_url(&text, route_room(live->route));
     view->search = arena_move(arena, &text);
     if (shared->state.description.len > 0) markup_html(&text, shared->state.description, NULL);
     view->description.text = arena_move(arena, &text);
@@ -219,8 +208,8 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
                     const struct live *live, struct arena *arena)
 {
     const struct room_card *card = card_of(live);
-    *view = (struct belonging_view){.shown.name = live_route_room(&live->address),
-                                    .readers = readers_of(card)};
+    *view =
+        (struct belonging_view){.shown.name = route_room(live->route), .readers = readers_of(card)};
     fill_head(view, live, arena);
     LOCAL_BUF(text, TEXT_MAX);
     if (card != NULL && card_is_direct(card)) buf_add(&text, slice_of("your conversation with "));
@@ -231,9 +220,9 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
     view->placeholder = arena_move(arena, &text);
     if (card != NULL) {
         my_room_describe(&view->shown, live, card, arena);
-        view->deactivated = find_deactivated(live_accounts(live->host), card->state.people);
+        view->deactivated = find_deactivated(page_accounts(live->host), card->state.people);
         view->is_archived = card->state.is_archived;
-        const struct membership *membership = account_membership(live_account(live), &card->id);
+        const struct membership *membership = account_membership(page_account(live), &card->id);
         view->may_join = !view->is_archived && membership == NULL;
         if (!view->is_archived) fill_bell(view, membership);
         buf_add(&text, slice_of("/-/rooms"));

@@ -34,11 +34,13 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
 };
 
 void belonging_close(struct belonging *belonging);
-/* Returns true if the event has sent a command. LIVE_RESPONDED follows. */
-bool belonging_handle_event(struct belonging *belonging, struct live *live, struct slice event,
-                            const struct params *params);
-/* Call this when a command of the reader was accepted, or rejected because it was done before. */
-void belonging_sent(struct belonging *belonging, struct live *live, const struct live_info *info);
+/* The handlers of the events "notify", "direct" and "add_outsiders". PAGE_DONE may follow. */
+void belonging_notify(struct live_event *event);
+void belonging_open_direct(struct live_event *event);
+void belonging_add_outsiders(struct belonging *belonging, struct live_event *event);
+/* Call this when a message of the reader was accepted. */
+void belonging_sent(struct belonging *belonging, const struct live *live,
+                    const struct command *command);
 
 void belonging_fill(struct belonging_view *view, const struct belonging *belonging,
                     const struct live *live, struct arena *arena);

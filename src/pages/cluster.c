@@ -292,23 +292,6 @@ static void cluster_mount(struct live *live, void *page)
     visitor_mount(&model->visitor, live, &shared->sidebar);
 }
 
-static void cluster_unmount(struct live *live, void *page)
-{
-    struct cluster_model *model = page;
-    (void)live;
-    visitor_unmount(&model->visitor);
-}
-
-static enum live_reply cluster_handle_event(struct live *live, void *page, struct slice event,
-                                            const struct params *params)
-{
-    (void)live;
-    (void)page;
-    (void)event;
-    (void)params;
-    return LIVE_REPLY; /* the page has no forms */
-}
-
 /* ---- view ---- */
 
 struct cluster_page {
@@ -345,11 +328,10 @@ static const struct view cluster_view = {
     .template = &cluster_template,
     .page_size = sizeof(struct cluster_model),
     .mount = cluster_mount,
-    .unmount = cluster_unmount,
-    .handle_event = cluster_handle_event,
+    .unmount = visitor_page_unmount,
     .render = cluster_view_render,
     .title = cluster_title,
 };
 
 const struct page cluster_page = {&cluster_view, cluster_shared_new, cluster_shared_free,
-                                  cluster_shared_lists};
+                                  cluster_shared_lists, .has_words = false};

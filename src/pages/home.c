@@ -112,18 +112,11 @@ static void home_mount(struct live *live, void *page)
     struct home_model *model = page;
     const struct home_shared *shared = live->topic->shared;
     visitor_mount(&model->visitor, live, &shared->sidebar);
-    int hint = live_hint(live);
+    int hint = page_hint(live);
     if (hint > CHAT_ACCEPTED && hint != CHAT_NAME_INVALID) {
         model->room_state = ROOM_INVALID;
         model->rejection = (uint8_t)hint;
     }
-}
-
-static void home_unmount(struct live *live, void *page)
-{
-    struct home_model *model = page;
-    (void)live;
-    visitor_unmount(&model->visitor);
 }
 
 /* With accounts, a name that no room has leads to the list of people, or to that of rooms, where it
@@ -132,13 +125,13 @@ static void find_room(struct live *live, const struct account *account, struct s
 {
     bool is_ambiguous;
     const struct room_card *card =
-        catalog_find_typed(live_catalog(live->host), account, typed, &is_ambiguous);
+        catalog_find_typed(page_catalog(live->host), account, typed, &is_ambiguous);
     if (card != NULL && !is_ambiguous) {
         live_navigate(live, card->path);
         return;
     }
     LOCAL_BUF(path, HTTP_LINE_MAX);
-    bool is_person = !is_ambiguous && accounts_complete(live_accounts(live->host), typed,
+    bool is_person = !is_ambiguous && accounts_complete(page_accounts(live->host), typed,
                                                         &(struct room_id){{0}}) != NULL;
     buf_add(&path, is_person ? slice_of("/-/people?q=") : slice_of("/-/rooms?q="));
     text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
@@ -159,17 +152,20 @@ static void open_room(struct live *live, struct home_model *model, const struct 
     }
 }
 
-static enum live_reply home_handle_event(struct live *live, void *page, struct slice event,
-                                         const struct params *params)
+static void on_open_room(struct live_event *event)
 {
-    struct home_model *model = page;
-    if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
-    const struct account *account = live_account(live);
-    bool opens = slice_is(event, "open_room");
-    if (opens && account != NULL) find_room(live, account, params_get(params, "room"));
-    if (opens && account == NULL) open_room(live, model, params);
-    return LIVE_REPLY;
+    const struct account *account = page_account(event->live);
+    if (account != NULL)
+        find_room(event->live, account, params_get(event->params, "room"));
+    else
+        open_room(event->live, event->page, event->params);
 }
+
+static const struct page_event events[] = {
+    {"set_name", .handle = visitor_set_name},
+    {"open_room", .handle = on_open_room},
+    {0},
+};
 
 /* ---- view ---- */
 
@@ -200,13 +196,13 @@ static struct home_room own_room(const struct my_room *from, const struct live *
         return room;
     }
     LOCAL_BUF(text, PREVIEW_MAX);
-    when_add_short(&text, card->last_at_ms, live->host->wall_ms(live->host->owner), live->zone);
+    when_add_short(&text, card->last_at_ms, live_wall_ms(live), live->zone);
     room.when = arena_keep(arena, buf_slice(&text));
     buf_reset(&text);
     markup_preview(&text, card->last_text);
     buf_add(&text, card->last_files);
     room.last = arena_keep(arena, buf_slice(&text));
-    room.sender = card_last_author(card, live_accounts(live->host));
+    room.sender = card_last_author(card, page_accounts(live->host));
     return room;
 }
 
@@ -257,10 +253,11 @@ static const struct view home_view = {
     .template = &home_template,
     .page_size = sizeof(struct home_model),
     .mount = home_mount,
-    .unmount = home_unmount,
-    .handle_event = home_handle_event,
+    .unmount = visitor_page_unmount,
+    .events = events,
     .render = home_view_render,
     .title = home_title,
 };
 
-const struct page home_page = {&home_view, home_shared_new, home_shared_free, home_shared_lists};
+const struct page home_page = {&home_view, home_shared_new, home_shared_free, home_shared_lists,
+                               .has_words = false};

@@ -30,9 +30,9 @@ static uint64_t page_position(const void *owner, const struct room_key *room)
 static struct inbox_reader reader_of(const struct live *live)
 {
     return (struct inbox_reader){.id = &live->session->principal.id,
-                                 .account = live_account(live),
+                                 .account = page_account(live),
                                  .name = session_name(live->session),
-                                 .mentions = live->host->mentions,
+                                 .mentions = page_host(live->host)->mentions,
                                  .position = page_position,
                                  .owner = live};
 }
@@ -125,8 +125,8 @@ void inbox_begin(const struct live *live, uint64_t number)
 {
     const struct principal *principal = &live->session->principal;
     if (principal->kind == PRINCIPAL_ACCOUNT || principal->name_len == 0) return;
-    uint64_t from = live_read_up_to(live, &marker_of_all);
-    live_mark(live, &marker_of_all, from == 0 ? number : from); /* keeps it from expiring, too */
+    uint64_t from = page_read_up_to(live, &marker_of_all);
+    page_mark(live, &marker_of_all, from == 0 ? number : from); /* keeps it from expiring, too */
 }
 
 static void read_mentions(struct inbox *inbox, const struct inbox_reader *reader, bool has_read)

@@ -7,7 +7,7 @@
  */
 #pragma once
 #include "chat/mentions.h"
-#include "live/live.h"
+#include "pages/page.h"
 
 struct inbox_item {
     struct mention mention;

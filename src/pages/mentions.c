@@ -75,10 +75,10 @@ static const struct view mentions_view = {
     .page_size = sizeof(struct visitor),
     .mount = visitor_page_mount,
     .unmount = visitor_page_unmount,
-    .handle_event = visitor_page_handle_event,
+    .events = visitor_page_events,
     .render = mentions_view_render,
     .title = mentions_title,
 };
 
 const struct page mentions_page = {&mentions_view, mentions_shared_new, side_shared_free,
-                                   side_shared_lists};
+                                   side_shared_lists, .has_words = false};

@@ -42,7 +42,7 @@ static uint64_t line_from(const struct room_shared *shared, uint64_t from, bool 
 /* Returns the open room's counts. They may already include newer messages than the page. */
 static struct sidebar_room open_room(const struct live *live, const struct room_shared *shared)
 {
-    const struct room_card *card = catalog_find(live_catalog(live->host), shared->room);
+    const struct room_card *card = catalog_find(page_catalog(live->host), shared->room);
     if (card == NULL) return *sidebar_open_room(&shared->sidebar);
     return (struct sidebar_room){.messages = card->messages, .uncounted = card->uncounted};
 }
@@ -67,9 +67,9 @@ static void put_line(struct missed *missed, const struct live *live,
 static uint64_t unseen_from(const struct live *live)
 {
     struct room_id id;
-    room_id_of(&id, live_route_room(&live->address));
+    room_id_of(&id, route_room(live->route));
     struct room_key room = room_key_of_id(&id);
-    return first_unread(reader_position(live, &room), account_membership(live_account(live), &id));
+    return first_unread(reader_position(live, &room), account_membership(page_account(live), &id));
 }
 
 /* Somebody who is here for the first time has missed what came after they joined, or after they
@@ -96,19 +96,19 @@ void missed_begin(struct missed *missed, struct live *live, const struct room_sh
     if (live->state != LIVE_DEAD) {
         reader_enter(live);
         /* The previous node may have died before it sent this position to the others. */
-        uint64_t seen = is_back ? seq_of(shared, live->read) : 0;
+        uint64_t seen = is_back ? seq_of(shared, live->reader->read) : 0;
         if (seen > 0) reader_saw(live, seen);
         if (!is_back) begin_first_visit(live, shared);
         /* Until the script reports, assume that a room without news opens at its end. */
         bool is_at_end =
-            live->is_patch && live->address.number == 0 && unseen_from(live) > shared->seq;
-        reader_set_looks(live, is_at_end || !live->has_say);
+            live->is_patch && live->route->number == 0 && unseen_from(live) > shared->seq;
+        reader_set_looks(live, is_at_end || !live->reader->has_say);
     }
     put_line(missed, live, shared, unseen_from(live));
     /* A page that was at the end, and has missed more than it shows now, gets a new line. */
-    bool has_skipped = live->read > 0 && missed->count >= PAGE_MESSAGES;
-    if (is_back && live->line > 0 && !has_skipped)
-        *missed = (struct missed){.from = 1, .at = live->line};
+    bool has_skipped = live->reader->read > 0 && missed->count >= PAGE_MESSAGES;
+    if (is_back && live->reader->line > 0 && !has_skipped)
+        *missed = (struct missed){.from = 1, .at = live->reader->line};
     missed_look(missed, live, shared);
 }
 
@@ -131,7 +131,7 @@ static void pass_lineless(const struct missed *missed, struct live *live,
 }
 
 void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
-                   const struct live_info *info)
+                   const struct page_info *info)
 {
     uint64_t seen = info->number == 0 ? 0 : seq_of(shared, info->number);
     missed->is_away = info->is_away;
@@ -155,7 +155,7 @@ void missed_read(struct live *live, const struct room_shared *shared, uint64_t n
 
 void missed_look(struct missed *missed, struct live *live, const struct room_shared *shared)
 {
-    if (live->state != LIVE_DEAD && !live->has_say) { /* does not report what is in sight */
+    if (live->state != LIVE_DEAD && !live->reader->has_say) { /* does not report what is in sight */
         reader_saw(live, shared->seq);
         return;
     }

@@ -11,7 +11,7 @@
  * appears when that message is loaded. Part of the chat page's model.
  */
 #pragma once
-#include "live/live.h"
+#include "pages/page.h"
 #include "pages/room_shared.h"
 
 struct missed {
@@ -32,7 +32,7 @@ void missed_mark_unread(struct missed *missed, struct live *live, const struct r
                         const struct event *message);
 /* Call this when the page's script reports whether the newest message is in sight. */
 void missed_looked(struct missed *missed, struct live *live, const struct room_shared *shared,
-                   const struct live_info *info);
+                   const struct page_info *info);
 /* Call this when the script reports the lowest message in sight, above the room's end. */
 void missed_read(struct live *live, const struct room_shared *shared, uint64_t number);
 /* Call this when new messages may have come. */

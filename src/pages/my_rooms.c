@@ -29,7 +29,7 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     room->kind = is_private ? ", private" : "";
     if (!card_is_direct(card)) return;
     LOCAL_BUF(title, DIRECT_PEOPLE_MAX * (NAME_MAX_BYTES + 8));
-    card_add_title(&title, card, live_accounts(live->host), &live->session->principal.id);
+    card_add_title(&title, card, page_accounts(live->host), &live->session->principal.id);
     room->name = arena_keep(arena, text_beginning(buf_slice(&title), TITLE_SHOWN_MAX));
     room->sign = "sign icon i-user";
     room->kind = "";
@@ -99,11 +99,11 @@ static void gather(struct gathering *gathering, const struct room_card *card,
 static struct gathering gather_all(struct my_rooms *mine, const struct live *live,
                                    const struct account *account)
 {
-    const struct catalog *catalog = live_catalog(live->host);
+    const struct catalog *catalog = page_catalog(live->host);
     const struct inbox *inbox = &mine->inbox;
     size_t most = account->memberships_count + inbox->count + 1;
     struct gathering gathering = {.inbox = inbox,
-                                  .open = catalog_find(catalog, live_route_room(&live->address)),
+                                  .open = catalog_find(catalog, route_room(live->route)),
                                   .rooms = arena_take(&mine->arena, most * sizeof(struct my_room))};
     const struct room_card *before = NULL;
     for (size_t i = 0; i < account->memberships_count; i++) {
@@ -136,7 +136,7 @@ static void tell_apart(struct my_room *rooms, size_t count, const struct live *l
         if (!has_twin || people.len != 2 * sizeof(struct sender_id)) continue;
         const struct sender_id *ids = (const void *)people.at;
         const struct account *other = accounts_find(
-            live_accounts(live->host), &ids[sender_id_equal(ids, &live->session->principal.id)]);
+            page_accounts(live->host), &ids[sender_id_equal(ids, &live->session->principal.id)]);
         if (other == NULL || other->login[0] == '\0') continue;
         snprintf(text, sizeof text, "%.*s @%s", (int)name.len, name.at, other->login);
         rooms[i].name = arena_keep(arena, slice_from(text));
@@ -240,13 +240,13 @@ static uint64_t see_open_room(const struct inbox *inbox, const struct live *live
 {
     struct room_key room;
     size_t first = 0;
-    if (live->address.room_len == 0 || inbox->count == 0) return 0;
-    room_key_of(&room, live_route_room(&live->address));
+    if (live->route->room_len == 0 || inbox->count == 0) return 0;
+    room_key_of(&room, route_room(live->route));
     size_t count = inbox_of_room(inbox, &room, &first);
     room = marker_of_edits(room);
     for (size_t i = first; i < first + count && reader_looks(live); i++) {
         const struct mention *mention = &inbox->items[i].mention;
-        if (mention->since != mention->number) live_mark(live, &room, mention->since + 1);
+        if (mention->since != mention->number) page_mark(live, &room, mention->since + 1);
     }
     return count;
 }
@@ -261,14 +261,14 @@ static uint64_t count_threads(struct my_rooms *mine, const struct live *live)
     inbox_read_threads(&mine->threads, live, false);
     if (mine->threads.count == 0) return 0;
     add_rule(&mine->css, slice_of("to-threads"), 0, mine->threads.count);
-    room_key_of(&room, live_route_room(&live->address));
+    room_key_of(&room, route_room(live->route));
     size_t count = inbox_of_room(&mine->threads, &room, &first);
     room = marker_of_edits(room);
     for (size_t i = first; i < first + count; i++) {
         const struct mention *mention = &mine->threads.items[i].mention;
         uint64_t thread = mention->thread;
-        if (thread == live->thread && mention->since != mention->number)
-            live_mark(live, &room, mention->since + 1);
+        if (thread == live->reader->thread && mention->since != mention->number)
+            page_mark(live, &room, mention->since + 1);
         if (thread != before)
             buf_printf(&mine->css, "#m-%" PRIu64 "{--replies-new:inline}", thread);
         before = thread;
@@ -278,9 +278,9 @@ static uint64_t count_threads(struct my_rooms *mine, const struct live *live)
 
 void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sidebar *sidebar)
 {
-    const struct account *account = live_account(live);
+    const struct account *account = page_account(live);
     struct counting counting = {
-        .mine = mine, .live = live, .from = live_read_up_to(live, &marker_of_all)};
+        .mine = mine, .live = live, .from = page_read_up_to(live, &marker_of_all)};
     *mine = (struct my_rooms){.sections_count = 0};
     buf_init(&mine->css, CSS_MAX);
     inbox_read(&mine->inbox, live, false);
@@ -336,6 +336,6 @@ void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
             reader_mark_read(live, &room.key, room.messages);
         }
     }
-    live_mark(live, &marker_of_all, newest_of(&mine.threads, newest_of(&mine.inbox, number)) + 1);
+    page_mark(live, &marker_of_all, newest_of(&mine.threads, newest_of(&mine.inbox, number)) + 1);
     my_rooms_close(&mine);
 }

@@ -9,8 +9,8 @@
  * it is a chat. Pure.
  */
 #pragma once
-#include "live/live.h"
 #include "pages/overview.h"
+#include "pages/page.h"
 
 /* The pages that show no room: name, and a second path or NULL. Each is at /-/NAME, because no room
  * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c. */
@@ -21,7 +21,7 @@
 /* Finds the view for a path ("/lobby?e=too_fast", still encoded). Returns LIVE_ELSEWHERE and sets
  * `to` if the room's name is not in its canonical form ("/Lobby"). Returns LIVE_NOWHERE for
  * reserved words and invalid names. */
-enum live_find pages_find(struct slice path, struct live_route *address, struct buf *to);
+enum live_find pages_find(struct slice path, struct page_route *address, struct buf *to);
 
 struct frame {
     struct slice title;         /* without suffix */
@@ -43,7 +43,7 @@ void pages_frame(struct buf *out, const struct frame *frame, struct spans *spans
 void pages_add_unread(struct buf *out, uint64_t unread);
 
 /* Makes the nonce of the reader's private style, for the Content-Security-Policy and
- * live_dead_render. It is derived from the session id and issued_s, so pass the same session as to
+ * struct live_get. It is derived from the session id and issued_s, so pass the same session as to
  * token_add_session. Joins then derive the same nonce, which the client needs when it navigates to
  * another page. */
 enum { PAGES_NONCE = 23 }; /* including the final NUL */
@@ -85,6 +85,7 @@ struct page {
     void *(*shared_new)(const struct shared_options *options);
     void (*shared_free)(void *shared);
     bool (*shared_lists)(void *shared, struct lists *lists);
+    bool has_words; /* its route has the parameters "q", "in" and "before" */
 };
 
 #define PAGE_DECLARE(name, path) extern const struct page name##_page;

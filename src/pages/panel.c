@@ -89,7 +89,7 @@ static void show_pins(struct panel *panel, struct live *live)
 static uint64_t find_thread(const struct live *live)
 {
     const struct room_shared *shared = live->topic->shared;
-    const struct live_route *address = &live->address;
+    const struct page_route *address = live->route;
     bool is_asked = address->panel == PANEL_THREAD;
     uint64_t number = is_asked ? address->panel_number : address->number, thread = 0;
     struct message message;
@@ -107,7 +107,7 @@ static uint64_t first_waiting(const struct live *live)
     uint64_t number = 0;
     inbox_read_threads(&inbox, live, false);
     for (size_t i = inbox.count; i > 0; i--)
-        if (inbox.items[i - 1].mention.thread == live->thread)
+        if (inbox.items[i - 1].mention.thread == live->reader->thread)
             number = inbox.items[i - 1].mention.number;
     inbox_close(&inbox);
     return number;
@@ -115,7 +115,7 @@ static uint64_t first_waiting(const struct live *live)
 
 static uint64_t find_unread(const struct live *live, const struct changes *changes)
 {
-    struct room_key marker = marker_of_thread(live->thread);
+    struct room_key marker = marker_of_thread(live->reader->thread);
     uint64_t position = reader_position(live, &marker);
     if (position == 0) return first_waiting(live);
     for (uint32_t i = changes_replies_before(changes, position); i < changes->replies_count; i++) {
@@ -168,8 +168,8 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
     const struct room_shared *shared = live->topic->shared;
     struct found found = {.count = 0};
     struct changes changes;
-    bool is_new = panel->thread != live->thread || panel->wanted != wanted;
-    find(&found, shared, live->thread);
+    bool is_new = panel->thread != live->reader->thread || panel->wanted != wanted;
+    find(&found, shared, live->reader->thread);
     if (found.count == 0 || !changes_read(&changes, found.messages[0].event.changes)) {
         panel_close(panel);
         *panel = (struct panel){
@@ -184,10 +184,10 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
         *panel = (struct panel){.is_open = true,
                                 .is_thread = true,
                                 .title = "Thread",
-                                .thread = live->thread,
+                                .thread = live->reader->thread,
                                 .wanted = wanted,
                                 .first_unread = find_unread(live, &changes)};
-        panel->focus = wanted != live->thread ? wanted : panel->first_unread;
+        panel->focus = wanted != live->reader->thread ? wanted : panel->first_unread;
     }
     /* The box stays when the first message is removed, because somebody may be typing in it. */
     panel->takes_replies |= !changes.is_removed || changes.replies_count > 0;
@@ -201,12 +201,12 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
 
 void panel_update(struct panel *panel, struct live *live)
 {
-    const struct live_route *address = &live->address;
-    live->is_panel_stale = false;
-    live->thread = address->panel == PANEL_PINS ? 0 : find_thread(live);
+    const struct page_route *address = live->route;
+    live->reader->is_panel_stale = false;
+    live->reader->thread = address->panel == PANEL_PINS ? 0 : find_thread(live);
     if (address->panel == PANEL_PINS)
         show_pins(panel, live);
-    else if (live->thread != 0)
+    else if (live->reader->thread != 0)
         show_thread(panel, live,
                     address->panel == PANEL_THREAD ? address->panel_number : address->number);
     else

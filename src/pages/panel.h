@@ -24,7 +24,7 @@ struct panel {
     bool takes_replies;
 };
 
-/* Shows what live->address names now. Call it after a mount or LIVE_PATCHED, and if it is stale. */
+/* Shows what live->route names now. Call it after a mount or LIVE_PATCHED, and if it is stale. */
 void panel_update(struct panel *panel, struct live *live);
 void panel_close(struct panel *panel);
 

@@ -11,8 +11,8 @@ enum { SCRATCH_MAX = 40 * 1024 }; /* an excerpt whose style changes with each by
 
 void result_add_room(struct buf *out, const struct live *live, struct slice key)
 {
-    const struct accounts *accounts = live_accounts(live->host);
-    const struct room_card *card = catalog_find(live_catalog(live->host), key);
+    const struct accounts *accounts = page_accounts(live->host);
+    const struct room_card *card = catalog_find(page_catalog(live->host), key);
     if (card != NULL && may_read_room(accounts, &live->session->principal, card->key)) {
         card_add_title(out, card, accounts, &live->session->principal.id);
         return;
@@ -30,8 +30,8 @@ static void describe(struct result *result, struct live *live, const struct even
     result->id = arena_move(arena, &text);
     additions_add_address(&text, message->room, message->number);
     result->path = arena_move(arena, &text);
-    result->sender = arena_keep(arena, accounts_author(live_accounts(live->host), message).name);
-    result->is_bot = bot_marks_is_bot(live_accounts(live->host), message);
+    result->sender = arena_keep(arena, accounts_author(page_accounts(live->host), message).name);
+    result->is_bot = bot_marks_is_bot(page_accounts(live->host), message);
     result->key = arena_keep(arena, message->room);
     result_add_room(&text, live, message->room);
     result->room = arena_move(arena, &text);
@@ -44,8 +44,7 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
 {
     struct message message;
     struct changes changes;
-    if (!live->host->message(live->host->owner, &live->session->principal, number, &message))
-        return false;
+    if (!page_message(live, number, &message)) return false;
     bool is_there = changes_read(&changes, message.event.changes) && !changes.is_removed;
     LOCAL_BUF(html, SCRATCH_MAX);
     if (is_there) {

@@ -6,7 +6,7 @@
 #pragma once
 #include "base/arena.h"
 #include "chat/search.h"
-#include "live/live.h"
+#include "pages/page.h"
 
 struct result { /* the texts are in the arena */
     struct slice id, path, sender, when;

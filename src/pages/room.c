@@ -1,9 +1,10 @@
 /* The page of a room: its messages, the people in it, and the message box.
  *
  * The messages are in the shared model (room_shared.h), rendered once for all readers. This file
- * has the model of a single reader.
+ * is about a single reader, in three parts: the model; the update, which is `mount`, the table for
+ * handle_event, and handle_info; and the view.
  *
- * The page's scripts send messages over the topic "say" (live/say.h). Two kinds of client use the
+ * The page's scripts send messages over the topic "say" (pages/say.h). Two kinds of client use the
  * form instead:
  *
  *   without JavaScript   the browser posts the form to src/site/forms.c, and the next page shows
@@ -13,6 +14,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/additions.h"
@@ -97,7 +99,7 @@ static bool is_due(int64_t *time, int64_t now_ms)
     return true;
 }
 
-/* ---- mount ---- */
+/* ---- update: mount ---- */
 
 /* Is the room's first message among those that a join shows? */
 static bool is_at_start(const struct room_shared *shared)
@@ -109,14 +111,14 @@ static bool is_at_start(const struct room_shared *shared)
 /* Returns the node that served the page before, or that it was loaded from. */
 static struct slice served_by(const struct live *live)
 {
-    if (live->from[0] != '\0') return slice_from(live->from);
+    if (live->reader->from[0] != '\0') return slice_from(live->reader->from);
     return slice_make(live->session->node, live->session->node_len);
 }
 
 /* Shows the result of a form that was sent without JavaScript. The page no longer has its text. */
 static void show_posted(struct chat_model *model, int hint)
 {
-    if (hint == LIVE_HINT_UNKNOWN)
+    if (hint == HINT_UNKNOWN)
         set_hint(model, slice_of("It is not known whether your message was sent. If it was, it "
                                  "appears here in a moment."));
     else if (hint == CHAT_ID_USED)
@@ -142,24 +144,25 @@ static void chat_mount(struct live *live, void *page)
     const struct room_shared *shared = shared_of(live);
 
     visitor_mount(&model->visitor, live, &shared->sidebar);
-    live_new_id(live, &model->id);
+    page_new_id(live, &model->id);
     model->at_start = is_at_start(shared);
     missed_begin(&model->missed, live, shared);
     update_panel(live, model);
-    show_posted(model, live_hint(live));
+    show_posted(model, page_hint(live));
     if (live->state == LIVE_DEAD) return;
 
     int64_t now = live_wall_ms(live);
-    if (live->is_rejoin && !live->is_patch && !slice_is(served_by(live), live->host->node))
+    if (live->is_rejoin && !live->is_patch &&
+        !slice_is(served_by(live), page_host(live->host)->node))
         model->moved_until_ms = now + MOVED_SHOWN_MS;
-    if (live->behind) model->awaited = live->seen;
+    if (live->reader->behind && !live->is_redirect) model->awaited = live->reader->seen;
     wake_at_next(model);
 }
 
 static void chat_unmount(struct live *live, void *page)
 {
     struct chat_model *model = page;
-    (void)live;
+    live->reader->thread = 0;
     visitor_unmount(&model->visitor);
     belonging_close(&model->belonging);
     if (model->panel != NULL) panel_close(model->panel);
@@ -169,7 +172,7 @@ static void chat_unmount(struct live *live, void *page)
     room_shared_free(model->history);
 }
 
-/* ---- the event "send_message" ---- */
+/* ---- update: the event "send_message" ---- */
 
 /* Sets the box's text and the id of its message. The client updates the form if either changes. */
 static void fill_box(struct chat_model *model, const struct command_id *id, struct slice text)
@@ -181,7 +184,7 @@ static void fill_box(struct chat_model *model, const struct command_id *id, stru
     if (id != NULL)
         model->id = *id;
     else
-        live_new_id(model->visitor.live, &model->id);
+        page_new_id(model->visitor.live, &model->id);
 }
 
 static bool is_white(char c)
@@ -200,42 +203,54 @@ static struct slice trimmed(struct slice text)
 }
 
 /* Sends the message with the form's id, so that it can be sent again without appearing twice. */
-static enum live_reply send_message(struct live *live, struct chat_model *model,
-                                    const struct params *params)
+static void on_send_message(struct live_event *event)
 {
-    struct slice text = trimmed(params_get(params, "message"));
-    struct command_id id;
-    if (live->session->principal.name_len == 0) return LIVE_REPLY;
+    struct chat_model *model = event->page;
+    struct command command = {.room = route_room(event->live->route),
+                              .text = trimmed(params_get(event->params, "message"))};
+    if (event->live->session->principal.name_len == 0) return;
     set_hint(model, slice_of(""));
-    if (!command_id_from(&id, params_get(params, "nonce"))) id = model->id;
-    if (text_blank(text)) {
+    if (!command_id_from(&command.id, params_get(event->params, "nonce"))) command.id = model->id;
+    if (text_blank(command.text)) {
         fill_box(model, NULL, slice_of(""));
-        return LIVE_REPLY;
+        return;
     }
-    fill_box(model, &id, text);
-    live_dispatch(live, text, &id);
-    return LIVE_LATER;
+    fill_box(model, &command.id, command.text);
+    send_message(event, &command, NULL);
 }
 
-static void on_responded(struct chat_model *model, const struct live_info *info)
+static void show_failure(struct chat_model *model, const struct outcome *outcome)
 {
+    struct errmsg hint;
+    if (outcome->rejection == CHAT_TOO_FAST && outcome->wait_ms > 0)
+        errmsg_set(&hint, "Slow down a little: try again in %u s.",
+                   (unsigned)((outcome->wait_ms + 999) / 1000));
+    else
+        errmsg_set(&hint, "%s", page_explain(outcome));
+    set_hint(model, slice_from(hint.text));
+}
+
+static void on_sent(struct chat_model *model, const struct page_info *info)
+{
+    const struct command *command = info->command;
+    const struct outcome *outcome = info->outcome;
     struct slice draft = kept(model->draft, model->draft_len);
-    bool is_awaited = command_id_equal(&info->id, &model->id) && slice_equal(info->text, draft);
-    if (!is_awaited) return; /* the user has sent another message since */
-    if (info->outcome == LIVE_ACCEPTED) {
+    if (!command_id_equal(&command->id, &model->id) || !slice_equal(command->text, draft))
+        return; /* the user has sent another message since */
+    if (outcome->status == 0) {
         fill_box(model, NULL, slice_of(""));
         missed_end(&model->missed);
-        belonging_sent(&model->belonging, model->visitor.live, info);
-    } else if (info->outcome == LIVE_UNKNOWN || info->rejection == CHAT_NO_LEADER) {
+        belonging_sent(&model->belonging, model->visitor.live, command);
+    } else if (outcome->status == OUTCOME_UNKNOWN || outcome->rejection == CHAT_NO_LEADER) {
         set_hint(model,
                  slice_of("It is not known whether this was sent. Send it again: it will not "
                           "appear twice."));
-    } else if (info->rejection == CHAT_ID_USED) {
+    } else if (outcome->rejection == CHAT_ID_USED) {
         fill_box(model, NULL, draft);
         set_hint(model,
                  slice_of("Your earlier message was sent, but this one was not. Send it again."));
     } else {
-        set_hint(model, info->error_message);
+        show_failure(model, outcome);
     }
 }
 
@@ -248,90 +263,147 @@ static bool read_number(const struct params *params, uint64_t *number)
     return slice_starts(id, slice_of("m-")) && slice_to_u64(slice_skip(id, 2), number);
 }
 
-static void mark_unread(struct live *live, struct chat_model *model, const struct params *params)
+static void mark_read(struct live_event *event)
 {
+    uint64_t number;
+    if (read_number(event->params, &number))
+        missed_read(event->live, shared_of(event->live), number);
+}
+
+static void mark_unread(struct live_event *event)
+{
+    struct live *live = event->live;
+    struct chat_model *model = event->page;
     struct message message;
     uint64_t number;
-    if (live_account(live) == NULL || !read_number(params, &number) ||
+    if (page_account(live) == NULL || !read_number(event->params, &number) ||
         !missed_find(live, number, &message))
         return;
     missed_mark_unread(&model->missed, live, shared_of(live), &message.event);
     message_drop(&message);
 }
 
-static void thread_seen(struct live *live, struct chat_model *model, const struct params *params)
+static void thread_seen(struct live_event *event)
 {
-    uint64_t number;
-    if (model->panel != NULL && slice_to_u64(params_get(params, "number"), &number))
-        panel_saw(model->panel, live, number);
+    struct chat_model *model = event->page;
+    if (model->panel != NULL)
+        panel_saw(model->panel, event->live, params_number(event->params, "number", 0));
 }
 
-static enum live_reply load(struct live *live, struct chat_model *model, struct live_history wanted)
+static void load(struct live_event *event, struct page_place place)
 {
-    if (model->older_asked < UINT16_MAX) model->older_asked++;
-    live_history(live, wanted);
-    return LIVE_LATER;
+    struct chat_model *model = event->page;
+    if (page_history(event->live, route_room(event->live->route), place)) model->older_asked++;
 }
 
 /* Loads the messages before the one in `id`, or those from it on. An empty id is the newest. */
-static enum live_reply older(struct live *live, struct chat_model *model,
-                             const struct params *params, unsigned ahead)
+static void load_from(struct live_event *event, unsigned ahead)
 {
-    uint64_t number = shared_of(live)->newest;
-    if (params_get(params, "id").len > 0 && !read_number(params, &number)) return LIVE_REPLY;
-    if (number == 0 || number + ahead <= 1) return LIVE_REPLY;
-    return load(live, model, (struct live_history){.number = number, .ahead = ahead});
+    uint64_t number = shared_of(event->live)->newest;
+    if (params_get(event->params, "id").len > 0 && !read_number(event->params, &number)) return;
+    if (number == 0 || number + ahead <= 1) return;
+    load(event, (struct page_place){.number = number, .ahead = ahead});
+}
+
+static void load_older(struct live_event *event)
+{
+    load_from(event, 0);
+}
+
+static void load_newer(struct live_event *event)
+{
+    load_from(event, PAGE_MESSAGES);
 }
 
 /* Loads the messages around the one in `id`, or without an id around the "New" line. */
-static enum live_reply around(struct live *live, struct chat_model *model,
-                              const struct params *params)
+static void load_around(struct live_event *event)
 {
+    const struct live *live = event->live;
+    struct chat_model *model = event->page;
     struct message message;
     uint64_t number, from = model->missed.from;
-    struct live_history wanted = {.seq = from, .ahead = AROUND_AHEAD};
-    if (!read_number(params, &number)) return from == 0 ? LIVE_REPLY : load(live, model, wanted);
+    if (!read_number(event->params, &number)) {
+        if (from != 0) load(event, (struct page_place){.seq = from, .ahead = AROUND_AHEAD});
+        return;
+    }
     bool is_there =
         number > shared_of(live)->state.gone_number && missed_find(live, number, &message);
     set_hint(model, is_there ? slice_of("") : slice_of("That message is not in this room."));
     if (!is_there) {
         model->page_from = model->page_to = number; /* so the script does not ask again */
-        return LIVE_REPLY;
+        return;
     }
     message_drop(&message);
-    return load(live, model, (struct live_history){.number = number, .ahead = AROUND_AHEAD});
+    load(event, (struct page_place){.number = number, .ahead = AROUND_AHEAD});
 }
 
-static enum live_reply chat_handle_event(struct live *live, void *page, struct slice event,
-                                         const struct params *params)
+static void add_outsiders(struct live_event *event)
 {
-    struct chat_model *model = page;
-    uint64_t number;
-    if (slice_is(event, "send_message")) return send_message(live, model, params);
-    if (slice_is(event, "older")) return older(live, model, params, 0);
-    if (slice_is(event, "newer")) return older(live, model, params, PAGE_MESSAGES);
-    if (slice_is(event, "thread_seen")) thread_seen(live, model, params);
-    if (slice_is(event, "around")) return around(live, model, params);
-    if (slice_is(event, "read") && read_number(params, &number))
-        missed_read(live, shared_of(live), number);
-    if (slice_is(event, "set_name")) visitor_set_name(&model->visitor, params);
-    if (slice_is(event, "mark_unread")) mark_unread(live, model, params);
-    return belonging_handle_event(&model->belonging, live, event, params) ? LIVE_LATER : LIVE_REPLY;
+    struct chat_model *model = event->page;
+    belonging_add_outsiders(&model->belonging, event);
 }
+
+static void leave_outside(struct live_event *event)
+{
+    struct chat_model *model = event->page;
+    belonging_close(&model->belonging);
+}
+
+static const struct field seen_fields[] = {
+    {"number", .type = FIELD_NUMBER, .is_required = true},
+    {0},
+};
+
+static const struct field notify_fields[] = {
+    {"choice", .type = FIELD_CHOICE, .is_required = true, .choices = "all mentions nothing"},
+    {0},
+};
+
+static const struct page_event events[] = {
+    {"send_message", .handle = on_send_message},
+    {"older", .handle = load_older},
+    {"newer", .handle = load_newer},
+    {"around", .handle = load_around},
+    {"read", .handle = mark_read},
+    {"mark_unread", .handle = mark_unread},
+    {"thread_seen", .handle = thread_seen, .fields = seen_fields},
+    {"set_name", .handle = visitor_set_name},
+    {"join", .action = &action_add_members},
+    {"notify", .handle = belonging_notify, .fields = notify_fields},
+    {"direct", .handle = belonging_open_direct},
+    {"add_outsiders", .handle = add_outsiders},
+    {"leave_outside", .handle = leave_outside},
+    {0},
+};
 
 /* ---- update: results ---- */
 
-static void on_managed(struct live *live, struct chat_model *model, const struct live_info *info)
+static void on_done(struct live *live, struct chat_model *model, const struct page_info *info)
 {
-    bool is_rejected = info->outcome == LIVE_REJECTED && info->rejection != CHAT_ROOM_EXISTS;
-    set_hint(model, is_rejected ? info->error_message : slice_of(""));
-    if (info->outcome == LIVE_UNKNOWN)
-        set_hint(model, slice_of("It is not known whether that was done. Try again in a moment."));
-    else if (!is_rejected)
-        belonging_sent(&model->belonging, live, info);
+    if (info->outcome->status != 0) {
+        show_failure(model, info->outcome);
+        return;
+    }
+    set_hint(model, slice_of(""));
+    if (info->action != &action_open_direct || slice_equal(info->room, route_room(live->route)))
+        return;
+    LOCAL_BUF(path, ROOM_MAX);
+    side_add_path(&path, info->room);
+    live_navigate(live, buf_slice(&path));
 }
 
-static void on_history(struct live *live, struct chat_model *model, const struct live_info *info)
+static void on_said(struct live *live, struct chat_model *model, const struct command *command)
+{
+    set_hint(model, slice_of(""));
+    belonging_sent(&model->belonging, live, command);
+    if (command->kind != EVENT_MESSAGE_SENT) return;
+    if (command->thread == 0)
+        missed_end(&model->missed);
+    else if (command->thread == live->reader->thread)
+        panel_wrote(model->panel, live);
+}
+
+static void on_history(struct live *live, struct chat_model *model, const struct page_info *info)
 {
     const struct room_shared *shared = shared_of(live);
     if (model->older_asked > 0) model->older_asked--;
@@ -367,33 +439,24 @@ static void on_woken(struct live *live, struct chat_model *model)
     wake_at_next(model);
 }
 
-static void chat_handle_info(struct live *live, void *page, const struct live_info *info)
+static void chat_handle_info(struct live *live, void *page, int kind, const struct page_info *info)
 {
     struct chat_model *model = page;
-    switch (info->kind) {
-    case LIVE_RESPONDED:
-        if (is_management_kind(info->command))
-            on_managed(live, model, info);
-        else
-            on_responded(model, info);
-        break;
+    switch (kind) {
+    case PAGE_SENT: on_sent(model, info); break;
+    case PAGE_SAID: on_said(live, model, info->command); break;
+    case PAGE_DONE: on_done(live, model, info); break;
     case LIVE_PATCHED: update_panel(live, model); break;
-    case LIVE_SAID:
-        set_hint(model, slice_of(""));
-        if (info->command == EVENT_MESSAGE_SENT && info->thread == 0) missed_end(&model->missed);
-        if (info->thread != 0 && info->thread == live->thread) panel_wrote(model->panel, live);
-        belonging_sent(&model->belonging, live, info);
-        break;
-    case LIVE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
-    case LIVE_HISTORY: on_history(live, model, info); break;
+    case PAGE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
+    case PAGE_HISTORY: on_history(live, model, info); break;
     case LIVE_STREAM_RESET:
         model->at_start = is_at_start(shared_of(live));
         model->older_stale = model->older_asked;
         missed_look(&model->missed, live, shared_of(live));
         break;
-    case LIVE_LISTS:
+    case PAGE_LISTS:
         missed_look(&model->missed, live, shared_of(live));
-        if (live->is_panel_stale) update_panel(live, model);
+        if (live->reader->is_panel_stale) update_panel(live, model);
         break;
     case LIVE_WOKEN: on_woken(live, model); break;
     default: break;
@@ -444,7 +507,7 @@ static void fill_strip(struct room_page *view, const struct chat_model *model)
     if (model->moved_until_ms != 0 && is_away(shared_of(live)->sidebar.overview, before)) {
         int len = snprintf(view->strip_text, sizeof view->strip_text,
                            "%.*s went away. %s serves you now%s.", (int)before.len, before.at,
-                           live->host->node,
+                           page_host(live->host)->node,
                            is_behind ? " and is catching up: the newest messages follow" : "");
         view->strip = slice_first(slice_make(view->strip_text, (size_t)(len < 0 ? 0 : len)),
                                   sizeof view->strip_text - 1);
@@ -458,7 +521,7 @@ static void fill_strip(struct room_page *view, const struct chat_model *model)
 static void fill_visitor(struct room_page *view, const struct chat_model *model,
                          const struct sidebar *sidebar)
 {
-    uint64_t place = model->visitor.live->address.number;
+    uint64_t place = model->visitor.live->route->number;
     LOCAL_BUF(more, STYLE_MORE_MAX);
     if (model->missed.at != 0) {
         buf_printf(&more,
@@ -489,9 +552,9 @@ static void fill_steps(struct room_page *view, const struct room_shared *shared)
     view->later = buf_slice(&view->later_text);
 }
 
-static void fill_back(struct room_page *view, const struct live_route *address)
+static void fill_back(struct room_page *view, const struct page_route *address)
 {
-    struct slice room = live_route_room(address);
+    struct slice room = route_room(address);
     buf_init(&view->back_text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
     if (address->number != 0) additions_add_address(&view->back_text, room, address->number);
     if (address->panel == PANEL_THREAD)
@@ -524,7 +587,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
         .path = shared->sidebar.path,
         .draft = kept(model->draft, model->draft_len),
         .hint = kept(model->hint, model->hint_len),
-        .enter_hint = model->visitor.live->touch ? slice_of("enter") : slice_of("send"),
+        .enter_hint = model->visitor.live->reader->touch ? slice_of("enter") : slice_of("send"),
         .aria_live = model->quiet ? slice_of("off") : slice_of("polite"),
         .at_start = model->at_start,
         .line = model->missed.at,
@@ -544,7 +607,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, topic);
     if (model->panel != NULL) fill_panel(view, model->panel, shared->room);
-    fill_back(view, &model->visitor.live->address);
+    fill_back(view, model->visitor.live->route);
     fill_strip(view, model);
 }
 
@@ -579,10 +642,11 @@ const struct view room_view = {
     .page_size = sizeof(struct chat_model),
     .mount = chat_mount,
     .unmount = chat_unmount,
-    .handle_event = chat_handle_event,
+    .events = events,
     .handle_info = chat_handle_info,
     .render = chat_view_render,
     .title = chat_title,
 };
 
-const struct page room_page = {&room_view, room_shared_new, room_shared_free, room_shared_lists};
+const struct page room_page = {&room_view, room_shared_new, room_shared_free, room_shared_lists,
+                               .has_words = false};

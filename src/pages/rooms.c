@@ -1,6 +1,7 @@
 /* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS. */
 #include <stdlib.h>
 
+#include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/pages.h"
@@ -15,7 +16,7 @@ struct rooms_model {
     struct visitor visitor;
     struct room_id ids[ROWS_MAX]; /* chosen once, so that no message moves a room */
     size_t count;
-    const char *error;
+    struct errmsg error; /* its text may be empty */
 };
 
 static void *rooms_shared_new(const struct shared_options *options)
@@ -26,7 +27,7 @@ static void *rooms_shared_new(const struct shared_options *options)
 static bool may_read(const struct live *live, const struct room_card *card)
 {
     return card != NULL &&
-           may_read_room(live_accounts(live->host), &live->session->principal, card->key);
+           may_read_room(page_accounts(live->host), &live->session->principal, card->key);
 }
 
 static bool has_words(struct slice text, const struct buf *folded_words, struct buf *scratch)
@@ -52,8 +53,8 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
     size_t count = 0;
     LOCAL_BUF(words, FOLDED_MAX);
     LOCAL_BUF(scratch, FOLDED_MAX);
-    text_fold_bare(&words, live_route_words(&live->address));
-    for (size_t place = 0; (card = catalog_next(live_catalog(live->host), &place)) != NULL;) {
+    text_fold_bare(&words, route_words(live->route));
+    for (size_t place = 0; (card = catalog_next(page_catalog(live->host), &place)) != NULL;) {
         if (card_is_direct(card) || !may_read(live, card)) continue;
         if (!has_words(card->name, &words, &scratch) &&
             !has_words(card->state.description, &words, &scratch))
@@ -73,45 +74,28 @@ static void rooms_mount(struct live *live, void *page)
 {
     struct rooms_model *model = page;
     visitor_mount(&model->visitor, live, side_shared_of(live));
-    if (live_account(live) == NULL)
+    if (page_account(live) == NULL)
         live_navigate(live, slice_of("/")); /* an open cluster lists all its rooms there */
-    else if (live->address.has_bad_words)
-        model->error = "That name is too long, or is not valid text.";
+    else if (live->route->has_bad_words)
+        errmsg_set(&model->error, "That name is too long, or is not valid text.");
     else
         choose_rooms(model, live);
 }
 
-static void rooms_unmount(struct live *live, void *page)
+static const struct page_event events[] = {
+    {"join", .action = &action_add_members},
+    {0},
+};
+
+static void rooms_handle_info(struct live *live, void *page, int kind, const struct page_info *info)
 {
     struct rooms_model *model = page;
-    (void)live;
-    visitor_unmount(&model->visitor);
-}
-
-static enum live_reply rooms_handle_event(struct live *live, void *page, struct slice event,
-                                          const struct params *params)
-{
-    const struct room_card *card =
-        catalog_find(live_catalog(live->host), params_get(params, "room"));
-    (void)page;
-    if (!slice_is(event, "join") || !may_read(live, card)) return LIVE_REPLY;
-    LOCAL_BUF(body, 2 * sizeof(struct sender_id));
-    buf_add_hex(&body, &live->session->principal.id, sizeof(struct sender_id));
-    live_command(live, EVENT_MEMBERS_ADDED, card->key, buf_slice(&body));
-    return LIVE_LATER;
-}
-
-static void rooms_handle_info(struct live *live, void *page, const struct live_info *info)
-{
-    struct rooms_model *model = page;
-    if (info->kind != LIVE_RESPONDED) return;
-    const struct room_card *card = catalog_find(live_catalog(live->host), info->room);
-    if (info->outcome == LIVE_ACCEPTED && card != NULL)
+    if (kind != PAGE_DONE) return;
+    const struct room_card *card = catalog_find(page_catalog(live->host), info->room);
+    if (info->outcome->status == 0 && card != NULL)
         live_navigate(live, card->path);
-    else if (info->outcome == LIVE_REJECTED)
-        model->error = chat_rejection_message(info->rejection);
     else
-        model->error = "It is not known whether that was done. Try again in a moment.";
+        errmsg_set(&model->error, "%s", page_explain(info->outcome));
 }
 
 /* ---- view ---- */
@@ -138,7 +122,7 @@ struct rooms_page {
 static struct rooms_row row_of(struct live *live, const struct room_card *card, struct arena *arena,
                                struct buf *text)
 {
-    bool is_member = account_membership(live_account(live), &card->id) != NULL;
+    bool is_member = account_membership(page_account(live), &card->id) != NULL;
     struct rooms_row row = {.key = card->key,
                             .detail = card->state.description,
                             .may_join = !is_member && !card->state.is_archived};
@@ -160,17 +144,17 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
     struct live *live = model->visitor.live;
     struct arena *arena = &view->v.mine.arena;
     LOCAL_BUF(text, HTTP_LINE_MAX);
-    view->words = live_route_words(&live->address);
+    view->words = route_words(live->route);
     view->login = slice_from(live->session->principal.login);
     buf_add(&text, slice_of("/-/rooms?create="));
     text_escape_url(&text, view->words);
     view->create = arena_move(arena, &text);
     view->rows = arena_take(arena, (model->count + 1) * sizeof *view->rows);
     for (size_t i = 0; i < model->count; i++) {
-        const struct room_card *card = catalog_find_id(live_catalog(live->host), &model->ids[i]);
+        const struct room_card *card = catalog_find_id(page_catalog(live->host), &model->ids[i]);
         if (may_read(live, card)) view->rows[view->rows_count++] = row_of(live, card, arena, &text);
     }
-    if (view->rows_count == 0 && model->error == NULL) view->note = "Nothing was found.";
+    if (view->rows_count == 0 && model->error.text[0] == '\0') view->note = "Nothing was found.";
     if (model->count == ROWS_MAX) view->note = "There may be more. Type a name to find it.";
 }
 
@@ -181,7 +165,7 @@ static void rooms_view_render(struct render *r, const void *page, const void *sh
         rooms_render(r, NULL, shared);
         return;
     }
-    struct rooms_page view = {.strip_class = slice_of("strip"), .error = model->error};
+    struct rooms_page view = {.strip_class = slice_of("strip"), .error = model->error.text};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill(&view, model);
     rooms_render(r, &view, shared);
@@ -201,11 +185,12 @@ static const struct view rooms_view = {
     .template = &rooms_template,
     .page_size = sizeof(struct rooms_model),
     .mount = rooms_mount,
-    .unmount = rooms_unmount,
-    .handle_event = rooms_handle_event,
+    .unmount = visitor_page_unmount,
+    .events = events,
     .handle_info = rooms_handle_info,
     .render = rooms_view_render,
     .title = rooms_title,
 };
 
-const struct page rooms_page = {&rooms_view, rooms_shared_new, side_shared_free, side_shared_lists};
+const struct page rooms_page = {&rooms_view, rooms_shared_new, side_shared_free, side_shared_lists,
+                                .has_words = true};

@@ -1,5 +1,6 @@
 /* The search page: /-/search?q=WORDS, with "in=ROOM" for one room and "before=NUMBER" for older
- * results. The host has searched before it mounts the page (struct live_found). */
+ * results. The page opens with its results, so that it stays as it is when it moves to another
+ * node. */
 #include "base/text.h"
 #include "pages/pages.h"
 #include "pages/result.h"
@@ -12,7 +13,10 @@ enum { SCOPES_MAX = 5 };
 struct search_model {
     struct visitor visitor;
     struct search search;
-    struct live_found found;
+    bool is_searched;
+    uint64_t numbers[PAGE_FOUND_MAX]; /* of the messages that were found, newest first */
+    size_t count;
+    uint64_t next;       /* the value of `before` that continues the search; 0 = it is complete */
     struct errmsg error; /* its text may be empty */
 };
 
@@ -21,35 +25,32 @@ static void *search_shared_new(const struct shared_options *options)
     return side_shared_new("/-/search", options->ui_title);
 }
 
+/* ---- update: a new search is a patch, so there are no events ---- */
+
 static void search_mount(struct live *live, void *page)
 {
     struct search_model *model = page;
+    const struct page_route *route = live->route;
     visitor_mount(&model->visitor, live, side_shared_of(live));
-    if (live->address.has_bad_words)
-        errmsg_set(&model->error, "Search for at most %d bytes of text.", (int)LIVE_WORDS_MAX);
-    if (!live_route_searches(&live->address) || live->host->found == NULL) return;
-    model->found = *live->host->found;
-    *live->host->found = (struct live_found){.is_searched = false};
-    if (search_parse(&model->search, live_route_words(&live->address), &model->error) == 0 &&
-        !model->found.is_searched)
-        errmsg_set(&model->error, "The history cannot be read at the moment. Search again.");
+    if (route->has_bad_words)
+        errmsg_set(&model->error, "Search for at most %d bytes of text.", (int)ROUTE_WORDS_MAX);
+    else if (route->words_len > route->scope_len &&
+             search_parse(&model->search, route_words(route), &model->error) == 0)
+        page_search(live, route_words(route), route->before);
 }
 
-static void search_unmount(struct live *live, void *page)
+static void search_handle_info(struct live *live, void *page, int kind,
+                               const struct page_info *info)
 {
     struct search_model *model = page;
     (void)live;
-    visitor_unmount(&model->visitor);
-}
-
-static enum live_reply search_handle_event(struct live *live, void *page, struct slice event,
-                                           const struct params *params)
-{
-    (void)live;
-    (void)page;
-    (void)event;
-    (void)params;
-    return LIVE_REPLY; /* a new search is a patch */
+    if (kind != PAGE_HISTORY) return;
+    model->is_searched = info->outcome->status == 0;
+    if (!model->is_searched)
+        errmsg_set(&model->error, "The history cannot be read at the moment. Search again.");
+    for (; model->count < info->messages_count; model->count++)
+        model->numbers[model->count] = info->messages[model->count].event.number;
+    model->next = info->next;
 }
 
 /* ---- view ---- */
@@ -66,7 +67,7 @@ struct search_page {
     struct slice is_everywhere;       /* "true" or empty */
     bool is_empty;
     const char *error, *note;
-    struct result rows[LIVE_FOUND_MAX];
+    struct result rows[PAGE_FOUND_MAX];
     struct search_scope scopes[SCOPES_MAX];
     size_t rows_count, scopes_count;
 };
@@ -74,9 +75,9 @@ struct search_page {
 #define search_shared side_shared
 #include "search.heex.h"
 
-static struct slice words_of(const struct live_route *address)
+static struct slice words_of(const struct page_route *address)
 {
-    return slice_skip(live_route_words(address), address->scope_len);
+    return slice_skip(route_words(address), address->scope_len);
 }
 
 static struct slice path_of(struct search_page *view, struct slice room, uint64_t before)
@@ -119,15 +120,14 @@ static void fill_scopes(struct search_page *view, const struct search_model *mod
 
 static void fill_rows(struct search_page *view, const struct search_model *model)
 {
-    const struct live_found *found = &model->found;
-    if (!found->is_searched) return;
-    for (size_t i = 0; i < found->count; i++) {
+    if (!model->is_searched) return;
+    for (size_t i = 0; i < model->count; i++) {
         view->rows_count += result_make(&view->rows[view->rows_count], model->visitor.live,
-                                        found->numbers[i], &model->search, &view->v.mine.arena);
+                                        model->numbers[i], &model->search, &view->v.mine.arena);
     }
     if (view->rows_count == 0 && model->search.may_lack_day) view->error = SEARCH_NO_DAY;
-    if (found->next != 0) view->further = path_of(view, view->room, found->next);
-    if (found->next == 0)
+    if (model->next != 0) view->further = path_of(view, view->room, model->next);
+    if (model->next == 0)
         view->note = view->rows_count == 0 ? "Nothing was found." : "These are all.";
     else if (view->rows_count == 0)
         view->note = "Nothing yet in the newest messages.";
@@ -140,8 +140,8 @@ static void search_view_render(struct render *r, const void *page, const void *s
         search_render(r, NULL, shared);
         return;
     }
-    const struct live_route *address = &model->visitor.live->address;
-    struct slice scope = slice_first(live_route_words(address), address->scope_len);
+    const struct page_route *address = model->visitor.live->route;
+    struct slice scope = slice_first(route_words(address), address->scope_len);
     struct search_page view = {.strip_class = slice_of("strip"),
                                .words = words_of(address),
                                .is_empty = words_of(address).len == 0,
@@ -157,7 +157,7 @@ static void search_view_render(struct render *r, const void *page, const void *s
 static void search_title(struct buf *out, const void *page, const void *shared)
 {
     const struct search_model *model = page;
-    struct slice words = words_of(&model->visitor.live->address);
+    struct slice words = words_of(model->visitor.live->route);
     (void)shared;
     visitor_add_count(out, &model->visitor);
     buf_add(out, words.len > 0 ? slice_of("Search: ") : slice_of("Search"));
@@ -168,13 +168,12 @@ static const struct view search_view = {
     .name = "search",
     .template = &search_template,
     .page_size = sizeof(struct search_model),
-    .searches = true,
     .mount = search_mount,
-    .unmount = search_unmount,
-    .handle_event = search_handle_event,
+    .unmount = visitor_page_unmount,
+    .handle_info = search_handle_info,
     .render = search_view_render,
     .title = search_title,
 };
 
 const struct page search_page = {&search_view, search_shared_new, side_shared_free,
-                                 side_shared_lists};
+                                 side_shared_lists, .has_words = true};

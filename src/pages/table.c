@@ -19,14 +19,14 @@ static const struct {
 static int hint_of(struct slice query)
 {
     static const enum chat_rejection rejections[] = {
-#define REJECTION(name, error_code, error_message) name,
+#define REJECTION(name, ...) name,
         CHAT_REJECTION_TABLE(REJECTION)
 #undef REJECTION
     };
     while (query.len > 0) {
         struct slice field = slice_cut(&query, '&');
         if (!slice_starts(field, slice_of("e="))) continue;
-        if (slice_is(slice_skip(field, 2), "unknown")) return LIVE_HINT_UNKNOWN;
+        if (slice_is(slice_skip(field, 2), "unknown")) return HINT_UNKNOWN;
         for (size_t i = 0; i < sizeof rejections / sizeof rejections[0]; i++) {
             if (slice_is(slice_skip(field, 2), chat_rejection_code(rejections[i])))
                 return (int)rejections[i];
@@ -37,12 +37,12 @@ static int hint_of(struct slice query)
 }
 
 /* Reads "in", "q" and "before". */
-static void read_words(struct slice query, struct live_route *address)
+static void read_words(struct slice query, struct page_route *address)
 {
     struct params params;
     params_init(&params);
     params_read_form(&params, query);
-    LOCAL_BUF(words, LIVE_WORDS_MAX);
+    LOCAL_BUF(words, ROUTE_WORDS_MAX);
     if (params_get(&params, "in").len > 0) {
         buf_add(&words, slice_of("in:"));
         buf_add(&words, params_get(&params, "in"));
@@ -60,7 +60,7 @@ static void read_words(struct slice query, struct live_route *address)
     params_close(&params);
 }
 
-static enum live_find find_room(struct slice segment, struct live_route *address, struct buf *to)
+static enum live_find find_room(struct slice segment, struct page_route *address, struct buf *to)
 {
     enum live_find found = LIVE_NOWHERE;
     LOCAL_BUF(raw, 4 * 1024);
@@ -69,7 +69,7 @@ static enum live_find find_room(struct slice segment, struct live_route *address
         room_key_add(&room, buf_slice(&raw)) && !room.overflowed) {
         if (slice_equal(buf_slice(&raw), buf_slice(&room))) {
             address->view = &room_view;
-            live_route_set_room(address, buf_slice(&room));
+            route_set_room(address, buf_slice(&room));
             found = LIVE_FOUND;
         } else {
             buf_add_char(to, '/');
@@ -87,7 +87,7 @@ static bool read_place(struct slice digits, uint64_t *number)
 }
 
 /* Reads what follows the room: "123", "thread/123" or "pins". */
-static bool read_rest(struct slice rest, struct live_route *address)
+static bool read_rest(struct slice rest, struct page_route *address)
 {
     struct slice thread = slice_of("thread/");
     if (slice_is(rest, "pins")) {
@@ -99,20 +99,20 @@ static bool read_rest(struct slice rest, struct live_route *address)
     return read_place(slice_skip(rest, thread.len), &address->panel_number);
 }
 
-enum live_find pages_find(struct slice path, struct live_route *address, struct buf *to)
+enum live_find pages_find(struct slice path, struct page_route *address, struct buf *to)
 {
     struct slice query = slice_first(path, slice_find(path, '#'));
     struct slice segment = slice_cut(&query, '?');
 
-    *address = (struct live_route){.hint = hint_of(query)};
+    *address = (struct page_route){.hint = hint_of(query)};
     if (!slice_starts(segment, slice_of("/"))) return LIVE_NOWHERE;
     for (size_t i = 0; i < PAGES; i++) {
         if (!slice_is(segment, paths[i].own) &&
             !(paths[i].second != NULL && slice_is(segment, paths[i].second)))
             continue;
         address->view = pages[i]->view;
-        address->page = i;
-        if (i == PAGE_search || i == PAGE_rooms) read_words(query, address);
+        address->page = (uint8_t)i;
+        if (pages[i]->has_words) read_words(query, address);
         return LIVE_FOUND;
     }
     segment = slice_skip(segment, 1);

@@ -112,10 +112,10 @@ static const struct view threads_view = {
     .page_size = sizeof(struct visitor),
     .mount = visitor_page_mount,
     .unmount = visitor_page_unmount,
-    .handle_event = visitor_page_handle_event,
+    .events = visitor_page_events,
     .render = threads_view_render,
     .title = threads_title,
 };
 
 const struct page threads_page = {&threads_view, threads_shared_new, side_shared_free,
-                                  side_shared_lists};
+                                  side_shared_lists, .has_words = false};

@@ -1,52 +1,32 @@
 #include "pages/unread.h"
 
-#include "base/mem.h"
 #include "chat/marker.h"
-
-enum { RECENT = 6 }; /* rooms and threads that a reader may open within a second */
-
-struct reader {
-    bool looks;
-    bool keeps_unread; /* has marked the open room as unread */
-    unsigned next;     /* index in `recent` of the entry to replace next */
-    uint64_t title_count;
-    struct {
-        struct room_key room;
-        uint64_t position;
-    } recent[RECENT];
-};
-
-static struct reader *reader_of(struct live *live)
-{
-    if (live->reader == NULL) live->reader = mem_new(sizeof(struct reader));
-    return live->reader;
-}
 
 bool reader_looks(const struct live *live)
 {
     const struct reader *reader = live->reader;
-    return reader != NULL && reader->looks && !reader->keeps_unread;
+    return reader->looks && !reader->keeps_unread;
 }
 
 void reader_set_looks(struct live *live, bool looks)
 {
-    reader_of(live)->looks = looks;
+    live->reader->looks = looks;
 }
 
 void reader_enter(struct live *live)
 {
-    reader_of(live)->keeps_unread = false;
+    live->reader->keeps_unread = false;
 }
 
 /* Keeps a position until the markers have it. */
 static void remember(struct live *live, const struct room_key *room, uint64_t position)
 {
-    struct reader *reader = reader_of(live);
+    struct reader *reader = live->reader;
     size_t at = 0;
-    while (at < RECENT && !room_key_equal(&reader->recent[at].room, room))
+    while (at < READER_RECENT && !room_key_equal(&reader->recent[at].room, room))
         at++;
-    if (at == RECENT) {
-        at = reader->next++ % RECENT;
+    if (at == READER_RECENT) {
+        at = reader->next++ % READER_RECENT;
         reader->recent[at].room = *room;
         reader->recent[at].position = 0;
     }
@@ -56,10 +36,10 @@ static void remember(struct live *live, const struct room_key *room, uint64_t po
 static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t seq), uint64_t seq)
 {
     struct room_key room;
-    room_key_of(&room, live_route_room(&live->address));
+    room_key_of(&room, route_room(live->route));
     uint64_t position = to(reader_position(live, &room), seq);
     remember(live, &room, position);
-    live_read(live, position);
+    page_read(live, position);
 }
 
 void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number)
@@ -67,31 +47,31 @@ void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number)
     struct room_key marker = marker_of_thread(thread);
     if (reader_position(live, &marker) > number) return;
     remember(live, &marker, number + 1);
-    live_mark(live, &marker, number + 1);
+    page_mark(live, &marker, number + 1);
 }
 
 void reader_saw(struct live *live, uint64_t seq)
 {
-    if (!reader_of(live)->keeps_unread) move(live, marker_at, seq + 1);
+    if (!live->reader->keeps_unread) move(live, marker_at, seq + 1);
 }
 
 void reader_mark_unread(struct live *live, uint64_t seq)
 {
-    reader_of(live)->keeps_unread = true;
+    live->reader->keeps_unread = true;
     move(live, marker_back_to, seq);
 }
 
 void reader_mark_read(const struct live *live, const struct room_key *room, uint64_t seq)
 {
     uint64_t position = reader_position(live, room);
-    if (marker_seq(position) <= seq) live_mark(live, room, marker_at(position, seq + 1));
+    if (marker_seq(position) <= seq) page_mark(live, room, marker_at(position, seq + 1));
 }
 
 uint64_t reader_position(const struct live *live, const struct room_key *room)
 {
     const struct reader *reader = live->reader;
-    uint64_t position = live_read_up_to(live, room);
-    for (size_t i = 0; reader != NULL && i < RECENT; i++) {
+    uint64_t position = page_read_up_to(live, room);
+    for (size_t i = 0; i < READER_RECENT; i++) {
         if (reader->recent[i].position > position && room_key_equal(&reader->recent[i].room, room))
             position = reader->recent[i].position;
     }
@@ -107,11 +87,10 @@ uint64_t first_unread(uint64_t position, const struct membership *membership)
 
 uint64_t reader_title_count(const struct live *live)
 {
-    const struct reader *reader = live->reader;
-    return reader == NULL ? 0 : reader->title_count;
+    return live->reader->title_count;
 }
 
 void reader_set_title_count(struct live *live, uint64_t count)
 {
-    reader_of(live)->title_count = count;
+    live->reader->title_count = count;
 }

@@ -6,7 +6,7 @@
  * of rooms (live->reader).
  */
 #pragma once
-#include "live/live.h"
+#include "pages/page.h"
 
 /* Is the newest message of the open room in sight? Then new messages there count as read. */
 bool reader_looks(const struct live *live);

@@ -10,14 +10,14 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
 {
     *visitor = (struct visitor){.live = live};
     LOCAL_BUF(token, TOKEN_MAX);
-    token_add_csrf(&token, &live->host->keys, live->session->csrf);
+    token_add_csrf(&token, &page_host(live->host)->keys, live->session->csrf);
     visitor->csrf = mem_string(token.at, token.len);
     visitor->csrf_len = (uint16_t)token.len;
     name_ways(visitor->ways, session_name(live->session),
               slice_from(live->session->principal.login));
     if (sidebar->overview != NULL) inbox_begin(live, sidebar->overview->number + 1);
-    if (live_hint(live) == CHAT_NAME_INVALID) visitor->name_state = NAME_INVALID;
-    if (live_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
+    if (page_hint(live) == CHAT_NAME_INVALID) visitor->name_state = NAME_INVALID;
+    if (page_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
 }
 
 void visitor_unmount(struct visitor *visitor)
@@ -26,10 +26,11 @@ void visitor_unmount(struct visitor *visitor)
     mem_free(visitor->name);
 }
 
-void visitor_set_name(struct visitor *visitor, const struct params *params)
+void visitor_set_name(struct live_event *event)
 {
+    struct visitor *visitor = event->page;
     LOCAL_BUF(name, NAME_MAX_BYTES);
-    if (text_name(&name, params_get(params, "name"))) {
+    if (text_name(&name, params_get(event->params, "name"))) {
         mem_free(visitor->name);
         visitor->name = mem_string(name.at, name.len);
         visitor->name_len = (uint16_t)name.len;
@@ -50,7 +51,9 @@ static void add_style(struct buf *out, const struct visitor *visitor, struct sli
     char nonce[PAGES_NONCE];
     pages_style_nonce(nonce, live->session);
     buf_add(out, slice_of("<style nonce=\""));
-    buf_add_html(out, slice_from(live->style_nonce != NULL ? live->style_nonce : nonce));
+    buf_add_html(out, slice_from(live->get != NULL && live->get->style_nonce != NULL
+                                     ? live->get->style_nonce
+                                     : nonce));
     buf_add(out, slice_of("\">"));
     for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
         buf_add_char(out, '.');
@@ -107,7 +110,7 @@ void visitor_add_count(struct buf *title, const struct visitor *visitor)
     pages_add_unread(title, reader_title_count(visitor->live));
 }
 
-/* ---- a page whose whole model is a struct visitor ---- */
+/* ---- a page whose model begins with a struct visitor ---- */
 
 void visitor_page_mount(struct live *live, void *page)
 {
@@ -120,12 +123,13 @@ void visitor_page_unmount(struct live *live, void *page)
     visitor_unmount(page);
 }
 
-enum live_reply visitor_page_handle_event(struct live *live, void *page, struct slice event,
-                                          const struct params *params)
+static void read_all(struct live_event *event)
 {
-    (void)page;
-    (void)params;
-    if (slice_is(event, "read_all") && live->session->principal.name_len > 0)
-        my_rooms_mark_read(live, side_shared_of(live));
-    return LIVE_REPLY;
+    struct live *live = event->live;
+    if (live->session->principal.name_len > 0) my_rooms_mark_read(live, side_shared_of(live));
 }
+
+const struct page_event visitor_page_events[] = {
+    {"read_all", .handle = read_all},
+    {0},
+};

@@ -5,9 +5,9 @@
  * page's model.
  */
 #pragma once
-#include "live/live.h"
 #include "pages/markup/names.h"
 #include "pages/my_rooms.h"
+#include "pages/page.h"
 #include "pages/unread.h"
 
 enum name_state {
@@ -45,8 +45,8 @@ static inline const struct sidebar *side_shared_of(const struct live *live)
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar);
 void visitor_unmount(struct visitor *visitor);
-/* Handles the event "set_name". */
-void visitor_set_name(struct visitor *visitor, const struct params *params);
+/* Handles the event "set_name". The visitor must be the first member of the page's model. */
+void visitor_set_name(struct live_event *event);
 
 /* `css`: the page's own rules for the private style. Call visitor_view_close afterwards. */
 void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
@@ -55,8 +55,7 @@ void visitor_view_close(struct visitor_view *view);
 /* Adds "(3) " with the number of unread messages in the last view, or nothing. */
 void visitor_add_count(struct buf *title, const struct visitor *visitor);
 
-/* For struct view, if a struct visitor is the page's whole model. They handle "read_all". */
+/* For struct view, if the page's model begins with a struct visitor. The event is "read_all". */
 void visitor_page_mount(struct live *live, void *page);
 void visitor_page_unmount(struct live *live, void *page);
-enum live_reply visitor_page_handle_event(struct live *live, void *page, struct slice event,
-                                          const struct params *params);
+extern const struct page_event visitor_page_events[];

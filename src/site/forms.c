@@ -23,7 +23,7 @@ static enum chat_rejection take_name(struct site *site, struct slice name, struc
 static void post_session(struct site *site, struct request_context *ctx,
                          const struct params *params, struct cookie *cookie)
 {
-    struct live_route address;
+    struct page_route address;
     struct slice back = params_get(params, "back");
     enum chat_rejection rejection = CHAT_ACCEPTED;
     if (params_get(params, "forget").len > 0)
@@ -102,7 +102,7 @@ static struct slice lines_of(struct buf *out, struct slice text)
 static void post_message(struct site *site, struct request_context *ctx,
                          const struct http_request *request, const struct params *params)
 {
-    struct live_route address = {0};
+    struct page_route address = {0};
     struct slice nonce = params_get(params, "nonce");
     struct submission submission = {
         .has_id = nonce.len > 0, .source = SOURCE_FORM, .on_outcome = on_posted, .owner = ctx};
@@ -117,7 +117,7 @@ static void post_message(struct site *site, struct request_context *ctx,
     }
     (void)slice_to_u64(params_get(params, "thread"), &submission.command.thread);
     submission.command.is_broadcast = params_get(params, "in_room").len > 0;
-    submission.command.room = live_route_room(&address);
+    submission.command.room = route_room(&address);
     submission.command.text = lines_of(&site->text, params_get(params, "message"));
     submit(site->thread, &ctx->caller.principal, ctx->conn, &submission);
 }
@@ -222,4 +222,13 @@ void handle_form(struct request_context *ctx, const struct http_request *request
 {
     (void)match;
     post_form(ctx->api->site, ctx, request);
+}
+
+void handle_rooms_page(struct request_context *ctx, const struct http_request *request,
+                       const struct route_match *match)
+{
+    if (ctx->method == HTTP_METHOD_POST)
+        handle_form(ctx, request, match);
+    else
+        handle_page(ctx, request, match);
 }

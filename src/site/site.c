@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "node/worker/history_page.h"
+#include "node/worker/history.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
 #include "node/worker/viewers.h"
@@ -23,12 +23,17 @@ struct visit { /* a page being prepared; its room may have to be loaded first */
     struct room_waiter waiter;
     struct site *site;
     struct request_context *ctx;
-    struct live_route address;
+    struct page_route address;
     struct room_access *room; /* NULL if the page shows none */
     struct cookie cookie;
     uint64_t markers_until_ms; /* see wait_for_markers */
     bool by_address;           /* the browser used this node's IP address to open the page */
     bool may_compress;
+    struct zone own_zone; /* see struct live_get */
+    struct topic *place;  /* with the messages around address.number; NULL = the newest ones */
+    struct live_get get;
+    char nonce[PAGES_NONCE];
+    struct spans spans;
 };
 
 struct site *site_new(struct api *api)
@@ -296,33 +301,18 @@ void site_reject_login(struct site *site, struct request_context *ctx, int statu
     respond_plain(site, ctx, status, slice_of("No access"));
 }
 
-/* `place`: the topic with the messages around visit->address.number, or NULL for the newest. */
-static void render_visit(struct visit *visit, struct topic *place)
+static void finish_visit(struct visit *visit)
 {
+    if (visit->place != NULL) rooms_place_free(visit->place);
+    rooms_leave(visit->site->thread->rooms, &visit->waiter);
+    room_access_unref(visit->room);
+    mem_free(visit);
+}
+
+static void on_rendered(struct live_get *get)
+{
+    struct visit *visit = (struct visit *)(void *)((char *)get - offsetof(struct visit, get));
     struct site *site = visit->site;
-    struct rooms *rooms = site->thread->rooms;
-    const char *node = site->thread->config->node.name;
-    struct zone zone = site_zone(site, NULL);
-    const struct live_route *address = &visit->address;
-    struct topic *topic = place;
-    if (topic == NULL)
-        topic = visit->room != NULL ? room_topic(rooms, visit->waiter.room, zone)
-                                    : rooms_page_topic(rooms, address->page, zone);
-    char nonce[PAGES_NONCE];
-    struct spans spans;
-    spans.count = 0;
-
-    /* Complete the session first. The page's nonce and those of later joins are
-     * derived from it. */
-    visit->cookie.session.issued_s = clock_wall_ms() / 1000;
-    visit->cookie.session.node_len = (uint8_t)strlen(node);
-    memcpy(visit->cookie.session.node, node, visit->cookie.session.node_len);
-    pages_style_nonce(nonce, &visit->cookie.session);
-    buf_reset(&site->html);
-    buf_reset(&site->title);
-    live_dead_render(viewers_host(site->thread->viewers), address, &visit->cookie.session, topic,
-                     zone, nonce, &site->html, &site->title, &spans);
-
     buf_reset(&site->headers);
     if (visit->cookie.needs_cookie) site_add_cookie(site, &visit->cookie);
 
@@ -334,8 +324,42 @@ static void render_visit(struct visit *visit, struct topic *place)
     struct frame frame = frame_of(site, buf_slice(&site->title), nodes_of(site, visit->by_address));
     frame.csrf = slice_first(buf_slice(&tokens), csrf_len);
     frame.session = slice_skip(buf_slice(&tokens), csrf_len);
-    frame.content_spans = visit->may_compress ? &spans : NULL;
-    respond_page(site, visit->ctx, 200, &frame, nonce);
+    frame.content_spans = visit->may_compress ? &visit->spans : NULL;
+    respond_page(site, visit->ctx, 200, &frame, visit->nonce);
+    finish_visit(visit);
+}
+
+/* Responds when the page has what it asks for in its `mount`. */
+static void render_visit(struct visit *visit)
+{
+    struct site *site = visit->site;
+    struct rooms *rooms = site->thread->rooms;
+    struct session *session = &visit->cookie.session;
+    const char *node = site->thread->config->node.name;
+    struct zone zone = site_zone(site, NULL);
+    struct topic *topic = visit->place;
+    if (topic == NULL)
+        topic = visit->room != NULL ? room_topic(rooms, visit->waiter.room, zone)
+                                    : rooms_page_topic(rooms, visit->address.page, zone);
+
+    /* Complete the session first. The page's nonce and those of later joins are derived from it. */
+    session->issued_s = clock_wall_ms() / 1000;
+    session->node_len = (uint8_t)strlen(node);
+    memcpy(session->node, node, session->node_len);
+    pages_style_nonce(visit->nonce, session);
+    visit->get = (struct live_get){.host = viewers_host(site->thread->viewers),
+                                   .route = &visit->address,
+                                   .session = session,
+                                   .topic = topic,
+                                   .zone = zone,
+                                   .own_zone = visit->own_zone,
+                                   .client = context_client(visit->ctx),
+                                   .style_nonce = visit->nonce,
+                                   .html = &site->html,
+                                   .title = &site->title,
+                                   .spans = &visit->spans,
+                                   .on_rendered = on_rendered};
+    live_dead_render(&visit->get);
 }
 
 /* The request is already freed. */
@@ -343,75 +367,56 @@ static void reject_visit(struct visit *visit)
 {
     LOCAL_BUF(path, HTTP_LINE_MAX);
     buf_add_char(&path, '/');
-    text_escape_url(&path, live_route_room(&visit->address));
+    text_escape_url(&path, route_room(&visit->address));
     respond_unavailable(visit->site, visit->ctx, buf_slice(&path),
                         slice_of("This room cannot be loaded at the moment."));
-}
-
-static void finish_visit(struct visit *visit)
-{
-    rooms_leave(visit->site->thread->rooms, &visit->waiter);
-    room_access_unref(visit->room);
-    mem_free(visit);
+    finish_visit(visit);
 }
 
 /* ---- a room at one of its messages ---- */
 
 enum { PLACE_AHEAD = 11 }; /* that message and ten later ones: it is in sight without scrolling */
 
-struct place {
-    struct history_page page;
-    struct visit *visit;
-};
-
-static void respond_no_message(const struct visit *visit)
+static void respond_no_message(struct visit *visit)
 {
     struct site *site = visit->site;
-    const struct live_route *address = &visit->address;
+    const struct page_route *address = &visit->address;
     buf_reset(&site->html);
     buf_reset(&site->headers);
-    pages_no_message(&site->html, live_route_room(address), address->number);
+    pages_no_message(&site->html, route_room(address), address->number);
     respond_plain(site, visit->ctx, 404, slice_of("No such message"));
+    finish_visit(visit);
 }
 
-static bool has_message(const struct history_page *page)
+static void on_place_read(void *owner, const struct history_result *result)
 {
-    for (size_t i = 0; i < page->count; i++)
-        if (page->messages[i].event.number == page->number) return true;
-    return false;
-}
-
-static void on_place_read(struct history_page *page)
-{
-    struct place *place = (struct place *)page; /* `page` is the first member */
-    struct visit *visit = place->visit;
+    struct visit *visit = owner;
     struct site *site = visit->site;
-    if (page->is_busy) {
+    bool has_message = false;
+    for (size_t i = 0; i < result->count; i++)
+        has_message |= result->messages[i].event.number == visit->address.number;
+    if (result->outcome.status >= 500) {
         reject_visit(visit);
-    } else if (!has_message(page)) {
+    } else if (!has_message) {
         respond_no_message(visit);
     } else {
-        struct topic *topic = rooms_place_new(site->thread->rooms, visit->waiter.room,
-                                              site_zone(site, NULL), page->messages, page->count);
-        render_visit(visit, topic);
-        rooms_place_free(topic);
+        visit->place = rooms_place_new(site->thread->rooms, visit->waiter.room,
+                                       site_zone(site, NULL), result->messages, result->count);
+        render_visit(visit);
     }
-    finish_visit(visit);
-    mem_free(place);
 }
 
 static void read_place(struct visit *visit)
 {
-    const struct live_route *address = &visit->address;
-    struct place *place = mem_new(sizeof *place);
-    *place = (struct place){.page = {.thread = visit->site->thread,
-                                     .room = visit->room,
-                                     .number = address->number,
-                                     .ahead = PLACE_AHEAD,
-                                     .ip = context_client(visit->ctx),
-                                     .on_read = on_place_read},
-                            .visit = visit};
-    history_page_read(&place->page, room_recent(visit->waiter.room));
+    struct history_query query = {.room = visit->room,
+                                  .around = {.number = visit->address.number, .ahead = PLACE_AHEAD},
+                                  .limit = PAGE_MESSAGES,
+                                  .is_for_log = true};
+    history_read(visit->site->thread, &query,
+                 &(struct history_asker){.principal = &visit->ctx->caller.principal,
+                                         .client = context_client(visit->ctx),
+                                         .done = on_place_read,
+                                         .owner = visit});
 }
 
 /* A reply opens in its thread, beside the room's newest messages. */
@@ -428,15 +433,12 @@ static bool is_in_thread(const struct visit *visit)
 static void on_visit_ready(struct room_waiter *waiter, int status)
 {
     struct visit *visit = (struct visit *)(void *)waiter; /* `waiter` is the first member */
-    if (status == 0 && visit->address.number != 0 && !is_in_thread(visit)) {
-        read_place(visit);
-        return;
-    }
-    if (status == 0)
-        render_visit(visit, NULL);
-    else
+    if (status != 0)
         reject_visit(visit);
-    finish_visit(visit);
+    else if (visit->address.number != 0 && !is_in_thread(visit))
+        read_place(visit);
+    else
+        render_visit(visit);
 }
 
 static void respond_moved(struct site *site, struct request_context *ctx, struct slice to)
@@ -457,12 +459,10 @@ static void open_room(struct visit *visit)
 static void on_barrier(void *owner, int status)
 {
     struct visit *visit = owner;
-    if (status == 0 || status == ERR_BUSY) { /* ERR_BUSY: it has all, but not on disk yet */
+    if (status == 0 || status == ERR_BUSY) /* ERR_BUSY: it has all, but not on disk yet */
         open_room(visit);
-        return;
-    }
-    reject_visit(visit);
-    finish_visit(visit);
+    else
+        reject_visit(visit);
 }
 
 static void begin_visit(struct visit *visit)
@@ -506,7 +506,7 @@ void handle_page(struct request_context *ctx, const struct http_request *request
 {
     struct site *site = ctx->api->site;
     (void)match;
-    struct live_route address = {0};
+    struct page_route address = {0};
     buf_reset(&site->text);
     enum live_find found = pages_find(request->target, &address, &site->text);
     if (found == LIVE_ELSEWHERE) {
@@ -523,9 +523,9 @@ void handle_page(struct request_context *ctx, const struct http_request *request
     }
     if (site_is_closed(site, ctx, request)) return;
 
-    if (address.room_len > 0 && site_lacks_room(ctx, live_route_room(&address))) return;
+    if (address.room_len > 0 && site_lacks_room(ctx, route_room(&address))) return;
     struct room_access *room = address.room_len == 0 ? NULL : room_access_ref(ctx->room);
-    if (room != NULL) live_route_set_room(&address, room_access_name(room));
+    if (room != NULL) route_set_room(&address, room_access_name(room));
     struct sockaddr_storage there, here;
     struct visit *visit = mem_new(sizeof *visit);
     *visit = (struct visit){.site = site,
@@ -533,9 +533,10 @@ void handle_page(struct request_context *ctx, const struct http_request *request
                             .address = address,
                             .room = room,
                             .cookie = ctx->caller.cookie,
+                            .own_zone = site_zone(site, request),
                             .waiter.on_ready = on_visit_ready};
     visit->may_compress =
-        live_route_may_compress(&visit->address) && may_compress(site->thread->config, request);
+        route_may_compress(&visit->address) && may_compress(site->thread->config, request);
     visit->by_address = conn_ends(ctx->conn, &there, &here) &&
                         origin_host_is_address(request->host, (const struct sockaddr *)&here);
     /* If a bot has taken this person's name since, the page asks for another one. */

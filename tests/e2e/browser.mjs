@@ -1,5 +1,5 @@
 // The pages of an open cluster, without accounts, in Chromium with the original client scripts.
-// docs/liveview.md explains the numbers §11.N. three_nodes.mjs has the tests in which a node dies.
+// three_nodes.mjs has the tests in which a node dies.
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { after, before, describe, test } from 'node:test';
@@ -53,15 +53,15 @@ async function leave(...tabs) {
   for (const tab of tabs) await tab.page.close();
 }
 
-/* Tests the lines 46 to 52 of the checklist, with this latency. */
-function writing(line, latency) {
+/* Tests the message box, with this latency. */
+function writing(latency) {
   const enterSlow = async (room, options) => {
     const tab = await enter(room, options);
     if (latency) await tab.slow(latency);
     return tab;
   };
 
-  test(`${line(46)} a message is sent by the button and by Enter`, limit, async () => {
+  test('a message is sent by the button and by Enter', limit, async () => {
     const room = freshRoom();
     const [a, b] = [await enterSlow(room), await enterSlow(room, { name: 'Maja', node: two })];
     await a.type('by the button');
@@ -78,7 +78,7 @@ function writing(line, latency) {
     await leave(a, b);
   });
 
-  test(`${line(47)} Enter sends, Shift+Enter breaks the line, and the box is empty afterwards`, limit, async () => {
+  test('Enter sends, Shift+Enter breaks the line, and the box is empty afterwards', limit, async () => {
     const room = freshRoom();
     const a = await enterSlow(room);
     await a.type('first');
@@ -93,7 +93,7 @@ function writing(line, latency) {
     await leave(a);
   });
 
-  test(`${line(48)} Enter in an empty box does nothing`, limit, async () => {
+  test('Enter in an empty box does nothing', limit, async () => {
     const room = freshRoom();
     const a = await enterSlow(room);
     await a.box.click();
@@ -108,7 +108,7 @@ function writing(line, latency) {
     await leave(a);
   });
 
-  test(`${line(49)} a draft without the focus stays while somebody else writes`, limit, async () => {
+  test('a draft without the focus stays while somebody else writes', limit, async () => {
     const room = freshRoom();
     const [a, b] = [await enterSlow(room), await enterSlow(room, { name: 'Maja' })];
     await b.type('not finished');
@@ -122,7 +122,7 @@ function writing(line, latency) {
     await leave(a, b);
   });
 
-  test(`${line(50)} a draft with the focus stays, and so does its caret`, limit, async () => {
+  test('a draft with the focus stays, and so does its caret', limit, async () => {
     const room = freshRoom();
     const [a, b] = [await enterSlow(room), await enterSlow(room, { name: 'Maja' })];
     await b.type('abcdef');
@@ -136,7 +136,7 @@ function writing(line, latency) {
     await leave(a, b);
   });
 
-  test(`${line(51)} the log follows the newest message, unless the reader scrolled up`, limit, async () => {
+  test('the log follows the newest message, unless the reader scrolled up', limit, async () => {
     const room = freshRoom();
     await fill(room, 20);
     const [a, b] = [await enterSlow(room), await enterSlow(room, { name: 'Maja' })];
@@ -162,7 +162,7 @@ function writing(line, latency) {
     await leave(a, b);
   });
 
-  test(`${line(52)} older messages load while the reader scrolls up, until the first one`, limit, async () => {
+  test('older messages load while the reader scrolls up, until the first one', limit, async () => {
     const room = freshRoom();
     await fill(room, 130);
     const all = (await history(room, 130)).map(message => `m-${message.number}`);
@@ -195,7 +195,7 @@ function writing(line, latency) {
 }
 
 describe('a room', () => {
-  test('§11.45 a page opens, is live, has a title and reports no errors', limit, async () => {
+  test('a page opens, is live, has a title and reports no errors', limit, async () => {
     const room = freshRoom();
     const a = await browser.visit(one.url, `/${room}`);
     assert.equal(await a.title, `#${room} - Live Tea`);
@@ -209,7 +209,7 @@ describe('a room', () => {
     await leave(a);
   });
 
-  writing(number => `§11.${number}`, 0);
+  writing(0);
 
   test('a late message does not move a reader who scrolled up', limit, async () => {
     const room = freshRoom();
@@ -228,7 +228,7 @@ describe('a room', () => {
     await leave(a);
   });
 
-  test('§11.57 an invalid session causes a single page load', limit, async () => {
+  test('an invalid session causes a single page load', limit, async () => {
     const a = await enter(freshRoom());
     const { loads } = a;
     await a.page.evaluate(() => {
@@ -245,7 +245,7 @@ describe('a room', () => {
     await leave(a);
   });
 
-  test('§11.60 messages and names are text: no script runs', limit, async () => {
+  test('messages and names are text: no script runs', limit, async () => {
     const room = freshRoom();
     const a = await enter(room, { name: `<b>"K'&` });
     const text = '<script>alert(1)</script><img src=x onerror=alert(2)> &amp; "quoted"';
@@ -264,7 +264,7 @@ describe('a room', () => {
     await leave(a, b, c);
   });
 
-  test('§11.62 a page that was offline for a while is up to date when it returns', limit, async () => {
+  test('a page that was offline for a while is up to date when it returns', limit, async () => {
     const room = freshRoom();
     const [a, b] = [await enter(room), await enter(room, { name: 'Maja', node: two })];
     await a.say('before');
@@ -321,7 +321,7 @@ describe('a room', () => {
 });
 
 describe('between rooms', () => {
-  test('§11.58 links, back and forward open the right room with one request each', limit, async () => {
+  test('links, back and forward open the right room with one request each', limit, async () => {
     const [first, second] = [freshRoom(), freshRoom()];
     await post(first, `in ${first}`);
     await post(second, `in ${second}`);
@@ -405,7 +405,7 @@ describe('between rooms', () => {
     await leave(a);
   });
 
-  test('§11.59 a page that changed rooms under load ends like a fresh one', { timeout: deadline(120_000) }, async () => {
+  test('a page that changed rooms under load ends like a fresh one', { timeout: deadline(120_000) }, async () => {
     const two_ = [freshRoom(), freshRoom()];
     for (const room of two_) await post(room, 'begin');
     const a = await enter(two_[0]);
@@ -451,5 +451,5 @@ describe('between rooms', () => {
 });
 
 describe('with a latency of 800 ms', onlyInAll, () => {
-  writing(number => `§11.61 (${number})`, 800);
+  writing(800);
 });

@@ -1,6 +1,6 @@
 // The checklist of docs/liveview.md, as far as a WebSocket client can test it. Each test has the
 // number of its line. browser.mjs and three_nodes.mjs test the lines that need a browser. No
-// client can make a view crash, so golden/leave.txt tests §11.63 (phx_error, then a new join).
+// client can make a view crash, so golden/leave.txt tests phx_error and the join after it.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -76,7 +76,7 @@ function assertEmpty({ status, response: { diff = {}, ...more } }) {
 }
 
 describe('the page and the upgrade', () => {
-  test('§11.1 a room page has one live root, a title and three scripts', async () => {
+  test('a room page has one live root, a title and three scripts', async () => {
     const page = await Page.open(one.url, '/lobby');
     assert.equal(page.status, 200);
     assert.equal((page.html.match(/data-phx-session=/g) ?? []).length, 1);
@@ -92,7 +92,7 @@ describe('the page and the upgrade', () => {
     assert.ok(page.csrf);
   });
 
-  test('§11.2 the two client scripts are the bytes of the npm packages', async () => {
+  test('the two client scripts are the bytes of the npm packages', async () => {
     const page = await Page.open(one.url, '/lobby');
     const scripts = tags(page.html, 'script').map(tag => attribute(tag, 'src'));
     for (const name of ['phoenix', 'phoenix_live_view']) {
@@ -103,19 +103,19 @@ describe('the page and the upgrade', () => {
     }
   });
 
-  test('§11.3 an upgrade with token and version is accepted', async () => {
+  test('an upgrade with token and version is accepted', async () => {
     const page = await Page.open(one.url, '/lobby');
     assert.equal(await refusal(Socket.open(one.url, { csrf: page.csrf })), 101);
   });
 
-  test('§11.4 an upgrade with a long query is accepted', async () => {
+  test('an upgrade with a long query is accepted', async () => {
     const page = await Page.open(one.url, '/lobby');
     const query = `_track_static%5B0%5D=${encodeURIComponent(`${one.url}/assets/phoenix.min.js`)}&_track_static%5B1%5D=${'x'.repeat(900)}` +
       `&_mounts=0&_mount_attempts=0&_live_referer=undefined&_csrf_token=${encodeURIComponent(page.csrf)}&vsn=2.0.0`;
     assert.equal(await refusal(Socket.open(one.url, { query })), 101);
   });
 
-  test('§11.5 another protocol version is refused before the upgrade', async () => {
+  test('another protocol version is refused before the upgrade', async () => {
     const page = await Page.open(one.url, '/lobby');
     for (const vsn of ['1.0.0', '2.0.1', '', null]) {
       const status = await refusal(Socket.open(one.url, { csrf: page.csrf, vsn }));
@@ -123,7 +123,7 @@ describe('the page and the upgrade', () => {
     }
   });
 
-  test('§11.6 a foreign Origin is refused (S-1)', async () => {
+  test('a foreign Origin is refused (S-1)', async () => {
     const page = await Page.open(one.url, '/lobby');
     const port = one.httpPort;
     for (const origin of ['http://evil.example', 'null', null, '', `https://127.0.0.1:${port}`, 'http://127.0.0.1',
@@ -135,7 +135,7 @@ describe('the page and the upgrade', () => {
     }
   });
 
-  test('§11.65 an upgrade without a good csrf token is refused (S-2)', async () => {
+  test('an upgrade without a good csrf token is refused (S-2)', async () => {
     const page = await Page.open(one.url, '/lobby');
     assert.equal(await refusal(Socket.open(one.url, {})), 403);
     assert.equal(await refusal(Socket.open(one.url, { csrf: '' })), 403);
@@ -145,7 +145,7 @@ describe('the page and the upgrade', () => {
     assert.equal(await refusal(Socket.open(one.url, { csrf: page.session })), 403, 'a token of another kind');
   });
 
-  test('§11.7 a heartbeat is answered before any join', async () => {
+  test('a heartbeat is answered before any join', async () => {
     const page = await Page.open(one.url, '/lobby');
     const socket = await Socket.open(one.url, { csrf: page.csrf });
     const reply = await socket.ask(null, '1', 'phoenix', 'heartbeat', {});
@@ -155,7 +155,7 @@ describe('the page and the upgrade', () => {
 });
 
 describe('joining', () => {
-  test('§11.8 a join is answered with a tree and the client\'s version', async () => {
+  test('a join is answered with a tree and the client\'s version', async () => {
     const page = await Page.open(one.url, '/lobby', { name: 'Kari' });
     const socket = await Socket.open(one.url, { csrf: page.csrf });
     const view = new View(page, socket);
@@ -170,7 +170,7 @@ describe('joining', () => {
     await socket.close();
   });
 
-  test('§11.9 a session token with one wrong byte is stale (S-5)', async () => {
+  test('a session token with one wrong byte is stale (S-5)', async () => {
     const page = await Page.open(one.url, '/lobby', { name: 'Kari' });
     const socket = await Socket.open(one.url, { csrf: page.csrf });
     const places = new Set([0, 1, 5, page.session.length - 2, page.session.length - 1]);
@@ -194,7 +194,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.10 both tokens are valid on every node (S-5)', async () => {
+  test('both tokens are valid on every node (S-5)', async () => {
     const page = await Page.open(two.url, '/lobby', { name: 'Kari' });
     for (const node of cluster.nodes) {
       const view = await joinAt(page, { base: node.url });
@@ -203,7 +203,7 @@ describe('joining', () => {
     }
   });
 
-  test('§11.11 a join by navigation shows the room of "redirect"', async () => {
+  test('a join by navigation shows the room of "redirect"', async () => {
     const [from, to] = [freshRoom(), freshRoom()];
     const page = await Page.open(one.url, `/${from}`, { name: 'Kari' });
     const view = await joinAt(page, { redirect: `${one.url}/${to}` });
@@ -213,7 +213,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.12 a room is found under its percent-encoded name and with a query', async () => {
+  test('a room is found under its percent-encoded name and with a query', async () => {
     const room = `kaffe-øl.${freshRoom()}`;
     const where = `/${encodeURIComponent(room)}?from=a%2Fb&x=1+2`;
     const view = await enter(where);
@@ -227,7 +227,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.13 an unknown topic is unmatched (S-6)', async () => {
+  test('an unknown topic is unmatched (S-6)', async () => {
     const page = await Page.open(one.url, '/lobby', { name: 'Kari' });
     const socket = await Socket.open(one.url, { csrf: page.csrf });
     for (const name of ['lv:zzz', 'foo:1', 'lv:', 'lvu:1']) {
@@ -242,7 +242,7 @@ describe('joining', () => {
     await socket.close();
   });
 
-  test('§11.14 the tree gives the same HTML as the first page', async () => {
+  test('the tree gives the same HTML as the first page', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     await view.say('one **bold** word');
@@ -266,7 +266,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.16 a second join replaces the first', async () => {
+  test('a second join replaces the first', async () => {
     const view = await enter(`/${freshRoom()}`);
     const from = view.socket.frames.length;
     const reply = await view.join({ ref: '9' });
@@ -280,7 +280,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.17 after a leave no diff follows', async () => {
+  test('after a leave no diff follows', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     assert.deepEqual(await view.leave(), { status: 'ok', response: {} });
@@ -291,7 +291,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.18 leaves with an empty id or an unknown topic are answered', async () => {
+  test('leaves with an empty id or an unknown topic are answered', async () => {
     const page = await Page.open(one.url, '/lobby', { name: 'Kari' });
     const socket = await Socket.open(one.url, { csrf: page.csrf });
     const reply = await socket.ask(null, '6', 'lv:', 'phx_leave', {});
@@ -302,7 +302,7 @@ describe('joining', () => {
     await socket.close();
   });
 
-  test('§11.19 a leave and the next join may follow at once', async () => {
+  test('a leave and the next join may follow at once', async () => {
     const [from, to] = [freshRoom(), freshRoom()];
     const view = await enter(`/${from}`);
     const left = view.leave();
@@ -315,7 +315,7 @@ describe('joining', () => {
     await view.close();
   });
 
-  test('§11.66 cookies are ignored: the session token has the identity (S-5)', async () => {
+  test('cookies are ignored: the session token has the identity (S-5)', async () => {
     const room = freshRoom();
     const kari = await Page.open(one.url, `/${room}`, { name: 'Kari' });
     const ola = await Page.open(one.url, `/${room}`, { name: 'Ola' });
@@ -333,7 +333,7 @@ describe('joining', () => {
     assert.equal(new Set(events.map(event => event.sender_id)).size, 1);
   });
 
-  test('§11.67 a session of another person than the csrf token\'s is stale (S-5)', async () => {
+  test('a session of another person than the csrf token\'s is stale (S-5)', async () => {
     const kari = await Page.open(one.url, '/lobby', { name: 'Kari' });
     const ola = await Page.open(one.url, '/lobby', { name: 'Ola' });
     const socket = await Socket.open(one.url, { csrf: ola.csrf });
@@ -342,7 +342,7 @@ describe('joining', () => {
     await socket.close();
   });
 
-  test('§11.68 P9: a join that has seen newer messages waits for the node, or says that it lags', async () => {
+  test('P9: a join that has seen newer messages waits for the node, or says that it lags', async () => {
     // test_event_waits.c checks the limit of two seconds, in simulated time.
     // On a slow machine a join may exceed its time limit.
     const isSlow = since => performance.now() - since > 1_500;
@@ -386,7 +386,7 @@ describe('joining', () => {
 });
 
 describe('messages', () => {
-  test('§11.20 P9: a message is shown before it is acknowledged with its number', async () => {
+  test('P9: a message is shown before it is acknowledged with its number', async () => {
     const view = await enter(`/${freshRoom()}`);
     const from = view.socket.frames.length;
     const { id, number } = await view.say('hi');
@@ -412,10 +412,10 @@ describe('messages', () => {
     await Promise.all(people.map(view => view.close()));
   };
 
-  test('§11.21 two readers of a room get identical bytes', () => identical([one, one], freshRoom()));
-  test('§11.22 P2: three readers on three nodes get identical bytes', () => identical([one, two, three], freshRoom()));
+  test('two readers of a room get identical bytes', () => identical([one, one], freshRoom()));
+  test('P2: three readers on three nodes get identical bytes', () => identical([one, two, three], freshRoom()));
 
-  test('§11.23 no message reaches another room', async () => {
+  test('no message reaches another room', async () => {
     const [here, there] = [await enter(`/${freshRoom()}`), await enter(`/${freshRoom()}`)];
     await here.say('not for the neighbours');
     await here.shown('not for the neighbours');
@@ -425,7 +425,7 @@ describe('messages', () => {
     await Promise.all([here.close(), there.close()]);
   });
 
-  test('§11.24 P3: the same id with the same text is one message, on every node', async () => {
+  test('P3: the same id with the same text is one message, on every node', async () => {
     const room = freshRoom();
     const page = await Page.open(one.url, `/${room}`, { name: 'Kari' });
     const first = await joinAt(page);
@@ -440,7 +440,7 @@ describe('messages', () => {
     await first.close();
   });
 
-  test('§11.24 an id is still known after 2^17 other events', { skip: process.env.LIVETEA_LONG === '1' ? false : 'takes minutes: LIVETEA_LONG=1' }, async () => {
+  test('an id is still known after 2^17 other events', { skip: process.env.LIVETEA_LONG === '1' ? false : 'takes minutes: LIVETEA_LONG=1' }, async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     const sent = await view.say('long ago');
@@ -450,7 +450,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.25 blank text is refused (S-10)', async () => {
+  test('blank text is refused (S-10)', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     for (const blank of [' \n', '', '\n', '\t ', '\u00a0', '\u3000']) assert.equal((await view.send(blank)).refused, 'The message is empty.');
@@ -458,7 +458,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.26 messages are text, not HTML (S-8)', async () => {
+  test('messages are text, not HTML (S-8)', async () => {
     const view = await enter(`/${freshRoom()}`);
     await view.say('<b>&"\'');
     const item = await view.shown('&lt;b&gt;&amp;&quot;&#39;');
@@ -466,7 +466,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.27 line breaks, plus and percent signs are kept', async () => {
+  test('line breaks, plus and percent signs are kept', async () => {
     const room = freshRoom(), texts = ['line1\nline2', 'a b+', '100% å🍵'];
     const view = await enter(`/${room}`);
     for (const text of texts) await view.say(text);
@@ -476,7 +476,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.28 the longest text is accepted, a longer one is refused with both lengths (S-10)', async () => {
+  test('the longest text is accepted, a longer one is refused with both lengths (S-10)', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     assert.ok((await view.say('🍵'.repeat(4000))).number);
@@ -485,7 +485,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.29 invalid text is never stored (S-10)', async () => {
+  test('invalid text is never stored (S-10)', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     for (const bad of ['a\u001bb', 'a\u0085b', 'a\u007fb']) assert.match((await view.send(bad)).refused ?? '', /cannot be shown|empty/, JSON.stringify(bad));
@@ -494,7 +494,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.30 an unknown event is answered {}', async () => {
+  test('an unknown event is answered {}', async () => {
     const view = await enter(`/${freshRoom()}`);
     for (const [type, value] of [['click', {}], ['form', 'a=b'], ['hook', { x: 1 }], ['keydown', { key: 'Enter' }], ['nonsense', null]]) {
       assertEmpty(await view.push('no_such_event', value, type));
@@ -502,7 +502,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.31 an event of an earlier join has no effect (S-6)', async () => {
+  test('an event of an earlier join has no effect (S-6)', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     const old = view.joinRef;
@@ -513,7 +513,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.70 the same id with another text is refused', async () => {
+  test('the same id with another text is refused', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     const { id } = await view.say('first');
@@ -522,7 +522,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.71 P9: the answer reaches a page that has changed rooms', async () => {
+  test('P9: the answer reaches a page that has changed rooms', async () => {
     const room = freshRoom();
     const view = await enter(`/${room}`);
     await view.say('here');
@@ -533,7 +533,7 @@ describe('messages', () => {
     await view.close();
   });
 
-  test('§11.72 P3 P6: the old form sends with its own id', async () => {
+  test('P3 P6: the old form sends with its own id', async () => {
     const room = freshRoom();
     const page = await Page.open(one.url, `/${room}`, { name: 'Kari' });
     const old = { params: { say: false } };
@@ -555,7 +555,7 @@ describe('messages', () => {
     await Promise.all([view.close(), other.close()]);
   });
 
-  test('§11.75 others see that somebody types, and the log does not contain it', async () => {
+  test('others see that somebody types, and the log does not contain it', async () => {
     const room = freshRoom();
     const kari = await enter(`/${room}`, { name: 'Kari' });
     const maja = await enter(`/${room}`, { node: two, name: 'Maja' });
@@ -573,7 +573,7 @@ describe('older messages and other rooms', () => {
   const room = 'long-room';
   before(() => fill(room, 130, { parallel: 1 }), { timeout: deadline(60_000) });
 
-  test('§11.32 §11.33 §11.34 older pages come in order until the first message', async () => {
+  test('older pages come in order until the first message', async () => {
     const view = await enter(`/${room}`);
     const all = (await history(room)).map(event => event.number);
     assert.equal(all.length, 130);
@@ -605,7 +605,7 @@ describe('older messages and other rooms', () => {
     await view.close();
   });
 
-  test('§11.35 §11.36 a patch shows the other room only', async () => {
+  test('a patch shows the other room only', async () => {
     const other = freshRoom();
     const view = await enter(`/${room}`);
     const from = view.socket.frames.length;
@@ -634,7 +634,7 @@ describe('older messages and other rooms', () => {
     await view.close();
   });
 
-  test('§11.35 a patch to an unknown address navigates', async () => {
+  test('a patch to an unknown address navigates', async () => {
     const view = await enter(`/${room}`);
     for (const where of ['/api', '/assets/x', '/a/b', '/%20']) {
       const reply = await view.patch(where);
@@ -645,7 +645,7 @@ describe('older messages and other rooms', () => {
     await view.close();
   });
 
-  test('§11.37 the home page opens a room by its name', async () => {
+  test('the home page opens a room by its name', async () => {
     const view = await enter('/');
     const form = element(view.html, 'form', tag => attribute(tag, 'action') === '/rooms' && attribute(tag, 'method') === 'post');
     assert.ok(form, 'a form that opens a room');
@@ -670,7 +670,7 @@ describe('older messages and other rooms', () => {
 });
 
 describe('under load', () => {
-  test('§11.38 §11.39 P8: a join under load has no gaps and no duplicates', { timeout: deadline(120_000) }, async () => {
+  test('P8: a join under load has no gaps and no duplicates', { timeout: deadline(120_000) }, async () => {
     const room = freshRoom();
     await fill(room, 80, { text: i => `before ${i}` });
     let sent = 0, stopped = false;
@@ -705,7 +705,7 @@ describe('under load', () => {
     await Promise.all(joined.map(view => view.close()));
   });
 
-  test('§11.74 P8: a page that does not read is closed with 4000 (S-22)', { timeout: deadline(120_000) }, async () => {
+  test('P8: a page that does not read is closed with 4000 (S-22)', { timeout: deadline(120_000) }, async () => {
     const room = freshRoom();
     const lazy = await enter(`/${room}`);
     const lively = await enter(`/${room}`, { name: 'Lively' });
@@ -730,7 +730,7 @@ describe('under load', () => {
 });
 
 describe('invalid frames', () => {
-  test('§11.40 the node closes or ignores them, and disturbs nobody', async () => {
+  test('the node closes or ignores them, and disturbs nobody', async () => {
     const witness = await enter(`/${freshRoom()}`);
     const nested = '['.repeat(5000) + ']'.repeat(5000);
     const bad = {
@@ -768,7 +768,7 @@ describe('invalid frames', () => {
     await witness.close();
   });
 
-  test('§11.40 odd payloads of known events are answered', async () => {
+  test('odd payloads of known events are answered', async () => {
     const view = await enter(`/${freshRoom()}`);
     for (const payload of [{}, [], null, 7, 'x', { type: 'form' }, { type: 'form', event: 'send_message' },
       { type: 'form', event: 'send_message', value: {} }, { type: 'form', event: 'send_message', value: null },
@@ -789,7 +789,7 @@ describe('invalid frames', () => {
     await view.close();
   });
 
-  test('§11.41 an idle page gets PINGs', { timeout: deadline(45_000) }, async () => {
+  test('an idle page gets PINGs', { timeout: deadline(45_000) }, async () => {
     await until('a PING came', () => silent.socket.pings.length > 0, 36_000, 250);
     assert.ok(silent.socket.isOpen);
     await silent.close();
@@ -797,7 +797,7 @@ describe('invalid frames', () => {
 });
 
 describe('without a leader', () => {
-  test('§11.43 §11.44 P6 P7 P10: clients must send messages again, and can read rooms', { timeout: deadline(90_000) }, async () => {
+  test('P6 P7 P10: clients must send messages again, and can read rooms', { timeout: deadline(90_000) }, async () => {
     const room = freshRoom();
     await fill(room, 5);
     await cluster.level();
@@ -838,12 +838,12 @@ describe('without a leader', () => {
 });
 
 describe('at the end', () => {
-  test('§11.15 the tree of every page was always complete', () => {
+  test('the tree of every page was always complete', () => {
     assert.ok(views.length > 30);
     for (const view of views) assert.deepEqual(view.problems, []);
   });
 
-  test('§11.42 SIGTERM closes the listener first, then pages with 1012', { timeout: deadline(60_000) }, async () => {
+  test('SIGTERM closes the listener first, then pages with 1012', { timeout: deadline(60_000) }, async () => {
     const [node] = await cluster.followers();
     const view = await visit(node.url, '/lobby');
     const stopping = node.stop();

@@ -152,7 +152,7 @@ describe('a node that was away for longer than raft\'s log reaches', () => {
   afterEach(async () => { await Promise.all(views.splice(0).map(view => view.socket.cut())); });
   after(() => cluster?.down(), { timeout: deadline(30_000) });
 
-  test('§11.69 P8 P9 P12: new pages get a 503, an open page stays and shows the progress', { timeout: deadline(240_000) }, async () => {
+  test('P8 P9 P12: new pages get a 503, an open page stays and shows the progress', { timeout: deadline(240_000) }, async () => {
     const leader = await cluster.leader();
     const away = cluster.nodes.find(node => node !== leader);
     const { csrf } = await Page.open(leader.url, '/lobby');

@@ -21,7 +21,7 @@ after(async () => {
   }
 }, { timeout: deadline(30_000) });
 
-test(`§11.64 two tabs stay for ${beats} heartbeats`, { timeout: (beats + 1) * everyMs + deadline(30_000) }, async context => {
+test(`two tabs stay for ${beats} heartbeats`, { timeout: (beats + 1) * everyMs + deadline(30_000) }, async context => {
   const [one, two] = cluster.nodes;
   const a = await browser.visit(one.url, '/quiet', { name: 'Kari' });
   const b = await browser.visit(two.url, '/quiet', { name: 'Maja' });

@@ -30,8 +30,10 @@ const verbs = { READS: 'GET', WRITES: 'POST', PUTS: 'PUT', PATCHES: 'PATCH', DEL
 const routes = [...source('src/api').matchAll(/X\(ROUTE_\w+,\s*"([^"]+)",([^,]+),/g)].flatMap(([, pattern, methods]) =>
   found(methods, /ROUTE_(\w+)/g).map(name => ({ method: verbs[name], pattern })));
 const pages = found(source('src/pages').match(/#define PAGE_TABLE(.*\\\n)*.*/)[0], /X\((\w+),/g);
-const viewEvents = found(source('src/pages'), /slice_is\(event, "(\w+)"\)/g);
-const sayEvents = found(source('src/live'), /slice_is\(request->event, "(\w+)"\)/g).filter(name => !name.startsWith('phx_'));
+const eventsIn = text => found(text, /\{"(\w+)", \.(?:handle|action) =/g);
+const saySource = fs.readFileSync(path.join(top, 'src/pages/say.c'), 'utf8');
+const viewEvents = eventsIn(source('src/pages').replace(saySource, ''));
+const sayEvents = eventsIn(saySource);
 const kinds = found(source('src/chat'), /X\(EVENT_\w+,\s*"(\w+)"/g);
 
 const mentions = '@outsider @former @boss @friend @robot';

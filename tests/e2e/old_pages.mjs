@@ -46,7 +46,7 @@ async function leave(tab, node) {
   await cluster.ready();
 }
 
-test('§11.73 a page of the old release keeps its draft on a new node, and can send', { ...limit, skip }, async () => {
+test('a page of the old release keeps its draft on a new node, and can send', { ...limit, skip }, async () => {
   const [one, two] = cluster.nodes;
   const tab = await visit(one, 'old-page');
   await tab.mark();
@@ -68,7 +68,7 @@ test('§11.73 a page of the old release keeps its draft on a new node, and can s
   await tab.page.close();
 });
 
-test('§11.73 a page of this release keeps its draft on an old node, and can send', { ...limit, skip }, async () => {
+test('a page of this release keeps its draft on an old node, and can send', { ...limit, skip }, async () => {
   const [, two] = cluster.nodes; // the next node is old
   const tab = await visit(two, 'new-page');
   await tab.mark();

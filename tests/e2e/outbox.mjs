@@ -47,7 +47,7 @@ async function allArrive(tab, room, expected = sentences) {
   assert.equal(await tab.text, '');
 }
 
-describe('§11.76 six sentences without a pause arrive once, complete and in order', () => {
+describe('six sentences without a pause arrive once, complete and in order', () => {
   const keysOf = some => some.map(sentence => `${sentence}\n`).join('');
   const typed = keysOf(sentences);
 
@@ -144,7 +144,7 @@ describe('while another room opens', () => {
   });
 });
 
-describe('§11.77 a draft', () => {
+describe('a draft', () => {
   test('belongs to its room, and is there after a return', limit, async () => {
     const [here, there] = [freshRoom(), freshRoom()];
     const tab = await visit(here);
@@ -222,7 +222,7 @@ describe('the keyboard', () => {
   });
 });
 
-describe('§11.78 a message that is refused', () => {
+describe('a message that is refused', () => {
   test('stays with the reason, and can be edited', limit, async () => {
     const room = freshRoom(), tab = await visit(room);
     for (const [text, reason] of [['x'.repeat(6251), '6251 of 4000 characters'], ['\u00e9'.repeat(70_000), '70000 characters']]) {
@@ -242,7 +242,7 @@ describe('§11.78 a message that is refused', () => {
   });
 });
 
-describe('§11.79 an unsent message', () => {
+describe('an unsent message', () => {
   /* Writes a message while there is no connection. */
   async function write(tab, text) {
     await tab.page.evaluate(() => new Promise(done => { window.liveSocket.disconnect(done); }));

@@ -93,7 +93,7 @@ test('after a failover, links within the chat lead to a node that is up, in the 
   await cluster.ready();
 });
 
-test('§11.80 a reader of older messages keeps the place when the connection is replaced', limit, async () => {
+test('a reader of older messages keeps the place when the connection is replaced', limit, async () => {
   const count = 130, room = 'long';
   const post = async (from, to) => { for (let i = from; i <= to; i++) await two.post(room, `message ${i}`, { sender: `filler ${i % 3}` }); };
   await post(1, count);

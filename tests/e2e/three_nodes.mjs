@@ -218,14 +218,14 @@ describe('a single node that is killed and returns', () => {
     return a;
   };
 
-  test('§11.53 the page reports it, reconnects by itself and shows the same', limit, async context => {
+  test('the page reports it, reconnects by itself and shows the same', limit, async context => {
     const a = await lostAndBack('one-node', async () => {})(context);
     await a.say('four');
     assert.deepEqual(await a.texts(), ['one', 'two', 'three', 'four']);
     await leave(a);
   });
 
-  test('§11.54 a draft without the focus is there again', limit, async context => {
+  test('a draft without the focus is there again', limit, async context => {
     const a = await lostAndBack('with-a-draft', async tab => {
       await tab.type('half a sentence');
       await tab.leaveBox();
@@ -245,7 +245,7 @@ describe('a message is being sent when its node is killed', () => {
   after(() => cluster && close(cluster), limit);
 
   for (const [who, pick] of [['the leader', async () => cluster.leader()], ['a follower', async () => (await cluster.followers())[0]]]) {
-    test(`§11.55 P3 P6: ${who} serves the page: the message arrives once, without any action`, limit, async () => {
+    test(`P3 P6: ${who} serves the page: the message arrives once, without any action`, limit, async () => {
       const room = `on-its-way-${who.split(' ')[1]}`;
       const node = await pick();
       const others = cluster.nodes.filter(other => other !== node);
@@ -282,7 +282,7 @@ describe('a message is being sent when its node is killed', () => {
 });
 
 describe('a node that is stopped', () => {
-  test('§11.56 its page moves to another node with its draft, and does not reload', limit, async context => {
+  test('its page moves to another node with its draft, and does not reload', limit, async context => {
     const cluster = await start(['moving']);
     try {
       const node = await cluster.leader();
@@ -313,7 +313,7 @@ describe('a node that is stopped', () => {
     }
   });
 
-  test('§11.56 behind a proxy its page moves as well, without knowing the nodes', limit, async context => {
+  test('behind a proxy its page moves as well, without knowing the nodes', limit, async context => {
     const balancer = await LoadBalancer.start();
     let cluster;
     try {

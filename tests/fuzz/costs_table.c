@@ -156,7 +156,7 @@ PAGE_TABLE(PAGE_STAND_IN)
 
 static void parse_url(struct slice input)
 {
-    struct live_route address;
+    struct page_route address;
     struct http_request request = {.query = input};
     slice_cut(&request.query, '?');
     pages_find(input, &address, output());

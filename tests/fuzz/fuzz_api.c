@@ -36,10 +36,10 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "chat/bot_rooms.h"
+#include "chat/file_tokens.h"
 #include "chat/room.h"
 #include "config/admin.h"
 #include "fuzz.h"
-#include "live/file_tokens.h"
 #include "node/worker/web_thread.h"
 #include "web/range.h"
 

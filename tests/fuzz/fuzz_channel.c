@@ -17,14 +17,15 @@
 
 enum { LINES_MAX = 64, FRAME_MAX = 256 * 1024 };
 
-static enum live_find (*find)(void *owner, struct slice path, struct live_route *address,
-                              struct buf *to);
+static enum live_find (*find)(const struct channel *channel, struct slice path,
+                              struct live_target *target, struct buf *to);
 
 /* The demo has only a few rooms. */
-static enum live_find find_one(void *owner, struct slice path, struct live_route *address,
-                               struct buf *to)
+static enum live_find find_one(const struct channel *channel, struct slice path,
+                               struct live_target *target, struct buf *to)
 {
-    enum live_find found = find(owner, path, address, to);
+    enum live_find found = find(channel, path, target, to);
+    const struct page_route *address = target->route;
     struct slice room = slice_make(address->room, address->room_len);
     bool is_known = room.len == 0 || slice_is(room, "lobby") || slice_is(room, "tea");
     return found == LIVE_FOUND && !is_known ? LIVE_NOWHERE : found;
@@ -67,7 +68,7 @@ static void play(struct demo *demo, struct slice line)
     case 'w': demo->is_slow = !demo->is_slow; break;
     case 'n': demo->has_no_leader = !demo->has_no_leader; break;
     case 'l': demo_lists(demo); break;
-    case 'c': live_crash(demo_browser(demo, 'A')->channel.live); break;
+    case 'c': live_crash(demo_browser(demo, 'A')->socket.channel.live); break;
     case 'x': demo_open(demo, 'A', person('A')); break;
     default: break;
     }
@@ -89,8 +90,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct demo demo;
     demo_init(&demo);
-    find = demo.fake.host.find;
-    demo.fake.host.find = find_one;
+    find = demo.fake.app.find;
+    demo.fake.app.find = find_one;
     demo_open(&demo, 'A', person('A'));
     demo_open(&demo, 'B', person('B'));
     struct slice rest = slice_make(data, size);

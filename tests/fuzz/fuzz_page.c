@@ -20,7 +20,7 @@ enum { LINES_MAX = 48, SHOWN_MAX = 3 };
 
 static struct chat_pages site;
 static struct session kari, maja, nobody;
-static struct saying *saying; /* waits for its answer */
+static struct live_wait *saying; /* waits for its answer */
 
 /* ---- what goes out ---- */
 
@@ -70,23 +70,30 @@ static void on_sent(struct fake_host *fake, void *connection, struct slice frame
 static void answer_saying(void)
 {
     static unsigned times;
-    struct saying *waiting = saying;
+    struct live_wait *waiting = saying;
     saying = NULL;
     if (waiting == NULL) return;
     times++;
-    say_responded(waiting, &(struct say_response){.number = times % 3 == 0 ? site.number + 1 : 0,
-                                                  .rejected = times % 3 == 1 ? "No <zq" : NULL,
-                                                  .wait_ms = 100});
+    struct outcome outcome = {.number = site.number + 1};
+    if (times % 3 != 0) outcome = outcome_failed(times % 3 == 1 ? 422 : 503, "no", "No <zq");
+    live_resume(waiting, PAGE_SENT,
+                &(struct page_info){.outcome = &outcome, .command = &(struct command){0}});
 }
 
-/* Each is answered when the next one comes, or after the connection has closed. */
-static void on_say(void *owner, const struct channel *channel, struct saying *next,
-                   const struct command *command)
+static void (*submit_form)(void *owner, struct live_wait *wait, const struct command *command,
+                           const struct json *uploads);
+
+/* A "say" is answered when the next one comes, or after the connection has closed. */
+static void on_submit(void *owner, struct live_wait *wait, const struct command *command,
+                      const struct json *uploads)
 {
-    (void)owner;
+    FUZZ_HOLDS(wait->channel->session->principal.name_len > 0 && command->room.len > 0);
+    if (wait->live != NULL) {
+        submit_form(owner, wait, command, uploads);
+        return;
+    }
     answer_saying();
-    FUZZ_HOLDS(channel->session.principal.name_len > 0 && command->room.len > 0);
-    saying = next;
+    saying = wait;
 }
 
 static struct message message_of(struct slice text)
@@ -102,29 +109,26 @@ static struct message message_of(struct slice text)
                                       .previous_at_ms = site.fake.now_ms - 1}};
 }
 
-static void inform(const struct fake_request *request, struct slice line)
+static void inform(struct fake_request *request, struct slice line)
 {
     unsigned digit = line.len > 0 ? (unsigned char)line.at[0] - '0' : 0;
     unsigned reason = line.len > 1 ? (unsigned char)line.at[1] - '0' : 0;
-    bool is_history = request->kind == REQUEST_HISTORY;
+    bool is_history = request->kind != REQUEST_SEND;
     struct message messages[SHOWN_MAX];
     size_t count = is_history ? digit % (SHOWN_MAX + 1) : 0;
     FUZZ_HOLDS(is_history ||
                slice_equal(buf_slice(&request->sender), session_name(request->live->session)));
     for (size_t i = 0; i < count; i++)
         messages[i] = message_of(slice_of("<zq> \"zq **older** `<zq`"));
-    live_inform(
-        request->live, &request->ref,
-        &(struct live_info){.kind = is_history ? LIVE_HISTORY : LIVE_RESPONDED,
-                            .id = request->id,
-                            .text = buf_slice(&request->text),
-                            .outcome = (enum live_outcome)(digit % (LIVE_UNKNOWN + 1u)),
-                            .rejection = (enum chat_rejection)(reason % (CHAT_NAME_TAKEN + 1u)),
-                            .number = site.number + 1,
-                            .error_message = slice_of("No <zq"),
-                            .messages = messages,
-                            .messages_count = count,
-                            .reached_start = digit % 2 == 0});
+    static const int statuses[] = {0, 422, OUTCOME_UNKNOWN};
+    struct outcome outcome = outcome_failed(statuses[digit % 3], "no", "No <zq");
+    outcome.rejection = (enum chat_rejection)(reason % (CHAT_NAME_TAKEN + 1u));
+    outcome.number = site.number + 1;
+    fake_request_answer(request, is_history ? PAGE_HISTORY : PAGE_SENT,
+                        (struct page_info){.outcome = &outcome,
+                                           .messages = messages,
+                                           .messages_count = count,
+                                           .reached_start = digit % 2 == 0});
 }
 
 static void respond(struct slice line)
@@ -185,7 +189,7 @@ static void receive(struct slice line)
         bool is_named = slice_starts(line, slice_of("%S"));
         if (is_named || slice_starts(line, slice_of("%N"))) {
             const struct session *who = is_named ? &kari : &nobody;
-            if (site.channel.live == NULL) chat_pages_connect(&site, who);
+            if (site.socket.channel.live == NULL) chat_pages_connect(&site, who);
             token_add_session(&frame, &site.fake.host.keys, who);
             line = slice_skip(line, 2);
         } else {
@@ -193,7 +197,8 @@ static void receive(struct slice line)
             line = slice_skip(line, 1);
         }
     }
-    if (channel_receive(&site.channel, buf_slice(&frame)) != 0) chat_pages_connect(&site, &kari);
+    if (channel_receive(&site.socket.channel, buf_slice(&frame)) != 0)
+        chat_pages_connect(&site, &kari);
     buf_close(&frame);
 }
 
@@ -201,22 +206,28 @@ static void wake(struct slice line)
 {
     site.fake.now_ms += line.len > 0 ? 24 * 3600 * 1000 : 1000;
     if (room_shared_next_day(site.chat.shared, site.fake.now_ms)) topic_stream_changed(&site.chat);
-    if (site.channel.live == NULL || site.fake.wakes == 0) return;
+    if (site.socket.channel.live == NULL || site.fake.wakes == 0) return;
     site.fake.wakes = 0;
-    live_inform(site.channel.live, NULL, &(struct live_info){.kind = LIVE_WOKEN});
+    live_inform(site.socket.channel.live, LIVE_WOKEN, NULL);
 }
 
 static void dead_page(struct slice path)
 {
     struct buf html, title, frame;
-    struct live_route address;
+    struct page_route address;
     buf_init(&html, FAKE_FRAME_MAX);
     buf_init(&title, HTTP_LINE_MAX * 6);
     buf_init(&frame, FAKE_FRAME_MAX);
     if (pages_find(path, &address, &title) == LIVE_FOUND) {
         const struct zone utc = {.rules = NULL};
-        live_dead_render(&site.fake.host, &address, &kari, chat_pages_topic(&site, address.view),
-                         utc, "NONCE", &html, &title, NULL);
+        live_dead_render(&(struct live_get){.host = &site.fake.host.live,
+                                            .route = &address,
+                                            .session = &kari,
+                                            .topic = chat_pages_topic(&site, address.view),
+                                            .zone = utc,
+                                            .style_nonce = "NONCE",
+                                            .html = &html,
+                                            .title = &title});
         pages_frame(&frame,
                     &(struct frame){.title = buf_slice(&title),
                                     .ui_title = slice_of("Live Tea"),
@@ -238,7 +249,8 @@ static void begin(void)
 {
     chat_pages_init(&site);
     site.fake.on_sent = on_sent;
-    site.fake.host.say = on_say;
+    submit_form = site.fake.host.submit;
+    site.fake.host.submit = on_submit;
     kari = fake_identity(&site.fake, slice_of("1"), slice_of("Kari <zq"));
     maja = fake_identity(&site.fake, slice_of("2"), slice_of("Maja \"zq"));
     nobody = fake_identity(&site.fake, slice_of("1"), slice_of(""));
@@ -248,7 +260,7 @@ static void begin(void)
 
 static void end(void)
 {
-    channel_close(&site.channel);
+    page_socket_close(&site.socket);
     answer_saying();
     chat_pages_close(&site);
 }

@@ -129,7 +129,7 @@ static void host_line(struct slice rest)
     if (slice_is(word, "people")) demo_people(&demo, first, rest);
     if (slice_is(word, "away") && slice_to_u64(rest, &number))
         demo_away(&demo, first, (unsigned)number);
-    if (slice_is(word, "crash")) live_crash(demo_browser(&demo, all.at[0])->channel.live);
+    if (slice_is(word, "crash")) live_crash(demo_browser(&demo, all.at[0])->socket.channel.live);
     if (slice_is(word, "dead")) dead(first, rest);
     if (slice_is(word, "say")) {
         struct slice sender = slice_cut(&rest, ' ');

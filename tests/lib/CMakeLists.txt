@@ -1,6 +1,6 @@
 # Helpers that several tests use.
 add_library(livetea_fake_host STATIC fake_host.c client_tree.c)
-target_link_libraries(livetea_fake_host PUBLIC livetea_live)
+target_link_libraries(livetea_fake_host PUBLIC livetea_pages)
 target_link_libraries(livetea_fake_host PRIVATE livetea_compiler)
 target_include_directories(livetea_fake_host PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 
@@ -65,3 +65,8 @@ target_include_directories(livetea_slow_names PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}
 # Runs the frame code of src/web alone, for tests/e2e/ws_cases.mjs.
 add_executable(echo_server echo_server.c)
 target_link_libraries(echo_server PRIVATE livetea_web livetea_base livetea_compiler)
+
+# The example of docs/liveview.md. It must need nothing but the engine.
+add_library(livetea_counter STATIC counter.c)
+target_link_libraries(livetea_counter PUBLIC livetea_live PRIVATE livetea_compiler)
+livetea_template(livetea_counter counter.heex)

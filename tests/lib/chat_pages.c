@@ -2,17 +2,11 @@
 
 #include "pages/sidebar.h"
 
-static enum live_find on_find(void *owner, struct slice path, struct live_route *address,
-                              struct buf *to)
-{
-    (void)owner;
-    return pages_find(path, address, to);
-}
-
-static void on_open(void *owner, struct live *live, uint64_t seen)
+static void on_open(void *owner, struct live *live)
 {
     struct chat_pages *site = owner;
-    live_opened(live, chat_pages_topic(site, live->address.view), seen > site->number);
+    live->reader->behind = !live->is_patch && live->reader->seen > site->number;
+    live_opened(live, chat_pages_topic(site, live->view));
 }
 
 void chat_pages_init(struct chat_pages *site)
@@ -21,8 +15,7 @@ void chat_pages_init(struct chat_pages *site)
         .room = slice_of("lobby"), .zone.offset_minutes = 60, .ui_title = slice_of("Live Tea")};
     *site = (struct chat_pages){.number = 0};
     fake_host_init(&site->fake);
-    site->fake.host.find = on_find;
-    site->fake.host.open = on_open;
+    site->fake.host.live.open = on_open;
     topic_init(&site->chat, &room_view, room_shared_new(&options));
     topic_init(&site->home, home_page.view, home_page.shared_new(&options));
     topic_init(&site->cluster, cluster_page.view, cluster_page.shared_new(&options));
@@ -31,7 +24,7 @@ void chat_pages_init(struct chat_pages *site)
 void chat_pages_close(struct chat_pages *site)
 {
     void *chat = site->chat.shared, *home = site->home.shared, *cluster = site->cluster.shared;
-    if (site->channel.host != NULL) channel_close(&site->channel);
+    if (site->socket.channel.host != NULL) page_socket_close(&site->socket);
     topic_close(&site->chat);
     topic_close(&site->home);
     topic_close(&site->cluster);
@@ -50,13 +43,13 @@ struct topic *chat_pages_topic(struct chat_pages *site, const struct view *view)
 
 void chat_pages_connect(struct chat_pages *site, const struct session *who)
 {
-    if (site->channel.host != NULL) channel_close(&site->channel);
-    channel_init(&site->channel, &site->fake.host, NULL, who->csrf);
+    if (site->socket.channel.host != NULL) page_socket_close(&site->socket);
+    page_socket_init(&site->socket, &site->fake.host.live, NULL, who->csrf);
 }
 
 static void broadcast(struct chat_pages *site, struct topic *topic)
 {
-    topic_broadcast(topic, &site->fake.host, &site->fake.scratch);
+    topic_broadcast(topic, &site->fake.host.live, &site->fake.scratch);
 }
 
 /* In the order of a web thread: the overviews, then the broadcasts, then each reader. */
@@ -74,8 +67,7 @@ void chat_pages_show(struct chat_pages *site, struct shared *bytes)
     room_shared_settle(site->chat.shared);
     broadcast(site, &site->home);
     broadcast(site, &site->cluster);
-    if (site->channel.live != NULL)
-        live_inform(site->channel.live, NULL, &(struct live_info){.kind = LIVE_LISTS});
+    if (site->socket.channel.live != NULL) live_inform(site->socket.channel.live, PAGE_LISTS, NULL);
 }
 
 void chat_pages_say(struct chat_pages *site, const struct message *message)

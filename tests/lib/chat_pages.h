@@ -9,7 +9,7 @@ struct chat_pages {
     struct fake_host fake; /* first, because its functions get a pointer to it */
     struct topic chat, home, cluster;
     struct shared *overview;
-    struct channel channel;
+    struct page_socket socket;
     uint64_t number; /* of the last event */
 };
 

@@ -34,7 +34,7 @@ struct demo_room {
 
 static void broadcast(struct demo *demo, struct demo_room *room)
 {
-    topic_broadcast(&room->topic, &demo->fake.host, &demo->fake.scratch);
+    topic_broadcast(&room->topic, &demo->fake.host.live, &demo->fake.scratch);
 }
 
 static void show_all(struct demo_room *room)
@@ -78,7 +78,7 @@ static struct demo_room *room_of(struct demo *demo, struct slice name)
     return NULL;
 }
 
-static struct demo_room *address_room(struct demo *demo, const struct live_route *address)
+static struct demo_room *address_room(struct demo *demo, const struct page_route *address)
 {
     if (address->view == &demo_home_view) return demo->home;
     return room_of(demo, slice_make(address->room, address->room_len));
@@ -121,42 +121,25 @@ static void add_message(struct demo *demo, struct demo_room *room, const struct 
 
 /* ---- answers ---- */
 
-static void respond(struct fake_request *request, const struct live_info *info)
-{
-    if (request->kind == REQUEST_SAY) {
-        bool is_rejected = info->outcome == LIVE_REJECTED;
-        say_responded(request->saying,
-                      &(struct say_response){
-                          .number = info->number,
-                          .rejected = is_rejected ? chat_rejection_message(info->rejection) : NULL,
-                          .wait_ms = SAY_AGAIN_MS});
-    } else if (request->live != NULL) {
-        live_inform(request->live, &request->ref, info);
-    }
-}
-
 static void answer_command(struct demo *demo, struct fake_request *request)
 {
     struct slice text = buf_slice(&request->text);
     struct demo_room *here = address_room(demo, &request->address);
     struct demo_room *there = NULL;
     struct stored_message *known = find_id(demo, &request->id, &there);
-    struct live_info info = {.kind = LIVE_RESPONDED, .id = request->id, .text = text};
+    struct outcome outcome = {.status = 0};
     bool is_same = known != NULL && there == here && slice_equal(known->shown.text, text);
     if (demo->has_no_leader) {
-        info.outcome = LIVE_UNKNOWN;
+        outcome.status = OUTCOME_UNKNOWN;
     } else if (is_same) {
-        info.outcome = LIVE_ACCEPTED;
-        info.number = known->number;
+        outcome.number = known->number;
     } else if (known != NULL) {
-        info.outcome = LIVE_REJECTED;
-        info.rejection = CHAT_ID_USED;
+        outcome = outcome_rejected(CHAT_ID_USED);
     } else {
-        info.outcome = LIVE_ACCEPTED;
-        info.number = demo->number + 1;
+        outcome.number = demo->number + 1;
         add_message(demo, here, &request->id, buf_slice(&request->sender), text);
     }
-    respond(request, &info);
+    fake_request_answer(request, PAGE_SENT, (struct page_info){.outcome = &outcome});
 }
 
 static void answer_history(struct demo *demo, struct fake_request *request)
@@ -171,17 +154,17 @@ static void answer_history(struct demo *demo, struct fake_request *request)
                                                        .sender = stored->shown.sender,
                                                        .body = stored->shown.text}};
     }
-    respond(request, &(struct live_info){.kind = LIVE_HISTORY,
-                                         .messages = messages,
-                                         .messages_count = count,
-                                         .reached_start = count < DEMO_PAGE_MESSAGES});
+    fake_request_answer(request, PAGE_HISTORY,
+                        (struct page_info){.messages = messages,
+                                           .messages_count = count,
+                                           .reached_start = count < DEMO_PAGE_MESSAGES});
 }
 
 static void answer_open(struct demo *demo, struct fake_request *request)
 {
     if (request->live == NULL) return;
-    live_opened(request->live, &address_room(demo, &request->address)->topic,
-                request->number > demo->number);
+    request->live->reader->behind = request->number > demo->number;
+    live_opened(request->live, &address_room(demo, &request->address)->topic);
 }
 
 void demo_turn(struct demo *demo)
@@ -198,6 +181,7 @@ void demo_turn(struct demo *demo)
         case REQUEST_OPEN: answer_open(demo, request); break;
         case REQUEST_SEND:
         case REQUEST_SAY: answer_command(demo, request); break;
+        case REQUEST_SEARCH:
         case REQUEST_HISTORY: answer_history(demo, request); break;
         }
         fake_request_free(request);
@@ -244,13 +228,11 @@ static void on_send_frame(void *owner, void *connection, struct shared *frame)
     on_sent(owner, browser, shared_slice(frame));
 }
 
-static enum live_find on_find(void *owner, struct slice path, struct live_route *address,
-                              struct buf *to)
+static enum live_find find_route(struct slice path, struct page_route *address, struct buf *to)
 {
     struct buf raw, name;
-    (void)owner;
     path = slice_skip(slice_first(path, slice_find(path, '?')), 1);
-    *address = (struct live_route){.view = path.len == 0 ? &demo_home_view : &demo_room_view};
+    *address = (struct page_route){.view = path.len == 0 ? &demo_home_view : &demo_room_view};
     if (path.len == 0) return LIVE_FOUND;
     buf_init(&raw, HTTP_LINE_MAX);
     buf_init(&name, HTTP_LINE_MAX);
@@ -271,6 +253,14 @@ static enum live_find on_find(void *owner, struct slice path, struct live_route 
     return found;
 }
 
+static enum live_find on_find(const struct channel *channel, struct slice path,
+                              struct live_target *target, struct buf *to)
+{
+    enum live_find found = find_route(path, target->route, to);
+    if (found == LIVE_FOUND) route_describe(target, channel);
+    return found;
+}
+
 struct demo_browser *demo_browser(struct demo *demo, char name)
 {
     assert(name >= 'A' && name <= 'Z');
@@ -284,7 +274,7 @@ struct demo_browser *demo_open(struct demo *demo, char name, struct slice who)
     demo_shut(demo, name);
     *browser = (struct demo_browser){.is_open = true};
     client_tree_init(&browser->tree);
-    channel_init(&browser->channel, &demo->fake.host, browser, session.csrf);
+    page_socket_init(&browser->socket, &demo->fake.host.live, browser, session.csrf);
     return browser;
 }
 
@@ -292,7 +282,7 @@ void demo_shut(struct demo *demo, char name)
 {
     struct demo_browser *browser = demo_browser(demo, name);
     if (!browser->is_open) return;
-    channel_close(&browser->channel);
+    page_socket_close(&browser->socket);
     client_tree_close(&browser->tree);
     shared_unref(browser->last);
     *browser = (struct demo_browser){.is_open = false};
@@ -302,7 +292,7 @@ int demo_receive(struct demo *demo, char name, struct slice frame)
 {
     struct demo_browser *browser = demo_browser(demo, name);
     assert(browser->is_open);
-    int code = channel_receive(&browser->channel, frame);
+    int code = channel_receive(&browser->socket.channel, frame);
     demo_turn(demo);
     return code;
 }
@@ -315,8 +305,8 @@ void demo_init(struct demo *demo)
     fake_host_init(&demo->fake);
     demo->fake.now_ms = start_ms;
     demo->fake.on_sent = on_sent;
-    demo->fake.host.find = on_find;
-    demo->fake.host.send_frame = on_send_frame;
+    demo->fake.app.find = on_find;
+    demo->fake.host.live.send_frame = on_send_frame;
     buf_init(&demo->out, FAKE_FRAME_MAX);
     demo->home = room_new(&demo_home_view, slice_of(""));
 }
@@ -380,21 +370,24 @@ void demo_away(struct demo *demo, struct slice name, unsigned away)
 void demo_lists(struct demo *demo)
 {
     for (size_t i = 0; i < DEMO_BROWSERS; i++) {
-        struct live *live = demo->browsers[i].channel.live;
-        if (demo->browsers[i].is_open && live != NULL)
-            live_inform(live, NULL, &(struct live_info){.kind = LIVE_LISTS});
+        struct live *live = demo->browsers[i].socket.channel.live;
+        if (demo->browsers[i].is_open && live != NULL) live_inform(live, PAGE_LISTS, NULL);
     }
 }
 
 void demo_dead(struct demo *demo, struct slice path, struct slice who, struct buf *html,
                struct buf *title)
 {
-    struct live_route address;
+    struct page_route address;
     struct buf to;
     buf_init(&to, HTTP_LINE_MAX);
     struct session session = fake_identity(&demo->fake, who, who);
-    if (on_find(demo, path, &address, &to) == LIVE_FOUND)
-        live_dead_render(&demo->fake.host, &address, &session, &address_room(demo, &address)->topic,
-                         (struct zone){.rules = NULL}, NULL, html, title, NULL);
+    if (find_route(path, &address, &to) == LIVE_FOUND)
+        live_dead_render(&(struct live_get){.host = &demo->fake.host.live,
+                                            .route = &address,
+                                            .session = &session,
+                                            .topic = &address_room(demo, &address)->topic,
+                                            .html = html,
+                                            .title = title});
     buf_close(&to);
 }

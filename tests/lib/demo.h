@@ -16,7 +16,7 @@ struct demo_room;
 
 struct demo_browser {
     bool is_open;
-    struct channel channel;
+    struct page_socket socket;
     struct client_tree tree;
     size_t frames_count; /* sent to this browser */
     struct shared *last; /* the last frame that was sent to several browsers */
@@ -54,7 +54,7 @@ void demo_say(struct demo *demo, struct slice room, struct slice sender, struct 
 /* Change the shared model and broadcast it: the people present, or the number of people away. */
 void demo_people(struct demo *demo, struct slice room, struct slice names);
 void demo_away(struct demo *demo, struct slice room, unsigned away);
-/* Sends LIVE_LISTS to all browsers, as if rooms, people or nodes had changed. */
+/* Sends PAGE_LISTS to all browsers, as if rooms, people or nodes had changed. */
 void demo_lists(struct demo *demo);
 /* Refuses all waiting opens. */
 void demo_refuse(struct demo *demo, const char *reason);

@@ -8,7 +8,7 @@
 
 static void fresh_nonce(struct live *live, struct demo_room_page *page)
 {
-    live_new_id(live, &page->id);
+    page_new_id(live, &page->id);
     command_id_text(page->nonce_text, &page->id);
     page->nonce = slice_make(page->nonce_text, COMMAND_ID_TEXT);
     page->draft = slice_of("");
@@ -24,44 +24,76 @@ static void keep_draft(struct demo_room_page *page, struct slice text)
 static void room_mount(struct live *live, void *self)
 {
     struct demo_room_page *page = self;
-    page->style_nonce = slice_from(live->style_nonce);
+    page->style_nonce = slice_from(live->get == NULL ? NULL : live->get->style_nonce);
     page->rules.text = slice_of(".u-1>b{color:red}");
-    if (live->behind) page->notice = slice_of("This node is catching up.");
+    if (live->reader->behind) page->notice = slice_of("This node is catching up.");
     fresh_nonce(live, page);
 }
 
-static enum live_reply older(struct live *live, const struct params *params)
+static void older(struct live_event *event)
 {
-    struct slice id = params_get(params, "id");
+    struct slice id = params_get(event->params, "id");
     uint64_t number;
-    if (!slice_starts(id, slice_of("m-")) || !slice_to_u64(slice_skip(id, 2), &number))
-        return LIVE_REPLY;
-    live_history(live, (struct live_history){.number = number});
-    return LIVE_LATER;
+    if (slice_starts(id, slice_of("m-")) && slice_to_u64(slice_skip(id, 2), &number))
+        page_history(event->live, route_room(event->live->route),
+                     (struct page_place){.number = number});
 }
 
-static enum live_reply room_handle_event(struct live *live, void *self, struct slice event,
-                                         const struct params *params)
+static void go(struct live_event *event)
 {
-    struct demo_room_page *page = self;
-    struct slice text = params_get(params, "message");
-    if (slice_is(event, "older")) return older(live, params);
-    if (slice_is(event, "go")) live_navigate(live, params_get(params, "to"));
-    if (slice_is(event, "away")) live_redirect(live, params_get(params, "to"));
-    if (slice_is(event, "wake")) live_wake(live, 10);
-    if (!slice_is(event, "send_message") && !slice_is(event, "recover")) return LIVE_REPLY;
+    live_navigate(event->live, params_get(event->params, "to"));
+}
+
+static void away(struct live_event *event)
+{
+    live_redirect(event->live, params_get(event->params, "to"));
+}
+
+static void wake(struct live_event *event)
+{
+    live_wake(event->live, 10);
+}
+
+/* Returns true if the form has a message to send. */
+static bool take_form(const struct live_event *event)
+{
+    struct demo_room_page *page = event->page;
+    struct slice text = params_get(event->params, "message");
     page->notice = slice_of("");
     if (text_blank(text)) {
-        fresh_nonce(live, page);
-        return LIVE_REPLY;
+        fresh_nonce(event->live, page);
+        return false;
     }
-    if (!command_id_from(&page->id, params_get(params, "nonce"))) return LIVE_REPLY;
+    if (!command_id_from(&page->id, params_get(event->params, "nonce"))) return false;
     command_id_text(page->nonce_text, &page->id);
     keep_draft(page, text);
-    if (slice_is(event, "recover")) return LIVE_REPLY;
-    live_dispatch(live, text, &page->id);
-    return LIVE_LATER;
+    return true;
 }
+
+static void recover(struct live_event *event)
+{
+    (void)take_form(event);
+}
+
+static void send_form(struct live_event *event)
+{
+    const struct demo_room_page *page = event->page;
+    if (!take_form(event)) return;
+    struct command command = {.id = page->id,
+                              .room = route_room(event->live->route),
+                              .text = params_get(event->params, "message")};
+    send_message(event, &command, NULL);
+}
+
+static const struct page_event room_events[] = {
+    {"older", .handle = older},
+    {"go", .handle = go},
+    {"away", .handle = away},
+    {"wake", .handle = wake},
+    {"recover", .handle = recover},
+    {"send_message", .handle = send_form},
+    {0},
+};
 
 /* Keeps the text, under a new id. */
 static void used(struct live *live, struct demo_room_page *page)
@@ -73,7 +105,7 @@ static void used(struct live *live, struct demo_room_page *page)
 }
 
 static void room_history(struct live *live, struct demo_room_page *page,
-                         const struct live_info *info)
+                         const struct page_info *info)
 {
     static struct demo_message lines[DEMO_PAGE_MESSAGES];
     static char ids[DEMO_PAGE_MESSAGES][24];
@@ -90,22 +122,21 @@ static void room_history(struct live *live, struct demo_room_page *page,
     live_stream(live, &page->history, 0);
 }
 
-static void room_handle_info(struct live *live, void *self, const struct live_info *info)
+static void room_handle_info(struct live *live, void *self, int kind, const struct page_info *info)
 {
     struct demo_room_page *page = self;
-    switch (info->kind) {
-    case LIVE_RESPONDED:
-        if (info->outcome == LIVE_ACCEPTED) fresh_nonce(live, page);
-        if (info->rejection == CHAT_ID_USED) used(live, page);
-        if (info->outcome == LIVE_UNKNOWN) page->notice = slice_of("Not sent: no leader.");
+    switch (kind) {
+    case PAGE_SENT:
+        if (info->outcome->status == 0) fresh_nonce(live, page);
+        if (info->outcome->rejection == CHAT_ID_USED) used(live, page);
+        if (info->outcome->status == OUTCOME_UNKNOWN)
+            page->notice = slice_of("Not sent: no leader.");
         return;
-    case LIVE_SAID: page->unread = 0; return;
-    case LIVE_HISTORY: room_history(live, page, info); return;
-    case LIVE_LOOKED:
-    case LIVE_PATCHED:
-    case LIVE_STREAM_RESET: return;
-    case LIVE_LISTS: page->unread++; return;
+    case PAGE_SAID: page->unread = 0; return;
+    case PAGE_HISTORY: room_history(live, page, info); return;
+    case PAGE_LISTS: page->unread++; return;
     case LIVE_WOKEN: page->notice = slice_of(""); return;
+    default: return;
     }
 }
 
@@ -121,36 +152,23 @@ const struct view demo_room_view = {.name = "room",
                                     .template = &demo_room_template,
                                     .page_size = sizeof(struct demo_room_page),
                                     .mount = room_mount,
-                                    .handle_event = room_handle_event,
+                                    .events = room_events,
                                     .handle_info = room_handle_info,
                                     .render = demo_room_render,
                                     .title = room_title};
 
-static void home_mount(struct live *live, void *self)
+static void enter(struct live_event *event)
 {
-    (void)live;
-    (void)self;
-}
-
-static enum live_reply home_handle_event(struct live *live, void *self, struct slice event,
-                                         const struct params *params)
-{
-    struct buf room;
-    (void)self;
-    if (!slice_is(event, "enter")) return LIVE_REPLY;
-    buf_init(&room, 4 * ROOM_MAX);
+    LOCAL_BUF(room, 4 * ROOM_MAX);
     buf_add_char(&room, '/');
-    if (text_room(&room, params_get(params, "room"))) live_navigate(live, buf_slice(&room));
-    buf_close(&room);
-    return LIVE_REPLY;
+    if (text_room(&room, params_get(event->params, "room")))
+        live_navigate(event->live, buf_slice(&room));
 }
 
-static void home_handle_info(struct live *live, void *self, const struct live_info *info)
-{
-    (void)live;
-    (void)self;
-    (void)info;
-}
+static const struct page_event home_events[] = {
+    {"enter", .handle = enter},
+    {0},
+};
 
 static void home_title(struct buf *out, const void *self, const void *shared)
 {
@@ -162,8 +180,6 @@ static void home_title(struct buf *out, const void *self, const void *shared)
 const struct view demo_home_view = {.name = "home",
                                     .template = &demo_home_template,
                                     .page_size = sizeof(struct demo_home_page),
-                                    .mount = home_mount,
-                                    .handle_event = home_handle_event,
-                                    .handle_info = home_handle_info,
+                                    .events = home_events,
                                     .render = demo_home_render,
                                     .title = home_title};

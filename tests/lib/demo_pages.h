@@ -1,7 +1,7 @@
 /* The pages of demo.h: demo_home.heex and demo_room.heex. */
 #pragma once
 #include "chat/ids.h"
-#include "live/live.h"
+#include "pages/page.h"
 
 enum { DEMO_PAGE_MESSAGES = 3 }; /* how many older messages a room shows at once */
 

@@ -7,27 +7,18 @@
 /* ---- requests ---- */
 
 static struct fake_request *add_request(struct fake_host *fake, enum fake_request_kind kind,
-                                        struct live *live, const struct live_ref *ref)
+                                        struct live *live, struct live_wait *wait)
 {
     struct fake_request *request = mem_new(sizeof *request);
     struct fake_request **at = &fake->requests;
     while (*at != NULL)
         at = &(*at)->next;
     *at = request;
-    *request = (struct fake_request){.kind = kind, .live = live};
-    if (live != NULL) request->address = live->address;
-    if (ref != NULL) request->ref = *ref;
+    *request = (struct fake_request){.kind = kind, .live = live, .wait = wait};
+    if (live != NULL) request->address = *live->route;
     buf_init(&request->text, CHAT_TEXT_MAX);
     buf_init(&request->sender, NAME_MAX_BYTES);
     return request;
-}
-
-static void keep_command(struct fake_request *request, const struct session *session,
-                         const struct command *command)
-{
-    request->id = command->id;
-    buf_add(&request->text, command->text);
-    buf_add(&request->sender, session_name(session));
 }
 
 struct fake_request *fake_host_take(struct fake_host *fake)
@@ -37,9 +28,22 @@ struct fake_request *fake_host_take(struct fake_host *fake)
     return request;
 }
 
+void fake_request_answer(struct fake_request *request, int kind, struct page_info info)
+{
+    struct command command = {.id = request->id,
+                              .room = route_room(&request->address),
+                              .text = buf_slice(&request->text)};
+    struct live_wait *wait = request->wait;
+    request->wait = NULL;
+    if (kind == PAGE_SENT) info.command = &command;
+    live_resume(wait, kind, &info);
+}
+
 void fake_request_free(struct fake_request *request)
 {
     if (request == NULL) return;
+    assert(request->wait == NULL || request->wait->list == NULL);
+    mem_free(request->wait);
     buf_close(&request->text);
     buf_close(&request->sender);
     mem_free(request);
@@ -71,9 +75,9 @@ static void host_send_frame(void *owner, void *connection, struct shared *frame)
     fake->on_sent(fake, connection, shared_slice(frame));
 }
 
-static void host_open(void *owner, struct live *live, uint64_t seen)
+static void host_open(void *owner, struct live *live)
 {
-    add_request(owner, REQUEST_OPEN, live, NULL)->number = seen;
+    add_request(owner, REQUEST_OPEN, live, NULL)->number = live->is_patch ? 0 : live->reader->seen;
 }
 
 static void host_close(void *owner, struct live *live)
@@ -83,35 +87,58 @@ static void host_close(void *owner, struct live *live)
         if (request->live == live) request->live = NULL;
 }
 
-static void host_dispatch(void *owner, struct live *live, const struct live_ref *ref,
-                          const struct command *command)
+static void host_submit(void *owner, struct live_wait *wait, const struct command *command,
+                        const struct json *uploads)
 {
-    keep_command(add_request(owner, REQUEST_SEND, live, ref), live->session, command);
+    struct fake_request *request =
+        add_request(owner, wait->live == NULL ? REQUEST_SAY : REQUEST_SEND, wait->live, wait);
+    (void)uploads;
+    route_set_room(&request->address, command->room);
+    request->id = command->id;
+    buf_add(&request->text, command->text);
+    buf_add(&request->sender, session_name(wait->channel->session));
 }
 
-static void host_say(void *owner, const struct channel *channel, struct saying *saying,
-                     const struct command *command)
+/* It takes no uploads. Unlike a real host, it answers at once. */
+static void host_ticket(void *owner, struct live_wait *wait, struct slice name, uint64_t size)
 {
-    struct fake_request *request = add_request(owner, REQUEST_SAY, NULL, NULL);
-    request->saying = saying;
-    request->address.room_len = (uint8_t)command->room.len;
-    memcpy(request->address.room, command->room.at, command->room.len);
-    keep_command(request, &channel->session, command);
+    struct outcome outcome = outcome_failed(403, "uploads_off", "There are no uploads here.");
+    (void)owner;
+    (void)name;
+    (void)size;
+    live_resume(wait, PAGE_TICKET, &(struct page_info){.outcome = &outcome});
 }
 
-static void host_history(void *owner, struct live *live, const struct live_ref *ref,
-                         struct live_history wanted)
+static void host_history(void *owner, struct live_wait *wait, struct room_access *room,
+                         struct page_place place)
 {
-    add_request(owner, REQUEST_HISTORY, live, ref)->number = wanted.number;
+    (void)room;
+    add_request(owner, REQUEST_HISTORY, wait->live, wait)->number = place.number;
 }
 
-static bool host_source(void *owner, const struct room_access *room, uint64_t number,
-                        struct buf *out)
+static void host_search(void *owner, struct live_wait *wait, struct slice words, uint64_t before)
+{
+    struct fake_request *request = add_request(owner, REQUEST_SEARCH, wait->live, wait);
+    request->number = before;
+    buf_add(&request->text, words);
+}
+
+static bool host_event(void *owner, const struct principal *principal, uint64_t number,
+                       struct message *event)
 {
     (void)owner;
-    if (!slice_is(room_access_name(room), "lobby") || number != 1) return false;
-    buf_add(out, slice_of("**hi**"));
-    return true;
+    (void)principal;
+    (void)number;
+    (void)event;
+    return false;
+}
+
+static bool host_message(void *owner, const struct room_access *room, uint64_t number,
+                         struct message *message)
+{
+    (void)owner;
+    *message = (struct message){.event = {.number = 1, .body = slice_of("**hi**")}};
+    return slice_is(room_access_name(room), "lobby") && number == 1;
 }
 
 static void host_wake(void *owner, struct live *live, uint32_t ms)
@@ -145,7 +172,7 @@ void fake_host_read(struct fake_host *fake, struct slice name, uint64_t seq)
 
 static void host_read(void *owner, struct live *live, uint64_t seq)
 {
-    fake_host_read(owner, slice_make(live->address.room, live->address.room_len), seq);
+    fake_host_read(owner, slice_make(live->route->room, live->route->room_len), seq);
 }
 
 static void host_mark(void *owner, const struct live *live, const struct room_key *room,
@@ -189,32 +216,36 @@ static void host_random(void *owner, void *out, size_t len)
 
 void fake_host_init(struct fake_host *fake)
 {
-    *fake = (struct fake_host){.now_ms = MORNING_MS};
+    *fake = (struct fake_host){.now_ms = MORNING_MS, .app = chat_app};
     buf_init(&fake->scratch, RESPONSE_MAX);
     buf_init(&fake->words, 6 * HTTP_LINE_MAX);
-    fake->host = (struct live_host){
+    fake->host = (struct page_host){
+        .live = {.app = &fake->app,
+                 .owner = fake,
+                 .scratch = &fake->scratch,
+                 .words = &fake->words,
+                 .send = host_send,
+                 .frame = host_frame,
+                 .send_frame = host_send_frame,
+                 .open = host_open,
+                 .close = host_close,
+                 .wake = host_wake,
+                 .wall_ms = host_wall_ms,
+                 .now_ms = host_now_ms},
         .owner = fake,
         .keys = {.secrets = {SLICE("a secret of thirty-two bytes ...")}},
         .node = "tea-2",
-        .scratch = &fake->scratch,
-        .words = &fake->words,
-        .send = host_send,
-        .frame = host_frame,
-        .send_frame = host_send_frame,
-        .open = host_open,
-        .close = host_close,
-        .dispatch = host_dispatch,
+        .random = host_random,
+        .submit = host_submit,
+        .ticket = host_ticket,
         .history = host_history,
-        .source = host_source,
-        .wake = host_wake,
+        .search = host_search,
+        .event = host_event,
+        .message = host_message,
         .typing = host_typing,
         .read = host_read,
         .mark = host_mark,
         .read_up_to = host_read_up_to,
-        .say = host_say,
-        .wall_ms = host_wall_ms,
-        .now_ms = host_now_ms,
-        .random = host_random,
     };
 }
 

@@ -2,27 +2,25 @@
  *
  * Its clock only moves when a test changes now_ms. Frames go to `on_sent`. What the engine requests
  * waits in `requests`, oldest first, until the test answers it. Read positions are kept in memory.
- * A test sets host.find, and may replace any other function; their `owner` is the fake_host.
+ * A test may replace any function, also app.find; their `owner` is the fake_host.
  *
  * demo.h has small pages for tests of the engine, and chat_pages.h the real ones.
  */
 #pragma once
-#include "live/channel.h"
-#include "live/say.h"
+#include "pages/say.h"
 
 #define MORNING_MS INT64_C(1795596423000) /* Wednesday 25 November 2026, 08:47:03 UTC */
 
 enum { FAKE_FRAME_MAX = 8 * 1024 * 1024, FAKE_POSITIONS = 4 };
 
-enum fake_request_kind { REQUEST_OPEN, REQUEST_SEND, REQUEST_SAY, REQUEST_HISTORY };
+enum fake_request_kind { REQUEST_OPEN, REQUEST_SEND, REQUEST_SAY, REQUEST_HISTORY, REQUEST_SEARCH };
 
 struct fake_request {
     struct fake_request *next;
     enum fake_request_kind kind;
-    struct live *live; /* NULL = closed meanwhile, or REQUEST_SAY */
-    struct saying *saying;
-    struct live_ref ref;
-    struct live_route address;
+    struct live *live;      /* NULL = closed meanwhile, or REQUEST_SAY */
+    struct live_wait *wait; /* NULL = answered, or REQUEST_OPEN */
+    struct page_route address;
     uint64_t number; /* REQUEST_OPEN: `seen`. REQUEST_HISTORY: older than this */
     struct command_id id;
     struct buf text, sender;
@@ -34,7 +32,8 @@ struct fake_position { /* of the only person who reads */
 };
 
 struct fake_host {
-    struct live_host host;
+    struct page_host host;
+    struct live_app app;
     struct buf scratch, words;
     struct fake_request *requests;
     struct fake_position positions[FAKE_POSITIONS];
@@ -53,6 +52,8 @@ void fake_host_close(struct fake_host *fake);
 
 /* Removes the oldest request and returns it, or NULL. The caller frees it. */
 struct fake_request *fake_host_take(struct fake_host *fake);
+/* Answers a request. For a message, info.command is the request's own. */
+void fake_request_answer(struct fake_request *request, int kind, struct page_info info);
 void fake_request_free(struct fake_request *request);
 
 /* Somebody whose session began a minute ago. `session` has at most 16 bytes. */

@@ -45,7 +45,7 @@ int page_teardown(void **state)
 void receive(const char *frame)
 {
     buf_reset(&sent);
-    assert_int_equal(channel_receive(&site.channel, slice_from(frame)), 0);
+    assert_int_equal(channel_receive(&site.socket.channel, slice_from(frame)), 0);
 }
 
 static void join_by(const char *word, const struct session *who, const char *path,
@@ -109,31 +109,30 @@ void send_text(const char *text)
 
 /* ---- the node ---- */
 
-void inform(struct live_info info)
+void inform(int kind, struct page_info info)
 {
     struct fake_request *request = fake_host_take(&site.fake);
     buf_reset(&sent);
-    if (request != NULL && info.kind == LIVE_RESPONDED) {
-        info.id = request->id;
-        info.text = buf_slice(&request->text);
-    }
-    live_inform(site.channel.live, request == NULL ? NULL : &request->ref, &info);
+    if (request != NULL)
+        fake_request_answer(request, kind, info);
+    else
+        live_inform(site.socket.channel.live, kind, &info);
     fake_request_free(request);
 }
 
-void respond(enum live_outcome outcome, enum chat_rejection rejection)
+void respond(enum answer answer, enum chat_rejection rejection)
 {
-    inform((struct live_info){.kind = LIVE_RESPONDED,
-                              .outcome = outcome,
-                              .rejection = rejection,
-                              .error_message = slice_of("That is why."),
-                              .number = site.number + 1});
+    struct outcome outcome = {.number = site.number + 1};
+    if (answer == ANSWER_UNKNOWN) outcome = outcome_failed(OUTCOME_UNKNOWN, "unknown", "Unknown.");
+    if (answer == ANSWER_REJECTED) outcome = outcome_failed(422, "why", "That is why.");
+    outcome.rejection = rejection;
+    inform(PAGE_SENT, (struct page_info){.outcome = &outcome});
 }
 
 void wake(void)
 {
     site.fake.now_ms += site.fake.wake_ms;
-    inform((struct live_info){.kind = LIVE_WOKEN});
+    inform(LIVE_WOKEN, (struct page_info){0});
 }
 
 struct message message_of(const struct session *who, const char *text, uint64_t seq, int64_t at_ms,

@@ -3,7 +3,7 @@
  *   join();                      the page of the lobby; its frames are in `sent`
  *   say(&maja, "hi", 1, 0);      a message, and the frame that shows it
  *   send_text("hi");             Kari sends a message with the page's form, and
- *   answer(LIVE_ACCEPTED, 0);    the leader accepts it
+ *   respond(ANSWER_ACCEPTED, 0); the leader accepts it
  */
 #pragma once
 #include <setjmp.h>
@@ -15,6 +15,8 @@
 
 #include "chat_pages.h"
 #include "promise.h"
+
+enum answer { ANSWER_ACCEPTED, ANSWER_REJECTED, ANSWER_UNKNOWN }; /* of the leader */
 
 extern struct chat_pages site;
 extern struct session kari, maja, nobody; /* nobody has no name */
@@ -41,9 +43,9 @@ extern const char first_id[]; /* under which send_text sends */
 /* ---- what the node does ---- */
 
 /* Informs the page. Answers the oldest request, if one waits. */
-void inform(struct live_info info);
+void inform(int kind, struct page_info info);
 /* Answers the oldest message. */
-void respond(enum live_outcome outcome, enum chat_rejection rejection);
+void respond(enum answer answer, enum chat_rejection rejection);
 /* Lets the time pass that the page wanted to wait. */
 void wake(void);
 

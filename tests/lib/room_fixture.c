@@ -32,18 +32,11 @@ static void on_sent(struct fake_host *fake, void *connection, struct slice frame
     if (problem != NULL) fail_msg("%s", problem);
 }
 
-static enum live_find on_find(void *owner, struct slice path, struct live_route *address,
-                              struct buf *to)
-{
-    (void)owner;
-    return pages_find(path, address, to);
-}
-
 static void on_ready(struct room_waiter *waiter, int status)
 {
     assert_int_equal(status, 0);
     struct topic *topic = room_topic(fixture.thread.rooms, waiter->room, fixture.zone);
-    live_opened(fixture.live, topic, false);
+    live_opened(fixture.live, topic);
 }
 
 static void on_messages(struct room_waiter *waiter)
@@ -61,10 +54,9 @@ void wait_for_room(struct room_waiter *waiter, const char *name)
     room_access_unref(access);
 }
 
-static void on_open(void *owner, struct live *live, uint64_t seen)
+static void on_open(void *owner, struct live *live)
 {
     (void)owner;
-    (void)seen;
     fixture.live = live;
     fixture.waiter = (struct room_waiter){.on_ready = on_ready, .on_messages = on_messages};
     wait_for_room(&fixture.waiter, "lobby");
@@ -87,7 +79,7 @@ void join(void)
                "[\"4\",\"4\",\"lv:lt\",\"phx_join\",{\"url\":\"http://h/lobby\",\"params\":{"
                "\"tz\":0},\"session\":\"%.*s\"}]",
                (int)session.len, session.at);
-    assert_int_equal(channel_receive(&fixture.channel, buf_slice(&frame)), 0);
+    assert_int_equal(channel_receive(&fixture.socket.channel, buf_slice(&frame)), 0);
     buf_close(&frame);
     buf_close(&session);
 }
@@ -98,16 +90,15 @@ int room_setup(void **state)
     memset(&fixture, 0, sizeof fixture);
     uv_loop_init(&fixture.thread.loop);
     fixture.thread.config = &fixture.config;
-    fixture.thread.rooms = rooms_new(&fixture.thread, &fixture.fake.host);
+    fixture.thread.rooms = rooms_new(&fixture.thread, &fixture.fake.host.live);
     fixture.sender = slice_of("Maja");
     client_tree_init(&fixture.tree);
     fake_host_init(&fixture.fake);
     fixture.fake.on_sent = on_sent;
-    fixture.fake.host.find = on_find;
-    fixture.fake.host.open = on_open;
-    fixture.fake.host.close = on_close;
+    fixture.fake.host.live.open = on_open;
+    fixture.fake.host.live.close = on_close;
     fixture.kari = fake_identity(&fixture.fake, slice_of("1"), slice_of("Kari"));
-    channel_init(&fixture.channel, &fixture.fake.host, NULL, fixture.kari.csrf);
+    page_socket_init(&fixture.socket, &fixture.fake.host.live, NULL, fixture.kari.csrf);
 
     struct room_msg recent = {.room_len = 5, .room = "lobby", .next_seq = 1};
     join();
@@ -119,7 +110,7 @@ int room_setup(void **state)
 int room_teardown(void **state)
 {
     (void)state;
-    channel_close(&fixture.channel);
+    page_socket_close(&fixture.socket);
     rooms_free(fixture.thread.rooms);
     client_tree_close(&fixture.tree);
     fake_host_close(&fixture.fake);

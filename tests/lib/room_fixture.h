@@ -17,7 +17,7 @@ struct room_fixture {
     struct web_thread thread;
     struct config config;
     struct fake_host fake;
-    struct channel channel;
+    struct page_socket socket;
     struct session kari;
     struct room_waiter waiter;
     struct live *live;

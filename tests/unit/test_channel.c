@@ -65,7 +65,7 @@ static void join(const char *ref)
 
 static struct live *live(void)
 {
-    return demo_browser(&demo, 'A')->channel.live;
+    return demo_browser(&demo, 'A')->socket.channel.live;
 }
 
 static void parameters_of_the_join_are_kept(void **state)
@@ -73,13 +73,13 @@ static void parameters_of_the_join_are_kept(void **state)
     (void)state;
     join_with("4", "http://h/lobby", "{\"tz\":-210,\"touch\":true,\"_mounts\":2,\"seen\":0}");
     assert_int_equal(live()->zone.offset_minutes, -210);
-    assert_true(live()->touch);
+    assert_true(live()->reader->touch);
     assert_true(live()->is_rejoin);
-    assert_false(live()->behind);
+    assert_false(live()->reader->behind);
     assert_true(slice_is(session_name(live()->session), "ann"));
     join_with("5", "http://h/lobby", "{\"tz\":840,\"touch\":false,\"_mounts\":0}");
     assert_int_equal(live()->zone.offset_minutes, 840);
-    assert_false(live()->touch);
+    assert_false(live()->reader->touch);
     assert_false(live()->is_rejoin);
 }
 
@@ -108,7 +108,7 @@ static void a_named_zone_is_used_if_the_browser_has_the_same_rules(void **state)
     struct zones *zones;
     (void)state;
     assert_int_equal(zones_load(&zones, NULL, NULL), 0);
-    demo.fake.host.zones = zones;
+    demo.fake.host.live.zones = zones;
     struct zone oslo = joined_zone("{\"zone\":\"Europe/Oslo\",\"tz\":60}"); /* it is November */
     assert_int_equal(zone_wall_ms(oslo, july_ms) - july_ms, 2 * HOUR_MS);
     assert_int_equal(zone_wall_ms(oslo, january_ms) - january_ms, HOUR_MS);
@@ -123,7 +123,7 @@ static void a_named_zone_is_used_if_the_browser_has_the_same_rules(void **state)
         assert_null(zone.rules);
         assert_int_equal(zone.offset_minutes, 180);
     }
-    demo.fake.host.zones = NULL; /* tzdata is not installed */
+    demo.fake.host.live.zones = NULL; /* tzdata is not installed */
     assert_int_equal(joined_zone("{\"zone\":\"Europe/Oslo\",\"tz\":120}").offset_minutes, 120);
     zones_free(zones);
 }
@@ -132,15 +132,15 @@ static void a_page_ahead_of_this_node_learns_that_the_node_lags(void **state)
 {
     (void)state;
     join_with("4", "http://h/lobby", "{\"seen\":5}");
-    assert_true(live()->behind);
+    assert_true(live()->reader->behind);
     join_with("4", "http://h/lobby", "{\"seen\":-5}");
-    assert_false(live()->behind);
+    assert_false(live()->reader->behind);
 }
 
 static void only_a_join_that_got_ok_counts_as_joined(void **state)
 {
     (void)state;
-    struct channel *channel = &demo_browser(&demo, 'A')->channel;
+    struct channel *channel = &demo_browser(&demo, 'A')->socket.channel;
     send("[\"4\",\"4\",\"lv:lt\",\"phx_join\",{\"url\":\"http://h/lobby\",\"session\":\"x\"}]");
     assert_false(channel->is_joined_once);
     assert_null(channel->live);
@@ -157,13 +157,14 @@ static void an_event_is_answered_once(void **state)
     send("[\"4\",\"5\",\"lv:lt\",\"event\",{\"event\":\"send_message\",\"value\":\"nonce=a&message="
          "x\"}]");
     expect("");
-    struct live_ref ref;
-    struct live_info info = {.kind = LIVE_RESPONDED, .outcome = LIVE_ACCEPTED};
-    live_ref_set(&ref, slice_of("5"));
-    live_inform(live(), &ref, &info);
+    struct page_info info = {.outcome = &(struct outcome){.number = 1}};
+    struct fake_request *request = fake_host_take(&demo.fake);
+    fake_request_answer(request, PAGE_SENT, info);
+    fake_request_free(request);
     assert_true(came("[\"4\",\"5\",\"lv:lt\",\"phx_reply\""));
     buf_reset(&demo.out);
-    live_inform(live(), &ref, &info); /* the event was answered, so changes are sent as a diff */
+    live_inform(live(), PAGE_SENT,
+                &info); /* the event was answered, so changes are sent as a diff */
     assert_false(came("phx_reply"));
     assert_true(came("[\"4\",null,\"lv:lt\",\"diff\""));
 }
@@ -322,7 +323,8 @@ static void too_many_refused_joins_close_the_connection(void **state)
 static void an_idle_page_is_small(void **state)
 {
     (void)state;
-    assert_true(sizeof(struct live) <= 640);
+    assert_true(sizeof(struct live) + sizeof(struct page_route) + offsetof(struct reader, looks) <=
+                640);
 }
 
 static void a_view_can_navigate_elsewhere(void **state)

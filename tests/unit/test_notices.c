@@ -7,26 +7,26 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "live/channel.h"
-#include "live/say.h"
 #include "node/worker/notices.h"
+#include "pages/say.h"
 
 static struct {
-    struct live_host host;
+    struct page_host host;
     uint64_t bar_position;
     struct session kari;
     struct followed followed;
-    struct channel channel;
+    struct page_socket socket;
     struct live live;
     struct shared *overview_bytes;
     struct overview *overview;
     char told[1024]; /* all notices in one text */
 } fixture;
 
-void __wrap_say_notice(struct channel *channel, struct slice notice);
-void __wrap_say_notice(struct channel *channel, struct slice notice)
+void __wrap_channel_push(struct channel *channel, const char *event, struct slice notice);
+void __wrap_channel_push(struct channel *channel, const char *event, struct slice notice)
 {
-    assert_ptr_equal(channel, &fixture.channel);
+    assert_string_equal(event, "notice");
+    assert_ptr_equal(channel, &fixture.socket.channel);
     assert_true(strlen(fixture.told) + notice.len < sizeof fixture.told);
     strncat(fixture.told, notice.at, notice.len);
 }
@@ -68,9 +68,9 @@ static int begin(void **state)
     memset(fixture.overview, 0, offsetof(struct overview, people));
     fixture.kari = (struct session){.principal = {.name = "Kari", .name_len = 4}};
     fixture.host.read_up_to = read_up_to;
-    fixture.channel.followed = &fixture.followed;
-    fixture.live =
-        (struct live){.host = &fixture.host, .channel = &fixture.channel, .session = &fixture.kari};
+    fixture.socket.followed = &fixture.followed;
+    fixture.live = (struct live){
+        .host = &fixture.host.live, .channel = &fixture.socket.channel, .session = &fixture.kari};
     room_id_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("ops"));
     room_id_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("the bar"));
     return 0;
@@ -119,7 +119,7 @@ static void a_page_that_follows_no_room_gets_no_notices(void **state)
 {
     (void)state;
     add_room("ops", 7, "Maja");
-    fixture.channel.followed = NULL;
+    fixture.socket.followed = NULL;
     assert_string_equal(told(), "");
 }
 

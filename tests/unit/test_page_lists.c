@@ -119,7 +119,7 @@ static void show_lobby(uint64_t messages)
 
 static void look(uint64_t number, bool is_away)
 {
-    inform((struct live_info){.kind = LIVE_LOOKED, .number = number, .is_away = is_away});
+    inform(PAGE_LOOKED, (struct page_info){.number = number, .is_away = is_away});
 }
 
 static void the_new_line_is_above_the_first_unread_message(void **state)
@@ -159,7 +159,7 @@ static void a_new_line_further_up_appears_with_its_message(void **state)
             "\"value\":{\"id\":\"m-1021\"}}]");
     struct message older[] = {message_of(&maja, "ten", 10, MORNING_MS, MORNING_MS - 1, 1),
                               message_of(&maja, "nine", 9, MORNING_MS - 1, 0, 0)};
-    inform((struct live_info){.kind = LIVE_HISTORY, .messages = older, .messages_count = 2});
+    inform(PAGE_HISTORY, (struct page_info){.messages = older, .messages_count = 2});
     assert_true(sent_has("#m-1010::before"));
 }
 
@@ -176,7 +176,7 @@ static void messages_that_arrive_unseen_get_the_new_line(void **state)
     show_lobby(3);
     assert_true(sent_has("#m-1003::before"));
     assert_true(sent_has("(1) #lobby"));
-    inform((struct live_info){.kind = LIVE_SAID, .number = 1004});
+    inform(PAGE_SAID, (struct page_info){.command = &(struct command){.kind = EVENT_MESSAGE_SENT}});
     assert_false(sent_has("::before{content:\\\"New\\\""));
     assert_true(sent_has("<style"));
 }

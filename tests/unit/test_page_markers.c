@@ -15,6 +15,7 @@ enum { PAGES = 200 };
 struct page {
     struct live live;
     struct session session;
+    struct page_route route;
     struct reading reading;
     unsigned informed;
 };
@@ -42,12 +43,12 @@ void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
     mem_free(msg);
 }
 
-void __wrap_live_inform(struct live *live, const struct live_ref *ref,
-                        const struct live_info *info);
-void __wrap_live_inform(struct live *live, const struct live_ref *ref, const struct live_info *info)
+void __wrap_live_inform(struct live *live, int kind, const struct page_info *info);
+void __wrap_live_inform(struct live *live, int kind, const struct page_info *info)
 {
-    assert_null(ref);
-    assert_int_equal(info->kind, LIVE_LISTS);
+    assert_null(info);
+    assert_int_equal(kind, PAGE_LISTS);
+    if (live->state != LIVE_MOUNTED) return; /* as the engine does */
     ((struct page *)live)->informed++;
 }
 
@@ -56,10 +57,11 @@ void __wrap_live_inform(struct live *live, const struct live_ref *ref, const str
 static struct page *open_page(uint8_t person, const char *room)
 {
     struct page *page = &fixture.pages[fixture.pages_count++];
-    *page = (struct page){.live = {.state = LIVE_MOUNTED, .session = &page->session},
-                          .session = {.principal.id = {{person}}, .principal.name_len = 3}};
-    page->live.address.room_len = (uint8_t)strlen(room);
-    memcpy(page->live.address.room, room, strlen(room));
+    *page = (struct page){
+        .live = {.state = LIVE_MOUNTED, .session = &page->session, .route = &page->route},
+        .session = {.principal.id = {{person}}, .principal.name_len = 3}};
+    page->route.room_len = (uint8_t)strlen(room);
+    memcpy(page->route.room, room, strlen(room));
     page_markers_add(&fixture.markers, &page->reading, &page->live);
     return page;
 }

@@ -6,7 +6,7 @@
 
 #include "pages/pages.h"
 
-static struct live_route address;
+static struct page_route address;
 static struct buf to;
 
 static enum live_find find(const char *path)
@@ -30,7 +30,7 @@ static void every_path_shows_its_page(void **state)
     assert_true(slice_is(slice_make(address.room, address.room_len), "lobby"));
     assert_int_equal(address.hint, CHAT_NO_LEADER);
     assert_int_equal(find("/lobby?e=unknown"), LIVE_FOUND);
-    assert_int_equal(address.hint, LIVE_HINT_UNKNOWN);
+    assert_int_equal(address.hint, HINT_UNKNOWN);
     assert_int_equal(find("/lobby#latest"), LIVE_FOUND);
     assert_int_equal(address.hint, CHAT_ACCEPTED);
     assert_int_equal(find("/lobby?e=nonsense"), LIVE_FOUND);

@@ -39,7 +39,7 @@ static void join(char name, const char *room)
 
 static struct topic *topic_of(char name)
 {
-    return demo_browser(&demo, name)->channel.live->topic;
+    return demo_browser(&demo, name)->socket.channel.live->topic;
 }
 
 static void all_readers_get_the_same_bytes(void **state)
@@ -125,9 +125,9 @@ static void a_diff_that_does_not_fit_makes_all_readers_join_again(void **state)
     demo_say(&demo, slice_of("lobby"), slice_of("bob"), slice_of("hi"));
     buf_init(&small, 40);
     buf_reset(&demo.out);
-    assert_false(topic_broadcast(topic, &demo.fake.host, &small));
+    assert_false(topic_broadcast(topic, &demo.fake.host.live, &small));
     assert_null(topic->readers);
-    assert_null(demo_browser(&demo, 'A')->channel.live);
+    assert_null(demo_browser(&demo, 'A')->socket.channel.live);
     assert_non_null(strstr(demo.out.at, "phx_error"));
     buf_close(&small);
 }

@@ -31,7 +31,7 @@ static void fill_message(struct buf *text, struct slice piece)
 
 static void join_again(struct zone zone)
 {
-    channel_close(&fixture.channel);
+    page_socket_close(&fixture.socket);
     fixture.zone = zone;
     join();
     assert_shows_last(PAGE_MESSAGES);
@@ -40,13 +40,18 @@ static void join_again(struct zone zone)
 /* Returns the length of the page that a GET gets. */
 static size_t html_len(void)
 {
-    struct live_route address = {.view = &room_view, .room_len = 5, .room = "lobby"};
+    struct page_route address = {.view = &room_view, .room_len = 5, .room = "lobby"};
     struct topic *topic = room_topic(fixture.thread.rooms, fixture.waiter.room, east(0));
     struct buf html, title;
     buf_init(&html, FAKE_FRAME_MAX);
     buf_init(&title, 1024);
-    live_dead_render(&fixture.fake.host, &address, &fixture.kari, topic, east(0), NULL, &html,
-                     &title, NULL);
+    live_dead_render(&(struct live_get){.host = &fixture.fake.host.live,
+                                        .route = &address,
+                                        .session = &fixture.kari,
+                                        .topic = topic,
+                                        .zone = east(0),
+                                        .html = &html,
+                                        .title = &title});
     size_t len = html.len;
     assert_false(html.overflowed);
     buf_close(&html);
@@ -72,7 +77,7 @@ static void a_page_full_of_any_markup_reaches_everybody(void **state)
         fill_message(&text, pieces[i]);
         say_text(PAGE_MESSAGES, buf_slice(&text));
         turn_ends();
-        assert_non_null(fixture.channel.live);
+        assert_non_null(fixture.socket.channel.live);
         join_again(east(offsets[i % (sizeof offsets / sizeof offsets[0])]));
         assert_true(html_len() <= PAGE_MAX);
     }

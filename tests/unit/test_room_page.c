@@ -38,12 +38,19 @@ static void a_join_shows_the_newest_messages_and_a_patch_resets_them(void **stat
 /* Renders the page that a GET returns, with a final NUL. */
 static void render_dead(struct buf *html, struct buf *title, const char *path)
 {
-    struct live_route address;
+    struct page_route address;
     buf_reset(html);
     buf_reset(title);
     pages_find(slice_from(path), &address, title);
     const struct zone utc = {.rules = NULL};
-    live_dead_render(&site.fake.host, &address, &kari, &site.chat, utc, "NONCE", html, title, NULL);
+    live_dead_render(&(struct live_get){.host = &site.fake.host.live,
+                                        .route = &address,
+                                        .session = &kari,
+                                        .topic = &site.chat,
+                                        .zone = utc,
+                                        .style_nonce = "NONCE",
+                                        .html = html,
+                                        .title = title});
     buf_add_char(html, '\0');
 }
 
@@ -127,7 +134,7 @@ static void an_accepted_message_empties_the_form_and_renews_its_id(void **state)
     assert_true(slice_is(buf_slice(&site.fake.requests->text), " hi there"));
     assert_null(site.fake.requests->next);
     assert_int_equal(sent.len, 0);
-    respond(LIVE_ACCEPTED, CHAT_ACCEPTED);
+    respond(ANSWER_ACCEPTED, CHAT_ACCEPTED);
     assert_true(sent_has("[\"4\",\"8\",\"lv:lt\",\"phx_reply\",{\"status\":\"ok\""));
     assert_true(sent_has("value=\\\"01a2"));
     assert_false(sent_has("hi there"));
@@ -147,7 +154,7 @@ static void a_rejected_message_stays_in_the_form(void **state)
     (void)state;
     join();
     send_text("hi");
-    respond(LIVE_REJECTED, CHAT_TEXT_TOO_LONG);
+    respond(ANSWER_REJECTED, CHAT_TEXT_TOO_LONG);
     assert_true(sent_has("That is why."));
     assert_true(sent_has("\"hi\""));
     assert_true(sent_has(first_id));
@@ -159,15 +166,15 @@ static void a_message_with_an_unknown_result_is_not_called_unsent(void **state)
     (void)state;
     join();
     send_text("hi");
-    respond(LIVE_REJECTED, CHAT_NO_LEADER);
+    respond(ANSWER_REJECTED, CHAT_NO_LEADER);
     assert_true(sent_has("It is not known whether this was sent."));
     assert_true(sent_has("\"hi\""));
     assert_true(sent_has(first_id));
     send_text("hi");
-    respond(LIVE_UNKNOWN, CHAT_ACCEPTED);
+    respond(ANSWER_UNKNOWN, CHAT_ACCEPTED);
     assert_true(sent_has("\"response\":{}")); /* text, id and hint stay */
     send_text("hi");
-    respond(LIVE_ACCEPTED, CHAT_ACCEPTED);
+    respond(ANSWER_ACCEPTED, CHAT_ACCEPTED);
     assert_true(sent_has("value=\\\"01a2"));
 }
 
@@ -176,7 +183,7 @@ static void a_text_under_a_used_id_stays_and_gets_a_new_id(void **state)
     (void)state;
     join();
     send_text("other");
-    respond(LIVE_REJECTED, CHAT_ID_USED);
+    respond(ANSWER_REJECTED, CHAT_ID_USED);
     assert_true(sent_has("Your earlier message was sent, but this one was not. Send it again."));
     assert_true(sent_has("\"other\""));
     assert_true(sent_has("value=\\\"01a2"));
@@ -189,10 +196,10 @@ static void answers_to_two_texts_under_one_id_are_told_apart(void **state)
     join();
     send_text("one");
     send_text("two");
-    respond(LIVE_ACCEPTED, CHAT_ACCEPTED);
+    respond(ANSWER_ACCEPTED, CHAT_ACCEPTED);
     assert_false(sent_has("value=\\\"01a2"));
     assert_true(sent_has("\"two\""));
-    respond(LIVE_REJECTED, CHAT_ID_USED);
+    respond(ANSWER_REJECTED, CHAT_ID_USED);
     assert_true(sent_has("value=\\\"01a2"));
     assert_true(sent_has("Your earlier message was sent, but this one was not. Send it again."));
 }
@@ -209,8 +216,8 @@ static void older_messages_are_shown_above_the_others(void **state)
     struct message older[] = {
         message_of(&maja, "ten", 10, MORNING_MS - 100000000, MORNING_MS - 100000001, 1),
         message_of(&maja, "nine", 9, MORNING_MS - 100000001, 0, 0)};
-    inform((struct live_info){
-        .kind = LIVE_HISTORY, .messages = older, .messages_count = 2, .reached_start = true});
+    inform(PAGE_HISTORY,
+           (struct page_info){.messages = older, .messages_count = 2, .reached_start = true});
     assert_true(sent_has("[[\"m-1010\",0"));
     assert_true(sent_has("[\"m-1009\",0"));
     assert_true(strstr(sent_text(), "ten\"") < strstr(sent_text(), "nine\""));
@@ -230,16 +237,15 @@ static void older_messages_for_a_replaced_page_are_dropped(void **state)
     struct recent_messages recent;
     recent_init(&recent);
     room_shared_restart(site.chat.shared, &recent, site.fake.now_ms);
-    topic_broadcast_reset(&site.chat, &site.fake.host, &site.fake.scratch);
+    topic_broadcast_reset(&site.chat, &site.fake.host.live, &site.fake.scratch);
     struct message message = message_of(&kari, "long ago", 100, MORNING_MS, MORNING_MS, 0);
-    struct live_info info = {
-        .kind = LIVE_HISTORY, .messages = &message, .messages_count = 1, .reached_start = true};
-    inform(info);
+    struct page_info info = {.messages = &message, .messages_count = 1, .reached_start = true};
+    inform(PAGE_HISTORY, info);
     assert_true(sent_has("phx_reply"));
     assert_false(sent_has("long ago"));
 
     event("older", "id=m-1101");
-    inform(info);
+    inform(PAGE_HISTORY, info);
     assert_true(sent_has("long ago"));
 }
 
@@ -307,7 +313,7 @@ static void a_join_has_the_style_nonce_of_its_page(void **state)
     (void)state;
     char nonce[PAGES_NONCE], style[PAGES_NONCE + 32];
     join();
-    pages_style_nonce(nonce, &site.channel.session);
+    pages_style_nonce(nonce, &site.socket.session);
     snprintf(style, sizeof style, "<style nonce=\\\"%s\\\">", nonce);
     assert_true(sent_has(style));
 }

@@ -145,7 +145,7 @@ static void a_join_during_the_pause_shows_each_message_once(void **state)
     say(RECENT_MAX + 1, 10);
     turn_ends();
     say(2, 10);
-    channel_close(&fixture.channel);
+    page_socket_close(&fixture.socket);
     join();
     assert_shows_last(PAGE_MESSAGES);
     size_t diffs = fixture.diffs;

@@ -10,11 +10,9 @@
 
 #include "base/mem.h"
 #include "node/worker/background.h"
-#include "node/worker/history_page.h"
+#include "node/worker/page_requests.h"
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
-#include "node/worker/submit.h"
-#include "node/worker/upload_rules.h"
 #include "node/worker/viewers.h"
 #include "pages/pages.h"
 #include "promise.h"
@@ -47,11 +45,9 @@ void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
     mem_free(msg); /* tests open the held views themselves */
 }
 
-void upload_ticket(struct web_thread *thread, const struct ticket_order *order)
+void page_requests_offer(struct page_host *host)
 {
-    (void)thread;
-    (void)order;
-    fail_msg("no test here asks for a ticket");
+    (void)host; /* no page here acts or reads */
 }
 
 struct later *background_later(struct background *background, uint32_t ms, void (*run)(void *owner),
@@ -64,18 +60,6 @@ struct later *background_later(struct background *background, uint32_t ms, void 
     return later;
 }
 
-int background_search(struct background *background, struct slice address,
-                      void (*run)(void *owner, struct event_reader *reader, int status),
-                      void (*done)(void *owner), void *owner)
-{
-    (void)background;
-    (void)address;
-    (void)run;
-    (void)done;
-    (void)owner;
-    return ERR_BUSY;
-}
-
 void background_cancel(struct later *later)
 {
     struct later **at = &fixture.laters;
@@ -86,13 +70,12 @@ void background_cancel(struct later *later)
 }
 
 /* Stands for the page. */
-void __wrap_live_inform(struct live *live, const struct live_ref *ref,
-                        const struct live_info *info);
-void __wrap_live_inform(struct live *live, const struct live_ref *ref, const struct live_info *info)
+void __wrap_live_inform(struct live *live, int kind, const struct page_info *info);
+void __wrap_live_inform(struct live *live, int kind, const struct page_info *info)
 {
     assert_ptr_equal(live, &fixture.live);
-    assert_null(ref);
-    assert_int_equal(info->kind, LIVE_WOKEN);
+    assert_null(info);
+    assert_int_equal(kind, LIVE_WOKEN);
     fixture.woken++;
     for (; fixture.wakes_within > 0; fixture.wakes_within--)
         live_wake(live, 5);
@@ -107,14 +90,14 @@ void rooms_open(struct rooms *rooms, struct room_waiter *waiter, struct room_acc
     fail();
 }
 
-bool sessions_admit(struct web_thread *thread, struct channel *channel, struct session *session)
+bool sessions_admit(void *thread, struct channel *channel, struct session *session)
 {
     (void)session;
     sessions_release(thread, channel);
     return false;
 }
 
-void sessions_release(struct web_thread *thread, struct channel *channel)
+void sessions_release(void *thread, struct channel *channel)
 {
     (void)thread;
     (void)channel;
@@ -130,23 +113,6 @@ void rooms_leave(struct rooms *rooms, struct room_waiter *waiter)
 void rooms_flush(struct rooms *rooms)
 {
     (void)rooms;
-}
-
-bool rooms_is_sent(const struct rooms *rooms, struct slice name)
-{
-    (void)rooms;
-    (void)name;
-    return true;
-}
-
-bool rooms_read(struct rooms *rooms, const struct room_access *room, uint64_t number,
-                struct message *message)
-{
-    (void)rooms;
-    (void)room;
-    (void)number;
-    (void)message;
-    return false;
 }
 
 struct topic *room_topic(struct rooms *rooms, struct room *room, struct zone zone)
@@ -167,49 +133,6 @@ struct room_state room_state_of(const struct room *room)
 {
     (void)room;
     return (struct room_state){.is_archived = false};
-}
-
-const struct recent_messages *room_recent(const struct room *room)
-{
-    (void)room;
-    return NULL;
-}
-
-void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
-            const struct submission *submission)
-{
-    (void)thread;
-    (void)principal;
-    (void)from;
-    (void)submission;
-    fail();
-}
-
-const char *submit_explain(struct errmsg *out, const struct command_msg *msg)
-{
-    (void)out;
-    (void)msg;
-    fail();
-    return "";
-}
-
-void history_page_read(struct history_page *older, const struct recent_messages *recent)
-{
-    (void)older;
-    (void)recent;
-    fail();
-}
-
-bool history_page_reached_start(const struct history_page *older)
-{
-    (void)older;
-    return false;
-}
-
-struct slice conn_ip(const struct conn *conn)
-{
-    (void)conn;
-    return slice_of("");
 }
 
 void conn_joined(struct conn *conn)
@@ -235,15 +158,17 @@ void conn_send_pieces(struct conn *conn, struct shared *const pieces[], size_t p
 static int begin(void **state)
 {
     static const struct session somebody;
+    static struct page_route route;
+    static struct reader reader = {.seen = 1};
     (void)state;
     memset(&fixture, 0, sizeof fixture);
     assert_int_equal(uv_loop_init(&fixture.thread.loop), 0);
     fixture.thread.config = &fixture.config;
-    fixture.viewers = viewers_new(&fixture.thread);
+    fixture.viewers = fixture.thread.viewers = viewers_new(&fixture.thread);
     fixture.host = viewers_host(fixture.viewers);
     fixture.live = (struct live){
-        .host = fixture.host, .session = &somebody, .address = {.view = home_page.view}};
-    fixture.host->open(fixture.host->owner, &fixture.live, 1);
+        .host = fixture.host, .session = &somebody, .route = &route, .reader = &reader};
+    fixture.host->open(fixture.host->owner, &fixture.live);
     return 0;
 }
 
@@ -312,7 +237,7 @@ static void a_page_that_closes_while_it_waits_frees_its_place(void **state)
     for (int i = 1; i < JOINS_PER_TURN_MAX; i++) {
         fixture.host->close(fixture.host->owner, &fixture.live);
         assert_int_equal(fixture.held, 0);
-        fixture.host->open(fixture.host->owner, &fixture.live, 1);
+        fixture.host->open(fixture.host->owner, &fixture.live);
         assert_int_equal(fixture.held, 1);
     }
 }

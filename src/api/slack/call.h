@@ -9,7 +9,7 @@
 #pragma once
 #include "api/slack/post.h"
 #include "base/json.h"
-#include "live/file_tokens.h"
+#include "chat/file_tokens.h"
 
 struct slack_call {
     struct request_context *ctx;

@@ -1,6 +1,6 @@
 /* The two methods of Slack's Web API that upload files.
  *
- * A file's id is its upload ticket (live/file_tokens.h). Slack's clients ignore the response to the
+ * A file's id is its upload ticket (chat/file_tokens.h). Slack's clients ignore the response to the
  * upload itself, so the node that completes it reads the type and the digest from the first and
  * the last piece. No node keeps any state but the bytes.
  */

@@ -3,9 +3,8 @@
 #include "base/json.h"
 #include "chat/file_names.h"
 #include "chat/marker.h"
-#include "live/channel.h"
-#include "live/say.h"
 #include "pages/markup/markup.h"
+#include "pages/say.h"
 #include "pages/sidebar.h"
 
 enum { NOTICE_MAX = 6 * PREVIEW_MAX + 2 * HTTP_LINE_MAX };
@@ -22,8 +21,7 @@ static bool is_unwanted(const struct live *live, const struct account *account,
     if (account == NULL || card == NULL) return false;
     const struct membership *membership = account_membership(account, &card->id);
     return (membership != NULL && (membership->flags & MEMBERSHIP_SILENCED) != 0) ||
-           notify_is_quiet(&account->choices, live->host->zones,
-                           live->host->wall_ms(live->host->owner));
+           notify_is_quiet(&account->choices, live->host->zones, live_wall_ms(live));
 }
 
 static void add_text(struct buf *out, const struct account *account, const struct notice *notice)
@@ -38,9 +36,9 @@ static void add_text(struct buf *out, const struct account *account, const struc
 
 static void tell(const struct live *live, const struct notice *notice)
 {
-    const struct account *account = live_account(live);
-    const struct accounts *accounts = live_accounts(live->host);
-    const struct room_card *card = catalog_find(live_catalog(live->host), notice->room);
+    const struct account *account = page_account(live);
+    const struct accounts *accounts = page_accounts(live->host);
+    const struct room_card *card = catalog_find(page_catalog(live->host), notice->room);
     if (!may_read_room(accounts, &live->session->principal, notice->room) ||
         is_unwanted(live, account, card))
         return;
@@ -61,7 +59,7 @@ static void tell(const struct live *live, const struct notice *notice)
     const struct credential *session = account_credential(account, live->session->number);
     if (session != NULL && session->subscription != 0) json_add_bool(&json, "pushed", true);
     buf_add_char(&json, '}');
-    say_notice(live->channel, buf_slice(&json));
+    channel_push(live->channel, "notice", buf_slice(&json));
 }
 
 void notices_tell_mention(const struct live *live, const struct mention_news *news)
@@ -73,7 +71,7 @@ void notices_tell_mention(const struct live *live, const struct mention_news *ne
     if (!has_text) file_names_add_summary(&files, event.files);
     tell(live, &(struct notice){.number = news->mention.number,
                                 .room = event.room,
-                                .sender = accounts_author(live_accounts(live->host), &event).name,
+                                .sender = accounts_author(page_accounts(live->host), &event).name,
                                 .text = has_text ? event.body : buf_slice(&files),
                                 .is_preview = !has_text});
 }
@@ -91,7 +89,7 @@ static bool is_unread(const struct live *live, const struct room_id *room, uint6
                       const struct uncounted *uncounted)
 {
     struct room_key key = room_key_of_id(room);
-    return marker_seq(live_read_up_to(live, &key)) <= messages &&
+    return marker_seq(page_read_up_to(live, &key)) <= messages &&
            !uncounted_has(uncounted, messages, messages);
 }
 
@@ -104,7 +102,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
                             .is_preview = true};
     struct room_id id;
     room_id_of(&id, notice.room);
-    if (is_followed(live->channel->followed, &id) &&
+    if (is_followed(page_socket_of(live->channel)->followed, &id) &&
         is_unread(live, &id, room->messages, &room->uncounted) &&
         !slice_equal(notice.sender, session_name(live->session)))
         tell(live, &notice);
@@ -112,30 +110,30 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
 
 static void tell_card(const struct live *live, const struct room_card *card)
 {
-    if (card == NULL || card->last_number <= live->channel->followed->number ||
+    if (card == NULL || card->last_number <= page_socket_of(live->channel)->followed->number ||
         !is_unread(live, &card->id, card->messages, &card->uncounted) ||
         sender_id_equal(&card->last_sender_id, &live->session->principal.id))
         return;
     bool has_text = card->last_files.len == 0;
     tell(live, &(struct notice){.number = card->last_number,
                                 .room = card->key,
-                                .sender = card_last_author(card, live_accounts(live->host)),
+                                .sender = card_last_author(card, page_accounts(live->host)),
                                 .text = has_text ? card->last_text : card->last_files,
                                 .is_preview = !has_text});
 }
 
 void notices_tell_followed(const struct live *live, const struct overview *overview)
 {
-    struct followed *followed = live->channel->followed;
+    struct followed *followed = page_socket_of(live->channel)->followed;
     if (followed == NULL || overview == NULL) return;
     size_t listed = overview->has_accounts ? 0 : overview->rooms_count;
     for (size_t i = 0; i < listed && overview->rooms[i].last_number > followed->number; i++)
         tell_listed(live, &overview->rooms[i]);
-    const struct account *account = live_account(live);
+    const struct account *account = page_account(live);
     for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];
         if ((membership->flags & MEMBERSHIP_FOLLOWED) != 0)
-            tell_card(live, catalog_find_id(live_catalog(live->host), &membership->room));
+            tell_card(live, catalog_find_id(page_catalog(live->host), &membership->room));
     }
     followed->number = overview->number;
 }

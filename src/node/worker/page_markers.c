@@ -97,11 +97,10 @@ static void cancel_due(struct page_markers *markers, struct reading *reading)
 static void on_idle(uv_idle_t *idle)
 {
     struct page_markers *markers = idle->data;
-    struct live_info info = {.kind = LIVE_LISTS};
     for (int i = 0; i < MARKER_PAGES_PER_TURN && markers->due != NULL; i++) {
         struct live *live = markers->due->live; /* live_inform may free it */
         cancel_due(markers, markers->due);
-        if (live->state == LIVE_MOUNTED) live_inform(live, NULL, &info);
+        live_inform(live, PAGE_LISTS, NULL);
     }
     if (markers->due == NULL) uv_idle_stop(idle);
 }
@@ -142,7 +141,7 @@ void page_markers_take(struct page_markers *markers, struct markers_msg *msg)
 void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live)
 {
     *reading = (struct reading){.live = live};
-    if (live->address.room_len > 0) room_key_of(&reading->room, live_route_room(&live->address));
+    if (live->route->room_len > 0) room_key_of(&reading->room, route_room(live->route));
     reading->sum = known_sum(markers, reading);
     DL_APPEND(markers->all, reading);
 }

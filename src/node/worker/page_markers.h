@@ -7,11 +7,12 @@
  * look positions up without waiting for the domain thread, which sends changes at most once a
  * second.
  *
- * When a person reads on in another window, their pages on this thread get LIVE_LISTS, at most
+ * When a person reads on in another window, their pages on this thread get PAGE_LISTS, at most
  * MARKER_PAGES_PER_TURN pages in one turn of the loop.
  */
 #pragma once
 #include "node/thread_messages.h"
+#include "pages/page.h"
 
 enum { MARKER_PAGES_PER_TURN = 64 };
 
@@ -21,7 +22,7 @@ struct reading { /* one page that is open or opening */
     uint64_t seen; /* the person has seen all messages of the room before this seq */
     uint64_t told; /* the value of `seen` that the domain thread has */
     uint64_t sum;  /* markers_sum of the positions that the page shows */
-    bool is_due;   /* in markers->due: positions have risen, and the page needs LIVE_LISTS */
+    bool is_due;   /* in markers->due: positions have risen, and the page needs PAGE_LISTS */
     struct reading *next, *prev, *next_due, *prev_due;
 };
 
@@ -39,7 +40,7 @@ void page_markers_stop(struct page_markers *markers);
 void page_markers_close(struct page_markers *markers);
 
 void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live);
-/* Sends the last position to the domain thread. live->address must still be that of the page. */
+/* Sends the last position to the domain thread. live->route must still be that of the page. */
 void page_markers_remove(struct page_markers *markers, struct reading *reading);
 void page_markers_seen(struct page_markers *markers, struct reading *reading, uint64_t seq);
 uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *session,
@@ -48,7 +49,7 @@ uint64_t page_markers_up_to(const struct page_markers *markers, const struct ses
 /* Raises one of the user's markers at once. */
 void page_markers_raise(const struct page_markers *markers, const struct session *session,
                         const struct room_key *room, uint64_t position);
-/* Gives the page LIVE_LISTS in one of the next turns of the loop. */
+/* Gives the page PAGE_LISTS in one of the next turns of the loop. */
 void page_markers_refresh(struct page_markers *markers, struct reading *reading);
 
 /* Gives `sender_id` the positions of `before`, where those are higher. Returns true if `sender_id`

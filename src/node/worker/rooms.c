@@ -6,11 +6,11 @@
 #include "base/hash_table.h"
 #include "base/mem.h"
 #include "chat/changes.h"
-#include "live/say.h"
 #include "pages/bodies.h"
 #include "pages/lists.h"
 #include "pages/pages.h"
 #include "pages/picture.h"
+#include "pages/say.h"
 
 struct zone_topic { /* one for all time zones that show the same times */
     struct topic topic;
@@ -611,7 +611,7 @@ static void rooms_sweep_topics(struct zone_topic **topics, void (*shared_free)(v
 {
     struct zone_topic *topic, *next;
     DL_FOREACH_SAFE(*topics, topic, next) {
-        if (topic->topic.readers != NULL) continue;
+        if (topic->topic.users > 0) continue;
         DL_DELETE(*topics, topic);
         free_topic(topic, shared_free);
     }

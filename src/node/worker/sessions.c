@@ -45,15 +45,15 @@ void sessions_use(struct web_thread *thread, const struct credential_ref *ref)
 
 /* Returns the session's account, or NULL if the session has ended. */
 static const struct account *account_for(const struct directory *directory,
-                                         const struct channel *channel,
+                                         const struct page_socket *socket,
                                          const struct session *session)
 {
     const struct account *account;
     struct credential_ref ref = session_ref(session);
     const struct credential *credential = directory_find(directory, &ref, &account);
     if (credential == NULL || credential->kind != CREDENTIAL_SESSION) return NULL;
-    bool is_another = credential->way == WAY_PROXY && channel->has_proxy_user &&
-                      !sender_id_equal(&channel->proxy_user, &account->id);
+    bool is_another = credential->way == WAY_PROXY && socket->has_proxy_user &&
+                      !sender_id_equal(&socket->proxy_user, &account->id);
     return is_another ? NULL : account;
 }
 
@@ -67,11 +67,13 @@ static bool may_be_behind(const struct web_thread *thread, const struct session 
             now_ms / 1000 - session->issued_s < FRESH_PAGE_S);
 }
 
-bool sessions_admit(struct web_thread *thread, struct channel *channel, struct session *session)
+bool sessions_admit(void *owner, struct channel *channel, struct session *session)
 {
+    struct web_thread *thread = owner;
+    struct page_socket *socket = page_socket_of(channel);
     struct directory directory = web_thread_directory(thread);
     if (session->number != 0 || accounts_enabled(thread->accounts)) {
-        const struct account *account = account_for(&directory, channel, session);
+        const struct account *account = account_for(&directory, socket, session);
         /* This node may not know the session yet. The page tries again, without a reload. */
         if (account == NULL && may_be_behind(thread, session, directory.now_ms))
             conn_close(channel->connection, CLOSE_COME_BACK, CONN_END_IDLE);
@@ -85,20 +87,22 @@ bool sessions_admit(struct web_thread *thread, struct channel *channel, struct s
         struct credential_ref ref = session_ref(session);
         sessions_use(thread, &ref);
     }
-    if (channel->prev == NULL) DL_APPEND(thread->channels, channel);
+    if (socket->prev == NULL) DL_APPEND(thread->sockets, socket);
     return true;
 }
 
-void sessions_release(struct web_thread *thread, struct channel *channel)
+void sessions_release(void *owner, struct channel *channel)
 {
-    if (channel->prev != NULL) DL_DELETE(thread->channels, channel);
-    channel->prev = channel->next = NULL;
+    struct web_thread *thread = owner;
+    struct page_socket *socket = page_socket_of(channel);
+    if (socket->prev != NULL) DL_DELETE(thread->sockets, socket);
+    socket->prev = socket->next = NULL;
 }
 
-static bool is_current(const struct directory *directory, const struct channel *channel)
+static bool is_current(const struct directory *directory, const struct page_socket *socket)
 {
-    const struct principal *had = &channel->session.principal;
-    const struct account *account = account_for(directory, channel, &channel->session);
+    const struct principal *had = &socket->session.principal;
+    const struct account *account = account_for(directory, socket, &socket->session);
     return account != NULL && had->is_admin == (account->role == ROLE_ADMIN) &&
            slice_equal(principal_name(had), account_name(account));
 }
@@ -106,13 +110,13 @@ static bool is_current(const struct directory *directory, const struct channel *
 void sessions_check(struct web_thread *thread, const struct id_list *changed)
 {
     struct directory directory = web_thread_directory(thread);
-    struct channel *channel, *next;
+    struct page_socket *socket, *next;
     if (!accounts_enabled(thread->accounts)) return;
-    DL_FOREACH_SAFE(thread->channels, channel, next) {
-        if (changed != NULL && !id_list_has(changed, &channel->session.principal.id)) continue;
-        struct credential_ref ref = session_ref(&channel->session);
-        if (!is_current(&directory, channel))
-            conn_close(channel->connection, CLOSE_COME_BACK, CONN_END_IDLE);
+    DL_FOREACH_SAFE(thread->sockets, socket, next) {
+        if (changed != NULL && !id_list_has(changed, &socket->session.principal.id)) continue;
+        struct credential_ref ref = session_ref(&socket->session);
+        if (!is_current(&directory, socket))
+            conn_close(socket->channel.connection, CLOSE_COME_BACK, CONN_END_IDLE);
         else if (changed == NULL)
             sessions_use(thread, &ref);
     }

@@ -5,12 +5,12 @@
  * it joins with its new name or role, or is sent to the sign-in page.
  */
 #pragma once
-#include "live/channel.h"
 #include "node/worker/web_thread.h"
+#include "pages/socket.h"
 
-/* These implement `admit` and `release` of struct live_host. */
-bool sessions_admit(struct web_thread *thread, struct channel *channel, struct session *session);
-void sessions_release(struct web_thread *thread, struct channel *channel);
+/* These implement `admit` and `release` of struct page_host. `owner` is the thread. */
+bool sessions_admit(void *owner, struct channel *channel, struct session *session);
+void sessions_release(void *owner, struct channel *channel);
 
 /* Checks the sockets of these accounts, or all if `changed` is NULL. */
 void sessions_check(struct web_thread *thread, const struct id_list *changed);

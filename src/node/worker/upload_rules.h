@@ -1,6 +1,6 @@
 /* Decides who may upload how much, for pages and the API alike, and explains refusals. */
 #pragma once
-#include "live/file_tokens.h"
+#include "chat/file_tokens.h"
 #include "node/worker/web_thread.h"
 
 struct upload_refusal {

@@ -1,12 +1,13 @@
-/* Implements struct live_host, which gives the LiveView engine access to its web thread.
+/* Opens and closes the live views of a web thread, and tells them when their lists have changed.
+ * With page_frames.h and page_requests.h, it implements struct page_host (pages/page.h).
  *
  * Each live view that is open or opening has a viewer. A thread message for a view carries the
  * viewer's id, because the view may be gone when the response arrives. At most JOINS_PER_TURN_MAX
  * views are opened in one turn of the loop; the others wait in order.
  */
 #pragma once
-#include "live/channel.h"
 #include "node/worker/web_thread.h"
+#include "pages/socket.h"
 
 struct page_markers;
 struct viewers;

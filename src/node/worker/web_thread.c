@@ -5,14 +5,14 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "live/kept.h"
-#include "live/say.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
 #include "node/worker/submit.h"
 #include "node/worker/sweeper.h"
 #include "node/worker/viewers.h"
+#include "pages/kept.h"
+#include "pages/say.h"
 #include "web/listener.h"
 
 enum {
@@ -51,11 +51,11 @@ static void on_lists(uv_timer_t *timer)
 
 static void check_kept_rooms(const struct web_thread *thread, const struct retractions *new)
 {
-    struct channel *channel, *next;
+    struct page_socket *socket, *next;
     uint64_t before = thread->overview->retractions.count;
     if (new->count == before) return;
-    DL_FOREACH_SAFE(thread->channels, channel, next)
-        kept_check(channel, new, before, say_forget);
+    DL_FOREACH_SAFE(thread->sockets, socket, next)
+        kept_check(socket, new, before, say_forget);
 }
 
 static void take_report(struct web_thread *thread, struct report *report)

@@ -20,13 +20,14 @@
 
 #include "chat/credentials.h"
 #include "chat/rate.h"
+#include "chat/token.h"
 #include "config/config.h"
 #include "config/secret.h"
-#include "live/token.h"
 #include "node/loop_delay.h"
 #include "node/thread_messages.h"
 #include "node/worker/background.h"
 #include "web/conn.h"
+#include "web/gzip.h"
 
 struct bot_rooms;
 struct conn_server;
@@ -60,10 +61,11 @@ struct web_thread {
     struct mentions *mentions;
     struct bot_rooms *bot_rooms;
     struct search_filter *search_filter;
-    uint64_t last_naming;     /* bot_rooms is outdated until it has this event */
-    uint64_t accounts_number; /* they are valid for this event, which may be above `applied` */
-    struct channel *channels; /* sessions.h */
-    bool is_renewing;         /* a session's renewal waits for its response */
+    uint64_t last_naming;        /* bot_rooms is outdated until it has this event */
+    uint64_t accounts_number;    /* they are valid for this event, which may be above `applied` */
+    struct page_socket *sockets; /* sessions.h */
+    struct gzip_budget gzip_budget; /* page_frames.h */
+    bool is_renewing;               /* a session's renewal waits for its response */
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
     bool is_draining;
     size_t hooks_held; /* bytes of text that incoming webhooks are sending: api/slack_webhook.c */

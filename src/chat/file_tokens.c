@@ -1,4 +1,4 @@
-#include "live/file_tokens.h"
+#include "chat/file_tokens.h"
 
 #include "base/json.h"
 #include "base/little_endian.h"

@@ -1,4 +1,4 @@
-#include "live/token.h"
+#include "chat/token.h"
 
 #include <assert.h>
 

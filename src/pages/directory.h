@@ -3,7 +3,7 @@
  */
 #pragma once
 #include "chat/catalog.h"
-#include "live/live.h"
+#include "pages/page.h"
 
 enum { DIRECTORY_FOUND_MAX = 8 }; /* rooms, and as many people */
 
@@ -19,11 +19,10 @@ struct directory_query {
  * members. Archived rooms and direct conversations are not listed. */
 void directory_add_rooms(struct buf *out, const struct directory_query *query);
 /* The same for an open cluster, from the rooms that the host lists. */
-void directory_add_open_rooms(struct buf *out, const struct live_host *host, struct slice typed);
+void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed);
 /* Adds "people":[{"login","name","path"}], best first. The path is that of the reader's direct
  * conversation with the person, which may not exist yet. */
 void directory_add_people(struct buf *out, const struct directory_query *query);
 
-/* Lists the people of the direct conversation between two accounts, and appends its key. */
-void directory_add_direct(struct buf *key, struct id_list *people, const struct account *one,
-                          const struct account *other);
+/* Appends the key of the direct conversation between two accounts. */
+void directory_add_direct(struct buf *key, const struct account *one, const struct account *other);

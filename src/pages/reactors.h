@@ -4,11 +4,12 @@
  * of names, so some are missing there. One web thread.
  */
 #pragma once
-#include "live/channel.h"
+#include "chat/changes.h"
+#include "pages/page.h"
 
 enum { REACTORS_NAMED_MAX = 50 }; /* for one emoji */
 
-/* Adds {"emoji":"👍","names":["Kari"],"count":3} for each reaction, with commas between them. Adds
- * nothing unless the room has a message with this number. */
-void reactors_add(struct buf *out, const struct channel *channel, const struct room_access *room,
+/* Adds {"emoji":"👍","names":["Kari"],"count":3} for each reaction to message `number`, with commas
+ * between them. */
+void reactors_add(struct buf *out, const struct channel *channel, const struct changes *changes,
                   uint64_t number);

@@ -1,4 +1,4 @@
-#include "live/directory.h"
+#include "pages/directory.h"
 
 #include "base/json.h"
 #include "base/text.h"
@@ -112,7 +112,7 @@ void directory_add_rooms(struct buf *out, const struct directory_query *query)
     ranking_close(&ranking);
 }
 
-void directory_add_open_rooms(struct buf *out, const struct live_host *host, struct slice typed)
+void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed)
 {
     struct ranking ranking;
     struct slice name;
@@ -133,14 +133,13 @@ void directory_add_open_rooms(struct buf *out, const struct live_host *host, str
     ranking_close(&ranking);
 }
 
-void directory_add_direct(struct buf *key, struct id_list *people, const struct account *one,
-                          const struct account *other)
+void directory_add_direct(struct buf *key, const struct account *one, const struct account *other)
 {
+    struct id_list people = {.count = 0};
     struct room_id id;
-    people->count = 0;
-    id_list_put(people, &one->id);
-    id_list_put(people, &other->id);
-    room_id_of_direct(&id, people->ids, people->count);
+    id_list_put(&people, &one->id);
+    id_list_put(&people, &other->id);
+    room_id_of_direct(&id, people.ids, people.count);
     room_key_add_private(key, &id);
 }
 
@@ -156,10 +155,9 @@ static unsigned rank_person(struct ranking *ranking, const struct account *accou
 
 static void add_person(struct buf *out, const struct account *account, const struct account *reader)
 {
-    struct id_list people;
     LOCAL_BUF(path, ROOM_MAX);
     buf_add_char(&path, '/');
-    directory_add_direct(&path, &people, reader, account);
+    directory_add_direct(&path, reader, account);
     begin_item(out, account_name(account), buf_slice(&path));
     json_add_text(out, "login", slice_from(account->login));
     buf_add_char(out, '}');

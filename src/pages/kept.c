@@ -1,4 +1,4 @@
-#include "live/kept.h"
+#include "pages/kept.h"
 
 #include "base/mem.h"
 #include "chat/permissions.h"
@@ -30,30 +30,30 @@ static struct kept_room *place_for(struct kept_rooms *kept, const struct room_id
     return oldest;
 }
 
-uint32_t kept_add(struct channel *channel, forget_fn forget)
+uint32_t kept_add(const struct live *live, forget_fn forget)
 {
-    const struct live_host *host = channel->host;
-    const struct live *live = channel->live;
+    const struct page_host *host = page_host(live->host);
+    struct page_socket *socket = page_socket_of(live->channel);
     struct room_id room;
-    if (live == NULL || live->state != LIVE_MOUNTED || live->address.room_len == 0) return 0;
-    struct slice key = live_route_room(&live->address);
-    if (!may_read_room(live_accounts(host), &channel->session.principal, key)) return 0;
+    if (live->route->room_len == 0) return 0;
+    struct slice key = route_room(live->route);
+    if (!may_read_room(page_accounts(live->host), &live->session->principal, key)) return 0;
     /* The copy would miss a retraction that is reported already, but not sent yet. */
     if (host->is_sent == NULL || !host->is_sent(host->owner, key)) return 0;
     room_id_of(&room, key);
-    if (channel->kept == NULL) channel->kept = mem_new(sizeof *channel->kept);
-    struct kept_room *place = place_for(channel->kept, &room);
-    drop(channel, place, forget);
-    *place = (struct kept_room){.room = room, .id = ++channel->kept->last_id};
+    if (socket->kept == NULL) socket->kept = mem_new(sizeof *socket->kept);
+    struct kept_room *place = place_for(socket->kept, &room);
+    drop(live->channel, place, forget);
+    *place = (struct kept_room){.room = room, .id = ++socket->kept->last_id};
     return place->id;
 }
 
-void kept_check(struct channel *channel, const struct retractions *retractions, uint64_t before,
+void kept_check(struct page_socket *socket, const struct retractions *retractions, uint64_t before,
                 forget_fn forget)
 {
-    for (size_t i = 0; channel->kept != NULL && i < KEPT_ROOMS_MAX; i++) {
-        struct kept_room *kept = &channel->kept->all[i];
+    for (size_t i = 0; socket->kept != NULL && i < KEPT_ROOMS_MAX; i++) {
+        struct kept_room *kept = &socket->kept->all[i];
         if (kept->id != 0 && retractions_concern(retractions, before, &kept->room))
-            drop(channel, kept, forget);
+            drop(&socket->channel, kept, forget);
     }
 }

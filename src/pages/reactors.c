@@ -1,8 +1,7 @@
-#include "live/reactors.h"
+#include "pages/reactors.h"
 
 #include "base/json.h"
 #include "base/mem.h"
-#include "chat/changes.h"
 
 /* Where an open cluster looks for names: messages and reactions nearby, and the page's readers. */
 enum { EVENTS_BEFORE = 20, EVENTS_AFTER = 80, READERS_MAX = 200 };
@@ -28,18 +27,18 @@ static void know_readers(struct known *known, const struct channel *channel)
 {
     const struct topic *topic = channel->live == NULL ? NULL : channel->live->topic;
     const struct live *reader = topic == NULL ? NULL : topic->readers;
-    know(known, &channel->session.principal.id, principal_name(&channel->session.principal));
+    know(known, &channel->session->principal.id, principal_name(&channel->session->principal));
     for (size_t i = 0; reader != NULL && i < READERS_MAX; reader = reader->next_reader, i++)
         know(known, &reader->session->principal.id, principal_name(&reader->session->principal));
 }
 
 static void know_senders(struct known *known, const struct channel *channel, uint64_t number)
 {
-    const struct live_host *host = channel->host;
+    const struct page_host *host = page_host(channel->host);
     uint64_t first = number > EVENTS_BEFORE ? number - EVENTS_BEFORE : 1;
     for (uint64_t at = first; at < number + EVENTS_AFTER; at++) {
         struct message *message = &known->messages[known->messages_count];
-        if (!host->event(host->owner, &channel->session.principal, at, message)) continue;
+        if (!host->event(host->owner, &channel->session->principal, at, message)) continue;
         known->messages_count++;
         know(known, &message->event.sender_id, message->event.sender);
     }
@@ -74,10 +73,11 @@ static void add_reaction(struct buf *out, const struct reaction *reaction,
     buf_add_char(out, '}');
 }
 
-static void add_reactions(struct buf *out, const struct channel *channel,
-                          const struct changes *changes, uint64_t number)
+void reactors_add(struct buf *out, const struct channel *channel, const struct changes *changes,
+                  uint64_t number)
 {
-    const struct accounts *accounts = live_accounts(channel->host);
+    const struct accounts *accounts = page_accounts(channel->host);
+    if (changes->reactions_count == 0) return;
     struct known *known = mem_new(sizeof *known);
     if (!accounts_enabled(accounts)) {
         know_readers(known, channel);
@@ -88,20 +88,4 @@ static void add_reactions(struct buf *out, const struct channel *channel,
     for (size_t i = 0; i < known->messages_count; i++)
         message_drop(&known->messages[i]);
     mem_free(known);
-}
-
-void reactors_add(struct buf *out, const struct channel *channel, const struct room_access *room,
-                  uint64_t number)
-{
-    const struct live_host *host = channel->host;
-    struct message message;
-    struct changes changes;
-    if (host->message == NULL ||
-        !host->message(host->owner, &channel->session.principal, number, &message))
-        return;
-    if (slice_equal(message.event.room, room_access_name(room)) &&
-        changes_read(&changes, message.event.changes) && !changes.is_removed &&
-        changes.reactions_count > 0)
-        add_reactions(out, channel, &changes, number);
-    message_drop(&message);
 }

@@ -10,7 +10,7 @@
  */
 #pragma once
 #include "chat/files.h"
-#include "live/token.h"
+#include "chat/token.h"
 
 enum { READER_TOKEN_S = 15 * 60 };
 

@@ -8,7 +8,7 @@
  */
 #pragma once
 #include "chat/retractions.h"
-#include "live/channel.h"
+#include "pages/socket.h"
 
 enum { KEPT_ROOMS_MAX = 8 };
 
@@ -17,8 +17,8 @@ typedef void (*forget_fn)(struct channel *channel, uint32_t id);
 
 /* Adds the open room. The page must forget its oldest copy if it has too many. Returns the id of
  * the new copy, or 0 if no room is open or the page is not up to date. */
-uint32_t kept_add(struct channel *channel, forget_fn forget);
+uint32_t kept_add(const struct live *live, forget_fn forget);
 
 /* Calls `forget` for each kept room with a retraction since their count was `before`. */
-void kept_check(struct channel *channel, const struct retractions *retractions, uint64_t before,
+void kept_check(struct page_socket *socket, const struct retractions *retractions, uint64_t before,
                 forget_fn forget);

@@ -1,0 +1,147 @@
+#include "node/worker/page_requests.h"
+
+#include "node/worker/history.h"
+#include "node/worker/rooms.h"
+#include "node/worker/submit.h"
+#include "node/worker/tasks.h"
+#include "node/worker/upload_rules.h"
+#include "store/find.h"
+
+/* ---- acting ---- */
+
+static void on_sent(void *wait, const struct command *command, const struct outcome *outcome)
+{
+    live_resume(wait, PAGE_SENT, &(struct page_info){.outcome = outcome, .command = command});
+}
+
+static void host_submit(void *thread, struct live_wait *wait, const struct command *command,
+                        const struct json *uploads)
+{
+    submit(thread, &wait->channel->session->principal, wait->channel->connection,
+           &(struct submission){.command = *command,
+                                .uploads = uploads,
+                                .has_id = true,
+                                .source = SOURCE_SOCKET,
+                                .on_outcome = on_sent,
+                                .owner = wait});
+}
+
+static void on_done(const struct task *task)
+{
+    struct page_info info = {.outcome = &task->outcome, .action = task->action, .room = task->room};
+    live_resume(task->owner, PAGE_DONE, &info);
+}
+
+static void host_act(void *thread, struct live_wait *wait, const struct deed *deed)
+{
+    tasks_run(thread, &wait->channel->session->principal, deed, on_done, wait);
+}
+
+static void on_ticket(void *wait, struct slice ticket, const struct upload_refusal *refusal)
+{
+    struct outcome outcome = {.status = 0};
+    if (refusal != NULL)
+        outcome = outcome_failed(refusal->status, refusal->code, "%s", refusal->message.text);
+    live_resume(wait, PAGE_TICKET, &(struct page_info){.outcome = &outcome, .ticket = ticket});
+}
+
+static void host_ticket(void *thread, struct live_wait *wait, struct slice name, uint64_t size)
+{
+    upload_ticket(thread, &(struct ticket_order){.principal = &wait->channel->session->principal,
+                                                 .address = conn_ip(wait->channel->connection),
+                                                 .name = name,
+                                                 .size = size,
+                                                 .done = on_ticket,
+                                                 .owner = wait});
+}
+
+/* ---- reading ---- */
+
+static bool is_there(void *owner)
+{
+    const struct live_wait *wait = owner;
+    return wait->list != NULL;
+}
+
+static void on_read(void *wait, const struct history_result *result)
+{
+    live_resume(wait, PAGE_HISTORY,
+                &(struct page_info){.outcome = &result->outcome,
+                                    .messages = result->messages,
+                                    .messages_count = result->count,
+                                    .reached_start = result->reached_start,
+                                    .next = result->next});
+}
+
+static struct history_asker asker_of(struct live_wait *wait)
+{
+    const struct live *live = wait->live;
+    return (struct history_asker){
+        .principal = &live->session->principal,
+        .client = live->get != NULL ? live->get->client : conn_client(live->channel->connection),
+        .is_there = is_there,
+        .done = on_read,
+        .owner = wait};
+}
+
+static void host_history(void *thread, struct live_wait *wait, struct room_access *room,
+                         struct page_place place)
+{
+    struct history_asker asker = asker_of(wait);
+    struct history_query query = {.room = room,
+                                  .around = {place.number, place.seq, place.ahead},
+                                  .limit = PAGE_MESSAGES,
+                                  .is_for_log = true};
+    history_read(thread, &query, &asker);
+}
+
+static void host_search(void *thread, struct live_wait *wait, struct slice words, uint64_t before)
+{
+    const struct live *live = wait->live;
+    struct history_asker asker = asker_of(wait);
+    struct search_query query = {.words = words,
+                                 .zone = live->get != NULL ? live->get->own_zone : live->zone,
+                                 .before = before,
+                                 .limit = PAGE_FOUND_MAX,
+                                 .wait_ms = FIND_WAIT_MS};
+    history_search(thread, &query, &asker);
+}
+
+static bool host_event(void *thread, const struct principal *principal, uint64_t number,
+                       struct message *event)
+{
+    return history_event(thread, principal, number, event);
+}
+
+static bool host_message(void *owner, const struct room_access *room, uint64_t number,
+                         struct message *message)
+{
+    const struct web_thread *thread = owner;
+    return rooms_read(thread->rooms, room, number, message);
+}
+
+static struct slice host_room_at(void *owner, size_t place)
+{
+    const struct overview *overview = ((const struct web_thread *)owner)->overview;
+    if (overview == NULL || place >= overview->rooms_count) return slice_of("");
+    return slice_make(overview->rooms[place].name, overview->rooms[place].name_len);
+}
+
+static bool host_is_sent(void *owner, struct slice room)
+{
+    const struct web_thread *thread = owner;
+    return rooms_is_sent(thread->rooms, room);
+}
+
+void page_requests_offer(struct page_host *host)
+{
+    host->submit = host_submit;
+    host->act = host_act;
+    host->ticket = host_ticket;
+    host->history = host_history;
+    host->search = host_search;
+    host->event = host_event;
+    host->message = host_message;
+    host->room_at = host_room_at;
+    host->is_sent = host_is_sent;
+}

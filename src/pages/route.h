@@ -1,0 +1,44 @@
+/* What the URL of a page says. pages_find (pages/pages.h) reads it. */
+#pragma once
+#include "base/limits.h"
+#include "live/view.h"
+
+/* For a form that was sent without JavaScript: it is not known whether its message was accepted. */
+enum { HINT_UNKNOWN = -1 };
+
+enum route_panel { PANEL_NONE, PANEL_THREAD, PANEL_PINS }; /* beside a room */
+enum { ROUTE_WORDS_MAX = 256 };
+
+struct page_route {
+    const struct view *view;
+    union {                          /* no page has both, and each open page keeps its route */
+        char room[ROOM_MAX];         /* its key; only for a room's page */
+        char words[ROUTE_WORDS_MAX]; /* "?in=lobby&q=tea" as "in:lobby tea"; only for other pages */
+    };
+    uint8_t page; /* its place in PAGE_TABLE, unless it shows a room */
+    uint8_t room_len;
+    bool has_bad_words;    /* they were too long or not UTF-8, and are left out */
+    uint16_t words_len;    /* including scope_len */
+    uint16_t scope_len;    /* of "in:lobby " */
+    uint64_t before;       /* a search begins below this number; 0 = at the newest event */
+    uint64_t number;       /* of the message that the page opens at; 0 = the newest ones */
+    uint64_t panel_number; /* PANEL_THREAD: of any message in the thread */
+    enum route_panel panel;
+    int hint; /* of a form without JavaScript: enum chat_rejection or HINT_UNKNOWN */
+};
+
+static inline struct slice route_words(const struct page_route *route)
+{
+    return slice_make(route->words, route->words_len);
+}
+
+static inline struct slice route_room(const struct page_route *route)
+{
+    return slice_make(route->room, route->room_len);
+}
+
+static inline void route_set_room(struct page_route *route, struct slice room)
+{
+    memcpy(route->room, room.at, room.len);
+    route->room_len = (uint8_t)room.len;
+}

@@ -1,0 +1,326 @@
+#include "pages/say.h"
+
+#include "actions/actions.h"
+#include "base/emoji_list.h"
+#include "base/json.h"
+#include "base/mem.h"
+#include "chat/changes.h"
+#include "chat/file_tokens.h"
+#include "pages/directory.h"
+#include "pages/kept.h"
+#include "pages/reactors.h"
+
+enum { REPLY_MAX = 2048 };
+
+/* ---- to the page ---- */
+
+/* Appends {"name":number}. */
+static struct slice one_number(struct buf *out, const char *name, uint64_t number)
+{
+    buf_add_char(out, '{');
+    json_add_u64(out, name, number);
+    buf_add_char(out, '}');
+    return buf_slice(out);
+}
+
+void say_removed(const struct topic *page, uint64_t number)
+{
+    LOCAL_BUF(notice, REPLY_MAX);
+    one_number(&notice, "number", number);
+    for (const struct live *live = page->readers; live != NULL; live = live->next_reader)
+        channel_push(live->channel, "removed", buf_slice(&notice));
+}
+
+void say_forget(struct channel *channel, uint32_t id)
+{
+    LOCAL_BUF(notice, REPLY_MAX);
+    channel_push(channel, "forget", one_number(&notice, "id", id));
+}
+
+static void answer_number(struct live_event *event, const char *name, uint64_t number)
+{
+    LOCAL_BUF(response, REPLY_MAX);
+    live_answer(event, one_number(&response, name, number));
+}
+
+/* `code` is for the script, and may be NULL. */
+static void answer_text(struct live_event *event, const char *name, struct slice text,
+                        const char *code)
+{
+    LOCAL_BUF(response, 8 * CHAT_TEXT_MAX);
+    buf_add_char(&response, '{');
+    json_add_text(&response, name, text);
+    if (code != NULL) json_add_text(&response, "code", slice_from(code));
+    buf_add_char(&response, '}');
+    live_answer(event, buf_slice(&response));
+}
+
+/* ---- results ---- */
+
+static bool is_about_files(int kind, const struct page_info *info)
+{
+    enum chat_rejection rejection = info->outcome->rejection;
+    return kind == PAGE_TICKET || (kind == PAGE_SENT && info->command->files.len > 0) ||
+           rejection == CHAT_FILES_INVALID || rejection == CHAT_UPLOAD_GONE;
+}
+
+static void handle_info(struct live_event *event, int kind, const struct page_info *info)
+{
+    const struct outcome *outcome = info->outcome;
+    /* A ticket's 429 lasts for hours, so the user must hear of it. */
+    if (kind == PAGE_TICKET ? outcome->status == 503 : outcome_may_pass(outcome)) {
+        bool is_too_fast = outcome->rejection == CHAT_TOO_FAST;
+        answer_number(event, "wait", is_too_fast ? outcome->wait_ms : SAY_AGAIN_MS);
+    } else if (outcome->status != 0) {
+        answer_text(event, "refused", slice_from(outcome->message.text),
+                    is_about_files(kind, info) ? outcome->code : NULL);
+    } else if (kind == PAGE_TICKET) {
+        answer_text(event, "ticket", info->ticket, NULL);
+    } else if (outcome->number == 0) {
+        live_answer(event, slice_of("{\"exists\":true}"));
+    } else {
+        /* The page first: it may have to remove its "New" line. */
+        if (kind == PAGE_SENT && event->live != NULL) live_inform(event->live, PAGE_SAID, info);
+        answer_number(event, "number", outcome->number);
+    }
+}
+
+/* ---- events that wait for the host ---- */
+
+uint64_t say_number(const struct json *payload, const char *name)
+{
+    int64_t number;
+    return json_to_i64(json_get(payload, name), &number) && number > 0 ? (uint64_t)number : 0;
+}
+
+/* Reads a room's path, such as "/lobby". */
+static bool read_room(struct page_route *route, const struct channel *channel,
+                      const struct json *path)
+{
+    struct live_target target = {.route = route};
+    return channel_find(channel, json_slice(path), &target) == LIVE_FOUND && route->room_len > 0;
+}
+
+/* May another event wait for the host? If not, replies. */
+static bool may_wait(struct live_event *event)
+{
+    uint32_t wait_ms = event->wait_ms;
+    if (event->ref.len == 0) return false; /* the page could not learn the result */
+    if (wait_ms == 0 && event->channel->waits.count >= EVENTS_PENDING_MAX) wait_ms = SAY_AGAIN_MS;
+    if (wait_ms > 0) answer_number(event, "wait", wait_ms);
+    return wait_ms == 0;
+}
+
+/* {"id":UUID,"room":"/lobby","text":"hello","kind":"message_edited","about":48214} */
+static void on_say(struct live_event *event)
+{
+    const struct json *payload = event->payload;
+    struct slice kind = json_slice(json_get(payload, "kind"));
+    struct page_route route;
+    struct command command = {.text = json_slice(json_get(payload, "text")),
+                              .about = say_number(payload, "about")};
+    const char *refusal = NULL;
+    if (!may_wait(event)) return;
+    if (!read_room(&route, event->channel, json_get(payload, "room")))
+        refusal = chat_rejection_message(CHAT_ROOM_INVALID);
+    else if (kind.len > 0 &&
+             !(event_find_kind(kind, &command.kind) && is_conversation_kind(command.kind)))
+        refusal = "This node does not know that command.";
+    else if (!command_id_from(&command.id, json_slice(json_get(payload, "id"))))
+        refusal = "This message has no valid id.";
+    if (refusal != NULL) {
+        answer_text(event, "refused", slice_from(refusal), NULL);
+        return;
+    }
+    command.room = route_room(&route);
+    if (command.kind == EVENT_MESSAGE_SENT) command.thread = say_number(payload, "thread");
+    command.is_broadcast = json_to_bool(json_get(payload, "in_room"), false);
+    send_message(event, &command, json_get(payload, "files"));
+}
+
+/* {"name":"tea.png","size":48214} */
+static void on_upload(struct live_event *event)
+{
+    const struct page_host *host = page_host(event->channel->host);
+    const struct json *name = json_get(event->payload, "name");
+    int64_t size = 0;
+    if (!may_wait(event)) return;
+    if (!json_is_string(name) || !json_to_i64(json_get(event->payload, "size"), &size) || size < 0)
+        answer_text(event, "refused", slice_of("An upload needs a name and a size."), NULL);
+    else
+        host->ticket(host->owner, live_defer(event), json_slice(name), (uint64_t)size);
+}
+
+/* The user's account, or NULL in an open cluster. */
+static const struct account *user_of(const struct channel *channel)
+{
+    const struct principal *principal = &channel->session->principal;
+    if (principal->kind != PRINCIPAL_ACCOUNT) return NULL;
+    return accounts_find(page_accounts(channel->host), &principal->id);
+}
+
+/* {"login":"kari"} */
+static void on_direct(struct live_event *event)
+{
+    const struct channel *channel = event->channel;
+    struct slice login = json_slice(json_get(event->payload, "login"));
+    if (channel->waits.count >= EVENTS_PENDING_MAX || user_of(channel) == NULL || login.len == 0)
+        return;
+    const struct account *other = accounts_find_login(page_accounts(channel->host), login);
+    if (other == NULL) return;
+    LOCAL_BUF(key, ROOM_MAX);
+    directory_add_direct(&key, user_of(channel), other);
+    if (catalog_find(page_catalog(channel->host), buf_slice(&key)) != NULL)
+        live_answer(event, slice_of("{\"exists\":true}")); /* also without a leader */
+    else
+        page_act_on(event, &action_open_direct, slice_of(""), other);
+}
+
+/* ---- events that are answered at once ---- */
+
+static void on_file_token(struct live_event *event)
+{
+    const struct live_host *host = event->channel->host;
+    LOCAL_BUF(response, REPLY_MAX);
+    buf_add(&response, slice_of("{\"token\":\""));
+    reader_token_add(&response, &page_host(host)->keys, event->channel->session,
+                     host->wall_ms(host->owner));
+    buf_printf(&response, "\",\"seconds\":%d}", READER_TOKEN_S);
+    live_answer(event, buf_slice(&response));
+}
+
+/* Finds the message of {"room":"/lobby","number":48214}, unless it is removed or the user may not
+ * read it. The caller drops it. */
+static bool find_message(const struct live_event *event, struct message *message,
+                         struct changes *changes)
+{
+    const struct channel *channel = event->channel;
+    const struct page_host *host = page_host(channel->host);
+    uint64_t number = say_number(event->payload, "number");
+    struct page_route route;
+    if (number == 0 || !read_room(&route, channel, json_get(event->payload, "room"))) return false;
+    struct room_access *room =
+        room_access_new(page_accounts(channel->host), page_catalog(channel->host),
+                        &channel->session->principal, route_room(&route));
+    bool is_found = room != NULL && host->message(host->owner, room, number, message);
+    room_access_unref(room);
+    if (!is_found) return false;
+    if (changes_read(changes, message->event.changes) && !changes->is_removed) return true;
+    message_drop(message);
+    return false;
+}
+
+static void on_source(struct live_event *event)
+{
+    struct message message;
+    struct changes changes;
+    if (!find_message(event, &message, &changes)) return;
+    answer_text(event, "text", changes_text(&changes, &message.event), NULL);
+    message_drop(&message);
+}
+
+static void on_reactors(struct live_event *event)
+{
+    struct message message;
+    struct changes changes;
+    LOCAL_BUF(response, RESPONSE_MAX);
+    buf_add(&response, slice_of("{\"reactions\":["));
+    if (event->wait_ms == 0 && find_message(event, &message, &changes)) {
+        reactors_add(&response, event->channel, &changes, message.event.number);
+        message_drop(&message);
+    }
+    buf_add(&response, slice_of("]}"));
+    live_answer(event, buf_slice(&response));
+}
+
+/* {"text":"ka"} */
+static void on_find(struct live_event *event)
+{
+    const struct live_host *host = event->channel->host;
+    struct directory_query query = {.accounts = page_accounts(host),
+                                    .catalog = page_catalog(host),
+                                    .reader = user_of(event->channel),
+                                    .typed = json_slice(json_get(event->payload, "text"))};
+    if (event->live != NULL) room_id_of(&query.room, route_room(event->live->route));
+    LOCAL_BUF(response, RESPONSE_MAX);
+    buf_add_char(&response, '{');
+    if (query.reader != NULL) {
+        directory_add_rooms(&response, &query);
+        directory_add_people(&response, &query);
+    } else if (!accounts_enabled(query.accounts) && page_host(host)->room_at != NULL) {
+        directory_add_open_rooms(&response, page_host(host), query.typed);
+    }
+    buf_add_char(&response, '}');
+    live_answer(event, buf_slice(&response));
+}
+
+/* The list is as large as a page, so it counts as a join. */
+static void on_emoji(struct live_event *event)
+{
+    if (channel_may_open(event->channel)) live_answer(event, slice_from((const char *)emoji_list));
+}
+
+static void on_keep(struct live_event *event)
+{
+    uint32_t id = event->live == NULL ? 0 : kept_add(event->live, say_forget);
+    if (id != 0) answer_number(event, "id", id);
+}
+
+static void on_typing(struct live_event *event)
+{
+    const struct page_host *host = page_host(event->channel->host);
+    if (event->live != NULL && event->live->session->principal.name_len > 0)
+        host->typing(host->owner, event->live);
+}
+
+/* {"number":48214,"away":false,"active":true} */
+static void on_look(struct live_event *event)
+{
+    const struct page_host *host = page_host(event->channel->host);
+    const struct json *payload = event->payload;
+    struct page_info info = {.number = say_number(payload, "number"),
+                             .is_away = json_to_bool(json_get(payload, "away"), false)};
+    if (event->live == NULL || event->live->route->room_len == 0) return;
+    if (host->active != NULL)
+        host->active(host->owner, event->live, json_to_bool(json_get(payload, "active"), false));
+    live_inform(event->live, PAGE_LOOKED, &info);
+}
+
+/* {"rooms":["/lobby","/ops"]} */
+static void on_follow(struct live_event *event)
+{
+    const struct json *rooms = json_get(event->payload, "rooms");
+    struct page_socket *socket = page_socket_of(event->channel);
+    struct page_route route;
+    if (socket->followed == NULL) socket->followed = mem_new(sizeof *socket->followed);
+    struct followed *followed = socket->followed;
+    followed->count = 0;
+    for (size_t i = 0; i < json_count(rooms) && followed->count < FOLLOWED_MAX; i++) {
+        if (read_room(&route, event->channel, json_at(rooms, i)))
+            room_id_of(&followed->rooms[followed->count++], route_room(&route));
+    }
+}
+
+/* The table for the engine's handle_event. A browser's message is the event "say". */
+static const struct page_event events[] = {
+    {"say", .handle = on_say, .even_if_too_fast = true},
+    {"upload", .handle = on_upload, .even_if_too_fast = true},
+    {"direct", .handle = on_direct},
+    {"file_token", .handle = on_file_token, .even_if_too_fast = true},
+    {"source", .handle = on_source},
+    {"reactors", .handle = on_reactors, .even_if_too_fast = true},
+    {"find", .handle = on_find},
+    {"emoji", .handle = on_emoji, .even_if_too_fast = true},
+    {"keep", .handle = on_keep},
+    {"typing", .handle = on_typing},
+    {"look", .handle = on_look},
+    {"follow", .handle = on_follow},
+    {0},
+};
+
+const struct second_topic say_topic = {
+    .name = SLICE("say"),
+    .joined = SLICE("{\"kinds\":true}"),
+    .events = events,
+    .handle_info = handle_info,
+};

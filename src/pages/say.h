@@ -1,0 +1,24 @@
+/* The topic "say": messages and reports from the page's script, whichever page is open.
+ *
+ * The script (assets/outbox.js) keeps each message until the server has accepted it, and sends them
+ * here one by one. This is the engine's second topic, so the reply arrives even if the user has
+ * opened another page since. docs/liveview.md has the frames. To add an event, add a row to
+ * `events` in say.c. One web thread.
+ */
+#pragma once
+#include "pages/socket.h"
+
+extern const struct second_topic say_topic;
+
+struct followed {    /* rooms that the page gets notices of, whichever room it shows */
+    uint64_t number; /* of the last message that was checked for notices; kept by the host */
+    size_t count;    /* only for an open cluster: an account's memberships say what it follows */
+    struct room_id rooms[FOLLOWED_MAX];
+};
+
+/* Reads a member that has the number of a message. Returns 0 if it is missing or invalid. */
+uint64_t say_number(const struct json *payload, const char *name);
+/* Reports a removed message to all readers of a page, because old replies on it may quote it. */
+void say_removed(const struct topic *page, uint64_t number);
+/* Tells the page to drop its copy of a room (pages/kept.h). */
+void say_forget(struct channel *channel, uint32_t id);

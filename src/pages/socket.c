@@ -1,0 +1,110 @@
+#include "pages/socket.h"
+
+#include "base/json.h"
+#include "base/mem.h"
+#include "chat/room.h"
+#include "pages/pages.h"
+#include "pages/say.h"
+
+void page_socket_init(struct page_socket *socket, const struct live_host *host, void *connection,
+                      const uint8_t csrf[16])
+{
+    *socket = (struct page_socket){.followed = NULL};
+    channel_init(&socket->channel, host, connection);
+    memcpy(socket->csrf, csrf, sizeof socket->csrf);
+}
+
+void page_socket_close(struct page_socket *socket)
+{
+    const struct page_host *host = page_host(socket->channel.host);
+    if (host->release != NULL) host->release(host->owner, &socket->channel);
+    channel_close(&socket->channel);
+    mem_free(socket->followed);
+    mem_free(socket->kept);
+    socket->followed = NULL;
+    socket->kept = NULL;
+}
+
+static bool identify(struct channel *channel, struct slice token)
+{
+    const struct page_host *host = page_host(channel->host);
+    struct page_socket *socket = page_socket_of(channel);
+    struct session session;
+    int64_t now_s = host->live.wall_ms(host->live.owner) / 1000;
+    if (!token_read_session(&session, &host->keys, token, now_s)) return false;
+    if (!crypto_equal(session.csrf, socket->csrf, sizeof session.csrf)) return false;
+    if (host->admit != NULL && !host->admit(host->owner, channel, &session)) return false;
+    socket->session = session;
+    channel->session = &socket->session;
+    return true;
+}
+
+/* Messages show the current names of their authors. So somebody who has left a private room could
+ * still put guesses among its messages. */
+bool route_may_compress(const struct page_route *route)
+{
+    return route->room_len > 0 && !room_is_private(route_room(route));
+}
+
+void route_describe(struct live_target *target, const struct channel *channel)
+{
+    struct page_route *route = target->route;
+    const struct page_route *open = channel->live == NULL ? NULL : channel->live->route;
+    target->view = route->view;
+    /* The same words again mean that the reader wants new results. */
+    target->is_same = open != NULL && open->view == route->view && open->words_len == 0 &&
+                      route->words_len == 0 && slice_equal(route_room(open), route_room(route));
+    if (target->is_same) route->hint = CHAT_ACCEPTED;
+    target->is_cheap = route->panel == PANEL_NONE && route->number == 0;
+    target->has_costly_events = route->room_len == 0; /* it reads messages for each rendering */
+    target->may_compress = route_may_compress(route);
+}
+
+static enum live_find find(const struct channel *channel, struct slice path,
+                           struct live_target *target, struct buf *to)
+{
+    enum live_find found = pages_find(path, target->route, to);
+    if (found != LIVE_FOUND) return found;
+    const struct room_card *card =
+        catalog_find(page_catalog(channel->host), route_room(target->route));
+    if (card != NULL) route_set_room(target->route, card->key);
+    route_describe(target, channel);
+    return LIVE_FOUND;
+}
+
+static void read_params(struct live *live, const struct json *params)
+{
+    struct reader *reader = live->reader;
+    struct slice from = json_slice(json_get(params, "from"));
+    if (from.len > 0 && from.len <= NODE_NAME_MAX) memcpy(reader->from, from.at, from.len);
+    reader->seen = say_number(params, "seen");
+    reader->read = say_number(params, "read");
+    reader->line = say_number(params, "line");
+    reader->touch = json_to_bool(json_get(params, "touch"), false);
+    reader->has_say = json_to_bool(json_get(params, "say"), false);
+}
+
+/* A row with an action runs it with the event's fields, for the reader themselves. Its room is the
+ * page's, or else the field "room". An open cluster has no actions. */
+static void act(struct live_event *event, const struct action *action)
+{
+    const struct account *account = page_account(event->live);
+    struct slice room = route_room(event->live->route);
+    if (room.len == 0) room = params_get(event->params, "room");
+    const struct room_card *card = catalog_find(page_catalog(event->live->host), room);
+    if (account == NULL || card == NULL ||
+        !may_read_room(page_accounts(event->live->host), &event->live->session->principal,
+                       card->key))
+        return;
+    page_act_on(event, action, card->key, account);
+}
+
+const struct live_app chat_app = {
+    .route_size = sizeof(struct page_route),
+    .reader_size = sizeof(struct reader),
+    .find = find,
+    .identify = identify,
+    .read_params = read_params,
+    .act = act,
+    .second = &say_topic,
+};

@@ -1,0 +1,34 @@
+/* The chat as an application of the LiveView engine: who may join a WebSocket, which page a URL
+ * shows, and what the chat remembers for each connection. One web thread.
+ */
+#pragma once
+#include "pages/page.h"
+
+extern const struct live_app chat_app;
+
+struct page_socket {
+    struct channel channel;    /* first, so that page_socket_of works */
+    uint8_t csrf[16];          /* the csrf id that the WebSocket was opened with */
+    struct session session;    /* from the last join */
+    struct followed *followed; /* pages/say.h; NULL = no rooms */
+    struct kept_rooms *kept;   /* pages/kept.h; NULL = none */
+    /* ---- for the host ---- */
+    struct page_socket *next, *prev;
+    struct sender_id proxy_user; /* whom a proxy named when the WebSocket was opened */
+    bool has_proxy_user;
+};
+
+void page_socket_init(struct page_socket *socket, const struct live_host *host, void *connection,
+                      const uint8_t csrf[16]);
+/* Unmounts the view without sending anything. Call it when the connection closes. */
+void page_socket_close(struct page_socket *socket);
+
+static inline struct page_socket *page_socket_of(struct channel *channel)
+{
+    return (struct page_socket *)(void *)channel;
+}
+
+/* May this page be compressed? Only a room that is not private (docs/security.md). */
+bool route_may_compress(const struct page_route *route);
+/* Says how the engine must treat the page of target->route. */
+void route_describe(struct live_target *target, const struct channel *channel);
