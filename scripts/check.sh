@@ -3,7 +3,7 @@
 # git config core.hooksPath scripts/hooks
 #
 #   scripts/check.sh            all checks, the build, clang-tidy on changed lines, the quick tests
-#   scripts/check.sh --form     checks that need no build: format, includes, words, scripts,
+#   scripts/check.sh --form     checks that need no build: format, includes, words, names, scripts,
 #                               JavaScript, spelling, the systemd unit, cppcheck
 #   scripts/check.sh --ci       the same, the build, and clang-tidy on changed lines
 #   scripts/check.sh --tidy     only clang-tidy, on all of src and cluster; takes some minutes
@@ -133,6 +133,7 @@ valgrind) step valgrind check_valgrind ;;
     step templates check_templates
     step layers scripts/check-layers.sh
     step words scripts/check-words.sh
+    step names scripts/check-names.mjs
     step mutations scripts/check-mutations.sh
     step attacks node tests/attack_list.mjs
     step scripts check_shell
