@@ -1,4 +1,5 @@
-/* The rules of the chat: which messages are accepted, and what the commands in the log lead to.
+/* The Chat aggregate: which commands, such as SendMessage, are accepted, and which events, such as
+ * MessageSent, they lead to.
  *
  *   chat_execute   on the leader, before a command goes into the log: accepts or rejects it
  *   chat_apply     on every node, after the commit, in the log's order: makes the next event, or
