@@ -52,7 +52,7 @@ livetea_e2e(failover core ELECTIONS)
 livetea_e2e(promises core ELECTIONS)
 livetea_e2e(conversation core ELECTIONS)
 livetea_e2e(stock_clients core)
-foreach(name checkers search hooks hidden_room names rooms_api api_changes commands)
+foreach(name checkers search hooks hidden_room names rooms_api api_changes commands entry_points)
     livetea_e2e(${name} core)
 endforeach()
 

@@ -1,0 +1,82 @@
+/* Actions check their fields and plan their commands without a node or a request. */
+#include "account_fixture.h"
+#include "actions/actions.h"
+
+static struct task *task; /* the last one that `plan` has made */
+
+/* Returns the error code, or "" if the action has planned its commands. */
+static const char *plan(const struct fixture *fixture, unsigned by, const struct action *action,
+                        const char *room, const char *form)
+{
+    const struct chat *chat = &fixture->chat;
+    struct principal actor = principal_of(account_of_person(chat, by));
+    if (task != NULL) task_free(task);
+    task = task_new(&actor);
+    task->action = action;
+    task->room = slice_from(room);
+    task->tables = (struct task_tables){
+        .accounts = chat->accounts, .catalog = chat->catalog, .directory = directory_of(chat)};
+    params_read_form(&task->params, slice_from(form));
+    return task_check(task) && task_plan(task) ? "" : task->outcome.code;
+}
+
+static void access_is_checked_before_the_fields(void **state)
+{
+    begin_team(*state);
+    assert_string_equal(plan(*state, OLA, &action_invite, "", "uses=0"), "forbidden");
+    assert_string_equal(plan(*state, KARI, &action_invite, "", "uses=0"), "invalid_number");
+    assert_string_equal(task->outcome.field, "uses");
+    assert_string_equal(plan(*state, KARI, &action_invite, "", "uses=3"), "");
+    assert_int_equal(task->steps[0].body.credential.uses_left, 3);
+}
+
+static void a_field_has_its_own_error_code(void **state)
+{
+    begin_team(*state);
+    assert_string_equal(plan(*state, KARI, &action_set_role, "", "login=ola"), "invalid_role");
+    assert_string_equal(plan(*state, KARI, &action_invite, "", "role=bot"), "invalid_role");
+    assert_int_equal(task->outcome.status, 422);
+    assert_string_equal(plan(*state, OLA, &action_change_room, "tea", "muted=on"), "invalid_form");
+    assert_int_equal(task->outcome.status, 400);
+}
+
+static void a_direct_conversation_is_created_once(void **state)
+{
+    const unsigned both = 1u << KARI | 1u << OLA;
+    begin_team(*state);
+    assert_string_equal(plan(*state, KARI, &action_open_direct, "", "members=@ola"), "");
+    assert_int_equal(task->steps_count, 1);
+    assert_true(slice_is(task->steps[0].room, direct_key(both)));
+
+    must_act_in(*state, direct_key(both), KARI, EVENT_ROOM_CREATED, people_body(both));
+    assert_string_equal(plan(*state, OLA, &action_open_direct, "", "with=kari%0Aola%0A"), "");
+    assert_int_equal(task->steps_count, 0);
+    assert_true(slice_is(task->room, direct_key(both)));
+}
+
+/* A live page passes its room's key unchecked. */
+static void a_plan_checks_access_to_its_room(void **state)
+{
+    begin_team(*state);
+    must_act_in(*state, PRIVATE_KEY, OLA, EVENT_ROOM_CREATED, "");
+    assert_string_equal(plan(*state, KARI, &action_change_room, PRIVATE_KEY, "name=x"), "no_room");
+    assert_string_equal(plan(*state, OLA, &action_change_room, PRIVATE_KEY, "name=x"), "");
+}
+
+static int free_task(void **state)
+{
+    (void)state;
+    if (task != NULL) task_free(task);
+    return 0;
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        STORE_TEST(access_is_checked_before_the_fields),
+        STORE_TEST(a_field_has_its_own_error_code),
+        STORE_TEST(a_direct_conversation_is_created_once),
+        STORE_TEST(a_plan_checks_access_to_its_room),
+    };
+    return cmocka_run_group_tests(tests, NULL, free_task);
+}
