@@ -422,19 +422,6 @@ struct directory web_thread_directory(const struct web_thread *thread)
     return directory;
 }
 
-void web_thread_ask(struct web_thread *thread, struct mailbox *to, struct round_trip *trip)
-{
-    trip->thread = thread;
-    thread->msgs_pending++;
-    mailbox_send(to, &trip->msg);
-}
-
-void web_thread_return(struct round_trip *trip)
-{
-    trip->msg.kind = MSG_RETURNED;
-    mailbox_send(&trip->thread->mailbox, &trip->msg);
-}
-
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
 {
     if (msg->kind == MSG_COMMAND) thread->msgs_pending++;

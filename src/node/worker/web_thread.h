@@ -116,7 +116,11 @@ int web_thread_listen(struct web_thread *thread, const struct conn_handler *hand
 int web_thread_run(struct web_thread *thread, struct errmsg *errmsg);
 struct mailbox *web_thread_mailbox(struct web_thread *thread);
 /* Sends a request back to the web thread that it came from. */
-void web_thread_return(struct round_trip *trip);
+static inline void web_thread_return(struct round_trip *trip)
+{
+    trip->msg.kind = MSG_RETURNED;
+    mailbox_send(&trip->thread->mailbox, &trip->msg);
+}
 /* Waits until the thread has ended. Send MSG_STOP first. */
 void web_thread_join(struct web_thread *thread);
 void web_thread_free(struct web_thread *thread);
@@ -137,7 +141,12 @@ static inline struct room_access *web_thread_room(const struct web_thread *threa
     return room_access_new(thread->accounts, thread->catalog, principal, typed);
 }
 /* Sends a thread message that comes back. The thread does not end before that. */
-void web_thread_ask(struct web_thread *thread, struct mailbox *to, struct round_trip *trip);
+static inline void web_thread_ask(struct web_thread *thread, struct mailbox *to, struct round_trip *trip)
+{
+    trip->thread = thread;
+    thread->msgs_pending++;
+    mailbox_send(to, &trip->msg);
+}
 void web_thread_to_domain(struct web_thread *thread, struct msg *msg);
 /* Sends the thread message of a command whose answer is already known. Like the domain thread's
  * answers, it arrives after all events that were sent to this thread before. */
