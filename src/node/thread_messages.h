@@ -97,9 +97,6 @@ struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     bool has_id; /* the client chose the command's id, so it can repeat the command */
     enum command_source source;
     void (*on_outcome)(void *owner, const struct command *command, const struct outcome *outcome);
-    bool is_for_page; /* the room's pages get the message before this answer is reported */
-    void (*on_response)(void *owner,
-                        struct command_msg *msg); /* must not free the thread message */
     void *owner;
     char text[];
 };

@@ -73,7 +73,6 @@ static void finish(struct command_msg *msg)
 {
     struct outcome outcome = outcome_of(msg);
     if (msg->on_outcome != NULL) msg->on_outcome(msg->owner, &msg->request.command, &outcome);
-    if (msg->on_response != NULL) msg->on_response(msg->owner, msg);
     mem_free(msg);
 }
 
@@ -461,8 +460,6 @@ void submit(struct web_thread *thread, const struct principal *principal, const 
     msg->has_id = submission->has_id;
     msg->source = submission->source;
     msg->on_outcome = submission->on_outcome;
-    msg->is_for_page = submission->is_for_page;
-    msg->on_response = submission->on_response;
     msg->owner = submission->owner;
 
     uint32_t wait_ms = 0;
@@ -477,20 +474,6 @@ void submit(struct web_thread *thread, const struct principal *principal, const 
     msg->response = (struct command_response){
         .kind = RESPONSE_REJECTED, .rejection = rejection, .wait_ms = wait_ms};
     background_later(thread->background, 0, deliver_later, msg);
-}
-
-const char *submit_explain(struct errmsg *out, const struct command_msg *msg)
-{
-    const struct command_response *response = &msg->response;
-    if (response->rejection == CHAT_TOO_FAST && response->wait_ms > 0) {
-        errmsg_set(out, "Slow down a little: try again in %u s.",
-                   (unsigned)((response->wait_ms + 999) / 1000));
-    } else if (response->rejection == CHAT_TEXT_TOO_LONG) {
-        chat_explain_length(out, msg->request.command.text, msg->thread->config->chat.message_max);
-    } else {
-        errmsg_set(out, "%s", chat_rejection_message(response->rejection));
-    }
-    return out->text;
 }
 
 /* ---- the response ---- */
@@ -550,7 +533,7 @@ void responses_add(struct responses *responses, struct command_msg *msg)
 
 static bool has_to_wait(struct web_thread *thread, const struct command_msg *msg)
 {
-    return (msg->is_for_page || msg->source == SOURCE_SOCKET) &&
+    return msg->source == SOURCE_SOCKET &&
            rooms_is_resting(thread->rooms, msg->request.command.room);
 }
 

@@ -44,8 +44,6 @@ struct submission {
     /* May be NULL. The command has its room's key, and is only valid during the call. */
     void (*on_outcome)(void *owner, const struct command *command, const struct outcome *outcome);
     void *owner;
-    bool is_for_page;
-    void (*on_response)(void *owner, struct command_msg *msg);
 };
 
 /* Completes the command, checks the room, the principal's permission, the command and the rate
@@ -54,9 +52,6 @@ struct submission {
  * their IP address. */
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
             const struct submission *submission);
-
-/* Explains a rejection to the sender, including the limit or the time to wait. */
-const char *submit_explain(struct errmsg *out, const struct command_msg *msg);
 
 /* ---- for web_thread ---- */
 
