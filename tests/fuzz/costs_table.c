@@ -135,11 +135,11 @@ static void find_mentions(struct slice input)
 #define ENCODED_PROSE "The+tea+is+ready.+", "%D0%A7%D0%B0%D0%B9+%D0%B3%D0%BE%D1%82%D0%BE%D0%B2.+"
 
 /* Almost as many different fields as a form may have. */
-#define FIELDS                                                                            \
+#define FORM_FIELDS                                                                       \
     ("a&b&c&d&e&f&g&h&i&j&k&l&m&n&o&p&q&r&s&t&u&v&w&x&y&z&A&B&C&D&E&F&G&H&I&J&K&L&M&N&O&" \
      "P&Q&R&S&T&U&V&W&X&Y&Z&0&1&2&3&4&5&6&7&8&9&")
 
-#define ENCODED "a", "&", "=", "9&", "%CD%84", FIELDS
+#define ENCODED "a", "&", "=", "9&", "%CD%84", FORM_FIELDS
 
 static void parse_form(struct slice input)
 {
