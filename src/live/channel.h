@@ -31,9 +31,9 @@ struct channel {
     char *token;
     bool is_joined_once;    /* a join has succeeded */
     bool wants_gzip;        /* the latest join has asked for a compressed reply */
+    bool has_second;        /* the second topic is joined */
     uint64_t joins_full_ms; /* the rate limit of joins and patches */
     /* ---- the second topic ---- */
-    bool has_second;               /* it is joined */
     struct live_waits waits;       /* its events that wait for their reply */
     struct live_wait *second_join; /* the join that waits for its reply, or NULL */
     uint64_t pushes_full_ms;       /* the rate limit of its frames */

@@ -107,8 +107,8 @@ struct live {
     bool is_patch;    /* opened by a live_patch, not by a join */
     bool is_rejoin;   /* the browser joined this page before (params._mounts > 0) */
     bool is_redirect; /* the first join after navigation: its params are about the previous page */
-    bool has_costly_events, may_compress; /* see struct live_target */
-    struct zone zone;                     /* the reader's time zone */
+    bool has_costly_events;        /* see struct live_target */
+    struct zone zone;              /* the reader's time zone */
     const struct session *session; /* belongs to the channel, or to the request if LIVE_DEAD */
     struct page_route *route;      /* a patch replaces it */
     struct reader *reader;         /* reader_size bytes, zeroed at first; survives a patch */
@@ -119,6 +119,7 @@ struct live {
     void *host_data;     /* for the host */
     struct live_ref ref; /* of the join or patch that is being answered */
     struct live_ref join_ref;
+    bool may_compress; /* see struct live_target */
     struct live_waits waits;
     /* ---- requests of the running handle_event, handle_info or mount ---- */
     struct live_event *running; /* the event that is being handled, or NULL */

@@ -22,9 +22,8 @@ struct viewer {
     struct viewers *viewers;
     struct room_access *access; /* NULL if it shows no room, or is not open yet */
     struct room_waiter waiter;
-    uint64_t seen;            /* the view opens after this event is applied; 0 = at once */
     bool is_queued;           /* waits in viewers->queued */
-    bool is_held;             /* waits for the event `seen` */
+    bool is_held;             /* waits for the event reader->seen */
     bool is_present;          /* the domain thread counts this person as present */
     bool is_active;           /* and as active */
     struct later *wake;       /* the timer of host_wake, or NULL */
@@ -152,8 +151,9 @@ static void send_event_wait(const struct viewer *viewer, int kind)
 {
     struct web_thread *thread = viewer->viewers->thread;
     struct event_wait *msg = mem_new(sizeof *msg);
-    *msg = (struct event_wait){
-        .msg.kind = kind, .view = {.thread = thread, .viewer = viewer->id}, .number = viewer->seen};
+    *msg = (struct event_wait){.msg.kind = kind,
+                               .view = {.thread = thread, .viewer = viewer->id},
+                               .number = viewer->live->reader->seen};
     web_thread_to_domain(thread, &msg->msg);
 }
 
@@ -162,7 +162,7 @@ static void send_event_wait(const struct viewer *viewer, int kind)
 static void open_when_reached(struct viewer *viewer)
 {
     struct viewers *viewers = viewer->viewers;
-    if (viewer->seen <= viewers->thread->applied) {
+    if (viewer->live->is_patch || viewer->live->reader->seen <= viewers->thread->applied) {
         open_room(viewer);
         return;
     }
@@ -251,7 +251,6 @@ static void host_open(void *owner, struct live *live)
     viewer->id = ++viewers->last_id;
     viewer->live = live;
     viewer->viewers = viewers;
-    viewer->seen = live->is_patch ? 0 : live->reader->seen;
     live->reader->behind = false;
     viewer->waiter.on_ready = on_room_ready;
     viewer->waiter.on_change = on_room_change;
