@@ -77,7 +77,7 @@ bool deletions_end_purge(const struct deletions *deletions, struct slice body)
 void deletions_apply(struct deletions *deletions, const struct event *event)
 {
     struct purge purge = {.number = event->number}, *purges = deletions->purges;
-    if (is_cut_kind(event->kind)) {
+    if (event->kind == EVENT_MESSAGES_EXPIRED || event->kind == EVENT_ROOM_DELETED) {
         deletions->last_cut = event->number;
     } else if (event->kind != EVENT_PURGE_ENDED) {
         deletions->last_order = event->number;
