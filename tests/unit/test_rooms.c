@@ -258,6 +258,7 @@ static void on_watch_ready(struct room_waiter *waiter, int status)
     assert_int_equal(status, 0);
     live->channel = &watchers.channel;
     live->topic = room_topic(fixture.thread.rooms, waiter->room, east(0));
+    live->topic->users++; /* as a mount does */
     topic_add(live->topic, live);
     rooms_leave(fixture.thread.rooms, waiter);
 }
@@ -283,8 +284,10 @@ static void watch_rooms(void)
 
 static void stop_watching(void)
 {
-    for (size_t i = 0; i < watchers.count; i++)
+    for (size_t i = 0; i < watchers.count; i++) {
         topic_remove(watchers.lives[i].topic, &watchers.lives[i]);
+        watchers.lives[i].topic->users--;
+    }
 }
 
 static void a_message_is_shown_while_many_rooms_get_new_lists(void **state)
