@@ -141,7 +141,8 @@ static inline struct room_access *web_thread_room(const struct web_thread *threa
     return room_access_new(thread->accounts, thread->catalog, principal, typed);
 }
 /* Sends a thread message that comes back. The thread does not end before that. */
-static inline void web_thread_ask(struct web_thread *thread, struct mailbox *to, struct round_trip *trip)
+static inline void web_thread_ask(struct web_thread *thread, struct mailbox *to,
+                                  struct round_trip *trip)
 {
     trip->thread = thread;
     thread->msgs_pending++;
