@@ -17,12 +17,18 @@
 static_assert(sizeof(((struct chat_room *)NULL)->name) == ROOM_MAX, "a room's name fits");
 
 static const struct {
+    int status;
     const char *error_code, *error_message;
 } rejections[] = {
-#define CHAT_REJECTION_ROW(name, error_code, error_message) [name] = {error_code, error_message},
+#define CHAT_REJECTION_ROW(name, ...) [name] = {__VA_ARGS__},
     CHAT_REJECTION_TABLE(CHAT_REJECTION_ROW)
 #undef CHAT_REJECTION_ROW
 };
+
+int chat_rejection_status(enum chat_rejection rejection)
+{
+    return rejections[rejection].status;
+}
 
 const char *chat_rejection_code(enum chat_rejection rejection)
 {

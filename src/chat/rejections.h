@@ -1,106 +1,112 @@
 /* The reasons for which a command is rejected. */
 #pragma once
 
-/* name, error code, error message. Nodes send each other the place of a row, so append new ones. */
+/* name, HTTP status, error code, error message. Nodes send each other the place of a row, so append
+ * new ones. */
 #define CHAT_REJECTION_TABLE(X)                                                                    \
-    X(CHAT_ACCEPTED, "accepted", "Sent.")                                                          \
-    X(CHAT_TEXT_EMPTY, "empty", "The message is empty.")                                           \
-    X(CHAT_TEXT_TOO_LONG, "too_long", "That message is too long.")                                 \
-    X(CHAT_TEXT_INVALID, "invalid_text", "The message holds characters that cannot be shown.")     \
-    X(CHAT_NAME_INVALID, "invalid_name",                                                           \
+    X(CHAT_ACCEPTED, 422, "accepted", "Sent.")                                                     \
+    X(CHAT_TEXT_EMPTY, 422, "empty", "The message is empty.")                                      \
+    X(CHAT_TEXT_TOO_LONG, 422, "too_long", "That message is too long.")                            \
+    X(CHAT_TEXT_INVALID, 422, "invalid_text",                                                      \
+      "The message holds characters that cannot be shown.")                                        \
+    X(CHAT_NAME_INVALID, 422, "invalid_name",                                                      \
       "A name has 1 to 40 characters that can be seen, all on one line.")                          \
-    X(CHAT_ROOM_INVALID, "invalid_room",                                                           \
+    X(CHAT_ROOM_INVALID, 422, "invalid_room",                                                      \
       "That is not a valid name for a room. Use only letters, digits and - _ .")                   \
-    X(CHAT_TOO_FAST, "too_fast", "Slow down a little.")                                            \
-    X(CHAT_ID_USED, "id_used", "This id was used for another message.")                            \
-    X(CHAT_DUPLICATE, "duplicate", "Sent already.")                                                \
-    X(CHAT_BUSY, "busy", "Too much is waiting. Try again in a moment.")                            \
-    X(CHAT_NO_LEADER, "no_leader", "Not sent: no leader.")                                         \
-    X(CHAT_NAME_TAKEN, "name_taken", "That name belongs to a bot. Choose another one.")            \
-    X(CHAT_NO_MESSAGE, "no_message", "There is no such message in this room.")                     \
-    X(CHAT_NOT_YOURS, "not_yours", "Only its author can do that.")                                 \
-    X(CHAT_REMOVED, "removed", "That message was removed.")                                        \
-    X(CHAT_REACTION_INVALID, "invalid_reaction", "A reaction must be an emoji.")                   \
-    X(CHAT_REACTIONS_FULL, "too_many_reactions",                                                   \
+    X(CHAT_TOO_FAST, 429, "too_fast", "Slow down a little.")                                       \
+    X(CHAT_ID_USED, 409, "id_used", "This id was used for another message.")                       \
+    X(CHAT_DUPLICATE, 422, "duplicate", "Sent already.")                                           \
+    X(CHAT_BUSY, 503, "busy", "Too much is waiting. Try again in a moment.")                       \
+    X(CHAT_NO_LEADER, 503, "no_leader", "Not sent: no leader.")                                    \
+    X(CHAT_NAME_TAKEN, 422, "name_taken", "That name belongs to a bot. Choose another one.")       \
+    X(CHAT_NO_MESSAGE, 404, "no_message", "There is no such message in this room.")                \
+    X(CHAT_NOT_YOURS, 403, "not_yours", "Only its author can do that.")                            \
+    X(CHAT_REMOVED, 410, "removed", "That message was removed.")                                   \
+    X(CHAT_REACTION_INVALID, 422, "invalid_reaction", "A reaction must be an emoji.")              \
+    X(CHAT_REACTIONS_FULL, 409, "too_many_reactions",                                              \
       "This message has as many reactions as it can have.")                                        \
-    X(CHAT_NOT_YET, "not_yet",                                                                     \
+    X(CHAT_NOT_YET, 409, "not_yet",                                                                \
       "This works once an administrator has upgraded all nodes and run `livetea finish-upgrade`.") \
-    X(CHAT_EDITS_FULL, "too_many_edits", "This message was edited as often as possible.")          \
-    X(CHAT_NEEDS_TOKEN, "needs_token",                                                             \
+    X(CHAT_EDITS_FULL, 409, "too_many_edits", "This message was edited as often as possible.")     \
+    X(CHAT_NEEDS_TOKEN, 401, "needs_token",                                                        \
       "Only a bot with a token can change or take back what it sent.")                             \
-    X(CHAT_FORBIDDEN, "forbidden", "Only an administrator can do that.")                           \
-    X(CHAT_BOT_EXISTS, "name_used", "That is the name of another bot, or looks like one.")         \
-    X(CHAT_BOTS_FULL, "too_many", "There are as many bots as a cluster can have.")                 \
-    X(CHAT_NO_BOT, "no_program", "There is no bot with this name.")                                \
-    X(CHAT_NO_REACTION, "no_reaction", "This message has no such reaction.")                       \
-    X(CHAT_SIGNED_OUT, "signed_out", "Sign in first.")                                             \
-    X(CHAT_DEACTIVATED, "deactivated", "This account is deactivated.")                             \
-    X(CHAT_ACCOUNTS_OFF, "accounts_off",                                                           \
+    X(CHAT_FORBIDDEN, 403, "forbidden", "Only an administrator can do that.")                      \
+    X(CHAT_BOT_EXISTS, 409, "name_used", "That is the name of another bot, or looks like one.")    \
+    X(CHAT_BOTS_FULL, 409, "too_many", "There are as many bots as a cluster can have.")            \
+    X(CHAT_NO_BOT, 404, "no_program", "There is no bot with this name.")                           \
+    X(CHAT_NO_REACTION, 404, "no_reaction", "This message has no such reaction.")                  \
+    X(CHAT_SIGNED_OUT, 401, "signed_out", "Sign in first.")                                        \
+    X(CHAT_DEACTIVATED, 401, "deactivated", "This account is deactivated.")                        \
+    X(CHAT_ACCOUNTS_OFF, 409, "accounts_off",                                                      \
       "This cluster is open. Run `livetea accounts enable` first.")                                \
-    X(CHAT_NO_ACCOUNT, "no_account", "Nobody has this login.")                                     \
-    X(CHAT_ACCOUNT_EXISTS, "account_exists", "This account exists already.")                       \
-    X(CHAT_ACCOUNTS_FULL, "too_many_accounts",                                                     \
+    X(CHAT_NO_ACCOUNT, 404, "no_account", "Nobody has this login.")                                \
+    X(CHAT_ACCOUNT_EXISTS, 409, "account_exists", "This account exists already.")                  \
+    X(CHAT_ACCOUNTS_FULL, 409, "too_many_accounts",                                                \
       "There are as many accounts as a cluster can have.")                                         \
-    X(CHAT_LOGIN_INVALID, "invalid_login",                                                         \
+    X(CHAT_LOGIN_INVALID, 422, "invalid_login",                                                    \
       "A login has 1 to 32 of the letters a to z and digits, with . _ or - between them.")         \
-    X(CHAT_LOGIN_TAKEN, "login_taken",                                                             \
+    X(CHAT_LOGIN_TAKEN, 409, "login_taken",                                                        \
       "That login is taken or reserved, or looks like a taken one. Try adding your surname.")      \
-    X(CHAT_NAME_IMITATES, "name_imitates",                                                         \
+    X(CHAT_NAME_IMITATES, 422, "name_imitates",                                                    \
       "That name looks like another person's login or a bot's name. Add your surname or an "       \
       "initial.")                                                                                  \
-    X(CHAT_LAST_ADMIN, "last_admin",                                                               \
+    X(CHAT_LAST_ADMIN, 409, "last_admin",                                                          \
       "This is the last administrator. Make somebody else an administrator first.")                \
-    X(CHAT_LINK_INVALID, "invalid_link",                                                           \
+    X(CHAT_LINK_INVALID, 410, "invalid_link",                                                      \
       "This link has expired or was revoked, or it is incomplete. Ask an administrator for a new " \
       "one.")                                                                                      \
-    X(CHAT_LINK_USED, "link_used",                                                                 \
+    X(CHAT_LINK_USED, 410, "link_used",                                                            \
       "This invitation is used up. Ask an administrator for a new one.")                           \
-    X(CHAT_INVITATIONS_FULL, "too_many_invitations",                                               \
+    X(CHAT_INVITATIONS_FULL, 409, "too_many_invitations",                                          \
       "You have 200 invitations that have not expired. Revoke some first.")                        \
-    X(CHAT_PROOF_REPLACED, "credential_replaced",                                                  \
+    X(CHAT_PROOF_REPLACED, 401, "credential_replaced",                                             \
       "The password or link that you used is no longer valid.")                                    \
-    X(CHAT_NO_CREDENTIAL, "no_credential",                                                         \
+    X(CHAT_NO_CREDENTIAL, 404, "no_credential",                                                    \
       "There is no such session, token or invitation. It may have ended already.")                 \
-    X(CHAT_NO_ROOM, "no_room", "There is no such room, or you are not in it.")                     \
-    X(CHAT_ROOM_EXISTS, "room_exists", "A public room has this name, or had it before.")           \
-    X(CHAT_ROOMS_FULL, "too_many_rooms", "There are as many rooms as a cluster can have.")         \
-    X(CHAT_TITLE_INVALID, "invalid_title", "A room's name has 1 to 64 characters, on one line.")   \
-    X(CHAT_RENAMES_FULL, "too_many_names", "This room was renamed as often as possible.")          \
-    X(CHAT_ARCHIVED, "archived", "This room is archived, so it can only be read.")                 \
-    X(CHAT_NOT_MANAGER, "not_manager",                                                             \
+    X(CHAT_NO_ROOM, 404, "no_room", "There is no such room, or you are not in it.")                \
+    X(CHAT_ROOM_EXISTS, 409, "room_exists", "A public room has this name, or had it before.")      \
+    X(CHAT_ROOMS_FULL, 409, "too_many_rooms", "There are as many rooms as a cluster can have.")    \
+    X(CHAT_TITLE_INVALID, 422, "invalid_title",                                                    \
+      "A room's name has 1 to 64 characters, on one line.")                                        \
+    X(CHAT_RENAMES_FULL, 409, "too_many_names", "This room was renamed as often as possible.")     \
+    X(CHAT_ARCHIVED, 409, "archived", "This room is archived, so it can only be read.")            \
+    X(CHAT_NOT_MANAGER, 403, "not_manager",                                                        \
       "Only the room's creator can do that, or an administrator who is in it.")                    \
-    X(CHAT_NOT_MEMBER, "not_member", "That account is not in this room.")                          \
-    X(CHAT_MEMBERSHIPS_FULL, "too_many_memberships",                                               \
+    X(CHAT_NOT_MEMBER, 404, "not_member", "That account is not in this room.")                     \
+    X(CHAT_MEMBERSHIPS_FULL, 409, "too_many_memberships",                                          \
       "One of these accounts is in as many rooms as possible.")                                    \
-    X(CHAT_IS_DIRECT, "direct_conversation",                                                       \
+    X(CHAT_IS_DIRECT, 409, "direct_conversation",                                                  \
       "A direct conversation keeps its people, and has no name. You can hide it.")                 \
-    X(CHAT_NO_DEFAULT, "no_default", "Newcomers can join up to 10 rooms, and only public ones.")   \
-    X(CHAT_NEEDS_PERSON, "needs_person", "This needs a person's session or token.")                \
-    X(CHAT_LEFT_ROOM, "left_room", "You are no longer a member of that room, so it was closed.")   \
-    X(CHAT_ROOM_DELETED, "room_deleted", "That room was deleted.")                                 \
-    X(CHAT_RETENTION_INVALID, "invalid_retention",                                                 \
+    X(CHAT_NO_DEFAULT, 409, "no_default",                                                          \
+      "Newcomers can join up to 10 rooms, and only public ones.")                                  \
+    X(CHAT_NEEDS_PERSON, 403, "needs_person", "This needs a person's session or token.")           \
+    X(CHAT_LEFT_ROOM, 422, "left_room",                                                            \
+      "You are no longer a member of that room, so it was closed.")                                \
+    X(CHAT_ROOM_DELETED, 422, "room_deleted", "That room was deleted.")                            \
+    X(CHAT_RETENTION_INVALID, 422, "invalid_retention",                                            \
       "A retention time is like 90d, 12h or 30s, up to 36500d, or is 'forever'. A room can also "  \
       "have 'default'.")                                                                           \
-    X(CHAT_PURGES_FULL, "too_many_purges",                                                         \
+    X(CHAT_PURGES_FULL, 409, "too_many_purges",                                                    \
       "The messages of 32 senders are waiting to be deleted. Try again later.")                    \
-    X(CHAT_THREAD_FULL, "too_many_replies",                                                        \
+    X(CHAT_THREAD_FULL, 409, "too_many_replies",                                                   \
       "This thread has 1000 replies, and is full. Start a new one.")                               \
-    X(CHAT_PINS_FULL, "too_many_pins", "This room has 50 pinned messages. Unpin one first.")       \
-    X(CHAT_FILES_INVALID, "invalid_files",                                                         \
+    X(CHAT_PINS_FULL, 409, "too_many_pins", "This room has 50 pinned messages. Unpin one first.")  \
+    X(CHAT_FILES_INVALID, 422, "invalid_files",                                                    \
       "A message has up to 10 different files. A preview must be a picture.")                      \
-    X(CHAT_PICTURE_INVALID, "invalid_picture",                                                     \
+    X(CHAT_PICTURE_INVALID, 422, "invalid_picture",                                                \
       "An account's picture is a JPEG, PNG or WebP of up to 512 KiB and 1024 pixels a side.")      \
-    X(CHAT_UPLOAD_GONE, "upload_gone",                                                             \
+    X(CHAT_UPLOAD_GONE, 410, "upload_gone",                                                        \
       "A file was sent already, or was uploaded too long ago. Upload it again.")                   \
-    X(CHAT_FILES_FULL, "no_space", "There is no room for more files. Tell an administrator.")      \
-    X(CHAT_PUSH_KEY_EXISTS, "push_key_exists", "The cluster has a key for pushes already.")
+    X(CHAT_FILES_FULL, 507, "no_space", "There is no room for more files. Tell an administrator.") \
+    X(CHAT_PUSH_KEY_EXISTS, 409, "push_key_exists", "The cluster has a key for pushes already.")
 
-#define CHAT_REJECTION_ENUM(name, error_code, error_message) name,
+#define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };
 #undef CHAT_REJECTION_ENUM
-#define CHAT_REJECTION_PLACE(name, error_code, error_message) name##_PLACE,
+#define CHAT_REJECTION_PLACE(name, ...) name##_PLACE,
 enum { CHAT_REJECTION_TABLE(CHAT_REJECTION_PLACE) CHAT_REJECTIONS }; /* their number */
 #undef CHAT_REJECTION_PLACE
 
+int chat_rejection_status(enum chat_rejection rejection);
 const char *chat_rejection_code(enum chat_rejection rejection);
 const char *chat_rejection_message(enum chat_rejection rejection);
