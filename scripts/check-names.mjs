@@ -15,16 +15,16 @@ const PAGES = ['CONTRIBUTING.md', 'docs/architecture.md', CODE_MAP];
 const EXAMPLE = /NAME|^x_/;
 
 const files = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], { encoding: 'utf8' })
-    .split('\n').filter((file) => fs.existsSync(file));
-const code = files.filter((file) => /\.(c|h|heex|js|mjs|txt|cmake)$/.test(file));
-const words = new Set(code.flatMap((file) => fs.readFileSync(file, 'utf8').match(/\w+/g) ?? []));
+    .split('\n').filter(file => fs.existsSync(file));
+const code = files.filter(file => /\.(c|h|heex|js|mjs|txt|cmake)$/.test(file));
+const words = new Set(code.flatMap(file => fs.readFileSync(file, 'utf8').match(/\w+/g) ?? []));
 
 /**
  * @param {string} name a path, or its last parts. A module needs no extension
  * @returns {boolean}
  */
-const isPath = (name) => files.some((file) =>
-    ['', '/', '.'].some((next) => `/${file}\n`.includes(`/${name}${next || '\n'}`)));
+const isPath = name => files.some(file =>
+    ['', '/', '.'].some(next => `/${file}\n`.includes(`/${name}${next || '\n'}`)));
 
 /**
  * @param {string} name
