@@ -8,6 +8,7 @@ import zlib from 'node:zlib';
 import WebSocket from 'ws';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster, freePorts } from '../lib/cluster.mjs';
+import { readUpTo } from '../lib/read_positions.mjs';
 import { request } from '../lib/http.mjs';
 import { addPerson, Guest, must, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -167,6 +168,8 @@ for (const hasAccounts of [false, true]) {
       await tab.sees(texts[0]);
       await tab.page.locator('.jump a').click();
       await until('only the other rooms are unread', async () => !/^\(\d\d/.test(await tab.title));
+      const { id: person } = await must(node, 'GET /api/me', tokens.kari);
+      await until('the node has the marker', () => readUpTo(node, { person, room: 'launch' }) > texts.length);
       await tab.context.close();
     }
 
