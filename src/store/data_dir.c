@@ -229,8 +229,10 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
 
     data_dir_path(dir, "VERSION", path, sizeof path);
     int rv = file_replace(path, buf_slice(&text));
-    if (rv != 0) errmsg_set(errmsg, "cannot write %s: %s", path, strerror(errno));
-    if (rv != 0) return ERR_IO;
+    if (rv != 0) {
+        errmsg_set(errmsg, "cannot write %s: %s", path, strerror(errno));
+        return ERR_IO;
+    }
     rv = file_sync_directory(dir->path, errmsg);
     if (rv == 0) dir->state = state;
     return rv;
