@@ -231,6 +231,8 @@ test('two spellings of an emoji have one counter, and words are refused', limit,
 
 test('a namesake with another surname is not mentioned', limit, async () => {
   const priya = await browser.visit(node.url, '/namesakes', { name: 'Priya Nair' });
+  // She has not written, so the node knows her name only once it lists her.
+  await priya.page.locator('.people .name', { hasText: 'Priya Nair' }).waitFor({ state: 'attached' });
   await node.post('namesakes', 'hello', { sender: 'Priya Patel' });
   for (const text of ['@Priya Patel: tea?', '@Priya Nair: coffee?']) await node.post('namesakes', text, { sender: 'Maja' });
   const notices = () => priya.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].text);
