@@ -54,6 +54,7 @@ static int set_up(void **state)
         .route = ROUTE_API_MESSAGES, .method = HTTP_METHOD_POST, .code = 201, .count = 9};
     report->web.http_counts_used = 1;
     histogram_add(&report->web.http_duration[ROUTE_API_MESSAGES], 700);
+    histogram_add(&report->web.http_duration[ROUTE_SEND], 300);
     buf_init(&fixture->out, METRICS_MAX);
     struct process_figures process = {
         .cpu_seconds = 1.5, .resident_bytes = 4096, .open_fds = 10, .max_fds = -1};
@@ -139,6 +140,15 @@ static void a_histogram_is_cumulative_and_ends_with_all(void **state)
     assert_null(strstr(fixture->out.at, DURATION "_bucket{command=\"send_message\",le=\"5e-05\"}"));
 }
 
+static void routes_with_one_pattern_share_a_histogram(void **state)
+{
+    const struct fixture *fixture = *state;
+#define REQUESTS "livetea_http_request_duration_seconds"
+    assert_line(fixture, REQUESTS "_sum{route=\"/api/rooms/:room/messages\"} 0.001000");
+    assert_line(fixture, REQUESTS "_count{route=\"/api/rooms/:room/messages\"} 2");
+    assert_null(strstr(strstr(fixture->out.at, REQUESTS "_count") + 1, REQUESTS "_count"));
+}
+
 static void unknown_values_of_the_system_are_left_out(void **state)
 {
     const struct fixture *fixture = *state;
@@ -190,6 +200,7 @@ int main(void)
         TEST(backfilled_and_missing_events_are_counted),
         TEST(a_node_is_not_its_own_peer),
         TEST(a_histogram_is_cumulative_and_ends_with_all),
+        TEST(routes_with_one_pattern_share_a_histogram),
         TEST(unknown_values_of_the_system_are_left_out),
         TEST(every_family_has_one_head_before_its_samples),
         cmocka_unit_test(this_process_has_values),
