@@ -1,5 +1,6 @@
 /* Reads of a web thread, with a real store, cache and pool. The test is the domain thread. */
 #include "account_fixture.h"
+#include "api/context.h"
 #include "base/mem.h"
 #include "node/worker/history.h"
 #include "node/worker/rooms.h"
@@ -300,6 +301,20 @@ static void search(const char *words, uint64_t before)
     assert_int_equal(got.calls, 0);
 }
 
+/* For the handlers that wait without history_read. The client has left, so only the count shows. */
+static void a_removed_member_gets_no_response_about_the_room(void **state)
+{
+    begin(*state, MESSAGES);
+    const struct request_context ctx = {.thread = &thread,
+                                        .method = HTTP_METHOD_GET,
+                                        .caller.principal = ola,
+                                        .room = room_access_ref(room)};
+    remove_ola(*state);
+    context_json(mem_copy(&ctx, sizeof ctx), 200, slice_of("{}"));
+    assert_int_equal(thread.counters.http_counts[0].code, 404);
+    end();
+}
+
 static void a_search_can_be_continued(void **state)
 {
     begin(*state, MESSAGES);
@@ -353,6 +368,7 @@ int main(void)
         STORE_TEST(a_long_poll_ends_with_the_next_message_or_its_time),
         STORE_TEST(an_event_of_another_node_needs_a_barrier),
         STORE_TEST(a_removed_member_gets_nothing_from_a_read_under_way),
+        STORE_TEST(a_removed_member_gets_no_response_about_the_room),
         STORE_TEST(a_search_can_be_continued),
         STORE_TEST(a_removed_member_gets_nothing_from_a_search_under_way),
         STORE_TEST(a_client_may_start_a_limited_number_of_reads),
