@@ -123,7 +123,7 @@ static bool is_valid(const struct field *field, struct slice value)
     case FIELD_NUMBER:
         return slice_to_u64(value, &number) && number >= field->least &&
                (field->most == 0 || number <= field->most);
-    case FIELD_FLAG: return value.len == 0 || is_choice(slice_of("true false"), value);
+    case FIELD_FLAG: return is_choice(slice_of("true false"), value);
     case FIELD_CHOICE: return is_choice(slice_from(field->choices), value);
     case FIELD_SWITCH: return value.len == 0;
     case FIELD_TEXT:
@@ -141,6 +141,7 @@ static bool check_values(const struct params *params, const struct field *fields
         return fail_whole(error, "The fields are too many, too long or not valid UTF-8.");
     for (const struct field *field = fields; !is_end(field); field++) {
         if (field->type == FIELD_JSON) continue;
+        if (field->type == FIELD_FLAG && source == &in_form) continue;
         if (!params_has(params, field->name)) {
             if (!field->is_required) continue;
             fail(error, source, field, "is missing", slice_of(""));
@@ -209,8 +210,10 @@ bool fields_read_query(struct params *params, const struct field *fields, struct
         if (field == NULL) return fail_unknown(error, &in_query, fields, name);
         if (is_repeated && !field->may_repeat)
             return fail(error, &in_query, field, "is given twice", slice_of(""));
-        if (!decode(params, &value))
+        if (!decode(params, &value)) {
+            if (rule == QUERY_LENIENT) continue;
             return fail(error, &in_query, field, "must be percent-encoded", slice_of(""));
+        }
         if (field->type != FIELD_BYTES && !text_valid(value))
             return fail(error, &in_query, field, "must be UTF-8", slice_of(""));
         params_set(params, field->name, value);

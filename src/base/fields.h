@@ -21,7 +21,7 @@
 enum field_type {
     FIELD_TEXT,   /* UTF-8 */
     FIELD_NUMBER, /* whole, from `least` to `most` */
-    FIELD_FLAG,   /* true or false; in a form also empty, which is false */
+    FIELD_FLAG,   /* true or false; in a form anything but "true" is false */
     FIELD_CHOICE, /* one of `choices` */
     FIELD_LIST,   /* a JSON array of strings that are not empty; its value has each on a line */
     FIELD_JSON,   /* any JSON value; never required; the caller checks it in the tree */
@@ -49,7 +49,7 @@ struct field_error {
 
 enum query_rule {
     QUERY_STRICT,  /* an unknown or repeated parameter is an error, because it may be a slip */
-    QUERY_LENIENT, /* both are ignored */
+    QUERY_LENIENT, /* both are ignored, and so is a value with a malformed escape */
 };
 
 /* These return false and fill `error` if the input is invalid. */

@@ -104,6 +104,8 @@ static void values_must_be_as_declared(void **state)
     assert_refused(read_query("name&pretty=1"), "without a value.");
     assert_refused(read_json("{\"name\":\"\",\"uses\":1.5}"), "must be 1 to 500.");
     assert_refused(read_form("name=%FF"), "not valid UTF-8");
+    assert_true(read_form("name=&read=off"));
+    assert_false(params_flag(&params, "read"));
 }
 
 static void json_members_have_types(void **state)
@@ -139,6 +141,9 @@ static void a_strict_query_refuses_what_a_lenient_one_ignores(void **state)
     assert_true(read_lenient("name=a&name=b&%zz=%zz"));
     assert_true(slice_is(params_get(&params, "name"), "a"));
     assert_int_equal(params.count, 1);
+    assert_true(read_lenient("uses=1%&name=a"));
+    assert_false(params_has(&params, "uses"));
+    assert_refused(read_lenient("name=%zz"), "\"name\" is missing.");
     assert_refused(read_lenient("name=a&uses=x"), "must be 1 to 500.");
     assert_true(read_query("name&uses=1&uses=2"));
     assert_int_equal(params_number(&params, "uses", 0), 2);
