@@ -4,9 +4,9 @@
  * at that state and go on. So no part is called back while it walks through one of its lists.
  */
 #pragma once
+#include "base/wire.h"
 #include "cluster/files/files.h"
 #include "cluster/net/rpc.h"
-#include "cluster/net/wire.h"
 
 enum { FILES_TICK_MS = 100 };
 

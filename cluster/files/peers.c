@@ -48,20 +48,14 @@ struct buf *files_frame(struct files *files, const struct file_ref *file)
     return out;
 }
 
-static void take_sixteen(struct wire *wire, uint8_t out[16])
-{
-    struct slice bytes = wire_take(wire, 16);
-    if (bytes.len == 16) memcpy(out, bytes.at, 16);
-}
-
 struct file_ref files_read_ref(struct wire *wire)
 {
     struct file_ref file = {.size = 0};
-    take_sixteen(wire, file.id.bytes);
+    wire_copy(wire, &file.id, sizeof file.id);
     file.size = wire_get_u64(wire);
     file.is_sent = wire_get_u8(wire) != 0;
-    take_sixteen(wire, file.digest.bytes);
-    take_sixteen(wire, file.command.bytes);
+    wire_copy(wire, &file.digest, sizeof file.digest);
+    wire_copy(wire, &file.command, sizeof file.command);
     if (file.size > FILE_SIZE_MAX) wire->failed = true;
     return file;
 }

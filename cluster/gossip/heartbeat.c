@@ -6,7 +6,7 @@
 
 #include "base/err.h"
 #include "base/text.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 const struct neighbour *heartbeats_know(const struct heartbeats *heartbeats, uint64_t id)
 {
@@ -144,8 +144,7 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
     struct slice version = wire_get_text(&wire), http = wire_get_text(&wire);
     heartbeat.formats_max = wire_get_u8(&wire);
     heartbeat.format = wire_get_u8(&wire);
-    struct slice digest = wire_take(&wire, sizeof heartbeat.digest);
-    if (!wire.failed) memcpy(&heartbeat.digest, digest.at, sizeof heartbeat.digest);
+    wire_copy(&wire, &heartbeat.digest, sizeof heartbeat.digest);
     heartbeat.stored_index = wire_get_u64(&wire);
     struct progress_mark recalled = {.term = wire_get_u64(&wire)};
     recalled.stored = wire_get_u64(&wire);

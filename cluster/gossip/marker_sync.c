@@ -2,7 +2,7 @@
 
 #include "base/clock.h"
 #include "base/err.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 #include "cluster/node_state.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 };

@@ -16,7 +16,7 @@
 #include "base/err.h"
 #include "base/hash_table.h"
 #include "base/mem.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 enum {
     TELL_SOON_MS = 100,    /* from a change to the next report */
@@ -363,12 +363,11 @@ static bool read_told(struct wire *wire, struct told *told)
 {
     told->room = wire_get_text(wire);
     told->name = wire_get_text(wire);
-    struct slice sender_id = wire_take(wire, sizeof told->sender_id);
+    wire_copy(wire, &told->sender_id, sizeof told->sender_id);
     uint8_t flags = wire_get_u8(wire);
     told->is_typing = (flags & 1) != 0;
     told->is_active = (flags & 2) != 0;
     if (wire->failed) return false;
-    memcpy(&told->sender_id, sender_id.at, sizeof told->sender_id);
     return told->room.len > 0 && told->room.len <= ROOM_MAX && told->name.len > 0 &&
            told->name.len <= NAME_MAX_BYTES && wire_is_line(told->room) && wire_is_line(told->name);
 }

@@ -1,7 +1,7 @@
 #include "cluster/members/join_token.h"
 
 #include "base/crypto.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 enum { CHECK_SIZE = 4, PREFIX_LEN = 4 };
 

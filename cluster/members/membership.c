@@ -3,38 +3,21 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 /* ---- encoding and decoding ---- */
-
-static void put_self(struct buf *out, const char *self)
-{
-    struct slice text = slice_from(self);
-    wire_put_u8(out, (uint8_t)(text.len & 0xff));
-    wire_put_u8(out, (uint8_t)(text.len >> 8));
-    buf_add(out, text);
-}
 
 /* Accepts only a line of text that fits, because logs and /status show it. */
 static void get_text(struct wire *wire, struct slice text, char *out, size_t size)
 {
-    bool is_good = text.len < size && wire_is_line(text);
-    if (!is_good) wire->failed = true;
-    if (wire->failed) text.len = 0;
-    if (text.len > 0) memcpy(out, text.at, text.len);
-    out[text.len] = '\0';
+    if (!wire_is_line(text)) wire->failed = true;
+    wire_to_string(wire, text, out, size);
 }
 
 static void get_self(struct wire *wire, char out[SELF_SIZE])
 {
-    get_text(wire, wire_take(wire, (size_t)wire_get(wire, 2)), out, SELF_SIZE);
+    get_text(wire, wire_get_long_text(wire), out, SELF_SIZE);
     if (strchr(out, '=') == NULL) wire->failed = true;
-}
-
-static void get_cluster(struct wire *wire, uint8_t cluster[16])
-{
-    struct slice bytes = wire_take(wire, 16);
-    if (bytes.len == 16) memcpy(cluster, bytes.at, 16);
 }
 
 void membership_question_encode(struct buf *out, const struct membership_question *question)
@@ -43,7 +26,7 @@ void membership_question_encode(struct buf *out, const struct membership_questio
     wire_put_u64(out, question->id);
     buf_append(out, question->cluster, sizeof question->cluster);
     wire_put_u64(out, question->joined);
-    put_self(out, question->self);
+    wire_put_long_text(out, slice_from(question->self));
     wire_put_u8(out, question->formats_max);
 }
 
@@ -53,7 +36,7 @@ int membership_question_decode(struct membership_question *question, struct slic
     *question = (struct membership_question){.id = 0};
     uint8_t version = wire_get_u8(&wire);
     question->id = wire_get_u64(&wire);
-    get_cluster(&wire, question->cluster);
+    wire_copy(&wire, question->cluster, sizeof question->cluster);
     question->joined = wire_get_u64(&wire);
     get_self(&wire, question->self);
     question->formats_max = wire_get_u8(&wire);
@@ -71,7 +54,7 @@ void membership_response_encode(struct buf *out, const struct membership_respons
     for (size_t i = 0; i < response->members_count; i++) {
         wire_put_u64(out, response->members[i].id);
         wire_put_u8(out, response->members[i].role);
-        put_self(out, response->members[i].self);
+        wire_put_long_text(out, slice_from(response->members[i].self));
     }
     wire_put_text(out, slice_from(response->error_message));
     if (response->claims_history)
@@ -84,7 +67,7 @@ int membership_response_decode(struct membership_response *response, struct slic
     *response = (struct membership_response){.index = 0};
     uint8_t version = wire_get_u8(&wire);
     uint8_t verdict = wire_get_u8(&wire);
-    get_cluster(&wire, response->cluster);
+    wire_copy(&wire, response->cluster, sizeof response->cluster);
     get_text(&wire, wire_get_text(&wire), response->cluster_name, sizeof response->cluster_name);
     response->index = wire_get_u64(&wire);
     uint8_t count = wire_get_u8(&wire);
@@ -100,7 +83,7 @@ int membership_response_decode(struct membership_response *response, struct slic
     get_text(&wire, wire_get_text(&wire), response->error_message, sizeof response->error_message);
     response->claims_history = !wire.failed && wire.rest.len >= sizeof response->first_digest;
     if (response->claims_history)
-        memcpy(&response->first_digest, wire.rest.at, sizeof response->first_digest);
+        wire_copy(&wire, &response->first_digest, sizeof response->first_digest);
     return wire.failed ? ERR_FORMAT : 0;
 }
 

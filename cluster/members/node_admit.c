@@ -7,9 +7,9 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "cluster/members/node_change.h"
 #include "cluster/members/node_join.h"
-#include "cluster/net/wire.h"
 #include "cluster/node_state.h"
 
 enum {
@@ -72,14 +72,11 @@ static bool decode(struct admissions *admissions, struct wire wire)
         used->id = wire_get_u64(&wire);
         used->expires_s = wire_get_u32(&wire);
         uint8_t stage = wire_get_u8(&wire);
-        struct slice name = wire_get_text(&wire), address = wire_take(&wire, wire_get_u32(&wire));
-        if (wire.failed || stage > STAGE_PROMOTING || name.len > NODE_NAME_MAX ||
-            address.len > ADDRESS_MAX)
-            return false;
+        wire_to_string(&wire, wire_get_text(&wire), used->peer.name, sizeof used->peer.name);
+        struct slice address = wire_take(&wire, wire_get_u32(&wire));
+        wire_to_string(&wire, address, used->peer.address, sizeof used->peer.address);
+        if (wire.failed || stage > STAGE_PROMOTING) return false;
         used->stage = (enum stage)stage;
-        snprintf(used->peer.name, sizeof used->peer.name, "%.*s", (int)name.len, name.at);
-        snprintf(used->peer.address, sizeof used->peer.address, "%.*s", (int)address.len,
-                 address.at);
     }
     return wire.rest.len == 0;
 }

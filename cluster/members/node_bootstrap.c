@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/log.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 #include "cluster/node_state.h"
 #include "cluster/raft/log_check.h"
 

@@ -10,10 +10,10 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "cluster/formats.h"
 #include "cluster/members/node_bots.h"
 #include "cluster/members/node_join.h"
-#include "cluster/net/wire.h"
 #include "cluster/node_state.h"
 
 enum {

@@ -5,8 +5,8 @@
 #include <utlist.h>
 
 #include "base/clock.h"
+#include "base/wire.h"
 #include "cluster/members/node_change.h"
-#include "cluster/net/wire.h"
 #include "cluster/node_state.h"
 
 enum {
@@ -71,25 +71,16 @@ void node_change(struct node *node, struct change_request *request)
 
 /* ---- between nodes ---- */
 
-static bool copy_text(char *out, size_t size, struct slice text)
-{
-    if (text.len >= size || slice_find(text, '\0') != text.len) return false;
-    if (text.len > 0) memcpy(out, text.at, text.len);
-    out[text.len] = '\0';
-    return true;
-}
-
 int node_on_change(struct node *node, const struct rpc_frame *frame)
 {
     struct wire wire = wire_of(frame->body);
     struct change_request request = {.id = frame->id};
     uint8_t kind = wire_get_u8(&wire);
-    struct slice name = wire_get_text(&wire), address = wire_get_text(&wire);
+    wire_to_string(&wire, wire_get_text(&wire), request.name, sizeof request.name);
+    wire_to_string(&wire, wire_get_text(&wire), request.address, sizeof request.address);
     uint32_t patience_ms = wire_get_u32(&wire);
     if (wire.failed || kind > CHANGE_BOT_REMOVE || patience_ms > CHANGE_DEADLINE_MS)
         return ERR_FORMAT;
-    if (!copy_text(request.name, sizeof request.name, name)) return ERR_FORMAT;
-    if (!copy_text(request.address, sizeof request.address, address)) return ERR_FORMAT;
     request.kind = (enum change_kind)kind;
     request.deadline_ms = clock_ms() + patience_ms;
     if (node->phase == NODE_RUNNING && node_leads(node)) {
@@ -129,11 +120,10 @@ int node_on_change_reply(struct node *node, const struct rpc_frame *frame)
     struct change_response response;
     struct change_request *request;
     uint8_t result = wire_get_u8(&wire);
-    struct slice error_code = wire_get_text(&wire), error_message = wire_get_text(&wire);
+    wire_to_string(&wire, wire_get_text(&wire), response.error_code, sizeof response.error_code);
+    wire_to_string(&wire, wire_get_text(&wire), response.error_message,
+                   sizeof response.error_message);
     if (wire.failed || result > CHANGE_UNKNOWN) return ERR_FORMAT;
-    if (!copy_text(response.error_code, sizeof response.error_code, error_code)) return ERR_FORMAT;
-    if (!copy_text(response.error_message, sizeof response.error_message, error_message))
-        return ERR_FORMAT;
     response.result = (enum change_result)result;
     DL_FOREACH(node->requests.forwarded, request) {
         if (request->id != frame->id || request->leader != frame->peer) continue;

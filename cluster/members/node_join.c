@@ -9,8 +9,8 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "cluster/net/dial_error.h"
-#include "cluster/net/wire.h"
 #include "cluster/node_state.h"
 
 enum {

@@ -1,7 +1,7 @@
 #include "cluster/members/redeem.h"
 
+#include "base/wire.h"
 #include "cluster/net/dial_error.h"
-#include "cluster/net/wire.h"
 
 enum { RESPONSE_MS = 10 * 1000 };
 

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "base/log.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 enum { HEAD_SIZE = 4 + 1 + 8 };
 

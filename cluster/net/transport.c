@@ -15,8 +15,8 @@
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "cluster/members/peers.h"
-#include "cluster/net/wire.h"
 
 enum {
     HELLO_SIZE = 384,

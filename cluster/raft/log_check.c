@@ -10,7 +10,7 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 enum {
     FORMAT = 1,

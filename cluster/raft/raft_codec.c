@@ -2,7 +2,7 @@
 
 #include <assert.h>
 
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 enum {
     PREAMBLE_SIZE = 16,
@@ -21,10 +21,8 @@ struct fields {
 /* Writes `value`, or returns the one that comes next. */
 static uint64_t field(struct fields *fields, uint64_t value, size_t size)
 {
-    char bytes[8];
     if (fields->out == NULL) return wire_get(&fields->in, size);
-    little_store(bytes, value, size);
-    buf_append(fields->out, bytes, size);
+    wire_put(fields->out, value, size);
     return value;
 }
 

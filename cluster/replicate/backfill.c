@@ -3,7 +3,7 @@
 #include <assert.h>
 
 #include "base/mem.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 
 enum { METER_MARKS = 4, METER_MARK_MS = 1000 };
 

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/little_endian.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "store/read_all.h"
 
 enum { BODY_MAX = BACKFILL_HEAD_SIZE + BACKFILL_CHUNK_BYTES + 4 + EVENT_BYTES_MAX };
@@ -43,12 +43,10 @@ struct backfill_read {
 static bool keep(void *owner, const struct event *event, struct slice bytes)
 {
     struct read *read = owner;
-    char len[4];
-    bool is_full = read->body.len - BACKFILL_HEAD_SIZE + sizeof len + bytes.len > read->bytes;
+    bool is_full = read->body.len - BACKFILL_HEAD_SIZE + 4 + bytes.len > read->bytes;
     (void)event;
     if (is_full && read->head.count > 0) return false;
-    little_store(len, bytes.len, sizeof len);
-    buf_append(&read->body, len, sizeof len);
+    wire_put(&read->body, bytes.len, 4);
     buf_add(&read->body, bytes);
     read->head.count++;
     return true;

@@ -2,9 +2,9 @@
 
 #include "base/clock.h"
 #include "base/crypto.h"
+#include "base/wire.h"
 #include "cluster/formats.h"
 #include "cluster/members/node_change.h"
-#include "cluster/net/wire.h"
 #include "cluster/node_state.h"
 
 enum { FORWARD_FRAME_BYTES = 512 * 1024, FORWARD_COMMANDS_MAX = 4096, COMMAND_BYTES_MIN = 40 };
@@ -76,12 +76,11 @@ int node_on_rejected(struct node *node, const struct rpc_frame *frame)
 {
     struct wire wire = wire_of(frame->body);
     struct command_id id;
-    struct slice bytes = wire_take(&wire, sizeof id);
+    wire_copy(&wire, &id, sizeof id);
     int rejection = wire_get_u8(&wire);
     uint32_t wait_ms = wire_get_u32(&wire);
     if (wire.failed || rejection == CHAT_ACCEPTED || rejection >= CHAT_REJECTIONS)
         return ERR_FORMAT;
-    memcpy(&id, bytes.at, sizeof id);
     /* Ignore a rejection from an earlier leader; the present one decides again. */
     if (frame->peer != node->leadership.leader) return 0;
     forward_rejected(node->forward, &id, (enum chat_rejection)rejection, wait_ms, frame->id);

@@ -2,26 +2,22 @@
  * membership and each credential. Numbers are little-endian, and texts are padded with zeros. One
  * function describes the layout for both directions. */
 #include "base/little_endian.h"
+#include "base/wire.h"
 #include "chat/account.h"
 
 enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
 
 struct codec {
-    struct buf *out; /* NULL: it reads from `rest` */
-    struct slice rest;
-    bool is_damaged;
+    struct buf *out; /* NULL: it reads from `in` */
+    struct wire in;
 };
 
 static void bytes(struct codec *codec, void *at, size_t size)
 {
-    if (codec->out != NULL) {
+    if (codec->out != NULL)
         buf_append(codec->out, at, size);
-    } else if (codec->rest.len < size) {
-        codec->is_damaged = true;
-    } else {
-        memcpy(at, codec->rest.at, size);
-        codec->rest = slice_skip(codec->rest, size);
-    }
+    else
+        wire_copy(&codec->in, at, size);
 }
 
 /* Writes `value` and returns it, or returns what it reads. */
@@ -36,7 +32,7 @@ static uint64_t number(struct codec *codec, uint64_t value, size_t size)
 static unsigned choice(struct codec *codec, unsigned value, unsigned count)
 {
     value = (unsigned)number(codec, value, 1);
-    codec->is_damaged |= value >= count;
+    codec->in.failed |= value >= count;
     return value < count ? value : 0;
 }
 
@@ -121,13 +117,14 @@ void account_encode(struct buf *out, const struct account *account)
 
 struct shared *account_decode(const struct sender_id *id, struct slice value)
 {
-    struct codec codec = {.rest = value};
+    struct codec codec = {.in = wire_of(value)};
     struct account head = {.id = *id};
     walk_account(&codec, &head);
     size_t size = head.memberships_count * MEMBERSHIP_SIZE;
-    if (codec.is_damaged || size > codec.rest.len || (codec.rest.len - size) % CREDENTIAL_SIZE != 0)
+    if (codec.in.failed || size > codec.in.rest.len ||
+        (codec.in.rest.len - size) % CREDENTIAL_SIZE != 0)
         return NULL;
-    head.credentials_count = (codec.rest.len - size) / CREDENTIAL_SIZE;
+    head.credentials_count = (codec.in.rest.len - size) / CREDENTIAL_SIZE;
     struct shared *shared = account_new(head.credentials_count, head.memberships_count);
     struct account *account = (void *)shared->bytes;
     head.memberships = account->memberships;
@@ -140,7 +137,7 @@ struct shared *account_decode(const struct sender_id *id, struct slice value)
         account->credentials[i] = (struct credential){.number = 0};
         walk_credential(&codec, &account->credentials[i]);
     }
-    if (!codec.is_damaged) return shared;
+    if (!codec.in.failed) return shared;
     shared_unref(shared);
     return NULL;
 }

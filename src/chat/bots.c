@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/little_endian.h"
 #include "base/text.h"
+#include "base/wire.h"
 
 enum { /* offsets */
        AT_COUNT = 8,
@@ -98,10 +99,8 @@ static void begin(struct buf *out)
 
 static void finish(struct buf *out, size_t start, size_t count)
 {
-    char checksum[CRC_SIZE];
     little_store(out->at + start + AT_COUNT, count, AT_BOTS - AT_COUNT);
-    little_store(checksum, crc32c(slice_skip(buf_slice(out), start)), CRC_SIZE);
-    buf_append(out, checksum, CRC_SIZE);
+    wire_put_u32(out, crc32c(slice_skip(buf_slice(out), start)));
 }
 
 void bots_add(struct buf *out, struct slice list, const struct bot *bot)

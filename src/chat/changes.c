@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/little_endian.h"
+#include "base/wire.h"
 
 enum {
     FLAG_REMOVED = 1,
@@ -22,26 +23,6 @@ enum {
 
 /* ---- reading ---- */
 
-static uint64_t take(struct slice *rest, size_t size, bool *is_good)
-{
-    if (rest->len < size) {
-        *is_good = false;
-        *rest = slice_make(NULL, 0);
-        return 0;
-    }
-    uint64_t number = little_load(rest->at, size);
-    *rest = slice_skip(*rest, size);
-    return number;
-}
-
-static struct slice take_bytes(struct slice *rest, uint64_t len, bool *is_good)
-{
-    struct slice bytes = slice_first(*rest, (size_t)len);
-    if (bytes.len < len) *is_good = false;
-    *rest = slice_skip(*rest, bytes.len);
-    return bytes;
-}
-
 struct slice changes_of_removed(void)
 {
     static const char value[EMPTY] = {FLAG_REMOVED};
@@ -56,36 +37,33 @@ struct slice changes_of_reply(void)
 
 bool changes_read(struct changes *changes, struct slice value)
 {
-    bool is_good = true;
+    struct wire wire = wire_of(value);
     *changes = (struct changes){.is_removed = false};
     if (value.len == 0) return true;
-    uint64_t flags = take(&value, 1, &is_good);
+    uint64_t flags = wire_get(&wire, 1);
     changes->is_removed = (flags & FLAG_REMOVED) != 0;
     changes->is_edited = (flags & FLAG_EDITED) != 0;
     changes->is_pinned = (flags & FLAG_PINNED) != 0;
     changes->is_only_in_thread = (flags & FLAG_REPLY) != 0;
-    changes->edited_at_ms = (int64_t)take(&value, 8, &is_good);
-    changes->edits_count = (uint32_t)take(&value, 2, &is_good);
-    changes->edits = take_bytes(&value, 8 * (uint64_t)changes->edits_count, &is_good).at;
-    uint64_t len = take(&value, 4, &is_good);
-    changes->text = take_bytes(&value, len, &is_good);
-    uint64_t count = take(&value, 1, &is_good);
+    changes->edited_at_ms = (int64_t)wire_get(&wire, 8);
+    changes->edits_count = (uint32_t)wire_get(&wire, 2);
+    changes->edits = wire_take(&wire, 8 * (uint64_t)changes->edits_count).at;
+    changes->text = wire_take(&wire, wire_get_u32(&wire));
+    uint64_t count = wire_get(&wire, 1);
     if (count > REACTIONS_MAX) return false;
     for (size_t i = 0; i < count; i++) {
         struct reaction *reaction = &changes->reactions[i];
-        uint64_t emoji_len = take(&value, 1, &is_good);
-        reaction->emoji = take_bytes(&value, emoji_len, &is_good);
-        reaction->people = (uint32_t)take(&value, 2, &is_good);
-        reaction->ids = take_bytes(&value, ID * (uint64_t)reaction->people, &is_good).at;
+        reaction->emoji = wire_get_text(&wire);
+        reaction->people = (uint32_t)wire_get(&wire, 2);
+        reaction->ids = wire_take(&wire, ID * (uint64_t)reaction->people).at;
     }
     changes->reactions_count = (size_t)count;
-    if (value.len > 0) {
-        changes->replies_count = (uint32_t)take(&value, 2, &is_good);
-        changes->replies =
-            take_bytes(&value, REPLY * (uint64_t)changes->replies_count, &is_good).at;
+    if (wire.rest.len > 0) {
+        changes->replies_count = (uint32_t)wire_get(&wire, 2);
+        changes->replies = wire_take(&wire, REPLY * (uint64_t)changes->replies_count).at;
         if (changes->replies_count == 0 || changes->replies_count > REPLIES_MAX) return false;
     }
-    return is_good && value.len == 0;
+    return !wire.failed && wire.rest.len == 0;
 }
 
 struct thread_reply changes_reply(const struct changes *changes, uint32_t place)
@@ -188,19 +166,13 @@ struct slice changes_text(const struct changes *changes, const struct event *mes
 
 /* ---- writing ---- */
 
-static void add(struct buf *out, uint64_t value, size_t size)
-{
-    little_store(buf_extend(out, size), value, size);
-}
-
 /* Adds a reaction without the person at `left_out`, and with `sender_id`, unless that is NULL. */
 static void add_reaction(struct buf *out, const struct reaction *reaction, uint32_t left_out,
                          const struct sender_id *sender_id)
 {
     bool leaves = left_out < reaction->people;
-    add(out, reaction->emoji.len, 1);
-    buf_add(out, reaction->emoji);
-    add(out, reaction->people - (leaves ? 1u : 0u) + (sender_id == NULL ? 0u : 1u), 2);
+    wire_put_text(out, reaction->emoji);
+    wire_put(out, reaction->people - (leaves ? 1u : 0u) + (sender_id == NULL ? 0u : 1u), 2);
     for (uint32_t i = 0; i < reaction->people; i++)
         if (i != left_out) buf_append(out, reaction->ids + (size_t)ID * i, ID);
     if (sender_id != NULL) buf_append(out, sender_id->bytes, ID);
@@ -224,7 +196,7 @@ static void add_reactions(struct buf *out, const struct changes *changes, const 
     struct slice emoji = event == NULL ? slice_make(NULL, 0) : emoji_of(changes, event);
     bool is_for_all = event != NULL && event->kind == EVENT_REACTION_REMOVED;
     bool is_added = event != NULL && slice_starts(event->body, slice_of("+"));
-    add(out, 0, 1);
+    wire_put(out, 0, 1);
     for (size_t i = 0; i < changes->reactions_count; i++) {
         const struct reaction *reaction = &changes->reactions[i];
         uint32_t place = reaction->people;
@@ -251,9 +223,9 @@ static void add_reactions(struct buf *out, const struct changes *changes, const 
 static void add_edits(struct buf *out, const struct changes *changes, const struct event *edit)
 {
     uint32_t count = changes->edits_count;
-    add(out, count + (edit == NULL ? 0u : 1u), 2);
+    wire_put(out, count + (edit == NULL ? 0u : 1u), 2);
     if (count > 0) buf_append(out, changes->edits, (size_t)8 * count);
-    if (edit != NULL) add(out, edit->number, 8);
+    if (edit != NULL) wire_put(out, edit->number, 8);
 }
 
 static uint64_t last_edit(const struct changes *changes)
@@ -267,18 +239,15 @@ static size_t replies_len(const struct changes *changes)
     return changes->replies_count == 0 ? 0 : 2 + (size_t)REPLY * changes->replies_count;
 }
 
-static struct shared *finish(struct buf *out)
+static struct shared *finish(const struct buf *out)
 {
     assert(!out->overflowed);
-    struct shared *value = shared_copy(buf_slice(out));
-    buf_close(out);
-    return value;
+    return shared_copy(buf_slice(out));
 }
 
 struct shared *changes_apply(struct slice before, const struct event *event)
 {
     struct changes changes;
-    struct buf out;
     bool is_read = changes_read(&changes, before);
     assert(is_read);
     bool is_removed = changes.is_removed || changes_is_removal(event);
@@ -290,15 +259,15 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     unsigned flags = (is_edited ? FLAG_EDITED : 0u) | (changes.is_pinned ? FLAG_PINNED : 0u) |
                      (changes.is_only_in_thread ? FLAG_REPLY : 0u);
 
-    buf_init(&out, VALUE_MAX);
-    add(&out, is_removed ? FLAG_REMOVED : flags, 1);
-    add(&out, (uint64_t)(is_edit ? event->at_ms : changes.edited_at_ms), 8);
+    LOCAL_BUF(out, VALUE_MAX);
+    wire_put(&out, is_removed ? FLAG_REMOVED : flags, 1);
+    wire_put(&out, (uint64_t)(is_edit ? event->at_ms : changes.edited_at_ms), 8);
     add_edits(&out, &changes, is_edit ? event : NULL);
     if (is_removed) {
-        add(&out, 0, 4);
-        add(&out, 0, 1);
+        wire_put(&out, 0, 4);
+        wire_put(&out, 0, 1);
     } else {
-        add(&out, text.len, 4);
+        wire_put(&out, text.len, 4);
         buf_add(&out, text);
         bool is_reaction =
             event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED;
@@ -319,7 +288,6 @@ struct shared *changes_apply_to_thread(struct slice before, const struct event *
 {
     static const char unchanged[EMPTY];
     struct changes changes;
-    struct buf out;
     bool is_read = changes_read(&changes, before);
     assert(is_read);
     uint64_t number = is_message(event) ? event->number : event->about;
@@ -328,13 +296,13 @@ struct shared *changes_apply_to_thread(struct slice before, const struct event *
     bool is_listed = is_standing(event) && earlier + later < REPLIES_MAX;
     uint32_t count = earlier + later + (is_listed ? 1u : 0u);
 
-    buf_init(&out, VALUE_MAX);
+    LOCAL_BUF(out, VALUE_MAX);
     buf_add(&out, before.len == 0 ? slice_make(unchanged, EMPTY)
                                   : slice_first(before, before.len - replies_len(&changes)));
-    if (count > 0) add(&out, count, 2);
+    if (count > 0) wire_put(&out, count, 2);
     if (earlier > 0) buf_append(&out, changes.replies, (size_t)REPLY * earlier);
     if (is_listed) {
-        add(&out, number, 8);
+        wire_put(&out, number, 8);
         buf_append(&out, event->sender_id.bytes, ID);
     }
     buf_add(&out, slice_skip(before, before.len - (size_t)REPLY * later));

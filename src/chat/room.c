@@ -2,6 +2,7 @@
 
 #include "base/little_endian.h"
 #include "base/text.h"
+#include "base/wire.h"
 #include "chat/deletions.h"
 #include "chat/membership.h"
 
@@ -58,19 +59,11 @@ void room_name_fold(struct buf *out, struct slice name)
 
 /* ---- the state ---- */
 
-static struct slice take_part(struct slice *rest)
-{
-    if (rest->len < 2) return slice_make(NULL, 0);
-    struct slice part = slice_first(slice_skip(*rest, 2), (size_t)little_load(rest->at, 2));
-    *rest = slice_skip(*rest, 2 + part.len);
-    return part;
-}
-
 /* A description contains no zero byte, so that byte tells the two forms apart. */
 struct room_state room_state_read(struct slice value)
 {
     if (value.len < HEAD || value.at[0] != '\0') return (struct room_state){.description = value};
-    struct slice rest = slice_skip(value, HEAD);
+    struct wire parts = wire_of(slice_skip(value, HEAD));
     struct room_state state = {.is_archived = (value.at[1] & ARCHIVED) != 0,
                                .is_default = (value.at[1] & DEFAULT) != 0,
                                .description_number = little_load(value.at + 18, 8),
@@ -81,10 +74,10 @@ struct room_state room_state_read(struct slice value)
                                .retention_s = little_load_u32(value.at + 58),
                                .lacks_creation = (value.at[1] & LACKS_CREATION) != 0};
     memcpy(&state.creator, value.at + 2, sizeof state.creator);
-    state.description = take_part(&rest);
-    state.names = take_part(&rest);
-    state.people = take_part(&rest);
-    state.pins = take_part(&rest);
+    state.description = wire_get_long_text(&parts);
+    state.names = wire_get_long_text(&parts);
+    state.people = wire_get_long_text(&parts);
+    state.pins = wire_get_long_text(&parts);
     return state;
 }
 
@@ -128,14 +121,6 @@ bool room_state_hides(const struct room_state *state, const struct event *event)
     return (is_message(event) || is_change(event)) && event->seq <= state->gone_seq;
 }
 
-static void add_part(struct buf *out, struct slice part)
-{
-    char len[2];
-    little_store(len, part.len, sizeof len);
-    buf_append(out, len, sizeof len);
-    buf_add(out, part);
-}
-
 /* Release 0.2.0 can read the first form, so that is used whenever it is enough. */
 static struct shared *encode(const struct room_state *state)
 {
@@ -154,10 +139,10 @@ static struct shared *encode(const struct room_state *state)
         return state->description.len == 0 ? NULL : shared_copy(state->description);
     LOCAL_BUF(out, ROOM_STATE_MAX);
     buf_append(&out, head, HEAD);
-    add_part(&out, state->description);
-    add_part(&out, state->names);
-    add_part(&out, state->people);
-    if (state->pins.len > 0) add_part(&out, state->pins);
+    wire_put_long_text(&out, state->description);
+    wire_put_long_text(&out, state->names);
+    wire_put_long_text(&out, state->people);
+    if (state->pins.len > 0) wire_put_long_text(&out, state->pins);
     return shared_copy(buf_slice(&out));
 }
 

@@ -4,10 +4,10 @@
 
 #include "base/crypto.h"
 #include "base/limits.h"
-#include "base/little_endian.h"
 #include "base/text.h"
+#include "base/wire.h"
 
-enum { TOKEN_VERSION = 1, ID_SIZE = 16, TIME_SIZE = 8, NUMBER_SIZE = 8, FUTURE_MAX_S = 24 * 3600 };
+enum { TOKEN_VERSION = 1, ID_SIZE = 16, FUTURE_MAX_S = 24 * 3600 };
 
 static const char *const kinds[TOKEN_KINDS] = {"livetea cookie", "livetea session",
                                                "livetea csrf",   "livetea ticket",
@@ -97,39 +97,33 @@ static void sign(uint8_t code[SHA256_SIZE], enum token_kind kind, const struct t
     crypto_forget(key, sizeof key);
 }
 
-static void add_token(struct buf *out, enum token_kind kind, const struct token_keys *keys,
-                      struct buf *payload)
+void token_add(struct buf *out, enum token_kind kind, const struct token_keys *keys,
+               struct slice payload)
 {
     uint8_t code[SHA256_SIZE];
-    assert(!payload->overflowed);
-    sign(code, kind, keys, 0, buf_slice(payload));
-    buf_append(payload, code, sizeof code);
-    crypto_add_base64url(out, payload->at, payload->len);
-}
-
-static void add_text(struct buf *out, const char *at, uint8_t len)
-{
-    buf_add_char(out, (char)len);
-    buf_append(out, at, len);
+    LOCAL_BUF(bytes, TOKEN_MAX);
+    buf_add_char(&bytes, TOKEN_VERSION);
+    buf_add(&bytes, payload);
+    assert(!bytes.overflowed);
+    sign(code, kind, keys, 0, buf_slice(&bytes));
+    buf_append(&bytes, code, sizeof code);
+    crypto_add_base64url(out, bytes.at, bytes.len);
 }
 
 static void add_session(struct buf *out, enum token_kind kind, const struct token_keys *keys,
                         const struct session *session)
 {
-    uint8_t issued[TIME_SIZE];
     LOCAL_BUF(payload, TOKEN_MAX);
-    buf_add_char(&payload, TOKEN_VERSION);
     buf_append(&payload, session->id, sizeof session->id);
-    little_store(issued, (uint64_t)session->issued_s, sizeof issued);
-    buf_append(&payload, issued, sizeof issued);
-    add_text(&payload, session->principal.name,
-             session->number == 0 ? session->principal.name_len : 0);
-    add_text(&payload, session->node, kind == TOKEN_SESSION ? session->node_len : 0);
+    wire_put_u64(&payload, (uint64_t)session->issued_s);
+    wire_put_text(&payload, session->number == 0 ? session_name(session) : slice_of(""));
+    wire_put_text(&payload,
+                  slice_make(session->node, kind == TOKEN_SESSION ? session->node_len : 0));
     if (session->number != 0) {
         buf_append(&payload, &session->principal.id, ID_SIZE);
-        little_store(buf_extend(&payload, NUMBER_SIZE), session->number, NUMBER_SIZE);
+        wire_put_u64(&payload, session->number);
     }
-    add_token(out, kind, keys, &payload);
+    token_add(out, kind, keys, buf_slice(&payload));
 }
 
 void token_add_cookie(struct buf *out, const struct token_keys *keys, const struct session *session)
@@ -141,15 +135,6 @@ void token_add_session(struct buf *out, const struct token_keys *keys,
                        const struct session *session)
 {
     add_session(out, TOKEN_SESSION, keys, session);
-}
-
-void token_add(struct buf *out, enum token_kind kind, const struct token_keys *keys,
-               struct slice payload)
-{
-    LOCAL_BUF(bytes, TOKEN_MAX);
-    buf_add_char(&bytes, TOKEN_VERSION);
-    buf_add(&bytes, payload);
-    add_token(out, kind, keys, &bytes);
 }
 
 void token_add_csrf(struct buf *out, const struct token_keys *keys, const uint8_t csrf[16])
@@ -175,17 +160,13 @@ bool token_open(struct buf *bytes, struct slice *payload, enum token_kind kind,
     return good;
 }
 
-static bool take_text(struct slice *rest, char *out, uint8_t *len, size_t max)
+/* Copies the next text, and returns its length. */
+static uint8_t take_text(struct wire *wire, char *out, size_t max)
 {
-    if (rest->len == 0) return false;
-    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): `at` is valid if there is a length */
-    size_t count = (unsigned char)rest->at[0];
-    *rest = slice_skip(*rest, 1);
-    if (count > max || count > rest->len) return false;
-    if (count > 0) memcpy(out, rest->at, count);
-    *len = (uint8_t)count;
-    *rest = slice_skip(*rest, count);
-    return true;
+    uint8_t len = wire_get_u8(wire);
+    if (len > max) wire->failed = true;
+    wire_copy(wire, out, len);
+    return len;
 }
 
 /* Applies today's rules to the name, because cookies from 0.1.0 can have invisible characters in
@@ -198,30 +179,26 @@ static void renew_name(struct session *session)
     session->principal.name_len = (uint8_t)name.len;
 }
 
-static bool read_payload(struct session *session, struct slice rest)
+static bool read_payload(struct session *session, struct slice payload)
 {
-    if (rest.len < ID_SIZE + TIME_SIZE) return false;
+    struct wire wire = wire_of(payload);
     struct session made = {.issued_s = 0};
-    memcpy(made.id, rest.at, ID_SIZE);
-    made.issued_s = (int64_t)little_load(rest.at + ID_SIZE, TIME_SIZE);
-    rest = slice_skip(rest, ID_SIZE + TIME_SIZE);
-    if (!take_text(&rest, made.principal.name, &made.principal.name_len,
-                   sizeof made.principal.name))
-        return false;
-    if (!take_text(&rest, made.node, &made.node_len, sizeof made.node)) return false;
-    if (rest.len == 0) {
+    wire_copy(&wire, made.id, ID_SIZE);
+    made.issued_s = (int64_t)wire_get_u64(&wire);
+    made.principal.name_len = take_text(&wire, made.principal.name, sizeof made.principal.name);
+    made.node_len = take_text(&wire, made.node, sizeof made.node);
+    if (wire.failed) return false;
+    if (wire.rest.len == 0) {
         renew_name(&made);
         session_derive(&made);
-    } else if (rest.len == ID_SIZE + NUMBER_SIZE) {
-        struct credential_ref ref = session_ref(&made);
-        memcpy(&ref.account, rest.at, ID_SIZE);
-        ref.number = little_load(rest.at + ID_SIZE, NUMBER_SIZE);
-        session_of_account(&made, &ref);
     } else {
-        return false;
+        struct credential_ref ref = session_ref(&made);
+        wire_copy(&wire, &ref.account, ID_SIZE);
+        ref.number = wire_get_u64(&wire);
+        session_of_account(&made, &ref);
     }
     *session = made;
-    return true;
+    return !wire.failed && wire.rest.len == 0;
 }
 
 static bool read_signed_session(struct session *session, enum token_kind kind,

@@ -4,6 +4,7 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
+#include "base/wire.h"
 #include "store/data_dir.h"
 
 enum {
@@ -16,34 +17,21 @@ static const char magic[8] = {'L', 'T', 'E', 'A', 'B', 'A', 'K', '1'};
 
 /* ---- head ---- */
 
-static void add_text(struct buf *out, const char *text)
-{
-    char len[2];
-    struct slice slice = slice_from(text);
-    little_store(len, slice.len, sizeof len);
-    buf_append(out, len, sizeof len);
-    buf_add(out, slice);
-}
-
 void backup_head_encode(struct buf *out, const struct backup_head *head)
 {
-    char fixed[FIXED];
     size_t start = out->len;
     size_t len = HEAD_MIN + strlen(head->node) + strlen(head->cluster_name) + strlen(head->members);
-    memcpy(fixed, magic, sizeof magic);
-    little_store(fixed + 8, head->version, 4);
-    little_store(fixed + 12, len, 4);
-    memcpy(fixed + 16, head->cluster, 16);
-    little_store(fixed + 32, head->number, 8);
-    little_store(fixed + 40, (uint64_t)head->at_ms, 8);
-    memcpy(fixed + 48, head->digest.bytes, 16);
-    buf_append(out, fixed, sizeof fixed);
-    add_text(out, head->node);
-    add_text(out, head->cluster_name);
-    add_text(out, head->members);
-    char checksum[4];
-    little_store(checksum, crc32c(slice_skip(buf_slice(out), start)), sizeof checksum);
-    buf_append(out, checksum, sizeof checksum);
+    buf_append(out, magic, sizeof magic);
+    wire_put_u32(out, head->version);
+    wire_put_u32(out, (uint32_t)len);
+    buf_append(out, head->cluster, 16);
+    wire_put_u64(out, head->number);
+    wire_put_u64(out, (uint64_t)head->at_ms);
+    buf_append(out, head->digest.bytes, 16);
+    wire_put_long_text(out, slice_from(head->node));
+    wire_put_long_text(out, slice_from(head->cluster_name));
+    wire_put_long_text(out, slice_from(head->members));
+    wire_put_u32(out, crc32c(slice_skip(buf_slice(out), start)));
 }
 
 size_t backup_head_size(struct slice fixed, struct errmsg *errmsg)
@@ -72,19 +60,6 @@ size_t backup_head_size(struct slice fixed, struct errmsg *errmsg)
     return len;
 }
 
-/* Moves a text from the front of `rest` to `out`, with a NUL. Returns false if it does not fit. */
-static bool take_text(struct slice *rest, char *out, size_t size)
-{
-    if (rest->len < 2) return false;
-    size_t len = (size_t)little_load(rest->at, 2);
-    *rest = slice_skip(*rest, 2);
-    if (len > rest->len || len >= size) return false;
-    if (len > 0) memcpy(out, rest->at, len);
-    out[len] = '\0';
-    *rest = slice_skip(*rest, len);
-    return strlen(out) == len;
-}
-
 int backup_head_decode(struct backup_head *head, struct slice bytes, struct errmsg *errmsg)
 {
     *head = (struct backup_head){.number = 0};
@@ -96,12 +71,13 @@ int backup_head_decode(struct backup_head *head, struct slice bytes, struct errm
         return ERR_FORMAT;
     }
     struct slice checked = slice_first(bytes, len - 4);
-    bool is_good = little_load_u32(bytes.at + checked.len) == crc32c(checked);
-    struct slice rest = slice_skip(checked, FIXED);
-    is_good = is_good && take_text(&rest, head->node, sizeof head->node) &&
-              take_text(&rest, head->cluster_name, sizeof head->cluster_name) &&
-              take_text(&rest, head->members, sizeof head->members) && rest.len == 0;
-    if (!is_good) {
+    struct wire texts = wire_of(slice_skip(checked, FIXED));
+    wire_to_string(&texts, wire_get_long_text(&texts), head->node, sizeof head->node);
+    wire_to_string(&texts, wire_get_long_text(&texts), head->cluster_name,
+                   sizeof head->cluster_name);
+    wire_to_string(&texts, wire_get_long_text(&texts), head->members, sizeof head->members);
+    if (texts.failed || texts.rest.len > 0 ||
+        little_load_u32(bytes.at + checked.len) != crc32c(checked)) {
         errmsg_set(errmsg, "the backup's head is damaged");
         return ERR_FORMAT;
     }

@@ -4,6 +4,7 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
+#include "base/wire.h"
 
 enum { AT_COUNT = 8, AT_RECORDS = 12, RECORD_SIZE = BOT_NAME_MAX + 8, CRC_SIZE = 4 };
 
@@ -43,16 +44,14 @@ void webhook_cursors_raise(struct webhook_cursors *cursors, const char *name, ui
 
 void webhook_cursors_encode(struct buf *out, const struct webhook_cursors *cursors)
 {
-    size_t len = AT_RECORDS + cursors->count * RECORD_SIZE;
-    char *bytes = buf_extend(out, len + CRC_SIZE);
-    memcpy(bytes, magic, sizeof magic);
-    little_store(bytes + AT_COUNT, cursors->count, 4);
+    size_t start = out->len;
+    buf_append(out, magic, sizeof magic);
+    wire_put(out, cursors->count, 4);
     for (size_t i = 0; i < cursors->count; i++) {
-        char *record = bytes + AT_RECORDS + i * RECORD_SIZE;
-        memcpy(record, cursors->all[i].name, BOT_NAME_MAX);
-        little_store(record + BOT_NAME_MAX, cursors->all[i].next, 8);
+        buf_append(out, cursors->all[i].name, BOT_NAME_MAX);
+        wire_put_u64(out, cursors->all[i].next);
     }
-    little_store(bytes + len, crc32c(slice_make(bytes, len)), CRC_SIZE);
+    wire_put_u32(out, crc32c(slice_skip(buf_slice(out), start)));
 }
 
 bool webhook_cursors_valid(struct slice bytes)

@@ -8,6 +8,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "base/wire.h"
 
 enum {
     LEVEL = 6,
@@ -20,12 +21,6 @@ enum {
     SPAN_COST = 128,  /* a block takes as long as this many bytes */
     BURST_US = 500 * 1000
 };
-
-static void add_number(struct buf *out, size_t value, unsigned bytes)
-{
-    for (unsigned i = 0; i < bytes; i++)
-        buf_add_char(out, (char)(uint8_t)(value >> (8 * i)));
-}
 
 /* The header of RFC 1952. Its file name is the padding: 0 to 255 letters. */
 static void add_header(struct buf *out)
@@ -68,8 +63,8 @@ static void add_stored(struct buf *out, z_stream *stream, struct slice secret)
     memset(filler, FILLER, secret.len < CHUNK ? secret.len : CHUNK);
     for (;;) {
         struct slice part = slice_first(secret, CHUNK);
-        add_number(out, part.len, 2);
-        add_number(out, ~part.len, 2);
+        wire_put(out, part.len, 2);
+        wire_put(out, ~part.len, 2);
         buf_add(out, part);
         (void)deflateSetDictionary(stream, filler, (uInt)part.len); /* cannot fail after a flush */
         secret = slice_skip(secret, part.len);
@@ -110,7 +105,7 @@ bool gzip_add(struct buf *out, struct slice text, const struct spans *spans,
     add_stored(out, &stream, slice_skip(text, done));
     add_deflated(out, &stream, slice_of(""), Z_FINISH);
     (void)deflateEnd(&stream);
-    add_number(out, crc32(0, (const Bytef *)text.at, (uInt)text.len), 4);
-    add_number(out, text.len, 4);
+    wire_put(out, crc32(0, (const Bytef *)text.at, (uInt)text.len), 4);
+    wire_put(out, text.len, 4);
     return !out->overflowed;
 }

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 #include "nodes.h"
 
 enum { PATIENCE_MS = 60000, ANYBODY = COMPUTERS_MAX };

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 #include "cluster/replicate/backfill.h"
 #include "promise.h"
 

@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "base/err.h"
+#include "base/wire.h"
 #include "cluster/gossip/presence.h"
-#include "cluster/net/wire.h"
 
 static const struct slice tea = SLICE("tea"), cake = SLICE("cake");
 static const struct sender_id ann = {{1}}, bob = {{2}}, eve = {{3}};

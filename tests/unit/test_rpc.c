@@ -15,9 +15,9 @@
 #include "base/crypto.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "cluster/gossip/heartbeat.h"
 #include "cluster/net/rpc.h"
-#include "cluster/net/wire.h"
 #include "slow_names.h"
 
 struct end { /* one node's half */
