@@ -12,7 +12,6 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "base/crypto.h"
 #include "base/err.h"
 #include "base/hash_table.h"
 #include "base/mem.h"
@@ -88,17 +87,12 @@ struct presence {
     bool was_told;
 };
 
-static unsigned hash_of(const void *at, size_t len)
-{
-    return (unsigned)hash_keyed(at, len);
-}
-
 /* ---- rooms, persons, visitors ---- */
 
 static struct presence_room *find_room(const struct presence *presence, struct slice name)
 {
     struct presence_room *room;
-    HASH_FIND_BYHASHVALUE(hh, presence->rooms, name.at, name.len, hash_of(name.at, name.len), room);
+    HASH_FIND(hh, presence->rooms, name.at, name.len, room);
     return room;
 }
 
@@ -109,20 +103,18 @@ static struct presence_room *get_room(struct presence *presence, struct slice na
     room = mem_new(sizeof *room + name.len);
     room->name_len = name.len;
     memcpy(room->name, name.at, name.len);
-    HASH_ADD_KEYPTR_BYHASHVALUE(hh, presence->rooms, room->name, name.len,
-                                hash_of(name.at, name.len), room);
+    HASH_ADD_KEYPTR(hh, presence->rooms, room->name, name.len, room);
     return room;
 }
 
 static void count_person(struct presence *presence, const struct sender_id *id)
 {
     struct person *person;
-    unsigned hash = hash_of(id, sizeof *id);
-    HASH_FIND_BYHASHVALUE(hh, presence->persons, id, sizeof *id, hash, person);
+    HASH_FIND(hh, presence->persons, id, sizeof *id, person);
     if (person == NULL) {
         person = mem_new(sizeof *person);
         person->sender_id = *id;
-        HASH_ADD_BYHASHVALUE(hh, presence->persons, sender_id, sizeof *id, hash, person);
+        HASH_ADD(hh, presence->persons, sender_id, sizeof *id, person);
     }
     person->seats++;
 }
@@ -130,7 +122,7 @@ static void count_person(struct presence *presence, const struct sender_id *id)
 static void discount_person(struct presence *presence, const struct sender_id *id)
 {
     struct person *person;
-    HASH_FIND_BYHASHVALUE(hh, presence->persons, id, sizeof *id, hash_of(id, sizeof *id), person);
+    HASH_FIND(hh, presence->persons, id, sizeof *id, person);
     assert(person != NULL);
     if (--person->seats > 0) return;
     HASH_DEL(presence->persons, person);
@@ -140,12 +132,11 @@ static void discount_person(struct presence *presence, const struct sender_id *i
 static struct visitor *get_visitor(struct presence_room *room, const struct sender_id *id)
 {
     struct visitor *visitor;
-    unsigned hash = hash_of(id, sizeof *id);
-    HASH_FIND_BYHASHVALUE(hh, room->visitors, id, sizeof *id, hash, visitor);
+    HASH_FIND(hh, room->visitors, id, sizeof *id, visitor);
     if (visitor != NULL) return visitor;
     visitor = mem_new(sizeof *visitor);
     visitor->sender_id = *id;
-    HASH_ADD_BYHASHVALUE(hh, room->visitors, sender_id, sizeof *id, hash, visitor);
+    HASH_ADD(hh, room->visitors, sender_id, sizeof *id, visitor);
     return visitor;
 }
 
@@ -160,7 +151,7 @@ static struct seat *find_seat(const struct presence *presence, uint64_t node,
     key.node = node;
     key.sender_id = *id;
     key.room = room;
-    HASH_FIND_BYHASHVALUE(hh, presence->seats, &key, sizeof key, hash_of(&key, sizeof key), seat);
+    HASH_FIND(hh, presence->seats, &key, sizeof key, seat);
     return seat;
 }
 
@@ -174,8 +165,7 @@ static struct seat *get_seat(struct presence *presence, uint64_t node, struct sl
     seat->key.node = node;
     seat->key.sender_id = *id;
     seat->key.room = room;
-    HASH_ADD_BYHASHVALUE(hh, presence->seats, key, sizeof seat->key,
-                         hash_of(&seat->key, sizeof seat->key), seat);
+    HASH_ADD(hh, presence->seats, key, sizeof seat->key, seat);
     room->seats++;
     return seat;
 }
@@ -216,7 +206,7 @@ static void set_active(struct presence *presence, struct seat *seat, bool is_act
     const struct sender_id *id = &seat->key.sender_id;
     struct person *person;
     if (seat->visitor == NULL || seat->is_active == is_active) return;
-    HASH_FIND_BYHASHVALUE(hh, presence->persons, id, sizeof *id, hash_of(id, sizeof *id), person);
+    HASH_FIND(hh, presence->persons, id, sizeof *id, person);
     assert(person != NULL);
     person->active = is_active ? person->active + 1 : person->active - 1;
     seat->is_active = is_active;

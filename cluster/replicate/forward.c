@@ -4,7 +4,6 @@
 
 #include <utlist.h>
 
-#include "base/crypto.h"
 #include "base/mem.h"
 
 enum request_state {
@@ -28,15 +27,10 @@ struct forward {
     uint64_t results[5];
 };
 
-static unsigned hash_of(const struct command_id *id)
-{
-    return (unsigned)hash_keyed(id, sizeof *id);
-}
-
 static struct command_request *find(const struct forward *forward, const struct command_id *id)
 {
     struct command_request *found;
-    HASH_FIND_BYHASHVALUE(hh, forward->by_id, id, sizeof *id, hash_of(id), found);
+    HASH_FIND(hh, forward->by_id, id, sizeof *id, found);
     return found;
 }
 
@@ -174,8 +168,7 @@ void forward_add(struct forward *forward, struct command_request *request, uint6
         known->same = request;
         return;
     }
-    HASH_ADD_BYHASHVALUE(hh, forward->by_id, command.id, sizeof command->id, hash_of(&command->id),
-                         request);
+    HASH_ADD(hh, forward->by_id, command.id, sizeof command->id, request);
     DL_APPEND(forward->all, request);
     make_due(forward, request);
 }

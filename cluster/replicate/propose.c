@@ -7,7 +7,6 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
-#include "base/crypto.h"
 #include "base/limits.h"
 #include "base/mem.h"
 
@@ -25,22 +24,16 @@ struct propose {
     struct histogram times;
 };
 
-static unsigned hash_of(const struct command_id *id)
-{
-    return (unsigned)hash_keyed(id, sizeof *id);
-}
-
 static struct proposal *find(const struct propose *propose, const struct command_id *id)
 {
     struct proposal *found;
-    HASH_FIND_BYHASHVALUE(hh, propose->by_id, id, sizeof *id, hash_of(id), found);
+    HASH_FIND(hh, propose->by_id, id, sizeof *id, found);
     return found;
 }
 
 static void remember(struct propose *propose, struct proposal *proposal)
 {
-    HASH_ADD_BYHASHVALUE(hh, propose->by_id, command.id, sizeof proposal->command.id,
-                         hash_of(&proposal->command.id), proposal);
+    HASH_ADD(hh, propose->by_id, command.id, sizeof proposal->command.id, proposal);
     propose->bytes += command_texts_len(&proposal->command);
 }
 

@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include <utlist.h>
+
 #include "base/mem.h"
 #include "live/channel.h"
 #include "live/live.h"
@@ -28,21 +30,13 @@ void topic_stream_changed(struct topic *topic)
 
 void topic_add(struct topic *topic, struct live *live)
 {
-    live->prev_reader = NULL;
-    live->next_reader = topic->readers;
-    if (topic->readers != NULL) topic->readers->prev_reader = live;
-    topic->readers = live;
+    DL_PREPEND2(topic->readers, live, prev_reader, next_reader);
     topic->readers_count++;
 }
 
 void topic_remove(struct topic *topic, struct live *live)
 {
-    if (live->prev_reader != NULL)
-        live->prev_reader->next_reader = live->next_reader;
-    else
-        topic->readers = live->next_reader;
-    if (live->next_reader != NULL) live->next_reader->prev_reader = live->prev_reader;
-    live->prev_reader = live->next_reader = NULL;
+    DL_DELETE2(topic->readers, live, prev_reader, next_reader);
     topic->readers_count--;
 }
 

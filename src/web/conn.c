@@ -49,10 +49,7 @@ struct slice conn_server_date(struct conn_server *server)
 void conn_server_remove(struct conn_server *server, struct conn *conn)
 {
     if (server->drain_at == conn) server->drain_at = conn->next;
-    if (conn->prev != NULL) conn->prev->next = conn->next;
-    if (conn->next != NULL) conn->next->prev = conn->prev;
-    if (server->conns == conn) server->conns = conn->next;
-    if (server->conns_last == conn) server->conns_last = conn->prev;
+    DL_DELETE(server->conns, conn);
     server->counters.connections--;
 }
 
@@ -199,7 +196,7 @@ void conn_is_slow(struct conn *conn)
 
 int conn_start_reading(struct conn *conn)
 {
-    return uv_read_start((uv_stream_t *)&conn->tcp, conn->server->on_alloc, conn->server->on_read);
+    return uv_read_start((uv_stream_t *)&conn->tcp, conn_on_alloc, conn_on_read);
 }
 
 void conn_pause(struct conn *conn)

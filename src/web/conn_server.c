@@ -3,24 +3,14 @@
 #include <assert.h>
 #include <stddef.h>
 
+#include <utlist.h>
+
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "web/conn_state.h"
 
 enum { TURNED_AWAY_MAX = 64 }; /* connections over the limit that still get a 503 */
-
-static void conn_server_add(struct conn_server *server, struct conn *conn)
-{
-    conn->prev = server->conns_last;
-    if (server->conns_last != NULL) {
-        server->conns_last->next = conn;
-    } else {
-        server->conns = conn;
-    }
-    server->conns_last = conn;
-    server->counters.connections++;
-}
 
 /* ---- deadlines ---- */
 
@@ -218,7 +208,8 @@ void conn_accept(struct conn_server *server, int fd)
     conn->tcp.data = conn;
     conn->since_ms = conn->heard_ms = conn_now(server);
     out_init(&conn->out);
-    conn_server_add(server, conn);
+    DL_APPEND(server->conns, conn);
+    server->counters.connections++;
     int rv = uv_tcp_init(server->loop, &conn->tcp);
     assert(rv == 0); /* cannot fail without a socket */
     conn->tcp.data = conn;
@@ -298,8 +289,6 @@ struct conn_server *conn_server_new(const struct conn_server_options *options)
     struct conn_server *server = mem_new(sizeof *server);
 
     server->loop = options->loop;
-    server->on_alloc = conn_on_alloc;
-    server->on_read = conn_on_read;
     server->handler = options->handler;
     server->limits = options->limits;
     if (server->limits.connections_max == 0) server->limits.connections_max = UINT32_MAX;

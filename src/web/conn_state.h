@@ -96,9 +96,7 @@ struct conn_server {
     uv_idle_t turn;  /* runs while a drain is spread over several turns */
     uv_idle_t again; /* runs while a flush has left more to do */
     unsigned handles_open;
-    uint64_t ending;      /* connections that have ended but are not yet freed */
-    uv_alloc_cb on_alloc; /* conn_on_alloc */
-    uv_read_cb on_read;   /* conn_on_read */
+    uint64_t ending; /* connections that have ended but are not yet freed */
     struct conn_handler handler;
     struct conn_limits limits;
     bool admin, is_draining, is_stopping;
@@ -106,7 +104,7 @@ struct conn_server {
     struct conn *drain_at; /* the next connection to close */
     struct buf every;
     struct buf scratch; /* for the head of a response */
-    struct conn *conns, *conns_last;
+    struct conn *conns;
     struct conn *dirty; /* a queue of connections with something to send or to continue */
     size_t dirty_count;
     uint32_t turns; /* turns of the loop, from 1; wraps around */
