@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/crypto.h"
+#include "base/text.h"
 
 enum { ID_TEXT_MAX = 16 * 1024 };
 
@@ -15,9 +16,7 @@ static bool is_name(struct slice name)
     if (name.len == 0 || name.len > NODE_NAME_MAX) return false;
     for (size_t i = 0; i < name.len; i++) {
         char c = name.at[i];
-        bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-        bool is_digit = c >= '0' && c <= '9';
-        if (!is_letter && !is_digit && !(i > 0 && (c == '-' || c == '_' || c == '.'))) return false;
+        if (!text_is_alnum(c) && !(i > 0 && (c == '-' || c == '_' || c == '.'))) return false;
     }
     return true;
 }
@@ -36,9 +35,7 @@ static bool is_address(struct slice address)
     if (bracketed) host = slice_make(host.at + 1, host.len - 2);
     for (size_t i = 0; i < host.len; i++) {
         char c = host.at[i];
-        bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-        bool is_digit = c >= '0' && c <= '9';
-        if (is_letter || is_digit || c == '.' || c == '-' || c == '_') continue;
+        if (text_is_alnum(c) || c == '.' || c == '-' || c == '_') continue;
         if (!bracketed || (c != ':' && c != '%')) return false;
     }
     return host.len > 0;

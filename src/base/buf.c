@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/ascii.h"
 #include "base/mem.h"
 
 enum { BUF_FIRST_SIZE = 128, U64_DIGITS_MAX = 20 };
@@ -91,18 +92,12 @@ void buf_add_i64(struct buf *buf, int64_t value)
 
 void buf_add_hex(struct buf *buf, const void *bytes, size_t len)
 {
-    static const char digits[] = "0123456789abcdef";
-    const unsigned char *from = bytes;
     if (len > SIZE_MAX / 2) {
         buf->overflowed = true;
         return;
     }
     char *to = buf_extend(buf, 2 * len);
-    if (to == NULL) return;
-    for (size_t i = 0; i < len; i++) {
-        to[2 * i] = digits[from[i] >> 4];
-        to[2 * i + 1] = digits[from[i] & 0xf];
-    }
+    if (to != NULL) ascii_write_hex(to, bytes, len);
 }
 
 void buf_printf(struct buf *buf, const char *format, ...)

@@ -17,6 +17,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/text.h"
 
 enum { POOL_SIZE = 1024, FROM_POOL_MAX = 64 };
 
@@ -232,7 +233,7 @@ void crypto_add_base64url(struct buf *buf, const void *bytes, size_t len)
 
 static bool is_digit_of_base64(char c, bool url)
 {
-    if ((c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) return true;
+    if (text_is_alnum(c)) return true;
     return url ? c == '-' || c == '_' : c == '+' || c == '/';
 }
 

@@ -15,6 +15,7 @@
 #undef json_is_string
 #undef json_is_null
 
+#include "base/ascii.h"
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
@@ -123,6 +124,14 @@ void json_add_text(struct buf *buf, const char *key, struct slice value)
     json_add_string(buf, value);
 }
 
+void json_add_hex(struct buf *buf, const char *key, const void *bytes, size_t len)
+{
+    json_add_key(buf, key);
+    buf_add_char(buf, '"');
+    buf_add_hex(buf, bytes, len);
+    buf_add_char(buf, '"');
+}
+
 void json_add_null(struct buf *buf, const char *key)
 {
     json_add_key(buf, key);
@@ -219,18 +228,17 @@ static int escaped_unit(struct slice text)
     int unit = 0;
     if (text.len < 6 || text.at[0] != '\\' || text.at[1] != 'u') return -1;
     for (size_t i = 2; i < 6; i++) {
-        char c = text.at[i];
-        int digit = c >= 'A' && c <= 'F' ? c - 'A' + 10 : slice_hex_digit(c);
+        int digit = ascii_hex_digit(text.at[i]);
         if (digit < 0) return -1;
         unit = unit << 4 | digit;
     }
     return unit;
 }
 
-/* Returns the length of the valid escape that the text begins with, or 0. */
-static size_t escape_len(struct slice text)
+size_t json_escape_len(struct slice text)
 {
-    if (text.len > 1 && memchr("\"\\/bfnrt", text.at[1], 8) != NULL) return 2;
+    if (text.len < 2 || text.at[0] != '\\') return 0;
+    if (memchr("\"\\/bfnrt", text.at[1], 8) != NULL) return 2;
     return escaped_unit(text) < 0 ? 0 : 6;
 }
 
@@ -239,7 +247,7 @@ static size_t escape_len(struct slice text)
 static bool has_invalid_escape(struct slice text)
 {
     while (text.len > 0 && text.at[0] != '"') {
-        size_t len = text.at[0] == '\\' ? escape_len(text) : 1;
+        size_t len = text.at[0] == '\\' ? json_escape_len(text) : 1;
         if (len == 0) return true;
         text = slice_skip(text, len);
     }

@@ -11,6 +11,8 @@
 void json_add_string(struct buf *buf, struct slice text);
 /* The same without quotes, for a string that is written in several pieces. */
 void json_add_escaped(struct buf *buf, struct slice text);
+/* Returns the length of the valid escape that the text begins with, or 0. */
+size_t json_escape_len(struct slice text);
 /* Adds `"key":`, after a comma if there is a value before it. `key` must need no escaping. NULL
  * adds only the comma, for an element of an array. */
 void json_add_key(struct buf *buf, const char *key);
@@ -20,6 +22,7 @@ void json_add_u64(struct buf *buf, const char *key, uint64_t value);
 void json_add_i64(struct buf *buf, const char *key, int64_t value);
 void json_add_bool(struct buf *buf, const char *key, bool value);
 void json_add_text(struct buf *buf, const char *key, struct slice value);
+void json_add_hex(struct buf *buf, const char *key, const void *bytes, size_t len);
 void json_add_null(struct buf *buf, const char *key);
 /* Writes `decimals` digits after the point. NaN and infinities become null. */
 void json_add_double(struct buf *buf, const char *key, double value, int decimals);

@@ -18,6 +18,7 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/reserve.h"
@@ -144,30 +145,12 @@ static bool is_number(struct slice value)
     return !has_point || (rest.len <= 15 && slice_to_u64(rest, &ignored));
 }
 
-static bool is_hex(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++) {
-        char c = text.at[i];
-        bool digit = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-        if (!digit) return false;
-    }
-    return true;
-}
-
-/* The length of the JSON escape at the start of `text`, or 0. */
-static size_t escape_len(struct slice text)
-{
-    if (text.len < 2 || text.at[0] != '\\') return 0;
-    if (strchr("\"\\/bfnrt", text.at[1]) != NULL && text.at[1] != '\0') return 2;
-    return text.at[1] == 'u' && text.len >= 6 && is_hex(slice_make(text.at + 2, 4)) ? 6 : 0;
-}
-
 /* Adds the inside of a quoted value. Keeps its escapes, which log_quote wrote for JSON. */
 static void add_quoted(struct buf *out, struct slice text)
 {
     buf_add_char(out, '"');
     while (text.len > 0) {
-        size_t len = escape_len(text);
+        size_t len = json_escape_len(text);
         if (len > 0) {
             buf_append(out, text.at, len);
         } else {
@@ -183,13 +166,9 @@ static void add_quoted(struct buf *out, struct slice text)
 static struct slice cut_key(struct slice *rest)
 {
     size_t len = 0;
-    while (len < rest->len) {
-        char c = rest->at[len];
-        bool in_key = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '.' ||
-                      (c >= '0' && c <= '9');
-        if (!in_key) break;
+    while (len < rest->len &&
+           (text_is_alnum(rest->at[len]) || rest->at[len] == '_' || rest->at[len] == '.'))
         len++;
-    }
     if (len == 0 || len == rest->len || rest->at[len] != '=') return (struct slice){NULL, 0};
     struct slice key = slice_first(*rest, len);
     *rest = slice_skip(*rest, len + 1);
@@ -305,12 +284,7 @@ static void put_line(enum log_level level, const char *words, struct slice facts
     buf_add_char(&line, '\n');
 
     /* Ignore errors: there is nowhere to report that the log cannot be written. */
-    size_t done = has_room(level, line.len) ? 0 : line.len;
-    while (done < line.len) {
-        ssize_t count = write(settings.fd, line.at + done, line.len - done);
-        if (count < 0 && errno != EINTR) break;
-        if (count > 0) done += (size_t)count;
-    }
+    if (has_room(level, line.len)) (void)file_write(settings.fd, buf_slice(&line));
 }
 
 static void write_line(enum log_level level, const char *words, struct slice facts)

@@ -6,6 +6,7 @@
 
 #include <utf8proc.h>
 
+#include "base/ascii.h"
 #include "base/limits.h"
 #include "base/unseen.h"
 
@@ -538,22 +539,14 @@ size_t text_prefix(struct slice text, size_t count)
     return text.len;
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-}
-
 bool text_unescape_url(struct buf *out, struct slice text, bool plus)
 {
     size_t start = out->len;
     for (size_t i = 0; i < text.len; i++) {
         char c = text.at[i];
         if (c == '%') {
-            int high = i + 2 < text.len ? hex_digit(text.at[i + 1]) : -1;
-            int low = high >= 0 ? hex_digit(text.at[i + 2]) : -1;
+            int high = i + 2 < text.len ? ascii_hex_digit(text.at[i + 1]) : -1;
+            int low = high >= 0 ? ascii_hex_digit(text.at[i + 2]) : -1;
             if (low < 0) {
                 buf_truncate(out, start);
                 return false;
@@ -573,9 +566,7 @@ void text_escape_url(struct buf *out, struct slice text)
     static const char digits[] = "0123456789ABCDEF";
     for (size_t i = 0; i < text.len; i++) {
         unsigned char c = (unsigned char)text.at[i];
-        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                     c == '-' || c == '.' || c == '_' || c == '~';
-        if (plain) {
+        if (text_is_alnum((char)c) || c == '-' || c == '.' || c == '_' || c == '~') {
             buf_add_char(out, (char)c);
         } else {
             char escape[3] = {'%', digits[c >> 4], digits[c & 0xf]};

@@ -167,9 +167,7 @@ static bool is_plain_word(struct slice text)
 {
     for (size_t i = 0; i < text.len; i++) {
         char c = text.at[i];
-        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                     c == '-' || c == '_' || c == '.';
-        if (!plain) return false;
+        if (!text_is_alnum(c) && c != '-' && c != '_' && c != '.') return false;
     }
     return text.len > 0;
 }

@@ -13,14 +13,6 @@ static const char *about_key(enum event_kind kind)
 
 /* ---- writing ---- */
 
-static void add_hex(struct buf *out, const char *key, const void *bytes, size_t len)
-{
-    json_add_key(out, key);
-    buf_add_char(out, '"');
-    buf_add_hex(out, bytes, len);
-    buf_add_char(out, '"');
-}
-
 /* The members that all forms have. Only messages have no "type", as before there were others. */
 static void add_members(struct buf *out, const struct event *event, struct slice text,
                         const struct accounts *accounts)
@@ -36,7 +28,7 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     json_add_text(out, "room", event->room);
     json_add_u64(out, "seq", event->seq);
     json_add_text(out, "id", slice_make(id, sizeof id));
-    add_hex(out, "sender_id", event->sender_id.bytes, sizeof event->sender_id.bytes);
+    json_add_hex(out, "sender_id", event->sender_id.bytes, sizeof event->sender_id.bytes);
     json_add_text(out, "sender", author.name);
     if (author.login.len > 0) json_add_text(out, "login", author.login);
     json_add_text(out, "text", text);
@@ -45,7 +37,7 @@ static void add_members(struct buf *out, const struct event *event, struct slice
     if (event->thread != 0) json_add_u64(out, "thread", event->thread);
     if (event->is_broadcast) json_add_bool(out, "in_room", true);
     if (is_account_kind(event->kind))
-        add_hex(out, "account", &event->account, sizeof event->account);
+        json_add_hex(out, "account", &event->account, sizeof event->account);
 }
 
 void event_add_files_path(struct buf *out, const struct event *event)
@@ -89,11 +81,11 @@ void event_json_add_line(struct buf *out, const struct event *event,
         struct digest hash;
         event_body_hash(&hash, event);
         json_add_bool(out, "removed", true);
-        add_hex(out, "hash", hash.bytes, sizeof hash.bytes);
+        json_add_hex(out, "hash", hash.bytes, sizeof hash.bytes);
     } else if (event->salt.is_set) {
-        add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
+        json_add_hex(out, "salt", event->salt.bytes, sizeof event->salt.bytes);
     }
-    add_hex(out, "digest", event->digest.bytes, sizeof event->digest.bytes);
+    json_add_hex(out, "digest", event->digest.bytes, sizeof event->digest.bytes);
     buf_add(out, slice_of("}\n"));
 }
 

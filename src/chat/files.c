@@ -201,14 +201,6 @@ uint64_t file_list_content(struct slice list)
 
 /* ---- JSON ---- */
 
-static void add_hex(struct buf *out, const char *key, const uint8_t bytes[16])
-{
-    json_add_key(out, key);
-    buf_add_char(out, '"');
-    buf_add_hex(out, bytes, 16);
-    buf_add_char(out, '"');
-}
-
 /* Leaves the object open. */
 static void add_file(struct buf *out, const struct file_info *file, struct slice path, size_t place,
                      bool is_whole)
@@ -222,8 +214,8 @@ static void add_file(struct buf *out, const struct file_info *file, struct slice
     if (file->width != 0) json_add_u64(out, "width", file->width);
     if (file->height != 0) json_add_u64(out, "height", file->height);
     if (!is_whole) return;
-    add_hex(out, "id", file->id.bytes);
-    add_hex(out, "digest", file->digest.bytes);
+    json_add_hex(out, "id", &file->id, sizeof file->id);
+    json_add_hex(out, "digest", &file->digest, sizeof file->digest);
 }
 
 void file_list_add_json(struct buf *out, struct slice list, struct slice path, bool is_whole)

@@ -1,16 +1,9 @@
 #include "chat/ids.h"
 
+#include "base/ascii.h"
 #include "base/crypto.h"
 #include "base/limits.h"
 #include "base/little_endian.h"
-
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-}
 
 static bool is_dash_place(size_t place)
 {
@@ -26,7 +19,7 @@ bool command_id_parse(struct command_id *id, struct slice text)
             if (text.at[place] != '-') return false;
             continue;
         }
-        int digit = hex_digit(text.at[place]);
+        int digit = ascii_hex_digit(text.at[place]);
         if (digit < 0) return false;
         uint8_t before = digits % 2 == 0 ? 0 : id->bytes[digits / 2];
         id->bytes[digits / 2] = (uint8_t)(before << 4 | digit);
@@ -85,12 +78,11 @@ void command_id_make(struct command_id *id, int64_t wall_ms, const uint8_t rando
 
 void command_id_text(char out[COMMAND_ID_TEXT], const struct command_id *id)
 {
-    static const char digits[] = "0123456789abcdef";
     size_t place = 0;
     for (size_t i = 0; i < sizeof id->bytes; i++) {
         if (is_dash_place(place)) out[place++] = '-';
-        out[place++] = digits[id->bytes[i] >> 4];
-        out[place++] = digits[id->bytes[i] & 0xf];
+        ascii_write_hex(out + place, &id->bytes[i], 1);
+        place += 2;
     }
 }
 

@@ -11,12 +11,9 @@ enum { HEAD = 2 + 16 + 5 * 8 + 4, ARCHIVED = 1, DEFAULT = 2, LACKS_CREATION = 4 
 
 bool room_key_lawful(struct slice key)
 {
+    struct room_id id;
     if (!room_is_private(key)) return text_room_lawful(key);
-    for (size_t i = 1; i < key.len; i++) {
-        char c = key.at[i];
-        if (!(c >= '0' && c <= '9') && !(c >= 'a' && c <= 'f')) return false;
-    }
-    return key.len == 1 + 2 * sizeof(struct room_id);
+    return slice_to_bytes(slice_skip(key, 1), &id, sizeof id);
 }
 
 static bool is_reserved(struct slice name)

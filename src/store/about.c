@@ -1,7 +1,6 @@
 #include "store/about.h"
 
-#include <stdio.h>
-
+#include "base/ascii.h"
 #include "chat/changes.h"
 #include "chat/room.h"
 #include "store/read_all.h"
@@ -23,8 +22,7 @@ static enum chat_rejection judge(const struct principal *principal, const struct
         return command->kind == EVENT_MESSAGE_EDITED ? CHAT_EDITS_FULL : CHAT_REACTIONS_FULL;
     if (command->kind != EVENT_MESSAGE_REMOVED) return CHAT_ACCEPTED;
     command->thread = message->thread;
-    for (size_t i = 0; i < sizeof message->digest.bytes; i++)
-        snprintf(text->bytes + 2 * i, 3, "%02x", message->digest.bytes[i]);
+    ascii_write_hex(text->bytes, &message->digest, sizeof message->digest);
     command->text = slice_make(text->bytes, 2 * sizeof message->digest.bytes);
     return CHAT_ACCEPTED;
 }

@@ -9,6 +9,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/ascii.h"
 #include "base/checksum.h"
 #include "base/clock.h"
 #include "base/file.h"
@@ -33,12 +34,9 @@ static const char *bucket_path(char out[PATH_SIZE], const struct file_store *sto
 static char *add_hex(char *at, char before, const uint8_t bytes[16])
 {
     *at++ = before;
-    for (size_t i = 0; i < 16; i++) {
-        *at++ = "0123456789abcdef"[bytes[i] >> 4];
-        *at++ = "0123456789abcdef"[bytes[i] & 15];
-    }
-    *at = '\0';
-    return at;
+    ascii_write_hex(at, bytes, 16);
+    at[HEX] = '\0';
+    return at + HEX;
 }
 
 static const char *upload_path(char out[PATH_SIZE], const struct file_store *store,

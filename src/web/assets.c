@@ -2,8 +2,8 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/limits.h"
 #include "web/range.h"
 
@@ -63,9 +63,7 @@ static bool accepts(struct slice header, const char *name)
     while (header.len > 0) {
         struct slice parameters = slice_cut(&header, ',');
         struct slice coding = slice_trim(slice_cut(&parameters, ';'));
-        if (coding.len == strlen(name) && strncasecmp(coding.at, name, coding.len) == 0) {
-            return !is_rejected(parameters);
-        }
+        if (ascii_is(coding, name)) return !is_rejected(parameters);
         if (slice_is(coding, "*")) by_star = !is_rejected(parameters);
     }
     return by_star;

@@ -1,7 +1,7 @@
 /* Requests on a connection, their responses, pipelined requests, and the upgrade to WebSocket. */
 #include <assert.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/log.h"
@@ -213,9 +213,8 @@ static void conn_believe_proxy(struct conn *conn, const struct http_request *req
     char counted[ADDRESS_TEXT_MAX + 1];
 
     for (size_t i = 0; i < request->headers_count; i++) {
-        struct slice name = request->headers[i].name;
         struct slice rest = request->headers[i].value;
-        if (name.len != 15 || strncasecmp(name.at, "X-Forwarded-For", name.len) != 0) continue;
+        if (!ascii_is(request->headers[i].name, "X-Forwarded-For")) continue;
         while (rest.len > 0)
             hops[count++ % HOPS_MAX] = slice_trim(slice_cut(&rest, ','));
     }

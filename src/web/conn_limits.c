@@ -1,5 +1,6 @@
 /* The limits of a client address and of an account. A whole office may share one address, so a
  * connection counts for its address only until we know its account. */
+#include "base/ascii.h"
 #include "base/log.h"
 #include "web/conn_state.h"
 
@@ -42,12 +43,8 @@ void conn_leave_account(struct conn *conn)
 static bool enter_account(struct conn *conn, const uint8_t id[16], bool is_websocket)
 {
     uint32_t max = ACCOUNT_FACTOR * conn->server->limits.per_address_max;
-    char hex[2 * 16 + 1];
-    for (size_t i = 0; i < 16; i++) {
-        hex[2 * i] = "0123456789abcdef"[id[i] >> 4];
-        hex[2 * i + 1] = "0123456789abcdef"[id[i] & 15];
-    }
-    hex[sizeof hex - 1] = 0;
+    char hex[2 * 16 + 1] = "";
+    ascii_write_hex(hex, id, 16);
     conn_leave_account(conn);
     struct address *account = ip_counts_enter(&conn->server->accounts, slice_from(hex));
     bool is_full =

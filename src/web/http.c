@@ -6,6 +6,7 @@
 
 #include <llhttp.h>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/log.h"
@@ -53,20 +54,10 @@ struct http_reader {
 
 /* ---- characters ---- */
 
-static bool slice_is_word(struct slice a, const char *error_code)
-{
-    return a.len == strlen(error_code) && strncasecmp(a.at, error_code, a.len) == 0;
-}
-
 static bool is_token_byte(unsigned char c)
 {
-    if ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')) return true;
+    if (text_is_alnum((char)c)) return true;
     return c != 0 && strchr("!#$%&'*+-.^_`|~", c) != NULL;
-}
-
-static bool is_hex_digit(unsigned char c)
-{
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
 }
 
 static bool is_token(struct slice a)
@@ -99,8 +90,7 @@ static bool is_host(struct slice a)
 {
     for (size_t i = 0; i < a.len; i++) {
         char c = a.at[i];
-        bool is_name = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-        if (!is_name && (c == 0 || strchr("-._~:[]%", c) == NULL)) return false;
+        if (!text_is_alnum(c) && (c == 0 || strchr("-._~:[]%", c) == NULL)) return false;
     }
     return a.len > 0;
 }
@@ -110,7 +100,7 @@ static bool is_host(struct slice a)
 struct slice http_header_get(const struct http_request *request, const char *name)
 {
     for (size_t i = 0; i < request->headers_count; i++) {
-        if (slice_is_word(request->headers[i].name, name)) return request->headers[i].value;
+        if (ascii_is(request->headers[i].name, name)) return request->headers[i].value;
     }
     return (struct slice){NULL, 0};
 }
@@ -120,7 +110,7 @@ static size_t header_count(const struct http_request *request, const char *name)
     size_t count = 0;
 
     for (size_t i = 0; i < request->headers_count; i++) {
-        if (slice_is_word(request->headers[i].name, name)) count++;
+        if (ascii_is(request->headers[i].name, name)) count++;
     }
     return count;
 }
@@ -134,9 +124,9 @@ bool http_header_has(const struct http_request *request, const char *name, const
 {
     for (size_t i = 0; i < request->headers_count; i++) {
         struct slice rest = request->headers[i].value;
-        if (!slice_is_word(request->headers[i].name, name)) continue;
+        if (!ascii_is(request->headers[i].name, name)) continue;
         while (rest.len > 0) {
-            if (slice_is_word(slice_trim(slice_cut(&rest, ',')), error_code)) return true;
+            if (ascii_is(slice_trim(slice_cut(&rest, ',')), error_code)) return true;
         }
     }
     return false;
@@ -146,7 +136,7 @@ struct slice http_cookie_get(const struct http_request *request, const char *nam
 {
     for (size_t i = 0; i < request->headers_count; i++) {
         struct slice rest = request->headers[i].value;
-        if (!slice_is_word(request->headers[i].name, "cookie")) continue;
+        if (!ascii_is(request->headers[i].name, "cookie")) continue;
         while (rest.len > 0) {
             struct slice value = slice_cut(&rest, ';');
             if (slice_is(slice_trim(slice_cut(&value, '=')), name)) return slice_trim(value);
@@ -313,7 +303,7 @@ static bool framing_is_clean(struct http_reader *reader, const char *end)
         if ((c == '\n') != (reader->framing_last == '\r')) return false;
         if (c == '\n') {
             reader->framing_digits = 0;
-        } else if (is_hex_digit(c) && reader->framing_digits <= CHUNK_DIGITS_MAX) {
+        } else if (ascii_hex_digit(*at) >= 0 && reader->framing_digits <= CHUNK_DIGITS_MAX) {
             if (++reader->framing_digits > CHUNK_DIGITS_MAX) return false;
         } else {
             reader->framing_digits =
@@ -367,7 +357,7 @@ static int check_body(struct http_reader *reader, bool *has_body)
     if (lengths + codings > 1) return 400;
     if (codings == 1) {
         if (request->is_old) return 400;
-        if (!slice_is_word(http_header_get(request, "transfer-encoding"), "chunked")) return 400;
+        if (!ascii_is(http_header_get(request, "transfer-encoding"), "chunked")) return 400;
     }
     if (lengths == 1) {
         struct slice text = http_header_get(request, "content-length");
@@ -396,7 +386,7 @@ static int check_head(struct http_reader *reader, bool *has_body)
     int status = check_body(reader, has_body);
     if (status != 0) return status;
     struct slice expect = http_header_get(request, "expect");
-    if (expect.len > 0 && !slice_is_word(expect, "100-continue")) return 417;
+    if (expect.len > 0 && !ascii_is(expect, "100-continue")) return 417;
     reader->expects = expect.len > 0 && *has_body && !request->is_old;
     request->is_upgrade = !request->is_old && http_header_has(request, "connection", "upgrade") &&
                           http_header_has(request, "upgrade", "websocket");

@@ -1,13 +1,7 @@
 #include "web/multipart.h"
 
-#include <strings.h>
-
+#include "base/ascii.h"
 #include "base/text.h"
-
-static bool is_word(struct slice text, const char *word)
-{
-    return text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
-}
 
 /* Removes the next `name=value;` or `name="value";` from a header. */
 static struct slice next_parameter(struct slice *rest, struct slice *value)
@@ -34,9 +28,9 @@ bool multipart_init(struct multipart *form, struct slice type)
     *form = (struct multipart){.delimiter = "\r\n--", .matched = 2};
     buf_init(&form->name, MULTIPART_AROUND_MAX);
     buf_init(&form->line, MULTIPART_AROUND_MAX);
-    if (!is_word(slice_trim(slice_cut(&type, ';')), "multipart/form-data")) return false;
+    if (!ascii_is(slice_trim(slice_cut(&type, ';')), "multipart/form-data")) return false;
     while (type.len > 0)
-        if (is_word(next_parameter(&type, &value), "boundary")) boundary = value;
+        if (ascii_is(next_parameter(&type, &value), "boundary")) boundary = value;
     if (boundary.len == 0 || boundary.len > MULTIPART_BOUNDARY_MAX ||
         slice_find(boundary, '\r') < boundary.len) {
         form->error = "Content-Type needs a boundary of 1 to 70 characters.";
@@ -71,7 +65,7 @@ static void take_name(struct multipart *form, struct slice rest)
  * .NET sends it, beside a `filename` that is encoded as in mail. An invalid one is ignored. */
 static void take_extended_name(struct multipart *form, struct slice rest)
 {
-    if (!is_word(slice_cut(&rest, '\''), "utf-8")) return;
+    if (!ascii_is(slice_cut(&rest, '\''), "utf-8")) return;
     (void)slice_cut(&rest, '\'');
     LOCAL_BUF(name, MULTIPART_AROUND_MAX);
     if (text_unescape_url(&name, rest, false) && name.len > 0 && text_valid(buf_slice(&name))) {
@@ -83,14 +77,14 @@ static void take_extended_name(struct multipart *form, struct slice rest)
 static void take_header(struct multipart *form, struct slice rest)
 {
     struct slice value, extended = {NULL, 0};
-    if (!is_word(slice_cut(&rest, ':'), "content-disposition")) return;
+    if (!ascii_is(slice_cut(&rest, ':'), "content-disposition")) return;
     (void)slice_cut(&rest, ';');
     while (rest.len > 0) {
         struct slice name = next_parameter(&rest, &value);
-        if (is_word(name, "filename")) take_name(form, value);
-        if (is_word(name, "filename*")) extended = value;
-        if (is_word(name, "filename") || extended.len > 0 ||
-            (is_word(name, "name") && slice_is(value, "file")))
+        if (ascii_is(name, "filename")) take_name(form, value);
+        if (ascii_is(name, "filename*")) extended = value;
+        if (ascii_is(name, "filename") || extended.len > 0 ||
+            (ascii_is(name, "name") && slice_is(value, "file")))
             form->is_file = true;
     }
     if (extended.len > 0) take_extended_name(form, extended);

@@ -1,6 +1,6 @@
 #include "web/range.h"
 
-#include <strings.h>
+#include "base/ascii.h"
 
 /* Removes the next element from a list of entity tags. A tag may contain commas. */
 static struct slice next_tag(struct slice *rest)
@@ -25,9 +25,7 @@ static bool matches(const struct http_request *request, const char *name, struct
     struct slice wanted = without_weakness(etag);
     for (size_t i = 0; i < request->headers_count; i++) {
         struct http_header header = request->headers[i];
-        if (header.name.len != strlen(name) ||
-            strncasecmp(header.name.at, name, header.name.len) != 0)
-            continue;
+        if (!ascii_is(header.name, name)) continue;
         while (header.value.len > 0) {
             struct slice tag = next_tag(&header.value);
             if (slice_is(tag, "*")) return true;
@@ -57,8 +55,8 @@ struct range range_of(const struct http_request *request, uint64_t size, const c
     uint64_t from = 0, to = UINT64_MAX;
 
     if (status != 200) return (struct range){.status = status};
-    if (request->method != HTTP_METHOD_GET || is_stale || unit.len != 5 ||
-        strncasecmp(unit.at, "bytes", unit.len) != 0 || slice_find(last, '-') == last.len)
+    if (request->method != HTTP_METHOD_GET || is_stale || !ascii_is(unit, "bytes") ||
+        slice_find(last, '-') == last.len)
         return whole;
     struct slice first = slice_trim(slice_cut(&last, '-'));
     if (first.len == 0) { /* the last bytes */
