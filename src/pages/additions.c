@@ -14,11 +14,6 @@ enum {
     MARK_HTML = PERSON_MARK + 1
 };
 
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
-
 void additions_add_address(struct buf *out, struct slice room, uint64_t number)
 {
     side_add_path(out, room);
@@ -36,7 +31,7 @@ static void add_preview(struct buf *out, struct slice text, struct slice files)
     struct slice all = buf_slice(&preview);
     struct slice shown = text_beginning(all, QUOTE_MAX);
     buf_add_html(out, shown);
-    if (shown.len < all.len) add(out, "…");
+    if (shown.len < all.len) markup_add(out, "…");
 }
 
 static void add_quoted(struct buf *out, const struct event *quoted, const struct bodies *bodies)
@@ -44,12 +39,12 @@ static void add_quoted(struct buf *out, const struct event *quoted, const struct
     struct changes changes;
     if (quoted == NULL || quoted->is_erased || !changes_read(&changes, quoted->changes) ||
         changes.is_removed) {
-        add(out, "<i>a removed message</i>");
+        markup_add(out, "<i>a removed message</i>");
         return;
     }
-    add(out, "<b>");
+    markup_add(out, "<b>");
     buf_add_html(out, accounts_author(bodies_accounts(bodies), quoted).name);
-    add(out, "</b> ");
+    markup_add(out, "</b> ");
     add_preview(out, changes_text(&changes, quoted), quoted->files);
 }
 
@@ -67,9 +62,9 @@ void additions_add_quote(struct buf *out, const struct event *event, const struc
 {
     struct message stored;
     if (!is_message(event) || event->about == 0) return;
-    add(out, "<a class=\"quote\" href=\"");
+    markup_add(out, "<a class=\"quote\" href=\"");
     additions_add_address(out, event->room, event->about);
-    add(out, "\"><span class=\"sr\">In reply to </span>");
+    markup_add(out, "\"><span class=\"sr\">In reply to </span>");
     /* The store may not have the cut yet. */
     bool is_gone =
         bodies == NULL || (bodies->recent != NULL && event->about <= bodies->recent->gone_number);
@@ -77,25 +72,25 @@ void additions_add_quote(struct buf *out, const struct event *event, const struc
     bool is_stored = quoted == NULL && bodies_find(bodies, event->about, &stored);
     add_quoted(out, is_stored ? &stored.event : quoted, bodies);
     if (is_stored) message_drop(&stored);
-    add(out, "</a>");
+    markup_add(out, "</a>");
 }
 
 /* ---- changes ---- */
 
 static void add_reaction(struct buf *out, const struct reaction *reaction, uint32_t marks)
 {
-    add(out, "<button type=\"button\" class=\"re");
+    markup_add(out, "<button type=\"button\" class=\"re");
     for (uint32_t i = 0; i < marks; i++) {
         struct sender_id id;
         memcpy(id.bytes, reaction->ids + i * sizeof id.bytes, sizeof id.bytes);
         buf_add_char(out, ' ');
         side_add_mark(out, &id);
     }
-    add(out, "\">");
+    markup_add(out, "\">");
     buf_add_html(out, reaction->emoji);
     buf_add_char(out, ' ');
     buf_add_u64(out, reaction->people);
-    add(out, "</button>");
+    markup_add(out, "</button>");
 }
 
 /* Returns how many people can get a class within the limit of a line. */
@@ -111,16 +106,16 @@ void additions_add_changes(struct buf *out, const struct changes *changes)
 {
     uint32_t left = marks_max(changes);
     if (changes->is_edited) {
-        add(out, " <time class=\"edited\" datetime=\"");
+        markup_add(out, " <time class=\"edited\" datetime=\"");
         clock_add_rfc3339(out, changes->edited_at_ms, 0);
-        add(out, "\">edited</time>");
+        markup_add(out, "\">edited</time>");
     }
     if (changes->reactions_count == 0) return;
-    add(out, "<div class=\"reactions\" aria-live=\"off\">");
+    markup_add(out, "<div class=\"reactions\" aria-live=\"off\">");
     for (size_t i = 0; i < changes->reactions_count; i++) {
         uint32_t people = changes->reactions[i].people, marks = people < left ? people : left;
         add_reaction(out, &changes->reactions[i], marks);
         left -= marks;
     }
-    add(out, "</div>");
+    markup_add(out, "</div>");
 }

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "chat/files.h"
 #include "pages/excerpt.h"
+#include "pages/markup/markup.h"
 
 enum {
     SHOWN_BYTES_MAX = 2 * 1024 * 1024, /* a larger picture is loaded only after a click */
@@ -34,11 +35,6 @@ struct attachment {
     unsigned place, still_place;
     enum shape shape;
 };
-
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
 
 /* ---- what to show ---- */
 
@@ -100,7 +96,7 @@ static void add_url(struct buf *out, const char *attribute, const struct event *
         else
             buf_add(out, byte);
     }
-    add(out, "/files/");
+    markup_add(out, "/files/");
     buf_add_u64(out, message->number);
     buf_printf(out, "/%u%s\"", place, query);
 }
@@ -115,7 +111,7 @@ static void add_name(struct buf *out, struct slice name)
     if (len <= NAME_HTML_MAX) return;
     buf_truncate(out, start);
     buf_add_html(out, text_beginning(name, NAME_END));
-    add(out, "…");
+    markup_add(out, "…");
     size_t end = name.len - NAME_END;
     while (end < name.len && (name.at[end] & 0xC0) == 0x80) /* inside a character */
         end++;
@@ -141,14 +137,15 @@ static void add_size(struct buf *out, uint64_t bytes)
 static void add_card(struct buf *out, const struct event *message, const struct attachment *one)
 {
     bool is_picture = file_is_picture(&one->file);
-    add(out, is_picture ? "<a class=file target=_blank" : "<a class=file target=_blank download");
+    markup_add(out,
+               is_picture ? "<a class=file target=_blank" : "<a class=file target=_blank download");
     add_url(out, "href", message, one->place, is_picture ? "" : "?download=1");
     buf_printf(out, "><span class=\"icon %s\" aria-hidden=true></span><bdi>",
                is_picture ? "i-image" : "i-download");
     add_name(out, one->file.name);
-    add(out, "</bdi> <small>");
+    markup_add(out, "</bdi> <small>");
     add_size(out, one->file.size);
-    add(out, "</small></a>");
+    markup_add(out, "</small></a>");
 }
 
 /* data-size is for the card that assets/file_urls.js shows if the picture fails to load. */
@@ -157,15 +154,15 @@ static void add_picture(struct buf *out, const struct event *message, const stru
 {
     bool is_paused = one->file.type == FILE_GIF && one->still.is_preview;
     box = fit(&one->still, box);
-    add(out, is_paused ? "<a class=\"shot gif\"" : "<a class=shot");
+    markup_add(out, is_paused ? "<a class=\"shot gif\"" : "<a class=shot");
     add_url(out, "href", message, one->place, "");
-    add(out, " target=_blank data-size=\"");
+    markup_add(out, " target=_blank data-size=\"");
     add_size(out, one->file.size);
     buf_printf(out, "\"><img loading=lazy width=%u height=%u", box.width, box.height);
     add_url(out, "src", message, one->still_place, "");
-    add(out, " alt=\"");
+    markup_add(out, " alt=\"");
     add_name(out, one->file.name);
-    add(out, "\"></a>");
+    markup_add(out, "\"></a>");
 }
 
 static void add_video(struct buf *out, const struct event *message, const struct attachment *one)
@@ -176,9 +173,9 @@ static void add_video(struct buf *out, const struct event *message, const struct
                one->still.is_preview ? "none" : "metadata", box.width, box.height);
     add_url(out, "src", message, one->place, "");
     if (one->still.is_preview) add_url(out, "poster", message, one->still_place, "");
-    add(out, "></video><figcaption>");
+    markup_add(out, "></video><figcaption>");
     add_card(out, message, one);
-    add(out, "</figcaption></figure>");
+    markup_add(out, "</figcaption></figure>");
 }
 
 size_t attachments_add(struct buf *out, const struct event *message, bool is_in_room)
@@ -201,7 +198,7 @@ size_t attachments_add(struct buf *out, const struct event *message, bool is_in_
             if (shape == CARD) add_card(out, message, one);
         }
     }
-    add(out, "</div>");
+    markup_add(out, "</div>");
     size_t len = out->len - start;
     for (size_t i = start; i < out->len; i++)
         len += out->at[i] == '"' || out->at[i] == '\\';
@@ -214,7 +211,7 @@ void attachments_add_brief(struct buf *out, const struct event *message,
     struct attachment all[FILES_MAX];
     size_t count = read_list(all, message->files), pictures = 0;
     if (count == 0) return;
-    add(out, "<span class=\"files brief\">");
+    markup_add(out, "<span class=\"files brief\">");
     for (size_t i = 0; i < count && pictures < BRIEF_PICTURES_MAX; i++) {
         if (!is_light(&all[i].still)) continue;
         struct box box = fit(&all[i].still, IN_LIST);
@@ -223,7 +220,8 @@ void attachments_add_brief(struct buf *out, const struct event *message,
         buf_add_char(out, '>');
         pictures++;
     }
-    add(out, "<small><span class=\"icon i-paperclip\" aria-hidden=true></span><span class=names>");
+    markup_add(
+        out, "<small><span class=\"icon i-paperclip\" aria-hidden=true></span><span class=names>");
     excerpt_add_names(out, message->files, search);
-    add(out, "</span></small></span>");
+    markup_add(out, "</span></small></span>");
 }

@@ -11,11 +11,6 @@
 
 enum { LONG_LINES = 25, LONG_CODE_POINTS = 2000, BAR_MAX = 64 /* bytes of its tags */ };
 
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
-
 static bool is_long(struct slice text)
 {
     size_t lines = 1;
@@ -90,19 +85,20 @@ static void add_text(struct buf *out, const struct event *event, struct slice te
 {
     if (text.len == 0) return;
     if (text_only_emoji(text)) {
-        add(out, "<span class=\"big\">");
+        markup_add(out, "<span class=\"big\">");
         buf_add_html(out, text);
-        add(out, "</span>");
+        markup_add(out, "</span>");
         return;
     }
     if (!is_long(text)) {
         add_markup(out, event, text, bodies, max);
         return;
     }
-    add(out, "<div class=\"clip\">");
+    markup_add(out, "<div class=\"clip\">");
     add_markup(out, event, text, bodies, max);
-    add(out, "</div><details class=\"more\"><summary><span>Show all</span><span>Show less</span>"
-             "</summary></details>");
+    markup_add(out,
+               "</div><details class=\"more\"><summary><span>Show all</span><span>Show less</span>"
+               "</summary></details>");
 }
 
 /* The text and the files share MARKUP_MAX, so files do not make the largest page larger. */
@@ -114,7 +110,7 @@ static void add_content(struct buf *out, const struct event *event, struct slice
     const char *bar = bot_marks_is_bot(bodies_accounts(bodies), event) ? bot_marks_bar(text) : NULL;
     if (bar != NULL) buf_printf(out, "<div class=\"%s\">", bar);
     add_text(out, event, text, bodies, MARKUP_MAX - taken - (bar != NULL ? BAR_MAX : 0));
-    if (bar != NULL) add(out, "</div>");
+    if (bar != NULL) markup_add(out, "</div>");
     buf_add(out, buf_slice(&files));
 }
 
@@ -123,13 +119,13 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
 {
     struct changes changes;
     if (!has_head) {
-        add(out, "<b class=sr>"); /* short, as in line.c: add_time */
+        markup_add(out, "<b class=sr>"); /* short, as in line.c: add_time */
         buf_add_html(out, accounts_author(bodies_accounts(bodies), event).name);
-        add(out, ": </b>");
+        markup_add(out, ": </b>");
     }
     if (!changes_read(&changes, event->changes)) changes = (struct changes){.is_removed = true};
     if (changes.is_removed || event->is_erased) {
-        add(out, "<i class=\"gone\">This message was removed.</i>");
+        markup_add(out, "<i class=\"gone\">This message was removed.</i>");
     } else {
         thread_marks_add_above(out, event, &changes, bodies);
         additions_add_quote(out, event, bodies);

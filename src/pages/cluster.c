@@ -76,13 +76,6 @@ static void cluster_shared_free(void *shared_at)
     mem_free(shared);
 }
 
-static struct slice keep(struct cluster_shared *shared, struct buf *scratch)
-{
-    struct slice text = arena_keep(&shared->sidebar.arena, buf_slice(scratch));
-    buf_reset(scratch);
-    return text;
-}
-
 /* ---- nodes ---- */
 
 /* Adds "catching up, 83 %". Never shows 100, because then the node has caught up. */
@@ -119,7 +112,7 @@ static struct slice role_of(struct cluster_shared *shared, const struct member_s
     else if (is_unreached(node))
         buf_add(scratch, slice_of(", not every node reaches it"));
     if (node->is_self) buf_add(scratch, slice_of(", serves you"));
-    return keep(shared, scratch);
+    return arena_move(&shared->sidebar.arena, scratch);
 }
 
 static struct slice dot_of(const struct member_status *node)
@@ -136,8 +129,8 @@ static void add_figure(struct cluster_shared *shared, struct cluster_node *card,
 {
     if (label[0] == '\0') return;
     if (scratch->len == 0) buf_add_char(scratch, '-');
-    card->figures[card->figures_count++] =
-        (struct cluster_figure){.label = slice_from(label), .value = keep(shared, scratch)};
+    card->figures[card->figures_count++] = (struct cluster_figure){
+        .label = slice_from(label), .value = arena_move(&shared->sidebar.arena, scratch)};
 }
 
 static void add_value(struct buf *out, uint64_t value, enum figure_unit unit)
@@ -163,7 +156,7 @@ static void make_node(struct cluster_shared *shared, struct cluster_node *card,
                                                 : slice_of("card"),
         .figures = arena_take(&shared->sidebar.arena, FIGURES_MAX * sizeof *card->figures)};
     buf_printf(scratch, "n-%s", node->name);
-    card->heading = keep(shared, scratch);
+    card->heading = arena_move(&shared->sidebar.arena, scratch);
 #define ADD_FIGURE(field, json, label, unit, is_lasting)                              \
     if (known && ((is_lasting) || !is_away)) add_value(scratch, node->field, (unit)); \
     add_figure(shared, card, (label), scratch);                                       \
@@ -205,7 +198,7 @@ static void make_curve(struct cluster_shared *shared, struct cluster_tile *tile,
     add_points(scratch, values);
     buf_add(scratch, slice_of("\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.75\" "
                               "vector-effect=\"non-scaling-stroke\"></polyline>"));
-    tile->curve.text = keep(shared, scratch);
+    tile->curve.text = arena_move(&shared->sidebar.arena, scratch);
 }
 
 /* Returns the newest value, or NAN if there is none in the curve. */
@@ -224,13 +217,11 @@ static void make_tile(struct cluster_shared *shared, const char *label, const ch
     double newest = newest_of(values);
     *tile = (struct cluster_tile){.label = slice_from(label), .value = slice_of("-")};
     if (isnan(newest)) return;
-    if (format == NULL) {
+    if (format == NULL)
         when_add_number(scratch, newest > 0 ? (uint64_t)llround(newest) : 0);
-        tile->value = keep(shared, scratch);
-    } else {
+    else
         buf_printf(scratch, "%.1f%s", newest, format);
-        tile->value = keep(shared, scratch);
-    }
+    tile->value = arena_move(&shared->sidebar.arena, scratch);
     make_curve(shared, tile, values, scratch);
 }
 
@@ -250,7 +241,7 @@ static void make_event(struct cluster_shared *shared, struct cluster_happening *
         when_add_seconds(scratch, event->at_ms, shared->zone);
     }
     *row = (struct cluster_happening){
-        .time = keep(shared, scratch),
+        .time = arena_move(&shared->sidebar.arena, scratch),
         .node = slice_from(event->node),
         .summary = slice_from(event->summary),
     };

@@ -79,14 +79,12 @@ static void make_room(struct home_shared *shared, struct home_room *room,
         .name = sidebar_room->name, .path = sidebar_room->path, .mark = sidebar_room->mark};
     room->id = id_of(room->path, &shared->all.arena);
     when_add_short(scratch, from->last_at_ms, shared->sidebar.overview->made_at_ms, shared->zone);
-    room->when = arena_keep(&shared->all.arena, buf_slice(scratch));
-    buf_reset(scratch);
+    room->when = arena_move(&shared->all.arena, scratch);
     room->sender = slice_make(from->sender, from->sender_len);
     room->last = slice_make(from->preview, from->preview_len);
     if (from->here > 0) {
         buf_printf(scratch, "%" PRIu32 " here", from->here);
-        room->here = arena_keep(&shared->all.arena, buf_slice(scratch));
-        buf_reset(scratch);
+        room->here = arena_move(&shared->all.arena, scratch);
     }
 }
 
@@ -197,8 +195,7 @@ static struct home_room own_room(const struct my_room *from, const struct live *
     }
     LOCAL_BUF(text, PREVIEW_MAX);
     when_add_short(&text, card->last_at_ms, live_wall_ms(live), live->zone);
-    room.when = arena_keep(arena, buf_slice(&text));
-    buf_reset(&text);
+    room.when = arena_move(arena, &text);
     markup_preview(&text, card->last_text);
     buf_add(&text, card->last_files);
     room.last = arena_keep(arena, buf_slice(&text));

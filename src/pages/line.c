@@ -5,30 +5,26 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/bot_marks.h"
+#include "pages/markup/markup.h"
 #include "pages/picture.h"
 #include "pages/sidebar.h"
 #include "pages/when.h"
 
 enum { LONG_NAME = 24 };
 
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
-
 /* Without quotes, which take two bytes each in JSON: every reader gets this with every message.
  * Where there are no day lines, `now_ms` is set, and other days than today are named. */
 static void add_time(struct buf *out, int64_t at_ms, struct zone zone, int64_t now_ms)
 {
-    add(out, "<time datetime=");
+    markup_add(out, "<time datetime=");
     clock_add_rfc3339(out, at_ms, 0);
     buf_add_char(out, '>');
     if (now_ms != 0 && when_day(at_ms, zone) != when_day(now_ms, zone)) {
         when_add_short(out, at_ms, now_ms, zone);
-        add(out, ", ");
+        markup_add(out, ", ");
     }
     when_add_time(out, at_ms, zone);
-    add(out, "</time>");
+    markup_add(out, "</time>");
 }
 
 static void add_head(struct buf *out, const struct event *event, const struct accounts *accounts,
@@ -36,23 +32,23 @@ static void add_head(struct buf *out, const struct event *event, const struct ac
 {
     struct author author = accounts_author(accounts, event);
     picture_add(out, accounts, &event->sender_id, author.name);
-    add(out, "<div class=\"meta\"><span class=\"who\"");
+    markup_add(out, "<div class=\"meta\"><span class=\"who\"");
     if (text_code_points(author.name) > LONG_NAME) {
-        add(out, " title=\"");
+        markup_add(out, " title=\"");
         buf_add_html(out, author.name);
         buf_add_char(out, '"');
     }
     buf_add_char(out, '>');
     buf_add_html(out, author.name);
-    add(out, "</span>");
-    if (bot_marks_is_bot(accounts, event)) add(out, "<span class=bot>Bot</span>");
+    markup_add(out, "</span>");
+    if (bot_marks_is_bot(accounts, event)) markup_add(out, "<span class=bot>Bot</span>");
     if (author.login.len > 0 && accounts_has_twin(accounts, &event->sender_id)) {
-        add(out, "<small>@");
+        markup_add(out, "<small>@");
         buf_add_html(out, author.login);
-        add(out, "</small>");
+        markup_add(out, "</small>");
     }
     add_time(out, event->at_ms, zone, now_ms);
-    add(out, "</div>");
+    markup_add(out, "</div>");
 }
 
 static struct slice part(const char *bytes, size_t from, size_t to)
@@ -70,9 +66,9 @@ static bool starts_day(const struct event *event, struct zone zone)
 static bool make_day(struct line *line, int64_t now_ms, struct zone zone, struct buf *scratch)
 {
     buf_reset(scratch);
-    add(scratch, "<div class=\"day\"><span>");
+    markup_add(scratch, "<div class=\"day\"><span>");
     when_add_day(scratch, line->at_ms, now_ms, zone);
-    add(scratch, "</span></div>");
+    markup_add(scratch, "</span></div>");
     buf_add(scratch, line->head);
     bool is_news = !slice_equal(line->top.text, buf_slice(scratch));
     if (is_news) {
@@ -94,12 +90,12 @@ void line_make(struct line *line, const struct event *event, struct bodies *bodi
     *line = (struct line){.number = event->number, .seq = event->seq, .at_ms = event->at_ms};
 
     buf_reset(scratch);
-    add(scratch, is_in_room ? "m-" : "t-"); /* a message can be in the room and beside it */
+    markup_add(scratch, is_in_room ? "m-" : "t-"); /* a message can be in the room and beside it */
     buf_add_u64(scratch, event->number);
     size_t id_end = scratch->len;
-    add(scratch, is_first ? "m first " : "m");
+    markup_add(scratch, is_first ? "m first " : "m");
     if (is_first) side_add_mark(scratch, &event->sender_id); /* colours the name in the head */
-    add(scratch, " c-"); /* lets the sender's page find its message (assets/box.js) */
+    markup_add(scratch, " c-"); /* lets the sender's page find its message (assets/box.js) */
     buf_add_hex(scratch, event->id.bytes + sizeof event->id.bytes - 4, 4);
     size_t classes_end = scratch->len;
     if (is_first)

@@ -12,13 +12,6 @@
 enum { SCRATCH_MAX = 16 * 1024 };
 static_assert(LIST_ROOMS_MAX <= UINT8_MAX + 1, "by_name has a byte for each room");
 
-static struct slice keep(struct lists *lists, struct buf *scratch)
-{
-    struct slice text = arena_keep(&lists->arena, buf_slice(scratch));
-    buf_reset(scratch);
-    return text;
-}
-
 /* ---- rooms ---- */
 
 void side_add_path(struct buf *out, struct slice room)
@@ -51,7 +44,7 @@ static void make_rooms(struct lists *lists, struct buf *scratch)
         const struct overview_room *from = &overview->rooms[i];
         struct slice name = slice_make(from->name, from->name_len);
         side_add_path(scratch, name);
-        sidebar_room_name(&lists->rooms[i], name, keep(lists, scratch),
+        sidebar_room_name(&lists->rooms[i], name, arena_move(&lists->arena, scratch),
                           arena_take(&lists->arena, ROOM_MARK + 1));
         lists->rooms[i].messages = from->messages;
         lists->rooms[i].last_number = from->last_number;
@@ -144,7 +137,7 @@ static void make_reading_only(struct lists *lists, struct buf *scratch)
     uint32_t needed = overview->voters / 2 + 1;
     if (overview->voters_up >= needed) { /* the reason is another one */
         buf_add(scratch, slice_from(overview->summary));
-        lists->reading_only = keep(lists, scratch);
+        lists->reading_only = arena_move(&lists->arena, scratch);
         return;
     }
     uint32_t away =
@@ -158,7 +151,7 @@ static void make_reading_only(struct lists *lists, struct buf *scratch)
         buf_add(scratch, slice_of("one is back."));
     else
         buf_printf(scratch, "%" PRIu32 " are back.", missing);
-    lists->reading_only = keep(lists, scratch);
+    lists->reading_only = arena_move(&lists->arena, scratch);
 }
 
 /* Explains why this node does not have the newest messages yet, and how many are missing. */
@@ -180,7 +173,7 @@ static void make_lagging(struct lists *lists, struct buf *scratch)
         when_add_count(scratch, behind);
         buf_add(scratch, behind == 1 ? slice_of(" message to go.") : slice_of(" messages to go."));
     }
-    if (scratch->len > 0) lists->lagging = keep(lists, scratch);
+    if (scratch->len > 0) lists->lagging = arena_move(&lists->arena, scratch);
 }
 
 static void make_nodes(struct lists *lists, struct buf *scratch)
@@ -195,12 +188,12 @@ static void make_nodes(struct lists *lists, struct buf *scratch)
     }
     buf_printf(scratch, "%" PRIu32 " of %" PRIu32 " %s", overview->voters_up, overview->voters,
                overview->voters == 1 ? "node" : "nodes");
-    lists->nodes_up = keep(lists, scratch);
+    lists->nodes_up = arena_move(&lists->arena, scratch);
     if (overview->leader[0] == '\0')
         buf_add(scratch, slice_of("no leader"));
     else
         buf_printf(scratch, "leader is %s", overview->leader);
-    lists->leader = keep(lists, scratch);
+    lists->leader = arena_move(&lists->arena, scratch);
     make_reading_only(lists, scratch);
     make_lagging(lists, scratch);
 }

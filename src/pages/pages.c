@@ -4,14 +4,10 @@
 
 #include "base/crypto.h"
 #include "base/text.h"
+#include "pages/markup/markup.h"
 #include "pages/sidebar.h"
 
 /* ---- the frame ---- */
-
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
 
 static void add_asset(struct buf *out, const struct frame *frame, const char *name)
 {
@@ -19,61 +15,62 @@ static void add_asset(struct buf *out, const struct frame *frame, const char *na
         frame->add_asset(out, name);
         return;
     }
-    add(out, "/assets/");
-    add(out, name);
+    markup_add(out, "/assets/");
+    markup_add(out, name);
 }
 
 static void add_script(struct buf *out, const struct frame *frame, const char *name, bool tracked)
 {
-    add(out, tracked ? "<script defer phx-track-static src=\"" : "<script defer src=\"");
+    markup_add(out, tracked ? "<script defer phx-track-static src=\"" : "<script defer src=\"");
     add_asset(out, frame, name);
-    add(out, "\"></script>\n");
+    markup_add(out, "\"></script>\n");
 }
 
 static void add_meta(struct buf *out, const char *name, struct slice content)
 {
-    add(out, "<meta name=\"");
-    add(out, name);
-    add(out, "\" content=\"");
+    markup_add(out, "<meta name=\"");
+    markup_add(out, name);
+    markup_add(out, "\" content=\"");
     buf_add_html(out, content);
-    add(out, "\">\n");
+    markup_add(out, "\">\n");
 }
 
 static void add_head(struct buf *out, const struct frame *frame, struct spans *spans)
 {
     size_t from = out->len;
-    add(out, "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-             "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1, "
-             "viewport-fit=cover, interactive-widget=resizes-content\">\n"
-             "<meta name=\"color-scheme\" content=\"light dark\">\n"
-             "<meta name=\"theme-color\" media=\"(prefers-color-scheme: light)\" "
-             "content=\"#f5f2ea\">\n"
-             "<meta name=\"theme-color\" media=\"(prefers-color-scheme: dark)\" "
-             "content=\"#1d1b17\">\n");
+    markup_add(out, "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+                    "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1, "
+                    "viewport-fit=cover, interactive-widget=resizes-content\">\n"
+                    "<meta name=\"color-scheme\" content=\"light dark\">\n"
+                    "<meta name=\"theme-color\" media=\"(prefers-color-scheme: light)\" "
+                    "content=\"#f5f2ea\">\n"
+                    "<meta name=\"theme-color\" media=\"(prefers-color-scheme: dark)\" "
+                    "content=\"#1d1b17\">\n");
     if (frame->content_spans != NULL) add_meta(out, "join-encoding", slice_of("gzip"));
     spans_add(spans, from, out->len);
     if (frame->csrf.len > 0) add_meta(out, "csrf-token", frame->csrf);
     if (frame->session.len > 0) add_meta(out, "nodes", frame->nodes);
-    add(out, "<title data-suffix=\" - ");
+    markup_add(out, "<title data-suffix=\" - ");
     buf_add_html(out, frame->ui_title);
-    add(out, "\">");
+    markup_add(out, "\">");
     buf_add_html(out, frame->title);
-    add(out, " - ");
+    markup_add(out, " - ");
     buf_add_html(out, frame->ui_title);
     from = out->len;
-    add(out, "</title>\n<link rel=\"icon\" href=\"");
+    markup_add(out, "</title>\n<link rel=\"icon\" href=\"");
     add_asset(out, frame, "favicon.svg");
-    add(out, "\" type=\"image/svg+xml\">\n<link rel=\"apple-touch-icon\" href=\"");
+    markup_add(out, "\" type=\"image/svg+xml\">\n<link rel=\"apple-touch-icon\" href=\"");
     add_asset(out, frame, "apple-180.png");
     /* By default browsers request a manifest without the password or cookie of a proxy. */
-    add(out, "\">\n<link rel=\"manifest\" href=\"/assets/manifest.json\" "
+    markup_add(
+        out, "\">\n<link rel=\"manifest\" href=\"/assets/manifest.json\" "
              "crossorigin=\"use-credentials\">\n<link rel=\"stylesheet\" phx-track-static href=\"");
     add_asset(out, frame, "livetea.css");
-    add(out, "\">\n");
+    markup_add(out, "\">\n");
     if (frame->is_about_accounts) {
-        add(out, "<link rel=\"stylesheet\" href=\"");
+        markup_add(out, "<link rel=\"stylesheet\" href=\"");
         add_asset(out, frame, "account.css");
-        add(out, "\">\n");
+        markup_add(out, "\">\n");
         add_script(out, frame, "account.js", false);
     }
     if (frame->session.len > 0) {
@@ -81,33 +78,33 @@ static void add_head(struct buf *out, const struct frame *frame, struct spans *s
         add_script(out, frame, "phoenix_live_view.min.js", true);
         add_script(out, frame, "app.js", true);
     }
-    add(out, "</head>\n");
+    markup_add(out, "</head>\n");
     spans_add(spans, from, out->len);
 }
 
 void pages_frame(struct buf *out, const struct frame *frame, struct spans *spans)
 {
     add_head(out, frame, spans);
-    add(out, "<body>\n<div id=\"lt\"");
+    markup_add(out, "<body>\n<div id=\"lt\"");
     if (frame->session.len > 0) {
-        add(out, " data-phx-main data-phx-session=\"");
+        markup_add(out, " data-phx-main data-phx-session=\"");
         buf_add_html(out, frame->session);
-        add(out, "\" data-phx-static=\"\"");
+        markup_add(out, "\" data-phx-static=\"\"");
     }
-    add(out, ">");
+    markup_add(out, ">");
     for (size_t i = 0; frame->content_spans != NULL && i < frame->content_spans->count; i++) {
         struct span span = frame->content_spans->at[i];
         spans_add(spans, out->len + span.from, out->len + span.to);
     }
     buf_add(out, frame->content);
-    add(out, "</div>\n</body>\n</html>\n");
+    markup_add(out, "</div>\n</body>\n</html>\n");
 }
 
 void pages_add_unread(struct buf *out, uint64_t unread)
 {
     if (unread == 0) return;
     if (unread > 99)
-        add(out, "(99+) ");
+        markup_add(out, "(99+) ");
     else
         buf_printf(out, "(%" PRIu64 ") ", unread);
 }
@@ -133,10 +130,7 @@ static bool is_plain(struct slice url)
 {
     for (size_t i = 0; i < url.len; i++) {
         char c = url.at[i];
-        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                     c == '.' || c == ':' || c == '/' || c == '-' || c == '_' || c == '[' ||
-                     c == ']';
-        if (!plain) return false;
+        if (!text_is_alnum(c) && (c == '\0' || strchr(".:/-_[]", c) == NULL)) return false;
     }
     return true;
 }
@@ -163,9 +157,9 @@ static void add_nodes(struct buf *out, struct slice nodes, const char *plain, co
         bool is_tls = slice_starts(url, slice_of("https://"));
         if (!is_plain(url) || (!is_tls && !slice_starts(url, slice_of("http://")))) continue;
         struct slice address = slice_skip(url, is_tls ? 8 : 7);
-        add(out, is_tls ? tls : plain);
+        markup_add(out, is_tls ? tls : plain);
         if (!is_host_source(address)) continue;
-        add(out, "//");
+        markup_add(out, "//");
         buf_add(out, address);
     }
 }
@@ -185,39 +179,40 @@ static void add_forms(struct buf *out, struct slice nodes)
 
 void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool forms_leave)
 {
-    add(out, "default-src 'none'; script-src 'self'; style-src 'self'");
+    markup_add(out, "default-src 'none'; script-src 'self'; style-src 'self'");
     if (nonce != NULL) {
-        add(out, " 'nonce-");
-        add(out, nonce);
+        markup_add(out, " 'nonce-");
+        markup_add(out, nonce);
         buf_add_char(out, '\'');
     }
     /* A page whose own node has died gets and sends files at another one. */
-    add(out, "; img-src 'self' data: blob:");
+    markup_add(out, "; img-src 'self' data: blob:");
     add_nodes(out, nodes, " http:", " https:");
-    add(out, "; media-src 'self' blob:");
+    markup_add(out, "; media-src 'self' blob:");
     add_nodes(out, nodes, " http:", " https:");
-    add(out, "; connect-src 'self'");
+    markup_add(out, "; connect-src 'self'");
     add_nodes(out, nodes, " ws:", " wss:");
     add_nodes(out, nodes, " http:", " https:");
-    add(out, "; manifest-src 'self'; font-src 'none'; base-uri 'none'; form-action 'self'");
+    markup_add(out, "; manifest-src 'self'; font-src 'none'; base-uri 'none'; form-action 'self'");
     add_forms(out, nodes);
-    if (forms_leave) add(out, " https: http:");
-    add(out, "; frame-ancestors 'none'");
+    if (forms_leave) markup_add(out, " https: http:");
+    markup_add(out, "; frame-ancestors 'none'");
 }
 
 /* ---- pages that are not live ---- */
 
 static void begin_notice(struct buf *out, const char *heading)
 {
-    add(out, "<div class=\"app on-home\"><main class=\"main\"><div class=\"page\">"
-             "<div class=\"narrow notice\"><h1>");
-    add(out, heading);
-    add(out, "</h1><p>");
+    markup_add(out, "<div class=\"app on-home\"><main class=\"main\"><div class=\"page\">"
+                    "<div class=\"narrow notice\"><h1>");
+    markup_add(out, heading);
+    markup_add(out, "</h1><p>");
 }
 
 static void end_notice(struct buf *out)
 {
-    add(out, "</p><p><a class=\"btn\" href=\"/\">All rooms</a></p></div></div></main></div>");
+    markup_add(out,
+               "</p><p><a class=\"btn\" href=\"/\">All rooms</a></p></div></div></main></div>");
 }
 
 void pages_not_found(struct buf *out, struct slice path)
@@ -225,11 +220,11 @@ void pages_not_found(struct buf *out, struct slice path)
     enum { SHOWN_BYTES = 200 };
     struct slice shown = slice_first(path, SHOWN_BYTES);
     begin_notice(out, "Nothing here");
-    add(out, "There is no page at this address, and a room cannot have this name. ");
+    markup_add(out, "There is no page at this address, and a room cannot have this name. ");
     if (shown.len > 0 && text_valid(shown)) {
-        add(out, "<code>");
+        markup_add(out, "<code>");
         buf_add_html(out, shown);
-        add(out, "</code>");
+        markup_add(out, "</code>");
     }
     end_notice(out);
 }
@@ -238,11 +233,11 @@ void pages_no_room(struct buf *out, struct slice room)
 {
     begin_notice(out, "No such room");
     if (room_is_private(room)) {
-        add(out, chat_rejection_message(CHAT_NO_ROOM));
+        markup_add(out, chat_rejection_message(CHAT_NO_ROOM));
     } else {
-        add(out, "There is no room with this name. <a href=\"/-/rooms?q=");
+        markup_add(out, "There is no room with this name. <a href=\"/-/rooms?q=");
         text_escape_url(out, room);
-        add(out, "\">Find a room, or create it</a>");
+        markup_add(out, "\">Find a room, or create it</a>");
     }
     end_notice(out);
 }
@@ -251,11 +246,11 @@ void pages_no_message(struct buf *out, struct slice room, uint64_t number)
 {
     begin_notice(out, "No such message");
     buf_printf(out, "There is no message %" PRIu64 " in this room. ", number);
-    add(out, "<a href=\"");
+    markup_add(out, "<a href=\"");
     side_add_path(out, room);
-    add(out, room_is_private(room) ? "\">Open the room" : "\">Open #");
+    markup_add(out, room_is_private(room) ? "\">Open the room" : "\">Open #");
     if (!room_is_private(room)) buf_add_html(out, room);
-    add(out, "</a>");
+    markup_add(out, "</a>");
     end_notice(out);
 }
 

@@ -2,20 +2,16 @@
 
 #include "base/text.h"
 #include "pages/additions.h"
+#include "pages/markup/markup.h"
 #include "pages/picture.h"
 #include "pages/sidebar.h"
 
 enum { NAMED_MAX = 3, NAME_SHOWN_MAX = 48 };
 
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
-
 void thread_marks_add_address(struct buf *out, struct slice room, uint64_t number)
 {
     side_add_path(out, room);
-    add(out, "/thread/");
+    markup_add(out, "/thread/");
     buf_add_u64(out, number);
 }
 
@@ -33,25 +29,25 @@ static void begin_link(struct buf *out, const struct event *event, const char *c
         thread_marks_add_address(out, event->room, event->number);
     else
         additions_add_address(out, event->room, event->number);
-    add(out, "\">");
+    markup_add(out, "\">");
 }
 
 void thread_marks_add_above(struct buf *out, const struct event *event,
                             const struct changes *changes, const struct bodies *bodies)
 {
     if (changes->is_pinned)
-        add(out, "<span class=\"pinned\"><span class=\"icon i-pin\" "
-                 "aria-hidden=\"true\"></span>Pinned </span>");
+        markup_add(out, "<span class=\"pinned\"><span class=\"icon i-pin\" "
+                        "aria-hidden=\"true\"></span>Pinned </span>");
     if (event->thread == 0 || shown_in(bodies) == IN_PINS) return;
     bool is_gone =
         bodies != NULL && bodies->recent != NULL && event->thread <= bodies->recent->gone_number;
     if (is_gone) {
-        add(out, "<span class=\"thread above\">From a thread that was deleted </span>");
+        markup_add(out, "<span class=\"thread above\">From a thread that was deleted </span>");
     } else if (shown_in(bodies) == IN_ROOM) {
         begin_link(out, event, "thread above", true);
-        add(out, "Replied in a thread </a>");
+        markup_add(out, "Replied in a thread </a>");
     } else if (event->is_broadcast) {
-        add(out, "<span class=\"thread above\">Also sent to the room </span>");
+        markup_add(out, "<span class=\"thread above\">Also sent to the room </span>");
     }
 }
 
@@ -85,9 +81,9 @@ static void add_replier(struct buf *pictures, struct buf *names, const struct th
     if (!bodies_find(bodies, reply->number, &message)) return;
     struct slice name = accounts_author(bodies_accounts(bodies), &message.event).name;
     picture_add(pictures, bodies_accounts(bodies), &reply->sender_id, name);
-    add(names, names->len == 0 ? "<bdi>" : ", <bdi>");
+    markup_add(names, names->len == 0 ? "<bdi>" : ", <bdi>");
     buf_add_html(names, text_beginning(name, NAME_SHOWN_MAX));
-    add(names, "</bdi>");
+    markup_add(names, "</bdi>");
     message_drop(&message);
 }
 
@@ -97,8 +93,8 @@ void thread_marks_add_below(struct buf *out, const struct event *event,
     uint32_t count = changes->replies_count;
     if (shown_in(bodies) == IN_PINS) {
         begin_link(out, event, "thread", false);
-        add(out, is_only_in_thread(event) ? "<b>Show in its thread</b></a>"
-                                          : "<b>Show in the room</b></a>");
+        markup_add(out, is_only_in_thread(event) ? "<b>Show in its thread</b></a>"
+                                                 : "<b>Show in the room</b></a>");
     }
     if (count == 0 || shown_in(bodies) != IN_ROOM) return;
     struct repliers repliers = find_repliers(changes);
@@ -109,5 +105,5 @@ void thread_marks_add_below(struct buf *out, const struct event *event,
     buf_printf(out, "<b>%u %s</b> <span class=\"name\">", (unsigned)count,
                count == 1 ? "reply" : "replies");
     buf_add(out, buf_slice(&names));
-    add(out, repliers.has_more ? " and others</span></a>" : "</span></a>");
+    markup_add(out, repliers.has_more ? " and others</span></a>" : "</span></a>");
 }

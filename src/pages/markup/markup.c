@@ -10,11 +10,6 @@
 
 enum { PREVIEW_READ = PREVIEW_MAX / 2 }; /* a preview may be a little longer than the text */
 
-static void add(struct buf *out, const char *markup)
-{
-    buf_add(out, slice_from(markup));
-}
-
 /* ---- HTML ---- */
 
 static const struct {
@@ -32,24 +27,24 @@ static const struct {
 
 static void add_address(struct buf *out, const struct part *part)
 {
-    add(out, "<a href=\"");
+    markup_add(out, "<a href=\"");
     buf_add(out, part->scheme);
     buf_add_html(out, part->text);
-    add(out, "\" rel=\"noopener nofollow ugc\" target=\"_blank\">");
+    markup_add(out, "\" rel=\"noopener nofollow ugc\" target=\"_blank\">");
     buf_add_html(out, part->text);
-    add(out, "</a>");
+    markup_add(out, "</a>");
 }
 
 static void add_person(struct buf *out, const struct part *part)
 {
-    add(out, "<span class=\"mention ");
+    markup_add(out, "<span class=\"mention ");
     if (name_is_everybody(slice_skip(part->text, 1)))
-        add(out, "to-all");
+        markup_add(out, "to-all");
     else
         name_add_class(out, name_hash(slice_skip(part->text, 1)));
-    add(out, "\">");
+    markup_add(out, "\">");
     buf_add_html(out, part->text);
-    add(out, "</span>");
+    markup_add(out, "</span>");
 }
 
 static void add_room(struct buf *out, const struct part *part)
@@ -57,19 +52,19 @@ static void add_room(struct buf *out, const struct part *part)
     LOCAL_BUF(room, ROOM_MAX);
     bool is_room = room_name_add(&room, slice_skip(part->text, 1));
     if (is_room) {
-        add(out, "<a href=\"");
+        markup_add(out, "<a href=\"");
         side_add_path(out, buf_slice(&room));
-        add(out, "\" data-phx-link=\"patch\" data-phx-link-state=\"push\">");
+        markup_add(out, "\" data-phx-link=\"patch\" data-phx-link-state=\"push\">");
     }
     buf_add_html(out, part->text);
-    if (is_room) add(out, "</a>");
+    if (is_room) markup_add(out, "</a>");
 }
 
 static void begin_named_code(struct buf *out, struct slice language)
 {
-    add(out, "<pre><em>");
+    markup_add(out, "<pre><em>");
     buf_add_html(out, language);
-    add(out, "</em><code>");
+    markup_add(out, "</em><code>");
 }
 
 static void add_html(void *owner, const struct part *part)
@@ -89,7 +84,7 @@ static void add_html(void *owner, const struct part *part)
     else if (part->depth > 0)
         buf_printf(out, "<li class=\"in%u\">", part->depth);
     else
-        add(out, part->is_end ? tags[part->kind].end : tags[part->kind].begin);
+        markup_add(out, part->is_end ? tags[part->kind].end : tags[part->kind].begin);
 }
 
 /* Is it at most made->max bytes of JSON? */
@@ -111,7 +106,7 @@ void markup_html_within(struct buf *out, struct slice text, const struct names *
          shown = text_beginning(shown, shown.len * 3 / 4)) {
         buf_reset(&made);
         buf_add_html(&made, shown);
-        if (shown.len < text.len) add(&made, "…");
+        if (shown.len < text.len) markup_add(&made, "…");
     }
     buf_add(out, buf_slice(&made));
 }

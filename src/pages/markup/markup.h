@@ -9,6 +9,12 @@
 #include "base/buf.h"
 #include "pages/markup/names.h"
 
+/* Appends the program's own markup, without escaping. */
+static inline void markup_add(struct buf *out, const char *markup)
+{
+    buf_add(out, slice_from(markup));
+}
+
 /* Appends the text as HTML, which takes at most MARKUP_MAX bytes in JSON. If it would be longer,
  * all formatting is left out. All of the message's text is escaped. The element around it must
  * preserve white space. */
