@@ -1,11 +1,8 @@
 #include "base/zones.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "base/file.h"
 #include "base/hash_table.h"
@@ -47,18 +44,6 @@ static bool is_free(const struct zones *zones, struct slice name)
     return name.len > 0 && name.len < ZONE_NAME_MAX && find(zones, name) == NULL;
 }
 
-/* Reads a whole file, which must be smaller than `size`. */
-static int read_file(const char *path, char *into, size_t size, size_t *len, struct errmsg *errmsg)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    int rv = fd < 0 ? -1 : file_read(fd, into, size, len), error = errno;
-    if (fd >= 0) close(fd);
-    if (rv == 0 && *len < size) return 0;
-    errmsg_set(errmsg, "%s: %s", path, rv == 0 ? "too large" : strerror(error));
-    if (rv == 0) return ERR_TOO_LARGE;
-    return error == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-}
-
 static void add(struct zones *zones, struct slice name, struct zone_rules *rules, bool is_link)
 {
     struct named *named = mem_new(sizeof *named);
@@ -70,19 +55,16 @@ static void add(struct zones *zones, struct slice name, struct zone_rules *rules
 
 static void add_zone(struct zones *zones, const char *dir, struct slice name, struct errmsg *errmsg)
 {
-    static const size_t size = ZONE_FILE_MAX;
-    char path[PATH_MAX], *file = mem_grow(NULL, size);
+    char path[PATH_MAX];
     struct zone_rules *rules;
     struct errmsg reason;
-    size_t len;
+    LOCAL_BUF(file, ZONE_FILE_MAX);
     snprintf(path, sizeof path, "%s/%.*s", dir, (int)name.len, name.at);
-    if (read_file(path, file, size, &len, errmsg) == 0) {
-        if (zone_rules_read(&rules, slice_make(file, len), &reason) == 0)
-            add(zones, name, rules, false);
-        else
-            errmsg_set(errmsg, "%s: %s", path, reason.text);
-    }
-    mem_free(file);
+    if (file_load(path, &file, errmsg) != 0) return;
+    if (zone_rules_read(&rules, buf_slice(&file), &reason) == 0)
+        add(zones, name, rules, false);
+    else
+        errmsg_set(errmsg, "%s: %s", path, reason.text);
 }
 
 /* Reads tzdata.zi. "Z Europe/Berlin 0:53:28 ..." starts a zone, and "L Asia/Kolkata
@@ -103,17 +85,16 @@ static void read_index(struct zones *zones, const char *dir, struct slice index,
 
 int zones_load(struct zones **out, const char *dir, struct errmsg *errmsg)
 {
-    char path[PATH_MAX], *index = mem_grow(NULL, ZONE_INDEX_MAX);
-    size_t len;
+    char path[PATH_MAX];
+    LOCAL_BUF(index, ZONE_INDEX_MAX);
     if (dir == NULL) dir = getenv("TZDIR");
     if (dir == NULL) dir = "/usr/share/zoneinfo";
     snprintf(path, sizeof path, "%s/tzdata.zi", dir);
-    int rv = read_file(path, index, ZONE_INDEX_MAX, &len, errmsg);
+    int rv = file_load(path, &index, errmsg);
     if (rv == 0) {
         *out = mem_new(sizeof **out);
-        read_index(*out, dir, slice_make(index, len), errmsg);
+        read_index(*out, dir, buf_slice(&index), errmsg);
     }
-    mem_free(index);
     return rv;
 }
 

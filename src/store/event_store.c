@@ -129,6 +129,14 @@ int event_store_commit(struct event_store *store, MDB_txn *txn, uint64_t bytes,
     return rv == 0 ? 0 : fail_write(store, errmsg, rv, "commit");
 }
 
+int event_store_finish(struct event_store *store, MDB_txn *txn, int rv, const char *what,
+                       uint64_t bytes, struct errmsg *errmsg)
+{
+    if (rv == 0) return event_store_commit(store, txn, bytes, errmsg);
+    mdb_txn_abort(txn);
+    return fail_write(store, errmsg, rv, what);
+}
+
 /* ---- reading one event ---- */
 
 int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,
@@ -375,11 +383,7 @@ int event_store_bind(struct event_store *store, const uint8_t cluster[16], struc
     int rv = event_store_begin(store, &txn, errmsg);
     if (rv != 0) return rv;
     rv = meta_put(store, txn, "cluster", cluster, 16);
-    if (rv != 0) {
-        mdb_txn_abort(txn);
-        return fail(errmsg, rv, "write the cluster's id");
-    }
-    rv = event_store_commit(store, txn, 0, errmsg);
+    rv = event_store_finish(store, txn, rv, "write the cluster's id", 0, errmsg);
     if (rv != 0) return rv;
     memcpy(store->marks.cluster, cluster, 16);
     return 0;

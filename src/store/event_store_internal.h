@@ -132,6 +132,10 @@ bool event_store_must_retry(struct event_store *store);
  * or an ERR_ code. */
 int event_store_commit(struct event_store *store, MDB_txn *txn, uint64_t bytes,
                        struct errmsg *errmsg);
+/* The same if `rv`, LMDB's code for the writes of `txn`, is 0. Otherwise aborts, and reports that
+ * `what` has failed. */
+int event_store_finish(struct event_store *store, MDB_txn *txn, int rv, const char *what,
+                       uint64_t bytes, struct errmsg *errmsg);
 /* Both return 0 or an ERR_ code. `bytes` may be NULL. */
 int marks_read(const struct event_store *store, MDB_txn *txn, struct event_meta *marks);
 int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,

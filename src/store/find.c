@@ -22,7 +22,7 @@ static bool shows(struct event_reader *reader, const struct event *event, struct
     return last == event->number;
 }
 
-struct scan { /* one call of event_reader_find */
+struct scan { /* one call of event_reader_find_slice */
     struct event_reader *reader;
     const struct finding *finding;
     struct buf scratch;
@@ -124,13 +124,6 @@ static struct scan scan_back(struct event_reader *reader, const struct finding *
     if (scan.next <= 1) scan.next = 0;
     if (rv != 0) scan.rv = rv;
     return scan;
-}
-
-int event_reader_find(struct event_reader *reader, const struct finding *finding, uint64_t *next)
-{
-    struct scan scan = scan_back(reader, finding);
-    *next = scan.next;
-    return scan.rv;
 }
 
 int event_reader_find_slice(struct event_reader *reader, struct finding *finding)

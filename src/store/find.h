@@ -23,10 +23,9 @@ struct finding {
     void *owner;
 };
 
-/* Any thread, between event_reader_begin and event_reader_end. Sets `next` to the value of `before`
- * that continues the search, or to 0 if it has reached the first event. Returns 0 or ERR_DATA. */
-int event_reader_find(struct event_reader *reader, const struct finding *finding, uint64_t *next);
-/* The same for at most FIND_SLICE_MS. Then changes `finding` so that another call continues. */
+/* Searches for at most FIND_SLICE_MS. Then changes `finding` so that another call continues, or
+ * sets its `before` to 0 at the first event. Any thread, between event_reader_begin and
+ * event_reader_end. Returns 0 or ERR_DATA. */
 int event_reader_find_slice(struct event_reader *reader, struct finding *finding);
 /* After a slice: has it reached the first event, the limit or the deadline? */
 bool finding_is_over(const struct finding *finding);

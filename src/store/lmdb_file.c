@@ -133,7 +133,7 @@ static size_t nodes_of(const uint8_t *page)
     return ((size_t)little_load(page + 12, 2) - PAGE_HEAD) / 2;
 }
 
-/* Only for a page that check_page has accepted. */
+/* Only for a page that check_nodes has accepted. */
 static struct lmdb_node node_of(const uint8_t *page, size_t place)
 {
     bool is_leaf = little_load(page + 10, 2) == LEAF;
@@ -179,11 +179,6 @@ static const char *check_nodes(const uint8_t *at, size_t page_size, uint64_t pag
         used += size;
     }
     return used == page_size - upper ? NULL : "its nodes overlap, or leave holes";
-}
-
-static const char *check_page(const struct lmdb_file *file, uint64_t page, unsigned flags)
-{
-    return check_nodes(page_at(file, page), file->page_size, page, flags);
 }
 
 bool lmdb_file_unused(const void *page, size_t page_size, uint64_t number, size_t *from, size_t *to)
@@ -302,7 +297,8 @@ static int enter(struct walk *walk, uint64_t page, bool is_leaf)
     if (!is_there(walk->file, page, 1))
         return bad_page(walk->file, walk->table, page,
                         "the file is shorter than it was, and ends before it");
-    const char *why = check_page(walk->file, page, is_leaf ? LEAF : BRANCH);
+    const char *why = check_nodes(page_at(walk->file, page), walk->file->page_size, page,
+                                  is_leaf ? LEAF : BRANCH);
     return why == NULL ? 0 : bad_page(walk->file, walk->table, page, why);
 }
 

@@ -50,11 +50,7 @@ int event_store_rebind(struct event_store *store, const uint8_t cluster[16], str
     rv = meta_put(store, txn, "cluster", cluster, sizeof marks.cluster);
     if (rv == 0) rv = last_put(store, txn, &marks);
     if (rv == 0 && marks.removed != 0) rv = removed_put(store, txn, &marks);
-    if (rv != 0) {
-        mdb_txn_abort(txn);
-        return fail(errmsg, rv, "bind to another cluster");
-    }
-    rv = event_store_commit(store, txn, 0, errmsg);
+    rv = event_store_finish(store, txn, rv, "bind to another cluster", 0, errmsg);
     if (rv != 0) return rv;
     store->marks = marks;
     return 0;
@@ -75,11 +71,7 @@ static int empty_tables(struct event_store *store, struct errmsg *errmsg)
     MDB_val deletions = val_of("deletions", strlen("deletions"));
     if (rv == 0) rv = mdb_del(txn, store->meta, &deletions, NULL);
     if (rv == 0 || rv == MDB_NOTFOUND) rv = derived_put(store, txn, 0);
-    if (rv != 0) {
-        mdb_txn_abort(txn);
-        return fail(errmsg, rv, "empty the derived tables");
-    }
-    return event_store_commit(store, txn, REBUILD_BYTES, errmsg);
+    return event_store_finish(store, txn, rv, "empty the derived tables", REBUILD_BYTES, errmsg);
 }
 
 /* Adds up to REBUILD_EVENTS events, and sets `next` to the first that is left. */
@@ -127,11 +119,7 @@ static int try_fill(struct event_store *store, uint64_t *next, struct errmsg *er
     if (rv != 0) return rv;
     rv = *next <= store->marks.number ? fill(store, txn, next) : 0;
     if (rv == 0 && *next > store->marks.number) rv = derived_put(store, txn, EVENT_STORE_DERIVED);
-    if (rv != 0) {
-        mdb_txn_abort(txn);
-        return fail_write(store, errmsg, rv, "fill the derived tables");
-    }
-    return event_store_commit(store, txn, REBUILD_BYTES, errmsg);
+    return event_store_finish(store, txn, rv, "fill the derived tables", REBUILD_BYTES, errmsg);
 }
 
 static int fill_next(struct event_store *store, uint64_t *next, struct errmsg *errmsg)

@@ -137,12 +137,8 @@ static int check_removed(struct verify *verify, const struct event *event)
 {
     struct event removed;
     struct digest digest;
-    size_t wanted = event->about;
-    MDB_val key = val_of(&wanted, sizeof wanted);
-    MDB_val data;
-    int rv = mdb_get(verify->walk.txn, verify->walk.store->events, &key, &data);
-    if (rv != 0) return fail(verify->errmsg, rv, "events");
-    if (event_decode(&removed, slice_of_val(&data), verify->errmsg) != 0) return ERR_DATA;
+    if (event_get(verify->walk.store, verify->walk.txn, event->about, &removed, NULL) != 0)
+        return bad_event(verify->damage, event->about, verify->errmsg, "it cannot be read");
     if (!removed.is_erased)
         return bad_event(verify->damage, event->about, verify->errmsg,
                          "it was removed, but its text is still there");
@@ -234,12 +230,8 @@ static int is_own_row(struct verify *verify, struct slice key, const MDB_val *da
     uint64_t number = 0;
     if (number_of(data, &number) != 0 || number == 0 || number > verify->walk.chat->number)
         return bad_row(verify, 0, "has a row for event %" PRIu64 ", which is not there", number);
-    size_t wanted = number;
-    MDB_val place = val_of(&wanted, sizeof wanted);
-    MDB_val bytes;
-    int rv = mdb_get(verify->walk.txn, verify->walk.store->events, &place, &bytes);
-    if (rv != 0) return fail(verify->errmsg, rv, "events");
-    if (event_decode(&event, slice_of_val(&bytes), verify->errmsg) != 0) return ERR_DATA;
+    if (event_get(verify->walk.store, verify->walk.txn, number, &event, NULL) != 0)
+        return bad_event(verify->damage, number, verify->errmsg, "it cannot be read");
     struct slice own = slice_make(event.id.bytes, sizeof event.id.bytes);
     if (verify->table == verify->walk.store->streams)
         own = slice_make(stream, stream_key(stream, event.room, event.seq));

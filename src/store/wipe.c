@@ -85,11 +85,7 @@ static int put_marks(struct event_store *store, uint64_t wiped, struct errmsg *e
     if (rv != 0) return fail(errmsg, rv, "begin");
     rv = removed_put(store, txn, &marks);
     if (rv == 0) rv = overwritten_put(store, txn, wiped);
-    if (rv != 0) {
-        mdb_txn_abort(txn);
-        return fail(errmsg, rv, "write the marks");
-    }
-    rv = event_store_commit(store, txn, 0, errmsg);
+    rv = event_store_finish(store, txn, rv, "write the marks", 0, errmsg);
     if (rv == 0) store->marks = marks;
     return rv;
 }

@@ -27,7 +27,6 @@ static const char *find(struct fixture *fixture, const char *words, size_t limit
     struct search search;
     struct found found = {.count = 0};
     struct errmsg errmsg;
-    uint64_t rest;
     if (search_parse(&search, slice_from(words), &errmsg) != 0) return "invalid";
     struct event_reader *reader = begin_reading(fixture);
     struct finding finding = {.search = &search,
@@ -36,7 +35,10 @@ static const char *find(struct fixture *fixture, const char *words, size_t limit
                               .deadline_ns = UINT64_MAX,
                               .on_found = on_found,
                               .owner = &found};
-    assert_int_equal(event_reader_find(reader, &finding, next == NULL ? &rest : next), 0);
+    do {
+        assert_int_equal(event_reader_find_slice(reader, &finding), 0);
+    } while (!finding_is_over(&finding));
+    if (next != NULL) *next = finding.before;
     event_reader_close(reader);
     size_t len = 0;
     text[0] = '\0';
@@ -242,7 +244,6 @@ static void a_late_search_stops_after_a_few_long_messages(void **state)
     struct fixture *fixture = *state;
     char text[CHAT_TEXT_CODE_POINTS_MAX + 1] = {0};
     struct search search;
-    uint64_t next;
     memset(text, 'a', sizeof text - 1);
     for (int i = 0; i < MESSAGES; i++)
         say(fixture, "tea", text);
@@ -250,9 +251,9 @@ static void a_late_search_stops_after_a_few_long_messages(void **state)
     assert_int_equal(search_parse(&search, slice_of("tea"), NULL), 0);
     struct event_reader *reader = begin_reading(fixture);
     struct finding finding = {.search = &search, .limit = 1, .deadline_ns = 0};
-    assert_int_equal(event_reader_find(reader, &finding, &next), 0);
+    assert_int_equal(event_reader_find_slice(reader, &finding), 0);
     event_reader_close(reader);
-    assert_in_range(next, MESSAGES - 20, MESSAGES);
+    assert_in_range(finding.before, MESSAGES - 20, MESSAGES);
 }
 
 static void change(struct fixture *fixture, enum event_kind kind, uint64_t about, struct slice text)

@@ -154,7 +154,10 @@ static struct found find(struct event_reader *reader, struct finding finding)
     finding.deadline_ns = UINT64_MAX;
     finding.on_found = on_found;
     finding.owner = &found;
-    assert_int_equal(event_reader_find(reader, &finding, &found.next), 0);
+    do {
+        assert_int_equal(event_reader_find_slice(reader, &finding), 0);
+    } while (!finding_is_over(&finding));
+    found.next = finding.before;
     return found;
 }
 
