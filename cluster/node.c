@@ -360,7 +360,7 @@ static void on_all_closed(struct node *node)
     void *owner = node->stopped_owner;
     presence_free(node->presence);
     propose_free(node->propose);
-    node_gap_free(node);
+    backfill_free(node->gap.backfill);
     buf_close(&node->outbox.frame);
     buf_close(&node->messages.head);
     buf_close(&node->scratch);

@@ -107,9 +107,8 @@ void node_barrier(struct node *node, struct barrier_request *request);
  * request, and the leader decides. It takes up to CHANGE_DEADLINE_MS, because a node that is added
  * has to ask first. */
 void node_change(struct node *node, struct change_request *request);
-/* Starts to hand leadership to `name`, or to the most up-to-date voter if it is NULL. Returns 0,
- * ERR_NOT_FOUND, ERR_DENIED (this node does not lead) or ERR_BUSY. */
-int node_transfer(struct node *node, const char *name);
+/* Starts to hand leadership to the most up-to-date voter. Does nothing on a follower. */
+void node_transfer(struct node *node);
 
 /* The cursors of outgoing webhooks that are committed in the log. */
 const struct webhook_cursors *node_cursors(const struct node *node);

@@ -20,11 +20,6 @@ void node_enter(struct node *node, enum node_phase phase)
     node->phase = phase;
 }
 
-static void end(const struct node *node, int exit_code, const char *error_message)
-{
-    node->options.handler.on_fatal(node->options.handler.owner, exit_code, error_message);
-}
-
 void node_fatal(const struct node *node, int exit_code, const char *format, ...)
 {
     char error_message[REJOIN_WORDS_MAX];
@@ -32,7 +27,7 @@ void node_fatal(const struct node *node, int exit_code, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(error_message, sizeof error_message, format, arguments);
     va_end(arguments);
-    end(node, exit_code, error_message);
+    node->options.handler.on_fatal(node->options.handler.owner, exit_code, error_message);
 }
 
 void node_fatal_data(const struct node *node, const char *format, ...)
@@ -44,7 +39,7 @@ void node_fatal_data(const struct node *node, const char *format, ...)
     va_end(arguments);
     data_dir_rejoin_words(node->options.dir, node->options.advertise, rejoin);
     snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
-    end(node, 3, text);
+    node->options.handler.on_fatal(node->options.handler.owner, 3, text);
 }
 
 void node_changed(const struct node *node)

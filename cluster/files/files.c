@@ -228,7 +228,7 @@ static void on_timer_closed(uv_handle_t *handle)
     buf_close(&files->scratch);
     mem_free(files->repair.troubles);
     mem_free(files);
-    on_stopped(owner);
+    if (on_stopped != NULL) on_stopped(owner);
 }
 
 static void on_transport_closed(void *owner)

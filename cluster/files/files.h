@@ -39,7 +39,8 @@ struct files_options {
 
 /* Returns 0, or an error of event_reader_open. */
 int files_start(struct files **out, const struct files_options *options, struct errmsg *errmsg);
-/* Ends all requests with ERR_CLOSED, closes the links and frees it. Then calls on_stopped. */
+/* Ends all requests with ERR_CLOSED, closes the links and frees it. Then calls on_stopped,
+ * which may be NULL. */
 void files_stop(struct files *files, void (*on_stopped)(void *owner), void *owner);
 
 /* Call it at the start, and whenever node_files_view has changed. */

@@ -15,16 +15,11 @@ struct redemption {
     uv_timer_t deadline;
 };
 
-static void on_closed(void *owner)
-{
-    (void)owner;
-}
-
 static void end(void *owner)
 {
     struct redemption *redemption = owner;
     if (redemption->link != NULL) link_close(redemption->link);
-    transport_close(redemption->transport, on_closed, NULL);
+    transport_close(redemption->transport, NULL, NULL);
     uv_close((uv_handle_t *)&redemption->deadline, NULL);
 }
 

@@ -31,8 +31,6 @@ enum {
     CHALLENGE_SIZE = 64,
     NONCE_SIZE = 32,
     PROOF_SIZE = SHA256_SIZE,
-    HOST_SIZE = 256,
-    PORT_SIZE = 8,
     REJECTED_MAX = 16, /* clients whose last rejection is remembered */
     BACKLOG = 64,
     USER_TIMEOUT_MS = 5000
@@ -99,25 +97,6 @@ struct transport {
 
 /* ---- addresses ---- */
 
-static bool split_address(const char *address, char host[HOST_SIZE], char port[PORT_SIZE])
-{
-    const char *colon = strrchr(address, ':');
-    if (colon == NULL) return false;
-    size_t len = (size_t)(colon - address);
-    bool bracketed = len >= 2 && address[0] == '[' && address[len - 1] == ']';
-    if (bracketed) {
-        address++;
-        len -= 2;
-    }
-    if (len >= HOST_SIZE || strlen(colon + 1) >= PORT_SIZE) return false;
-    uint64_t number;
-    if (!slice_to_u64(slice_from(colon + 1), &number) || number > 65535) return false;
-    memcpy(host, address, len);
-    host[len] = '\0';
-    memcpy(port, colon + 1, strlen(colon + 1) + 1);
-    return true;
-}
-
 static void tune(uv_stream_t *stream)
 {
     unsigned timeout_ms = USER_TIMEOUT_MS;
@@ -137,7 +116,7 @@ static void maybe_closed(struct transport *transport)
     void (*on_closed)(void *) = transport->on_closed;
     void *owner = transport->closed_owner;
     mem_free(transport);
-    on_closed(owner);
+    if (on_closed != NULL) on_closed(owner);
 }
 
 static void release(struct hand *hand)
@@ -495,7 +474,7 @@ static void name_caller(struct hand *hand)
 {
     struct sockaddr_storage address;
     int len = sizeof address;
-    char host[64] = "?", port[PORT_SIZE] = "0";
+    char host[64] = "?", port[IP_PORT_SIZE] = "0";
     const struct sockaddr *peer = (const struct sockaddr *)&address;
     if (uv_tcp_getpeername((uv_tcp_t *)link_stream(hand->link), (struct sockaddr *)&address,
                            &len) == 0) {
@@ -623,7 +602,7 @@ static bool parse_numeric(struct hand *hand, const char *host, const char *port)
 void transport_dial(struct transport *transport, struct dial *dial, enum link_kind kind,
                     uint64_t id, const char *address)
 {
-    char host[HOST_SIZE], port[PORT_SIZE];
+    char host[IP_HOST_SIZE], port[IP_PORT_SIZE];
     const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
     assert(dial->hand == NULL);
     struct hand *hand = hand_new(transport, HAND_RESOLVING);
@@ -634,7 +613,7 @@ void transport_dial(struct transport *transport, struct dial *dial, enum link_ki
     hand->lookup.data = hand;
     snprintf(hand->where, sizeof hand->where, "%s", self_address(address));
     int rv = UV_EINVAL;
-    if (split_address(hand->where, host, port) && host[0] != '\0') {
+    if (ip_split(hand->where, host, port) && host[0] != '\0') {
         if (parse_numeric(hand, host, port)) {
             rv = connect_next(hand);
         } else {
@@ -682,18 +661,13 @@ static void on_listener_closed(uv_handle_t *handle)
     maybe_closed(transport);
 }
 
-static void on_failed_open(void *owner)
-{
-    (void)owner;
-}
-
 static int listen_on(struct transport *transport, struct errmsg *errmsg)
 {
     const struct transport_options *options = &transport->options;
-    char host[HOST_SIZE], port[PORT_SIZE];
+    char host[IP_HOST_SIZE], port[IP_PORT_SIZE];
     const struct addrinfo hints = {
         .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
-    if (!split_address(options->listen, host, port)) {
+    if (!ip_split(options->listen, host, port)) {
         errmsg_set(errmsg, "cluster.listen: \"%s\" is not host:port", options->listen);
         return ERR_CONFIG;
     }
@@ -722,7 +696,7 @@ int transport_open(struct transport **out, const struct transport_options *optio
     if (rv == 0)
         *out = transport;
     else
-        transport_close(transport, on_failed_open, NULL);
+        transport_close(transport, NULL, NULL);
     return rv;
 }
 

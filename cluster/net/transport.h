@@ -103,7 +103,7 @@ void transport_dial(struct transport *transport, struct dial *dial, enum link_ki
 /* Cancels a dial: on_dialed will not be called. Does nothing if none is under way. */
 void transport_hang_up(struct dial *dial);
 
-/* Frees the transport, then calls on_closed. */
+/* Frees the transport, then calls on_closed, which may be NULL. */
 void transport_close(struct transport *transport, void (*on_closed)(void *owner), void *owner);
 
 /* The port it listens on (tests listen on port 0). */

@@ -137,11 +137,7 @@ void node_hand_over_last(struct node *node)
     if (is_begun) move(&node->leadership, HANDING_OVER_LAST);
 }
 
-int node_transfer(struct node *node, const char *name)
+void node_transfer(struct node *node)
 {
-    if (node->phase != NODE_RUNNING || !node_leads(node)) return ERR_DENIED;
-    if (name == NULL) return node_hand_over(node, 0, NULL);
-    if (strcmp(name, node->options.name) == 0) return ERR_DENIED;
-    const struct neighbour *other = heartbeats_named(&node->heartbeats, name);
-    return other == NULL ? ERR_NOT_FOUND : node_hand_over(node, other->id, NULL);
+    if (node->phase == NODE_RUNNING && node_leads(node)) (void)node_hand_over(node, 0, NULL);
 }

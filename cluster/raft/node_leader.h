@@ -34,8 +34,9 @@ bool node_has_leader(const struct node *node);
 /* Returns the healthy voter that has applied most entries, or 0 if there is none. */
 uint64_t node_healthy_voter(const struct node *node);
 
-/* Hands leadership to `to`, or to the best voter if it is 0. Returns 0 or an ERR_ code, as
- * node_transfer does. Then on_handed_over gets the leader that raft knows, or 0. It may be NULL. */
+/* Hands leadership to `to`, or to the best voter if it is 0. Returns 0, ERR_NOT_FOUND,
+ * ERR_DENIED (this node does not lead) or ERR_BUSY. Then on_handed_over gets the leader that raft
+ * knows, or 0. It may be NULL. */
 int node_hand_over(struct node *node, uint64_t to,
                    void (*on_handed_over)(struct node *node, uint64_t leader));
 /* The same, and logs the reason. Does nothing if nobody can take it. */

@@ -166,11 +166,6 @@ void node_gap_stop(struct node *node, void (*on_stopped)(void *owner))
     backfill_read_stop(reader, on_stopped, node);
 }
 
-void node_gap_free(struct node *node)
-{
-    backfill_free(node->gap.backfill);
-}
-
 void node_gap_status(const struct node *node, struct cluster_status *status)
 {
     const struct fsm *fsm = &node->fsm;

@@ -24,7 +24,6 @@ struct gap { /* only node_gap.c changes it */
 void node_gap_start(struct node *node);
 /* Ends the reader, which may take a moment, and then calls on_stopped. */
 void node_gap_stop(struct node *node, void (*on_stopped)(void *owner));
-void node_gap_free(struct node *node);
 
 void node_gap_changed(void *owner); /* the FSM's on_gap */
 void node_gap_tick(struct node *node, uint64_t now_ms);

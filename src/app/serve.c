@@ -405,7 +405,6 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                          .domain = domain_box};
     rv = files_thread_start(&server->files, &files, errmsg);
     if (rv != 0) return rv;
-    domain_thread_files(server->domain, files_thread_mailbox(server->files));
 
     struct push_thread_options push = {.config = config,
                                        .store = server->event_store,
@@ -414,7 +413,6 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                        .domain = domain_box};
     rv = push_thread_start(&server->push, &push, errmsg);
     if (rv != 0) return rv;
-    domain_thread_push(server->domain, push_thread_mailbox(server->push));
 
     rv = search_thread_start(&server->search, server->event_store, config->search.memory, errmsg);
     if (rv == 0) rv = sign_in_services_start(&server->services, config, errmsg);
@@ -447,16 +445,18 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
 
     rv = store_thread_start(&server->store, server->event_store, domain_box, errmsg);
     if (rv != 0) return rv;
-    domain_thread_store(server->domain, store_thread_mailbox(server->store));
 
     if (config->node.hooks_file[0] != '\0') {
         rv =
             webhooks_start(&server->webhooks, config->node.hooks_file, server->event_store, errmsg);
         if (rv != 0) return rv;
-        domain_thread_webhooks(server->domain, server->webhooks);
     }
 
-    rv = domain_thread_run(server->domain, errmsg);
+    struct other_threads others = {.store = store_thread_mailbox(server->store),
+                                   .files = files_thread_mailbox(server->files),
+                                   .push = push_thread_mailbox(server->push),
+                                   .webhooks = server->webhooks};
+    rv = domain_thread_run(server->domain, &others, errmsg);
     for (uint32_t i = 0; rv == 0 && i < server->web_count; i++)
         rv = web_thread_run(server->web[i], errmsg);
     return rv;

@@ -113,3 +113,22 @@ bool ip_is_public(const struct sockaddr *address)
               "3fff::/20");
     return ip_is_among(address, global) && !ip_is_among(address, special);
 }
+
+bool ip_split(const char *address, char host[IP_HOST_SIZE], char port[IP_PORT_SIZE])
+{
+    const char *colon = strrchr(address, ':');
+    if (colon == NULL) return false;
+    size_t len = (size_t)(colon - address);
+    bool bracketed = len >= 2 && address[0] == '[' && address[len - 1] == ']';
+    if (bracketed) {
+        address++;
+        len -= 2;
+    }
+    if (len >= IP_HOST_SIZE || strlen(colon + 1) >= IP_PORT_SIZE) return false;
+    uint64_t number;
+    if (!slice_to_u64(slice_from(colon + 1), &number) || number > 65535) return false;
+    memcpy(host, address, len);
+    host[len] = '\0';
+    memcpy(port, colon + 1, strlen(colon + 1) + 1);
+    return true;
+}

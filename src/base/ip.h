@@ -7,7 +7,10 @@
 
 struct sockaddr;
 
-enum { IP_BYTES = 16, IP_V4_BYTES = 4 };
+enum { IP_BYTES = 16, IP_V4_BYTES = 4, IP_HOST_SIZE = 256, IP_PORT_SIZE = 8 };
+
+/* Splits "host:port", "[v6]:port" or ":port". False if the port is invalid or the host too long. */
+bool ip_split(const char *address, char host[IP_HOST_SIZE], char port[IP_PORT_SIZE]);
 
 /* Points to the IPv4 address inside an IPv6 one. NULL if there is none. Knows two forms:
  *   ::ffff:192.0.2.1     used by sockets that accept both families

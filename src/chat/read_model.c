@@ -73,11 +73,6 @@ struct message message_copy(const struct message *message)
     return *message;
 }
 
-void message_change(struct message *message, const struct event *change)
-{
-    set_changes(message, changes_apply(message->event.changes, change));
-}
-
 void message_change_thread(struct message *message, const struct event *event)
 {
     set_changes(message, changes_apply_to_thread(message->event.changes, event));
@@ -110,7 +105,7 @@ const struct message *recent_change(struct recent_messages *recent, const struct
     if (change->seq < first || change->seq >= recent->next_seq) return NULL;
     struct message *message = &recent->ring[(recent->first + change->seq - first) % RECENT_MAX];
     if (message->event.number != change->about) return NULL;
-    message_change(message, change);
+    set_changes(message, changes_apply(message->event.changes, change));
     return message;
 }
 

@@ -22,8 +22,6 @@ void message_keep_copy(struct message *message, struct slice bytes, const struct
 void message_drop(struct message *message);
 /* Makes another reference to the same bytes. */
 struct message message_copy(const struct message *message);
-/* Applies an event that changes this message (changes.h). */
-void message_change(struct message *message, const struct event *change);
 /* Applies a reply in this message's thread, or its removal. */
 void message_change_thread(struct message *message, const struct event *event);
 

@@ -41,11 +41,6 @@ static void take_link(struct files_thread *thread, const struct file_link_msg *m
         files_accept(thread->files, msg->id, link);
 }
 
-static void on_stopped(void *owner)
-{
-    (void)owner; /* the loop ends when the mailbox is closed, too */
-}
-
 static void on_msg(void *owner, struct msg *msg)
 {
     struct files_thread *thread = owner;
@@ -57,7 +52,7 @@ static void on_msg(void *owner, struct msg *msg)
             files_set_view(thread->files, &((const struct files_view_msg *)msg)->view);
         break;
     case MSG_QUIET:
-        files_stop(thread->files, on_stopped, NULL);
+        files_stop(thread->files, NULL, NULL); /* the loop ends once the mailbox is closed, too */
         thread->files = NULL;
         break;
     case MSG_STOP: mailbox_close(&thread->mailbox); break;

@@ -139,7 +139,7 @@ static void on_conn_gone(uv_handle_t *handle)
     if (conn->was_websocket) {
         server->counters.websockets--;
         server->counters.closed[conn->end]++;
-        address_count_websocket(conn->address, -1);
+        conn->address->websockets--;
     }
     server->counters.queued_bytes -= conn->out.bytes;
     out_close(&conn->out);

@@ -258,7 +258,7 @@ static void conn_upgraded(struct conn *conn, struct slice accept)
     conn->is_owed = true;
     conn->was_websocket = true;
     conn->pinged_ms = conn_now(server);
-    address_count_websocket(conn_counted(conn), 1);
+    conn_counted(conn)->websockets++;
     server->counters.websockets++;
     server->counters.opened++;
     conn_look_in(conn, WS_JOIN_DEADLINE_MS);
@@ -350,8 +350,8 @@ struct slice conn_take_request(struct conn *conn, struct slice bytes)
 
     if (conn->http == NULL) {
         conn->http = http_reader_new();
-        http_reader_ask(conn->http, conn->server->handler.body_max, conn->server->handler.owner);
-        http_reader_stream(conn->http, conn->server->handler.streams);
+        http_reader_ask(conn->http, conn->server->handler.body_max, conn->server->handler.streams,
+                        conn->server->handler.owner);
         /* The deadline for the first request counts from accept. */
         if (conn->phase == PHASE_NEXT) {
             conn->since_ms = conn_now(conn->server);

@@ -26,10 +26,10 @@ bool conn_is_too_many(const struct conn *conn)
 /* Adds the connection to the counts of its account (1), or moves it back to its address (-1). */
 static void move_counts(struct conn *conn, int change)
 {
-    address_exempt(conn->address, change);
+    conn->address->exempt += (uint32_t)change;
     if (!conn->was_websocket) return;
-    address_count_websocket(conn->address, -change);
-    address_count_websocket(conn->account, change);
+    conn->address->websockets -= (uint32_t)change;
+    conn->account->websockets += (uint32_t)change;
 }
 
 void conn_leave_account(struct conn *conn)
@@ -48,7 +48,7 @@ static bool enter_account(struct conn *conn, const uint8_t id[16], bool is_webso
     conn_leave_account(conn);
     struct address *account = ip_counts_enter(&conn->server->accounts, slice_from(hex));
     bool is_full =
-        is_websocket ? address_websockets(account) >= max : address_connections(account) > 2 * max;
+        is_websocket ? account->websockets >= max : address_connections(account) > 2 * max;
     if (max > 0 && is_full) {
         if (is_websocket)
             log_warn("too many pages of one account",
@@ -74,7 +74,7 @@ int conn_count_request(struct conn *conn, const struct http_request *request, bo
     /* A plain request beyond its account's limit goes on, and counts for its address. */
     if (handler->find_account != NULL && handler->find_account(handler->owner, request, id))
         return enter_account(conn, id, is_upgrade) || !is_upgrade ? 0 : 429;
-    if (!is_upgrade || max == 0 || address_websockets(conn->address) < max) return 0;
+    if (!is_upgrade || max == 0 || conn->address->websockets < max) return 0;
     log_refused(conn, "pages_max", max);
     return 429;
 }

@@ -363,7 +363,6 @@ static int check_body(struct http_reader *reader, bool *has_body)
         struct slice text = http_header_get(request, "content-length");
         if (text.len > LENGTH_DIGITS_MAX || !slice_to_u64(text, &reader->length)) return 400;
     }
-    request->is_chunked = codings == 1;
     request->length = reader->length;
     *has_body = codings == 1 || reader->length > 0;
     bool has_none = request->method == HTTP_METHOD_GET || request->method == HTTP_METHOD_HEAD;
@@ -531,15 +530,12 @@ struct http_reader *http_reader_new(void)
     return reader;
 }
 
-void http_reader_ask(struct http_reader *reader, http_body_max_fn body_max, void *owner)
+void http_reader_ask(struct http_reader *reader, http_body_max_fn body_max, http_streams_fn streams,
+                     void *owner)
 {
     reader->body_max = body_max;
-    reader->owner = owner;
-}
-
-void http_reader_stream(struct http_reader *reader, http_streams_fn streams)
-{
     reader->streams = streams;
+    reader->owner = owner;
 }
 
 struct slice http_reader_body(const struct http_reader *reader)

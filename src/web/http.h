@@ -47,8 +47,7 @@ struct http_request { /* borrowed: valid until the handler returns */
     bool keep;         /* the client wants to keep the connection open */
     bool is_too_large; /* the body exceeds the limit from http_body_max_fn, and is missing */
     bool is_streamed;  /* the body is missing here, and follows in parts: stream.h */
-    bool is_chunked;
-    uint64_t length; /* from Content-Length, or 0 */
+    uint64_t length;   /* from Content-Length, or 0 */
 };
 
 /* Returns a copy in one allocation, for a request that is handled later. Free it with mem_free. */
@@ -90,11 +89,10 @@ typedef size_t (*http_body_max_fn)(void *owner, const struct http_request *head)
 typedef bool (*http_streams_fn)(void *owner, const struct http_request *head);
 
 struct http_reader *http_reader_new(void);
-/* Lets the owner set the limit for a body that is chunked or exceeds HTTP_BODY_MAX. Call it before
- * http_read. `body_max` may be NULL. */
-void http_reader_ask(struct http_reader *reader, http_body_max_fn body_max, void *owner);
-/* Lets the same owner choose bodies to stream. `streams` may be NULL. */
-void http_reader_stream(struct http_reader *reader, http_streams_fn streams);
+/* Lets the owner set the limit for a body that is chunked or exceeds HTTP_BODY_MAX, and choose
+ * bodies to stream. Call it before http_read. `body_max` and `streams` may be NULL. */
+void http_reader_ask(struct http_reader *reader, http_body_max_fn body_max, http_streams_fn streams,
+                     void *owner);
 /* The bytes of a streamed body that were read and not dropped yet. The caller reads no more while
  * there are over HTTP_BODY_MAX. */
 struct slice http_reader_body(const struct http_reader *reader);

@@ -4,17 +4,8 @@
 
 #include <uv.h>
 
-#include "base/hash_table.h"
 #include "base/ip.h"
 #include "base/mem.h"
-
-struct address {
-    UT_hash_handle hh;
-    uint32_t connections, websockets;
-    uint32_t exempt; /* connections that count for an account instead */
-    unsigned len;
-    char text[ADDRESS_TEXT_MAX];
-};
 
 /* "host", "host:port", "[host]", "[host]:port"; an IPv6 address without brackets has no port. */
 static bool split_port(struct slice text, struct slice *host)
@@ -117,19 +108,4 @@ struct slice address_text(const struct address *address)
 uint32_t address_connections(const struct address *address)
 {
     return address->connections - address->exempt;
-}
-
-uint32_t address_websockets(const struct address *address)
-{
-    return address->websockets;
-}
-
-void address_exempt(struct address *address, int change)
-{
-    address->exempt += (uint32_t)change;
-}
-
-void address_count_websocket(struct address *address, int change)
-{
-    address->websockets += (uint32_t)change;
 }

@@ -7,11 +7,18 @@
  * An entry lives as long as its address has connections. One web thread.
  */
 #pragma once
+#include "base/hash_table.h"
 #include "base/slice.h"
 
 enum { ADDRESS_TEXT_MAX = 46 };
 
-struct address;
+struct address {
+    UT_hash_handle hh;
+    uint32_t connections, websockets;
+    uint32_t exempt; /* connections that count for an account instead */
+    unsigned len;
+    char text[ADDRESS_TEXT_MAX];
+};
 
 struct ip_counts {
     struct address *by_text;
@@ -30,9 +37,5 @@ struct address *ip_counts_enter(struct ip_counts *addresses, struct slice text);
 void ip_counts_leave(struct ip_counts *addresses, struct address *address);
 
 struct slice address_text(const struct address *address);
+/* Leaves out the exempt ones. */
 uint32_t address_connections(const struct address *address);
-uint32_t address_websockets(const struct address *address);
-/* `change` is 1 or -1. */
-void address_count_websocket(struct address *address, int change);
-/* Takes a connection out of address_connections (1), or puts it back (-1). */
-void address_exempt(struct address *address, int change);

@@ -8,11 +8,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/ip.h"
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"
 
-enum { ACCEPTS_PER_TURN_MAX = 256, PAUSE_MS = 100, PORT_TEXT_MAX = 8 };
+enum { ACCEPTS_PER_TURN_MAX = 256, PAUSE_MS = 100 };
 
 /* Uses a poll handle, because uv_listen cannot pause accepting. */
 struct listener {
@@ -54,34 +55,6 @@ static void on_readable(uv_poll_t *handle, int status, int events)
         uv_timer_start(&listener->pause, on_pause_over, PAUSE_MS, 0);
         return;
     }
-}
-
-/* "host:port", "[v6]:port", ":port" */
-static bool split_address(const char *address, char host[ADDRESS_MAX + 1], char port[PORT_TEXT_MAX])
-{
-    struct slice text = slice_from(address);
-    size_t colon = text.len;
-    uint64_t number = 0;
-
-    while (colon > 0 && text.at[colon - 1] != ':')
-        colon--;
-    if (colon == 0 || text.len > ADDRESS_MAX) return false;
-    struct slice digits = slice_skip(text, colon);
-    struct slice name = slice_first(text, colon - 1);
-    if (name.len >= 2 && name.at[0] == '[' && name.at[name.len - 1] == ']') {
-        name = slice_first(slice_skip(name, 1), name.len - 2);
-    } else if (slice_find(name, ':') < name.len) {
-        return false;
-    }
-    if (!slice_to_u64(digits, &number) || number > UINT16_MAX || digits.len >= PORT_TEXT_MAX) {
-        return false;
-    }
-    if (name.len > 0) memcpy(host, name.at, name.len);
-    host[name.len] = '\0';
-    assert(digits.len > 0);
-    memcpy(port, digits.at, digits.len);
-    port[digits.len] = '\0';
-    return true;
 }
 
 static int bind_socket(const struct addrinfo *info, bool is_shared)
@@ -126,15 +99,17 @@ static int listen_on(const struct addrinfo *info, const struct listen_options *o
 
 static int open_socket(const struct listen_options *options, struct errmsg *errmsg)
 {
-    char host[ADDRESS_MAX + 1] = "";
-    char port[PORT_TEXT_MAX] = "";
+    char host[IP_HOST_SIZE] = "";
+    char port[IP_PORT_SIZE] = "";
     struct addrinfo hints = {.ai_family = AF_UNSPEC,
                              .ai_socktype = SOCK_STREAM,
                              .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
     struct addrinfo *list = NULL;
     int fd = -1;
 
-    if (!split_address(options->address, host, port)) {
+    /* An IPv6 address needs its brackets. */
+    if (!ip_split(options->address, host, port) ||
+        (options->address[0] != '[' && strchr(host, ':') != NULL)) {
         errmsg_set(errmsg, "%s is not an address of the form host:port", options->address);
         return -1;
     }

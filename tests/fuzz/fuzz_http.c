@@ -68,7 +68,7 @@ static bool read_streamed(struct buf *body, struct slice bytes, size_t step)
 {
     struct http_reader *reader = http_reader_new();
     enum http_progress progress = HTTP_READ_MORE;
-    http_reader_stream(reader, streams);
+    http_reader_ask(reader, NULL, streams, NULL);
     while (bytes.len > 0 && progress != HTTP_READ_ALL && progress != HTTP_READ_BAD) {
         size_t used = 0;
         progress = read_piece(reader, slice_first(bytes, step), &used);

@@ -370,7 +370,7 @@ static void the_owner_can_set_the_limit_of_a_body(void **state)
         struct http_reader *reader = http_reader_new();
         struct slice text = slice_from(cases[i].text);
         size_t used = 0;
-        http_reader_ask(reader, give_limit, NULL);
+        http_reader_ask(reader, give_limit, NULL, NULL);
         enum http_progress progress = http_read(reader, text, &used);
         if (used < text.len) progress = http_read(reader, slice_skip(text, used), &used);
         assert_int_equal(progress, cases[i].progress);

@@ -78,9 +78,9 @@ static void connections_of_one_address_are_counted_together(void **state)
     assert_ptr_not_equal(one, other);
     assert_int_equal(address_connections(one), 2);
     assert_int_equal(address_connections(other), 1);
-    address_count_websocket(one, 1);
-    assert_int_equal(address_websockets(one), 1);
-    assert_int_equal(address_websockets(other), 0);
+    one->websockets++;
+    assert_int_equal(one->websockets, 1);
+    assert_int_equal(other->websockets, 0);
     assert_true(slice_is(address_text(other), "2001:db8::/64"));
     ip_counts_leave(&addresses, one);
     assert_int_equal(address_connections(one), 1);

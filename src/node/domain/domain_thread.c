@@ -713,8 +713,8 @@ static void drain(struct domain_thread *domain)
 {
     domain->stats.draining = true;
     if (domain->node == NULL) return;
-    sync_cursors(domain);              /* so that the next leader repeats less */
-    node_transfer(domain->node, NULL); /* does nothing on a follower */
+    sync_cursors(domain);        /* so that the next leader repeats less */
+    node_transfer(domain->node); /* does nothing on a follower */
     tell_report(domain);
 }
 
@@ -927,28 +927,13 @@ struct mentions *domain_thread_mentions(const struct domain_thread *domain)
     return mention_scan_index(domain->mentions);
 }
 
-void domain_thread_store(struct domain_thread *domain, struct mailbox *store)
+int domain_thread_run(struct domain_thread *domain, const struct other_threads *others,
+                      struct errmsg *errmsg)
 {
-    domain->store = store;
-}
-
-void domain_thread_files(struct domain_thread *domain, struct mailbox *files)
-{
-    domain->files = files;
-}
-
-void domain_thread_push(struct domain_thread *domain, struct mailbox *push)
-{
-    domain->push = push;
-}
-
-void domain_thread_webhooks(struct domain_thread *domain, struct webhooks *webhooks)
-{
-    domain->webhooks = webhooks;
-}
-
-int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg)
-{
+    domain->store = others->store;
+    domain->files = others->files;
+    domain->push = others->push;
+    domain->webhooks = others->webhooks;
     int rv = start_node(domain, errmsg);
     if (rv != 0) return rv;
     tell_store_use(domain, false);

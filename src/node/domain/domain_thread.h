@@ -22,23 +22,24 @@ struct domain_thread_options {
     struct mailbox *main; /* the main thread's, which stops the node */
 };
 
+struct other_threads {
+    struct mailbox *store, *files, *push;
+    struct webhooks *webhooks; /* may be NULL; must live until domain_thread_wait_quiet returns */
+};
+
 /* Loads the chat's state from the store. Returns 0 or an error of event_store_restore. */
 int domain_thread_start(struct domain_thread **out, const struct domain_thread_options *options,
                         struct errmsg *errmsg);
 struct mailbox *domain_thread_mailbox(struct domain_thread *domain);
-/* Set the other threads. Call both before domain_thread_run. */
+/* Sets the web threads. Call it before domain_thread_run. */
 void domain_thread_web(struct domain_thread *domain, struct web_thread *const *threads,
                        size_t threads_count);
 /* The index that the web threads read. It lives until domain_thread_join. */
 struct mentions *domain_thread_mentions(const struct domain_thread *domain);
-void domain_thread_store(struct domain_thread *domain, struct mailbox *store);
-void domain_thread_files(struct domain_thread *domain, struct mailbox *files);
-void domain_thread_push(struct domain_thread *domain, struct mailbox *push);
-/* Optional. `webhooks` must live until domain_thread_wait_quiet returns. */
-void domain_thread_webhooks(struct domain_thread *domain, struct webhooks *webhooks);
 /* Waits until MSG_QUIET is done: the node has stopped, and every waiting command has a response. */
 void domain_thread_wait_quiet(struct domain_thread *domain);
 /* Starts the node and the thread. Returns 0, ERR_IO or an error of node_start. */
-int domain_thread_run(struct domain_thread *domain, struct errmsg *errmsg);
+int domain_thread_run(struct domain_thread *domain, const struct other_threads *others,
+                      struct errmsg *errmsg);
 /* Waits for the thread's end and frees it. Send MSG_STOP first. */
 void domain_thread_join(struct domain_thread *domain);

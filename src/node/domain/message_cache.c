@@ -183,9 +183,7 @@ static void serve_waiting(struct message_cache *cache, struct shown_room *room, 
 static bool on_loaded_event(void *owner, const struct event *event, struct slice bytes)
 {
     struct load *load = owner;
-    struct shared *copy = shared_copy(bytes);
-    message_keep(&load->newest_first[load->count++], copy, event);
-    shared_unref(copy);
+    message_keep_copy(&load->newest_first[load->count++], bytes, event);
     return load->count < RECENT_MAX;
 }
 
