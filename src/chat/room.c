@@ -74,7 +74,7 @@ struct room_state room_state_read(struct slice value)
     state.description = wire_get_long_text(&parts);
     state.names = wire_get_long_text(&parts);
     state.people = wire_get_long_text(&parts);
-    state.pins = wire_get_long_text(&parts);
+    state.pins = wire_get_long_text(&parts); /* empty if it is left out */
     return state;
 }
 
