@@ -96,7 +96,7 @@ static void on_done(const struct task *task)
 }
 
 void acting_handle(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match, const struct action *action, route_reply *reply)
+                   const struct action *action, route_reply *reply)
 {
     struct field_error error;
     struct json *body;
@@ -110,7 +110,7 @@ void acting_handle(struct request_context *ctx, const struct http_request *reque
     if (!fields_read_json(&task->params, action->fields, body, &error) && error.code == NULL)
         task_fail(task, 400, "bad_body", error.field, error.message.text);
     json_free(body);
-    if (action->target != NULL && match->values_count > 0)
-        task_set_field(task, action->target, match->values[match->values_count - 1]);
+    if (action->target != NULL && ctx->match.values_count > 0)
+        task_set_field(task, action->target, ctx->match.values[ctx->match.values_count - 1]);
     acting_start(ctx, request, task, on_done);
 }

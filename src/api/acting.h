@@ -6,8 +6,7 @@
 /* Handles a row of ACTION_ROUTE_TABLE: reads the path and the JSON body, and runs the action.
  * Responds with its failure, or calls `reply`. */
 void acting_handle(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match, const struct action *action,
-                   route_reply *reply);
+                   const struct action *action, route_reply *reply);
 /* Responds and returns true in an open cluster, or if the route names a room that the caller cannot
  * see. That comes before any other check, so that no error tells more. */
 bool acting_lacks_room(struct request_context *ctx);

@@ -192,11 +192,9 @@ static uint32_t patience_of(const struct http_request *request)
     return seconds == 0 ? PATIENCE_MIN_MS : (uint32_t)seconds * 1000;
 }
 
-void handle_drain(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_drain(struct request_context *ctx, const struct http_request *request)
 {
     const struct params *body = input_body(ctx, request, admin_drain_fields);
-    (void)match;
     if (body != NULL) drain(ctx, (uint32_t)params_number(body, "timeout_ms", DRAIN_DEFAULT_MS));
 }
 
@@ -218,14 +216,12 @@ static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
     context_json(ctx, 201, buf_slice(&body));
 }
 
-void handle_join_token(struct request_context *ctx, const struct http_request *request,
-                       const struct route_match *match)
+void handle_join_token(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {
         {"expires_in", .type = FIELD_NUMBER, .least = 1, .most = JOIN_TOKEN_MAX_S}, {0}};
     const struct report *report = ctx->thread->report;
     const struct params *body = input_body(ctx, request, fields);
-    (void)match;
     if (body == NULL) return;
     if (report == NULL || report->cluster.is_forming || report->cluster.is_joining)
         context_retry_after(ctx, 503, "joining", "This node is not a member of a cluster yet.",
@@ -257,10 +253,9 @@ static enum change_kind kind_of(const struct request_context *ctx)
     return ctx->route == ROUTE_FINISH_UPGRADE ? CHANGE_FORMAT : CHANGE_TRANSFER;
 }
 
-void handle_change(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_change(struct request_context *ctx, const struct http_request *request)
 {
     struct change_request change;
-    if (admin_change_read(ctx, request, kind_of(ctx), match->values[0], &change) != NULL)
+    if (admin_change_read(ctx, request, kind_of(ctx), ctx->match.values[0], &change) != NULL)
         web_thread_change(ctx->thread, &change, on_changed, ctx);
 }

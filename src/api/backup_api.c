@@ -217,10 +217,8 @@ static void take_report(struct request_context *ctx, const struct http_request *
     context_json(ctx, 202, slice_of("{\"noted\":true}\n"));
 }
 
-void handle_backup(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_backup(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     const struct report *report = ctx->thread->report;
     struct backup_portion portion;
     const struct params *query = input_query(ctx, request, backup_fields, QUERY_STRICT);

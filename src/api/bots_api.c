@@ -113,8 +113,7 @@ static void make_token(struct bot_change *change)
     memcpy(change->request.address, hex.at, hex.len); /* zeros follow */
 }
 
-void handle_bots(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
+void handle_bots(struct request_context *ctx, const struct http_request *request)
 {
     const struct report *report = ctx->thread->report;
     struct change_request wanted;
@@ -127,7 +126,8 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
         return;
     }
     enum change_kind kind = ctx->method == HTTP_METHOD_DELETE ? CHANGE_BOT_REMOVE : CHANGE_BOT_ADD;
-    const struct params *body = admin_change_read(ctx, request, kind, match->values[0], &wanted);
+    const struct params *body =
+        admin_change_read(ctx, request, kind, ctx->match.values[0], &wanted);
     if (body == NULL) return;
     struct bot_change *change = mem_new(sizeof *change);
     *change =

@@ -44,6 +44,7 @@ struct request_context {
     struct web_thread *thread;
     struct conn *conn; /* NULL after the client has closed it */
     enum web_route route;
+    struct route_match match; /* its values are valid until the handler returns */
     enum http_method method;
     uint64_t started_ns;
     struct caller caller;

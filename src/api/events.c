@@ -131,11 +131,9 @@ static void on_history_read(void *owner)
         respond(history, (struct outcome){0});
 }
 
-void handle_events(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_events(struct request_context *ctx, const struct http_request *request)
 {
     struct api_query query;
-    (void)match;
     if (!api_query_read(ctx, request, &query)) return;
     const struct room_card *card =
         catalog_find(ctx->catalog, slice_make(query.room, query.room_len));

@@ -13,24 +13,22 @@
 #include "base/json.h"
 
 /* Reads the message's number from the path. If it is invalid, responds and returns false. */
-static bool take_number(struct request_context *ctx, const struct route_match *match,
-                        uint64_t *number)
+static bool take_number(struct request_context *ctx, uint64_t *number)
 {
-    if (slice_to_u64(match->values[1], number) && *number > 0) return true;
+    if (slice_to_u64(ctx->match.values[1], number) && *number > 0) return true;
     rejection_respond(ctx, CHAT_NO_MESSAGE);
     return false;
 }
 
 /* Responds with the message as it is now. */
-void handle_message(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_message(struct request_context *ctx, const struct http_request *request)
 {
     uint64_t number;
-    if (!take_number(ctx, match, &number) ||
-        input_query(ctx, request, NULL, QUERY_STRICT) == NULL || access_is_old(ctx))
+    if (!take_number(ctx, &number) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL ||
+        access_is_old(ctx))
         return;
     if (ctx->room == NULL) {
-        bool is_private = room_access_refusal(ctx->accounts, match->values[0]) == CHAT_NO_ROOM;
+        bool is_private = room_access_refusal(ctx->accounts, ctx->match.values[0]) == CHAT_NO_ROOM;
         rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE);
         return;
     }
@@ -42,6 +40,14 @@ void handle_message(struct request_context *ctx, const struct http_request *requ
                                               .limit = 1});
 }
 
+/* Sends a command about the message that the path names. */
+static void send_about(struct request_context *ctx, const struct http_request *request,
+                       enum event_kind kind, struct slice reaction)
+{
+    struct api_target target = {.kind = kind, .room = ctx->match.values[0], .reaction = reaction};
+    if (take_number(ctx, &target.about)) api_send(ctx, request, &target);
+}
+
 /* A PATCH changes either the text or the pin. */
 static enum event_kind kind_of_patch(const struct http_request *request)
 {
@@ -51,36 +57,25 @@ static enum event_kind kind_of_patch(const struct http_request *request)
     return is_pin ? EVENT_MESSAGE_PINNED : EVENT_MESSAGE_EDITED;
 }
 
-void handle_message_change(struct request_context *ctx, const struct http_request *request,
-                           const struct route_match *match)
+void handle_message_change(struct request_context *ctx, const struct http_request *request)
 {
-    struct api_target target = {.kind = kind_of_patch(request), .room = match->values[0]};
-    if (take_number(ctx, match, &target.about)) api_send(ctx, request, &target);
+    send_about(ctx, request, kind_of_patch(request), slice_of(""));
 }
 
-void handle_removal(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_removal(struct request_context *ctx, const struct http_request *request)
 {
-    struct api_target target = {.kind = EVENT_MESSAGE_REMOVED, .room = match->values[0]};
-    if (take_number(ctx, match, &target.about)) api_send(ctx, request, &target);
+    send_about(ctx, request, EVENT_MESSAGE_REMOVED, slice_of(""));
 }
 
-void handle_reaction_removal(struct request_context *ctx, const struct http_request *request,
-                             const struct route_match *match)
+void handle_reaction_removal(struct request_context *ctx, const struct http_request *request)
 {
-    struct api_target target = {
-        .kind = EVENT_REACTION_REMOVED, .room = match->values[0], .reaction = match->values[2]};
-    if (take_number(ctx, match, &target.about)) api_send(ctx, request, &target);
+    send_about(ctx, request, EVENT_REACTION_REMOVED, ctx->match.values[2]);
 }
 
-void handle_reaction(struct request_context *ctx, const struct http_request *request,
-                     const struct route_match *match)
+void handle_reaction(struct request_context *ctx, const struct http_request *request)
 {
-    struct api_target target = {.kind = EVENT_REACTION_CHANGED, .room = match->values[0]};
-    if (!take_number(ctx, match, &target.about)) return;
     LOCAL_BUF(body, HTTP_LINE_MAX);
     buf_add_char(&body, ctx->method == HTTP_METHOD_DELETE ? '-' : '+');
-    buf_add(&body, match->values[2]);
-    target.reaction = buf_slice(&body);
-    api_send(ctx, request, &target);
+    buf_add(&body, ctx->match.values[2]);
+    send_about(ctx, request, EVENT_REACTION_CHANGED, buf_slice(&body));
 }

@@ -11,10 +11,8 @@ enum { REPORT_AGE_MAX_MS = 15 * 1000 }; /* an older report means that the domain
 
 static const char text_type[] = "text/plain; charset=utf-8";
 
-void handle_livez(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_livez(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     (void)request;
     const struct report *report = ctx->thread->report;
     uint64_t age_ms = report == NULL ? 0 : clock_ms() - report->made_ms;
@@ -25,11 +23,9 @@ void handle_livez(struct request_context *ctx, const struct http_request *reques
     }
 }
 
-void handle_readyz(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_readyz(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {{"verbose", .type = FIELD_SWITCH}, {0}};
-    (void)match;
     const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
     if (query == NULL) return;
     LOCAL_BUF(lines, 4096);
@@ -43,11 +39,9 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
     context_respond_with(ctx, ready ? 200 : 503, text_type, buf_slice(&lines));
 }
 
-void handle_status(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_status(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {{"pretty", .type = FIELD_SWITCH}, {0}};
-    (void)match;
     const struct report *report = ctx->thread->report;
     const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
     if (query == NULL) return;
@@ -70,10 +64,8 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
     context_json(ctx, 200, buf_slice(&pretty));
 }
 
-void handle_metrics(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_metrics(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     (void)request;
     const struct report *report = ctx->thread->report;
     struct process_figures process;

@@ -94,11 +94,9 @@ static size_t add_cards(struct buf *out, const struct request_context *ctx)
     return cards.count;
 }
 
-void handle_rooms(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_rooms(struct request_context *ctx, const struct http_request *request)
 {
     struct buf body;
-    (void)match;
     if (input_query(ctx, request, NULL, QUERY_STRICT) == NULL || access_is_old(ctx)) return;
     buf_init(&body, RESPONSE_MAX);
     buf_add(&body, slice_of("{\"rooms\":["));
@@ -121,8 +119,7 @@ void reply_room(struct request_context *ctx, const struct task *task)
 }
 
 /* A description is part of the conversation, so it has a sender and an id like a message. */
-void handle_room_change(struct request_context *ctx, const struct http_request *request,
-                        const struct route_match *match)
+void handle_room_change(struct request_context *ctx, const struct http_request *request)
 {
     struct json *body = NULL;
     struct errmsg errmsg;
@@ -132,17 +129,15 @@ void handle_room_change(struct request_context *ctx, const struct http_request *
     json_free(body);
     if (!manages)
         api_send(ctx, request,
-                 &(struct api_target){.kind = EVENT_ROOM_DESCRIBED, .room = match->values[0]});
+                 &(struct api_target){.kind = EVENT_ROOM_DESCRIBED, .room = ctx->match.values[0]});
     else
-        acting_handle(ctx, request, match, &action_change_room, reply_room);
+        acting_handle(ctx, request, &action_change_room, reply_room);
 }
 
-void handle_members(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_members(struct request_context *ctx, const struct http_request *request)
 {
     struct room_id room;
     struct buf body;
-    (void)match;
     if (access_is_old(ctx) || acting_lacks_room(ctx)) return;
     const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
     if (query == NULL) return;
@@ -167,17 +162,15 @@ void handle_members(struct request_context *ctx, const struct http_request *requ
 
 /* ---- messages ---- */
 
-void handle_send(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
+void handle_send(struct request_context *ctx, const struct http_request *request)
 {
     api_send(ctx, request,
-             &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = match->values[0]});
+             &(struct api_target){.kind = EVENT_MESSAGE_SENT, .room = ctx->match.values[0]});
 }
 
-void handle_messages(struct request_context *ctx, const struct http_request *request,
-                     const struct route_match *match)
+void handle_messages(struct request_context *ctx, const struct http_request *request)
 {
-    struct slice room = match->values[0];
+    struct slice room = ctx->match.values[0];
     struct api_query query;
     if (!api_query_read(ctx, request, &query) || access_is_old(ctx)) return;
     if (ctx->room == NULL)

@@ -173,9 +173,8 @@ struct action;
 struct request_context;
 struct task;
 
-/* Answers a request, now or later. `match` and `request` are only valid during the call. */
-typedef void route_handler(struct request_context *ctx, const struct http_request *request,
-                           const struct route_match *match);
+/* Answers a request, now or later. `request` is only valid during the call. */
+typedef void route_handler(struct request_context *ctx, const struct http_request *request);
 /* Answers a request whose task has succeeded. */
 typedef void route_reply(struct request_context *ctx, const struct task *task);
 

@@ -34,8 +34,7 @@ static void on_found(void *owner, const struct history_result *result)
     context_json(ctx, 200, buf_slice(&body));
 }
 
-void handle_search(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_search(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {
         {"q", .type = FIELD_TEXT, .is_required = true},
@@ -44,7 +43,6 @@ void handle_search(struct request_context *ctx, const struct http_request *reque
         {"before", .type = FIELD_NUMBER, .least = 1},
         {0},
     };
-    (void)match;
     if (access_is_old(ctx)) return;
     const struct params *query = input_query(ctx, request, fields, QUERY_LENIENT);
     if (query == NULL) return;

@@ -192,10 +192,9 @@ static bool is_outgoing_webhook(const struct http_request *request)
            slice_starts(http_header_get(request, "user-agent"), slice_of("livetea"));
 }
 
-void handle_webhook(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_webhook(struct request_context *ctx, const struct http_request *request)
 {
-    struct webhook *webhook = hook_new(ctx, match->values[0]);
+    struct webhook *webhook = hook_new(ctx, ctx->match.values[0]);
     if (access_is_closed(ctx)) {
         end_rejected(webhook, 503, "not_ready");
     } else if (webhook->post.bot.kind != PRINCIPAL_BOT) {

@@ -24,8 +24,7 @@ static void skip(struct request_context *ctx, const struct webhook_status *webho
     context_json(ctx, 202, slice_of("{\"skipping\":true}\n"));
 }
 
-void handle_webhook_skip(struct request_context *ctx, const struct http_request *request,
-                         const struct route_match *match)
+void handle_webhook_skip(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {
         {"number", .type = FIELD_NUMBER, .least = 1, .is_required = true}, {0}};
@@ -38,7 +37,7 @@ void handle_webhook_skip(struct request_context *ctx, const struct http_request 
     const struct params *body = input_body(ctx, request, fields);
     if (body == NULL) return;
     uint64_t number = params_number(body, "number", 0); /* of the last event to skip */
-    const struct webhook_status *webhook = find_webhook(report, match->values[0]);
+    const struct webhook_status *webhook = find_webhook(report, ctx->match.values[0]);
     if (webhook == NULL) {
         context_error(ctx, 404, "no_webhook",
                       "This node's hooks_file has no webhook with that name.");

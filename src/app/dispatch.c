@@ -52,26 +52,21 @@ static void respond_asset(struct request_context *ctx, const struct http_request
     assets_respond(conn, request, name);
 }
 
-void handle_asset(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_asset(struct request_context *ctx, const struct http_request *request)
 {
-    if (slice_is(match->values[0], "manifest.json"))
+    if (slice_is(ctx->match.values[0], "manifest.json"))
         site_respond_manifest(ctx);
     else
-        respond_asset(ctx, request, match->values[0]);
+        respond_asset(ctx, request, ctx->match.values[0]);
 }
 
-void handle_favicon(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_favicon(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     respond_asset(ctx, request, slice_of("favicon.svg"));
 }
 
-void handle_robots(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_robots(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     respond_asset(ctx, request, slice_of("robots.txt"));
 }
 
@@ -159,12 +154,11 @@ static void reject_caller(struct request_context *ctx, const struct http_request
 
 /* Sets ctx->caller. Returns false if the request may not go on. */
 static bool find_caller(struct request_context *ctx, const struct http_request *request,
-                        const struct route_match *match, bool skipped_login,
-                        struct auth_error *error)
+                        bool skipped_login, struct auth_error *error)
 {
     struct web_thread *thread = ctx->thread;
     LOCAL_BUF(token, SLACK_TOKEN_MAX);
-    slack_token_add(&token, request, match);
+    slack_token_add(&token, request, &ctx->match);
     struct auth_request asked = {.conn = ctx->conn,
                                  .http = request,
                                  .access = ctx->route == ROUTE_NONE ? FOR_ALL
@@ -213,11 +207,10 @@ static bool is_for_tools(int route)
 
 /* Sets ctx->room. Returns false if another node may have created that room a moment ago, or added
  * the caller to it. Missing and forbidden rooms take the same way. */
-static bool find_room(struct request_context *ctx, const struct route *route,
-                      const struct route_match *match)
+static bool find_room(struct request_context *ctx, const struct route *route)
 {
     const struct principal *principal = &ctx->caller.principal;
-    struct slice typed = match->values[0];
+    struct slice typed = ctx->match.values[0];
     if (strstr(route->pattern, ":room") == NULL) return true;
     room_access_unref(ctx->room);
     ctx->room = web_thread_room(ctx->thread, principal, typed);
@@ -233,31 +226,31 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
 {
     struct api *api = ctx->api;
     struct auth_error error;
-    struct route_match match = {0};
+    struct route_match *match = &ctx->match;
     struct http_request unprefixed = *received;
     bool skipped_login = take_token_prefix(&unprefixed);
     const struct http_request *request = &unprefixed;
 
     update_origins(api);
-    const struct route *route = find_route(api, request, &match);
+    const struct route *route = find_route(api, request, match);
     bool is_probe = route != NULL && handlers[route->id].access == FOR_PROBES;
     if (!is_probe && !origins_accept(&api->origins, request)) {
         reject_host(api, ctx, request);
         return;
     }
-    bool is_hidden = match.is_admin && access_is_apart(api) && !conn_is_admin(ctx->conn);
+    bool is_hidden = match->is_admin && access_is_apart(api) && !conn_is_admin(ctx->conn);
     /* A token opens only the API: no pages, and nothing for administrators. */
-    if (skipped_login && (match.is_admin || !is_api(request))) is_hidden = true;
+    if (skipped_login && (match->is_admin || !is_api(request))) is_hidden = true;
     if (route != NULL && !is_hidden) ctx->route = (enum web_route)route->id;
-    if (!find_caller(ctx, request, &match, skipped_login, &error)) {
+    if (!find_caller(ctx, request, skipped_login, &error)) {
         if (error.problem == AUTH_AHEAD)
             wait_for_events(ctx, received);
         else
             reject_caller(ctx, request, &error);
         return;
     }
-    if (route == NULL && match.allowed != 0 && !is_hidden) {
-        respond_method(api, ctx, request, match.allowed);
+    if (route == NULL && match->allowed != 0 && !is_hidden) {
+        respond_method(api, ctx, request, match->allowed);
         return;
     }
     if (route == NULL || is_hidden) {
@@ -272,12 +265,12 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
             site_not_found(api->site, ctx, request->path);
         return;
     }
-    if (!find_room(ctx, route, &match))
+    if (!find_room(ctx, route))
         wait_for_events(ctx, received);
     else if (handlers[route->id].handler != NULL)
-        handlers[route->id].handler(ctx, request, &match);
+        handlers[route->id].handler(ctx, request);
     else
-        acting_handle(ctx, request, &match, handlers[route->id].action, handlers[route->id].reply);
+        acting_handle(ctx, request, handlers[route->id].action, handlers[route->id].reply);
 }
 
 static void on_events(void *owner, int status)

@@ -308,8 +308,7 @@ static bool on_success(struct form_page *page)
     return false;
 }
 
-void handle_admin(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_admin(struct request_context *ctx, const struct http_request *request)
 {
     static const struct form forms[] = {
         {"invite", &action_invite, NULL},
@@ -326,7 +325,6 @@ void handle_admin(struct request_context *ctx, const struct http_request *reques
         {"remove-picture", &action_remove_picture, "The picture is removed."},
         {0},
     };
-    (void)match;
     if (accounts_enabled(ctx->accounts) && !ctx->caller.principal.is_admin) {
         site_reject_login(ctx->api->site, ctx, 403, "Only administrators can open this page.");
         return;

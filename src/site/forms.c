@@ -217,18 +217,15 @@ static void post_form(struct site *site, struct request_context *ctx,
     params_close(&params);
 }
 
-void handle_form(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
+void handle_form(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     post_form(ctx->api->site, ctx, request);
 }
 
-void handle_rooms_page(struct request_context *ctx, const struct http_request *request,
-                       const struct route_match *match)
+void handle_rooms_page(struct request_context *ctx, const struct http_request *request)
 {
     if (ctx->method == HTTP_METHOD_POST)
-        handle_form(ctx, request, match);
+        handle_form(ctx, request);
     else
-        handle_page(ctx, request, match);
+        handle_page(ctx, request);
 }

@@ -223,11 +223,9 @@ static void fail_as_told(struct trip *trip, struct slice error)
     fail(trip, 403, message.text);
 }
 
-void handle_oidc(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
+void handle_oidc(struct request_context *ctx, const struct http_request *request)
 {
     struct form_page *page = form_page_new(ctx, request, sign_in_show);
-    (void)match;
     if (page == NULL) return;
     struct trip *trip = trip_new(page);
     /* An invalid code counts like an invalid link, or one stranger could keep the queue full. */

@@ -192,15 +192,14 @@ static bool on_success(struct form_page *page)
     return false;
 }
 
-void handle_room_settings(struct request_context *ctx, const struct http_request *request,
-                          const struct route_match *match)
+void handle_room_settings(struct request_context *ctx, const struct http_request *request)
 {
     static const struct form forms[] = {
         {"change", &action_change_room, "Saved."},   {"add", &action_add_members, "Saved."},
         {"remove", &action_remove_member, "Saved."}, {"retain", &action_retain_room, "Saved."},
         {"delete", &action_delete_room, "Saved."},   {0},
     };
-    if (accounts_enabled(ctx->accounts) && site_lacks_room(ctx, match->values[0])) return;
+    if (accounts_enabled(ctx->accounts) && site_lacks_room(ctx, ctx->match.values[0])) return;
     struct form_page *page = form_page_new(ctx, request, show);
     if (page == NULL) return;
     page->on_success = on_success;

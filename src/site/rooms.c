@@ -98,8 +98,7 @@ static bool wants_list(const struct request_context *ctx, const struct http_requ
     return !creates && accounts_enabled(ctx->accounts);
 }
 
-void handle_browse(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_browse(struct request_context *ctx, const struct http_request *request)
 {
     static const struct form forms[] = {
         {"create", &action_create_room, NULL},
@@ -107,7 +106,7 @@ void handle_browse(struct request_context *ctx, const struct http_request *reque
         {0},
     };
     if (wants_list(ctx, request)) {
-        handle_page(ctx, request, match);
+        handle_page(ctx, request);
         return;
     }
     struct form_page *page = form_page_new(ctx, request, show);

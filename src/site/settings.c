@@ -165,8 +165,7 @@ static bool on_success(struct form_page *page)
     return false;
 }
 
-void handle_settings(struct request_context *ctx, const struct http_request *request,
-                     const struct route_match *match)
+void handle_settings(struct request_context *ctx, const struct http_request *request)
 {
     static const struct form forms[] = {
         {"rename", &action_rename, "Your name is saved."},
@@ -181,7 +180,6 @@ void handle_settings(struct request_context *ctx, const struct http_request *req
         {0},
     };
     struct form_page *page = form_page_new(ctx, request, show);
-    (void)match;
     if (page == NULL) return;
     page->on_success = on_success;
     page->back = slice_of("/-/settings?done=password");

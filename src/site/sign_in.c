@@ -231,15 +231,14 @@ static struct slice first_room(struct form_page *page)
     return first == NULL ? slice_of("/") : arena_keep(&page->arena, first->path);
 }
 
-void handle_sign_in(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_sign_in(struct request_context *ctx, const struct http_request *request)
 {
     struct credential_ref ref;
     const struct account *account;
     struct directory directory = web_thread_directory(ctx->thread);
     struct form_page *page = form_page_new(ctx, request, sign_in_show);
     if (page == NULL) return;
-    struct slice link = match->values[0];
+    struct slice link = ctx->match.values[0];
     /* Punctuation may have been copied with it. */
     if (link.len > CREDENTIAL_TOKEN_LEN) link.len = CREDENTIAL_TOKEN_LEN;
     if (credential_token_read(&ref, link)) page->link = arena_keep(&page->arena, link);

@@ -501,11 +501,9 @@ static bool may_compress(const struct config *config, const struct http_request 
     return slice_is(from, "none") || slice_is(from, "same-origin");
 }
 
-void handle_page(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
+void handle_page(struct request_context *ctx, const struct http_request *request)
 {
     struct site *site = ctx->api->site;
-    (void)match;
     struct page_route address = {0};
     buf_reset(&site->text);
     enum live_find found = pages_find(request->target, &address, &site->text);

@@ -6,11 +6,9 @@
 
 enum { BACKLOG_MAX_MS = 3000 };
 
-void handle_socket(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_socket(struct request_context *ctx, const struct http_request *request)
 {
     struct site *site = ctx->api->site;
-    (void)match;
     static const char upgrade[] = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
     struct errmsg error_message;
     buf_reset(&site->text);

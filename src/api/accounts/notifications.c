@@ -70,11 +70,9 @@ void reply_choices(struct request_context *ctx, const struct task *task)
     respond_choices(ctx);
 }
 
-void handle_choices(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_choices(struct request_context *ctx, const struct http_request *request)
 {
     (void)request;
-    (void)match;
     if (list_is_for_person(ctx)) respond_choices(ctx);
 }
 
@@ -84,11 +82,9 @@ void reply_device(struct request_context *ctx, const struct task *task)
     respond_device(ctx);
 }
 
-void handle_device(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_device(struct request_context *ctx, const struct http_request *request)
 {
     (void)request;
-    (void)match;
     if (list_is_for_person(ctx)) respond_device(ctx);
 }
 

@@ -103,20 +103,16 @@ void reply_account(struct request_context *ctx, const struct task *task)
 
 /* ---- lists ---- */
 
-void handle_me(struct request_context *ctx, const struct http_request *request,
-               const struct route_match *match)
+void handle_me(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     if (!list_is_for_person(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct buf body = begin_body("{");
     add_person(&body, accounts_find(ctx->accounts, &ctx->caller.principal.id));
     respond_body(ctx, &body);
 }
 
-void handle_sessions(struct request_context *ctx, const struct http_request *request,
-                     const struct route_match *match)
+void handle_sessions(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     if (!list_is_for_person(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct directory directory = web_thread_directory(ctx->thread);
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
@@ -135,10 +131,8 @@ void handle_sessions(struct request_context *ctx, const struct http_request *req
     respond_body(ctx, &body);
 }
 
-void handle_people(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_people(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     if (!list_is_for_admin(ctx)) return;
     const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
     if (query == NULL) return;
@@ -155,10 +149,8 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
     respond_body(ctx, &body);
 }
 
-void handle_invitations(struct request_context *ctx, const struct http_request *request,
-                        const struct route_match *match)
+void handle_invitations(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     if (!list_is_for_admin(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct directory directory = web_thread_directory(ctx->thread);
     struct list list = list_invitations(&directory);
@@ -174,10 +166,8 @@ void handle_invitations(struct request_context *ctx, const struct http_request *
     respond_body(ctx, &body);
 }
 
-void handle_team_bots(struct request_context *ctx, const struct http_request *request,
-                      const struct route_match *match)
+void handle_team_bots(struct request_context *ctx, const struct http_request *request)
 {
-    (void)match;
     if (list_is_for_admin(ctx) && input_query(ctx, request, NULL, QUERY_STRICT) != NULL)
         bots_respond_list(ctx, "bots");
 }
@@ -212,12 +202,10 @@ static void on_audit(void *owner, const struct audit *audit)
     respond_body(ctx, &body);
 }
 
-void handle_audit(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_audit(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {{.name = "before"}, {0}};
     uint64_t before = 0;
-    (void)match;
     if (!list_is_for_admin(ctx)) return;
     const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
     if (query == NULL) return;

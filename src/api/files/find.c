@@ -100,10 +100,9 @@ static void on_room(struct room_waiter *waiter, int status)
     context_error(ctx, 503, "unreadable", "The room could not be read. Try again in a moment.");
 }
 
-void handle_file(struct request_context *ctx, const struct http_request *request,
-                 const struct route_match *match)
+void handle_file(struct request_context *ctx, const struct http_request *request)
 {
-    const struct slice *last = &match->values[match->values_count - 1];
+    const struct slice *last = &ctx->match.values[ctx->match.values_count - 1];
     uint64_t number = 0, place = 0;
     /* A backup may be taken from a node that is behind. */
     if (ctx->route != ROUTE_ANY_FILE && access_is_old(ctx)) return;

@@ -20,11 +20,9 @@ static bool is_encoded(struct request_context *ctx, const struct http_request *r
     return true;
 }
 
-void handle_upload(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_upload(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {{"name", .type = FIELD_BYTES}, {0}};
-    (void)match;
     if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
     const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
     if (query == NULL) return;
@@ -44,15 +42,13 @@ static void on_ticket(void *owner, struct slice ticket, const struct upload_refu
     context_json(owner, 201, buf_slice(&body));
 }
 
-void handle_tickets(struct request_context *ctx, const struct http_request *request,
-                    const struct route_match *match)
+void handle_tickets(struct request_context *ctx, const struct http_request *request)
 {
     static const struct field fields[] = {
         {"name", .type = FIELD_TEXT, .is_required = true},
         {"size", .type = FIELD_NUMBER, .is_required = true, .expected = "a number of bytes"},
         {0},
     };
-    (void)match;
     const struct params *body = input_body(ctx, request, fields);
     if (body == NULL) return;
     upload_ticket(ctx->thread, &(struct ticket_order){.principal = &ctx->caller.principal,
@@ -68,12 +64,11 @@ static void reject_ticket(struct request_context *ctx)
     upload_error(ctx, 410, "upload_gone", "This ticket is invalid or too old. Get a new one.");
 }
 
-void handle_exact_upload(struct request_context *ctx, const struct http_request *request,
-                         const struct route_match *match)
+void handle_exact_upload(struct request_context *ctx, const struct http_request *request)
 {
     struct ticket ticket;
     if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
-    if (ticket_read(&ticket, &ctx->thread->keys, match->values[0], clock_wall_ms()))
+    if (ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0], clock_wall_ms()))
         upload_exact(ctx, request, &ticket);
     else
         reject_ticket(ctx);
@@ -89,8 +84,7 @@ static bool read_offset(uint64_t *offset, struct params *params, struct slice qu
     return *offset % FILE_PIECE == 0 && (*offset < size || *offset == 0);
 }
 
-void handle_pieces(struct request_context *ctx, const struct http_request *request,
-                   const struct route_match *match)
+void handle_pieces(struct request_context *ctx, const struct http_request *request)
 {
     static const struct slice preflight = SLICE("Access-Control-Allow-Origin: *\r\n"
                                                 "Access-Control-Allow-Methods: PUT\r\n"
@@ -101,7 +95,7 @@ void handle_pieces(struct request_context *ctx, const struct http_request *reque
     if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
     if (ctx->method != HTTP_METHOD_PUT)
         context_respond(ctx, &(struct http_response){.status = 204, .headers = preflight});
-    else if (!ticket_read(&ticket, &ctx->thread->keys, match->values[0], clock_wall_ms()))
+    else if (!ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0], clock_wall_ms()))
         reject_ticket(ctx);
     else if (!read_offset(&offset, &ctx->api->input, request->query, ticket.size))
         upload_error(ctx, 400, "bad_parameter",

@@ -47,10 +47,10 @@ static bool is_ready(const struct request_context *ctx)
     return ctx->caller.has_token || ctx->thread->report->cluster.is_ready;
 }
 
-static void reject_token(struct slack_call *call, const struct route_match *match)
+static void reject_token(struct slack_call *call)
 {
     LOCAL_BUF(token, SLACK_TOKEN_MAX);
-    slack_token_add(&token, call->request, match);
+    slack_token_add(&token, call->request, &call->ctx->match);
     call_fail(call, 200, token.len > 0 ? "invalid_auth" : "not_authed",
               "This needs a bot's token, as a Bearer header or in a form's field 'token'.");
 }
@@ -65,10 +65,9 @@ static void run(struct slack_call *call, const struct method *method)
         method->run(call);
 }
 
-void handle_slack(struct request_context *ctx, const struct http_request *request,
-                  const struct route_match *match)
+void handle_slack(struct request_context *ctx, const struct http_request *request)
 {
-    const struct method *method = find_method(match->values[0]);
+    const struct method *method = find_method(ctx->match.values[0]);
     struct slack_call *call = call_new(ctx, request);
     if (method != NULL) call->method = method->name;
     if (method == NULL) {
@@ -79,7 +78,7 @@ void handle_slack(struct request_context *ctx, const struct http_request *reques
     } else if (!is_ready(ctx)) {
         call_fail(call, 503, "service_unavailable", "This node is catching up. Try again.");
     } else if (!ctx->caller.has_token) {
-        reject_token(call, match);
+        reject_token(call);
     } else if (method->needs_post && ctx->method != HTTP_METHOD_POST) {
         call_fail(call, 200, "invalid_arguments", "This method needs a POST.");
     } else {
