@@ -52,29 +52,26 @@ bool access_may_change(struct request_context *ctx, const struct http_request *r
     return true;
 }
 
-bool access_is_closed(struct request_context *ctx)
+/* Responds with 503 and returns true unless this node has all that the request needs. */
+static bool lacks_events(struct request_context *ctx, bool may_be_behind)
 {
     const struct overview *overview = ctx->thread->overview;
-    if (overview != NULL && overview->door == OVERVIEW_OPEN) return false;
-    if (overview == NULL) {
-        context_starting(ctx);
-    } else if (overview->door == OVERVIEW_JOINING) {
-        context_retry_after(ctx, 503, "joining", "This node is not a member of the cluster yet.",
-                            1000);
-    } else {
-        context_retry_after(ctx, 503, "catching_up",
-                            "This node is catching up. Try another node, or try again in a moment.",
-                            1000);
-    }
+    if (context_is_starting(ctx)) return true;
+    if (overview->door == OVERVIEW_OPEN && (may_be_behind || overview->behind == 0)) return false;
+    if (overview->door == OVERVIEW_JOINING)
+        context_error(ctx, 503, "joining", "This node is not a member of the cluster yet.");
+    else
+        context_error(ctx, 503, "catching_up",
+                      "This node is catching up. Try another node, or try again in a moment.");
     return true;
+}
+
+bool access_is_closed(struct request_context *ctx)
+{
+    return lacks_events(ctx, true);
 }
 
 bool access_is_old(struct request_context *ctx)
 {
-    if (access_is_closed(ctx)) return true;
-    if (ctx->thread->overview->behind == 0) return false;
-    context_retry_after(ctx, 503, "catching_up",
-                        "This node is catching up. Try another node, or try again in a moment.",
-                        1000);
-    return true;
+    return lacks_events(ctx, false);
 }

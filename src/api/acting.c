@@ -4,7 +4,6 @@
 
 #include "api/access.h"
 #include "api/input.h"
-#include "api/rejection.h"
 #include "base/ip.h"
 #include "base/json.h"
 

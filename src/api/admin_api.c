@@ -128,27 +128,17 @@ void admin_change_respond(struct request_context *ctx, const struct change_reque
     log_info("change asked for by an administrator", "kind=%s name=%s status=%d word=%s",
              admin_changes[request->kind].word, request->name[0] == '\0' ? "-" : request->name,
              status, response->error_code[0] == '\0' ? "-" : response->error_code);
-    if (status == 503) {
-        context_retry_after(ctx, status, response->error_code, error_message, 1000);
-        return;
-    }
-    if (status == 504) {
-        context_error(ctx, status, "unknown",
-                      response->error_message[0] == '\0'
-                          ? "It is not known whether this was done. Check the list of members."
-                          : error_message);
-        return;
-    }
+    if (status == 504 && response->error_message[0] == '\0')
+        error_message = "It is not known whether this was done. Check the list of members.";
     if (status != 200) {
-        context_error(ctx, status, response->error_code, error_message);
+        context_error(ctx, status, status == 504 ? "unknown" : response->error_code, "%s",
+                      error_message);
         return;
     }
-    LOCAL_BUF(body, 1024);
-    buf_add_char(&body, '{');
-    json_add_bool(&body, "done", true);
-    json_add_text(&body, "message", slice_from(error_message));
-    buf_add(&body, slice_of("}\n"));
-    context_json(ctx, status, buf_slice(&body));
+    struct buf *body = context_begin_json(ctx);
+    json_add_bool(body, "done", true);
+    json_add_text(body, "message", slice_from(error_message));
+    context_end_json(ctx, status);
 }
 
 static void on_changed(void *owner, const struct round_trip *trip)
@@ -164,20 +154,18 @@ static void drain(struct request_context *ctx, uint32_t timeout_ms)
     struct web_thread *thread = ctx->thread;
     struct api *api = ctx->api;
     if (api->drains_held == DRAINS_HELD_MAX || !conn_outlive(ctx->conn)) {
-        context_retry_after(ctx, 503, "busy",
-                            "Too many clients are already waiting for this node to stop.", 1000);
+        context_error(ctx, 503, "busy",
+                      "Too many clients are already waiting for this node to stop.");
         return;
     }
     api->drains_held++;
     struct drain_msg *msg = mem_new(sizeof *msg);
     *msg = (struct drain_msg){.msg.kind = MSG_DRAIN_ASKED, .timeout_ms = timeout_ms};
     snprintf(msg->reason, sizeof msg->reason, "an administrator asked for it");
-    LOCAL_BUF(body, 256);
-    buf_add_char(&body, '{');
-    json_add_bool(&body, "draining", true);
-    json_add_u64(&body, "timeout_ms", timeout_ms);
-    buf_add(&body, slice_of("}\n"));
-    context_json(ctx, 202, buf_slice(&body));
+    struct buf *body = context_begin_json(ctx);
+    json_add_bool(body, "draining", true);
+    json_add_u64(body, "timeout_ms", timeout_ms);
+    context_end_json(ctx, 202);
     web_thread_to_main(thread, &msg->msg);
 }
 
@@ -205,15 +193,14 @@ static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
     struct join_ticket ticket = {.issuer = join_issuer(cluster->id, cluster->raft_id),
                                  .expires_s = (uint32_t)(clock_wall_ms() / 1000 + lifetime_s + 1)};
     crypto_random(&ticket.id, sizeof ticket.id);
-    LOCAL_BUF(body, 2048);
-    buf_add(&body, slice_of("{\"token\":\""));
-    join_token_add(&body, &ticket, secret_slice(ctx->api->auth.secret, 0), address);
-    buf_add_char(&body, '"');
-    json_add_time(&body, "expires_at", (int64_t)ticket.expires_s * 1000);
-    json_add_text(&body, "address", slice_from(address));
-    buf_add(&body, slice_of("}\n"));
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"token\":\""));
+    join_token_add(body, &ticket, secret_slice(ctx->api->auth.secret, 0), address);
+    buf_add_char(body, '"');
+    json_add_time(body, "expires_at", (int64_t)ticket.expires_s * 1000);
+    json_add_text(body, "address", slice_from(address));
     log_info("join token made", "expires_in=%d", (int)lifetime_s);
-    context_json(ctx, 201, buf_slice(&body));
+    context_end_json(ctx, 201);
 }
 
 void handle_join_token(struct request_context *ctx, const struct http_request *request)
@@ -224,8 +211,7 @@ void handle_join_token(struct request_context *ctx, const struct http_request *r
     const struct params *body = input_body(ctx, request, fields);
     if (body == NULL) return;
     if (report == NULL || report->cluster.is_forming || report->cluster.is_joining)
-        context_retry_after(ctx, 503, "joining", "This node is not a member of a cluster yet.",
-                            1000);
+        context_error(ctx, 503, "joining", "This node is not a member of a cluster yet.");
     else
         respond_join_token(ctx, (int64_t)params_number(body, "expires_in", JOIN_TOKEN_DEFAULT_S));
 }
@@ -238,7 +224,7 @@ const struct params *admin_change_read(struct request_context *ctx,
     const struct params *body = input_body(ctx, request, admin_changes[kind].fields);
     if (body == NULL) return NULL;
     if (admin_change_take(change, kind, name, body, &errmsg) != 0) {
-        context_error(ctx, 400, "bad_body", errmsg.text);
+        context_error(ctx, 400, "bad_body", "%s", errmsg.text);
         return NULL;
     }
     change->patience_ms = patience_of(request);

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "api/input.h"
-#include "api/rejection.h"
 #include "base/clock.h"
+#include "base/json.h"
 #include "base/little_endian.h"
 #include "base/mem.h"
 #include "node/worker/page_markers.h"
@@ -101,13 +101,8 @@ static void read_copy(void *owner, struct event_reader *reader, int status)
 /* Responds with 200, with a nonce for the next request. */
 static void give(struct request_context *ctx, struct slice body)
 {
-    LOCAL_BUF(headers, HTTP_LINE_MAX);
-    buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
-    auth_add_nonce(&ctx->api->auth, &headers);
-    context_respond(ctx, &(struct http_response){.status = 200,
-                                                 .type = slice_of("application/octet-stream"),
-                                                 .headers = buf_slice(&headers),
-                                                 .body = body});
+    auth_add_nonce(&ctx->api->auth, &ctx->headers);
+    context_respond_with(ctx, 200, "application/octet-stream", body);
 }
 
 static void give_markers(struct request_context *ctx, size_t bucket)
@@ -132,9 +127,8 @@ static void finish_copy(void *owner)
     if (copy->status != 0) {
         context_error(ctx, 500, "unreadable", "The history could not be read.");
     } else if (copy->portion.to > copy->last) {
-        struct errmsg error_message;
-        errmsg_set(&error_message, "The history of this node ends at %" PRIu64 ".", copy->last);
-        context_error(ctx, 404, "no_such_number", error_message.text);
+        context_error(ctx, 404, "no_such_number", "The history of this node ends at %" PRIu64 ".",
+                      copy->last);
     } else {
         give(ctx, buf_slice(&copy->body));
     }
@@ -147,7 +141,7 @@ static void start_read(struct copy *copy)
     if (background_scan(ctx->thread->background, context_ip(ctx), read_copy, finish_copy, copy) ==
         0)
         return;
-    context_retry_after(ctx, 503, "busy", "Too much is being read. Try again in a moment.", 1000);
+    context_error(ctx, 503, "busy", "Too much is being read. Try again in a moment.");
     drop(copy);
 }
 
@@ -175,12 +169,10 @@ bool backup_is_cut_off(const struct cluster_status *cluster)
 
 static void reject_full(struct request_context *ctx, const struct cluster_status *cluster)
 {
-    struct errmsg error_message;
-    errmsg_set(&error_message, "%s. Its history may lack messages; --stale copies what it has.",
-               cluster->is_map_full
-                   ? "This node has reached store.map_size: raise it and restart the node"
-                   : "The disk of this node is full");
-    context_retry_after(ctx, 503, "disk_full", error_message.text, 1000);
+    context_error(
+        ctx, 503, "disk_full", "%s. Its history may lack messages; --stale copies what it has.",
+        cluster->is_map_full ? "This node has reached store.map_size: raise it and restart the node"
+                             : "The disk of this node is full");
 }
 
 /* If this node cannot provide a head, responds and returns true. */
@@ -188,8 +180,7 @@ static bool has_no_head(struct request_context *ctx, const struct cluster_status
                         bool is_stale)
 {
     if (cluster->is_joining || cluster->is_forming) {
-        context_retry_after(ctx, 503, "joining", "This node is not a member of a cluster yet.",
-                            1000);
+        context_error(ctx, 503, "joining", "This node is not a member of a cluster yet.");
         return true;
     }
     if (is_stale) return false;
@@ -202,8 +193,8 @@ static bool has_no_head(struct request_context *ctx, const struct cluster_status
         return true;
     }
     if (!cluster->has_gap) return false;
-    context_retry_after(ctx, 503, "catching_up",
-                        "This node is catching up. Copy the history of another one.", 1000);
+    context_error(ctx, 503, "catching_up",
+                  "This node is catching up. Copy the history of another one.");
     return true;
 }
 
@@ -214,7 +205,8 @@ static void take_report(struct request_context *ctx, const struct http_request *
     struct msg *msg = mem_new(sizeof *msg);
     msg->kind = MSG_BACKUP_MADE;
     web_thread_to_domain(ctx->thread, msg);
-    context_json(ctx, 202, slice_of("{\"noted\":true}\n"));
+    json_add_bool(context_begin_json(ctx), "noted", true);
+    context_end_json(ctx, 202);
 }
 
 void handle_backup(struct request_context *ctx, const struct http_request *request)
@@ -229,10 +221,7 @@ void handle_backup(struct request_context *ctx, const struct http_request *reque
                       "'stale' for the head of an incomplete history, or 'markers'.");
         return;
     }
-    if (report == NULL) {
-        context_starting(ctx);
-        return;
-    }
+    if (context_is_starting(ctx)) return;
     if (!context_is_read(ctx)) {
         take_report(ctx, request);
         return;

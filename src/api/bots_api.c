@@ -17,24 +17,22 @@
 #include "cluster/formats.h"
 #include "node/worker/tasks.h"
 
-enum { LIST_MAX = 64 * 1024 };
-
 void bots_respond_list(struct request_context *ctx, const char *member)
 {
     struct list bots = list_bots(ctx->accounts);
-    LOCAL_BUF(body, LIST_MAX);
-    buf_printf(&body, "{\"%s\":[", member);
+    struct buf *body = context_begin_json(ctx);
+    buf_printf(body, "\"%s\":[", member);
     for (size_t i = 0; i < bots.count; i++) {
         const struct account *bot = bots.items[i].account;
-        json_open(&body, NULL);
-        json_add_text(&body, "name", slice_from(bot->login));
-        json_add_time(&body, "created_at", bot->created_ms);
-        if (bot->credentials_count == 0) json_add_bool(&body, "needs_token", true);
-        buf_add_char(&body, '}');
+        json_open(body, NULL);
+        json_add_text(body, "name", slice_from(bot->login));
+        json_add_time(body, "created_at", bot->created_ms);
+        if (bot->credentials_count == 0) json_add_bool(body, "needs_token", true);
+        buf_add_char(body, '}');
     }
-    buf_add(&body, slice_of("]}\n"));
+    buf_add_char(body, ']');
     mem_free(bots.items);
-    context_json(ctx, 200, buf_slice(&body));
+    context_end_json(ctx, 200);
 }
 
 struct bot_change { /* until the cluster has committed it */
@@ -55,7 +53,7 @@ static void finish(struct bot_change *change, const struct change_response *resp
         json_add_text(&body, "name", slice_from(change->request.name));
         json_add_text(&body, "token", token);
         buf_add(&body, slice_of("}\n"));
-        context_json(change->ctx, 201, buf_slice(&body));
+        context_respond_with(change->ctx, 201, "application/json", buf_slice(&body));
         crypto_forget(body.at, body.len);
     } else {
         admin_change_respond(change->ctx, &change->request, response);
@@ -117,10 +115,7 @@ void handle_bots(struct request_context *ctx, const struct http_request *request
 {
     const struct report *report = ctx->thread->report;
     struct change_request wanted;
-    if (report == NULL) {
-        context_starting(ctx);
-        return;
-    }
+    if (context_is_starting(ctx)) return;
     if (context_is_read(ctx)) {
         if (access_may_change(ctx, request)) bots_respond_list(ctx, "programs");
         return;

@@ -1,11 +1,14 @@
 #include "api/context.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "node/worker/web_thread.h"
+#include "node/worker/history.h"
+
+enum { HEADERS_MAX = 16 * 1024 };
 
 static_assert((int)WEB_ROUTES <= HTTP_ROUTES_MAX, "web_counters has a histogram for each route");
 
@@ -21,6 +24,8 @@ struct request_context *context_new(struct api *api, struct conn *conn,
                                     .method = request->method,
                                     .accounts = accounts_ref(api->thread->accounts),
                                     .catalog = catalog_ref(api->thread->catalog),
+                                    .headers.max = HEADERS_MAX,
+                                    .json.max = JSON_TEXT_MAX,
                                     .started_ns = clock_ns()};
     conn_set_user(conn, ctx);
     return ctx;
@@ -44,16 +49,26 @@ static void count(struct web_counters *counters, const struct request_context *c
     counters->http_counts[place].count++;
 }
 
-struct conn *context_finish(struct request_context *ctx, int status)
+/* Sends the response, if there is one. Returns the connection. */
+static struct conn *finish(struct request_context *ctx, int status,
+                           const struct http_response *response)
 {
     struct conn *conn = ctx->conn;
     count(&ctx->thread->counters, ctx, status);
     if (conn != NULL) conn_set_user(conn, NULL);
+    if (conn != NULL && response != NULL) http_respond(conn, response);
     accounts_unref(ctx->accounts);
     catalog_unref(ctx->catalog);
     room_access_unref(ctx->room);
+    buf_close(&ctx->headers);
+    buf_close(&ctx->json);
     mem_free(ctx);
     return conn;
+}
+
+struct conn *context_finish(struct request_context *ctx, int status)
+{
+    return finish(ctx, status, NULL);
 }
 
 struct slice context_ip(const struct request_context *ctx)
@@ -91,98 +106,124 @@ bool context_has_lost_room(const struct request_context *ctx)
                                                room_access_name(ctx->room));
 }
 
-static void send_response(struct request_context *ctx, const struct http_response *response)
+static void send_response(struct request_context *ctx, struct http_response response)
 {
-    struct conn *conn = context_finish(ctx, response->status);
-    if (conn != NULL)
-        http_respond(conn, response);
-    else
-        shared_unref(response->body_shared);
+    if (ctx->headers.len > 0) {
+        buf_add(&ctx->headers, response.headers);
+        response.headers = buf_slice(&ctx->headers);
+    }
+    (void)finish(ctx, response.status, &response);
+}
+
+static struct http_response uncached(int status, const char *type, struct slice body)
+{
+    return (struct http_response){.status = status,
+                                  .type = slice_from(type),
+                                  .headers = slice_of("Cache-Control: no-store\r\n"),
+                                  .body = body};
 }
 
 void context_respond(struct request_context *ctx, const struct http_response *response)
 {
     bool has_content = response->status == 200 && context_is_read(ctx);
     if (has_content && context_is_revoked(ctx)) {
-        shared_unref(response->body_shared);
+        buf_reset(&ctx->headers);
         context_reject_token(ctx);
     } else if (has_content && context_has_lost_room(ctx)) {
-        shared_unref(response->body_shared);
-        context_error(ctx, 404, chat_rejection_code(CHAT_NO_ROOM),
-                      chat_rejection_message(CHAT_NO_ROOM));
+        buf_reset(&ctx->headers);
+        rejection_respond(ctx, CHAT_NO_ROOM);
     } else {
-        send_response(ctx, response);
+        send_response(ctx, *response);
     }
-}
-
-void context_error(struct request_context *ctx, int status, const char *error_code,
-                   const char *error_message)
-{
-    struct conn *conn = context_finish(ctx, status);
-    if (conn != NULL) http_respond_error(conn, status, error_code, error_message);
 }
 
 void context_respond_with(struct request_context *ctx, int status, const char *type,
                           struct slice body)
 {
-    context_respond(ctx, &(struct http_response){.status = status,
-                                                 .type = slice_from(type),
-                                                 .headers = slice_of("Cache-Control: no-store\r\n"),
-                                                 .body = body});
+    struct http_response response = uncached(status, type, body);
+    context_respond(ctx, &response);
 }
 
-void context_reject(struct request_context *ctx, int status, const char *error_code,
-                    const char *error_message, struct slice headers)
+struct buf *context_begin_json(struct request_context *ctx)
 {
-    LOCAL_BUF(body, 4096);
-    LOCAL_BUF(all, HTTP_LINE_MAX);
-    buf_add(&all, headers);
-    buf_add(&all, slice_of("Cache-Control: no-store\r\n"));
-    buf_add_char(&body, '{');
-    json_add_text(&body, "error", slice_from(error_code));
-    json_add_text(&body, "message", slice_from(error_message));
-    buf_add(&body, slice_of("}\n"));
-    send_response(ctx, &(struct http_response){.status = status,
-                                               .type = slice_from("application/json"),
-                                               .headers = buf_slice(&all),
-                                               .body = buf_slice(&body)});
+    buf_reset(&ctx->json);
+    buf_add_char(&ctx->json, '{');
+    return &ctx->json;
 }
 
-void context_retry_after(struct request_context *ctx, int status, const char *error_code,
-                         const char *error_message, uint32_t wait_ms)
+void context_end_json(struct request_context *ctx, int status)
 {
-    char header[64];
+    buf_add(&ctx->json, slice_of("}\n"));
+    context_respond_with(ctx, status, "application/json", buf_slice(&ctx->json));
+}
+
+void context_add_wait(struct request_context *ctx, uint32_t wait_ms)
+{
     uint32_t seconds = wait_ms == 0 ? 1 : (wait_ms + 999) / 1000;
-    snprintf(header, sizeof header, "Retry-After: %u\r\n", (unsigned)seconds);
-    context_reject(ctx, status, error_code, error_message, slice_from(header));
+    buf_printf(&ctx->headers, "Retry-After: %u\r\n", (unsigned)seconds);
 }
 
-void context_json(struct request_context *ctx, int status, struct slice body)
+/* ---- errors ---- */
+
+static void send_error(struct request_context *ctx, int status, const char *code,
+                       const char *message)
 {
-    context_respond_with(ctx, status, "application/json", body);
+    struct buf *body = context_begin_json(ctx);
+    json_add_text(body, "error", slice_from(code));
+    json_add_text(body, "message", slice_from(message));
+    buf_add(body, slice_of("}\n"));
+    send_response(ctx, uncached(status, "application/json", buf_slice(body)));
+}
+
+void context_error(struct request_context *ctx, int status, const char *code, const char *format,
+                   ...)
+{
+    char message[2 * ERRMSG_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    if (status == 503) context_add_wait(ctx, 0);
+    send_error(ctx, status, code, message);
+}
+
+void outcome_respond(struct request_context *ctx, const struct outcome *outcome)
+{
+    if (outcome->status == 429 || outcome->status == 503) context_add_wait(ctx, outcome->wait_ms);
+    if (outcome->status == 401) buf_add(&ctx->headers, slice_of("WWW-Authenticate: Bearer\r\n"));
+    send_error(ctx, outcome->status, outcome->code, outcome->message.text);
+}
+
+void rejection_respond(struct request_context *ctx, enum chat_rejection rejection)
+{
+    struct outcome outcome = outcome_rejected(rejection);
+    outcome_respond(ctx, &outcome);
+}
+
+void rejection_outdated(struct request_context *ctx, int status)
+{
+    struct outcome outcome = history_outdated(status);
+    outcome_respond(ctx, &outcome);
 }
 
 int context_reject_token(struct request_context *ctx)
 {
     const struct report *report = ctx->thread->report;
-    if (report != NULL && accounts_enabled(ctx->thread->accounts) && report->cluster.behind == 0) {
-        context_reject(ctx, 401, "unauthorized",
-                       "This needs a valid token. If you sent one, it has expired or was revoked.",
-                       slice_of("WWW-Authenticate: Bearer\r\n"));
-        return 401;
-    }
-    if (report == NULL || !report->cluster.is_ready) {
-        context_retry_after(ctx, 503, "catching_up",
-                            "This node is catching up. Try another one, or again in a moment.",
-                            1000);
-        return 503;
-    }
-    context_reject(ctx, 401, "unauthorized", "No bot has this token. It may have been revoked.",
-                   slice_of("WWW-Authenticate: Bearer\r\n"));
-    return 401;
+    struct outcome outcome =
+        outcome_failed(401, "unauthorized", "No bot has this token. It may have been revoked.");
+    if (report != NULL && accounts_enabled(ctx->thread->accounts) && report->cluster.behind == 0)
+        errmsg_set(&outcome.message,
+                   "This needs a valid token. If you sent one, it has expired or was revoked.");
+    else if (report == NULL || !report->cluster.is_ready)
+        outcome = outcome_failed(
+            503, "catching_up", "This node is catching up. Try another one, or again in a moment.");
+    outcome_respond(ctx, &outcome);
+    return outcome.status;
 }
 
-void context_starting(struct request_context *ctx)
+bool context_is_starting(struct request_context *ctx)
 {
-    context_retry_after(ctx, 503, "starting", "This node has just been started.", 1000);
+    if (ctx->thread->report != NULL) return false;
+    context_error(ctx, 503, "starting", "This node has just been started.");
+    return true;
 }

@@ -1,6 +1,6 @@
 /* An HTTP request that is answered now or in a later turn of the loop.
  *
- * Its owner must end it with exactly one call of context_respond, context_error or context_finish.
+ * Its owner must end it with exactly one call of a function that responds, or of context_finish.
  * That also holds if the client has closed the connection. Then `conn` is NULL, and these functions
  * only count the request and free the context.
  *
@@ -14,6 +14,7 @@
 #include "base/err.h"
 #include "base/limits.h"
 #include "base/params.h"
+#include "chat/outcome.h"
 #include "web/http.h"
 
 struct report;
@@ -55,6 +56,8 @@ struct request_context {
     bool is_outdated;          /* that wait has failed */
     uint64_t awaited;          /* number of the event that this wait needs in bot_rooms */
     route_reply *reply;        /* for its task: acting.h */
+    struct buf headers;        /* lines that any response gets, each with CRLF */
+    struct buf json;           /* see context_begin_json */
     void *data;                /* the owner's */
     /* Called when a stream can go on (web/stream.h), or `conn` has become NULL. May be NULL. */
     void (*on_stream)(struct request_context *ctx);
@@ -79,8 +82,6 @@ bool context_has_lost_room(const struct request_context *ctx);
 /* Sends the response, counts it, and frees the context. If a reader has lost access meanwhile,
  * sends 401 or 404 in place of what was read. */
 void context_respond(struct request_context *ctx, const struct http_response *response);
-void context_error(struct request_context *ctx, int status, const char *error_code,
-                   const char *error_message);
 /* Counts the response and frees the context. Returns the connection, or NULL: the caller must
  * respond at once. */
 struct conn *context_finish(struct request_context *ctx, int status);
@@ -89,15 +90,27 @@ struct conn *context_finish(struct request_context *ctx, int status);
 
 void context_respond_with(struct request_context *ctx, int status, const char *type,
                           struct slice body);
-void context_json(struct request_context *ctx, int status, struct slice body);
-/* Responds with an error and more header lines, each with CRLF. */
-void context_reject(struct request_context *ctx, int status, const char *error_code,
-                    const char *error_message, struct slice headers);
-/* Responds with an error and a Retry-After header. */
-void context_retry_after(struct request_context *ctx, int status, const char *error_code,
-                         const char *error_message, uint32_t wait_ms);
+/* Begins a response that is a JSON object. The caller adds the members, and context_end_json closes
+ * the object and responds. */
+struct buf *context_begin_json(struct request_context *ctx);
+void context_end_json(struct request_context *ctx, int status);
+
+/* Adds the header Retry-After, of at least a second. */
+void context_add_wait(struct request_context *ctx, uint32_t wait_ms);
+
+/* ---- errors; browsers must not cache them either ---- */
+
+/* With status 503, the client is told to try again after a second. */
+__attribute__((format(printf, 4, 5))) void context_error(struct request_context *ctx, int status,
+                                                         const char *code, const char *format, ...);
+/* The outcome must be a failure. */
+void outcome_respond(struct request_context *ctx, const struct outcome *outcome);
+void rejection_respond(struct request_context *ctx, enum chat_rejection rejection);
+/* Responds with 503: this node may lack messages. `status` is a barrier's (thread_messages.h), and
+ * not 0. */
+void rejection_outdated(struct request_context *ctx, int status);
 /* Responds with 401, because the request has no valid token. Responds with 503 instead if this node
  * may not know the newest bots yet. Returns the status. */
 int context_reject_token(struct request_context *ctx);
-/* Responds with 503, because this thread has no report yet. */
-void context_starting(struct request_context *ctx);
+/* Responds with 503 and returns true if this thread has no report yet. */
+bool context_is_starting(struct request_context *ctx);

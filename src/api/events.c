@@ -2,7 +2,6 @@
  * programs of release 0.1.0 know nothing else.
  */
 #include "api/parameters.h"
-#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "chat/event_json.h"

@@ -8,7 +8,6 @@
 #include "api/access.h"
 #include "api/input.h"
 #include "api/messages.h"
-#include "api/rejection.h"
 #include "api/send.h"
 #include "base/json.h"
 

@@ -1,6 +1,5 @@
 #include "api/messages.h"
 
-#include "api/rejection.h"
 #include "base/json.h"
 #include "chat/event_json.h"
 #include "node/worker/rooms.h"
@@ -49,16 +48,14 @@ static void on_list(void *owner, const struct history_result *result)
     struct room_state state = room_state_of(result->room);
     uint32_t seconds =
         retention_in(state.retention_s, ctx->thread->overview->deletions.retention_s);
-    LOCAL_BUF(body, RESPONSE_MAX);
-    buf_add_char(&body, '{');
-    json_add_text(&body, "room", room_access_name(ctx->room));
-    if (state.description.len > 0) json_add_text(&body, "description", state.description);
-    if (seconds != RETENTION_FOREVER) json_add_u64(&body, "kept_seconds", seconds);
-    json_add_key(&body, "messages");
-    buf_add_char(&body, '[');
-    add_messages(&body, ctx->thread->accounts, result);
-    buf_add(&body, slice_of("]}\n"));
-    context_json(ctx, 200, buf_slice(&body));
+    struct buf *body = context_begin_json(ctx);
+    json_add_text(body, "room", room_access_name(ctx->room));
+    if (state.description.len > 0) json_add_text(body, "description", state.description);
+    if (seconds != RETENTION_FOREVER) json_add_u64(body, "kept_seconds", seconds);
+    buf_add(body, slice_of(",\"messages\":["));
+    add_messages(body, ctx->thread->accounts, result);
+    buf_add_char(body, ']');
+    context_end_json(ctx, 200);
 }
 
 static void on_single(void *owner, const struct history_result *result)
@@ -72,7 +69,7 @@ static void on_single(void *owner, const struct history_result *result)
     LOCAL_BUF(body, RESPONSE_MAX);
     event_json_add(&body, &result->messages[0].event, ctx->thread->accounts);
     buf_add_char(&body, '\n');
-    context_json(ctx, 200, buf_slice(&body));
+    context_respond_with(ctx, 200, "application/json", buf_slice(&body));
 }
 
 static bool is_client_there(void *owner)

@@ -45,23 +45,17 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
     const struct report *report = ctx->thread->report;
     const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
     if (query == NULL) return;
-    if (report == NULL) {
-        context_starting(ctx);
-        return;
-    }
+    if (context_is_starting(ctx)) return;
     LOCAL_BUF(plain, STATUS_MAX);
     LOCAL_BUF(pretty, 4 * STATUS_MAX);
     status_write(&plain, report,
                  &(struct status_view){.version = LIVETEA_VERSION,
                                        .commit = LIVETEA_COMMIT,
                                        .is_trusted = ctx->caller.is_trusted});
-    if (params_has(query, "pretty")) {
-        status_pretty(&pretty, buf_slice(&plain));
-    } else {
-        buf_add(&pretty, buf_slice(&plain));
-    }
-    buf_add_char(&pretty, '\n');
-    context_json(ctx, 200, buf_slice(&pretty));
+    struct buf *body = params_has(query, "pretty") ? &pretty : &plain;
+    if (body == &pretty) status_pretty(&pretty, buf_slice(&plain));
+    buf_add_char(body, '\n');
+    context_respond_with(ctx, 200, "application/json", buf_slice(body));
 }
 
 void handle_metrics(struct request_context *ctx, const struct http_request *request)
@@ -69,10 +63,7 @@ void handle_metrics(struct request_context *ctx, const struct http_request *requ
     (void)request;
     const struct report *report = ctx->thread->report;
     struct process_figures process;
-    if (report == NULL) {
-        context_starting(ctx);
-        return;
-    }
+    if (context_is_starting(ctx)) return;
     process_figures_read(&process);
     LOCAL_BUF(text, METRICS_MAX);
     metrics_write(

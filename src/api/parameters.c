@@ -89,7 +89,7 @@ bool api_query_read(struct request_context *ctx, const struct http_request *requ
     const char *problem =
         api_query_take(query, params, is_events ? API_EVENTS_DEFAULT : API_MESSAGES_DEFAULT);
     if (problem != NULL) {
-        context_error(ctx, 400, "bad_parameter", problem);
+        context_error(ctx, 400, "bad_parameter", "%s", problem);
         return false;
     }
     /* Like a WebSocket, a long poll must pass the proxy's login again in time. */

@@ -5,19 +5,11 @@
 #include "api/acting.h"
 #include "api/input.h"
 #include "api/messages.h"
-#include "api/rejection.h"
 #include "api/send.h"
 #include "base/json.h"
 #include "base/mem.h"
 
 enum { CARDS_MAX = 1000, MEMBERS_PAGE = 1000 };
-
-static void respond(struct request_context *ctx, int status, struct buf *body)
-{
-    buf_add(body, slice_of("}\n"));
-    context_json(ctx, status, buf_slice(body));
-    buf_close(body);
-}
 
 /* ---- the list of rooms ---- */
 
@@ -96,26 +88,22 @@ static size_t add_cards(struct buf *out, const struct request_context *ctx)
 
 void handle_rooms(struct request_context *ctx, const struct http_request *request)
 {
-    struct buf body;
     if (input_query(ctx, request, NULL, QUERY_STRICT) == NULL || access_is_old(ctx)) return;
-    buf_init(&body, RESPONSE_MAX);
-    buf_add(&body, slice_of("{\"rooms\":["));
-    size_t total = accounts_enabled(ctx->accounts) ? add_cards(&body, ctx)
-                                                   : add_listed(&body, ctx->thread->overview);
-    buf_add_char(&body, ']');
-    json_add_u64(&body, "total", total);
-    respond(ctx, 200, &body);
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"rooms\":["));
+    size_t total = accounts_enabled(ctx->accounts) ? add_cards(body, ctx)
+                                                   : add_listed(body, ctx->thread->overview);
+    buf_add_char(body, ']');
+    json_add_u64(body, "total", total);
+    context_end_json(ctx, 200);
 }
 
 /* ---- managing rooms ---- */
 
 void reply_room(struct request_context *ctx, const struct task *task)
 {
-    struct buf body;
-    buf_init(&body, HTTP_LINE_MAX);
-    buf_add_char(&body, '{');
-    json_add_text(&body, "room", task->room);
-    respond(ctx, task->action == &action_create_room ? 201 : 200, &body);
+    json_add_text(context_begin_json(ctx), "room", task->room);
+    context_end_json(ctx, task->action == &action_create_room ? 201 : 200);
 }
 
 /* A description is part of the conversation, so it has a sender and an id like a message. */
@@ -137,27 +125,26 @@ void handle_room_change(struct request_context *ctx, const struct http_request *
 void handle_members(struct request_context *ctx, const struct http_request *request)
 {
     struct room_id room;
-    struct buf body;
     if (access_is_old(ctx) || acting_lacks_room(ctx)) return;
     const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
     if (query == NULL) return;
     room_id_of(&room, room_access_name(ctx->room));
     struct list list = list_members(ctx->accounts, &room);
     size_t place = list_after(&list, params_get(query, "after"));
-    buf_init(&body, RESPONSE_MAX);
-    buf_add(&body, slice_of("{\"members\":["));
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"members\":["));
     for (size_t end = place + MEMBERS_PAGE; place < list.count && place < end; place++) {
         const struct account *account = list.items[place].account;
-        json_open(&body, NULL);
-        json_add_text(&body, "login", slice_from(account->login));
-        json_add_text(&body, "name", account_name(account));
-        json_add_text(&body, "role", slice_from(role_names[account->role]));
-        json_add_bool(&body, "active", account->is_active);
-        buf_add_char(&body, '}');
+        json_open(body, NULL);
+        json_add_text(body, "login", slice_from(account->login));
+        json_add_text(body, "name", account_name(account));
+        json_add_text(body, "role", slice_from(role_names[account->role]));
+        json_add_bool(body, "active", account->is_active);
+        buf_add_char(body, '}');
     }
-    list_add_next(&body, &list, place);
+    list_add_next(body, &list, place);
     mem_free(list.items);
-    respond(ctx, 200, &body);
+    context_end_json(ctx, 200);
 }
 
 /* ---- messages ---- */
@@ -174,7 +161,7 @@ void handle_messages(struct request_context *ctx, const struct http_request *req
     struct api_query query;
     if (!api_query_read(ctx, request, &query) || access_is_old(ctx)) return;
     if (ctx->room == NULL)
-        context_error(ctx, 404, "no_room",
+        context_error(ctx, 404, "no_room", "%s",
                       chat_rejection_message(room_access_refusal(ctx->accounts, room)));
     else
         messages_respond(ctx, &query);

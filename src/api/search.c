@@ -13,25 +13,25 @@
 #include "store/find.h"
 
 enum { WAIT_MAX_MS = 5000, RESULTS_DEFAULT = 20, RESULTS_MAX = 100 };
-enum { BODY_MAX = RESULTS_MAX * 80 * 1024 }; /* the longest text, with ten files and previews */
+static_assert(RESULTS_MAX * 80 * 1024 <= JSON_TEXT_MAX,
+              "results fit, each with the longest text, ten files and previews");
 
 static void on_found(void *owner, const struct history_result *result)
 {
     struct request_context *ctx = owner;
     if (messages_respond_failure(ctx, &result->outcome)) return;
-    LOCAL_BUF(body, BODY_MAX);
-    buf_add(&body, slice_of("{\"results\":["));
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"results\":["));
     for (size_t i = 0; i < result->count; i++) {
-        json_add_key(&body, NULL);
-        event_json_add(&body, &result->messages[i].event, ctx->thread->accounts);
+        json_add_key(body, NULL);
+        event_json_add(body, &result->messages[i].event, ctx->thread->accounts);
     }
-    buf_add_char(&body, ']');
+    buf_add_char(body, ']');
     if (result->next == 0)
-        json_add_null(&body, "next");
+        json_add_null(body, "next");
     else
-        json_add_u64(&body, "next", result->next);
-    buf_add(&body, slice_of("}\n"));
-    context_json(ctx, 200, buf_slice(&body));
+        json_add_u64(body, "next", result->next);
+    context_end_json(ctx, 200);
 }
 
 void handle_search(struct request_context *ctx, const struct http_request *request)

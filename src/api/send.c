@@ -2,7 +2,6 @@
 
 #include "api/access.h"
 #include "api/input.h"
-#include "api/rejection.h"
 #include "api/slack/channel.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -63,19 +62,17 @@ static struct slice text_of(const struct api_target *target, const struct params
 
 static void respond_sent(struct request_context *ctx, const struct outcome *outcome)
 {
-    LOCAL_BUF(body, 512);
-    buf_add_char(&body, '{');
-    json_add_u64(&body, "number", outcome->number);
+    struct buf *body = context_begin_json(ctx);
+    json_add_u64(body, "number", outcome->number);
     if (outcome->index != 0) {
-        json_add_u64(&body, "index", outcome->index);
-        json_add_time(&body, "at", outcome->at_ms);
+        json_add_u64(body, "index", outcome->index);
+        json_add_time(body, "at", outcome->at_ms);
     } else {
-        json_add_null(&body, "index");
-        json_add_null(&body, "at");
+        json_add_null(body, "index");
+        json_add_null(body, "at");
     }
-    buf_add(&body, slice_of("}\n"));
     /* Only POST makes something that has an address of its own. */
-    context_json(ctx, ctx->method == HTTP_METHOD_POST ? 201 : 200, buf_slice(&body));
+    context_end_json(ctx, ctx->method == HTTP_METHOD_POST ? 201 : 200);
 }
 
 /* A message that was sent before but is not yet in the store. So far only its number is known. The
@@ -121,7 +118,6 @@ static void on_outcome(void *owner, const struct command *command, const struct 
 static bool take_sender(struct request_context *ctx, const struct params *params,
                         struct principal *principal)
 {
-    struct errmsg errmsg;
     struct slice name = principal_name(principal), sender = params_get(params, "sender");
     bool has_sender = params_has(params, "sender");
     if (principal->kind == PRINCIPAL_ANONYMOUS && !has_sender) {
@@ -129,9 +125,8 @@ static bool take_sender(struct request_context *ctx, const struct params *params
         return false;
     }
     if (principal->kind == PRINCIPAL_BOT && has_sender && !slice_equal(sender, name)) {
-        errmsg_set(&errmsg, "This is the token of %.*s: leave 'sender' out.", (int)name.len,
-                   name.at);
-        context_error(ctx, 400, "bad_body", errmsg.text);
+        context_error(ctx, 400, "bad_body", "This is the token of %.*s: leave 'sender' out.",
+                      (int)name.len, name.at);
         return false;
     }
     if (has_sender &&
@@ -195,7 +190,7 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
         log_warn("a bot's message was refused", "bot=%s room=%s cause=no_room",
                  log_quote(bot, sizeof bot, principal_name(&ctx->caller.principal)),
                  log_quote(room, sizeof room, buf_slice(&key)));
-        context_error(ctx, 404, chat_rejection_code(CHAT_NO_ROOM),
+        context_error(ctx, 404, chat_rejection_code(CHAT_NO_ROOM), "%s",
                       is_title ? "That is a private room's title. Use the room's key."
                                : slack_channel_explain(result));
     }
@@ -211,7 +206,7 @@ void api_send(struct request_context *ctx, const struct http_request *request,
     if (body == NULL && event_kinds[target->kind].member != NULL)
         context_error(ctx, 400, "bad_json", "The body is empty.");
     else if (!api_send_read(params, target->kind, body, &error))
-        context_error(ctx, 400, "bad_body", error.message.text);
+        context_error(ctx, 400, "bad_body", "%s", error.message.text);
     else if (ctx->caller.principal.kind == PRINCIPAL_BOT && !room_is_private(target->room) &&
              target->about == 0)
         take_bot_post(ctx, request, *target, params, json_get(body, "files"));

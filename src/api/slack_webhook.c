@@ -8,7 +8,6 @@
  * Slack, a webhook answers "ok".
  */
 #include "api/access.h"
-#include "api/rejection.h"
 #include "api/slack/channel.h"
 #include "api/slack/post.h"
 #include "api/slack_body.h"
@@ -51,7 +50,7 @@ static void end_rejected(struct webhook *webhook, int status, const char *cause)
 static void reject(struct webhook *webhook, int status, const char *cause,
                    const char *error_message)
 {
-    context_error(webhook->ctx, status, cause, error_message);
+    context_error(webhook->ctx, status, cause, "%s", error_message);
     end_rejected(webhook, status, cause);
 }
 

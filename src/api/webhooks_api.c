@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "api/input.h"
+#include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
@@ -21,7 +22,8 @@ static void skip(struct request_context *ctx, const struct webhook_status *webho
     web_thread_to_domain(ctx->thread, &msg->msg);
     log_info("an administrator skips events of a webhook", "name=%s number=%" PRIu64, webhook->name,
              number);
-    context_json(ctx, 202, slice_of("{\"skipping\":true}\n"));
+    json_add_bool(context_begin_json(ctx), "skipping", true);
+    context_end_json(ctx, 202);
 }
 
 void handle_webhook_skip(struct request_context *ctx, const struct http_request *request)
@@ -29,11 +31,7 @@ void handle_webhook_skip(struct request_context *ctx, const struct http_request 
     static const struct field fields[] = {
         {"number", .type = FIELD_NUMBER, .least = 1, .is_required = true}, {0}};
     const struct report *report = ctx->thread->report;
-    struct errmsg error_message;
-    if (report == NULL) {
-        context_starting(ctx);
-        return;
-    }
+    if (context_is_starting(ctx)) return;
     const struct params *body = input_body(ctx, request, fields);
     if (body == NULL) return;
     uint64_t number = params_number(body, "number", 0); /* of the last event to skip */
@@ -42,9 +40,9 @@ void handle_webhook_skip(struct request_context *ctx, const struct http_request 
         context_error(ctx, 404, "no_webhook",
                       "This node's hooks_file has no webhook with that name.");
     } else if (number > report->events) {
-        errmsg_set(&error_message, "There is no event %" PRIu64 " yet. The newest is %" PRIu64 ".",
-                   number, report->events);
-        context_error(ctx, 409, "no_event", error_message.text);
+        context_error(ctx, 409, "no_event",
+                      "There is no event %" PRIu64 " yet. The newest is %" PRIu64 ".", number,
+                      report->events);
     } else {
         skip(ctx, webhook, number);
     }

@@ -6,7 +6,6 @@
 
 #include "api/access.h"
 #include "api/acting.h"
-#include "api/rejection.h"
 #include "api/slack/post.h"
 #include "api/slack/token.h"
 #include "auth/proxy_login.h"
@@ -75,23 +74,17 @@ static bool is_api(const struct http_request *request)
     return slice_starts(request->path, slice_of("/api/"));
 }
 
-static void respond_method(struct api *api, struct request_context *ctx,
-                           const struct http_request *request, unsigned allowed)
+static void respond_method(struct request_context *ctx, const struct http_request *request)
 {
-    char allow[64];
-    buf_reset(&api->decoded);
-    router_allow(allowed, &api->decoded);
-    size_t len = api->decoded.len < sizeof allow ? api->decoded.len : sizeof allow - 1;
-    memcpy(allow, api->decoded.at, len);
-    allow[len] = '\0';
+    LOCAL_BUF(allow, HTTP_LINE_MAX);
+    router_allow(ctx->match.allowed, &allow);
+    buf_add_char(&allow, '\0');
     if (!is_api(request)) {
-        http_respond_method(context_finish(ctx, 405), allow);
+        http_respond_method(context_finish(ctx, 405), allow.at);
         return;
     }
-    char header[sizeof allow + 16];
-    snprintf(header, sizeof header, "Allow: %s\r\n", allow);
-    context_reject(ctx, 405, "method_not_allowed", "This address does not have that method.",
-                   slice_from(header));
+    buf_printf(&ctx->headers, "Allow: %s\r\n", allow.at);
+    context_error(ctx, 405, "method_not_allowed", "This address does not have that method.");
 }
 
 static void reject_host(struct api *api, struct request_context *ctx,
@@ -109,7 +102,7 @@ static void reject_host(struct api *api, struct request_context *ctx,
         "http://%.*s to http.allowed_origins, or set http.public_url to it.",
         (int)asked.len, asked.at, api->thread->config->http.public_url, (int)asked.len, asked.at);
     if (!http_header_has(request, "accept", "text/html")) {
-        context_error(ctx, 421, "unknown_host", error_message.text);
+        context_error(ctx, 421, "unknown_host", "%s", error_message.text);
         return;
     }
     context_respond(ctx, &(struct http_response){.status = 421,
@@ -143,13 +136,12 @@ static void reject_caller(struct request_context *ctx, const struct http_request
         site_reject_login(ctx->api->site, ctx, error->status, error->message.text);
         return;
     }
-    LOCAL_BUF(headers, 1024);
     if (error->problem == AUTH_NOT_ADMIN && error->status == 401) {
         bool takes_token = ctx->thread->config->http.admin_token;
-        buf_printf(&headers, "WWW-Authenticate: %s\r\n", takes_token ? "Bearer" : "Livetea");
-        auth_add_nonce(&ctx->api->auth, &headers);
+        buf_printf(&ctx->headers, "WWW-Authenticate: %s\r\n", takes_token ? "Bearer" : "Livetea");
+        auth_add_nonce(&ctx->api->auth, &ctx->headers);
     }
-    context_reject(ctx, error->status, error->code, error->message.text, buf_slice(&headers));
+    context_error(ctx, error->status, error->code, "%s", error->message.text);
 }
 
 /* Sets ctx->caller. Returns false if the request may not go on. */
@@ -250,7 +242,7 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
         return;
     }
     if (route == NULL && match->allowed != 0 && !is_hidden) {
-        respond_method(api, ctx, request, match->allowed);
+        respond_method(ctx, request);
         return;
     }
     if (route == NULL || is_hidden) {

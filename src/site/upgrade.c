@@ -9,27 +9,21 @@ enum { BACKLOG_MAX_MS = 3000 };
 void handle_socket(struct request_context *ctx, const struct http_request *request)
 {
     struct site *site = ctx->api->site;
-    static const char upgrade[] = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
-    struct errmsg error_message;
     buf_reset(&site->text);
     if (!http_query_get(request, "origin", &site->text)) {
-        context_respond(ctx, &(struct http_response){
-                                 .status = 426,
-                                 .type = slice_of("application/json"),
-                                 .headers = slice_from(upgrade),
-                                 .body = slice_of("{\"error\":\"upgrade_required\",\"message\":"
-                                                  "\"This address is for WebSockets.\"}\n")});
+        buf_add(&ctx->headers, slice_of("Connection: Upgrade\r\nUpgrade: websocket\r\n"));
+        context_error(ctx, 426, "upgrade_required", "This address is for WebSockets.");
         return;
     }
     if (access_allows(site->api, request, buf_slice(&site->text))) {
         context_respond(ctx, &(struct http_response){.status = 204});
         return;
     }
-    errmsg_set(&error_message,
-               "The server does not know the address that you opened, so this page cannot connect. "
-               "Open %s instead, or ask the administrator to add the address to allowed_origins.",
-               site->thread->config->http.public_url);
-    context_error(ctx, 403, "foreign_origin", error_message.text);
+    context_error(
+        ctx, 403, "foreign_origin",
+        "The server does not know the address that you opened, so this page cannot connect. "
+        "Open %s instead, or ask the administrator to add the address to allowed_origins.",
+        site->thread->config->http.public_url);
 }
 
 /* Logs why an upgrade failed, because browsers do not tell the page or the user. */

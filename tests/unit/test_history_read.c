@@ -310,7 +310,7 @@ static void a_removed_member_gets_no_response_about_the_room(void **state)
                                         .caller.principal = ola,
                                         .room = room_access_ref(room)};
     remove_ola(*state);
-    context_json(mem_copy(&ctx, sizeof ctx), 200, slice_of("{}"));
+    context_respond_with(mem_copy(&ctx, sizeof ctx), 200, "application/json", slice_of("{}"));
     assert_int_equal(thread.counters.http_counts[0].code, 404);
     end();
 }

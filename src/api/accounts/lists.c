@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "api/access.h"
-#include "api/rejection.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
@@ -18,7 +17,7 @@ static bool is_allowed(struct request_context *ctx, bool has_role, const char *n
     if (!accounts_enabled(ctx->accounts))
         rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
     else if (!has_role)
-        context_error(ctx, 403, "forbidden", needed);
+        context_error(ctx, 403, "forbidden", "%s", needed);
     else
         return true;
     return false;

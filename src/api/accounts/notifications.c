@@ -1,11 +1,8 @@
 /* A person's notifications: /api/me/notifications, and /api/me/push for the session's device. */
 #include "api/accounts/lists.h"
 #include "api/acting.h"
-#include "api/rejection.h"
 #include "base/json.h"
 #include "push/crypto.h"
-
-enum { BODY_MAX = 1024 };
 
 static const struct account *caller_account(const struct request_context *ctx)
 {
@@ -32,15 +29,13 @@ static void add_time(struct buf *out, const char *key, unsigned minutes, bool is
 static void respond_choices(struct request_context *ctx)
 {
     const struct notify_choices *choices = &caller_account(ctx)->choices;
-    LOCAL_BUF(body, BODY_MAX);
     bool is_quiet = choices->quiet_from != choices->quiet_until;
-    buf_add_char(&body, '{');
-    add_time(&body, "quiet_from", choices->quiet_from, is_quiet);
-    add_time(&body, "quiet_until", choices->quiet_until, is_quiet);
-    json_add_text(&body, "time_zone", slice_from(choices->zone[0] == '\0' ? "UTC" : choices->zone));
-    json_add_bool(&body, "show_text", !choices->hides_text);
-    buf_add(&body, slice_of("}\n"));
-    context_json(ctx, 200, buf_slice(&body));
+    struct buf *body = context_begin_json(ctx);
+    add_time(body, "quiet_from", choices->quiet_from, is_quiet);
+    add_time(body, "quiet_until", choices->quiet_until, is_quiet);
+    json_add_text(body, "time_zone", slice_from(choices->zone[0] == '\0' ? "UTC" : choices->zone));
+    json_add_bool(body, "show_text", !choices->hides_text);
+    context_end_json(ctx, 200);
 }
 
 static void respond_device(struct request_context *ctx)
@@ -48,20 +43,18 @@ static void respond_device(struct request_context *ctx)
     const struct credential *session = caller_session(ctx);
     const uint8_t *key = accounts_push_key(ctx->accounts);
     uint8_t public[PUSH_PUBLIC_SIZE];
-    LOCAL_BUF(body, BODY_MAX);
-    buf_add_char(&body, '{');
-    json_add_bool(&body, "enabled", config_has_push(ctx->thread->config));
+    struct buf *body = context_begin_json(ctx);
+    json_add_bool(body, "enabled", config_has_push(ctx->thread->config));
     if (key != NULL && push_key_public(public, key)) {
-        buf_add(&body, slice_of(",\"key\":\""));
-        crypto_add_base64url(&body, public, sizeof public);
-        buf_add_char(&body, '"');
+        buf_add(body, slice_of(",\"key\":\""));
+        crypto_add_base64url(body, public, sizeof public);
+        buf_add_char(body, '"');
     } else {
-        json_add_null(&body, "key");
+        json_add_null(body, "key");
     }
-    json_add_u64(&body, "session", session == NULL ? 0 : session->number);
-    json_add_u64(&body, "subscription", session == NULL ? 0 : session->subscription);
-    buf_add(&body, slice_of("}\n"));
-    context_json(ctx, 200, buf_slice(&body));
+    json_add_u64(body, "session", session == NULL ? 0 : session->number);
+    json_add_u64(body, "subscription", session == NULL ? 0 : session->subscription);
+    context_end_json(ctx, 200);
 }
 
 void reply_choices(struct request_context *ctx, const struct task *task)
@@ -94,18 +87,21 @@ static void on_tested(void *owner, const struct round_trip *trip)
 {
     const struct push_test_msg *test = (const struct push_test_msg *)trip;
     struct request_context *ctx = owner;
-    struct errmsg message;
-    errmsg_set(&message, "The test was not sent: %s.", test->problem.text);
     switch (test->result) {
-    case PUSH_SENT: context_json(ctx, 200, slice_of("{\"done\":true}\n")); break;
+    case PUSH_SENT:
+        json_add_bool(context_begin_json(ctx), "done", true);
+        context_end_json(ctx, 200);
+        break;
     case PUSH_GONE:
         context_error(ctx, 410, "subscription_gone",
                       "Your browser's push service has forgotten this device. Turn on "
                       "notifications again.");
         break;
-    case PUSH_FAILED: context_error(ctx, 424, "push_failed", message.text); break;
+    case PUSH_FAILED:
+        context_error(ctx, 424, "push_failed", "The test was not sent: %s.", test->problem.text);
+        break;
     case PUSH_DROPPED:
-        context_retry_after(ctx, 503, "busy", "The test was not sent. Try again in a moment.", 0);
+        context_error(ctx, 503, "busy", "The test was not sent. Try again in a moment.");
         break;
     }
 }

@@ -11,7 +11,7 @@
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
 
-enum { PEOPLE_PAGE = 1000, INVITATIONS_PAGE = 10000, HEADERS_MAX = 1024 };
+enum { PEOPLE_PAGE = 1000, INVITATIONS_PAGE = 10000 };
 
 /* ---- JSON ---- */
 
@@ -46,21 +46,6 @@ static void add_credential(struct buf *out, const struct credential *credential)
     json_add_u64(out, "uses_left", credential->uses_left);
 }
 
-static struct buf begin_body(const char *start)
-{
-    struct buf body;
-    buf_init(&body, RESPONSE_MAX);
-    buf_add(&body, slice_from(start));
-    return body;
-}
-
-static void respond_body(struct request_context *ctx, struct buf *body)
-{
-    buf_add(body, slice_of("}\n"));
-    context_json(ctx, 200, buf_slice(body));
-    buf_close(body);
-}
-
 /* ---- actions ---- */
 
 static void add_secret(struct buf *body, const struct task *task)
@@ -80,25 +65,17 @@ void reply_account(struct request_context *ctx, const struct task *task)
 {
     const struct account *account = accounts_find(ctx->accounts, &task->account);
     bool has_secret = task->credential.number != 0;
-    struct buf body = begin_body("{");
+    struct buf *body = context_begin_json(ctx);
     if (has_secret)
-        add_secret(&body, task);
+        add_secret(body, task);
     else if (ctx->method != HTTP_METHOD_DELETE && account_is_person(account))
-        add_person(&body, account);
+        add_person(body, account);
     else
-        json_add_bool(&body, "done", true);
-    buf_add(&body, slice_of("}\n"));
-    LOCAL_BUF(headers, HEADERS_MAX);
-    buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
+        json_add_bool(body, "done", true);
     if (task->action == &action_sign_in)
-        cookie_add_known(&headers, &ctx->thread->keys, slice_from(task->login),
+        cookie_add_known(&ctx->headers, &ctx->thread->keys, slice_from(task->login),
                          config_is_secure(ctx->thread->config));
-    context_respond(ctx, &(struct http_response){
-                             .status = has_secret || task->action == &action_add ? 201 : 200,
-                             .type = slice_of("application/json"),
-                             .headers = buf_slice(&headers),
-                             .body = buf_slice(&body)});
-    buf_close(&body);
+    context_end_json(ctx, has_secret || task->action == &action_add ? 201 : 200);
 }
 
 /* ---- lists ---- */
@@ -106,9 +83,9 @@ void reply_account(struct request_context *ctx, const struct task *task)
 void handle_me(struct request_context *ctx, const struct http_request *request)
 {
     if (!list_is_for_person(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
-    struct buf body = begin_body("{");
-    add_person(&body, accounts_find(ctx->accounts, &ctx->caller.principal.id));
-    respond_body(ctx, &body);
+    struct buf *body = context_begin_json(ctx);
+    add_person(body, accounts_find(ctx->accounts, &ctx->caller.principal.id));
+    context_end_json(ctx, 200);
 }
 
 void handle_sessions(struct request_context *ctx, const struct http_request *request)
@@ -116,19 +93,20 @@ void handle_sessions(struct request_context *ctx, const struct http_request *req
     if (!list_is_for_person(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct directory directory = web_thread_directory(ctx->thread);
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
-    struct buf body = begin_body("{\"sessions\":[");
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"sessions\":["));
     for (size_t i = 0; i < account->credentials_count; i++) {
         const struct credential *session = &account->credentials[i];
         if (session->kind != CREDENTIAL_SESSION || !directory_accepts(&directory, account, session))
             continue;
-        json_open(&body, NULL);
-        add_credential(&body, session);
-        json_add_text(&body, "client", slice_from(session->client));
-        json_add_bool(&body, "current", session->number == ctx->caller.credential.number);
-        buf_add_char(&body, '}');
+        json_open(body, NULL);
+        add_credential(body, session);
+        json_add_text(body, "client", slice_from(session->client));
+        json_add_bool(body, "current", session->number == ctx->caller.credential.number);
+        buf_add_char(body, '}');
     }
-    buf_add_char(&body, ']');
-    respond_body(ctx, &body);
+    buf_add_char(body, ']');
+    context_end_json(ctx, 200);
 }
 
 void handle_people(struct request_context *ctx, const struct http_request *request)
@@ -137,16 +115,17 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
     const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
     if (query == NULL) return;
     struct list list = list_people(ctx->accounts);
-    struct buf body = begin_body("{\"accounts\":[");
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"accounts\":["));
     size_t place = list_after(&list, params_get(query, "after"));
     for (size_t end = place + PEOPLE_PAGE; place < list.count && place < end; place++) {
-        json_open(&body, NULL);
-        add_person(&body, list.items[place].account);
-        buf_add_char(&body, '}');
+        json_open(body, NULL);
+        add_person(body, list.items[place].account);
+        buf_add_char(body, '}');
     }
-    list_add_next(&body, &list, place);
+    list_add_next(body, &list, place);
     mem_free(list.items);
-    respond_body(ctx, &body);
+    context_end_json(ctx, 200);
 }
 
 void handle_invitations(struct request_context *ctx, const struct http_request *request)
@@ -154,16 +133,17 @@ void handle_invitations(struct request_context *ctx, const struct http_request *
     if (!list_is_for_admin(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
     struct directory directory = web_thread_directory(ctx->thread);
     struct list list = list_invitations(&directory);
-    struct buf body = begin_body("{\"invitations\":[");
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"invitations\":["));
     for (size_t i = 0; i < list.count && i < INVITATIONS_PAGE; i++) {
-        json_open(&body, NULL);
-        add_credential(&body, list.items[i].invitation);
-        json_add_text(&body, "by", list_login(ctx->accounts, &list.items[i].account->id));
-        buf_add_char(&body, '}');
+        json_open(body, NULL);
+        add_credential(body, list.items[i].invitation);
+        json_add_text(body, "by", list_login(ctx->accounts, &list.items[i].account->id));
+        buf_add_char(body, '}');
     }
-    buf_add_char(&body, ']');
+    buf_add_char(body, ']');
     mem_free(list.items);
-    respond_body(ctx, &body);
+    context_end_json(ctx, 200);
 }
 
 void handle_team_bots(struct request_context *ctx, const struct http_request *request)
@@ -179,27 +159,28 @@ static void on_audit(void *owner, const struct audit *audit)
         context_error(ctx, 503, "busy", "The history cannot be read now. Try again in a moment.");
         return;
     }
-    struct buf body = begin_body("{\"entries\":["), text = begin_body("");
+    struct buf *body = context_begin_json(ctx);
+    buf_add(body, slice_of("\"entries\":["));
+    LOCAL_BUF(text, RESPONSE_MAX);
     for (size_t i = 0; i < audit->count; i++) {
         const struct audit_entry *entry = &audit->entries[i];
         buf_reset(&text);
         list_add_sentence(&text, ctx->accounts, entry);
-        json_open(&body, NULL);
-        json_add_u64(&body, "number", entry->number);
-        json_add_time(&body, "at", entry->at_ms);
-        json_add_text(&body, "type", event_kinds[entry->kind].type);
-        json_add_text(&body, "by", list_login(ctx->accounts, &entry->by));
-        json_add_text(&body, "account", list_login(ctx->accounts, &entry->account));
-        json_add_text(&body, "text", buf_slice(&text));
-        buf_add_char(&body, '}');
+        json_open(body, NULL);
+        json_add_u64(body, "number", entry->number);
+        json_add_time(body, "at", entry->at_ms);
+        json_add_text(body, "type", event_kinds[entry->kind].type);
+        json_add_text(body, "by", list_login(ctx->accounts, &entry->by));
+        json_add_text(body, "account", list_login(ctx->accounts, &entry->account));
+        json_add_text(body, "text", buf_slice(&text));
+        buf_add_char(body, '}');
     }
-    buf_add_char(&body, ']');
+    buf_add_char(body, ']');
     if (audit->next != 0)
-        json_add_u64(&body, "next", audit->next);
+        json_add_u64(body, "next", audit->next);
     else
-        json_add_null(&body, "next");
-    buf_close(&text);
-    respond_body(ctx, &body);
+        json_add_null(body, "next");
+    context_end_json(ctx, 200);
 }
 
 void handle_audit(struct request_context *ctx, const struct http_request *request)

@@ -8,7 +8,7 @@
 #include "web/range.h"
 #include "web/stream.h"
 
-enum { PIECES_MAX = 3, HEADERS_MAX = 4096, ETAG_SIZE = 2 * sizeof(struct digest) + 3 };
+enum { PIECES_MAX = 3, ETAG_SIZE = 2 * sizeof(struct digest) + 3 };
 
 struct download {
     struct piece_user user;      /* must be first */
@@ -16,7 +16,6 @@ struct download {
     struct piece_pool *pool;
     struct file_ref file;
     struct http_response head;
-    struct buf headers;
     uint64_t at, to;                   /* the bytes that are still to be sent */
     uint64_t next_read;                /* offset of the first piece that is not requested yet */
     struct shared *pieces[PIECES_MAX]; /* a ring */
@@ -111,7 +110,8 @@ static struct request_context *end(struct download *download)
 static void fail(struct download *download, int status, const char *code, const char *message)
 {
     if (!download->has_begun) {
-        context_error(end(download), status, code, message);
+        buf_reset(&download->ctx->headers); /* they describe the file */
+        context_error(end(download), status, code, "%s", message);
         return;
     }
     struct conn *conn = context_finish(end(download), status);
@@ -189,7 +189,6 @@ static void go_on(struct download *download)
 {
     if (download->ctx != NULL) send_some(download);
     if (download->ctx != NULL || download->reads > 0) return;
-    buf_close(&download->headers);
     mem_free(download);
 }
 
@@ -224,47 +223,38 @@ static void make_etag(char etag[ETAG_SIZE], const struct digest *digest)
     snprintf(etag, ETAG_SIZE, "\"%.*s\"", (int)hex.len, hex.at);
 }
 
-static void reject_range(struct request_context *ctx, uint64_t size)
-{
-    char header[64];
-    snprintf(header, sizeof header, "Content-Range: bytes */%" PRIu64 "\r\n", size);
-    context_reject(ctx, 416, "bad_range", "That range is outside the file.", slice_from(header));
-}
-
 void download_start(struct request_context *ctx, const struct http_request *request,
                     const struct event *event, const struct file_info *file)
 {
     char etag[ETAG_SIZE];
-    struct buf headers;
+    struct buf *headers = &ctx->headers;
     make_etag(etag, &file->digest);
     struct range range = range_of(request, file->size, etag);
     if (range.status == 412) {
-        context_reject(ctx, 412, "precondition_failed", "If-Match does not have this file's ETag.",
-                       slice_of(""));
+        context_error(ctx, 412, "precondition_failed", "If-Match does not have this file's ETag.");
         return;
     }
     if (range.status == 416) {
-        reject_range(ctx, file->size);
+        buf_printf(headers, "Content-Range: bytes */%" PRIu64 "\r\n", file->size);
+        context_error(ctx, 416, "bad_range", "That range is outside the file.");
         return;
     }
-    buf_init(&headers, HEADERS_MAX);
-    buf_printf(&headers, "ETag: %s\r\n", etag);
-    if (ctx->route == ROUTE_ANY_FILE) auth_add_nonce(&ctx->api->auth, &headers);
-    add_policies(&headers, ctx, file);
-    add_disposition(&headers, file->is_preview ? slice_of("preview") : file->name,
+    buf_printf(headers, "ETag: %s\r\n", etag);
+    if (ctx->route == ROUTE_ANY_FILE) auth_add_nonce(&ctx->api->auth, headers);
+    add_policies(headers, ctx, file);
+    add_disposition(headers, file->is_preview ? slice_of("preview") : file->name,
                     file->type != FILE_OTHER && !wants_attachment(request));
     if (range.status == 206)
-        buf_printf(&headers, "Content-Range: bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64 "\r\n",
+        buf_printf(headers, "Content-Range: bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64 "\r\n",
                    range.from, range.to - 1, file->size);
     struct http_response head = {.status = range.status,
-                                 .type = slice_from(file_media_types[file->type]),
-                                 .headers = buf_slice(&headers)};
+                                 .type = slice_from(file_media_types[file->type])};
     if (range.from == range.to || ctx->method == HTTP_METHOD_HEAD) {
         head.head_length = range.to - range.from;
         context_respond(ctx, &head);
-        buf_close(&headers);
         return;
     }
+    head.headers = buf_slice(headers); /* for stream_begin */
     struct download *download = mem_new(sizeof *download);
     *download = (struct download){.user = {.client = ip_number(context_client(ctx)),
                                            .on_turn = on_turn,
@@ -273,7 +263,6 @@ void download_start(struct request_context *ctx, const struct http_request *requ
                                   .pool = &ctx->api->downloads,
                                   .file = file_ref_of(file, &event->id),
                                   .head = head,
-                                  .headers = headers,
                                   .at = range.from,
                                   .to = range.to,
                                   .next_read = range.from - range.from % FILE_PIECE};

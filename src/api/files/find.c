@@ -7,7 +7,6 @@
  */
 #include "api/access.h"
 #include "api/files/download.h"
-#include "api/rejection.h"
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "node/worker/history.h"
@@ -48,7 +47,7 @@ static void lookup_free(struct lookup *lookup, struct web_thread *thread)
 
 static void respond_missing(struct request_context *ctx)
 {
-    context_reject(ctx, 404, "no_file", "There is no such file.", slice_of(""));
+    context_error(ctx, 404, "no_file", "There is no such file.");
 }
 
 static void look(struct lookup *lookup);

@@ -7,7 +7,7 @@
 #include "web/multipart.h"
 #include "web/stream.h"
 
-enum { APPENDS_MAX = 3, BODY_MAX = 4096 };
+enum { APPENDS_MAX = 3 };
 
 static const char not_whole[] =
     "The body must be whole pieces of 512 KiB, or all the rest of the ticket's file.";
@@ -30,42 +30,9 @@ struct upload {
 
 /* ---- responses ---- */
 
-/* Pages of other members may send pieces. The handler has refused all other origins. */
-static void respond_json(struct request_context *ctx, int status, struct buf *body)
+void upload_refuse(struct request_context *ctx, const struct outcome *refusal)
 {
-    LOCAL_BUF(headers, BODY_MAX);
-    buf_add(&headers, slice_of("Cache-Control: no-store\r\n"));
-    if (ctx->route == ROUTE_PIECES)
-        buf_add(&headers, slice_of("Access-Control-Allow-Origin: *\r\n"));
-    if (status == 503) buf_add(&headers, slice_of("Retry-After: 1\r\n"));
-    buf_add(body, slice_of("}\n"));
-    context_respond(ctx, &(struct http_response){.status = status,
-                                                 .type = slice_of("application/json"),
-                                                 .headers = buf_slice(&headers),
-                                                 .body = buf_slice(body)});
-    buf_close(body);
-}
-
-static struct buf begin_body(const char *code, const char *message)
-{
-    struct buf body;
-    buf_init(&body, BODY_MAX);
-    buf_add_char(&body, '{');
-    if (code == NULL) return body;
-    json_add_text(&body, "error", slice_from(code));
-    json_add_text(&body, "message", slice_from(message));
-    return body;
-}
-
-void upload_error(struct request_context *ctx, int status, const char *code, const char *message)
-{
-    struct buf body = begin_body(code, message);
-    respond_json(ctx, status, &body);
-}
-
-void upload_refuse(struct request_context *ctx, const struct upload_refusal *refusal)
-{
-    upload_error(ctx, refusal->status, refusal->code, refusal->message.text);
+    context_error(ctx, refusal->status, refusal->code, "%s", refusal->message.text);
 }
 
 static void drop_piece(struct upload *upload)
@@ -89,41 +56,43 @@ static struct request_context *end(struct upload *upload)
 
 static void respond_wrong_size(struct upload *upload)
 {
-    upload_error(end(upload), 400, "bad_body",
-                 upload->is_exact ? "The file must have the 'length' that was announced."
-                                  : not_whole);
+    context_error(end(upload), 400, "bad_body", "%s",
+                  upload->is_exact ? "The file must have the 'length' that was announced."
+                                   : not_whole);
 }
 
 static void respond_complete(struct upload *upload)
 {
     struct file_info *file = &upload->file;
-    struct buf body = begin_body(NULL, NULL);
+    struct buf *body = context_begin_json(upload->ctx);
     if (upload->ticket.name_len == 0)
         ticket_set_name(&upload->ticket, buf_slice(&upload->form.name));
     file->id = upload->ticket.id;
     file->name = slice_make(upload->ticket.name, upload->ticket.name_len);
-    buf_add(&body, slice_of("\"upload\":\""));
-    upload_token_add(&body, &upload->ctx->thread->keys, file);
-    buf_add_char(&body, '"');
-    json_add_text(&body, "name", file->name);
-    json_add_u64(&body, "size", file->size);
-    json_add_text(&body, "type", slice_from(file_media_types[file->type]));
-    if (file->width != 0) json_add_u64(&body, "width", file->width);
-    if (file->height != 0) json_add_u64(&body, "height", file->height);
-    respond_json(end(upload), upload->is_exact ? 200 : 201, &body);
+    buf_add(body, slice_of("\"upload\":\""));
+    upload_token_add(body, &upload->ctx->thread->keys, file);
+    buf_add_char(body, '"');
+    json_add_text(body, "name", file->name);
+    json_add_u64(body, "size", file->size);
+    json_add_text(body, "type", slice_from(file_media_types[file->type]));
+    if (file->width != 0) json_add_u64(body, "width", file->width);
+    if (file->height != 0) json_add_u64(body, "height", file->height);
+    context_end_json(end(upload), upload->is_exact ? 200 : 201);
 }
 
 static void respond_failed(struct upload *upload, const struct file_request *request)
 {
     if (request->status == ERR_NOT_FOUND && request->task == FILE_APPEND && !upload->is_whole) {
-        struct buf body =
-            begin_body("wrong_offset", "Earlier pieces are missing. Go on from 'offset'.");
-        json_add_u64(&body, "offset", request->file.size);
-        respond_json(end(upload), 409, &body);
+        struct buf *body = context_begin_json(upload->ctx);
+        json_add_text(body, "error", slice_of("wrong_offset"));
+        json_add_text(body, "message",
+                      slice_of("Earlier pieces are missing. Go on from 'offset'."));
+        json_add_u64(body, "offset", request->file.size);
+        context_end_json(end(upload), 409);
     } else if (request->status == ERR_NOT_FOUND) {
-        upload_error(end(upload), 410, "upload_gone", "The upload was lost. Begin again.");
+        context_error(end(upload), 410, "upload_gone", "The upload was lost. Begin again.");
     } else {
-        struct upload_refusal refusal = upload_explain(request);
+        struct outcome refusal = upload_explain(request);
         upload_refuse(end(upload), &refusal);
     }
 }
@@ -194,7 +163,7 @@ static void fill(struct upload *upload, struct slice bytes)
 {
     struct shared *piece = upload->piece;
     struct slice rest = bytes;
-    struct upload_refusal refusal;
+    struct outcome refusal;
     while (rest.len > 0 && piece->len < FILE_PIECE && upload->form.error == NULL) {
         size_t room = FILE_PIECE - piece->len;
         struct slice content = slice_first(rest, room);
@@ -208,7 +177,7 @@ static void fill(struct upload *upload, struct slice bytes)
     stream_take(upload->ctx->conn, bytes.len - rest.len);
     uint64_t size = upload->offset + piece->len;
     if (upload->form.error != NULL)
-        upload_error(end(upload), 400, "bad_body", upload->form.error);
+        context_error(end(upload), 400, "bad_body", "%s", upload->form.error);
     else if (!upload->is_whole && size > upload->ticket.size)
         respond_wrong_size(upload);
     else if (!upload_is_allowed(upload->ctx->thread, size, &refusal))
@@ -223,9 +192,8 @@ static void conclude(struct upload *upload)
     if (upload->is_exact && upload->offset < upload->ticket.size) {
         respond_wrong_size(upload);
     } else if (!upload->is_whole && upload->offset < upload->ticket.size) {
-        struct buf body = begin_body(NULL, NULL);
-        json_add_u64(&body, "offset", upload->offset);
-        respond_json(end(upload), 200, &body);
+        json_add_u64(context_begin_json(upload->ctx), "offset", upload->offset);
+        context_end_json(end(upload), 200);
     } else if (upload->is_described) {
         respond_complete(upload);
     } else if (piece_pool_take(upload->pool, &upload->user)) {
@@ -240,7 +208,7 @@ static void end_body(struct upload *upload)
     bool needs_append = left > 0 || !upload->has_piece;
     if (upload->is_form) multipart_end(&upload->form);
     if (upload->form.error != NULL) {
-        upload_error(end(upload), 400, "bad_body", upload->form.error);
+        context_error(end(upload), 400, "bad_body", "%s", upload->form.error);
     } else if (needs_append && !upload->is_whole && upload->offset + left != upload->ticket.size) {
         respond_wrong_size(upload);
     } else if (needs_append) {
@@ -281,8 +249,8 @@ static void on_turn(struct piece_user *user)
 static void on_evicted(struct piece_user *user)
 {
     struct upload *upload = (struct upload *)user;
-    upload_error(end(upload), 503, "busy",
-                 "This node is receiving too many files. Try again in a moment.");
+    context_error(end(upload), 503, "busy",
+                  "This node is receiving too many files. Try again in a moment.");
     go_on(upload);
 }
 
@@ -305,7 +273,7 @@ static struct upload *upload_new(struct request_context *ctx, const struct http_
 
 static void admit(struct upload *upload, uint64_t file_size, uint64_t new_bytes)
 {
-    struct upload_refusal refusal;
+    struct outcome refusal;
     if (upload_is_allowed(upload->ctx->thread, file_size, &refusal))
         ask(upload, (struct file_request){.task = FILE_ADMIT, .file.size = new_bytes});
     else
@@ -321,9 +289,9 @@ void upload_whole(struct request_context *ctx, const struct http_request *reques
     upload->is_form = multipart_init(&upload->form, http_header_get(request, "content-type"));
     if (upload->is_form) least = least > MULTIPART_AROUND_MAX ? least - MULTIPART_AROUND_MAX : 0;
     if (upload->form.error != NULL)
-        upload_error(end(upload), 400, "bad_body", upload->form.error);
+        context_error(end(upload), 400, "bad_body", "%s", upload->form.error);
     else if (!upload->is_form && ticket->name_len == 0)
-        upload_error(end(upload), 400, "bad_parameter", "The parameter 'name' is missing.");
+        context_error(end(upload), 400, "bad_parameter", "The parameter 'name' is missing.");
     else
         admit(upload, least, least);
     go_on(upload);
@@ -349,7 +317,7 @@ void upload_exact(struct request_context *ctx, const struct http_request *reques
     upload->is_exact = true;
     upload->is_form = multipart_init(&upload->form, http_header_get(request, "content-type"));
     if (upload->form.error != NULL)
-        upload_error(end(upload), 400, "bad_body", upload->form.error);
+        context_error(end(upload), 400, "bad_body", "%s", upload->form.error);
     else
         admit(upload, ticket->size, 0);
     go_on(upload);

@@ -14,6 +14,5 @@ void upload_part(struct request_context *ctx, const struct http_request *request
 /* Receives all of the ticket's file, bare or in a form. Responds with 200, as Slack does. */
 void upload_exact(struct request_context *ctx, const struct http_request *request,
                   const struct ticket *ticket);
-void upload_refuse(struct request_context *ctx, const struct upload_refusal *refusal);
-/* The same for a fixed text. */
-void upload_error(struct request_context *ctx, int status, const char *code, const char *message);
+/* Like outcome_respond, but a 429 gets no Retry-After: an allowance comes back over hours. */
+void upload_refuse(struct request_context *ctx, const struct outcome *refusal);

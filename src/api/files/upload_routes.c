@@ -9,6 +9,7 @@
 #include "api/files/upload.h"
 #include "api/input.h"
 #include "base/clock.h"
+#include "base/json.h"
 
 /* The file would be stored compressed, under its plain name. */
 static bool is_encoded(struct request_context *ctx, const struct http_request *request)
@@ -16,7 +17,7 @@ static bool is_encoded(struct request_context *ctx, const struct http_request *r
     if (http_header_get(request, "content-encoding").len == 0 ||
         http_header_has(request, "content-encoding", "identity"))
         return false;
-    upload_error(ctx, 415, "bad_encoding", "Send the file without a Content-Encoding.");
+    context_error(ctx, 415, "bad_encoding", "Send the file without a Content-Encoding.");
     return true;
 }
 
@@ -31,15 +32,14 @@ void handle_upload(struct request_context *ctx, const struct http_request *reque
     upload_whole(ctx, request, &ticket);
 }
 
-static void on_ticket(void *owner, struct slice ticket, const struct upload_refusal *refusal)
+static void on_ticket(void *owner, struct slice ticket, const struct outcome *outcome)
 {
-    if (refusal != NULL) {
-        upload_refuse(owner, refusal);
+    if (outcome->status != 0) {
+        upload_refuse(owner, outcome);
         return;
     }
-    LOCAL_BUF(body, (size_t)2 * TOKEN_MAX);
-    buf_printf(&body, "{\"ticket\":\"%.*s\"}\n", (int)ticket.len, ticket.at);
-    context_json(owner, 201, buf_slice(&body));
+    json_add_text(context_begin_json(owner), "ticket", ticket);
+    context_end_json(owner, 201);
 }
 
 void handle_tickets(struct request_context *ctx, const struct http_request *request)
@@ -61,7 +61,7 @@ void handle_tickets(struct request_context *ctx, const struct http_request *requ
 
 static void reject_ticket(struct request_context *ctx)
 {
-    upload_error(ctx, 410, "upload_gone", "This ticket is invalid or too old. Get a new one.");
+    context_error(ctx, 410, "upload_gone", "This ticket is invalid or too old. Get a new one.");
 }
 
 void handle_exact_upload(struct request_context *ctx, const struct http_request *request)
@@ -74,7 +74,6 @@ void handle_exact_upload(struct request_context *ctx, const struct http_request 
         reject_ticket(ctx);
 }
 
-/* Not by input_query, because pages of other members must be able to read the error. */
 static bool read_offset(uint64_t *offset, struct params *params, struct slice query, uint64_t size)
 {
     static const struct field fields[] = {{"offset", .type = FIELD_NUMBER}, {0}};
@@ -86,20 +85,22 @@ static bool read_offset(uint64_t *offset, struct params *params, struct slice qu
 
 void handle_pieces(struct request_context *ctx, const struct http_request *request)
 {
-    static const struct slice preflight = SLICE("Access-Control-Allow-Origin: *\r\n"
-                                                "Access-Control-Allow-Methods: PUT\r\n"
+    static const struct slice preflight = SLICE("Access-Control-Allow-Methods: PUT\r\n"
                                                 "Access-Control-Allow-Headers: Content-Type\r\n"
                                                 "Access-Control-Max-Age: 600\r\n");
     struct ticket ticket;
     uint64_t offset;
-    if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
+    if (access_is_foreign(ctx, request)) return;
+    /* Pages of other members may send pieces, and must be able to read errors. */
+    buf_add(&ctx->headers, slice_of("Access-Control-Allow-Origin: *\r\n"));
+    if (is_encoded(ctx, request)) return;
     if (ctx->method != HTTP_METHOD_PUT)
         context_respond(ctx, &(struct http_response){.status = 204, .headers = preflight});
     else if (!ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0], clock_wall_ms()))
         reject_ticket(ctx);
     else if (!read_offset(&offset, &ctx->api->input, request->query, ticket.size))
-        upload_error(ctx, 400, "bad_parameter",
-                     "The only parameter here is 'offset': a multiple of 524288 within the file.");
+        context_error(ctx, 400, "bad_parameter",
+                      "The only parameter here is 'offset': a multiple of 524288 within the file.");
     else
         upload_part(ctx, request, &ticket, offset);
 }

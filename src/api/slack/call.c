@@ -1,7 +1,6 @@
 #include "api/slack/call.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "api/slack/arguments.h"
 #include "api/slack/channel.h"
@@ -15,14 +14,13 @@ struct slack_call *call_new(struct request_context *ctx, const struct http_reque
     struct slack_call *call = mem_new(sizeof *call);
     *call = (struct slack_call){.ctx = ctx, .request = request, .method = ""};
     post_init(&call->post, ctx);
-    buf_init(&call->answer, JSON_TEXT_MAX);
-    buf_add(&call->answer, slice_of("{\"ok\":true"));
+    call->answer = context_begin_json(ctx);
+    json_add_bool(call->answer, "ok", true);
     return call;
 }
 
 static void call_free(struct slack_call *call)
 {
-    buf_close(&call->answer);
     post_close(&call->post);
     json_free(call->arguments);
     mem_free(call);
@@ -37,16 +35,8 @@ struct slice call_text(const struct slack_call *call, const char *name)
 
 static void respond(struct slack_call *call, int status, uint32_t wait_ms)
 {
-    char headers[64] = "Cache-Control: no-store\r\n";
-    size_t len = strlen(headers);
-    if (status == 429 || status == 503)
-        snprintf(headers + len, sizeof headers - len, "Retry-After: %u\r\n",
-                 wait_ms == 0 ? 1u : (unsigned)((wait_ms + 999) / 1000));
-    buf_add(&call->answer, slice_of("}\n"));
-    context_respond(call->ctx, &(struct http_response){.status = status,
-                                                       .type = slice_of("application/json"),
-                                                       .headers = slice_from(headers),
-                                                       .body = buf_slice(&call->answer)});
+    if (status == 429 || status == 503) context_add_wait(call->ctx, wait_ms);
+    context_end_json(call->ctx, status);
     call_free(call);
 }
 
@@ -66,12 +56,11 @@ static void add_error(struct slack_call *call, const char *error, const char *me
              log_quote(bot, sizeof bot, principal_name(&post->bot)), call->method,
              log_quote(room, sizeof room, buf_slice(&post->room)), error);
     post_count_refusal(post, error);
-    buf_reset(&call->answer);
-    buf_add(&call->answer, slice_of("{\"ok\":false"));
-    json_add_text(&call->answer, "error", slice_from(error));
-    buf_add(&call->answer, slice_of(",\"response_metadata\":{\"messages\":["));
-    json_add_string(&call->answer, slice_from(message));
-    buf_add(&call->answer, slice_of("]}"));
+    json_add_bool(context_begin_json(call->ctx), "ok", false);
+    json_add_text(call->answer, "error", slice_from(error));
+    buf_add(call->answer, slice_of(",\"response_metadata\":{\"messages\":["));
+    json_add_string(call->answer, slice_from(message));
+    buf_add(call->answer, slice_of("]}"));
 }
 
 void call_fail(struct slack_call *call, int status, const char *error, const char *message)
@@ -200,6 +189,6 @@ bool call_find_place(struct slack_call *call, const char *name)
 
 void call_add_ts(struct slack_call *call, const char *key, uint64_t number, int64_t at_ms)
 {
-    json_add_key(&call->answer, key);
-    buf_printf(&call->answer, "\"%" PRId64 ".%06" PRIu64 "\"", at_ms / 1000, number % TS_NUMBERS);
+    json_add_key(call->answer, key);
+    buf_printf(call->answer, "\"%" PRId64 ".%06" PRIu64 "\"", at_ms / 1000, number % TS_NUMBERS);
 }

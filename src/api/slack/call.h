@@ -17,7 +17,7 @@ struct slack_call {
     const char *method;                 /* its name; "" if it is unknown */
     struct json *arguments;             /* see arguments.h */
     struct post post;                   /* also has the bot and the room for other methods */
-    struct buf answer;                  /* an open JSON object; the method adds members */
+    struct buf *answer;                 /* an open JSON object; the method adds members */
     uint64_t number;                    /* of the message that was found or sent */
     size_t files_read;                  /* files.completeUploadExternal: those in post.files */
     struct ticket ticket;               /* of the file that it is reading */

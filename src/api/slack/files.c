@@ -13,7 +13,7 @@
 
 /* ---- files.getUploadURLExternal ---- */
 
-static void fail_upload(struct slack_call *call, const struct upload_refusal *refusal)
+static void fail_upload(struct slack_call *call, const struct outcome *refusal)
 {
     const char *error = "storage_limit_reached";
     if (refusal->status == 503) error = "service_unavailable";
@@ -22,15 +22,15 @@ static void fail_upload(struct slack_call *call, const struct upload_refusal *re
     call_fail(call, refusal->status == 503 ? 503 : 200, error, refusal->message.text);
 }
 
-static void on_ticket(void *owner, struct slice ticket, const struct upload_refusal *refusal)
+static void on_ticket(void *owner, struct slice ticket, const struct outcome *outcome)
 {
     struct slack_call *call = owner;
-    if (refusal != NULL) {
-        fail_upload(call, refusal);
+    if (outcome->status != 0) {
+        fail_upload(call, outcome);
         return;
     }
-    buf_printf(&call->answer, "/api/uploads/slack/%.*s\"", (int)ticket.len, ticket.at);
-    json_add_text(&call->answer, "file_id", ticket);
+    buf_printf(call->answer, "/api/uploads/slack/%.*s\"", (int)ticket.len, ticket.at);
+    json_add_text(call->answer, "file_id", ticket);
     call_ok(call);
 }
 
@@ -41,8 +41,8 @@ static void begin_url(struct slack_call *call)
     struct slice url = slice_from(config->http.public_url), host = call->request->host;
     bool is_direct = !config->http.behind_proxy && slice_starts(url, slice_of("http:")) &&
                      host.len > 0 && text_is_ascii(host);
-    buf_printf(&call->answer, ",\"upload_url\":\"%s", is_direct ? "http://" : "");
-    json_add_escaped(&call->answer, is_direct ? host : url);
+    buf_printf(call->answer, ",\"upload_url\":\"%s", is_direct ? "http://" : "");
+    json_add_escaped(call->answer, is_direct ? host : url);
 }
 
 void slack_begin_upload(struct slack_call *call)
@@ -82,7 +82,7 @@ static void on_sent(void *owner, const struct outcome *outcome)
 
 static void send_files(struct slack_call *call)
 {
-    struct buf *answer = &call->answer;
+    struct buf *answer = call->answer;
     struct file_info file;
     buf_add(answer, slice_of(",\"files\":["));
     for (size_t i = 0; file_list_at(buf_slice(&call->post.files), i, &file); i++) {

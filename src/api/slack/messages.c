@@ -23,7 +23,7 @@ static bool take_text(struct slack_call *call)
 /* Begins the member "message", with what the client has sent. */
 static void begin_message(struct slack_call *call)
 {
-    struct buf *answer = &call->answer;
+    struct buf *answer = call->answer;
     json_add_text(answer, "channel", buf_slice(&call->post.room));
     buf_add(answer, slice_of(",\"message\":{\"type\":\"message\""));
     json_add_text(answer, "user", principal_name(&call->post.bot));
@@ -37,9 +37,9 @@ static void respond_posted(struct slack_call *call, int64_t at_ms)
 {
     begin_message(call);
     if (call->post.parent != 0)
-        json_add_text(&call->answer, "thread_ts", call_text(call, "thread_ts"));
+        json_add_text(call->answer, "thread_ts", call_text(call, "thread_ts"));
     call_add_ts(call, "ts", call->number, at_ms);
-    buf_add_char(&call->answer, '}');
+    buf_add_char(call->answer, '}');
     call_add_ts(call, "ts", call->number, at_ms);
     call_ok(call);
 }
@@ -109,17 +109,17 @@ void slack_update(struct slack_call *call)
         return;
     }
     begin_message(call);
-    buf_add_char(&call->answer, '}');
-    json_add_text(&call->answer, "ts", call_text(call, "ts"));
-    json_add_text(&call->answer, "text", call_text(call, "text"));
+    buf_add_char(call->answer, '}');
+    json_add_text(call->answer, "ts", call_text(call, "ts"));
+    json_add_text(call->answer, "text", call_text(call, "text"));
     change(call, EVENT_MESSAGE_EDITED);
 }
 
 void slack_delete(struct slack_call *call)
 {
     if (!find(call, "ts")) return;
-    json_add_text(&call->answer, "channel", buf_slice(&call->post.room));
-    json_add_text(&call->answer, "ts", call_text(call, "ts"));
+    json_add_text(call->answer, "channel", buf_slice(&call->post.room));
+    json_add_text(call->answer, "ts", call_text(call, "ts"));
     change(call, EVENT_MESSAGE_REMOVED);
 }
 
@@ -137,7 +137,7 @@ void slack_react(struct slack_call *call)
 
 void slack_permalink(struct slack_call *call)
 {
-    struct buf *answer = &call->answer;
+    struct buf *answer = call->answer;
     if (!find(call, "message_ts")) return;
     json_add_text(answer, "channel", buf_slice(&call->post.room));
     buf_add(answer, slice_of(",\"permalink\":\""));

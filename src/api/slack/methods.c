@@ -6,7 +6,7 @@
 
 static void test_token(struct slack_call *call)
 {
-    struct buf *answer = &call->answer;
+    struct buf *answer = call->answer;
     struct slice name = principal_name(&call->post.bot);
     buf_add(answer, slice_of(",\"url\":\""));
     json_add_escaped(answer, slice_from(call->post.thread->config->http.public_url));

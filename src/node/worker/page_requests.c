@@ -37,12 +37,9 @@ static void host_act(void *thread, struct live_wait *wait, const struct deed *de
     tasks_run(thread, &wait->channel->session->principal, deed, on_done, wait);
 }
 
-static void on_ticket(void *wait, struct slice ticket, const struct upload_refusal *refusal)
+static void on_ticket(void *wait, struct slice ticket, const struct outcome *outcome)
 {
-    struct outcome outcome = {.status = 0};
-    if (refusal != NULL)
-        outcome = outcome_failed(refusal->status, refusal->code, "%s", refusal->message.text);
-    live_resume(wait, PAGE_TICKET, &(struct page_info){.outcome = &outcome, .ticket = ticket});
+    live_resume(wait, PAGE_TICKET, &(struct page_info){.outcome = outcome, .ticket = ticket});
 }
 
 static void host_ticket(void *thread, struct live_wait *wait, struct slice name, uint64_t size)

@@ -6,18 +6,6 @@
 #include "base/little_endian.h"
 #include "base/mem.h"
 
-static struct upload_refusal refusal_of(int status, const char *code, const char *message)
-{
-    struct upload_refusal refusal = {.status = status, .code = code};
-    errmsg_set(&refusal.message, "%s", message);
-    return refusal;
-}
-
-static struct upload_refusal rejection_of(int status, enum chat_rejection rejection)
-{
-    return refusal_of(status, chat_rejection_code(rejection), chat_rejection_message(rejection));
-}
-
 /* Uses the largest unit that keeps the number exact. */
 static const char *size_text(struct errmsg *out, uint64_t size)
 {
@@ -48,56 +36,56 @@ struct ticket upload_begin(const struct web_thread *thread, const struct princip
     return ticket;
 }
 
-bool upload_is_allowed(const struct web_thread *thread, uint64_t size,
-                       struct upload_refusal *refusal)
+bool upload_is_allowed(const struct web_thread *thread, uint64_t size, struct outcome *refusal)
 {
     uint64_t max = thread->config->files.max_size;
     struct errmsg text;
     if (thread->overview == NULL || thread->overview->door != OVERVIEW_OPEN) {
-        *refusal = refusal_of(503, "catching_up",
-                              "This node is catching up. Try another one, or again in a moment.");
+        *refusal = outcome_failed(
+            503, "catching_up", "This node is catching up. Try another one, or again in a moment.");
     } else if (thread->report->cluster.format < 3) {
-        *refusal = rejection_of(409, CHAT_NOT_YET);
+        *refusal = outcome_rejected(CHAT_NOT_YET);
     } else if (max == 0) {
-        *refusal = refusal_of(413, "file_too_large", "This chat takes no files.");
+        *refusal = outcome_failed(413, "file_too_large", "This chat takes no files.");
     } else if (size > max) {
-        *refusal = (struct upload_refusal){.status = 413, .code = "file_too_large"};
-        errmsg_set(&refusal->message, "A file can have at most %s.", size_text(&text, max));
+        *refusal = outcome_failed(413, "file_too_large", "A file can have at most %s.",
+                                  size_text(&text, max));
     } else {
         return true;
     }
     return false;
 }
 
-static struct upload_refusal explain_allowance(uint64_t per_day, uint64_t size)
+static struct outcome explain_allowance(uint64_t per_day, uint64_t size)
 {
     struct errmsg text;
-    struct upload_refusal refusal =
-        refusal_of(429, "upload_limit", "You may not upload files here. Ask an administrator.");
-    if (per_day > 0) {
-        errmsg_set(&refusal.message, "You can upload %s a day, and %s", size_text(&text, per_day),
-                   size > per_day
-                       ? "this file is larger."
+    if (per_day == 0)
+        return outcome_failed(429, "upload_limit",
+                              "You may not upload files here. Ask an administrator.");
+    return outcome_failed(
+        429, "upload_limit", "You can upload %s a day, and %s", size_text(&text, per_day),
+        size > per_day ? "this file is larger."
                        : "too little of that is left. It comes back over the next hours.");
-    }
-    return refusal;
 }
 
-struct upload_refusal upload_explain(const struct file_request *request)
+struct outcome upload_explain(const struct file_request *request)
 {
     switch (request->status) {
     case ERR_DENIED: return explain_allowance(request->allowance.per_day, request->file.size);
-    case ERR_FULL: return rejection_of(507, CHAT_FILES_FULL);
+    case ERR_FULL: return outcome_rejected(CHAT_FILES_FULL);
     case ERR_DATA:
-        return refusal_of(410, "upload_gone",
-                          "This ticket was used for other bytes. Get a new one.");
+        return outcome_failed(410, "upload_gone",
+                              "This ticket was used for other bytes. Get a new one.");
     case ERR_NO_LEADER:
-        return refusal_of(503, "no_leader",
-                          "Too few nodes of the cluster can be reached. Try again in a moment.");
-    case ERR_CLOSED: return refusal_of(503, "stopping", "This node is stopping. Try another one.");
+        return outcome_failed(
+            503, "no_leader",
+            "Too few nodes of the cluster can be reached. Try again in a moment.");
+    case ERR_CLOSED:
+        return outcome_failed(503, "stopping", "This node is stopping. Try another one.");
     default:
-        return refusal_of(503, "unwritable",
-                          "The file could not be written to disk. Try again, or at another node.");
+        return outcome_failed(
+            503, "unwritable",
+            "The file could not be written to disk. Try again, or at another node.");
     }
 }
 
@@ -106,18 +94,17 @@ struct upload_refusal upload_explain(const struct file_request *request)
 struct signing {
     struct web_thread *thread;
     struct ticket ticket;
-    struct upload_refusal refusal;
-    void (*done)(void *owner, struct slice ticket, const struct upload_refusal *refusal);
+    struct outcome refusal;
+    void (*done)(void *owner, struct slice ticket, const struct outcome *outcome);
     void *owner;
 };
 
 static void finish(void *owner)
 {
     struct signing *signing = owner;
-    bool is_refused = signing->refusal.status != 0;
     LOCAL_BUF(ticket, TOKEN_MAX);
-    if (!is_refused) ticket_add(&ticket, &signing->thread->keys, &signing->ticket);
-    signing->done(signing->owner, buf_slice(&ticket), is_refused ? &signing->refusal : NULL);
+    if (signing->refusal.status == 0) ticket_add(&ticket, &signing->thread->keys, &signing->ticket);
+    signing->done(signing->owner, buf_slice(&ticket), &signing->refusal);
     mem_free(signing);
 }
 
@@ -139,7 +126,7 @@ void upload_ticket(struct web_thread *thread, const struct ticket_order *order)
     ticket->size = order->size;
     ticket_set_name(ticket, order->name);
     if (order->principal->kind == PRINCIPAL_VISITOR && order->principal->name_len == 0) {
-        signing->refusal = rejection_of(422, CHAT_NAME_INVALID);
+        signing->refusal = outcome_rejected(CHAT_NAME_INVALID);
     } else if (upload_is_allowed(thread, order->size, &signing->refusal)) {
         struct file_request request = {.task = FILE_ADMIT,
                                        .file.size = order->size,

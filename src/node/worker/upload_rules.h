@@ -1,30 +1,24 @@
 /* Decides who may upload how much, for pages and the API alike, and explains refusals. */
 #pragma once
 #include "chat/file_tokens.h"
+#include "chat/outcome.h"
 #include "node/worker/web_thread.h"
-
-struct upload_refusal {
-    int status; /* for HTTP; 503 = try again */
-    const char *code;
-    struct errmsg message;
-};
 
 /* Returns a ticket with a new id and the principal's allowance, but without name and size.
  * `address` is from conn_ip. */
 struct ticket upload_begin(const struct web_thread *thread, const struct principal *principal,
                            struct slice address);
 /* Checks the cluster's data format, and a file's size. */
-bool upload_is_allowed(const struct web_thread *thread, uint64_t size,
-                       struct upload_refusal *refusal);
+bool upload_is_allowed(const struct web_thread *thread, uint64_t size, struct outcome *refusal);
 /* Explains why a FILE_ADMIT or FILE_APPEND has failed. */
-struct upload_refusal upload_explain(const struct file_request *request);
+struct outcome upload_explain(const struct file_request *request);
 
 struct ticket_order {
     const struct principal *principal;
     struct slice address, name;
     uint64_t size;
-    /* Gets a ticket and NULL, or a refusal. */
-    void (*done)(void *owner, struct slice ticket, const struct upload_refusal *refusal);
+    /* The ticket is empty after a failure. */
+    void (*done)(void *owner, struct slice ticket, const struct outcome *outcome);
     void *owner;
 };
 
