@@ -21,7 +21,8 @@
     X(ROUTE_HOME, "/", ROUTE_READS, FOR_BROWSERS, handle_page)                                    \
     X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_BROWSERS, handle_page)                          \
     X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_GUESTS, handle_form)                           \
-    X(ROUTE_ROOMS, "/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_rooms_page)         \
+    X(ROUTE_ROOMS, "/rooms", ROUTE_READS, FOR_BROWSERS, handle_page)                              \
+    X(ROUTE_OPEN_ROOM, "/rooms", ROUTE_WRITES, FOR_BROWSERS, handle_form)                         \
     X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                          \
     X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_favicon)                        \
     X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_robots)                           \

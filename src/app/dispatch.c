@@ -133,7 +133,7 @@ static void reject_caller(struct request_context *ctx, const struct http_request
         return;
     }
     if (error->problem == AUTH_BAD_LOGIN) {
-        site_reject_login(ctx->api->site, ctx, error->status, error->message.text);
+        site_reject_login(ctx, error->status, error->message.text);
         return;
     }
     if (error->problem == AUTH_NOT_ADMIN && error->status == 401) {
@@ -254,7 +254,7 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
         if (is_api(request) || is_hidden)
             context_error(ctx, 404, "not_found", "There is nothing at this address.");
         else
-            site_not_found(api->site, ctx, request->path);
+            site_not_found(ctx, request->path);
         return;
     }
     if (!find_room(ctx, route))
@@ -373,7 +373,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     struct session named;
     update_origins(api); /* this may be the first request since the members changed */
     int status = check_upgrade_token(api->thread, request);
-    if (status == 0) status = site_upgrade(api->site, conn, request, csrf);
+    if (status == 0) status = site_upgrade(api, conn, request, csrf);
     if (status != 0) return status;
 
     struct browser *browser = mem_new(sizeof *browser);
@@ -464,7 +464,7 @@ struct api *api_new(struct web_thread *thread, const struct trusted_networks *tr
     api->origins.address = thread->config->cluster.advertise;
     find_machine(&api->origins);
     piece_pools_init(&api->uploads, &api->downloads, thread->background);
-    api->site = site_new(api);
+    api->site = site_new(thread);
     buf_init(&api->decoded, HTTP_LINE_MAX);
     params_init(&api->input);
     return api;

@@ -59,22 +59,6 @@ static enum tab tab_of(const struct form_page *page)
     return TAB_PEOPLE;
 }
 
-/* The site's buffer, emptied. form_page_when uses it, too. */
-static struct buf *scratch(const struct form_page *page)
-{
-    struct buf *text = &page->ctx->api->site->text;
-    buf_reset(text);
-    return text;
-}
-
-static struct slice join(struct form_page *page, const char *words, struct slice more)
-{
-    struct buf *text = scratch(page);
-    buf_add(text, slice_from(words));
-    buf_add(text, more);
-    return form_page_keep(page, text);
-}
-
 /* ---- people ---- */
 
 static bool has_words(const struct account *account, struct slice words, struct buf *folded)
@@ -91,15 +75,15 @@ static struct admin_row person_row(struct form_page *page, const struct account 
     static const char *const ways[WAYS] = {"", " through the provider", " through the proxy"};
     bool is_admin = account->role == ROLE_ADMIN;
     struct slice when = form_page_when(page, account->signed_in_ms);
-    struct buf *text = scratch(page);
-    buf_printf(text, "@%s · ", account->login);
+    buf_printf(&page->text, "@%s · ", account->login);
     if (account->signed_in_ms == 0)
-        buf_add(text, slice_of("Has not signed in yet"));
+        buf_add(&page->text, slice_of("Has not signed in yet"));
     else
-        buf_printf(text, "Last signed in%s: %.*s", ways[list_way(account)], (int)when.len, when.at);
+        buf_printf(&page->text, "Last signed in%s: %.*s", ways[list_way(account)], (int)when.len,
+                   when.at);
     struct admin_row row = {.key = slice_from(account->login),
                             .title = account_name(account),
-                            .detail = form_page_keep(page, text),
+                            .detail = form_page_keep(page),
                             .badge = is_admin ? "administrator" : NULL,
                             .badge_class = account->is_active ? "role" : "role off",
                             .other_role = role_names[is_admin ? ROLE_MEMBER : ROLE_ADMIN],
@@ -139,14 +123,14 @@ static struct admin_row invitation_row(struct form_page *page, const struct list
     struct slice until = form_page_when(page, invitation->ends_ms);
     struct slice by = list_login(page->ctx->accounts, &item->account->id);
     struct admin_row row = {.badge = invitation->role == ROLE_ADMIN ? "administrator" : NULL};
-    struct buf *text = scratch(page);
-    buf_add_u64(text, invitation->number);
-    row.key = form_page_keep(page, text);
-    buf_printf(text, "For %" PRIu32 " more %s", invitation->uses_left,
+    buf_add_u64(&page->text, invitation->number);
+    row.key = form_page_keep(page);
+    buf_printf(&page->text, "For %" PRIu32 " more %s", invitation->uses_left,
                invitation->uses_left == 1 ? "person" : "people");
-    row.title = form_page_keep(page, text);
-    buf_printf(text, "Made by %.*s · Expires: %.*s", (int)by.len, by.at, (int)until.len, until.at);
-    row.detail = form_page_keep(page, text);
+    row.title = form_page_keep(page);
+    buf_printf(&page->text, "Made by %.*s · Expires: %.*s", (int)by.len, by.at, (int)until.len,
+               until.at);
+    row.detail = form_page_keep(page);
     return row;
 }
 
@@ -181,10 +165,12 @@ static void fill_bots(struct form_page *page, struct admin_page *view)
     view->bot_reads = form_page_typed(page, &action_add_bot, "read").len > 0;
     for (; view->rows_count < list.count; view->rows_count++) {
         const struct account *bot = list.items[view->rows_count].account;
+        struct slice when = form_page_when(page, bot->created_ms);
+        buf_printf(&page->text, "Added: %.*s", (int)when.len, when.at);
         view->rows[view->rows_count] = (struct admin_row){
             .key = slice_from(bot->login),
             .title = slice_from(bot->login),
-            .detail = join(page, "Added: ", form_page_when(page, bot->created_ms)),
+            .detail = form_page_keep(page),
             .badge = bot->credentials_count == 0 ? "no token: add it again" : NULL};
     }
     view->remark = "A bot sends its token as a bearer token to the API, or posts to the webhook "
@@ -199,11 +185,11 @@ static void fill_deleting(struct form_page *page, struct admin_page *view)
     const struct deletions *deletions = &page->ctx->thread->overview->deletions;
     view->keeps_count = form_page_retentions(
         page, &view->keeps, retention_in(RETENTION_DEFAULT, deletions->retention_s));
-    struct buf *help = scratch(page);
-    buf_add(help, slice_of("Older ones are deleted, also in private rooms and direct messages."));
-    deleting_add_exceptions(help, page->ctx->catalog);
-    buf_add_char(help, '\0');
-    view->keep_help = form_page_keep(page, help).at;
+    buf_add(&page->text,
+            slice_of("Older ones are deleted, also in private rooms and direct messages."));
+    deleting_add_exceptions(&page->text, page->ctx->catalog);
+    buf_add_char(&page->text, '\0');
+    view->keep_help = form_page_keep(page).at;
     view->sender = form_page_typed(page, &action_purge, "sender");
     view->purges = deletions->purges_count;
     view->remark = "To delete a room, or to give it a time of its own, open its settings.";
@@ -220,14 +206,12 @@ static void fill_log(struct form_page *page, struct admin_page *view, const stru
     for (; view->rows_count < audit->count; view->rows_count++) {
         struct admin_row *row = &view->rows[view->rows_count];
         row->detail = form_page_when(page, audit->entries[view->rows_count].at_ms);
-        struct buf *text = scratch(page);
-        list_add_sentence(text, page->ctx->accounts, &audit->entries[view->rows_count]);
-        row->title = form_page_keep(page, text);
+        list_add_sentence(&page->text, page->ctx->accounts, &audit->entries[view->rows_count]);
+        row->title = form_page_keep(page);
     }
     if (audit->next == 0) return;
-    struct buf *path = scratch(page);
-    buf_printf(path, "%s&before=%" PRIu64, tabs[TAB_LOG].path, audit->next);
-    view->older = form_page_keep(page, path);
+    buf_printf(&page->text, "%s&before=%" PRIu64, tabs[TAB_LOG].path, audit->next);
+    view->older = form_page_keep(page);
 }
 
 /* ---- the page ---- */
@@ -237,7 +221,7 @@ static void fill_backup(struct form_page *page, struct admin_page *view)
     const struct report *report = page->ctx->thread->report;
     int64_t at_ms = report == NULL ? 0 : report->cluster.last_backup_at_ms;
     int64_t age_ms = clock_wall_ms() - at_ms;
-    struct buf *text = scratch(page);
+    struct buf *text = &page->text;
     view->is_backup_old = age_ms > BACKUP_OLD_MS;
     if (at_ms == 0) {
         buf_add(text, slice_of("No backup of this chat is known."));
@@ -246,7 +230,7 @@ static void fill_backup(struct form_page *page, struct admin_page *view)
         when_add_duration(text, age_ms > 0 ? (uint64_t)age_ms : 0);
         buf_add(text, slice_of(" ago."));
     }
-    view->backup = form_page_keep(page, text);
+    view->backup = form_page_keep(page);
 }
 
 static void respond(void *owner, const struct audit *audit)
@@ -278,14 +262,11 @@ static void respond(void *owner, const struct audit *audit)
 static void show(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
-    uint64_t before = 0;
-    (void)slice_to_u64(params_get(&page->query, "before"), &before);
     if (!accounts_is_admin(ctx->accounts, &ctx->caller.principal.id)) {
         /* They have just given up their role, or their account. */
-        buf_reset(&ctx->api->site->headers);
         form_page_redirect(page, slice_of("/"));
     } else if (tab_of(page) == TAB_LOG && page->task == NULL) {
-        list_audit(ctx, before, respond, page);
+        list_audit(ctx, params_number(&page->query, "before", 0), respond, page);
     } else {
         respond(page, NULL);
     }
@@ -294,17 +275,16 @@ static void show(struct form_page *page)
 static bool on_success(struct form_page *page)
 {
     const struct task *task = page->task;
-    struct buf *text = scratch(page);
     if (task->action == &action_add_bot) {
         page->view.secret = buf_slice(&task->token);
-        page->view.secret_label = join(page, "The token of ", slice_from(task->name));
+        buf_printf(&page->text, "The token of %s", task->name);
     } else if (task->credential.number != 0) {
-        task_add_link(text, task);
-        page->view.secret = form_page_keep(page, text);
-        page->view.secret_label = task->action == &action_invite
-                                      ? slice_of("Send this link to those whom you invite")
-                                      : join(page, "Send this link to ", slice_from(task->login));
+        task_add_link(&page->text, task);
+        page->view.secret = form_page_keep(page);
+        buf_printf(&page->text, "Send this link to %s",
+                   task->action == &action_invite ? "those whom you invite" : task->login);
     }
+    page->view.secret_label = form_page_keep(page);
     return false;
 }
 
@@ -326,7 +306,7 @@ void handle_admin(struct request_context *ctx, const struct http_request *reques
         {0},
     };
     if (accounts_enabled(ctx->accounts) && !ctx->caller.principal.is_admin) {
-        site_reject_login(ctx->api->site, ctx, 403, "Only administrators can open this page.");
+        site_reject_login(ctx, 403, "Only administrators can open this page.");
         return;
     }
     struct form_page *page = form_page_new(ctx, request, show);

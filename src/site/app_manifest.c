@@ -16,11 +16,8 @@ static void add_icon(struct buf *out, const char *name, int pixels, const char *
 
 void site_respond_manifest(struct request_context *ctx)
 {
-    struct site *site = ctx->api->site;
-    struct buf *out = &site->text;
-    buf_reset(out);
-    buf_add_char(out, '{');
-    json_add_text(out, "name", slice_from(site->thread->config->ui.title));
+    struct buf *out = context_begin_json(ctx);
+    json_add_text(out, "name", slice_from(ctx->thread->config->ui.title));
     buf_add(out, slice_of(",\"id\":\"/\",\"start_url\":\"/\",\"scope\":\"/\","
                           "\"display\":\"standalone\",\"theme_color\":\"#f5f2ea\","
                           "\"background_color\":\"#fdfcf9\",\"icons\":["));

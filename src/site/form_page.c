@@ -6,22 +6,19 @@
 
 enum { TEXT_MAX = 2 * TOKEN_MAX };
 
-struct slice form_page_keep(struct form_page *page, struct buf *buf)
+struct slice form_page_keep(struct form_page *page)
 {
-    struct slice text = arena_keep(&page->arena, buf_slice(buf));
-    buf_reset(buf);
-    return text;
+    return arena_move(&page->arena, &page->text);
 }
 
 struct form_page *form_page_new(struct request_context *ctx, const struct http_request *request,
                                 void (*show)(struct form_page *page))
 {
-    struct site *site = ctx->api->site;
     const struct config *config = ctx->thread->config;
-    if (site_is_closed(site, ctx, request)) return NULL;
+    if (site_is_closed(ctx, request)) return NULL;
     /* A link may come from a node that has just enabled accounts. */
     if (!accounts_enabled(ctx->accounts) && ctx->route != ROUTE_JOIN) {
-        site_reject_login(site, ctx, 404,
+        site_reject_login(ctx, 404,
                           "This chat has no accounts: everybody chooses a name. An administrator "
                           "can change that with <code>livetea accounts enable</code>.");
         return NULL;
@@ -29,15 +26,15 @@ struct form_page *form_page_new(struct request_context *ctx, const struct http_r
     struct form_page *page = mem_new(sizeof *page);
     *page = (struct form_page){.ctx = ctx,
                                .request = http_request_copy(request),
+                               .text.max = HTTP_BODY_MAX,
                                .status = 200,
                                .show = show,
                                .view.ui_title = slice_from(config->ui.title)};
     params_init(&page->query);
     params_read_form(&page->query, request->query);
     page->back = site_own_path(params_get(&page->query, "back"));
-    buf_reset(&site->text);
-    token_add_csrf(&site->text, &ctx->thread->keys, ctx->caller.cookie.session.csrf);
-    page->view.csrf = form_page_keep(page, &site->text);
+    token_add_csrf(&page->text, &ctx->thread->keys, ctx->caller.cookie.session.csrf);
+    page->view.csrf = form_page_keep(page);
     if (config->accounts.oidc_issuer[0] != '\0')
         page->view.provider = slice_from(config->accounts.oidc_name);
     if (!acting_takes_passwords(ctx, request)) page->view.needs_tls = slice_from(tasks_need_tls);
@@ -51,6 +48,7 @@ static void form_page_free(struct form_page *page)
     crypto_forget((char *)page->request + offset, body.len); /* it may have a password */
     mem_free(page->request);
     params_close(&page->query);
+    buf_close(&page->text);
     arena_drop(&page->arena);
     mem_free(page);
 }
@@ -61,10 +59,10 @@ void form_page_render(struct form_page *page, struct render *render)
 {
     struct site *site = page->ctx->api->site;
     buf_reset(&site->html);
-    buf_reset(&site->headers);
-    if (page->ctx->caller.cookie.needs_cookie) site_add_cookie(site, &page->ctx->caller.cookie);
+    if (page->ctx->caller.cookie.needs_cookie)
+        site_add_cookie(page->ctx, &page->ctx->caller.cookie);
     if (page->status == 429 || page->status == 503)
-        buf_printf(&site->headers, "Retry-After: %u\r\n",
+        buf_printf(&page->ctx->headers, "Retry-After: %u\r\n",
                    page->task == NULL ? 1 : 1 + (unsigned)page->task->outcome.wait_ms / 1000);
     render_init(render, RENDER_HTML, RENDER_ALL, &site->html);
 }
@@ -93,14 +91,13 @@ void form_page_fail(struct form_page *page, int status, const char *message)
 static void enter(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
-    struct site *site = ctx->api->site;
     const struct account *account = accounts_find(ctx->accounts, &page->task->account);
     struct credential_ref ref = credential_ref_of(account, &page->task->credential);
     struct cookie cookie = ctx->caller.cookie;
     cookie_renew(&cookie, clock_wall_ms() / 1000);
     session_of_account(&cookie.session, &ref);
-    site_add_cookie(site, &cookie);
-    cookie_add_known(&site->headers, &ctx->thread->keys, slice_from(account->login),
+    site_add_cookie(ctx, &cookie);
+    cookie_add_known(&ctx->headers, &ctx->thread->keys, slice_from(account->login),
                      config_is_secure(ctx->thread->config));
     form_page_redirect(page, page->back);
 }
@@ -110,7 +107,6 @@ static void on_done(const struct task *task)
     struct form_page *page = task->owner;
     page->task = task;
     context_update(page->ctx);
-    buf_reset(&page->ctx->api->site->headers);
     if (task->outcome.status != 0) {
         /* A 401 needs a challenge, which a form does not have. */
         form_page_fail(page, task->outcome.status == 401 ? 403 : task->outcome.status,
@@ -139,10 +135,8 @@ void form_page_start(struct form_page *page, struct task *task, const struct act
 struct task *form_page_read(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
-    struct site *site = ctx->api->site;
     /* Another site's form comes without our cookie, and must not get a new one in its place. */
-    if (!site_is_own_origin(site, page->request)) {
-        context_error(ctx, 403, "foreign_origin", "Pages of other sites may not do that.");
+    if (access_is_foreign(ctx, page->request)) {
         form_page_free(page);
         return NULL;
     }
@@ -152,7 +146,7 @@ struct task *form_page_read(struct form_page *page)
     buf_add(&form, page->request->body);
     params_read_form(&task->params, buf_slice(&form));
     if (form.len > 0) crypto_forget(form.at, form.len);
-    if (!task->params.is_broken && !site_has_csrf(site, &task->params, &ctx->caller.cookie.session))
+    if (!task->params.is_broken && !site_has_csrf(ctx, &task->params, &ctx->caller.cookie.session))
         task_fail(task, 403, "forbidden", NULL,
                   "This page was out of date, so nothing was done. Please try again. If that does "
                   "not help, allow cookies for this site.");
@@ -198,13 +192,11 @@ bool form_page_blames(const struct form_page *page, const struct action *action,
 
 struct slice form_page_when(struct form_page *page, int64_t ms)
 {
-    struct site *site = page->ctx->api->site;
-    struct zone zone = site_zone(site, page->request);
-    buf_reset(&site->text);
-    when_add_day(&site->text, ms, clock_wall_ms(), zone);
-    buf_add(&site->text, slice_of(", "));
-    when_add_time(&site->text, ms, zone);
-    return form_page_keep(page, &site->text);
+    struct zone zone = site_zone(page->ctx->api->site, page->request);
+    when_add_day(&page->text, ms, clock_wall_ms(), zone);
+    buf_add(&page->text, slice_of(", "));
+    when_add_time(&page->text, ms, zone);
+    return form_page_keep(page);
 }
 
 size_t form_page_retentions(struct form_page *page, struct form_choice **choices, uint32_t present)
@@ -212,21 +204,20 @@ size_t form_page_retentions(struct form_page *page, struct form_choice **choices
     enum { DAY = 86400, COUNT = 8 };
     const uint32_t times[COUNT] = {RETENTION_DEFAULT, RETENTION_FOREVER, 365 * DAY, 90 * DAY,
                                    30 * DAY,          7 * DAY,           DAY,       present};
-    struct buf *text = &page->ctx->api->site->text;
     size_t count = 0;
     bool has_present = false;
     *choices = arena_take(&page->arena, COUNT * sizeof **choices);
-    buf_reset(text);
     for (size_t i = page->ctx->room == NULL ? 1 : 0; i < (has_present ? COUNT - 1 : COUNT); i++) {
         struct form_choice *choice = &(*choices)[count++];
         choice->is_chosen = times[i] == present;
         has_present |= choice->is_chosen;
-        retention_add(text, times[i]);
-        choice->value = form_page_keep(page, text);
-        if (i == 0) buf_add(text, slice_of("as the chat: "));
+        retention_add(&page->text, times[i]);
+        choice->value = form_page_keep(page);
+        if (i == 0) buf_add(&page->text, slice_of("as the chat: "));
         retention_add_words(
-            text, retention_in(times[i], page->ctx->thread->overview->deletions.retention_s));
-        choice->title = form_page_keep(page, text);
+            &page->text,
+            retention_in(times[i], page->ctx->thread->overview->deletions.retention_s));
+        choice->title = form_page_keep(page);
     }
     return count;
 }

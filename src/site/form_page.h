@@ -39,6 +39,7 @@ struct form_page {
     struct slice back;       /* a path of this site, for after signing in */
     const struct task *task; /* the one that has just ended, or NULL */
     struct arena arena;      /* for the texts of the view */
+    struct buf text;         /* the next of those; empty after form_page_keep */
     const struct form *form; /* that was posted, or NULL */
     struct form_view view;
     int status;
@@ -61,7 +62,7 @@ void form_page_post(struct form_page *page, struct task *task, const struct form
 /* Starts a task from acting_new, without a form. */
 void form_page_start(struct form_page *page, struct task *task, const struct action *action);
 
-/* These respond and free the page. site->html has the content; site->headers may have lines. */
+/* These respond and free the page. site->html has the content. */
 void form_page_respond(struct form_page *page, const char *title);
 void form_page_redirect(struct form_page *page, struct slice to);
 void form_page_fail(struct form_page *page, int status, const char *message); /* calls `show` */
@@ -78,8 +79,8 @@ struct slice form_page_when(struct form_page *page, int64_t ms);
 /* Sets `choices` to the usual retention times and the present one, and returns their number. For a
  * room, the first is the chat's. */
 size_t form_page_retentions(struct form_page *page, struct form_choice **choices, uint32_t present);
-/* Moves the text of `buf` into the page, and empties it. */
-struct slice form_page_keep(struct form_page *page, struct buf *buf);
+/* Moves page->text into the arena. */
+struct slice form_page_keep(struct form_page *page);
 
 /* ---- oidc.c ---- */
 

@@ -8,40 +8,40 @@
 #include "pages/pages.h"
 #include "site/site_internal.h"
 
-static enum chat_rejection take_name(struct site *site, struct slice name, struct cookie *cookie)
+static enum chat_rejection take_name(struct request_context *ctx, struct slice name,
+                                     struct cookie *cookie)
 {
-    buf_reset(&site->text);
-    if (!text_name(&site->text, name)) return CHAT_NAME_INVALID;
-    if (site_is_bot_name(site, buf_slice(&site->text))) return CHAT_NAME_TAKEN;
-    cookie->session.principal.name_len = (uint8_t)site->text.len;
-    memcpy(cookie->session.principal.name, site->text.at, site->text.len);
-    site_add_cookie(site, cookie);
+    LOCAL_BUF(clean, HTTP_BODY_MAX);
+    if (!text_name(&clean, name)) return CHAT_NAME_INVALID;
+    if (site_is_bot_name(ctx, buf_slice(&clean))) return CHAT_NAME_TAKEN;
+    cookie->session.principal.name_len = (uint8_t)clean.len;
+    memcpy(cookie->session.principal.name, clean.at, clean.len);
+    site_add_cookie(ctx, cookie);
     return CHAT_ACCEPTED;
 }
 
 /* Gives the browser a name or, with "forget", removes its cookie. */
-static void post_session(struct site *site, struct request_context *ctx,
-                         const struct params *params, struct cookie *cookie)
+static void post_session(struct request_context *ctx, const struct params *params,
+                         struct cookie *cookie)
 {
     struct page_route address;
     struct slice back = params_get(params, "back");
     enum chat_rejection rejection = CHAT_ACCEPTED;
     if (params_get(params, "forget").len > 0)
-        cookie_forget(&site->headers, &site->thread->keys, cookie,
-                      config_is_secure(site->thread->config));
+        cookie_forget(&ctx->headers, &ctx->thread->keys, cookie,
+                      config_is_secure(ctx->thread->config));
     else
-        rejection = take_name(site, params_get(params, "name"), cookie);
+        rejection = take_name(ctx, params_get(params, "name"), cookie);
     /* Redirect only to one of our own paths. pages_find ignores a query or fragment, which could
      * inject header lines, so cut them off. */
-    buf_reset(&site->text);
+    LOCAL_BUF(path, HTTP_BODY_MAX);
     back = slice_first(back, slice_find(back, '?'));
     back = slice_first(back, slice_find(back, '#'));
-    if (pages_find(back, &address, &site->text) != LIVE_FOUND) back = slice_of("/");
-    buf_reset(&site->text);
-    buf_add(&site->text, back);
-    if (rejection != CHAT_ACCEPTED)
-        buf_printf(&site->text, "?e=%s", chat_rejection_code(rejection));
-    site_redirect(ctx, buf_slice(&site->text));
+    if (pages_find(back, &address, &path) != LIVE_FOUND) back = slice_of("/");
+    buf_reset(&path);
+    buf_add(&path, back);
+    if (rejection != CHAT_ACCEPTED) buf_printf(&path, "?e=%s", chat_rejection_code(rejection));
+    site_redirect(ctx, buf_slice(&path));
 }
 
 /* Appends the room's path, or the home page's if the room is empty. */
@@ -51,7 +51,7 @@ static void add_room_path(struct buf *out, struct slice room)
     text_escape_url(out, room);
 }
 
-static void post_rooms(struct site *site, struct request_context *ctx, const struct params *params)
+static void post_rooms(struct request_context *ctx, const struct params *params)
 {
     struct slice typed = params_get(params, "room");
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
@@ -59,29 +59,27 @@ static void post_rooms(struct site *site, struct request_context *ctx, const str
     const struct room_card *card = catalog_find_typed(ctx->catalog, account, typed, &is_ambiguous);
     struct room_access *room =
         web_thread_room(ctx->thread, &ctx->caller.principal, card == NULL ? typed : card->key);
-    buf_reset(&site->text);
+    LOCAL_BUF(path, HTTP_BODY_MAX);
     if (is_ambiguous) {
-        buf_add(&site->text, slice_of("/-/rooms?q="));
-        text_escape_url(&site->text, typed);
+        buf_add(&path, slice_of("/-/rooms?q="));
+        text_escape_url(&path, typed);
     } else if (room != NULL) {
-        add_room_path(&site->text, room_access_name(room));
+        add_room_path(&path, room_access_name(room));
     } else {
-        buf_add(&site->text, slice_of("/?e=invalid_room"));
+        buf_add(&path, slice_of("/?e=invalid_room"));
     }
     room_access_unref(room);
-    site_redirect(ctx, buf_slice(&site->text));
+    site_redirect(ctx, buf_slice(&path));
 }
 
 static void on_posted(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct request_context *ctx = owner;
-    struct site *site = ctx->api->site;
-    buf_reset(&site->headers);
-    buf_reset(&site->text);
-    add_room_path(&site->text, command->room);
-    if (command->thread != 0) buf_printf(&site->text, "/thread/%" PRIu64, command->thread);
-    if (outcome->status != 0) buf_printf(&site->text, "?e=%s", outcome->code);
-    site_redirect(ctx, buf_slice(&site->text));
+    LOCAL_BUF(path, HTTP_BODY_MAX);
+    add_room_path(&path, command->room);
+    if (command->thread != 0) buf_printf(&path, "/thread/%" PRIu64, command->thread);
+    if (outcome->status != 0) buf_printf(&path, "?e=%s", outcome->code);
+    site_redirect(ctx, buf_slice(&path));
 }
 
 /* Converts line ends from CR LF, which browsers use in forms, to LF. */
@@ -99,63 +97,63 @@ static struct slice lines_of(struct buf *out, struct slice text)
     return buf_slice(out);
 }
 
-static void post_message(struct site *site, struct request_context *ctx,
-                         const struct http_request *request, const struct params *params)
+static void post_message(struct request_context *ctx, const struct http_request *request,
+                         const struct params *params)
 {
     struct page_route address = {0};
     struct slice nonce = params_get(params, "nonce");
     struct submission submission = {
         .has_id = nonce.len > 0, .source = SOURCE_FORM, .on_outcome = on_posted, .owner = ctx};
-    buf_reset(&site->text);
-    if (pages_find(request->path, &address, &site->text) != LIVE_FOUND || address.room_len == 0) {
-        site_not_found(site, ctx, request->path);
+    LOCAL_BUF(text, HTTP_BODY_MAX);
+    if (pages_find(request->path, &address, &text) != LIVE_FOUND || address.room_len == 0) {
+        site_not_found(ctx, request->path);
         return;
     }
     if (submission.has_id && !command_id_from(&submission.command.id, nonce)) {
         context_error(ctx, 400, "invalid_nonce", "The form's nonce is too long.");
         return;
     }
-    (void)slice_to_u64(params_get(params, "thread"), &submission.command.thread);
+    submission.command.thread = params_number(params, "thread", 0);
     submission.command.is_broadcast = params_get(params, "in_room").len > 0;
     submission.command.room = route_room(&address);
-    submission.command.text = lines_of(&site->text, params_get(params, "message"));
-    submit(site->thread, &ctx->caller.principal, ctx->conn, &submission);
+    submission.command.text = lines_of(&text, params_get(params, "message"));
+    submit(ctx->thread, &ctx->caller.principal, ctx->conn, &submission);
 }
 
-bool site_is_own_origin(const struct site *site, const struct http_request *request)
+bool site_is_own_origin(const struct request_context *ctx, const struct http_request *request)
 {
     struct slice origin = http_header_get(request, "Origin");
-    return origin.len == 0 || access_allows(site->api, request, origin);
+    return origin.len == 0 || access_allows(ctx->api, request, origin);
 }
 
-bool site_has_csrf(const struct site *site, const struct params *params,
+bool site_has_csrf(const struct request_context *ctx, const struct params *params,
                    const struct session *session)
 {
     uint8_t csrf[16];
-    return token_read_csrf(csrf, &site->thread->keys, params_get(params, "_csrf_token")) &&
+    return token_read_csrf(csrf, &ctx->thread->keys, params_get(params, "_csrf_token")) &&
            crypto_equal(csrf, session->csrf, sizeof csrf);
 }
 
 /* With accounts, this form only brings a page's session to a node with another host name. The next
  * page checks whether the session is still valid. */
-static void post_handover(struct site *site, struct request_context *ctx,
-                          const struct params *params, const struct cookie *cookie)
+static void post_handover(struct request_context *ctx, const struct params *params,
+                          const struct cookie *cookie)
 {
-    if (cookie->session.number != 0) site_add_cookie(site, cookie);
+    if (cookie->session.number != 0) site_add_cookie(ctx, cookie);
     site_redirect(ctx, site_own_path(params_get(params, "back")));
 }
 
 /* Uses the session token of a page that moved here from a node with another host name, so that its
  * cookie is missing. This requires an Origin header, which is checked later: no other site can give
  * the reader a session. */
-static void read_session(const struct site *site, const struct http_request *request,
+static void read_session(const struct request_context *ctx, const struct http_request *request,
                          const struct params *params, struct cookie *cookie)
 {
     struct session session;
     struct slice token = params_get(params, "session");
     if (token.len == 0 || http_header_get(request, "Origin").len == 0) return;
-    if (!token_read_session(&session, &site->thread->keys, token, clock_wall_ms() / 1000)) return;
-    if (accounts_enabled(site->thread->accounts)
+    if (!token_read_session(&session, &ctx->thread->keys, token, clock_wall_ms() / 1000)) return;
+    if (accounts_enabled(ctx->thread->accounts)
             ? session.number != 0
             : session.principal.kind == PRINCIPAL_VISITOR &&
                   cookie->session.principal.kind == PRINCIPAL_VISITOR)
@@ -163,12 +161,11 @@ static void read_session(const struct site *site, const struct http_request *req
 }
 
 /* A browser gets a page with a link, because the installed app has no buttons to leave it. */
-static void reject_stale_form(struct site *site, struct request_context *ctx,
-                              const struct http_request *request)
+static void reject_stale_form(struct request_context *ctx, const struct http_request *request)
 {
     if (http_header_has(request, "accept", "text/html")) {
         site_reject_login(
-            site, ctx, 403,
+            ctx, 403,
             "This form does not belong to a current page of this site. Open the chat, "
             "and try again.");
         return;
@@ -177,12 +174,10 @@ static void reject_stale_form(struct site *site, struct request_context *ctx,
                   "This form does not belong to a current page of this site. Reload the page.");
 }
 
-static void post_form(struct site *site, struct request_context *ctx,
-                      const struct http_request *request)
+void handle_form(struct request_context *ctx, const struct http_request *request)
 {
     struct cookie cookie = ctx->caller.cookie;
-    struct params params;
-    if (site_is_closed(site, ctx, request)) return;
+    if (site_is_closed(ctx, request)) return;
     struct slice type = http_header_get(request, "Content-Type");
     struct slice media = slice_trim(slice_cut(&type, ';'));
     if (!slice_is(media, "application/x-www-form-urlencoded")) {
@@ -190,42 +185,26 @@ static void post_form(struct site *site, struct request_context *ctx,
                       "Forms must be sent as application/x-www-form-urlencoded.");
         return;
     }
-    params_init(&params);
+    LOCAL_PARAMS(params);
     params_read_form(&params, request->body);
-    if (ctx->route == ROUTE_SESSION) read_session(site, request, &params, &cookie);
-    buf_reset(&site->headers);
+    if (ctx->route == ROUTE_SESSION) read_session(ctx, request, &params, &cookie);
 
     if (params.is_broken) {
         context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!site_is_own_origin(site, request) ||
-               !site_has_csrf(site, &params, &cookie.session)) {
-        reject_stale_form(site, ctx, request);
+    } else if (!site_is_own_origin(ctx, request) || !site_has_csrf(ctx, &params, &cookie.session)) {
+        reject_stale_form(ctx, request);
     } else if (ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts)) {
-        post_handover(site, ctx, &params, &cookie);
+        post_handover(ctx, &params, &cookie);
     } else if (ctx->route == ROUTE_SESSION && cookie.session.principal.kind == PRINCIPAL_PERSON) {
         site_reject_login(
-            site, ctx, 403,
+            ctx, 403,
             "Your name comes from your login, so it cannot be changed here. To sign out, "
             "sign out of your login.");
     } else if (ctx->route == ROUTE_SESSION) {
-        post_session(site, ctx, &params, &cookie);
-    } else if (ctx->route == ROUTE_ROOMS) {
-        post_rooms(site, ctx, &params);
+        post_session(ctx, &params, &cookie);
+    } else if (ctx->route == ROUTE_OPEN_ROOM) {
+        post_rooms(ctx, &params);
     } else {
-        post_message(site, ctx, request, &params);
+        post_message(ctx, request, &params);
     }
-    params_close(&params);
-}
-
-void handle_form(struct request_context *ctx, const struct http_request *request)
-{
-    post_form(ctx->api->site, ctx, request);
-}
-
-void handle_rooms_page(struct request_context *ctx, const struct http_request *request)
-{
-    if (ctx->method == HTTP_METHOD_POST)
-        handle_form(ctx, request);
-    else
-        handle_page(ctx, request);
 }

@@ -69,13 +69,11 @@ static void fail(struct trip *trip, int status, const char *message)
 
 static struct slice derive(struct trip *trip, const char *purpose, struct slice text)
 {
-    struct buf *out = &trip->page->ctx->api->site->text;
     struct slice parts[] = {SLICE("livetea oidc "), slice_from(purpose), text};
     uint8_t code[SHA256_SIZE];
     crypto_hmac(code, trip->page->ctx->thread->keys.secrets[0], parts, 3);
-    buf_reset(out);
-    crypto_add_base64url(out, code, sizeof code);
-    return form_page_keep(trip->page, out);
+    crypto_add_base64url(&trip->page->text, code, sizeof code);
+    return form_page_keep(trip->page);
 }
 
 static void take_state(struct trip *trip, struct slice fields)
@@ -122,12 +120,10 @@ static bool read_cookie(struct trip *trip)
 {
     struct slice fields = http_cookie_get(trip->page->request, cookie_name);
     struct slice given = slice_cut(&fields, '.'), code = derive(trip, "cookie\n", fields);
-    uint64_t at_s = 0;
     if (given.len != code.len || !crypto_equal(given.at, code.at, code.len)) return false;
     take_state(trip, fields);
     trip->page->back = arena_keep(&trip->page->arena, params_get(&trip->state, "back"));
-    return slice_to_u64(params_get(&trip->state, "at"), &at_s) &&
-           clock_wall_ms() / 1000 - (int64_t)at_s <= STATE_AGE_S &&
+    return clock_wall_ms() / 1000 - (int64_t)params_number(&trip->state, "at", 0) <= STATE_AGE_S &&
            slice_equal(trip->flow.state, params_get(&trip->page->query, "state"));
 }
 
@@ -170,10 +166,8 @@ static void run_begin(void *owner)
 static void on_begun(void *owner)
 {
     struct trip *trip = owner;
-    struct buf *headers = &trip->page->ctx->api->site->headers;
     if (!has_worked(trip)) return;
-    buf_reset(headers);
-    add_cookie(trip, headers);
+    add_cookie(trip, &trip->page->ctx->headers);
     form_page_redirect(trip->page, buf_slice(&trip->url));
     trip_free(trip);
 }
@@ -206,7 +200,7 @@ static void on_finished(void *owner)
     struct slice fields = http_cookie_get(page->request, cookie_name);
     task->outsider = (struct outsider){.way = WAY_PROVIDER, .person = trip->person};
     sender_id_of_session(&task->outsider.id, slice_from(trip->person.identity));
-    (void)slice_to_u64(params_get(&trip->state, "proof"), &task->outsider.proof);
+    task->outsider.proof = params_number(&trip->state, "proof", 0);
     params_read_form(&task->params, fields); /* for "link" and "keep" */
     trip_free(trip);
     form_page_start(page, task, &action_let_in);

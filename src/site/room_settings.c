@@ -69,7 +69,6 @@ static void fill_people(struct form_page *page, struct room_settings_page *view,
 static void fill_kind(struct form_page *page, struct room_settings_page *view,
                       const struct room_card *card)
 {
-    struct buf *text = &page->ctx->api->site->text;
     view->title = card->name;
     view->sign = "sign hash";
     view->about = card->state.is_default ? "A public room. Newcomers join it by themselves."
@@ -81,9 +80,8 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
     }
     if (card->state.is_archived) view->about = "This room is archived. Nobody can write in it.";
     if (!card_is_direct(card)) return;
-    buf_reset(text);
-    card_add_title(text, card, page->ctx->accounts, &page->ctx->caller.principal.id);
-    view->title = form_page_keep(page, text);
+    card_add_title(&page->text, card, page->ctx->accounts, &page->ctx->caller.principal.id);
+    view->title = form_page_keep(page);
     view->sign = "sign icon i-user";
     view->about = "A direct conversation. Only these people can read it, and nobody can be added.";
 }
@@ -91,16 +89,15 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
 static void fill_retention(struct form_page *page, struct room_settings_page *view,
                            const struct room_card *card)
 {
-    struct buf *text = &page->ctx->api->site->text;
     uint32_t seconds =
         retention_in(card->state.retention_s, page->ctx->thread->overview->deletions.retention_s);
     view->keeps_count = form_page_retentions(page, &view->keeps, card->state.retention_s);
     view->keep_help = "Older ones are deleted. Only administrators can change this.";
     if (seconds == RETENTION_FOREVER) return;
-    buf_add(text, slice_of(" Messages are kept "));
-    retention_add_words(text, seconds);
-    buf_add_char(text, '.');
-    view->kept = form_page_keep(page, text);
+    buf_add(&page->text, slice_of(" Messages are kept "));
+    retention_add_words(&page->text, seconds);
+    buf_add_char(&page->text, '.');
+    view->kept = form_page_keep(page);
 }
 
 /* A key never leads to another room, as a name can. */
@@ -108,18 +105,16 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
                          const struct room_card *card)
 {
     const struct accounts *accounts = page->ctx->accounts;
-    struct buf *text = &page->ctx->api->site->text;
     view->is_private = room_is_private(card->key);
     for (size_t i = 0; view->is_private && i < accounts_count(accounts); i++) {
         const struct account *account = accounts_at(accounts, i);
         view->has_bots |=
             account->role == ROLE_BOT && account_membership(account, &card->id) != NULL;
     }
-    buf_reset(text);
-    buf_printf(text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
-    text_escape_url(text, card->key);
-    buf_add(text, slice_of("/TOKEN"));
-    view->webhook = form_page_keep(page, text);
+    buf_printf(&page->text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
+    text_escape_url(&page->text, card->key);
+    buf_add(&page->text, slice_of("/TOKEN"));
+    view->webhook = form_page_keep(page);
 }
 
 static void fill(struct form_page *page, struct room_settings_page *view,
@@ -165,7 +160,6 @@ static void show(struct form_page *page)
     struct render render;
     const struct room_card *card = catalog_find(ctx->catalog, room_access_name(ctx->room));
     if (card == NULL || context_has_lost_room(ctx)) {
-        buf_reset(&ctx->api->site->headers);
         form_page_redirect(page, slice_from(card == NULL ? "/?e=room_deleted" : "/?e=left_room"));
         return;
     }

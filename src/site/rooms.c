@@ -79,23 +79,18 @@ static void show(struct form_page *page)
 
 static bool open_new(struct form_page *page)
 {
-    struct buf *path = &page->ctx->api->site->text;
-    buf_reset(path);
-    buf_add_char(path, '/');
-    text_escape_url(path, page->task->room);
-    form_page_redirect(page, buf_slice(path));
+    buf_add_char(&page->text, '/');
+    text_escape_url(&page->text, page->task->room);
+    form_page_redirect(page, buf_slice(&page->text));
     return true;
 }
 
 static bool wants_list(const struct request_context *ctx, const struct http_request *request)
 {
-    struct params query;
     if (ctx->route != ROUTE_BROWSE || !context_is_read(ctx)) return false;
-    params_init(&query);
+    LOCAL_PARAMS(query);
     params_read_form(&query, request->query);
-    bool creates = params_has(&query, "create");
-    params_close(&query);
-    return !creates && accounts_enabled(ctx->accounts);
+    return !params_has(&query, "create") && accounts_enabled(ctx->accounts);
 }
 
 void handle_browse(struct request_context *ctx, const struct http_request *request)

@@ -64,19 +64,15 @@ static void fill_typed(const struct form_page *page, struct settings_page *view)
 static void fill_picture(struct form_page *page, struct settings_page *view,
                          const struct account *account)
 {
-    struct buf *html = &page->ctx->api->site->text;
-    buf_reset(html);
-    picture_add(html, page->ctx->accounts, &account->id, account_name(account));
-    view->picture.text = form_page_keep(page, html);
+    picture_add(&page->text, page->ctx->accounts, &account->id, account_name(account));
+    view->picture.text = form_page_keep(page);
     view->has_picture = account->picture_number != 0;
 }
 
 static struct slice time_of_day(struct form_page *page, unsigned minutes)
 {
-    struct buf *text = &page->ctx->api->site->text;
-    buf_reset(text);
-    buf_printf(text, "%02u:%02u", minutes / 60, minutes % 60);
-    return form_page_keep(page, text);
+    buf_printf(&page->text, "%02u:%02u", minutes / 60, minutes % 60);
+    return form_page_keep(page);
 }
 
 static void fill_notifications(struct form_page *page, struct settings_page *view,
@@ -112,8 +108,7 @@ static bool is_signing_out(const struct form_page *page)
 static void sign_out(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
-    buf_reset(&ctx->api->site->headers);
-    cookie_forget(&ctx->api->site->headers, &ctx->thread->keys, &ctx->caller.cookie,
+    cookie_forget(&ctx->headers, &ctx->thread->keys, &ctx->caller.cookie,
                   config_is_secure(ctx->thread->config));
     form_page_redirect(page, page->task->outcome.status == 0 ? slice_of("/-/sign-in?done=out")
                                                              : slice_of("/-/sign-in?done=here"));

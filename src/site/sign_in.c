@@ -37,15 +37,13 @@ static bool read_proxy(const struct form_page *page, struct outsider *outsider)
 
 static void offer_outside(struct form_page *page, struct sign_in_page *view)
 {
-    struct buf *text = &page->ctx->api->site->text;
     struct outsider named;
     bool by_proxy = view->joins && read_proxy(page, &named);
-    buf_reset(text);
     if (by_proxy)
-        buf_printf(text, "as %s", named.person.name);
+        buf_printf(&page->text, "as %s", named.person.name);
     else if (view->f.provider.len > 0)
-        buf_printf(text, "with %.*s", (int)view->f.provider.len, view->f.provider.at);
-    view->outside_name = form_page_keep(page, text);
+        buf_printf(&page->text, "with %.*s", (int)view->f.provider.len, view->f.provider.at);
+    view->outside_name = form_page_keep(page);
     view->outside_keeps = !by_proxy && view->visitor.len > 0;
     view->has_both = view->outside_name.len > 0;
     view->outside_class = "quiet";
@@ -69,10 +67,8 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
     view->at_password = view->login.len > 0;
     view->at_login = !view->at_password;
     if (page->ctx->route == ROUTE_OIDC) {
-        struct buf *text = &page->ctx->api->site->text;
-        buf_reset(text);
-        site_add_sign_in_path(text, page->back);
-        view->action = form_page_keep(page, text);
+        site_add_sign_in_path(&page->text, page->back);
+        view->action = form_page_keep(page);
     }
     if (page->task == NULL && slice_is(done, "out"))
         view->f.notice = slice_of("You are signed out.");
@@ -106,14 +102,12 @@ static void fill_join(struct form_page *page, struct sign_in_page *view, enum ro
 static void fill_welcome(struct form_page *page, struct sign_in_page *view,
                          const struct account *account)
 {
-    struct buf *text = &page->ctx->api->site->text;
     struct slice name = account_name(account);
     view->heading = "Welcome";
     view->password_label = "Choose a password";
-    buf_reset(text);
-    buf_printf(text, "This link is for %.*s. Your rooms and messages are here already.",
+    buf_printf(&page->text, "This link is for %.*s. Your rooms and messages are here already.",
                (int)name.len, name.at);
-    view->intro = form_page_keep(page, text);
+    view->intro = form_page_keep(page);
     offer_outside(page, view);
 }
 
@@ -208,7 +202,6 @@ static void get_sign_in(struct form_page *page)
     struct outsider named;
     if (page->ctx->caller.principal.kind == PRINCIPAL_ACCOUNT &&
         !params_has(&page->query, "password")) {
-        buf_reset(&page->ctx->api->site->headers);
         form_page_redirect(page, page->back);
     } else if (params_has(&page->query, "password") || params_has(&page->query, "done") ||
                !read_proxy(page, &named)) {

@@ -36,16 +36,14 @@ struct visit { /* a page being prepared; its room may have to be loaded first */
     struct spans spans;
 };
 
-struct site *site_new(struct api *api)
+struct site *site_new(struct web_thread *thread)
 {
     struct site *site = mem_new(sizeof *site);
-    *site = (struct site){.api = api, .thread = api->thread};
+    site->thread = thread;
     buf_init(&site->nodes, 2 * MEMBERS_MAX * (URL_MAX + 1));
     buf_init(&site->html, RESPONSE_MAX);
     buf_init(&site->title, 1024);
     buf_init(&site->page, RESPONSE_MAX);
-    buf_init(&site->text, HTTP_BODY_MAX);
-    buf_init(&site->headers, 16 * 1024);
     return site;
 }
 
@@ -55,21 +53,19 @@ void site_free(struct site *site)
     buf_close(&site->html);
     buf_close(&site->title);
     buf_close(&site->page);
-    buf_close(&site->text);
-    buf_close(&site->headers);
     mem_free(site);
 }
 
 /* ---- the reader's session ---- */
 
-void site_add_cookie(struct site *site, const struct cookie *cookie)
+void site_add_cookie(struct request_context *ctx, const struct cookie *cookie)
 {
-    cookie_add(&site->headers, &site->thread->keys, cookie, config_is_secure(site->thread->config));
+    cookie_add(&ctx->headers, &ctx->thread->keys, cookie, config_is_secure(ctx->thread->config));
 }
 
-bool site_is_bot_name(const struct site *site, struct slice name)
+bool site_is_bot_name(const struct request_context *ctx, struct slice name)
 {
-    const struct accounts *accounts = site->thread->accounts;
+    const struct accounts *accounts = ctx->thread->accounts;
     return !accounts_enabled(accounts) && accounts_find_name(accounts, name) != NULL;
 }
 
@@ -77,11 +73,8 @@ bool site_is_bot_name(const struct site *site, struct slice name)
 
 void site_redirect(struct request_context *ctx, struct slice to)
 {
-    struct buf *headers = &ctx->api->site->headers;
-    buf_add(headers, slice_of("Location: "));
-    buf_add(headers, to);
-    buf_add(headers, slice_of("\r\nCache-Control: no-store\r\n"));
-    context_respond(ctx, &(struct http_response){.status = 303, .headers = buf_slice(headers)});
+    buf_printf(&ctx->headers, "Location: %.*s\r\n", (int)to.len, to.at);
+    context_respond_with(ctx, 303, "", slice_of(""));
 }
 
 struct slice site_own_path(struct slice path)
@@ -104,12 +97,10 @@ void site_add_sign_in_path(struct buf *out, struct slice back)
 
 void site_send_to_sign_in(struct request_context *ctx, const struct http_request *request)
 {
-    struct site *site = ctx->api->site;
-    if (site_is_closed(site, ctx, request)) return;
-    buf_reset(&site->headers);
-    buf_reset(&site->text);
-    site_add_sign_in_path(&site->text, site_own_path(request->target));
-    site_redirect(ctx, buf_slice(&site->text));
+    if (site_is_closed(ctx, request)) return;
+    LOCAL_BUF(path, HTTP_BODY_MAX);
+    site_add_sign_in_path(&path, site_own_path(request->target));
+    site_redirect(ctx, buf_slice(&path));
 }
 
 /* ---- pages ---- */
@@ -142,44 +133,41 @@ static struct slice nodes_of(struct site *site, bool by_address)
 }
 
 /* Returns the page as it is sent, and adds the header for its encoding. Overwrites site->html. */
-static struct slice encode_page(struct site *site, const struct frame *frame)
+static struct slice encode_page(struct site *site, const struct frame *frame, struct buf *headers)
 {
     struct spans spans;
     spans.count = 0;
     buf_reset(&site->page);
     pages_frame(&site->page, frame, &spans);
-    buf_add(&site->headers, slice_of("Vary: Accept-Encoding\r\n"));
+    buf_add(headers, slice_of("Vary: Accept-Encoding\r\n"));
     if (frame->content_spans == NULL || site->page.overflowed) return buf_slice(&site->page);
     buf_reset(&site->html);
     if (!gzip_add(&site->html, buf_slice(&site->page), &spans, &site->gzip_budget,
                   uv_now(&site->thread->loop)))
         return buf_slice(&site->page);
-    buf_add(&site->headers, slice_of("Content-Encoding: gzip\r\n"));
+    buf_add(headers, slice_of("Content-Encoding: gzip\r\n"));
     return buf_slice(&site->html);
 }
 
-static void respond_page(struct site *site, struct request_context *ctx, int status,
-                         const struct frame *frame, const char *nonce)
+static void respond_page(struct request_context *ctx, int status, const struct frame *frame,
+                         const char *nonce)
 {
-    buf_add(&site->headers, slice_of("Content-Security-Policy: "));
-    pages_csp(&site->headers, frame->nodes, nonce,
+    struct site *site = ctx->api->site;
+    buf_add(&ctx->headers, slice_of("Content-Security-Policy: "));
+    pages_csp(&ctx->headers, frame->nodes, nonce,
               frame->is_about_accounts && site->thread->config->accounts.oidc_issuer[0] != '\0');
-    buf_add(&site->headers, slice_of("\r\nReferrer-Policy: same-origin\r\n"
-                                     "X-Content-Type-Options: nosniff\r\n"
-                                     "Cache-Control: no-store\r\n"));
+    buf_add(&ctx->headers, slice_of("\r\nReferrer-Policy: same-origin\r\n"
+                                    "X-Content-Type-Options: nosniff\r\n"));
     /* Without https, browsers ignore this header and log an error. */
     if (config_is_secure(site->thread->config))
-        buf_add(&site->headers, slice_of("Cross-Origin-Opener-Policy: same-origin\r\n"));
-    struct slice body = encode_page(site, frame);
-    if (site->page.overflowed || site->headers.overflowed) {
+        buf_add(&ctx->headers, slice_of("Cross-Origin-Opener-Policy: same-origin\r\n"));
+    struct slice body = encode_page(site, frame, &ctx->headers);
+    if (site->page.overflowed || ctx->headers.overflowed) {
+        buf_reset(&ctx->headers);
         context_error(ctx, 500, "too_large", "The page became too large.");
         return;
     }
-    struct http_response response = {.status = status,
-                                     .type = slice_of("text/html; charset=utf-8"),
-                                     .headers = buf_slice(&site->headers),
-                                     .body = body};
-    context_respond(ctx, &response);
+    context_respond_with(ctx, status, "text/html; charset=utf-8", body);
 }
 
 static struct frame frame_of(struct site *site, struct slice title, struct slice nodes)
@@ -192,49 +180,48 @@ static struct frame frame_of(struct site *site, struct slice title, struct slice
 }
 
 /* Responds with a page that is not live. */
-static void respond_plain(struct site *site, struct request_context *ctx, int status,
-                          struct slice title)
+static void respond_plain(struct request_context *ctx, int status, struct slice title)
 {
+    struct site *site = ctx->api->site;
     struct frame frame = frame_of(site, title, nodes_of(site, false));
-    respond_page(site, ctx, status, &frame, NULL);
+    respond_page(ctx, status, &frame, NULL);
 }
 
 void site_respond_forms(struct request_context *ctx, int status, const char *title)
 {
     struct frame frame = frame_of(ctx->api->site, slice_from(title), slice_of(""));
     frame.is_about_accounts = true;
-    respond_page(ctx->api->site, ctx, status, &frame, NULL);
+    respond_page(ctx, status, &frame, NULL);
 }
 
 /* Responds with 503. A page reloads itself later; a form cannot be sent again like that. */
-static void respond_unavailable(struct site *site, struct request_context *ctx, struct slice path,
+static void respond_unavailable(struct request_context *ctx, struct slice path,
                                 struct slice error_message)
 {
+    struct site *site = ctx->api->site;
     bool is_form = ctx->method == HTTP_METHOD_POST;
     LOCAL_BUF(words, 1024);
     buf_add(&words, error_message);
     buf_add(&words, is_form ? slice_of(" Nothing was sent: go back, and try again in a moment.")
                             : slice_of(" This page reloads by itself."));
     buf_reset(&site->html);
-    buf_reset(&site->headers);
-    buf_add(&site->headers, slice_of("Retry-After: 1\r\n"));
-    if (!is_form) buf_add(&site->headers, slice_of("Refresh: 2\r\n"));
+    context_add_wait(ctx, 0);
+    if (!is_form) buf_add(&ctx->headers, slice_of("Refresh: 2\r\n"));
     pages_unavailable(&site->html, buf_slice(&words), site->thread->overview, path);
-    respond_plain(site, ctx, 503, slice_of("Unavailable"));
+    respond_plain(ctx, 503, slice_of("Unavailable"));
 }
 
 void site_respond_behind(struct request_context *ctx, const struct http_request *request)
 {
     respond_unavailable(
-        ctx->api->site, ctx, request->path,
+        ctx, request->path,
         slice_of(
             "This node cannot reach the others, and may not know your session or this room yet."));
 }
 
-bool site_is_closed(struct site *site, struct request_context *ctx,
-                    const struct http_request *request)
+bool site_is_closed(struct request_context *ctx, const struct http_request *request)
 {
-    const struct overview *overview = site->thread->overview;
+    const struct overview *overview = ctx->thread->overview;
     LOCAL_BUF(error_message, 512);
     if (overview == NULL) {
         buf_add(&error_message, slice_of("This node is starting."));
@@ -248,16 +235,16 @@ bool site_is_closed(struct site *site, struct request_context *ctx,
         buf_add(&error_message, slice_of("This node is not a member of the cluster yet."));
     }
     bool closed = error_message.len > 0;
-    if (closed) respond_unavailable(site, ctx, request->path, buf_slice(&error_message));
+    if (closed) respond_unavailable(ctx, request->path, buf_slice(&error_message));
     return closed;
 }
 
-void site_not_found(struct site *site, struct request_context *ctx, struct slice path)
+void site_not_found(struct request_context *ctx, struct slice path)
 {
+    struct site *site = ctx->api->site;
     buf_reset(&site->html);
-    buf_reset(&site->headers);
     pages_not_found(&site->html, path);
-    respond_plain(site, ctx, 404, slice_of("Not found"));
+    respond_plain(ctx, 404, slice_of("Not found"));
 }
 
 bool site_lacks_room(struct request_context *ctx, struct slice typed)
@@ -268,12 +255,11 @@ bool site_lacks_room(struct request_context *ctx, struct slice typed)
         (!has_accounts || catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL))
         return false;
     buf_reset(&site->html);
-    buf_reset(&site->headers);
     if (has_accounts)
         pages_no_room(&site->html, text_valid(typed) ? typed : slice_of(""));
     else
         pages_not_found(&site->html, slice_of(""));
-    respond_plain(site, ctx, 404, slice_of("Not found"));
+    respond_plain(ctx, 404, slice_of("Not found"));
     return true;
 }
 
@@ -288,17 +274,16 @@ struct zone site_zone(const struct site *site, const struct http_request *reques
     return (struct zone){.offset_minutes = (int16_t)config->ui.timezone_offset};
 }
 
-void site_reject_login(struct site *site, struct request_context *ctx, int status,
-                       const char *error_message)
+void site_reject_login(struct request_context *ctx, int status, const char *error_message)
 {
+    struct site *site = ctx->api->site;
     buf_reset(&site->html);
-    buf_reset(&site->headers);
     buf_printf(&site->html,
                "<div class=\"app on-home\"><main class=\"main\"><div class=\"page\">"
                "<div class=\"narrow notice\"><h1>No access</h1><p>%s</p>"
                "<p><a class=\"btn\" href=\"/\">All rooms</a></p></div></div></main></div>",
                error_message);
-    respond_plain(site, ctx, status, slice_of("No access"));
+    respond_plain(ctx, status, slice_of("No access"));
 }
 
 static void finish_visit(struct visit *visit)
@@ -313,8 +298,7 @@ static void on_rendered(struct live_get *get)
 {
     struct visit *visit = (struct visit *)(void *)((char *)get - offsetof(struct visit, get));
     struct site *site = visit->site;
-    buf_reset(&site->headers);
-    if (visit->cookie.needs_cookie) site_add_cookie(site, &visit->cookie);
+    if (visit->cookie.needs_cookie) site_add_cookie(visit->ctx, &visit->cookie);
 
     LOCAL_BUF(tokens, 2 * TOKEN_MAX);
     token_add_csrf(&tokens, &site->thread->keys, visit->cookie.session.csrf);
@@ -325,7 +309,7 @@ static void on_rendered(struct live_get *get)
     frame.csrf = slice_first(buf_slice(&tokens), csrf_len);
     frame.session = slice_skip(buf_slice(&tokens), csrf_len);
     frame.content_spans = visit->may_compress ? &visit->spans : NULL;
-    respond_page(site, visit->ctx, 200, &frame, visit->nonce);
+    respond_page(visit->ctx, 200, &frame, visit->nonce);
     finish_visit(visit);
 }
 
@@ -368,7 +352,7 @@ static void reject_visit(struct visit *visit)
     LOCAL_BUF(path, HTTP_LINE_MAX);
     buf_add_char(&path, '/');
     text_escape_url(&path, route_room(&visit->address));
-    respond_unavailable(visit->site, visit->ctx, buf_slice(&path),
+    respond_unavailable(visit->ctx, buf_slice(&path),
                         slice_of("This room cannot be loaded at the moment."));
     finish_visit(visit);
 }
@@ -382,9 +366,8 @@ static void respond_no_message(struct visit *visit)
     struct site *site = visit->site;
     const struct page_route *address = &visit->address;
     buf_reset(&site->html);
-    buf_reset(&site->headers);
     pages_no_message(&site->html, route_room(address), address->number);
-    respond_plain(site, visit->ctx, 404, slice_of("No such message"));
+    respond_plain(visit->ctx, 404, slice_of("No such message"));
     finish_visit(visit);
 }
 
@@ -441,16 +424,6 @@ static void on_visit_ready(struct room_waiter *waiter, int status)
         render_visit(visit);
 }
 
-static void respond_moved(struct site *site, struct request_context *ctx, struct slice to)
-{
-    buf_reset(&site->headers);
-    buf_add(&site->headers, slice_of("Location: "));
-    buf_add(&site->headers, to);
-    buf_add(&site->headers, slice_of("\r\n"));
-    struct http_response response = {.status = 301, .headers = buf_slice(&site->headers)};
-    context_respond(ctx, &response);
-}
-
 static void open_room(struct visit *visit)
 {
     rooms_open(visit->site->thread->rooms, &visit->waiter, visit->room);
@@ -505,21 +478,22 @@ void handle_page(struct request_context *ctx, const struct http_request *request
 {
     struct site *site = ctx->api->site;
     struct page_route address = {0};
-    buf_reset(&site->text);
-    enum live_find found = pages_find(request->target, &address, &site->text);
+    LOCAL_BUF(moved, HTTP_BODY_MAX);
+    enum live_find found = pages_find(request->target, &address, &moved);
     if (found == LIVE_ELSEWHERE) {
-        respond_moved(site, ctx, buf_slice(&site->text));
+        buf_printf(&ctx->headers, "Location: %.*s\r\n", (int)moved.len, moved.at);
+        context_respond(ctx, &(struct http_response){.status = 301});
         return;
     }
     if (found == LIVE_NOWHERE) {
-        site_not_found(site, ctx, request->path);
+        site_not_found(ctx, request->path);
         return;
     }
     if (site->thread->is_draining) {
-        respond_unavailable(site, ctx, request->path, slice_of("This node is stopping."));
+        respond_unavailable(ctx, request->path, slice_of("This node is stopping."));
         return;
     }
-    if (site_is_closed(site, ctx, request)) return;
+    if (site_is_closed(ctx, request)) return;
 
     if (address.room_len > 0 && site_lacks_room(ctx, route_room(&address))) return;
     struct room_access *room = address.room_len == 0 ? NULL : room_access_ref(ctx->room);
@@ -538,7 +512,7 @@ void handle_page(struct request_context *ctx, const struct http_request *request
     visit->by_address = conn_ends(ctx->conn, &there, &here) &&
                         origin_host_is_address(request->host, (const struct sockaddr *)&here);
     /* If a bot has taken this person's name since, the page asks for another one. */
-    if (site_is_bot_name(site, session_name(&visit->cookie.session)))
+    if (site_is_bot_name(ctx, session_name(&visit->cookie.session)))
         visit->cookie.session.principal.name_len = 0;
     /* A person with a login has read what their browser's visitor has read. */
     const struct principal *principal = &ctx->caller.principal;

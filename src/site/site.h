@@ -10,14 +10,13 @@
 
 struct site; /* of one web thread */
 
-struct site *site_new(struct api *api);
+struct site *site_new(struct web_thread *thread);
 void site_free(struct site *site);
 
 /* Responds with 404 and a page that shows `path`, unless that is empty. */
-void site_not_found(struct site *site, struct request_context *ctx, struct slice path);
+void site_not_found(struct request_context *ctx, struct slice path);
 /* Responds with a page that says what is wrong with the login. */
-void site_reject_login(struct site *site, struct request_context *ctx, int status,
-                       const char *error_message);
+void site_reject_login(struct request_context *ctx, int status, const char *error_message);
 
 /* Responds with the web app manifest. */
 void site_respond_manifest(struct request_context *ctx);
@@ -28,14 +27,13 @@ void site_send_to_sign_in(struct request_context *ctx, const struct http_request
 void site_respond_behind(struct request_context *ctx, const struct http_request *request);
 
 /* Responds and returns true if this node is not ready for new visitors. */
-bool site_is_closed(struct site *site, struct request_context *ctx,
-                    const struct http_request *request);
+bool site_is_closed(struct request_context *ctx, const struct http_request *request);
 /* The time zone for pages that are not live: that of the reader, which our script has put into a
  * cookie, or else `ui.timezone`. Without `request` always the latter. */
 struct zone site_zone(const struct site *site, const struct http_request *request);
 
 /* Decides about an upgrade. Returns 0 and the CSRF id, or the status to answer. */
-int site_upgrade(struct site *site, const struct conn *conn, const struct http_request *request,
+int site_upgrade(const struct api *api, const struct conn *conn, const struct http_request *request,
                  uint8_t csrf[16]);
 
 /* Implements `find_account` of struct conn_handler, from the session's cookie. */

@@ -2,7 +2,6 @@
  *
  *   site.c     the pages
  *   forms.c    the forms, for browsers without JavaScript
- *   search.c   the search for a GET of the search page
  *   form_page.c, sign_in.c, oidc.c, settings.c, admin.c    the pages about accounts
  *   rooms.c, room_settings.c    the pages that manage rooms
  *   upgrade.c  the upgrade to a WebSocket
@@ -14,18 +13,17 @@
 #include "web/gzip.h"
 
 struct site {
-    struct api *api;
     struct web_thread *thread;
     struct buf nodes; /* URLs of the members, for the page and its Content-Security-Policy */
-    struct buf html, title, page, text, headers; /* reused; valid within one call */
+    struct buf html, title, page; /* reused; valid within one call */
     struct gzip_budget gzip_budget;
 };
 
 struct params;
 
-/* Responds with 303, and with the lines in site->headers. */
+/* Responds with 303. */
 void site_redirect(struct request_context *ctx, struct slice to);
-/* Responds with site->html as a page about accounts, and with the lines in site->headers. */
+/* Responds with site->html as a page about accounts. */
 void site_respond_forms(struct request_context *ctx, int status, const char *title);
 /* Responds with 404 and returns true, unless ctx->room can be shown. */
 bool site_lacks_room(struct request_context *ctx, struct slice typed);
@@ -33,10 +31,10 @@ bool site_lacks_room(struct request_context *ctx, struct slice typed);
 struct slice site_own_path(struct slice path);
 void site_add_sign_in_path(struct buf *out, struct slice back);
 /* The two checks of a posted form. */
-bool site_is_own_origin(const struct site *site, const struct http_request *request);
-bool site_has_csrf(const struct site *site, const struct params *params,
+bool site_is_own_origin(const struct request_context *ctx, const struct http_request *request);
+bool site_has_csrf(const struct request_context *ctx, const struct params *params,
                    const struct session *session);
-/* Adds this browser's cookie to site->headers. */
-void site_add_cookie(struct site *site, const struct cookie *cookie);
+/* Adds this browser's cookie to the response. */
+void site_add_cookie(struct request_context *ctx, const struct cookie *cookie);
 /* Does the name belong to a bot? */
-bool site_is_bot_name(const struct site *site, struct slice name);
+bool site_is_bot_name(const struct request_context *ctx, struct slice name);

@@ -8,14 +8,13 @@ enum { BACKLOG_MAX_MS = 3000 };
 
 void handle_socket(struct request_context *ctx, const struct http_request *request)
 {
-    struct site *site = ctx->api->site;
-    buf_reset(&site->text);
-    if (!http_query_get(request, "origin", &site->text)) {
+    LOCAL_BUF(origin, HTTP_BODY_MAX);
+    if (!http_query_get(request, "origin", &origin)) {
         buf_add(&ctx->headers, slice_of("Connection: Upgrade\r\nUpgrade: websocket\r\n"));
         context_error(ctx, 426, "upgrade_required", "This address is for WebSockets.");
         return;
     }
-    if (access_allows(site->api, request, buf_slice(&site->text))) {
+    if (access_allows(ctx->api, request, buf_slice(&origin))) {
         context_respond(ctx, &(struct http_response){.status = 204});
         return;
     }
@@ -23,7 +22,7 @@ void handle_socket(struct request_context *ctx, const struct http_request *reque
         ctx, 403, "foreign_origin",
         "The server does not know the address that you opened, so this page cannot connect. "
         "Open %s instead, or ask the administrator to add the address to allowed_origins.",
-        site->thread->config->http.public_url);
+        ctx->thread->config->http.public_url);
 }
 
 /* Logs why an upgrade failed, because browsers do not tell the page or the user. */
@@ -52,31 +51,31 @@ bool site_find_account(void *api, const struct http_request *request, uint8_t id
     return true;
 }
 
-int site_upgrade(struct site *site, const struct conn *conn, const struct http_request *request,
+int site_upgrade(const struct api *api, const struct conn *conn, const struct http_request *request,
                  uint8_t csrf[16])
 {
     struct slice origin = http_header_get(request, "Origin");
-    buf_reset(&site->text);
+    LOCAL_BUF(value, HTTP_BODY_MAX);
     if (!slice_is(request->path, "/live/websocket")) return 404;
-    if (!http_query_get(request, "vsn", &site->text) || !slice_is(buf_slice(&site->text), "2.0.0"))
+    if (!http_query_get(request, "vsn", &value) || !slice_is(buf_slice(&value), "2.0.0"))
         return 400;
-    if (!access_allows(site->api, request, origin)) {
+    if (!access_allows(api, request, origin)) {
         log_rejected(request, origin);
         return 403;
     }
-    buf_reset(&site->text);
-    if (!http_query_get(request, "_csrf_token", &site->text) ||
-        !token_read_csrf(csrf, &site->thread->keys, buf_slice(&site->text)))
+    buf_reset(&value);
+    if (!http_query_get(request, "_csrf_token", &value) ||
+        !token_read_csrf(csrf, &api->thread->keys, buf_slice(&value)))
         return 403;
     /* With accounts, the join decides: node/worker/sessions.h. A visitor's page joins in vain, and
      * is then sent to the sign-in page. */
-    int status = accounts_enabled(site->thread->accounts)
+    int status = accounts_enabled(api->thread->accounts)
                      ? 0
-                     : login_check_upgrade(csrf, site->thread->config, conn, request);
+                     : login_check_upgrade(csrf, api->thread->config, conn, request);
     if (status != 0) return status;
-    const struct overview *overview = site->thread->overview;
-    if (site->thread->is_draining || overview == NULL) return 503;
+    const struct overview *overview = api->thread->overview;
+    if (api->thread->is_draining || overview == NULL) return 503;
     if (overview->door != OVERVIEW_OPEN) return 503;
-    if (viewers_backlog_ms(site->thread->viewers) > BACKLOG_MAX_MS) return 503;
+    if (viewers_backlog_ms(api->thread->viewers) > BACKLOG_MAX_MS) return 503;
     return 0;
 }
