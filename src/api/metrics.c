@@ -1,6 +1,8 @@
 #include "api/metrics.h"
 
 #include <dirent.h>
+#include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -9,72 +11,71 @@
 
 /* ---- the format ---- */
 
-static void add_head(struct buf *out, const char *name, const char *type, const char *help)
+struct writer {
+    struct buf *text;
+    const char *name; /* of the metric whose head was added last */
+};
+
+static void add_head(struct writer *out, const char *name, const char *type, const char *help)
 {
-    buf_printf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+    buf_printf(out->text, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+    out->name = name;
 }
 
-static void add_value(struct buf *out, const char *name, const char *labels, uint64_t value)
+/* Adds one sample of the metric. `labels` is a format for the text between the braces. */
+__attribute__((format(printf, 3, 4))) static void add_value(struct writer *out, uint64_t value,
+                                                            const char *labels, ...)
 {
-    buf_printf(out, "%s%s%s%s ", name, labels[0] == '\0' ? "" : "{", labels,
-               labels[0] == '\0' ? "" : "}");
-    buf_add_u64(out, value);
-    buf_add_char(out, '\n');
+    char text[256];
+    va_list arguments;
+    va_start(arguments, labels);
+    vsnprintf(text, sizeof text, labels, arguments);
+    va_end(arguments);
+    buf_printf(out->text, "%s{%s} %" PRIu64 "\n", out->name, text, value);
 }
 
-static void add_double(struct buf *out, const char *name, const char *labels, double value)
-{
-    buf_printf(out, "%s%s%s%s %.9g\n", name, labels[0] == '\0' ? "" : "{", labels,
-               labels[0] == '\0' ? "" : "}", value);
-}
-
-static void gauge(struct buf *out, const char *name, uint64_t value, const char *help)
+static void gauge(struct writer *out, const char *name, uint64_t value, const char *help)
 {
     add_head(out, name, "gauge", help);
-    add_value(out, name, "", value);
+    buf_printf(out->text, "%s %" PRIu64 "\n", name, value);
 }
 
-static void counter(struct buf *out, const char *name, uint64_t value, const char *help)
+static void counter(struct writer *out, const char *name, uint64_t value, const char *help)
 {
     add_head(out, name, "counter", help);
-    add_value(out, name, "", value);
+    buf_printf(out->text, "%s %" PRIu64 "\n", name, value);
 }
 
 struct span { /* the bounds to show; the first one also counts everything below it */
     uint64_t first_us, last_us;
 };
 
-static void add_histogram(struct buf *out, const char *name, const char *labels,
-                          const struct histogram *histogram, struct span span)
+static void add_histogram(struct writer *out, const char *labels, const struct histogram *histogram,
+                          struct span span)
 {
-    const char *comma = labels[0] == '\0' ? "" : ",";
+    const char *name = out->name, *comma = labels[0] == '\0' ? "" : ",";
     uint64_t below = 0;
     for (size_t i = 0; i < HISTOGRAM_BOUNDS; i++) {
         uint64_t bound = histogram_bounds_us[i];
         below += histogram->counts[i];
         if (bound < span.first_us || bound > span.last_us) continue;
-        buf_printf(out, "%s_bucket{%s%sle=\"%g\"} ", name, labels, comma, (double)bound / 1e6);
-        buf_add_u64(out, below);
-        buf_add_char(out, '\n');
+        buf_printf(out->text, "%s_bucket{%s%sle=\"%g\"} %" PRIu64 "\n", name, labels, comma,
+                   (double)bound / 1e6, below);
     }
-    buf_printf(out, "%s_bucket{%s%sle=\"+Inf\"} ", name, labels, comma);
-    buf_add_u64(out, histogram->count);
+    buf_printf(out->text, "%s_bucket{%s%sle=\"+Inf\"} %" PRIu64 "\n", name, labels, comma,
+               histogram->count);
     const char *open = labels[0] == '\0' ? "" : "{", *close = labels[0] == '\0' ? "" : "}";
-    buf_printf(out, "\n%s_sum%s%s%s %.6f\n%s_count%s%s%s ", name, open, labels, close,
-               (double)histogram->sum_us / 1e6, name, open, labels, close);
-    buf_add_u64(out, histogram->count);
-    buf_add_char(out, '\n');
+    buf_printf(out->text, "%s_sum%s%s%s %.6f\n%s_count%s%s%s %" PRIu64 "\n", name, open, labels,
+               close, (double)histogram->sum_us / 1e6, name, open, labels, close, histogram->count);
 }
 
 /* ---- the metrics ---- */
 
-static void add_node(struct buf *out, const struct metrics_input *input)
+static void add_node(struct writer *out, const struct metrics_input *input)
 {
-    char labels[256];
-    snprintf(labels, sizeof labels, "version=\"%s\",commit=\"%s\",raft=\"%s\",libuv=\"%s\"",
-             input->version, input->commit, input->raft, input->libuv);
     add_head(out, "livetea_build_info", "gauge", "What this node was built from.");
-    add_value(out, "livetea_build_info", labels, 1);
+    add_value(out, 1, "version=\"%s\",commit=\"%s\",raft=\"%s\",libuv=\"%s\"", input->version,
+              input->commit, input->raft, input->libuv);
     gauge(out, "livetea_ready", input->report->ready, "1 if /readyz would answer 200.");
     gauge(out, "livetea_last_backup_timestamp_seconds",
           (uint64_t)input->report->cluster.last_backup_at_ms / 1000,
@@ -88,7 +89,7 @@ static bool has_second_cluster(const struct cluster_status *cluster)
     return cluster->rivals_count > 0 || cluster->superseded_by[0] != '\0';
 }
 
-static void add_raft(struct buf *out, const struct cluster_status *cluster)
+static void add_raft(struct writer *out, const struct cluster_status *cluster)
 {
     gauge(out, "livetea_raft_has_leader", cluster->leader[0] != '\0',
           "1 if this node knows a leader.");
@@ -109,92 +110,65 @@ static void add_raft(struct buf *out, const struct cluster_status *cluster)
           "1 if another cluster runs at a member's address, or counts this node as its member.");
 }
 
-static void add_peer_messages(struct buf *out, const struct member_status *member)
+static void add_peers(struct writer *out, const struct cluster_status *cluster)
 {
-    char labels[128];
-    snprintf(labels, sizeof labels, "peer=\"%s\",direction=\"in\"", member->name);
-    add_value(out, "livetea_raft_messages_total", labels, member->messages_in);
-    snprintf(labels, sizeof labels, "peer=\"%s\",direction=\"out\"", member->name);
-    add_value(out, "livetea_raft_messages_total", labels, member->messages_out);
-}
+    const struct member_status *peers[MEMBERS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (!cluster->members[i].is_self) peers[count++] = &cluster->members[i];
 
-enum peer_part { PEER_UP, PEER_BEHIND, PEER_RTT, PEER_OTHER_HISTORY, PEER_MESSAGES };
-
-static void add_peer(struct buf *out, const struct cluster_status *cluster,
-                     const struct member_status *member, enum peer_part part)
-{
-    char labels[64];
-    snprintf(labels, sizeof labels, "peer=\"%s\"", member->name);
-    uint64_t behind = cluster->last_index > member->applied_index
-                          ? cluster->last_index - member->applied_index
-                          : 0;
-    switch (part) {
-    case PEER_UP:
-        add_value(out, "livetea_raft_peer_up", labels, member->state != MEMBER_AWAY);
-        break;
-    case PEER_BEHIND:
-        if (member->known) add_value(out, "livetea_raft_peer_behind_entries", labels, behind);
-        break;
-    case PEER_RTT:
-        if (member->rtt_ms >= 0) /* false for NaN, which means not measured */
-            add_double(out, "livetea_raft_peer_rtt_seconds", labels, member->rtt_ms / 1000);
-        break;
-    case PEER_OTHER_HISTORY:
-        add_value(out, "livetea_raft_peer_other_history", labels, member->has_other_history);
-        break;
-    case PEER_MESSAGES: add_peer_messages(out, member); break;
+    add_head(out, "livetea_raft_peer_up", "gauge", "1 if the peer is up.");
+    for (size_t i = 0; i < count; i++)
+        add_value(out, peers[i]->state != MEMBER_AWAY, "peer=\"%s\"", peers[i]->name);
+    add_head(out, "livetea_raft_peer_behind_entries", "gauge",
+             "Entries of this node's log that the peer has not applied.");
+    for (size_t i = 0; i < count; i++) {
+        uint64_t last = cluster->last_index, applied = peers[i]->applied_index;
+        if (peers[i]->known)
+            add_value(out, last > applied ? last - applied : 0, "peer=\"%s\"", peers[i]->name);
+    }
+    add_head(out, "livetea_raft_peer_rtt_seconds", "gauge", "Round trip to the peer.");
+    for (size_t i = 0; i < count; i++)
+        if (peers[i]->rtt_ms >= 0) /* false for NaN, which means not measured */
+            buf_printf(out->text, "%s{peer=\"%s\"} %.9g\n", out->name, peers[i]->name,
+                       peers[i]->rtt_ms / 1000);
+    add_head(out, "livetea_raft_peer_other_history", "gauge",
+             "1 if the peer's events contradict this node's.");
+    for (size_t i = 0; i < count; i++)
+        add_value(out, peers[i]->has_other_history, "peer=\"%s\"", peers[i]->name);
+    add_head(out, "livetea_raft_messages_total", "counter", "Messages from and to the peer.");
+    for (size_t i = 0; i < count; i++) {
+        add_value(out, peers[i]->messages_in, "peer=\"%s\",direction=\"in\"", peers[i]->name);
+        add_value(out, peers[i]->messages_out, "peer=\"%s\",direction=\"out\"", peers[i]->name);
     }
 }
 
-static void add_peers(struct buf *out, const struct cluster_status *cluster)
-{
-    static const struct {
-        const char *name, *type, *help;
-    } parts[] = {[PEER_UP] = {"livetea_raft_peer_up", "gauge", "1 if the peer is up."},
-                 [PEER_BEHIND] = {"livetea_raft_peer_behind_entries", "gauge",
-                                  "Entries of this node's log that the peer has not applied."},
-                 [PEER_RTT] = {"livetea_raft_peer_rtt_seconds", "gauge", "Round trip to the peer."},
-                 [PEER_OTHER_HISTORY] = {"livetea_raft_peer_other_history", "gauge",
-                                         "1 if the peer's events contradict this node's."},
-                 [PEER_MESSAGES] = {"livetea_raft_messages_total", "counter",
-                                    "Messages from and to the peer."}};
-    for (size_t part = 0; part < sizeof parts / sizeof *parts; part++) {
-        add_head(out, parts[part].name, parts[part].type, parts[part].help);
-        for (size_t i = 0; i < cluster->members_count; i++) {
-            if (!cluster->members[i].is_self)
-                add_peer(out, cluster, &cluster->members[i], (enum peer_part)part);
-        }
-    }
-}
-
-static void add_commands(struct buf *out, const struct report *report)
+static void add_commands(struct writer *out, const struct report *report)
 {
     static const char *const results[] = {"committed", "refused", "no_leader", "unknown",
                                           "duplicate"};
-    char labels[96];
     add_head(out, "livetea_commands_total", "counter",
              "Commands accepted by this node, by result.");
-    for (size_t i = 0; i < sizeof results / sizeof *results; i++) {
-        snprintf(labels, sizeof labels, "command=\"send_message\",result=\"%s\"", results[i]);
-        add_value(out, "livetea_commands_total", labels, report->cluster.results[i]);
-    }
+    for (size_t i = 0; i < sizeof results / sizeof *results; i++)
+        add_value(out, report->cluster.results[i], "command=\"send_message\",result=\"%s\"",
+                  results[i]);
     add_head(out, "livetea_command_duration_seconds", "histogram",
              "Time from receiving a command to answering it.");
-    add_histogram(out, "livetea_command_duration_seconds", "command=\"send_message\"",
-                  &report->web.command_duration, (struct span){250, 10000000});
+    add_histogram(out, "command=\"send_message\"", &report->web.command_duration,
+                  (struct span){250, 10000000});
     add_head(out, "livetea_events_total", "counter", "Events of the history applied here.");
-    add_value(out, "livetea_events_total", "event=\"MessageSent\"", report->events);
+    add_value(out, report->events, "event=\"MessageSent\"");
 }
 
 /* Missing events, which raft's log no longer has: fetched from other nodes, and sent to them. */
-static void add_backfill(struct buf *out, const struct report *report)
+static void add_backfill(struct writer *out, const struct report *report)
 {
     const struct cluster_status *cluster = &report->cluster;
     bool is_missing = cluster->has_gap && cluster->gap.goal > report->events;
     add_head(out, "livetea_backfill_events_total", "counter",
              "Missing events fetched from other nodes, and sent to them.");
-    add_value(out, "livetea_backfill_events_total", "direction=\"in\"", cluster->backfilled_in);
-    add_value(out, "livetea_backfill_events_total", "direction=\"out\"", cluster->backfilled_out);
+    add_value(out, cluster->backfilled_in, "direction=\"in\"");
+    add_value(out, cluster->backfilled_out, "direction=\"out\"");
     gauge(out, "livetea_history_missing_events",
           is_missing ? cluster->gap.goal - report->events : 0,
           "Events of the history that are missing here and being fetched.");
@@ -202,20 +176,20 @@ static void add_backfill(struct buf *out, const struct report *report)
           "Nodes that are up and have all events that may be missing in every log.");
 }
 
-static void add_disk(struct buf *out, const struct report *report)
+static void add_disk(struct writer *out, const struct report *report)
 {
     static const char *const raft = "part=\"raft\"", *const history = "part=\"history\"";
     const struct span span = {50, 2500000};
     add_head(out, "livetea_disk_fsync_duration_seconds", "histogram",
              "Duration of durable writes.");
-    add_histogram(out, "livetea_disk_fsync_duration_seconds", raft, &report->cluster.fsync, span);
-    add_histogram(out, "livetea_disk_fsync_duration_seconds", history, &report->store_fsync, span);
+    add_histogram(out, raft, &report->cluster.fsync, span);
+    add_histogram(out, history, &report->store_fsync, span);
     add_head(out, "livetea_store_size_bytes", "gauge", "Bytes on disk.");
-    add_value(out, "livetea_store_size_bytes", raft, report->raft_bytes);
-    add_value(out, "livetea_store_size_bytes", history, report->history_bytes);
+    add_value(out, report->raft_bytes, "%s", raft);
+    add_value(out, report->history_bytes, "%s", history);
     add_head(out, "livetea_store_free_bytes", "gauge", "Bytes free on its file system.");
-    add_value(out, "livetea_store_free_bytes", raft, report->free_bytes);
-    add_value(out, "livetea_store_free_bytes", history, report->free_bytes);
+    add_value(out, report->free_bytes, "%s", raft);
+    add_value(out, report->free_bytes, "%s", history);
     gauge(out, "livetea_disk_full", report->cluster.is_disk_full,
           "1 while this node accepts nothing new because its disk or its map is full.");
     gauge(out, "livetea_store_map_size_bytes", report->map_bytes,
@@ -224,7 +198,7 @@ static void add_disk(struct buf *out, const struct report *report)
           "1 while this node accepts nothing new because of store.map_size.");
 }
 
-static void add_files(struct buf *out, const struct cluster_status *cluster)
+static void add_files(struct writer *out, const struct cluster_status *cluster)
 {
     struct member_status self = {.is_self = true};
     for (size_t i = 0; i < cluster->members_count; i++)
@@ -239,26 +213,22 @@ static void add_files(struct buf *out, const struct cluster_status *cluster)
             "Damaged pieces of files that were replaced.");
 }
 
-static void add_browsers(struct buf *out, const struct report *report)
+static void add_browsers(struct writer *out, const struct report *report)
 {
     static const char *const ends[CONN_ENDS] = {
         [CONN_END_CLIENT] = "client", [CONN_END_SLOW] = "slow", [CONN_END_PROTOCOL] = "protocol",
         [CONN_END_DRAIN] = "drain",   [CONN_END_IDLE] = "idle", [CONN_END_LIMIT] = "limit"};
     const struct conn_counters *conn = &report->web.conn;
-    char labels[64];
     add_head(out, "livetea_push_duration_seconds", "histogram",
              "Time from a commit until its last local frame is queued.");
-    add_histogram(out, "livetea_push_duration_seconds", "", &report->web.push,
-                  (struct span){50, 10000000});
+    add_histogram(out, "", &report->web.push, (struct span){50, 10000000});
     gauge(out, "livetea_websocket_connections", conn->websockets, "Open WebSockets.");
     gauge(out, "livetea_websocket_queued_bytes", conn->queued_bytes,
           "Bytes queued for slow connections.");
     counter(out, "livetea_websocket_opened_total", conn->opened, "WebSockets opened.");
     add_head(out, "livetea_websocket_closed_total", "counter", "WebSockets closed, by reason.");
-    for (size_t i = 0; i < CONN_ENDS; i++) {
-        snprintf(labels, sizeof labels, "reason=\"%s\"", ends[i]);
-        add_value(out, "livetea_websocket_closed_total", labels, conn->closed[i]);
-    }
+    for (size_t i = 0; i < CONN_ENDS; i++)
+        add_value(out, conn->closed[i], "reason=\"%s\"", ends[i]);
     counter(out, "livetea_websocket_received_bytes_total", conn->received_bytes,
             "Bytes received from browsers and programs.");
     counter(out, "livetea_websocket_sent_bytes_total", conn->sent_bytes,
@@ -281,100 +251,84 @@ static struct histogram durations_of(const struct web_counters *web, enum web_ro
     return all;
 }
 
-static void add_http(struct buf *out, const struct web_counters *web)
+static void add_http(struct writer *out, const struct web_counters *web)
 {
     static const char *const methods[] = {
         [HTTP_METHOD_GET] = "GET",     [HTTP_METHOD_HEAD] = "HEAD",
         [HTTP_METHOD_POST] = "POST",   [HTTP_METHOD_PUT] = "PUT",
         [HTTP_METHOD_PATCH] = "PATCH", [HTTP_METHOD_DELETE] = "DELETE",
         [HTTP_METHOD_OTHER] = "other"};
-    char labels[160];
     add_head(out, "livetea_http_requests_total", "counter", "Requests, by route and status.");
     for (size_t i = 0; i < web->http_counts_used; i++) {
         const struct http_count *count = &web->http_counts[i];
-        snprintf(labels, sizeof labels, "route=\"%s\",method=\"%s\",code=\"%u\"",
-                 web_route_pattern((enum web_route)count->route), methods[count->method],
-                 (unsigned)count->code);
-        add_value(out, "livetea_http_requests_total", labels, count->count);
+        add_value(out, count->count, "route=\"%s\",method=\"%s\",code=\"%u\"",
+                  web_route_pattern((enum web_route)count->route), methods[count->method],
+                  (unsigned)count->code);
     }
     add_head(out, "livetea_http_request_duration_seconds", "histogram",
              "Time from a request to its answer, by route.");
     for (size_t i = 0; i < WEB_ROUTES; i++) {
         struct histogram durations = durations_of(web, (enum web_route)i);
+        char labels[160];
         if (durations.count == 0) continue;
         snprintf(labels, sizeof labels, "route=\"%s\"", web_route_pattern((enum web_route)i));
-        add_histogram(out, "livetea_http_request_duration_seconds", labels, &durations,
-                      (struct span){50, 10000000});
+        add_histogram(out, labels, &durations, (struct span){50, 10000000});
     }
 }
 
-static void add_webhooks(struct buf *out, const struct report *report)
+static void add_webhooks(struct writer *out, const struct report *report)
 {
-    char labels[ENDPOINTS_MAX][BOT_NAME_MAX + 16];
     if (report->webhooks_count == 0) return;
     add_head(out, "livetea_webhook_stuck", "gauge",
              "1 if events have waited 20 s for this outgoing webhook without any progress.");
-    for (size_t i = 0; i < report->webhooks_count; i++) {
-        snprintf(labels[i], sizeof labels[i], "name=\"%s\"", report->webhooks[i].name);
-        add_value(out, "livetea_webhook_stuck", labels[i], report->webhooks[i].is_stuck);
-    }
+    for (size_t i = 0; i < report->webhooks_count; i++)
+        add_value(out, report->webhooks[i].is_stuck, "name=\"%s\"", report->webhooks[i].name);
     add_head(out, "livetea_webhook_behind_events", "gauge",
              "Events after the cursor of this outgoing webhook.");
     for (size_t i = 0; i < report->webhooks_count; i++) {
         uint64_t next = report->webhooks[i].next;
-        add_value(out, "livetea_webhook_behind_events", labels[i],
-                  next > 0 && next <= report->events ? report->events - next + 1 : 0);
+        add_value(out, next > 0 && next <= report->events ? report->events - next + 1 : 0,
+                  "name=\"%s\"", report->webhooks[i].name);
     }
 }
 
-static void add_rejected_webhooks(struct buf *out, const struct web_counters *web)
+static void add_rejected_webhooks(struct writer *out, const struct web_counters *web)
 {
-    static const char name[] = "livetea_incoming_webhooks_refused_total";
-    char labels[BOT_NAME_MAX + 16];
     if (web->rejections_used > 0)
-        add_head(out, name, "counter", "Refused requests to this bot's webhook.");
-    for (size_t i = 0; i < web->rejections_used; i++) {
-        snprintf(labels, sizeof labels, "bot=\"%s\"", web->rejections[i].bot);
-        add_value(out, name, labels, web->rejections[i].count);
-    }
+        add_head(out, "livetea_incoming_webhooks_refused_total", "counter",
+                 "Refused requests to this bot's webhook.");
+    for (size_t i = 0; i < web->rejections_used; i++)
+        add_value(out, web->rejections[i].count, "bot=\"%s\"", web->rejections[i].bot);
 }
 
-static void add_pushes(struct buf *out, const struct push_status *push)
+static void add_pushes(struct writer *out, const struct push_status *push)
 {
-    static const char total[] = "livetea_web_pushes_total",
-                      waiting[] = "livetea_web_pushes_waiting";
     static const char *const results[] = {"sent", "gone", "failed", "retried"};
-    char labels[PUSH_SERVICE_NAME_MAX + 32];
     if (push->count == 0) return;
-    add_head(out, total, "counter", "Attempts to send a push notification, by their result.");
+    add_head(out, "livetea_web_pushes_total", "counter",
+             "Attempts to send a push notification, by their result.");
     for (size_t i = 0; i < push->count; i++) {
         const struct push_figures *service = &push->services[i];
         const uint64_t counts[] = {service->sent, service->gone, service->failed, service->retried};
-        for (size_t k = 0; k < sizeof results / sizeof *results; k++) {
-            snprintf(labels, sizeof labels, "service=\"%s\",result=\"%s\"", service->name,
-                     results[k]);
-            add_value(out, total, labels, counts[k]);
-        }
+        for (size_t k = 0; k < sizeof results / sizeof *results; k++)
+            add_value(out, counts[k], "service=\"%s\",result=\"%s\"", service->name, results[k]);
     }
-    add_head(out, waiting, "gauge", "Push notifications that wait or are in flight.");
-    for (size_t i = 0; i < push->count; i++) {
-        snprintf(labels, sizeof labels, "service=\"%s\"", push->services[i].name);
-        add_value(out, waiting, labels, push->services[i].waiting);
-    }
+    add_head(out, "livetea_web_pushes_waiting", "gauge",
+             "Push notifications that wait or are in flight.");
+    for (size_t i = 0; i < push->count; i++)
+        add_value(out, push->services[i].waiting, "service=\"%s\"", push->services[i].name);
 }
 
-static void add_process(struct buf *out, const struct metrics_input *input)
+static void add_process(struct writer *out, const struct metrics_input *input)
 {
     const struct process_figures *process = input->process;
     const struct span span = {250, 2500000};
     add_head(out, "livetea_loop_delay_seconds", "histogram", "How late a thread's timers fire.");
-    add_histogram(out, "livetea_loop_delay_seconds", "thread=\"domain\"",
-                  &input->report->domain_delay, span);
-    add_histogram(out, "livetea_loop_delay_seconds", "thread=\"web\"",
-                  &input->report->web.loop_delay, span);
+    add_histogram(out, "thread=\"domain\"", &input->report->domain_delay, span);
+    add_histogram(out, "thread=\"web\"", &input->report->web.loop_delay, span);
     if (process->cpu_seconds >= 0) {
         add_head(out, "process_cpu_seconds_total", "counter", "User and system time.");
-        add_double(out, "process_cpu_seconds_total", "", process->cpu_seconds);
+        buf_printf(out->text, "%s %.9g\n", out->name, process->cpu_seconds);
     }
     if (process->resident_bytes >= 0) {
         gauge(out, "process_resident_memory_bytes", (uint64_t)process->resident_bytes,
@@ -385,12 +339,12 @@ static void add_process(struct buf *out, const struct metrics_input *input)
     if (process->max_fds >= 0)
         gauge(out, "process_max_fds", (uint64_t)process->max_fds, "Most descriptors allowed.");
     add_head(out, "process_start_time_seconds", "gauge", "Since 1970.");
-    buf_printf(out, "process_start_time_seconds %.3f\n",
-               (double)input->report->started_at_ms / 1000);
+    buf_printf(out->text, "%s %.3f\n", out->name, (double)input->report->started_at_ms / 1000);
 }
 
-void metrics_write(struct buf *out, const struct metrics_input *input)
+void metrics_write(struct buf *text, const struct metrics_input *input)
 {
+    struct writer *out = &(struct writer){.text = text};
     const struct report *report = input->report;
     add_node(out, input);
     add_raft(out, &report->cluster);

@@ -24,4 +24,4 @@ struct metrics_input {
     const char *version, *commit, *raft, *libuv;
 };
 
-void metrics_write(struct buf *out, const struct metrics_input *input);
+void metrics_write(struct buf *text, const struct metrics_input *input);
