@@ -46,5 +46,7 @@ void deleting_add_exceptions(struct buf *out, const struct catalog *catalog);
 /* Checks the fields "login" and "name", and keeps them in the task. The name may be empty. */
 bool plan_take_names(struct task *task);
 bool plan_take_name(struct task *task, struct slice typed);
+/* Plans to set those two names, and calls plan_default_rooms. */
+void plan_add_names(struct task *task);
 /* Plans that task->account joins the rooms for newcomers. */
 void plan_default_rooms(struct task *task);

@@ -139,10 +139,8 @@ static void plan_delete_room(struct task *task)
 static void find_sender(struct task *task, struct slice typed, struct sender_id *id)
 {
     const struct accounts *accounts = task->tables.accounts;
-    const struct account *account = NULL;
+    const struct account *account = task_find_login(task, typed);
     sender_id_of_bot(id, typed);
-    if (task_take_login(task, typed))
-        account = accounts_find_login(accounts, slice_from(task->login));
     if (account != NULL)
         *id = account->id;
     else if (accounts_find(accounts, id) == NULL && !slice_to_bytes(typed, id, sizeof *id))

@@ -159,7 +159,7 @@ static bool plan_invited(struct task *task, struct sender_id wanted, bool may_ad
     return true;
 }
 
-static void add_names(struct task *task)
+void plan_add_names(struct task *task)
 {
     task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
     if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
@@ -170,9 +170,7 @@ static void add_names(struct task *task)
 
 static void plan_sign_in(struct task *task)
 {
-    const struct account *account = NULL;
-    if (task_take_login(task, task_field(task, "login")))
-        account = accounts_find_login(task->tables.accounts, slice_from(task->login));
+    const struct account *account = task_find_login(task, task_field(task, "login"));
     if (account != NULL) act_as(task, &account->id);
     task_check_password(task, account);
     task_add_session(task, WAY_PASSWORD);
@@ -181,7 +179,7 @@ static void plan_sign_in(struct task *task)
 static void plan_join(struct task *task)
 {
     if (!plan_invited(task, derived_id(&task->visitor), true) || !plan_take_names(task)) return;
-    add_names(task);
+    plan_add_names(task);
     if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
 }
 
@@ -288,7 +286,7 @@ static bool plan_newcomer(struct task *task)
     }
     find_free_login(task, slice_from(outsider->person.login));
     (void)take_name(task, slice_from(outsider->person.name)); /* else the login is shown */
-    add_names(task);
+    plan_add_names(task);
     if (outsider->way == WAY_PROVIDER) add_identity(task);
     return true;
 }

@@ -41,8 +41,7 @@ static void plan_invite(struct task *task)
 static void plan_revoke(struct task *task)
 {
     const struct accounts *accounts = task->tables.accounts;
-    uint64_t number = 0;
-    (void)slice_to_u64(task_field(task, "id"), &number);
+    uint64_t number = params_number(&task->params, "id", 0);
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         const struct credential *found = account_credential(accounts_at(accounts, i), number);
         if (found == NULL || found->kind != CREDENTIAL_INVITATION) continue;
@@ -102,18 +101,14 @@ static void plan_add(struct task *task)
     crypto_random(&task->account, sizeof task->account);
     if (!plan_take_names(task)) return;
     task_add(task, EVENT_ACCOUNT_CREATED)->body.role = role_of(task);
-    task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
-    if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
-    plan_default_rooms(task);
+    plan_add_names(task);
     (void)task_add_password(task, "password");
 }
 
 /* Makes the person with the given login the task's subject. */
 static const struct account *take_person(struct task *task)
 {
-    const struct account *account = NULL;
-    if (task_take_login(task, task_field(task, "login")))
-        account = accounts_find_login(task->tables.accounts, slice_from(task->login));
+    const struct account *account = task_find_login(task, task_field(task, "login"));
     if (account == NULL)
         task_reject(task, CHAT_NO_ACCOUNT);
     else

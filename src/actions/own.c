@@ -38,12 +38,8 @@ static void add_end(struct task *task, const struct credential *credential,
 
 static void plan_end_session(struct task *task)
 {
-    struct slice id = task_field(task, "id");
-    uint64_t number = 0;
-    if (slice_is(id, "current"))
-        number = task->session;
-    else
-        (void)slice_to_u64(id, &number);
+    bool is_current = slice_is(task_field(task, "id"), "current");
+    uint64_t number = is_current ? task->session : params_number(&task->params, "id", 0);
     add_end(task, account_credential(own_account(task), number), CREDENTIAL_SESSION);
 }
 

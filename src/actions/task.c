@@ -84,6 +84,12 @@ bool task_take_login(struct task *task, struct slice typed)
     return typed.len <= LOGIN_MAX && login_is_valid(slice_make(task->login, typed.len));
 }
 
+const struct account *task_find_login(struct task *task, struct slice typed)
+{
+    if (!task_take_login(task, typed)) return NULL;
+    return accounts_find_login(task->tables.accounts, slice_from(task->login));
+}
+
 bool task_take_room(struct task *task)
 {
     struct room_access *room =

@@ -97,10 +97,9 @@ static void fill_notifications(struct form_page *page, struct settings_page *vie
 
 static bool is_signing_out(const struct form_page *page)
 {
-    uint64_t number = 0;
     return page->task != NULL && page->task->action == &action_end_session &&
-           slice_to_u64(task_field(page->task, "id"), &number) &&
-           number == page->ctx->caller.credential.number &&
+           params_number(&page->task->params, "id", UINT64_MAX) ==
+               page->ctx->caller.credential.number &&
            (page->task->outcome.status == 0 || page->task->outcome.status >= 500);
 }
 
