@@ -39,7 +39,7 @@ struct quota { /* the reads of one kind */
 struct read {
     uv_work_t work;
     struct background *background;
-    void (*run)(void *owner, struct event_reader *reader, int status);
+    read_fn run;
     void (*done)(void *owner);
     void *owner;
     struct quota *quota;
@@ -262,24 +262,21 @@ static int start(struct background *background, struct quota *quota, struct slic
     return 0;
 }
 
-int background_read(struct background *background, struct slice address,
-                    void (*run)(void *owner, struct event_reader *reader, int status),
+int background_read(struct background *background, struct slice address, read_fn run,
                     void (*done)(void *owner), void *owner)
 {
     return start(background, &background->others, address,
                  &(struct read){.run = run, .done = done, .owner = owner});
 }
 
-int background_scan(struct background *background, struct slice address,
-                    void (*run)(void *owner, struct event_reader *reader, int status),
+int background_scan(struct background *background, struct slice address, read_fn run,
                     void (*done)(void *owner), void *owner)
 {
     return start(background, &background->others, address,
                  &(struct read){.run = run, .done = done, .owner = owner, .is_scan = true});
 }
 
-int background_search(struct background *background, struct slice address,
-                      void (*run)(void *owner, struct event_reader *reader, int status),
+int background_search(struct background *background, struct slice address, read_fn run,
                       void (*done)(void *owner), void *owner)
 {
     return start(background, &background->searches, address,

@@ -18,22 +18,21 @@ void background_free(struct background *background);
  * because raft's disk uses the same pool. */
 unsigned background_pool_threads(uint32_t web_threads);
 
-/* Calls `run` on the pool with a reader of its own, or with NULL if `status` is not 0. Then calls
- * `done` in the loop. READS_RUNNING_MAX reads run at the same time; others wait in order. Returns
- * 0. If there are READS_MAX reads already, or READS_PER_IP_MAX for `address` (from
- * conn_client; may be empty), returns ERR_BUSY and calls neither. */
-int background_read(struct background *background, struct slice address,
-                    void (*run)(void *owner, struct event_reader *reader, int status),
+/* Gets a reader of its own, or NULL if `status` is not 0. */
+typedef void (*read_fn)(void *owner, struct event_reader *reader, int status);
+
+/* Calls `run` on the pool, and then `done` in the loop. READS_RUNNING_MAX reads run at the same
+ * time; others wait in order. Returns 0. If there are READS_MAX reads already, or READS_PER_IP_MAX
+ * for `address` (from conn_client; may be empty), returns ERR_BUSY and calls neither. */
+int background_read(struct background *background, struct slice address, read_fn run,
                     void (*done)(void *owner), void *owner);
 /* The same for reads that use a processor for long, such as a backup. `run` has a lower priority,
  * so that messages do not wait for it. */
-int background_scan(struct background *background, struct slice address,
-                    void (*run)(void *owner, struct event_reader *reader, int status),
+int background_scan(struct background *background, struct slice address, read_fn run,
                     void (*done)(void *owner), void *owner);
 /* A scan that never holds up the other reads: searches leave one of the READS_RUNNING_MAX readers
  * free, and are counted separately against READS_MAX and READS_PER_IP_MAX. */
-int background_search(struct background *background, struct slice address,
-                      void (*run)(void *owner, struct event_reader *reader, int status),
+int background_search(struct background *background, struct slice address, read_fn run,
                       void (*done)(void *owner), void *owner);
 
 struct later;

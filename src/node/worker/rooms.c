@@ -128,10 +128,12 @@ static void free_topic(struct zone_topic *topic, void (*shared_free)(void *share
     mem_free(topic);
 }
 
+/* Frees the topics that have no users. */
 static void free_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
 {
     struct zone_topic *topic, *next;
     DL_FOREACH_SAFE(*topics, topic, next) {
+        if (topic->topic.users > 0) continue;
         DL_DELETE(*topics, topic);
         free_topic(topic, shared_free);
     }
@@ -221,9 +223,12 @@ struct topic *rooms_page_topic(struct rooms *rooms, size_t page, struct zone zon
     return topic_for(rooms, &rooms->pages[page], pages[page], NULL, zone);
 }
 
-static bool rooms_broadcast(struct rooms *rooms, struct topic *topic)
+/* Sends what has changed in a room's shared model, without sending any message again. */
+static void send_around_stream(struct rooms *rooms, struct topic *topic)
 {
-    return topic_broadcast(topic, rooms->host, &rooms->scratch);
+    room_shared_fresh(topic->shared);
+    topic_broadcast(topic, rooms->host, &rooms->scratch);
+    room_shared_settle(topic->shared);
 }
 
 /* ---- edits, removals and reactions ---- */
@@ -393,7 +398,6 @@ bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t 
 static void send_some(struct rooms *rooms, const struct room *room, size_t place,
                       struct topic *topic)
 {
-    const struct live_host *host = rooms->host;
     int64_t wall_ms = clock_wall_ms();
     size_t end =
         place + PAGE_MESSAGES < room->recent.count ? place + PAGE_MESSAGES : room->recent.count;
@@ -402,9 +406,9 @@ static void send_some(struct rooms *rooms, const struct room *room, size_t place
         ends_typing |= room_shared_add(topic->shared, recent_at(&room->recent, place), wall_ms);
     room_shared_fresh(topic->shared);
     if (ends_typing)
-        topic_broadcast(topic, host, &rooms->scratch);
+        topic_broadcast(topic, rooms->host, &rooms->scratch);
     else
-        topic_broadcast_stream(topic, host, &rooms->scratch);
+        topic_broadcast_stream(topic, rooms->host, &rooms->scratch);
     room_shared_settle(topic->shared);
 }
 
@@ -424,9 +428,8 @@ static void send_fresh(struct rooms *rooms, const struct room *room)
  * pages are updated a few times a second at most, and never have gaps. */
 static void send_reset(struct rooms *rooms, struct room *room, struct topic *topic)
 {
-    const struct live_host *host = rooms->host;
     room_shared_restart(topic->shared, &room->recent, clock_wall_ms());
-    topic_broadcast_reset(topic, host, &rooms->scratch);
+    topic_broadcast_reset(topic, rooms->host, &rooms->scratch);
     room->calm_at_ms = uv_now(&rooms->thread->loop) + FLOOD_PAUSE_MS;
 }
 
@@ -436,9 +439,7 @@ static void send_state(struct rooms *rooms, struct room *room)
     room->has_new_state = false;
     DL_FOREACH(room->topics, topic) {
         room_shared_set_state(topic->topic.shared, room->state);
-        room_shared_fresh(topic->topic.shared); /* so that no message is sent again */
-        rooms_broadcast(rooms, &topic->topic);
-        room_shared_settle(topic->topic.shared);
+        send_around_stream(rooms, &topic->topic);
     }
     tell_change(room, NULL);
 }
@@ -522,6 +523,7 @@ static void free_room(struct rooms *rooms, struct room *room)
     if (rooms->to_list == room) rooms->to_list = room->hh.next;
     HASH_DEL(rooms->rooms, room);
     free_topics(&room->topics, room_shared_free);
+    assert(room->topics == NULL);
     bodies_close(&room->bodies);
     recent_close(&room->recent);
     shared_unref(room->state);
@@ -605,16 +607,6 @@ const struct recent_messages *room_recent(const struct room *room)
 struct room_state room_state_of(const struct room *room)
 {
     return room_state_read(shared_slice_or_empty(room->state));
-}
-
-static void rooms_sweep_topics(struct zone_topic **topics, void (*shared_free)(void *shared))
-{
-    struct zone_topic *topic, *next;
-    DL_FOREACH_SAFE(*topics, topic, next) {
-        if (topic->topic.users > 0) continue;
-        DL_DELETE(*topics, topic);
-        free_topic(topic, shared_free);
-    }
 }
 
 static void close_room(struct rooms *rooms, struct room *room)
@@ -811,13 +803,11 @@ static size_t list_room(struct rooms *rooms, struct room *room)
 {
     struct zone_topic *topic;
     size_t news = 0;
-    rooms_sweep_topics(&room->topics, room_shared_free);
+    free_topics(&room->topics, room_shared_free);
     if (room->topics == NULL) bodies_close(&room->bodies);
     DL_FOREACH(room->topics, topic) {
         if (!room_shared_lists(topic->topic.shared, rooms->lists)) continue;
-        room_shared_fresh(topic->topic.shared); /* so that no message is sent again */
-        rooms_broadcast(rooms, &topic->topic);
-        room_shared_settle(topic->topic.shared);
+        send_around_stream(rooms, &topic->topic);
         news++;
     }
     return news;
@@ -845,10 +835,10 @@ void rooms_overview(struct rooms *rooms, struct shared *overview)
     struct lists *before = rooms->lists;
     rooms->lists = lists_new(overview);
     for (size_t i = 0; i < PAGES; i++) {
-        rooms_sweep_topics(&rooms->pages[i], pages[i]->shared_free);
+        free_topics(&rooms->pages[i], pages[i]->shared_free);
         DL_FOREACH(rooms->pages[i], topic) {
             pages[i]->shared_lists(topic->topic.shared, rooms->lists);
-            rooms_broadcast(rooms, &topic->topic);
+            topic_broadcast(&topic->topic, rooms->host, &rooms->scratch);
         }
     }
     rooms_flush(rooms); /* first, because a broadcast also sends the stream */
