@@ -81,14 +81,12 @@ static void on_done(const struct task *task)
 static void change_account(struct bot_change *change)
 {
     bool is_added = change->request.kind == CHANGE_BOT_ADD;
-    struct params params;
-    params_init(&params);
+    LOCAL_PARAMS(params);
     params_set(&params, "read", slice_from(change->may_read ? "true" : "false"));
     struct deed deed = {.action = is_added ? &action_add_program : &action_remove_program,
                         .target = slice_from(change->request.name),
                         .params = &params};
     tasks_run(change->ctx->thread, &change->ctx->caller.principal, &deed, on_done, change);
-    params_close(&params);
 }
 
 static void on_list_changed(void *owner, const struct round_trip *trip)

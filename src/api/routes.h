@@ -24,8 +24,8 @@
     X(ROUTE_ROOMS, "/rooms", ROUTE_READS, FOR_BROWSERS, handle_page)                              \
     X(ROUTE_OPEN_ROOM, "/rooms", ROUTE_WRITES, FOR_BROWSERS, handle_form)                         \
     X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                          \
-    X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_favicon)                        \
-    X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_robots)                           \
+    X(ROUTE_FAVICON, "/favicon.ico", ROUTE_READS, FOR_ALL, handle_asset)                          \
+    X(ROUTE_ROBOTS, "/robots.txt", ROUTE_READS, FOR_ALL, handle_asset)                            \
     X(ROUTE_SOCKET, "/live/websocket", ROUTE_READS, FOR_ALL, handle_socket)                       \
     X(ROUTE_LIVEZ, "/livez", ROUTE_READS, FOR_PROBES, handle_livez)                               \
     X(ROUTE_READYZ, "/readyz", ROUTE_READS, FOR_PROBES, handle_readyz)                            \

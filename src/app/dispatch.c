@@ -44,29 +44,15 @@ static const struct {
 
 /* ---- requests ---- */
 
-static void respond_asset(struct request_context *ctx, const struct http_request *request,
-                          struct slice name)
-{
-    struct conn *conn = context_finish(ctx, assets_find(name) != NULL ? 200 : 404);
-    assets_respond(conn, request, name);
-}
-
 void handle_asset(struct request_context *ctx, const struct http_request *request)
 {
-    if (slice_is(ctx->match.values[0], "manifest.json"))
+    struct slice name = ctx->match.values[0];
+    if (ctx->route == ROUTE_FAVICON) name = slice_of("favicon.svg");
+    if (ctx->route == ROUTE_ROBOTS) name = slice_of("robots.txt");
+    if (slice_is(name, "manifest.json"))
         site_respond_manifest(ctx);
     else
-        respond_asset(ctx, request, ctx->match.values[0]);
-}
-
-void handle_favicon(struct request_context *ctx, const struct http_request *request)
-{
-    respond_asset(ctx, request, slice_of("favicon.svg"));
-}
-
-void handle_robots(struct request_context *ctx, const struct http_request *request)
-{
-    respond_asset(ctx, request, slice_of("robots.txt"));
+        assets_respond(context_finish(ctx, assets_find(name) != NULL ? 200 : 404), request, name);
 }
 
 static bool is_api(const struct http_request *request)
@@ -161,8 +147,7 @@ static bool find_caller(struct request_context *ctx, const struct http_request *
                                  .applied = thread->report == NULL ? 0 : thread->applied,
                                  .overview = thread->overview};
     if (ctx->has_waited) asked.applied = UINT64_MAX;
-    bool may_go_on = authenticate(&ctx->api->auth, &asked, &ctx->caller, error);
-    if (!may_go_on) return false;
+    if (!authenticate(&ctx->api->auth, &asked, &ctx->caller, error)) return false;
     if (ctx->caller.principal.kind == PRINCIPAL_ACCOUNT)
         sessions_use(thread, &ctx->caller.credential);
     return true;

@@ -100,11 +100,12 @@ static const char *error_of(const struct slack_call *call, enum chat_rejection r
     return errors[rejection] != NULL ? errors[rejection] : "invalid_arguments";
 }
 
-void call_fail_as_chat(struct slack_call *call, const struct outcome *outcome)
+void call_end(void *call, const struct outcome *outcome)
 {
     bool is_unknown = outcome->status == OUTCOME_UNKNOWN;
-    add_error(call, is_unknown ? "fatal_error" : error_of(call, outcome->rejection),
-              outcome->message.text);
+    if (outcome->status != 0)
+        add_error(call, is_unknown ? "fatal_error" : error_of(call, outcome->rejection),
+                  outcome->message.text);
     respond(call, outcome_may_pass(outcome) ? outcome->status : 200, outcome->wait_ms);
 }
 

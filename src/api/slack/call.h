@@ -1,6 +1,6 @@
 /* One call of Slack's Web API: what its methods share.
  *
- * A method must end its call exactly once: with call_ok, call_fail, call_fail_as_chat, or a
+ * A method must end its call exactly once: with call_ok, call_fail, call_end, or a
  * function that has returned false. Errors have status 200, except those after which a client
  * should retry: 429, 503 and 504.
  *
@@ -35,8 +35,8 @@ struct slice call_text(const struct slack_call *call, const char *name);
 void call_ok(struct slack_call *call);
 /* `error` is Slack's name for it, and a string constant. */
 void call_fail(struct slack_call *call, int status, const char *error, const char *message);
-/* For a command that was not accepted. */
-void call_fail_as_chat(struct slack_call *call, const struct outcome *outcome);
+/* Ends a struct slack_call with the outcome of its command. Fits `done` of post_send. */
+void call_end(void *call, const struct outcome *outcome);
 
 /* These return false if they have ended the call. The method may then be called again with a
  * new call, once this node has all events. So use them before the method changes anything. */

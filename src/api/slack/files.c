@@ -72,14 +72,6 @@ static void fail_as_gone(struct slack_call *call)
               "A file is not this bot's, was not uploaded in full, or was sent already.");
 }
 
-static void on_sent(void *owner, const struct outcome *outcome)
-{
-    if (outcome->status == 0)
-        call_ok(owner);
-    else
-        call_fail_as_chat(owner, outcome);
-}
-
 static void send_files(struct slack_call *call)
 {
     struct buf *answer = call->answer;
@@ -94,7 +86,7 @@ static void send_files(struct slack_call *call)
         buf_add_char(answer, '}');
     }
     buf_add_char(answer, ']');
-    post_send(&call->post, on_sent, call);
+    post_send(&call->post, call_end, call);
 }
 
 static void read_next_file(struct slack_call *call);

@@ -60,7 +60,7 @@ static void on_posted(void *owner, const struct outcome *outcome)
     struct slack_call *call = owner;
     call->number = outcome->number;
     if (outcome->status != 0)
-        call_fail_as_chat(call, outcome);
+        call_end(call, outcome);
     else if (outcome->index != 0)
         respond_posted(call, outcome->at_ms);
     else /* The command was repeated for a new leader, and only the store has its time. */
@@ -78,10 +78,7 @@ void slack_post_message(struct slack_call *call)
 static void on_changed(void *owner, const struct command *command, const struct outcome *outcome)
 {
     (void)command;
-    if (outcome->status == 0)
-        call_ok(owner);
-    else
-        call_fail_as_chat(owner, outcome);
+    call_end(owner, outcome);
 }
 
 static void change(struct slack_call *call, enum event_kind kind)
