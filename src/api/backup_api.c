@@ -167,14 +167,6 @@ bool backup_is_cut_off(const struct cluster_status *cluster)
     return gone > 0 && gone * 2 >= cluster->voters;
 }
 
-static void reject_full(struct request_context *ctx, const struct cluster_status *cluster)
-{
-    context_error(
-        ctx, 503, "disk_full", "%s. Its history may lack messages; --stale copies what it has.",
-        cluster->is_map_full ? "This node has reached store.map_size: raise it and restart the node"
-                             : "The disk of this node is full");
-}
-
 /* If this node cannot provide a head, responds and returns true. */
 static bool has_no_head(struct request_context *ctx, const struct cluster_status *cluster,
                         bool is_stale)
@@ -185,7 +177,11 @@ static bool has_no_head(struct request_context *ctx, const struct cluster_status
     }
     if (is_stale) return false;
     if (cluster->is_disk_full) {
-        reject_full(ctx, cluster);
+        context_error(ctx, 503, "disk_full",
+                      "%s. Its history may lack messages; --stale copies what it has.",
+                      cluster->is_map_full
+                          ? "This node has reached store.map_size: raise it and restart the node"
+                          : "The disk of this node is full");
         return true;
     }
     if (backup_is_cut_off(cluster) || cluster->superseded_by[0] != '\0') {

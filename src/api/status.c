@@ -123,16 +123,6 @@ static void add_cluster(struct buf *out, const struct report *report,
     buf_add_char(out, '}');
 }
 
-/* null if the node is a member */
-static void add_joining(struct buf *out, const struct cluster_status *cluster,
-                        const struct status_view *view)
-{
-    if (cluster->is_joining)
-        json_add_text(out, "joining", slice_from(readiness_joining(cluster, view->is_trusted)));
-    else
-        json_add_null(out, "joining");
-}
-
 static void add_private(struct buf *out, const char *key, const struct status_view *view,
                         const char *word)
 {
@@ -173,7 +163,9 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     json_add_bool(out, "ready", report->ready);
     json_add_bool(out, "disk_full", report->cluster.is_disk_full);
     json_add_bool(out, "map_full", report->cluster.is_map_full);
-    add_joining(out, &report->cluster, view);
+    add_word_or_null(
+        out, "joining",
+        report->cluster.is_joining ? readiness_joining(&report->cluster, view->is_trusted) : NULL);
     json_add_text(out, "http", slice_from(report->http));
     add_private(out, "address", view, report->address);
     add_private(out, "data_dir", view, report->data_dir);

@@ -120,7 +120,7 @@ static void post_message(struct request_context *ctx, const struct http_request 
     submit(ctx->thread, &ctx->caller.principal, ctx->conn, &submission);
 }
 
-bool site_is_own_origin(const struct request_context *ctx, const struct http_request *request)
+static bool is_own_origin(const struct request_context *ctx, const struct http_request *request)
 {
     struct slice origin = http_header_get(request, "Origin");
     return origin.len == 0 || access_allows(ctx->api, request, origin);
@@ -191,7 +191,7 @@ void handle_form(struct request_context *ctx, const struct http_request *request
 
     if (params.is_broken) {
         context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!site_is_own_origin(ctx, request) || !site_has_csrf(ctx, &params, &cookie.session)) {
+    } else if (!is_own_origin(ctx, request) || !site_has_csrf(ctx, &params, &cookie.session)) {
         reject_stale_form(ctx, request);
     } else if (ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts)) {
         post_handover(ctx, &params, &cookie);

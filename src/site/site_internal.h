@@ -30,8 +30,7 @@ bool site_lacks_room(struct request_context *ctx, struct slice typed);
 /* Returns the path if it is one of this site and safe in a header, else "/". */
 struct slice site_own_path(struct slice path);
 void site_add_sign_in_path(struct buf *out, struct slice back);
-/* The two checks of a posted form. */
-bool site_is_own_origin(const struct request_context *ctx, const struct http_request *request);
+/* Does a posted form have the session's CSRF token? */
 bool site_has_csrf(const struct request_context *ctx, const struct params *params,
                    const struct session *session);
 /* Adds this browser's cookie to the response. */
