@@ -153,6 +153,8 @@ livetea_unit(history_read store_fixture app)
 target_link_options(test_history_read PRIVATE
     -Wl,--wrap=web_thread_to_domain,--wrap=web_thread_barrier)
 livetea_unit(submit app)
+livetea_unit(tasks store_fixture app)
+target_link_options(test_tasks PRIVATE -Wl,--wrap=submit,--wrap=web_thread_barrier)
 livetea_unit(config_commands app)
 livetea_unit(serve app)
 target_link_options(test_serve PRIVATE

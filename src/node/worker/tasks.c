@@ -288,16 +288,28 @@ static void on_barrier(void *owner, int status)
         send_next(run);
 }
 
+static void plan_without_barrier(void *owner)
+{
+    struct run *run = owner;
+    take_tables(run);
+    (void)task_plan(run->task);
+    assert(run->task->on_counted == NULL);
+    send_next(run);
+}
+
 void tasks_start(struct web_thread *thread, struct task *task, const struct task_client *client,
                  task_done *on_done)
 {
     struct run *run = mem_new(sizeof *run);
     *run = (struct run){.task = task, .thread = thread, .client = *client, .on_done = on_done};
-    if (task->outcome.status == 0 && task_check(task) &&
-        (!task->action->has_password || admit_password(run)))
-        web_thread_barrier(thread, on_barrier, run);
-    else
+    bool is_admitted = task->outcome.status == 0 && task_check(task) &&
+                       (!task->action->has_password || admit_password(run));
+    if (!is_admitted)
         background_later(thread->background, 0, finish, run);
+    else if (client->caller == NULL)
+        background_later(thread->background, 0, plan_without_barrier, run);
+    else
+        web_thread_barrier(thread, on_barrier, run);
 }
 
 void tasks_run(struct web_thread *thread, const struct principal *principal,

@@ -2,7 +2,7 @@
  *
  *   1. checks who may do it and its fields, and counts an attempt at a password or link
  *      (auth/guesses.h)
- *   2. waits until this node has all events that any node had accepted
+ *   2. waits until this node has all events that any node had accepted, except for tasks_run
  *   3. lets the action plan its commands
  *   4. checks and hashes passwords on the job thread, or counts what the action would delete
  *   5. submits the commands one after the other, and stops at the first that fails
@@ -30,7 +30,8 @@ typedef void task_done(const struct task *task);
 /* Takes over the task, which may have failed already. */
 void tasks_start(struct web_thread *thread, struct task *task, const struct task_client *client,
                  task_done *on_done);
-/* Makes and starts a task for a live page, which takes no passwords. Sets task->owner. */
+/* Makes and starts a task for a live page. Sets task->owner. A page acts on what it shows, so the
+ * task does not wait for newer events. The action must not take a password or count messages. */
 void tasks_run(struct web_thread *thread, const struct principal *principal,
                const struct deed *deed, task_done *on_done, void *owner);
 

@@ -1,0 +1,86 @@
+/* What a task waits for before it plans. The test is the domain thread. */
+#include "account_fixture.h"
+#include "actions/actions.h"
+#include "auth/authenticate.h"
+#include "node/worker/submit.h"
+#include "node/worker/tasks.h"
+
+static struct web_thread thread;
+static struct caller ola;
+static unsigned barriers, commands, results;
+
+void __wrap_web_thread_barrier(struct web_thread *from, void (*on_status)(void *owner, int status),
+                               void *owner);
+void __wrap_submit(struct web_thread *from, const struct principal *principal,
+                   const struct conn *conn, const struct submission *submission);
+
+void __wrap_web_thread_barrier(struct web_thread *from, void (*on_status)(void *owner, int status),
+                               void *owner)
+{
+    (void)from;
+    barriers++;
+    on_status(owner, 0);
+}
+
+void __wrap_submit(struct web_thread *from, const struct principal *principal,
+                   const struct conn *conn, const struct submission *submission)
+{
+    (void)from, (void)principal, (void)conn;
+    commands++;
+    submission->on_outcome(submission->owner, &submission->command, &(struct outcome){.number = 1});
+}
+
+static void on_done(const struct task *task)
+{
+    assert_int_equal(task->outcome.status, 0);
+    results++;
+}
+
+static void begin(struct fixture *fixture)
+{
+    begin_team(fixture);
+    memset(&thread, 0, sizeof thread);
+    barriers = commands = results = 0;
+    uv_loop_init(&thread.loop);
+    thread.accounts = fixture->chat.accounts;
+    thread.background = background_new(&thread.loop, fixture->store);
+    ola.principal = principal_of(account_of_person(&fixture->chat, OLA));
+}
+
+static void end(void)
+{
+    uv_run(&thread.loop, UV_RUN_DEFAULT);
+    background_free(thread.background);
+    assert_int_equal(uv_loop_close(&thread.loop), 0);
+    assert_int_equal(commands, 1);
+    assert_int_equal(results, 1);
+}
+
+static void a_request_waits_for_all_events(void **state)
+{
+    begin(*state);
+    struct task *task = task_new(&ola.principal);
+    task->action = &action_open_direct;
+    task_set_field(task, "with", slice_of("@kari"));
+    tasks_start(&thread, task, &(struct task_client){.caller = &ola}, on_done);
+    end();
+    assert_int_equal(barriers, 1);
+}
+
+static void a_live_page_waits_only_for_its_commands(void **state)
+{
+    const struct deed deed = {.action = &action_open_direct, .target = slice_of("@kari")};
+    begin(*state);
+    tasks_run(&thread, &ola.principal, &deed, on_done, NULL);
+    end();
+    assert_int_equal(barriers, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        STORE_TEST(a_request_waits_for_all_events),
+        STORE_TEST(a_live_page_waits_only_for_its_commands),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
