@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, differences, freePorts, run } from '../lib/cluster.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { request } from '../lib/http.mjs';
@@ -178,6 +179,24 @@ describe('three nodes', () => {
     assert.equal((await view.socket.closed).code, 1012);
     node.start();
     await cluster.ready(30_000);
+  });
+
+  test('a drain ends all polls of the event feed at once', { timeout: deadline(60_000) }, async () => {
+    const [node] = await cluster.followers();
+    const ended = node.end(), polls = [], url = `${node.url}/api/events?after=1000000000&wait=30s`;
+    // Each poll also looks for itself every 500 ms. These would do so at different times.
+    for (let i = 0; i < 8; i++) {
+      polls.push(request(url).then(({ status }) => ({ status, at: performance.now() })));
+      await sleep(60);
+    }
+    await node.status(); // it has accepted their connections
+    assert.equal((await node.admin('POST', 'drain', {})).status, 202);
+    const answers = await Promise.all(polls), times = answers.map(one => one.at);
+    assert.equal(await ended, 0, node.logTail());
+    node.start();
+    await cluster.ready(30_000);
+    for (const { status } of answers) assert.equal(status, 200);
+    assert.ok(Math.max(...times) - Math.min(...times) < 300, `${times}`);
   });
 
   test('a signal to a node that is ending does not change its exit status', { timeout: deadline(60_000) }, async () => {

@@ -152,6 +152,7 @@ static void drain(struct web_thread *thread)
     listener_stop(thread->listener, NULL, NULL);
     thread->listener = NULL;
     conn_server_drain(thread->server, 0);
+    background_stored(thread->background, UINT64_MAX); /* ends all waits for the store */
 }
 
 /* Ends the loop after all connections are closed and all commands answered, since a response frees
