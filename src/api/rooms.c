@@ -126,7 +126,10 @@ void handle_members(struct request_context *ctx, const struct http_request *requ
 {
     struct room_id room;
     if (access_is_old(ctx) || acting_lacks_room(ctx)) return;
-    const struct params *query = input_query(ctx, request, list_fields, QUERY_STRICT);
+    /* For compatibility, parameters that follow "after" are ignored. */
+    bool is_paged = slice_starts(request->query, slice_of("after="));
+    const struct params *query =
+        input_query(ctx, request, list_fields, is_paged ? QUERY_LENIENT : QUERY_STRICT);
     if (query == NULL) return;
     room_id_of(&room, room_access_name(ctx->room));
     struct list list = list_members(ctx->accounts, &room);
