@@ -12,7 +12,7 @@ store   base chat store
 cluster base chat store cluster
 web     base web
 live    base live
-actions base chat store live push config actions
+actions base chat store push config actions
 pages   base chat live actions pages
 slack   base slack
 client  base client
