@@ -3,6 +3,7 @@
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "pages/directory.h"
 #include "pages/markup/markup.h"
 #include "pages/room_shared.h"
 
@@ -36,10 +37,25 @@ static const struct account *find_clicked(const struct accounts *accounts,
     return account_is_person(found) ? found : NULL;
 }
 
+void belonging_go_to(struct live *live, struct slice room)
+{
+    if (slice_equal(room, route_room(live->route))) return;
+    LOCAL_BUF(path, ROOM_MAX);
+    side_add_path(&path, room);
+    live_navigate(live, buf_slice(&path));
+}
+
+/* An existing conversation needs no action, so it opens even if the person is deactivated. */
 void belonging_open_direct(struct live_event *event)
 {
-    const struct account *other = find_clicked(page_accounts(event->live->host), event->params);
-    if (page_account(event->live) != NULL && other != NULL)
+    struct live *live = event->live;
+    const struct account *other = find_clicked(page_accounts(live->host), event->params);
+    if (page_account(live) == NULL || other == NULL) return;
+    LOCAL_BUF(key, ROOM_MAX);
+    directory_add_direct(&key, page_account(live), other);
+    if (catalog_find(page_catalog(live->host), buf_slice(&key)) != NULL)
+        belonging_go_to(live, buf_slice(&key));
+    else if (!other->is_erased)
         page_act_on(event, &action_open_direct, slice_of(""), other);
 }
 

@@ -38,6 +38,8 @@ void belonging_close(struct belonging *belonging);
 void belonging_notify(struct live_event *event);
 void belonging_open_direct(struct live_event *event);
 void belonging_add_outsiders(struct belonging *belonging, struct live_event *event);
+/* Opens the room with this key, unless the page shows it already. */
+void belonging_go_to(struct live *live, struct slice room);
 /* Call this when a message of the reader was accepted. */
 void belonging_sent(struct belonging *belonging, const struct live *live,
                     const struct command *command);

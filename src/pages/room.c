@@ -385,11 +385,7 @@ static void on_done(struct live *live, struct chat_model *model, const struct pa
         return;
     }
     set_hint(model, slice_of(""));
-    if (info->action != &action_open_direct || slice_equal(info->room, route_room(live->route)))
-        return;
-    LOCAL_BUF(path, ROOM_MAX);
-    side_add_path(&path, info->room);
-    live_navigate(live, buf_slice(&path));
+    if (info->action == &action_open_direct) belonging_go_to(live, info->room);
 }
 
 static void on_said(struct live *live, struct chat_model *model, const struct command *command)

@@ -6,7 +6,7 @@ import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { readUpTo } from '../lib/read_positions.mjs';
 import { mustAskRoom } from '../lib/requests.mjs';
-import { addPerson, must, password, startTeam } from '../lib/team.mjs';
+import { addPerson, must, operate, password, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -222,6 +222,28 @@ describe('with accounts', () => {
     await call('ola', 'PATCH /api/rooms/back-office', { archived: true });
     await kari.page.getByText('This room is archived').waitFor();
     assert.equal(await kari.box.count(), 0);
+  });
+
+  test('a click on the name of a person who has left opens only a conversation that exists', limit, async () => {
+    await call('kari', 'POST /api/rooms', { name: 'leavers' });
+    for (const login of ['known', 'stranger']) {
+      tokens[login] = await addPerson(cluster, login);
+      await say(login, 'leavers', `from ${login}`);
+    }
+    const { room } = await call('kari', 'POST /api/direct', { with: ['known'] });
+    const click = login => kari.page.locator('#messages > li', { hasText: `from ${login}` }).locator('.who').click();
+    for (const change of ['POST /api/accounts/LOGIN/deactivate', 'DELETE /api/accounts/LOGIN']) {
+      for (const login of ['known', 'stranger']) await operate(cluster, change.replace('LOGIN', login), {});
+      await cluster.level();
+      await kari.open(`${cluster.nodes[1].url}/leavers`);
+      const count = kari.events('direct').length;
+      await click('stranger');
+      await kari.answer('direct', count + 1);
+      await kari.drawn();
+      assert.equal(await kari.hint, change.startsWith('POST') ? "The account 'stranger' is deactivated." : '');
+      await click('known');
+      await until('the conversation is open', async () => await kari.path() === `/${room}`);
+    }
   });
 });
 
