@@ -121,6 +121,16 @@ bool text_compose(struct buf *out, struct slice text)
     return add_mapped(out, text, UTF8PROC_STABLE | UTF8PROC_COMPOSE);
 }
 
+/* Removes the first code point and returns it. Not text_next, because text.c calls this file. */
+static uint32_t take_point(struct slice *rest)
+{
+    utf8proc_int32_t point;
+    utf8proc_ssize_t len =
+        utf8proc_iterate((const utf8proc_uint8_t *)rest->at, (utf8proc_ssize_t)rest->len, &point);
+    *rest = slice_skip(*rest, len > 0 ? (size_t)len : 1);
+    return len > 0 ? (uint32_t)point : 0xfffd; /* callers check texts: text_valid */
+}
+
 /* Can it join the code point before it? */
 static bool joins(uint32_t point)
 {
@@ -148,7 +158,7 @@ static uint32_t look_up(enum fold fold, struct slice text)
     (void)add_mapped(&folded, text, options[fold]);
     struct slice rest = buf_slice(&folded);
     bool is_gone = rest.len == 0;
-    uint32_t point = is_gone ? 0 : text_next(&rest), result = BECOMES + point;
+    uint32_t point = is_gone ? 0 : take_point(&rest), result = BECOMES + point;
     if (is_gone)
         result = NOTHING;
     else if (fold == FOLD && joins(point))
@@ -164,7 +174,7 @@ static uint32_t look_up(enum fold fold, struct slice text)
 static uint32_t next_folded(enum fold fold, struct slice *rest)
 {
     struct slice text = *rest;
-    uint32_t point = text_next(rest);
+    uint32_t point = take_point(rest);
     text = slice_first(text, text.len - rest->len);
     if (point >= POINTS) return look_up(fold, text);
     uint32_t known = atomic_load_explicit(&table[fold][point], memory_order_relaxed);
@@ -232,7 +242,7 @@ void text_fold_bare(struct buf *out, struct slice text)
 size_t text_fold_unit(struct slice text)
 {
     struct slice rest = text;
-    if (rest.len > 0) text_next(&rest);
+    if (rest.len > 0) take_point(&rest);
     while (rest.len > 0 && (unsigned char)rest.at[0] >= 0x80) {
         struct slice ahead = rest;
         uint32_t folded = next_folded(FOLD, &ahead);
