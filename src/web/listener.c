@@ -23,8 +23,6 @@ struct listener {
     int fd;
     unsigned handles_open;
     bool is_stopping;
-    void (*on_stopped)(void *owner);
-    void *stop_owner;
 };
 
 static void on_readable(uv_poll_t *handle, int status, int events);
@@ -160,19 +158,12 @@ int listener_start(struct listener **out, const struct listen_options *options,
 static void on_handle_closed(uv_handle_t *handle)
 {
     struct listener *listener = handle->data;
-    void (*on_stopped)(void *owner) = listener->on_stopped;
-    void *owner = listener->stop_owner;
-
-    if (--listener->handles_open > 0) return;
-    mem_free(listener);
-    if (on_stopped != NULL) on_stopped(owner);
+    if (--listener->handles_open == 0) mem_free(listener);
 }
 
-void listener_stop(struct listener *listener, void (*on_stopped)(void *owner), void *owner)
+void listener_stop(struct listener *listener)
 {
     listener->is_stopping = true;
-    listener->on_stopped = on_stopped;
-    listener->stop_owner = owner;
     uv_close((uv_handle_t *)&listener->poll, on_handle_closed);
     uv_close((uv_handle_t *)&listener->pause, on_handle_closed);
     /* Not before uv_close: the loop finds the poll handle by this number. */

@@ -22,8 +22,8 @@ struct listen_options {
  * ERR_BIND with the address in `errmsg`. Without free descriptors, accepting pauses for 100 ms. */
 int listener_start(struct listener **out, const struct listen_options *options,
                    struct errmsg *errmsg);
-/* Stops accepting, then closes and frees the listener and calls `on_stopped`, which may be NULL. */
-void listener_stop(struct listener *listener, void (*on_stopped)(void *owner), void *owner);
+/* Stops accepting, then closes and frees the listener. */
+void listener_stop(struct listener *listener);
 
 /* The real port, if port 0 was requested. */
 int listener_port(const struct listener *listener);

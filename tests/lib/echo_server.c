@@ -88,7 +88,7 @@ static void on_input(uv_stream_t *stream, ssize_t count, const uv_buf_t *buf)
     (void)buf;
     if (count >= 0) return;
     uv_close((uv_handle_t *)stream, NULL);
-    listener_stop(echo->listener, NULL, NULL);
+    listener_stop(echo->listener);
     conn_server_stop(echo->server, NULL, NULL);
 }
 

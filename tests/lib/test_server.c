@@ -115,7 +115,7 @@ static void on_stopped(void *owner)
 void test_server_stop(struct test_server *server)
 {
     if (server->is_stopped) return;
-    listener_stop(server->listener, NULL, NULL);
+    listener_stop(server->listener);
     conn_server_stop(server->conns, on_stopped, server);
     uv_run(&server->loop, UV_RUN_DEFAULT);
     assert_true(server->is_stopped);

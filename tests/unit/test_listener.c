@@ -64,8 +64,8 @@ static void threads_share_a_port(void **state)
     options.is_first = true; /* as for another program */
     struct listener *third = NULL;
     assert_int_equal(listener_start(&third, &options, &errmsg), ERR_BIND);
-    listener_stop(first, NULL, NULL);
-    listener_stop(second, NULL, NULL);
+    listener_stop(first);
+    listener_stop(second);
 }
 
 static void clients_that_leave_before_they_are_accepted_do_no_harm(void **state)

@@ -149,7 +149,7 @@ static void drain(struct web_thread *thread)
 {
     if (thread->is_draining) return;
     thread->is_draining = true;
-    listener_stop(thread->listener, NULL, NULL);
+    listener_stop(thread->listener);
     thread->listener = NULL;
     conn_server_drain(thread->server, 0);
     background_stored(thread->background, UINT64_MAX); /* ends all waits for the store */
@@ -183,8 +183,8 @@ static void stop(struct web_thread *thread)
     thread->is_draining = true;
     thread->is_stopping = true;
     uv_timer_stop(&thread->second); /* it reads the servers, which free themselves */
-    if (thread->listener != NULL) listener_stop(thread->listener, NULL, NULL);
-    if (thread->admin_listener != NULL) listener_stop(thread->admin_listener, NULL, NULL);
+    if (thread->listener != NULL) listener_stop(thread->listener);
+    if (thread->admin_listener != NULL) listener_stop(thread->admin_listener);
     conn_server_stop(thread->server, on_server_stopped, thread);
     if (thread->admin_server != NULL)
         conn_server_stop(thread->admin_server, on_server_stopped, thread);
