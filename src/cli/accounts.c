@@ -38,6 +38,21 @@ static const struct option_spec accounts_options[] = {
     {.name = "name", .argument = "NAME", .help = "With add: the display name."},
     {.name = "password-stdin", .help = "With add: read the password from standard input."}};
 
+static const struct table_column people[] = {{"LOGIN", .key = "login"},
+                                             {"NAME", .key = "name"},
+                                             {"ROLE", .key = "role"},
+                                             {"ACTIVE", .key = "active"},
+                                             {"SIGNS IN BY", .key = "signs_in_by"},
+                                             {"SIGNED IN AT", .key = "signed_in_at"},
+                                             {0}};
+static const struct table_column invitations[] = {{"ID", .key = "id"},
+                                                  {"ROLE", .key = "role"},
+                                                  {"USES LEFT", .key = "uses_left"},
+                                                  {"EXPIRES AT", .key = "expires_at"},
+                                                  {"BY", .key = "by"},
+                                                  {0}};
+static const struct table_column entries[] = {{"AT", .key = "at"}, {"TEXT", .key = "text"}, {0}};
+
 /* Each of these verbs is one request. */
 struct account_verb {
     const char *name, *arguments; /* "" for none */
@@ -45,7 +60,7 @@ struct account_verb {
     const char *options;          /* those that it takes beside ADMIN_OPTION_ROWS */
     const char *says;             /* after success; "*" as in the path */
     const char *list, *cursor;    /* a list's member, and the parameter for its next page */
-    const char *columns;          /* members of its items */
+    const struct table_column *columns;
 };
 
 static const struct account_verb verbs[] = {
@@ -62,11 +77,11 @@ static const struct account_verb verbs[] = {
     {"erase", "LOGIN", "DELETE", "/api/accounts/*", .says = "The name of * is erased."},
     {"revoke", "ID", "DELETE", "/api/invitations/*", .says = "Invitation * is revoked."},
     {"list", "", "GET", "/api/accounts", "output", .list = "accounts", .cursor = "after",
-     .columns = "login name role active signs_in_by signed_in_at"},
+     .columns = people},
     {"invitations", "", "GET", "/api/invitations", "output", .list = "invitations",
-     .columns = "id role uses_left expires_at by"},
+     .columns = invitations},
     {"log", "", "GET", "/api/audit", "output", .list = "entries", .cursor = "before",
-     .columns = "at text"}};
+     .columns = entries}};
 
 static const struct account_verb invite_imported = {"invite --imported", "", "POST", "",
                                                     .options = "imported replace data-dir expires"};
@@ -81,43 +96,6 @@ static void add_with(struct buf *out, const char *pattern, const char *argument,
 }
 
 /* ---- lists ---- */
-
-static void add_value(struct buf *out, const struct json *value)
-{
-    if (json_type(value) == JSON_T_BOOL)
-        buf_add(out, json_to_bool(value, false) ? slice_of("yes") : slice_of("no"));
-    else if (json_type(value) == JSON_T_NUMBER)
-        json_add_tree(out, value);
-    else
-        buf_add(out, json_slice(value));
-}
-
-static void print_table(struct buf *out, const struct account_verb *verb, const struct json *items)
-{
-    char names[TABLE_COLUMNS_MAX][16] = {{0}}, titles[TABLE_COLUMNS_MAX][16] = {{0}};
-    struct table_column columns[TABLE_COLUMNS_MAX];
-    struct table table;
-    size_t count = 0;
-    for (struct slice rest = slice_from(verb->columns); rest.len > 0; count++) {
-        struct slice name = slice_cut(&rest, ' ');
-        memcpy(names[count], name.at, name.len);
-        for (size_t i = 0; i < name.len; i++)
-            titles[count][i] = (char)(name.at[i] == '_' ? ' ' : name.at[i] - 'a' + 'A');
-        columns[count] = (struct table_column){.title = titles[count]};
-    }
-    table_init(&table, columns, count);
-    LOCAL_BUF(cell, TEXT_MAX);
-    for (size_t row = 0; row < json_count(items); row++) {
-        table_row(&table);
-        for (size_t i = 0; i < count; i++) {
-            buf_reset(&cell);
-            add_value(&cell, json_get(json_at(items, row), names[i]));
-            table_set(&table, i, buf_slice(&cell));
-        }
-    }
-    table_print(&table, out);
-    table_close(&table);
-}
 
 /* Appends the items of all pages to `all`. */
 static int read_list(struct admin *admin, const struct account_verb *verb, struct buf *all)
@@ -140,7 +118,7 @@ static int read_list(struct admin *admin, const struct account_verb *verb, struc
         has_more = verb->cursor != NULL && next != NULL && !json_is_null(next);
         buf_reset(&path);
         if (has_more) buf_printf(&path, "%s?%s=", verb->path, verb->cursor);
-        add_value(&path, next);
+        table_add_value(&path, next);
         json_free(page);
     }
     return CLI_DONE;
@@ -157,7 +135,7 @@ static int list(const struct args *args, struct admin *admin, const struct accou
     bool is_table = !args_wants_json(args, !cli->is_terminal);
     if (is_table && json_parse(&parsed, buf_slice(&out), NULL) == 0) {
         buf_reset(&out);
-        print_table(&out, verb, json_get(parsed, verb->list));
+        table_print(&out, verb->columns, parsed, verb->list);
         json_free(parsed);
     }
     if (code == CLI_DONE) fwrite(out.at, 1, out.len, cli->out);

@@ -19,9 +19,8 @@ static const struct option_spec bots_options[] = {
     {.name = "read",
      .help = "With add: the token may also read with accounts or a proxy's login."}};
 
-enum { NAME, CREATED, COLUMNS };
-static const struct table_column columns[COLUMNS] = {
-    [NAME] = {.title = "NAME", .width_min = 8}, [CREATED] = {.title = "CREATED"}};
+static const struct table_column columns[] = {
+    {"NAME", "name", .width_min = 8}, {"CREATED", .key = "created_at"}, {0}};
 
 /* ---- the list ---- */
 
@@ -31,17 +30,10 @@ static bool needs_token(const struct json *bot)
     return json_to_bool(json_get(bot, "needs_token"), false);
 }
 
-static void print_table(struct buf *out, const struct json *bots)
+static void print_table(struct buf *out, const struct json *list)
 {
-    struct table table;
-    table_init(&table, columns, COLUMNS);
-    for (size_t i = 0; i < json_count(bots); i++) {
-        table_row(&table);
-        table_set(&table, NAME, json_slice(json_get(json_at(bots, i), "name")));
-        table_set(&table, CREATED, json_slice(json_get(json_at(bots, i), "created_at")));
-    }
-    table_print(&table, out);
-    table_close(&table);
+    const struct json *bots = json_get(list, "programs");
+    table_print(out, columns, list, "programs");
     for (size_t i = 0; i < json_count(bots); i++) {
         if (!needs_token(json_at(bots, i))) continue;
         buf_add(out, slice_of("Has no token yet: livetea bots add "));
@@ -75,8 +67,10 @@ static int list(const struct args *args)
     if (code == 0) code = admin_call(&admin, &call, &result);
     if (code != 0) return code;
     LOCAL_BUF(out, OUT_MAX);
-    bool is_json = args_wants_json(args, !args->cli->is_terminal);
-    (is_json ? print_json : print_table)(&out, json_get(result, "programs"));
+    if (args_wants_json(args, !args->cli->is_terminal))
+        print_json(&out, json_get(result, "programs"));
+    else
+        print_table(&out, result);
     fwrite(out.at, 1, out.len, args->cli->out);
     json_free(result);
     return CLI_DONE;

@@ -28,15 +28,6 @@ static const struct option_spec members_options[] = {
     TIME_OPTION_ROW("timeout", TIMEOUT_MAX_MS,
                     "Limit for the whole command, 1s to 60m. Default for add: 60s.")};
 
-enum { NAME, ROLE, STATE, NUMBER, BEHIND, ADDRESS, COLUMNS };
-static const struct table_column columns[COLUMNS] = {
-    [NAME] = {.title = "NAME", .width_min = 5},
-    [ROLE] = {.title = "ROLE", .width_min = 7},
-    [STATE] = {.title = "STATE", .width_min = 8},
-    [NUMBER] = {.title = "NUMBER", .is_right = true},
-    [BEHIND] = {.title = "BEHIND", .is_right = true},
-    [ADDRESS] = {.title = "ADDRESS"}};
-
 /* Sets the deadline. `usual_ms` is the limit without --timeout; 0 = no limit. */
 static void begin(struct admin *admin, const struct args *args, uint64_t usual_ms)
 {
@@ -46,31 +37,22 @@ static void begin(struct admin *admin, const struct args *args, uint64_t usual_m
 
 /* ---- the list ---- */
 
-static void add_state(struct buf *out, const struct json *member)
+static void add_state(struct buf *out, struct table_item member)
 {
-    struct slice state = json_slice(json_get(member, "state"));
-    int64_t seconds;
-    if (slice_is(state, "catching_up")) state = slice_of("catching up");
-    buf_add(out, state);
-    if (!slice_is(state, "away") || !json_to_i64(json_get(member, "away_seconds"), &seconds) ||
-        seconds < 0)
-        return;
-    buf_add_char(out, ' ');
-    table_add_age(out, (uint64_t)seconds);
+    struct slice state = json_slice(json_get(member.row, "state"));
+    if (slice_is(state, "away"))
+        table_add_away(out, member.row);
+    else
+        buf_add(out, slice_is(state, "catching_up") ? slice_of("catching up") : state);
 }
 
-static void add_row(struct table *table, const struct json *member)
-{
-    table_row(table);
-    LOCAL_BUF(text, TABLE_CELL_MAX);
-    add_state(&text, member);
-    table_set(table, NAME, json_slice(json_get(member, "name")));
-    table_set(table, ROLE, json_slice(json_get(member, "role")));
-    table_set(table, STATE, buf_slice(&text));
-    table_set_number(table, NUMBER, json_get(member, "number"));
-    table_set_number(table, BEHIND, json_get(member, "behind"));
-    table_set(table, ADDRESS, json_slice(json_get(member, "address")));
-}
+static const struct table_column columns[] = {{"NAME", "name", .width_min = 5},
+                                              {"ROLE", "role", .width_min = 7},
+                                              {"STATE", .add = add_state, .width_min = 8},
+                                              {"NUMBER", "number", .is_right = true},
+                                              {"BEHIND", "behind", .is_right = true},
+                                              {"ADDRESS", .key = "address"},
+                                              {0}};
 
 static void add_number(struct buf *out, const struct json *member, const char *key)
 {
@@ -99,33 +81,25 @@ static void add_object(struct buf *out, const struct json *member)
 static int list(const struct args *args)
 {
     struct admin admin = admin_of(args);
-    bool is_table = !args_wants_json(args, !args->cli->is_terminal);
     struct errmsg errmsg;
     int code = cli_client(admin.cli, admin.command, admin.nodes, &admin.client);
     if (code != 0) return code;
     begin(&admin, args, 0);
     struct json *status = diagnosis_fetch_status(&admin.client, &errmsg);
     if (status == NULL) return admin_report(&admin, CLI_UNREACHABLE, "%s", errmsg.text);
-
-    struct table table;
     const struct json *members = json_get(status, "members");
     LOCAL_BUF(out, OUT_MAX);
-    table_init(&table, columns, COLUMNS);
-    if (!is_table) buf_add(&out, slice_of("{\"members\":["));
-    for (size_t i = 0; i < json_count(members); i++) {
-        if (is_table)
-            add_row(&table, json_at(members, i));
-        else
+    if (args_wants_json(args, !args->cli->is_terminal)) {
+        buf_add(&out, slice_of("{\"members\":["));
+        for (size_t i = 0; i < json_count(members); i++)
             add_object(&out, json_at(members, i));
-    }
-    if (is_table)
-        table_print(&table, &out);
-    else
         buf_add(&out, slice_of("]}\n"));
+    } else {
+        table_print(&out, columns, status, "members");
+    }
     fwrite(out.at, 1, out.len, admin.cli->out);
     if (diagnosis_is_hidden(status))
         fprintf(admin.cli->err, "livetea %s: %s\n", admin.command, DIAGNOSIS_HIDDEN);
-    table_close(&table);
     json_free(status);
     return CLI_DONE;
 }

@@ -16,20 +16,6 @@ static const struct option_spec status_options[] = {
     {.name = "ready", .help = "No output; exit 0 if the node is ready, else 1."},
     OUTPUT_OPTION_ROW("table|json", "Default: table on a terminal, else JSON.")};
 
-enum { NODE, ROLE, TERM, APPLIED, BEHIND, RTT, BROWSERS, DISK, UP, VERSION, ADDRESS, COLUMNS };
-static const struct table_column columns[COLUMNS] = {
-    [NODE] = {.title = "NODE", .width_min = 5},
-    [ROLE] = {.title = "ROLE", .width_min = 8},
-    [TERM] = {.title = "TERM", .is_right = true},
-    [APPLIED] = {.title = "APPLIED", .is_right = true},
-    [BEHIND] = {.title = "BEHIND", .is_right = true},
-    [RTT] = {.title = "RTT", .width_min = 6},
-    [BROWSERS] = {.title = "BROWSERS", .is_right = true},
-    [DISK] = {.title = "DISK", .width_min = 6},
-    [UP] = {.title = "UP", .width_min = 6},
-    [VERSION] = {.title = "VERSION"},
-    [ADDRESS] = {.title = "ADDRESS"}};
-
 /* Adds " 83 %", the member's share of the history. It never shows 100 before it has caught up. */
 static void add_percent(struct buf *out, const struct json *member)
 {
@@ -41,17 +27,14 @@ static void add_percent(struct buf *out, const struct json *member)
     buf_printf(out, " %d %%", percent < 99 ? percent : 99);
 }
 
-static void add_role(struct buf *out, const struct json *member)
+static void add_role(struct buf *out, struct table_item item)
 {
+    const struct json *member = item.row;
     struct slice state = json_slice(json_get(member, "state"));
-    int64_t seconds = 0;
     if (json_to_bool(json_get(member, "other_history"), false)) {
         buf_add(out, slice_of("other history"));
     } else if (slice_is(state, "away")) {
-        buf_add(out, slice_of("away"));
-        if (!json_to_i64(json_get(member, "away_seconds"), &seconds) || seconds < 0) return;
-        buf_add_char(out, ' ');
-        table_add_age(out, (uint64_t)seconds);
+        table_add_away(out, member);
     } else if (slice_is(state, "catching_up")) {
         buf_add(out, slice_of("catching up"));
         add_percent(out, member);
@@ -63,38 +46,32 @@ static void add_role(struct buf *out, const struct json *member)
     }
 }
 
-static void add_member(struct table *table, const struct json *member, const struct json *term)
+static void add_term(struct buf *out, struct table_item member)
 {
-    int64_t number;
-    bool is_away = slice_is(json_slice(json_get(member, "state")), "away");
-    table_row(table);
-    LOCAL_BUF(text, 4 * (size_t)TABLE_CELL_MAX);
-    add_role(&text, member);
-    table_set(table, NODE, json_slice(json_get(member, "name")));
-    table_set(table, ROLE, buf_slice(&text));
-    if (!is_away) table_set_number(table, TERM, term);
-    table_set_number(table, APPLIED, json_get(member, "number"));
-    table_set_number(table, BEHIND, json_get(member, "behind"));
-    const struct json *rtt = json_get(member, "rtt_ms");
-    if (!json_is_null(rtt) && !is_away) {
-        buf_reset(&text);
-        buf_printf(&text, "%.1f ms", json_to_double(rtt, 0));
-        table_set(table, RTT, buf_slice(&text));
-    }
-    table_set_number(table, BROWSERS, json_get(member, "browsers"));
-    if (json_to_i64(json_get(member, "disk_bytes"), &number) && number >= 0) {
-        buf_reset(&text);
-        table_add_bytes(&text, (uint64_t)number);
-        table_set(table, DISK, buf_slice(&text));
-    }
-    if (json_to_i64(json_get(member, "uptime_seconds"), &number) && number >= 0) {
-        buf_reset(&text);
-        table_add_age(&text, (uint64_t)number);
-        table_set(table, UP, buf_slice(&text));
-    }
-    table_set(table, VERSION, json_slice(json_get(member, "version")));
-    table_set(table, ADDRESS, json_slice(json_get(member, "address")));
+    if (!slice_is(json_slice(json_get(member.row, "state")), "away"))
+        table_add_value(out, json_get(json_get(member.document, "cluster"), "term"));
 }
+
+static void add_rtt(struct buf *out, struct table_item member)
+{
+    const struct json *rtt = json_get(member.row, "rtt_ms");
+    if (!json_is_null(rtt) && !slice_is(json_slice(json_get(member.row, "state")), "away"))
+        buf_printf(out, "%.1f ms", json_to_double(rtt, 0));
+}
+
+static const struct table_column columns[] = {
+    {"NODE", "name", .width_min = 5},
+    {"ROLE", .add = add_role, .width_min = 8},
+    {"TERM", .add = add_term, .is_right = true},
+    {"APPLIED", "number", .is_right = true},
+    {"BEHIND", "behind", .is_right = true},
+    {"RTT", .add = add_rtt, .width_min = 6},
+    {"BROWSERS", "browsers", .is_right = true},
+    {"DISK", "disk_bytes", table_add_bytes, .width_min = 6},
+    {"UP", "uptime_seconds", table_add_age, .width_min = 6},
+    {"VERSION", .key = "version"},
+    {"ADDRESS", .key = "address"},
+    {0}};
 
 /* Mentions finish-upgrade if the cluster could switch formats now, which needs a leader. A cluster
  * without messages switches by itself. */
@@ -175,21 +152,16 @@ static void add_pushes(struct buf *out, const struct json *members, const struct
 
 static void print_status(struct buf *out, const struct json *status)
 {
-    struct table table;
     const struct json *cluster = json_get(status, "cluster");
     const struct json *members = json_get(status, "members");
-    table_init(&table, columns, COLUMNS);
-    for (size_t i = 0; i < json_count(members); i++)
-        add_member(&table, json_at(members, i), json_get(cluster, "term"));
     text_add_plain(out, json_slice(json_get(cluster, "sentence")));
     buf_add(out, slice_of("\n\n"));
-    table_print(&table, out);
+    table_print(out, columns, status, "members");
     add_upgrade(out, status);
     if (diagnosis_is_hidden(status)) buf_add(out, slice_of("\n" DIAGNOSIS_HIDDEN "\n"));
     add_files(out, members);
     add_pushes(out, members, json_get(status, "push_services"));
     add_last_backup(out, json_get(status, "last_backup"));
-    table_close(&table);
 }
 
 static int exit_code(const struct json *status)

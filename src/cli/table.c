@@ -3,90 +3,78 @@
 #include <assert.h>
 
 #include "base/json.h"
-#include "base/mem.h"
 #include "base/text.h"
 
-void table_init(struct table *table, const struct table_column *columns, size_t columns_count)
-{
-    assert(columns_count <= TABLE_COLUMNS_MAX);
-    *table = (struct table){.columns = columns, .columns_count = columns_count};
-}
+enum { COLUMNS_MAX = 16, CELL_MAX = 256 };
 
-void table_close(struct table *table)
-{
-    for (size_t row = 0; row < table->rows_count; row++) {
-        for (size_t i = 0; i < table->columns_count; i++)
-            mem_free(table->cells[row][i]);
-    }
-    mem_free(table->cells);
-    table->cells = NULL;
-    table->rows_count = 0;
-}
-
-void table_row(struct table *table)
-{
-    if ((table->rows_count & (table->rows_count - 1)) == 0)
-        table->cells = mem_grow(table->cells, (2 * table->rows_count + 1) * sizeof *table->cells);
-    for (size_t i = 0; i < table->columns_count; i++)
-        table->cells[table->rows_count][i] = mem_string("-", 1);
-    table->rows_count++;
-}
-
-void table_set(struct table *table, size_t column, struct slice text)
-{
-    assert(table->rows_count > 0 && column < table->columns_count);
-    if (text.len == 0) return;
-    LOCAL_BUF(plain, 4 * (size_t)TABLE_CELL_MAX);
-    text_add_plain(&plain, slice_first(text, TABLE_CELL_MAX));
-    char **cell = &table->cells[table->rows_count - 1][column];
-    mem_free(*cell);
-    *cell = mem_string(plain.at, plain.len);
-}
-
-static int width_of(const char *cell)
-{
-    return (int)text_code_points(slice_from(cell));
-}
-
-static void print_cell(const struct table *table, size_t column, const char *cell, int width,
-                       struct buf *out)
-{
-    int blanks = width - width_of(cell);
-    bool is_last = column + 1 == table->columns_count;
-    if (column > 0) buf_add(out, slice_of("  "));
-    if (table->columns[column].is_right) buf_printf(out, "%*s", blanks, "");
-    buf_add(out, slice_from(cell));
-    if (!table->columns[column].is_right && !is_last) buf_printf(out, "%*s", blanks, "");
-}
-
-void table_set_number(struct table *table, size_t column, const struct json *value)
+static void add_measure(struct buf *out, const struct json *value,
+                        void (*add)(struct buf *out, uint64_t value))
 {
     int64_t number;
-    if (!json_to_i64(value, &number)) return;
-    LOCAL_BUF(text, TABLE_CELL_MAX);
-    buf_add_i64(&text, number);
-    table_set(table, column, buf_slice(&text));
+    if (json_to_i64(value, &number) && number >= 0) add(out, (uint64_t)number);
 }
 
-void table_print(const struct table *table, struct buf *out)
+/* Sets `cell` to the column's text in a line, and returns its width. Line 0 has the titles. */
+static int fill_cell(struct buf *cell, const struct table_column *column,
+                     const struct json *document, const struct json *rows, size_t line)
 {
-    int widths[TABLE_COLUMNS_MAX] = {0};
-    for (size_t i = 0; i < table->columns_count; i++) {
-        widths[i] = width_of(table->columns[i].title);
-        if (table->columns[i].width_min > widths[i]) widths[i] = table->columns[i].width_min;
-        for (size_t row = 0; row < table->rows_count; row++) {
-            int width = width_of(table->cells[row][i]);
-            if (width > widths[i]) widths[i] = width;
+    LOCAL_BUF(text, SIZE_MAX / 2);
+    if (line == 0)
+        buf_add(&text, slice_from(column->title));
+    else if (column->key == NULL)
+        column->add(&text, (struct table_item){json_at(rows, line - 1), document});
+    else if (column->add_measure != NULL)
+        add_measure(&text, json_get(json_at(rows, line - 1), column->key), column->add_measure);
+    else
+        table_add_value(&text, json_get(json_at(rows, line - 1), column->key));
+    buf_reset(cell);
+    text_add_plain(cell, text.len == 0 ? slice_of("-") : slice_first(buf_slice(&text), CELL_MAX));
+    return (int)text_code_points(buf_slice(cell));
+}
+
+void table_print(struct buf *out, const struct table_column *columns, const struct json *document,
+                 const char *list)
+{
+    const struct json *rows = json_get(document, list);
+    int widths[COLUMNS_MAX];
+    size_t count = 0;
+    LOCAL_BUF(cell, CELL_MAX);
+    for (; columns[count].title != NULL; count++) {
+        assert(count < COLUMNS_MAX);
+        widths[count] = columns[count].width_min;
+        for (size_t line = 0; line <= json_count(rows); line++) {
+            int width = fill_cell(&cell, &columns[count], document, rows, line);
+            if (width > widths[count]) widths[count] = width;
         }
     }
-    for (size_t i = 0; i < table->columns_count; i++)
-        print_cell(table, i, table->columns[i].title, widths[i], out);
-    buf_add_char(out, '\n');
-    for (size_t row = 0; row < table->rows_count; row++) {
-        for (size_t i = 0; i < table->columns_count; i++)
-            print_cell(table, i, table->cells[row][i], widths[i], out);
+    for (size_t line = 0; line <= json_count(rows); line++) {
+        for (size_t i = 0; i < count; i++) {
+            int blanks = widths[i] - fill_cell(&cell, &columns[i], document, rows, line);
+            if (columns[i].is_right) buf_printf(out, "%*s", blanks, "");
+            buf_add(out, buf_slice(&cell));
+            if (i + 1 < count) buf_printf(out, "%*s  ", columns[i].is_right ? 0 : blanks, "");
+        }
         buf_add_char(out, '\n');
     }
+}
+
+void table_add_value(struct buf *out, const struct json *value)
+{
+    if (json_type(value) == JSON_T_BOOL)
+        buf_add(out, json_to_bool(value, false) ? slice_of("yes") : slice_of("no"));
+    else if (json_type(value) == JSON_T_NUMBER)
+        json_add_tree(out, value);
+    else
+        buf_add(out, json_slice(value));
+}
+
+void table_add_away(struct buf *out, const struct json *member)
+{
+    int64_t seconds;
+    buf_add(out, slice_of("away"));
+    if (!json_to_i64(json_get(member, "away_seconds"), &seconds) || seconds < 0) return;
+    buf_add_char(out, ' ');
+    table_add_age(out, (uint64_t)seconds);
 }
 
 void table_add_age(struct buf *out, uint64_t seconds)

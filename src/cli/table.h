@@ -1,35 +1,33 @@
-/* Prints a table for people: columns as wide as their longest cell, two spaces apart.
- *
- * Cells are copied. Characters that could control a terminal are printed as '?'. One thread.
+/* Prints a JSON array as a table for people: columns as wide as their longest cell, two spaces
+ * apart. An empty cell shows "-". Characters that could control a terminal are printed as '?'.
  */
 #pragma once
 #include "base/buf.h"
 
-enum { TABLE_COLUMNS_MAX = 16, TABLE_CELL_MAX = 256 };
+struct json;
+
+struct table_item {
+    const struct json *row;      /* an element of the array */
+    const struct json *document; /* the object that has the array */
+};
 
 struct table_column {
-    const char *title;
+    const char *title; /* NULL ends the columns */
+    const char *key;   /* the member of the row that the column shows */
+    void (*add_measure)(struct buf *out, uint64_t value); /* formats that member; may be NULL */
+    void (*add)(struct buf *out, struct table_item item); /* writes the cell if there is no key */
     int width_min;
     bool is_right; /* for numbers */
 };
 
-struct table {
-    const struct table_column *columns;
-    size_t columns_count, rows_count;
-    char *(*cells)[TABLE_COLUMNS_MAX];
-};
+/* Appends a row for each element of the document's member `list`. */
+void table_print(struct buf *out, const struct table_column *columns, const struct json *document,
+                 const char *list);
 
-void table_init(struct table *table, const struct table_column *columns, size_t columns_count);
-void table_close(struct table *table);
-/* Adds a row of "-". */
-void table_row(struct table *table);
-/* Sets a cell of the last row. An empty text leaves "-". */
-void table_set(struct table *table, size_t column, struct slice text);
-struct json;
-/* The same with a JSON number. Anything but a whole number leaves "-". */
-void table_set_number(struct table *table, size_t column, const struct json *value);
-void table_print(const struct table *table, struct buf *out);
-
+/* Appends a string, a number, "yes" or "no". */
+void table_add_value(struct buf *out, const struct json *value);
+/* Appends "away 11m" for a member of the cluster. */
+void table_add_away(struct buf *out, const struct json *member);
 /* "41s", "11m", "3h 5m", "6d 4h" */
 void table_add_age(struct buf *out, uint64_t seconds);
 /* "212 MB" */

@@ -12,19 +12,23 @@ enum { OUT_MAX = 64 * 1024, WORDS_MAX = 3 };
 
 static const struct option_spec webhooks_options[] = {ADMIN_OPTION_ROWS};
 
-enum { NAME, DELIVERED, BEHIND, STATE, COLUMNS };
-static const struct table_column columns[COLUMNS] = {
-    [NAME] = {.title = "NAME", .width_min = 8},
-    [DELIVERED] = {.title = "DELIVERED", .is_right = true},
-    [BEHIND] = {.title = "BEHIND", .is_right = true},
-    [STATE] = {.title = "STATE"}};
-
 static const char *state_of(const struct json *webhook)
 {
     if (json_to_bool(json_get(webhook, "stuck"), false)) return "stuck";
     if (json_is_string(json_get(webhook, "problem"))) return "retrying";
     return json_is_null(json_get(webhook, "number")) ? "starting" : "ok";
 }
+
+static void add_state(struct buf *out, struct table_item webhook)
+{
+    buf_add(out, slice_from(state_of(webhook.row)));
+}
+
+static const struct table_column columns[] = {{"NAME", "name", .width_min = 8},
+                                              {"DELIVERED", "number", .is_right = true},
+                                              {"BEHIND", "behind", .is_right = true},
+                                              {"STATE", .add = add_state},
+                                              {0}};
 
 static void add_problem(struct buf *out, const struct json *webhook)
 {
@@ -58,19 +62,9 @@ static void print_list(FILE *file, const struct json *status)
 {
     const struct json *webhooks = json_get(status, "hooks");
     const struct json *rejected = json_get(status, "refused_webhooks");
-    struct table table;
     LOCAL_BUF(out, OUT_MAX);
-    table_init(&table, columns, COLUMNS);
-    for (size_t i = 0; i < json_count(webhooks); i++) {
-        table_row(&table);
-        const struct json *webhook = json_at(webhooks, i);
-        table_set(&table, NAME, json_slice(json_get(webhook, "name")));
-        table_set_number(&table, DELIVERED, json_get(webhook, "number"));
-        table_set_number(&table, BEHIND, json_get(webhook, "behind"));
-        table_set(&table, STATE, slice_from(state_of(webhook)));
-    }
     if (json_count(webhooks) > 0)
-        table_print(&table, &out);
+        table_print(&out, columns, status, "hooks");
     else
         buf_add(&out, slice_of("This node has no outgoing webhooks.\n"));
     for (size_t i = 0; i < json_count(webhooks); i++)
@@ -78,7 +72,6 @@ static void print_list(FILE *file, const struct json *status)
     for (size_t i = 0; i < json_count(rejected); i++)
         add_rejections(&out, json_at(rejected, i));
     fwrite(out.at, 1, out.len, file);
-    table_close(&table);
 }
 
 static int list(struct admin *admin)

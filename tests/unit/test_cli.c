@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "base/json.h"
 #include "base/text.h"
 #include "cli/cli.h"
 #include "cli/table.h"
@@ -320,26 +321,23 @@ static void a_swap_of_neighbours_is_one_step(void **state)
 
 static void a_table_is_as_wide_as_its_cells(void **state)
 {
-    const struct table_column columns[] = {
-        {.title = "NODE", .width_min = 6}, {.title = "N", .is_right = true}, {.title = "ROOM"}};
-    struct table table;
+    const struct table_column columns[] = {{"NODE", "node", .width_min = 6},
+                                           {"N", "n", .is_right = true},
+                                           {"ROOM", "room", .width_min = 2},
+                                           {0}};
+    const struct slice text = SLICE("{\"rows\":[{\"node\":\"tea-1\",\"n\":12345},"
+                                    "{\"node\":\"bl\xc3\xa5\",\"n\":7,\"room\":\"lobby\"}]}");
+    struct json *document;
     struct buf out;
     (void)state;
     buf_init(&out, 4096);
-    table_init(&table, columns, 3);
-    table_row(&table);
-    table_set(&table, 0, slice_of("tea-1"));
-    table_set(&table, 1, slice_of("12345"));
-    table_row(&table);
-    table_set(&table, 0, slice_of("bl\xc3\xa5"));
-    table_set(&table, 1, slice_of("7"));
-    table_set(&table, 2, slice_of("lobby"));
-    table_print(&table, &out);
+    assert_int_equal(json_parse(&document, text, NULL), 0);
+    table_print(&out, columns, document, "rows");
     buf_add_char(&out, '\0');
     assert_string_equal(out.at, "NODE        N  ROOM\n"
                                 "tea-1   12345  -\n"
                                 "bl\xc3\xa5         7  lobby\n");
-    table_close(&table);
+    json_free(document);
     buf_close(&out);
 }
 
