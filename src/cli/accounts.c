@@ -103,14 +103,15 @@ static int read_list(struct admin *admin, const struct account_verb *verb, struc
     LOCAL_BUF(path, TEXT_MAX);
     buf_add(&path, slice_from(verb->path));
     for (bool has_more = true; has_more && !all->overflowed;) {
-        struct json *page = NULL;
+        LOCAL_RESPONSE(page);
         struct admin_call call = {.method = verb->method,
                                   .path = buf_slice(&path),
                                   .deadline_ms = ASK_MS,
                                   .if_stuck = if_stuck};
         int code = admin_call(admin, &call, &page);
         if (code != CLI_DONE) return code;
-        const struct json *items = json_get(page, verb->list), *next = json_get(page, "next");
+        const struct json *items = json_get(page.json, verb->list),
+                          *next = json_get(page.json, "next");
         for (size_t i = 0; i < json_count(items); i++) {
             json_add_key(all, NULL);
             json_add_tree(all, json_at(items, i));
@@ -119,7 +120,6 @@ static int read_list(struct admin *admin, const struct account_verb *verb, struc
         buf_reset(&path);
         if (has_more) buf_printf(&path, "%s?%s=", verb->path, verb->cursor);
         table_add_value(&path, next);
-        json_free(page);
     }
     return CLI_DONE;
 }
@@ -149,7 +149,7 @@ static int change(const struct args *args, struct admin *admin, const struct acc
                   struct slice body)
 {
     const struct cli *cli = args->cli;
-    struct json *result = NULL;
+    LOCAL_RESPONSE(result);
     LOCAL_BUF(path, TEXT_MAX);
     add_with(&path, verb->path, args->words[1], true);
     struct admin_call call = {
@@ -160,14 +160,13 @@ static int change(const struct args *args, struct admin *admin, const struct acc
         .if_stuck = if_stuck};
     int code = admin_call(admin, &call, &result);
     if (code != CLI_DONE) return code;
-    struct slice url = json_slice(json_get(result, "url"));
+    struct slice url = json_slice(json_get(result.json, "url"));
     LOCAL_BUF(text, TEXT_MAX);
     add_with(&text, verb->says, args->words[1], false);
     fprintf(url.len > 0 ? cli->err : cli->out, "%.*s\n", (int)text.len, text.at);
     buf_reset(&text);
     text_add_plain(&text, url);
     if (url.len > 0) fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
-    json_free(result);
     return CLI_DONE;
 }
 
@@ -219,13 +218,6 @@ static const struct account_verb *find_verb(const struct args *args, const char 
     return NULL;
 }
 
-static bool has_word(const char *words, const char *word)
-{
-    for (struct slice rest = slice_from(words); rest.len > 0;)
-        if (slice_is(slice_cut(&rest, ' '), word)) return true;
-    return false;
-}
-
 static int check_text(const struct args *args, const char *text)
 {
     if (text_valid(slice_from(text)) && strlen(text) <= NAME_MAX_BYTES) return 0;
@@ -250,8 +242,8 @@ static int check_options(const struct args *args, const struct account_verb *ver
 {
     for (size_t i = 0; i < args->options_count; i++) {
         const char *name = args->options[i].spec->name;
-        if (has_word(ADMIN_OPTION_NAMES, name)) continue;
-        if (!has_word(verb->options, name))
+        if (cli_has_word(ADMIN_OPTION_NAMES, slice_from(name))) continue;
+        if (!cli_has_word(verb->options, slice_from(name)))
             return args_error(args, "'%s' has no --%s", verb->name, name);
         if (check_text(args, args->options[i].text) != 0) return CLI_USAGE;
     }

@@ -1,7 +1,6 @@
 #include "cli/admin.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <string.h>
 #include <time.h>
 
@@ -68,17 +67,6 @@ int admin_ask(struct admin *admin, const struct client_request *request,
 
 /* ---- results ---- */
 
-int admin_report(const struct admin *admin, int code, const char *format, ...)
-{
-    va_list values;
-    va_start(values, format);
-    fprintf(admin->cli->err, "livetea %s: ", admin->command);
-    vfprintf(admin->cli->err, format, values);
-    fputc('\n', admin->cli->err);
-    va_end(values);
-    return code;
-}
-
 static int tell_unknown(const struct admin *admin, const char *why)
 {
     return admin_report(admin, CLI_UNKNOWN,
@@ -117,13 +105,7 @@ static bool is_expected(const struct admin_call *call, const struct client_respo
            (call->is_expected != NULL && call->is_expected(response));
 }
 
-static bool tell_cause(struct admin *admin, const struct admin_call *call, const char *outcome)
-{
-    return call->if_stuck != NULL &&
-           diagnosis_print(admin->cli, admin->command, &admin->client, outcome);
-}
-
-int admin_call(struct admin *admin, const struct admin_call *call, struct json **result)
+int admin_call(struct admin *admin, const struct admin_call *call, struct client_response *response)
 {
     struct client_request request = {.method = call->method,
                                      .path = call->path,
@@ -132,39 +114,34 @@ int admin_call(struct admin *admin, const struct admin_call *call, struct json *
                                      .deadline_ms = call->deadline_ms == 0 ? ADMIN_CHANGE_MS
                                                                            : call->deadline_ms,
                                      .once = call->if_unknown != NULL};
-    LOCAL_RESPONSE(response);
     struct errmsg errmsg = {{0}};
-    int rv = admin_ask(admin, &request, &response, &errmsg);
-    if (call->may_be_lost) response.was_sent = false;
-    if (rv == 0 && is_expected(call, &response)) {
-        if (result == NULL || json_parse(result, buf_slice(&response.body), NULL) == 0)
-            return CLI_DONE;
-        return admin_report(admin, CLI_REJECTED, "%s does not answer in JSON", response.node);
+    int rv = admin_ask(admin, &request, response, &errmsg);
+    if (call->may_be_lost) response->was_sent = false;
+    if (rv == 0 && is_expected(call, response)) {
+        if (response->json != NULL || call->may_be_empty) return CLI_DONE;
+        return admin_report(admin, CLI_REJECTED, "%s does not answer in JSON", response->node);
     }
-    if (request.once && (rv != 0 ? response.was_sent : response.status == 504)) {
-        if (tell_cause(admin, call, call->if_unknown)) return CLI_UNKNOWN;
+    if (request.once && (rv != 0 ? response->was_sent : response->status == 504)) {
+        if (call->if_stuck != NULL && diagnosis_print(admin, call->if_unknown)) return CLI_UNKNOWN;
         return admin_report(admin, CLI_UNKNOWN, "%s", call->if_unknown);
     }
-    if (rv == 0 && response.status == 503 && tell_cause(admin, call, call->if_stuck))
+    if (rv == 0 && response->status == 503 && call->if_stuck != NULL &&
+        diagnosis_print(admin, call->if_stuck))
         return CLI_REJECTED;
-    return admin_tell(admin, rv, &response, &errmsg);
+    return admin_tell(admin, rv, response, &errmsg);
 }
 
-static bool is_one_of(const struct client_response *response, const char *const *words,
-                      size_t words_count)
+static bool is_one_of(const struct client_response *response, const char *errors)
 {
-    for (size_t i = 0; i < words_count; i++)
-        if (client_response_is(response, words[i])) return true;
-    return false;
+    return response->status >= 400 &&
+           cli_has_word(errors, json_slice(json_get(response->json, "error")));
 }
 
 /* Is it a rejection that soon passes, so that the caller can try again? */
 static bool passes(const struct client_response *response)
 {
-    static const char *const words[] = {"not_asking",     "behind",           "catching_up",
-                                        "change_running", "transfer_running", "not_ready",
-                                        "busy",           "no_leader"};
-    return is_one_of(response, words, sizeof words / sizeof *words);
+    return is_one_of(response, "not_asking behind catching_up change_running transfer_running "
+                               "not_ready busy no_leader");
 }
 
 static bool is_done(const struct admin_change *change, const struct client_response *response)
@@ -176,10 +153,10 @@ static bool is_done(const struct admin_change *change, const struct client_respo
 /* Was there no response, or a rejection that repeats while the cluster cannot decide? */
 static bool may_be_stuck(int rv, const struct client_response *response)
 {
-    static const char *const words[] = {"no_leader",      "not_ready",        "busy",
-                                        "change_running", "transfer_running", "not_healthy"};
     if (rv != 0) return response->was_sent;
-    return response->status == 504 || is_one_of(response, words, sizeof words / sizeof *words);
+    return response->status == 504 ||
+           is_one_of(response,
+                     "no_leader not_ready busy change_running transfer_running not_healthy");
 }
 
 int admin_change(struct admin *admin, const struct admin_change *change)
@@ -191,25 +168,22 @@ int admin_change(struct admin *admin, const struct admin_change *change)
                                      .body = change->body,
                                      .deadline_ms = ADMIN_CHANGE_MS,
                                      .once = true};
-    int code = CLI_DONE;
     uint64_t until_ms = admin->client.until_ms;
     if (until_ms != 0) admin->client.until_ms -= CAUSE_MS;
     int rv = admin_ask(admin, &request, &response, &errmsg);
     admin->client.until_ms = until_ms;
     bool is_unknown = rv != 0 || response.status == 504;
-    if (rv == 0 && is_done(change, &response))
+    const char *outcome =
+        is_unknown ? "It is not known whether the change was made: check 'livetea members'"
+                   : "Nothing was changed.";
+    if (rv == 0 && is_done(change, &response)) {
         fprintf(admin->cli->out, "%s\n", change->done);
-    else if (rv == 0 && change->may_wait && passes(&response))
-        code = ADMIN_WAIT;
-    else if (may_be_stuck(rv, &response) &&
-             diagnosis_print(admin->cli, admin->command, &admin->client,
-                             is_unknown ? "It is not known whether the change was made: check "
-                                          "'livetea members'"
-                                        : "Nothing was changed."))
-        code = is_unknown ? CLI_UNKNOWN : CLI_REJECTED;
-    else
-        code = admin_tell(admin, rv, &response, &errmsg);
-    return code;
+        return CLI_DONE;
+    }
+    if (rv == 0 && change->may_wait && passes(&response)) return ADMIN_WAIT;
+    if (may_be_stuck(rv, &response) && diagnosis_print(admin, outcome))
+        return is_unknown ? CLI_UNKNOWN : CLI_REJECTED;
+    return admin_tell(admin, rv, &response, &errmsg);
 }
 
 /* ---- time ---- */

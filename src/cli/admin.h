@@ -58,9 +58,7 @@ int admin_ask(struct admin *admin, const struct client_request *request,
  * Returns NULL for any other answer. */
 const char *admin_why_not_signed(const struct admin *admin, const struct client_response *response);
 
-/* Prints "livetea COMMAND: TEXT" as a line on err. Returns `code`. */
-__attribute__((format(printf, 3, 4))) int admin_report(const struct admin *admin, int code,
-                                                       const char *format, ...);
+#define admin_report(admin, ...) cli_report((admin)->cli, (admin)->command, __VA_ARGS__)
 
 /* Reports a failed request on err; `rv` is the result of admin_ask. Returns the exit code:
  * CLI_REJECTED, CLI_UNREACHABLE or CLI_UNKNOWN. */
@@ -76,16 +74,16 @@ struct admin_call {
     const char *if_unknown;
     /* Printed after the cause if the cluster cannot write. NULL = do not look for a cause. */
     const char *if_stuck;
-    bool may_be_lost; /* without a response, the code is CLI_UNREACHABLE and not CLI_UNKNOWN */
+    bool may_be_lost;  /* without a response, the code is CLI_UNREACHABLE and not CLI_UNKNOWN */
+    bool may_be_empty; /* a successful response need not be JSON */
     /* Picks error responses that the caller gets like a success. May be NULL. */
     bool (*is_expected)(const struct client_response *response);
 };
 
-struct json;
-
-/* Sends a signed request. Returns CLI_DONE and the response's body, which the caller frees, or
- * another exit code, reported. With a NULL `result` the body is ignored. */
-int admin_call(struct admin *admin, const struct admin_call *call, struct json **result);
+/* Sends a signed request. Returns CLI_DONE with the result in `response->json`, or another exit
+ * code, reported. */
+int admin_call(struct admin *admin, const struct admin_call *call,
+               struct client_response *response);
 
 /* A change of the cluster itself: of its members, its leader or its format. */
 struct admin_change {

@@ -6,20 +6,13 @@
 #include "cli/diagnosis.h"
 #include "cli/history.h"
 
-/* Returns 0 for anything but a positive number. */
-static uint64_t number_at(const struct json *object, const char *key)
-{
-    int64_t value;
-    return json_to_i64(json_get(object, key), &value) && value > 0 ? (uint64_t)value : 0;
-}
-
 /* A node on another machine names disks that we never write to. */
 static void keep_reserves_of(const struct json *node)
 {
     const struct json *reserves = json_get(node, "reserves");
     for (size_t i = 0; i < json_count(reserves); i++) {
         const struct json *reserve = json_at(reserves, i);
-        reserve_keep((struct reserve){number_at(reserve, "disk"), number_at(reserve, "bytes")});
+        reserve_keep((struct reserve){cli_number(reserve, "disk"), cli_number(reserve, "bytes")});
     }
     if (reserves != NULL) return;
     /* Releases up to 0.3.0 name only their directory. */
@@ -39,17 +32,17 @@ static uint64_t ask_nodes(const struct history *history, const struct client *al
     one.preferred = 0;
     for (size_t i = 0; i < all->nodes_count; i++) {
         struct errmsg ignored;
+        LOCAL_RESPONSE(response);
         one.nodes[0] = all->nodes[i];
-        struct json *status = diagnosis_fetch_status(&one, &ignored);
+        const struct json *status = diagnosis_fetch_status(&one, &response, &ignored);
         const struct json *members = json_get(status, "members");
         keep_reserves_of(json_get(status, "node"));
         for (size_t k = 0; k < json_count(members); k++) {
             const struct json *member = json_at(members, k);
-            uint64_t bytes = 2 * number_at(member, "disk_bytes") +
-                             (history->files.is_off ? 0 : number_at(member, "files_bytes"));
+            uint64_t bytes = 2 * cli_number(member, "disk_bytes") +
+                             (history->files.is_off ? 0 : cli_number(member, "files_bytes"));
             if (bytes > most) most = bytes;
         }
-        json_free(status);
     }
     return most;
 }
@@ -95,8 +88,7 @@ static int check_room(struct history *history, const struct client *all)
     buf_reset(&files->needed);
     const char *place = short_place(history, events_bytes, files->new_bytes, &why);
     if (code != 0 || place == NULL) return code;
-    fprintf(cli->err, "livetea %s: %s: %s\n", history->admin.command, place, why.text);
-    return CLI_REJECTED;
+    return admin_report(&history->admin, CLI_REJECTED, "%s: %s", place, why.text);
 }
 
 int history_begin(struct history *history)

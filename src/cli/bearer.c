@@ -55,15 +55,10 @@ int bearer_get(struct bearer *bearer, struct client *client, struct slice path,
         !client_response_is(response, "catching_up"))
         return 0;
 
-    struct client_response second;
-    client_response_init(&second);
+    LOCAL_RESPONSE(second);
     request.bearer = NULL;
-    if (client_ask(client, &request, &second, errmsg) == 0 && second.status == 200) {
-        client_response_close(response);
-        *response = second;
-        *bearer = (struct bearer){0};
-    } else {
-        client_response_close(&second);
-    }
+    if (client_ask(client, &request, &second, errmsg) != 0 || second.status != 200) return 0;
+    client_response_replace(response, &second);
+    *bearer = (struct bearer){0};
     return 0;
 }

@@ -62,24 +62,23 @@ static int list(const struct args *args)
                                     .deadline_ms = ASK_MS,
                                     .if_stuck = if_stuck};
     struct admin admin = admin_of(args);
-    struct json *result = NULL;
+    LOCAL_RESPONSE(result);
     int code = admin_open(&admin);
     if (code == 0) code = admin_call(&admin, &call, &result);
     if (code != 0) return code;
     LOCAL_BUF(out, OUT_MAX);
     if (args_wants_json(args, !args->cli->is_terminal))
-        print_json(&out, json_get(result, "programs"));
+        print_json(&out, json_get(result.json, "programs"));
     else
-        print_table(&out, result);
+        print_table(&out, result.json);
     fwrite(out.at, 1, out.len, args->cli->out);
-    json_free(result);
     return CLI_DONE;
 }
 
 /* ---- changes ---- */
 
 /* Checks the bot's name, and returns like admin_call. */
-static int change(const struct args *args, struct admin_call call, struct json **result)
+static int change(const struct args *args, struct admin_call call, struct client_response *result)
 {
     const char *name = args->words[1];
     struct admin admin = admin_of(args);
@@ -97,7 +96,7 @@ static int change(const struct args *args, struct admin_call call, struct json *
 static int add(const struct args *args)
 {
     const struct cli *cli = args->cli;
-    struct json *result = NULL;
+    LOCAL_RESPONSE(result);
     LOCAL_BUF(body, PATH_MAX_BYTES);
     buf_add_char(&body, '{');
     json_add_text(&body, "name", slice_from(args->words[1]));
@@ -108,12 +107,8 @@ static int add(const struct args *args)
     int code = change(args, call, &result);
     if (code != 0) return code;
     LOCAL_BUF(token, 256);
-    text_add_plain(&token, json_slice(json_get(result, "token")));
-    json_free(result);
-    if (token.len == 0) {
-        fputs("livetea bots: the answer has no token\n", cli->err);
-        return CLI_REJECTED;
-    }
+    text_add_plain(&token, json_slice(json_get(result.json, "token")));
+    if (token.len == 0) return cli_report(cli, "bots", CLI_REJECTED, "the answer has no token");
     fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
     fprintf(cli->err, "This token is not shown again. Keep it where only %s can read it.\n",
             args->words[1]);
@@ -125,8 +120,9 @@ static int remove_bot(const struct args *args)
     LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "%s/", bots_path);
     text_escape_url(&path, slice_from(args->words[1]));
-    int code =
-        change(args, (struct admin_call){.method = "DELETE", .path = buf_slice(&path)}, NULL);
+    struct admin_call call = {.method = "DELETE", .path = buf_slice(&path), .may_be_empty = true};
+    LOCAL_RESPONSE(ignored);
+    int code = change(args, call, &ignored);
     if (code == 0) fprintf(args->cli->out, "The token of %s is revoked.\n", args->words[1]);
     return code;
 }

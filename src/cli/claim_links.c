@@ -13,8 +13,7 @@ struct claiming {
     struct admin *admin;
     struct slice body;
     struct client_kept connection;
-    struct buf text;
-    struct buf owners;    /* the text of OWNERS_FILE_NAME; may be empty */
+    struct slice owners;  /* the text of OWNERS_FILE_NAME; may be empty */
     size_t made, kept;    /* links */
     size_t without_owner; /* new links whose account is not in `owners` */
     bool has_admin;
@@ -29,13 +28,13 @@ static void add_cell(struct buf *line, struct slice text)
 }
 
 /* Finds the account by its id, because a login may be somebody else's in another import. */
-static void add_owner(struct claiming *claiming, struct slice id)
+static void add_owner(struct buf *out, struct claiming *claiming, struct slice id)
 {
-    for (struct slice rest = buf_slice(&claiming->owners); rest.len > 0;) {
+    for (struct slice rest = claiming->owners; rest.len > 0;) {
         struct slice line = slice_cut(&rest, '\n');
         if (!slice_equal(slice_cut(&line, '\t'), id)) continue;
         for (size_t i = 0; i < OWNER_CELLS; i++)
-            add_cell(&claiming->text, slice_cut(&line, '\t'));
+            add_cell(out, slice_cut(&line, '\t'));
         return;
     }
     claiming->without_owner++;
@@ -51,19 +50,18 @@ static int invite(struct claiming *claiming, const struct json *person)
 {
     const struct cli *cli = claiming->admin->cli;
     struct slice login = json_slice(json_get(person, "login"));
-    struct buf *text = &claiming->text;
+    LOCAL_BUF(text, TEXT_MAX);
     struct errmsg if_unknown;
-    struct json *link = NULL;
+    LOCAL_RESPONSE(link);
     LOCAL_BUF(path, TEXT_MAX);
     buf_add(&path, slice_of("/api/accounts/"));
     text_escape_url(&path, login);
     buf_add(&path, slice_of("/reset"));
-    buf_reset(text);
-    text_add_plain(text, login);
+    text_add_plain(&text, login);
     errmsg_set(&if_unknown,
                "no answer came for %.*s. Run this again for the others. If it skips that person, "
                "use 'livetea accounts reset'",
-               (int)text->len, text->at);
+               (int)text.len, text.at);
     struct admin_call call = {.method = "POST",
                               .path = buf_slice(&path),
                               .body = claiming->body,
@@ -71,17 +69,13 @@ static int invite(struct claiming *claiming, const struct json *person)
                               .if_unknown = if_unknown.text,
                               .is_expected = is_conflict};
     int code = admin_call(claiming->admin, &call, &link);
-    if (code != CLI_DONE || json_get(link, "error") != NULL) {
-        claiming->kept += slice_is(json_slice(json_get(link, "error")), "has_link");
-        json_free(link);
-        return code;
-    }
-    add_cell(text, json_slice(json_get(person, "name")));
-    buf_add_char(text, '\t');
-    text_add_plain(text, json_slice(json_get(link, "url")));
-    add_owner(claiming, json_slice(json_get(person, "id")));
-    json_free(link);
-    fprintf(cli->out, "%.*s\n", (int)text->len, text->at);
+    claiming->kept += client_response_is(&link, "has_link");
+    if (code != CLI_DONE || json_get(link.json, "error") != NULL) return code;
+    add_cell(&text, json_slice(json_get(person, "name")));
+    buf_add_char(&text, '\t');
+    text_add_plain(&text, json_slice(json_get(link.json, "url")));
+    add_owner(&text, claiming, json_slice(json_get(person, "id")));
+    fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
     claiming->made++;
     return fflush(cli->out) == 0 ? CLI_DONE : CLI_REJECTED;
 }
@@ -100,22 +94,19 @@ static int invite_page(struct claiming *claiming, const struct json *people)
 
 static int invite_all(struct claiming *claiming)
 {
-    struct json *page = NULL;
+    LOCAL_RESPONSE(page);
     struct slice after = slice_of("");
     int code;
     do {
-        buf_reset(&claiming->text);
-        buf_printf(&claiming->text, "/api/accounts%s", after.len > 0 ? "?after=" : "");
-        text_escape_url(&claiming->text, after);
-        json_free(page);
-        page = NULL;
+        LOCAL_BUF(path, TEXT_MAX);
+        buf_printf(&path, "/api/accounts%s", after.len > 0 ? "?after=" : "");
+        text_escape_url(&path, after);
         struct admin_call call = {
-            .method = "GET", .path = buf_slice(&claiming->text), .kept = &claiming->connection};
+            .method = "GET", .path = buf_slice(&path), .kept = &claiming->connection};
         code = admin_call(claiming->admin, &call, &page);
-        if (code == CLI_DONE) code = invite_page(claiming, json_get(page, "accounts"));
-        after = json_slice(json_get(page, "next"));
+        if (code == CLI_DONE) code = invite_page(claiming, json_get(page.json, "accounts"));
+        after = json_slice(json_get(page.json, "next"));
     } while (code == CLI_DONE && after.len > 0);
-    json_free(page);
     return code;
 }
 
@@ -144,24 +135,19 @@ static void print_summary(const struct claiming *claiming, FILE *err)
 
 int claim_links_print(struct admin *admin, struct slice body, const char *data_dir)
 {
-    struct claiming claiming = {.admin = admin, .body = body};
     struct errmsg errmsg;
     char path[PATH_MAX];
     snprintf(path, sizeof path, "%s/" OWNERS_FILE_NAME,
              data_dir == NULL ? CLAIM_DATA_DIR : data_dir);
-    buf_init(&claiming.owners, OWNERS_FILE_MAX);
-    if (file_load(path, &claiming.owners, &errmsg) != 0 && data_dir != NULL) {
-        buf_close(&claiming.owners);
+    LOCAL_BUF(owners, OWNERS_FILE_MAX);
+    if (file_load(path, &owners, &errmsg) != 0 && data_dir != NULL)
         return cli_usage_error(admin->cli, "accounts", "--data-dir: %s", errmsg.text);
-    }
-    buf_init(&claiming.text, TEXT_MAX);
+    struct claiming claiming = {.admin = admin, .body = body, .owners = buf_slice(&owners)};
     int code = invite_all(&claiming);
     if (code == CLI_DONE)
         print_summary(&claiming, admin->cli->err);
     else if (claiming.made > 0)
         fputs("Keep the links so far. The next run prints only the others.\n", admin->cli->err);
-    buf_close(&claiming.owners);
-    buf_close(&claiming.text);
     client_kept_close(&claiming.connection);
     return code;
 }

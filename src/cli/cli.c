@@ -1,6 +1,7 @@
 #include "cli/cli.h"
 
 #include <errno.h>
+#include <stdarg.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -20,6 +21,17 @@ const char *cli_environment(const struct cli *cli, const char *name)
             return *entry + len + 1;
     }
     return NULL;
+}
+
+int cli_report(const struct cli *cli, const char *command, int code, const char *format, ...)
+{
+    va_list values;
+    va_start(values, format);
+    fprintf(cli->err, "livetea %s: ", command);
+    vfprintf(cli->err, format, values);
+    fputc('\n', cli->err);
+    va_end(values);
+    return code;
 }
 
 int cli_client(const struct cli *cli, const char *command, const char *nodes, struct client *client)
@@ -51,10 +63,8 @@ bool cli_is_private(const struct client_response *response)
 void cli_tell_response(const struct cli *cli, const char *command,
                        const struct client_response *response)
 {
-    struct json *body = NULL;
     LOCAL_BUF(plain, 4096);
-    if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
-        text_add_plain(&plain, slice_first(json_slice(json_get(body, "message")), 1000));
+    text_add_plain(&plain, slice_first(json_slice(json_get(response->json, "message")), 1000));
     if (plain.len > 0) {
         fprintf(cli->err, "livetea %s: %.*s", command, (int)plain.len, plain.at);
     } else if (response->location[0] != '\0') {
@@ -73,7 +83,19 @@ void cli_tell_response(const struct cli *cli, const char *command,
     if (response->retry_after_s > 0 && !says_so)
         fprintf(cli->err, " Try again in %u s.", response->retry_after_s);
     fputc('\n', cli->err);
-    json_free(body);
+}
+
+uint64_t cli_number(const struct json *object, const char *key)
+{
+    int64_t value;
+    return json_to_i64(json_get(object, key), &value) && value > 0 ? (uint64_t)value : 0;
+}
+
+bool cli_has_word(const char *words, struct slice word)
+{
+    for (struct slice rest = slice_from(words); rest.len > 0;)
+        if (slice_equal(slice_cut(&rest, ' '), word)) return true;
+    return false;
 }
 
 int cli_finish(const struct cli *cli, int code)
@@ -204,6 +226,5 @@ int cli_confirm(const struct cli *cli, const char *command)
     fflush(cli->out);
     if (fgets(response, sizeof response, cli->in) != NULL && strcmp(response, "yes\n") == 0)
         return CLI_DONE;
-    fprintf(cli->err, "livetea %s: nothing was done.\n", command);
-    return CLI_REJECTED;
+    return cli_report(cli, command, CLI_REJECTED, "nothing was done.");
 }

@@ -93,6 +93,10 @@ int cli_call(const struct cli *cli, const struct cli_command *command, int argc,
 /* Returns an environment variable, or NULL if it is unset or empty. */
 const char *cli_environment(const struct cli *cli, const char *name);
 
+/* Prints "livetea COMMAND: TEXT" as a line on err. Returns `code`. */
+__attribute__((format(printf, 4, 5))) int cli_report(const struct cli *cli, const char *command,
+                                                     int code, const char *format, ...);
+
 /* Asks at the terminal whether to go on. Returns CLI_DONE, or another exit code, reported. */
 int cli_confirm(const struct cli *cli, const char *command);
 
@@ -105,11 +109,6 @@ int cli_client(const struct cli *cli, const char *command, const char *nodes,
 
 struct client_response;
 
-/* Declares a response that is closed when its block ends. Needs client/client.h. */
-#define LOCAL_RESPONSE(name)                                                     \
-    __attribute__((cleanup(client_response_close))) struct client_response name; \
-    client_response_init(&(name))
-
 /* Was /status rejected? The proxies of deploy/ do that. CLI_PRIVATE_WORDS explains it, and takes
  * the response's node and status. */
 bool cli_is_private(const struct client_response *response);
@@ -119,6 +118,13 @@ bool cli_is_private(const struct client_response *response);
 /* Reports an error response on err: the "message" of its body, or its status. */
 void cli_tell_response(const struct cli *cli, const char *command,
                        const struct client_response *response);
+
+struct json;
+
+/* Returns a member of a node's response if it is a positive number, else 0. */
+uint64_t cli_number(const struct json *object, const char *key);
+/* Is `word` one of `words`, which have blanks between them? */
+bool cli_has_word(const char *words, struct slice word);
 
 /* Flushes `out`. Returns `code`, or CLI_REJECTED, reported, if the output could not be written. */
 int cli_finish(const struct cli *cli, int code);

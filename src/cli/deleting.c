@@ -33,11 +33,11 @@ static bool is_bad(const char *argument)
 
 static void print_response(const struct cli *cli, const struct json *body)
 {
-    int64_t purges = 0;
+    uint64_t purges = cli_number(body, "purges");
     LOCAL_BUF(text, TEXT_MAX);
     text_add_plain(&text, json_slice(json_get(body, "summary")));
     fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
-    if (json_to_i64(json_get(body, "purges"), &purges) && purges > 0)
+    if (purges > 0)
         fprintf(cli->out, "Senders whose messages are still being deleted: %d\n", (int)purges);
     fflush(cli->out);
 }
@@ -46,7 +46,7 @@ static void print_response(const struct cli *cli, const struct json *body)
 static int request(struct admin *admin, const struct deletion *deletion, bool confirms)
 {
     struct admin_call call = {.method = "GET"};
-    struct json *result = NULL;
+    LOCAL_RESPONSE(result);
     LOCAL_BUF(path, TEXT_MAX);
     LOCAL_BUF(body, TEXT_MAX);
     buf_add(&path, slice_of("/api"));
@@ -65,8 +65,7 @@ static int request(struct admin *admin, const struct deletion *deletion, bool co
     if (confirms) call.if_unknown = "it is not known whether this was done: run it again";
     call.path = buf_slice(&path);
     int code = admin_call(admin, &call, &result);
-    if (code == 0 && !confirms) print_response(admin->cli, result);
-    json_free(result);
+    if (code == 0 && !confirms) print_response(admin->cli, result.json);
     return code;
 }
 

@@ -6,19 +6,18 @@
 
 enum { ASK_MS = 1000, CAUSE_MAX = 8192 };
 
-struct json *diagnosis_fetch_status(struct client *client, struct errmsg *errmsg)
+const struct json *diagnosis_fetch_status(struct client *client, struct client_response *response,
+                                          struct errmsg *errmsg)
 {
-    LOCAL_RESPONSE(response);
-    struct json *status = NULL;
     struct client_request request = {
         .method = "GET", .path = slice_of("/status"), .deadline_ms = ASK_MS};
-    bool has_response = client_ask(client, &request, &response, errmsg) == 0;
-    if (has_response && cli_is_private(&response))
-        errmsg_set(errmsg, CLI_PRIVATE_WORDS, response.node, response.status);
-    else if (has_response &&
-             (response.status != 200 || json_parse(&status, buf_slice(&response.body), NULL) != 0))
-        errmsg_set(errmsg, "%s answers /status with %d", response.node, response.status);
-    return status;
+    if (client_ask(client, &request, response, errmsg) != 0) return NULL;
+    if (response->status == 200 && response->json != NULL) return response->json;
+    if (cli_is_private(response))
+        errmsg_set(errmsg, CLI_PRIVATE_WORDS, response->node, response->status);
+    else
+        errmsg_set(errmsg, "%s answers /status with %d", response->node, response->status);
+    return NULL;
 }
 
 bool diagnosis_is_hidden(const struct json *status)
@@ -88,17 +87,12 @@ static void add_cause(struct buf *out, const struct json *status)
     if (out->len == 0) add_summary(out, cluster);
 }
 
-bool diagnosis_print(const struct cli *cli, const char *command, struct client *client,
-                     const char *outcome)
+bool diagnosis_print(struct admin *admin, const char *outcome)
 {
     struct errmsg errmsg;
-    struct json *status = diagnosis_fetch_status(client, &errmsg);
+    LOCAL_RESPONSE(response);
     LOCAL_BUF(cause, CAUSE_MAX);
-    if (status != NULL) add_cause(&cause, status);
-    bool is_known = cause.len > 0;
-    if (is_known) {
-        fprintf(cli->err, "livetea %s: %.*s %s\n", command, (int)cause.len, cause.at, outcome);
-    }
-    json_free(status);
-    return is_known;
+    add_cause(&cause, diagnosis_fetch_status(&admin->client, &response, &errmsg));
+    if (cause.len > 0) admin_report(admin, 0, "%.*s %s", (int)cause.len, cause.at, outcome);
+    return cause.len > 0;
 }

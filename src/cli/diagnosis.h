@@ -2,14 +2,12 @@
  * while two of three nodes are away or a disk is full.
  */
 #pragma once
-#include "cli/cli.h"
-#include "client/client.h"
+#include "cli/admin.h"
 
-struct json;
-
-/* Returns /status of the first node that answers; the caller frees it. NULL on failure, with the
+/* Returns /status of the first node that answers; `response` owns it. NULL on failure, with the
  * reason in errmsg. Needs no token. */
-struct json *diagnosis_fetch_status(struct client *client, struct errmsg *errmsg);
+const struct json *diagnosis_fetch_status(struct client *client, struct client_response *response,
+                                          struct errmsg *errmsg);
 
 /* Does the node hide addresses and versions from this machine (http.inside)? */
 bool diagnosis_is_hidden(const struct json *status);
@@ -19,5 +17,4 @@ bool diagnosis_is_hidden(const struct json *status);
 
 /* Requests /status. If it shows a cause that will last, prints the cause, what to do and `outcome`
  * on err, and returns true. Otherwise prints nothing and returns false. */
-bool diagnosis_print(const struct cli *cli, const char *command, struct client *client,
-                     const char *outcome);
+bool diagnosis_print(struct admin *admin, const char *outcome);

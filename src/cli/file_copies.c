@@ -97,20 +97,19 @@ struct download {
     struct file_copies *copies;
     const struct file_info *file;
     char url[80], partial[BACKUP_FILE_PATH_SIZE];
-    struct client_response response;
 };
 
 /* One piece at a time: a response that has begun could not say that a later piece is lost. */
-static int ask_piece(struct download *download, uint64_t offset)
+static int ask_piece(struct download *download, uint64_t offset, struct client_response *response)
 {
     struct file_copies *copies = download->copies;
-    struct client_response *response = &download->response;
     struct errmsg errmsg = {{0}};
     struct client_request request = {.method = "GET",
                                      .path = slice_from(download->url),
                                      .range_from = offset,
                                      .range_len = file_piece_len(download->file->size, offset),
                                      .kept = &copies->connection,
+                                     .wants_bytes = true,
                                      .deadline_ms = ASK_MS};
     for (int tries = 1;; tries++) {
         int rv = admin_ask(copies->admin, &request, response, &errmsg);
@@ -140,12 +139,13 @@ static int write_pieces(struct download *download, int fd)
 {
     const struct file_info *file = download->file;
     struct digest digest = {{0}};
+    LOCAL_RESPONSE(response);
     for (uint64_t i = 0; i < file_pieces(file->size); i++) {
         off_t offset = (off_t)(i * FILE_PIECE);
-        int code = file->size == 0 ? 0 : ask_piece(download, (uint64_t)offset);
+        int code = file->size == 0 ? 0 : ask_piece(download, (uint64_t)offset, &response);
         if (code == 0) code = check_room(download->copies, fd, file->size - (uint64_t)offset);
         if (code != 0) return code;
-        struct slice piece = buf_slice(&download->response.body);
+        struct slice piece = buf_slice(&response.body);
         file_digest_add(&digest, piece);
         if (file_write(fd, piece) != 0)
             return file_copies_fail(download->copies, download->partial);
@@ -173,9 +173,7 @@ static int copy_file(struct file_copies *copies, uint64_t number, size_t place,
     snprintf(download.partial, sizeof download.partial, "%s/partial", copies->dir);
     int fd = open(download.partial, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0) return file_copies_fail(copies, download.partial);
-    client_response_init(&download.response);
     int code = write_pieces(&download, fd);
-    client_response_close(&download.response);
     if (code == 0 && (fsync(fd) != 0 || rename(download.partial, path) != 0))
         code = file_copies_fail(copies, path);
     close(fd);

@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
+#include "cli/cli.h"
 #include "cli/table.h"
 
 static void add_size(struct buf *out, uint64_t bytes)
@@ -19,12 +20,10 @@ void file_words_add_all(struct buf *out, const struct json *message)
     const struct json *files = json_get(message, "files");
     bool has_text = json_slice(json_get(message, "text")).len > 0;
     for (size_t i = 0; i < json_count(files); i++) {
-        int64_t size = 0;
-        json_to_i64(json_get(json_at(files, i), "size"), &size);
         buf_printf(out, "%s[file] ", has_text || i > 0 ? "\n    " : " ");
         text_add_plain(out, json_slice(json_get(json_at(files, i), "name")));
         buf_add(out, slice_of(" ("));
-        add_size(out, (uint64_t)size);
+        add_size(out, cli_number(json_at(files, i), "size"));
         buf_add_char(out, ')');
     }
 }

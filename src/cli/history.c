@@ -58,17 +58,13 @@ static void pass_over(struct search *search, const char *url, struct slice why)
 static void pass_over_response(struct search *search, const char *url,
                                const struct client_response *response)
 {
-    struct json *body = NULL;
     struct errmsg status;
-    struct slice why = {NULL, 0};
+    struct slice why = slice_first(json_slice(json_get(response->json, "message")), 1000);
     search->is_busy |= is_busy(response);
     search->has_history |=
         client_response_is(response, "no_leader") || client_response_is(response, "catching_up");
     errmsg_set(&status, "it answers with status %d", response->status);
-    if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
-        why = slice_first(json_slice(json_get(body, "message")), 1000);
     pass_over(search, url, why.len > 0 ? why : slice_from(status.text));
-    json_free(body);
 }
 
 /* A node that knows no ?stale gives what it has anyway. */
@@ -170,7 +166,7 @@ static int ask_part(struct history *history, const char *path, struct client_res
 {
     struct errmsg errmsg = {{0}};
     struct client_request request = {
-        .method = "GET", .path = slice_from(path), .deadline_ms = ASK_MS};
+        .method = "GET", .path = slice_from(path), .wants_bytes = true, .deadline_ms = ASK_MS};
     int rv = 0;
     for (int tries = 0; tries < BUSY_MAX; tries++) {
         rv = admin_ask(&history->admin, &request, response, &errmsg);

@@ -85,7 +85,8 @@ static int list(const struct args *args)
     int code = cli_client(admin.cli, admin.command, admin.nodes, &admin.client);
     if (code != 0) return code;
     begin(&admin, args, 0);
-    struct json *status = diagnosis_fetch_status(&admin.client, &errmsg);
+    LOCAL_RESPONSE(response);
+    const struct json *status = diagnosis_fetch_status(&admin.client, &response, &errmsg);
     if (status == NULL) return admin_report(&admin, CLI_UNREACHABLE, "%s", errmsg.text);
     const struct json *members = json_get(status, "members");
     LOCAL_BUF(out, OUT_MAX);
@@ -98,9 +99,7 @@ static int list(const struct args *args)
         table_print(&out, columns, status, "members");
     }
     fwrite(out.at, 1, out.len, admin.cli->out);
-    if (diagnosis_is_hidden(status))
-        fprintf(admin.cli->err, "livetea %s: %s\n", admin.command, DIAGNOSIS_HIDDEN);
-    json_free(status);
+    if (diagnosis_is_hidden(status)) admin_report(&admin, 0, DIAGNOSIS_HIDDEN);
     return CLI_DONE;
 }
 
@@ -119,14 +118,13 @@ static int promote(struct admin *admin, struct slice name, bool is_addition)
 {
     const char *already = is_addition ? "already_voter" : NULL;
     LOCAL_BUF(path, 1024);
-    LOCAL_BUF(done, 1024);
+    char done[128];
     add_path(&path, name);
-    buf_printf(&done, "%.*s is a voter.", (int)name.len, name.at);
-    buf_add_char(&done, '\0');
+    snprintf(done, sizeof done, "%.*s is a voter.", (int)name.len, name.at);
     return admin_change(admin, &(struct admin_change){.method = "POST",
                                                       .path = buf_slice(&path),
                                                       .body = slice_of("{\"role\":\"voter\"}"),
-                                                      .done = done.at,
+                                                      .done = done,
                                                       .may_wait = is_addition,
                                                       .already = already});
 }
@@ -165,15 +163,14 @@ static int promote_when_level(struct admin *admin, struct slice name)
     bool was_silent = false;
     fprintf(admin->cli->err, "waiting until it has caught up\n");
     while (has_time(admin, PROMOTION_MS)) {
-        int code;
-        struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
-        bool is_level = status != NULL && is_near(lacks(status, name));
+        LOCAL_RESPONSE(response);
+        const struct json *status = diagnosis_fetch_status(&admin->client, &response, &errmsg);
+        bool is_level = is_near(lacks(status, name));
         if (status == NULL && !was_silent) /* reported once, because the nodes may come back */
             fprintf(admin->cli->err, "livetea members: %s: still waiting\n", errmsg.text);
         was_silent = status == NULL;
-        json_free(status);
-        if (is_level) code = promote(admin, name, true);
-        if (is_level && code != ADMIN_WAIT) return code;
+        int code = is_level ? promote(admin, name, true) : ADMIN_WAIT;
+        if (code != ADMIN_WAIT) return code;
         admin_rest(POLL_MS);
     }
     return admin_report(admin, was_silent ? CLI_UNREACHABLE : CLI_REJECTED,
@@ -187,17 +184,16 @@ static int promote_when_level(struct admin *admin, struct slice name)
 static int add(struct admin *admin, struct slice name, struct slice address)
 {
     LOCAL_BUF(body, 4096);
-    LOCAL_BUF(done, 1024);
+    char done[128];
     buf_add_char(&body, '{');
     json_add_text(&body, "name", name);
     json_add_text(&body, "address", address);
     buf_add_char(&body, '}');
-    buf_printf(&done, "%.*s is a member.", (int)name.len, name.at);
-    buf_add_char(&done, '\0');
+    snprintf(done, sizeof done, "%.*s is a member.", (int)name.len, name.at);
     struct admin_change change = {.method = "POST",
                                   .path = slice_of("/api/cluster/members"),
                                   .body = buf_slice(&body),
-                                  .done = done.at};
+                                  .done = done};
     fprintf(admin->cli->err, "waiting for %.*s to ask to join; start it with cluster.join\n",
             (int)name.len, name.at);
     fflush(admin->cli->err);
@@ -225,7 +221,7 @@ static void print_token(const struct cli *cli, const struct json *body)
 static int run_invite(const struct args *args)
 {
     struct admin admin = admin_of(args);
-    struct json *result = NULL;
+    LOCAL_RESPONSE(result);
     char body[64] = "";
     int code = admin_open(&admin);
     if (code != 0) return code;
@@ -239,8 +235,7 @@ static int run_invite(const struct args *args)
                               .deadline_ms = INVITE_MS,
                               .may_be_lost = true}; /* a lost token changes nothing */
     code = admin_call(&admin, &call, &result);
-    if (code == 0) print_token(args->cli, result);
-    json_free(result);
+    if (code == 0) print_token(args->cli, result.json);
     return code;
 }
 

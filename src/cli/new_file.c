@@ -2,12 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdarg.h>
+#include <libgen.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/reserve.h"
 
 enum { OLD_NAMES_MAX = 1000, CHECK_EVERY_BYTES = 256 * 1024 };
@@ -15,17 +16,6 @@ enum { OLD_NAMES_MAX = 1000, CHECK_EVERY_BYTES = 256 * 1024 };
 bool new_file_is_stream(const struct new_file *file)
 {
     return strcmp(file->path, "-") == 0;
-}
-
-int new_file_reject(const struct new_file *file, const char *why, ...)
-{
-    va_list args;
-    va_start(args, why);
-    fprintf(file->cli->err, "livetea %s: ", file->command);
-    vfprintf(file->cli->err, why, args);
-    fputc('\n', file->cli->err);
-    va_end(args);
-    return CLI_REJECTED;
 }
 
 static int fail(const struct new_file *file, const char *path)
@@ -146,9 +136,8 @@ int new_file_keep_old(const struct new_file *file, const char *why)
     }
     if (errno != ENOENT || name_also(file->path, old) != 0) return fail(file, file->path);
     if (file->is_quiet) return 0;
-    fprintf(file->cli->err, "livetea %s: %s %s, so it is kept as %s\n", file->command, file->path,
-            why, old);
-    return 0;
+    return cli_report(file->cli, file->command, 0, "%s %s, so it is kept as %s", file->path, why,
+                      old);
 }
 
 /* ---- closing ---- */
@@ -158,16 +147,7 @@ static int sync_directory(const struct new_file *file)
 {
     char dir[sizeof file->partial];
     snprintf(dir, sizeof dir, "%s", file->path);
-    char *slash = strrchr(dir, '/');
-    if (slash == NULL)
-        snprintf(dir, sizeof dir, ".");
-    else
-        slash[slash == dir ? 1 : 0] = '\0';
-    int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0) return -1;
-    int rv = fsync(fd);
-    close(fd);
-    return rv;
+    return file_sync_directory(dirname(dir), NULL);
 }
 
 int new_file_close(struct new_file *file, int code)

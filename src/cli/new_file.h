@@ -32,6 +32,5 @@ int new_file_close(struct new_file *file, int code);
 void new_file_drop_partial(const char *partial);
 /* Renames the file at `path` to the first free one of FILE.old, FILE.old.2, ... Reports `why`. */
 int new_file_keep_old(const struct new_file *file, const char *why);
-/* Reports "livetea COMMAND: why". Returns CLI_REJECTED. */
-__attribute__((format(printf, 2, 3))) int new_file_reject(const struct new_file *file,
-                                                          const char *why, ...);
+#define new_file_reject(file, ...) \
+    cli_report((file)->cli, (file)->command, CLI_REJECTED, __VA_ARGS__)

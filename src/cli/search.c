@@ -56,12 +56,10 @@ static void add_word(struct buf *words, struct slice word)
 static void add_text(struct buf *out, const struct json *message)
 {
     struct slice text = json_slice(json_get(message, "text"));
-    int64_t number = 0;
-    json_to_i64(json_get(message, "number"), &number);
     text_add_plain(out, json_slice(json_get(message, "at")));
     buf_add_char(out, ' ');
     text_add_plain(out, json_slice(json_get(message, "room")));
-    buf_printf(out, "/%" PRId64 " ", number);
+    buf_printf(out, "/%" PRIu64 " ", cli_number(message, "number"));
     text_add_plain(out, json_slice(json_get(message, "sender")));
     buf_add_char(out, ':');
     for (const char *before = " "; text.len > 0; before = "\n    ") {
@@ -72,16 +70,11 @@ static void add_text(struct buf *out, const struct json *message)
     buf_add_char(out, '\n');
 }
 
-/* Prints a response. Returns false if it is not one of a node. */
-static bool print_results(const struct cli *cli, struct search *search, struct slice body)
+static void print_results(const struct cli *cli, const struct search *search,
+                          const struct json *results)
 {
-    struct json *tree = NULL;
-    int64_t next = 0;
-    if (json_parse(&tree, body, NULL) != 0) return false;
-    const struct json *results = json_get(tree, "results");
-    bool is_response = json_type(results) == JSON_T_ARRAY;
     LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
-    for (size_t i = 0; is_response && i < json_count(results); i++) {
+    for (size_t i = 0; i < json_count(results); i++) {
         if (search->is_json) {
             json_add_tree(&out, json_at(results, i));
             buf_add_char(&out, '\n');
@@ -90,10 +83,6 @@ static bool print_results(const struct cli *cli, struct search *search, struct s
         }
     }
     if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
-    search->lines -= json_count(results) < search->lines ? json_count(results) : search->lines;
-    search->before = json_to_i64(json_get(tree, "next"), &next) ? (uint64_t)next : 0;
-    json_free(tree);
-    return is_response;
 }
 
 /* Requests the next results. Returns 0 or an exit code. */
@@ -101,24 +90,26 @@ static int search_part(const struct cli *cli, struct client *client, struct sear
 {
     LOCAL_RESPONSE(response);
     struct errmsg errmsg;
-    int code = 0;
     LOCAL_BUF(path, PATH_MAX_BYTES);
     buf_printf(&path, "/api/search?wait_ms=2000&limit=%d",
                (int)(search->lines < PART_MAX ? search->lines : PART_MAX));
     if (search->before > 0) buf_printf(&path, "&before=%" PRIu64, search->before);
     buf_add(&path, slice_of("&q="));
     text_escape_url(&path, search->words);
-    if (bearer_get(&search->bearer, client, buf_slice(&path), ASK_MS, &response, &errmsg) != 0) {
-        fprintf(cli->err, "livetea search: %s\n", errmsg.text);
-        code = CLI_UNREACHABLE;
-    } else if (response.status != 200) {
+    if (bearer_get(&search->bearer, client, buf_slice(&path), ASK_MS, &response, &errmsg) != 0)
+        return cli_report(cli, "search", CLI_UNREACHABLE, "%s", errmsg.text);
+    if (response.status != 200) {
         cli_tell_response(cli, "search", &response);
-        code = response.status >= 500 ? CLI_UNREACHABLE : CLI_REJECTED;
-    } else if (!print_results(cli, search, buf_slice(&response.body))) {
-        fprintf(cli->err, "livetea search: %s is not a Live Tea node\n", response.node);
-        code = CLI_UNREACHABLE;
+        return response.status >= 500 ? CLI_UNREACHABLE : CLI_REJECTED;
     }
-    return code;
+    const struct json *results = json_get(response.json, "results");
+    if (json_type(results) != JSON_T_ARRAY)
+        return cli_report(cli, "search", CLI_UNREACHABLE, "%s is not a Live Tea node",
+                          response.node);
+    print_results(cli, search, results);
+    search->lines -= json_count(results) < search->lines ? json_count(results) : search->lines;
+    search->before = cli_number(response.json, "next");
+    return 0;
 }
 
 static int run_search(const struct args *args)

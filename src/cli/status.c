@@ -106,10 +106,11 @@ static void add_last_backup(struct buf *out, const struct json *backup)
 
 static uint64_t largest(const struct json *members, const char *key)
 {
-    int64_t most = 0, value;
+    uint64_t most = 0;
     for (size_t i = 0; i < json_count(members); i++)
-        if (json_to_i64(json_get(json_at(members, i), key), &value) && value > most) most = value;
-    return (uint64_t)most;
+        if (cli_number(json_at(members, i), key) > most)
+            most = cli_number(json_at(members, i), key);
+    return most;
 }
 
 /* Not a column, because scripts count those. Adds nothing in a cluster without files. */
@@ -128,13 +129,12 @@ static void add_pushes(struct buf *out, const struct json *members, const struct
 {
     for (size_t i = 0; i < json_count(members); i++) {
         const struct json *member = json_at(members, i);
-        int64_t sent = 0, failed = 0;
-        (void)json_to_i64(json_get(member, "pushes_sent"), &sent);
-        (void)json_to_i64(json_get(member, "pushes_failed"), &failed);
+        unsigned long long sent = cli_number(member, "pushes_sent");
+        unsigned long long failed = cli_number(member, "pushes_failed");
         if (sent == 0 && failed == 0) continue;
         buf_add(out, slice_of("\nPush notifications from "));
         text_add_plain(out, json_slice(json_get(member, "name")));
-        buf_printf(out, ": %lld sent, %lld failed.%s\n", (long long)sent, (long long)failed,
+        buf_printf(out, ": %llu sent, %llu failed.%s\n", sent, failed,
                    failed > 0 ? " That node's status and log have the cause." : "");
     }
     for (size_t i = 0; i < json_count(services); i++) {
@@ -171,57 +171,57 @@ static int exit_code(const struct json *status)
     return slice_is(health, "no_majority") ? CLI_NO_MAJORITY : CLI_REJECTED;
 }
 
+static int get(struct client *client, const char *path, struct client_response *response,
+               struct errmsg *errmsg)
+{
+    struct client_request request = {
+        .method = "GET", .path = slice_from(path), .deadline_ms = ASK_MS};
+    return client_ask(client, &request, response, errmsg);
+}
+
 static int ask_ready(struct client *client)
 {
     LOCAL_RESPONSE(response);
     struct errmsg errmsg;
-    int rv = client_ask(client,
-                        &(struct client_request){
-                            .method = "GET", .path = slice_of("/readyz"), .deadline_ms = ASK_MS},
-                        &response, &errmsg);
-    return rv != 0 ? CLI_UNREACHABLE : response.status == 200 ? CLI_DONE : CLI_REJECTED;
+    if (get(client, "/readyz", &response, &errmsg) != 0) return CLI_UNREACHABLE;
+    return response.status == 200 ? CLI_DONE : CLI_REJECTED;
+}
+
+/* Reports a response that is not a status. Returns CLI_UNREACHABLE. */
+static int tell_failure(const struct cli *cli, const struct client_response *response)
+{
+    const int code = CLI_UNREACHABLE;
+    if (client_response_is(response, "not_found"))
+        return cli_report(
+            cli, "status", code,
+            "%s has no /status. With http.admin_listen set, a node serves it only there",
+            response->node);
+    if (cli_is_private(response))
+        return cli_report(cli, "status", code, CLI_PRIVATE_WORDS, response->node, response->status);
+    if (response->status < 500 && response->location[0] == '\0')
+        return cli_report(cli, "status", code,
+                          "%s is not a Live Tea node: it answers /status with %d", response->node,
+                          response->status);
+    cli_tell_response(cli, "status", response);
+    return code;
 }
 
 static int show_once(const struct cli *cli, struct client *client, bool is_table)
 {
     LOCAL_RESPONSE(response);
-    struct errmsg errmsg;
-    struct json *status = NULL;
-    int code = CLI_UNREACHABLE;
     LOCAL_BUF(out, OUT_MAX);
-    int rv = client_ask(client,
-                        &(struct client_request){
-                            .method = "GET", .path = slice_of("/status"), .deadline_ms = ASK_MS},
-                        &response, &errmsg);
-    if (rv != 0) {
-        fprintf(cli->err, "livetea status: %s\n", errmsg.text);
-    } else if (client_response_is(&response, "not_found")) {
-        fprintf(
-            cli->err,
-            "livetea status: %s has no /status. With http.admin_listen set, a node serves it only "
-            "there\n",
-            response.node);
-    } else if (cli_is_private(&response)) {
-        fprintf(cli->err, "livetea status: " CLI_PRIVATE_WORDS "\n", response.node,
-                response.status);
-    } else if (response.status >= 500 || response.location[0] != '\0') {
-        cli_tell_response(cli, "status", &response);
-    } else if (response.status != 200 ||
-               json_parse(&status, buf_slice(&response.body), &errmsg) != 0) {
-        fprintf(cli->err, "livetea status: %s is not a Live Tea node: it answers /status with %d\n",
-                response.node, response.status);
-    } else {
-        if (is_table) {
-            print_status(&out, status);
-        } else {
-            buf_add(&out, buf_slice(&response.body));
-        }
-        if (!is_table && out.len > 0 && out.at[out.len - 1] != '\n') buf_add_char(&out, '\n');
-        if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
-        code = exit_code(status);
-    }
-    json_free(status);
-    return code;
+    struct errmsg errmsg;
+    if (get(client, "/status", &response, &errmsg) != 0)
+        return cli_report(cli, "status", CLI_UNREACHABLE, "%s", errmsg.text);
+    if (response.status != 200 || response.json == NULL || response.location[0] != '\0')
+        return tell_failure(cli, &response);
+    if (is_table)
+        print_status(&out, response.json);
+    else
+        buf_add(&out, buf_slice(&response.body));
+    if (!is_table && out.len > 0 && out.at[out.len - 1] != '\n') buf_add_char(&out, '\n');
+    if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
+    return exit_code(response.json);
 }
 
 static int watch(const struct cli *cli, struct client *client, bool is_table)

@@ -36,7 +36,7 @@ void table_print(struct buf *out, const struct table_column *columns, const stru
                  const char *list)
 {
     const struct json *rows = json_get(document, list);
-    int widths[COLUMNS_MAX];
+    int widths[COLUMNS_MAX] = {0};
     size_t count = 0;
     LOCAL_BUF(cell, CELL_MAX);
     for (; columns[count].title != NULL; count++) {

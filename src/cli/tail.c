@@ -52,9 +52,7 @@ static void copy_text(struct buf *out, const struct json *message, const char *k
 
 static void copy_number(struct buf *out, const struct json *message, const char *key)
 {
-    int64_t number = 0;
-    json_to_i64(json_get(message, key), &number);
-    json_add_i64(out, key, number);
+    json_add_u64(out, key, cli_number(message, key));
 }
 
 static void copy_reactions(struct buf *out, const struct json *reactions)
@@ -110,12 +108,6 @@ static void add_json(struct buf *out, const struct json *message)
     buf_add(out, slice_of("}\n"));
 }
 
-static uint64_t number_of(const struct json *message, const char *key)
-{
-    int64_t number = 0;
-    return json_to_i64(json_get(message, key), &number) && number > 0 ? (uint64_t)number : 0;
-}
-
 /* " (edited)", " (removed)" or "" */
 static const char *mark_of(const struct json *message)
 {
@@ -126,8 +118,8 @@ static const char *mark_of(const struct json *message)
 
 static void add_marks(struct buf *out, const struct json *message, const struct reading *reading)
 {
-    unsigned long long thread = number_of(message, "thread");
-    unsigned long long replies = number_of(message, "replies");
+    unsigned long long thread = cli_number(message, "thread");
+    unsigned long long replies = cli_number(message, "replies");
     buf_add(out, slice_from(mark_of(message)));
     if (thread != 0 && reading->thread == 0) buf_printf(out, " (in thread %llu)", thread);
     if (replies != 0) buf_printf(out, " (%llu %s)", replies, replies == 1 ? "reply" : "replies");
@@ -140,12 +132,12 @@ static void add_marks(struct buf *out, const struct json *message, const struct 
 static void add_text(struct buf *out, const struct json *message, const struct reading *reading)
 {
     struct slice text = json_slice(json_get(message, "text"));
-    uint64_t about = number_of(message, "about");
+    uint64_t about = cli_number(message, "about");
     bool is_removal = slice_is(json_slice(json_get(message, "type")), "message_removed");
     text_add_plain(out, json_slice(json_get(message, "at")));
     if (reading->changes)
         buf_printf(out, " %llu",
-                   (unsigned long long)(about != 0 ? about : number_of(message, "number")));
+                   (unsigned long long)(about != 0 ? about : cli_number(message, "number")));
     buf_add(out, slice_from(is_removal ? " removed by " : " "));
     text_add_plain(out, json_slice(json_get(message, "sender")));
     if (reading->has_marks) add_marks(out, message, reading);
@@ -165,7 +157,7 @@ static void print_messages(const struct cli *cli, struct reading *reading,
     LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
     for (size_t i = 0; i < json_count(messages); i++) {
         const struct json *message = json_at(messages, i);
-        uint64_t number = number_of(message, "number");
+        uint64_t number = cli_number(message, "number");
         if (number > reading->after) reading->after = number;
         if (reading->is_quiet) continue;
         if (reading->is_json)
@@ -222,8 +214,8 @@ static int show_older(const struct cli *cli, struct client *client, struct readi
 {
     size_t count = json_count(messages);
     if (count == 0) return 0;
-    uint64_t seq = number_of(json_at(messages, count - 1), "seq");
-    uint64_t before = number_of(json_at(messages, 0), "number");
+    uint64_t seq = cli_number(json_at(messages, count - 1), "seq");
+    uint64_t before = cli_number(json_at(messages, 0), "number");
     if (count >= reading->lines || count >= seq || before <= 1) return 0;
     if (reading->before != 0 && before >= reading->before) return 0; /* a broken answer */
     reading->lines -= count;
@@ -246,44 +238,31 @@ static struct json *read_lines(struct slice lines)
     return tree;
 }
 
-/* Prints the messages. Returns their number, or minus an exit code. */
-static int show_response(const struct cli *cli, struct client *client, struct reading *reading,
-                         enum part part, const struct client_response *response)
-{
-    struct json *tree = part == PART_CHANGES ? read_lines(buf_slice(&response->body)) : NULL;
-    const struct json *messages = tree;
-    if (part != PART_CHANGES && json_parse(&tree, buf_slice(&response->body), NULL) == 0)
-        messages = json_get(tree, "messages");
-    if (json_type(messages) != JSON_T_ARRAY) {
-        json_free(tree);
-        fprintf(cli->err, "livetea tail: %s is not a Live Tea node\n", response->node);
-        return -CLI_UNREACHABLE;
-    }
-    int count = (int)json_count(messages);
-    int older = part == PART_NEWEST ? show_older(cli, client, reading, messages) : 0;
-    if (older >= 0) print_messages(cli, reading, messages);
-    json_free(tree);
-    return older < 0 ? older : count;
-}
-
 /* Requests messages and prints them. Returns their number, or minus an exit code. */
 static int show_part(const struct cli *cli, struct client *client, struct reading *reading,
                      enum part part)
 {
     LOCAL_RESPONSE(response);
     struct errmsg errmsg;
-    int count = -CLI_UNREACHABLE;
-    if (ask_messages(client, reading, part, &response, &errmsg) != 0) {
-        fprintf(cli->err, "livetea tail: %s\n", errmsg.text);
-    } else if (response.status != 200) {
+    if (ask_messages(client, reading, part, &response, &errmsg) != 0)
+        return -cli_report(cli, "tail", CLI_UNREACHABLE, "%s", errmsg.text);
+    if (response.status != 200) {
         cli_tell_response(cli, "tail", &response);
         bool is_late = response.status == 429 || response.status == 408; /* `follow` tries again */
         bool passes = response.status >= 500 || (reading->follow && is_late);
-        count = passes ? -CLI_UNREACHABLE : -CLI_REJECTED;
-    } else {
-        count = show_response(cli, client, reading, part, &response);
+        return passes ? -CLI_UNREACHABLE : -CLI_REJECTED;
     }
-    return count;
+    struct json *lines = part == PART_CHANGES ? read_lines(buf_slice(&response.body)) : NULL;
+    const struct json *messages =
+        part == PART_CHANGES ? lines : json_get(response.json, "messages");
+    if (json_type(messages) != JSON_T_ARRAY)
+        return -cli_report(cli, "tail", CLI_UNREACHABLE, "%s is not a Live Tea node",
+                           response.node);
+    int count = (int)json_count(messages);
+    int older = part == PART_NEWEST ? show_older(cli, client, reading, messages) : 0;
+    if (older >= 0) print_messages(cli, reading, messages);
+    json_free(lines);
+    return older < 0 ? older : count;
 }
 
 /* Goes on when nodes fail. Ends only when a node rejects or the reader has closed the pipe. */

@@ -89,7 +89,7 @@ static int tell_refusal(const struct transfer *transfer)
         return give_up(transfer, CLI_REJECTED, "a proxy refuses requests of 512 KiB (413)");
     if (client_response_is(response, "not_found") || response->status == 405)
         return give_up(transfer, CLI_REJECTED, "the node runs a release that takes no files");
-    if (response->status != 503 || !diagnosis_print(admin->cli, "send", &admin->client, ""))
+    if (response->status != 503 || !diagnosis_print(admin, ""))
         cli_tell_response(admin->cli, "send", response);
     return give_up(transfer, CLI_REJECTED, "the file was not uploaded");
 }
@@ -120,11 +120,8 @@ static int ask(struct transfer *transfer, struct client_request *request)
 /* Sets `out` to a text in the response. */
 static int take_text(const struct transfer *transfer, const char *key, struct buf *out)
 {
-    struct json *body = NULL;
     buf_reset(out);
-    if (json_parse(&body, buf_slice(&transfer->response.body), NULL) == 0)
-        buf_add(out, json_slice(json_get(body, key)));
-    json_free(body);
+    buf_add(out, json_slice(json_get(transfer->response.json, key)));
     if (out->len > 0 && !out->overflowed) return 0;
     return give_up(transfer, CLI_UNREACHABLE, "the answer is not one of a Live Tea node");
 }
@@ -177,13 +174,10 @@ static int put_pieces(struct transfer *transfer, char *bytes)
 static int follow(struct transfer *transfer)
 {
     const struct client_response *response = &transfer->response;
-    struct json *body = NULL;
     int64_t offset = -1;
     if (response->status == 201) return take_text(transfer, "upload", &transfer->file->token);
     if (client_response_is(response, "upload_gone")) return get_ticket(transfer);
-    if (json_parse(&body, buf_slice(&response->body), NULL) == 0)
-        json_to_i64(json_get(body, "offset"), &offset);
-    json_free(body);
+    json_to_i64(json_get(response->json, "offset"), &offset);
     if (offset < 0 || (uint64_t)offset > transfer->file->size) return tell_refusal(transfer);
     transfer->offset = (uint64_t)offset;
     return 0;

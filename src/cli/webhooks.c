@@ -47,11 +47,10 @@ static void add_problem(struct buf *out, const struct json *webhook)
 
 static void add_rejections(struct buf *out, const struct json *rejections)
 {
-    int64_t count = 0;
-    json_to_i64(json_get(rejections, "count"), &count);
     buf_add(out, slice_of("\nIncoming webhooks of "));
     text_add_plain(out, json_slice(json_get(rejections, "bot")));
-    buf_printf(out, ": this node has refused %" PRId64 ", the last one at ", count);
+    buf_printf(out, ": this node has refused %" PRIu64 ", the last one at ",
+               cli_number(rejections, "count"));
     text_add_plain(out, json_slice(json_get(rejections, "last_at")));
     buf_add(out, slice_of(" with "));
     text_add_plain(out, json_slice(json_get(rejections, "last_error")));
@@ -79,15 +78,12 @@ static int list(struct admin *admin)
     struct errmsg errmsg = {{0}};
     int code = cli_client(admin->cli, admin->command, admin->nodes, &admin->client);
     if (code != 0) return code;
-    struct json *status = diagnosis_fetch_status(&admin->client, &errmsg);
-    if (status == NULL || diagnosis_is_hidden(status)) {
-        code = admin_report(admin, status == NULL ? CLI_UNREACHABLE : CLI_REJECTED, "%s",
-                            status == NULL ? errmsg.text : DIAGNOSIS_HIDDEN);
-    } else {
-        print_list(admin->cli->out, status);
-    }
-    json_free(status);
-    return code;
+    LOCAL_RESPONSE(response);
+    const struct json *status = diagnosis_fetch_status(&admin->client, &response, &errmsg);
+    if (status == NULL) return admin_report(admin, CLI_UNREACHABLE, "%s", errmsg.text);
+    if (diagnosis_is_hidden(status)) return admin_report(admin, CLI_REJECTED, DIAGNOSIS_HIDDEN);
+    print_list(admin->cli->out, status);
+    return CLI_DONE;
 }
 
 static int skip(struct admin *admin, struct slice name, uint64_t number)

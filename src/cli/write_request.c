@@ -149,23 +149,18 @@ void write_request_add_room(struct buf *path, const char *room)
 /* Prints the cause if it will last (diagnosis_print), else `why`. */
 static int tell_unknown(struct write_request *write, const char *why)
 {
-    const struct cli *cli = write->admin.cli;
     struct errmsg outcome;
     errmsg_set(&outcome, "It is not known whether %s: try again with --id %s",
                write->done == NULL ? "the message was sent" : "this was done", write->id);
-    if (!diagnosis_print(cli, write->admin.command, &write->admin.client, outcome.text))
-        fprintf(cli->err, "livetea %s: %s. %s\n", write->admin.command, why, outcome.text);
-    return CLI_UNKNOWN;
+    if (diagnosis_print(&write->admin, outcome.text)) return CLI_UNKNOWN;
+    return admin_report(&write->admin, CLI_UNKNOWN, "%s. %s", why, outcome.text);
 }
 
 static int tell_number(struct write_request *write, const struct client_response *response)
 {
-    struct json *body = NULL;
     int64_t number;
-    bool is_known = json_parse(&body, buf_slice(&response->body), NULL) == 0 &&
-                    json_to_i64(json_get(body, "number"), &number);
-    json_free(body);
-    if (!is_known) return tell_unknown(write, "the answer has no number");
+    if (!json_to_i64(json_get(response->json, "number"), &number))
+        return tell_unknown(write, "the answer has no number");
     if (write->done == NULL)
         fprintf(write->admin.cli->out, "%lld\n", (long long)number);
     else
@@ -176,7 +171,6 @@ static int tell_number(struct write_request *write, const struct client_response
 static int judge(struct write_request *write, const struct client_response *response)
 {
     const struct cli *cli = write->admin.cli;
-    const char *name = write->admin.command;
     const char *undone = write->done == NULL ? "The message was not sent." : "Nothing was changed.";
     if (response->status == 201 || response->status == 200) return tell_number(write, response);
     if (write->again_on != NULL && client_response_is(response, write->again_on))
@@ -192,8 +186,8 @@ static int judge(struct write_request *write, const struct client_response *resp
                                        : "a node went away while it had the request");
     if (write->is_signed && (response->status == 401 || client_response_is(response, "not_found")))
         return admin_tell(&write->admin, 0, response, NULL);
-    if (response->status != 503 || !diagnosis_print(cli, name, &write->admin.client, undone))
-        cli_tell_response(cli, name, response);
+    if (response->status != 503 || !diagnosis_print(&write->admin, undone))
+        cli_tell_response(cli, write->admin.command, response);
     if (write->too_long_hint != NULL && client_response_is(response, "too_long"))
         fprintf(cli->err, "%s\n", write->too_long_hint);
     return CLI_REJECTED;

@@ -9,7 +9,6 @@
 
 #include "base/clock.h"
 #include "base/file.h"
-#include "base/json.h"
 #include "client/requester.h"
 
 enum {
@@ -54,16 +53,22 @@ void client_response_close(struct client_response *response)
 {
     let_go(response);
     buf_close(&response->body);
+    json_free(response->json);
+    response->json = NULL;
+}
+
+void client_response_replace(struct client_response *response, struct client_response *fresh)
+{
+    struct client_response old = *response;
+    *response = *fresh;
+    response->was_sent = old.was_sent;
+    *fresh = old;
 }
 
 bool client_response_is(const struct client_response *response, const char *error_code)
 {
-    struct json *body = NULL;
-    if (response->status < 400 || json_parse(&body, buf_slice(&response->body), NULL) != 0)
-        return false;
-    bool is_it = slice_is(json_slice(json_get(body, "error")), error_code);
-    json_free(body);
-    return is_it;
+    return response->status >= 400 &&
+           slice_is(json_slice(json_get(response->json, "error")), error_code);
 }
 
 bool client_is_rejected_by_proxy(const struct client_response *response)
@@ -155,24 +160,16 @@ static void add_headers(struct buf *out, const struct turn *turn,
     }
 }
 
-static void replace(struct client_response *response, struct client_response *fresh)
-{
-    fresh->was_sent = response->was_sent;
-    client_response_close(response);
-    *response = *fresh;
-}
-
 /* Sends a request and receives the response. Replaces `response` only by a complete one, because an
  * earlier node's response is still needed otherwise. */
 static int exchange(const struct turn *turn, const struct client_request *request,
                     struct client_response *response, struct errmsg *errmsg)
 {
     struct client *client = turn->client;
-    struct client_response fresh;
+    LOCAL_RESPONSE(fresh);
     LOCAL_BUF(headers, HEADERS_MAX);
     add_headers(&headers, turn, request);
     if (request->key != NULL) client->nonce[0] = '\0'; /* it is used */
-    client_response_init(&fresh);
     int rv = requester_ask(
         turn->requester,
         &(struct plain_request){.method = request->method,
@@ -184,17 +181,16 @@ static int exchange(const struct turn *turn, const struct client_request *reques
                                 .open_ms = turn->times.open_ms,
                                 .response_ms = turn->times.response_ms},
         &fresh, errmsg);
-    if (rv != 0) {
-        response->was_sent |= fresh.was_sent;
-        client_response_close(&fresh);
-        return rv;
-    }
+    response->was_sent |= fresh.was_sent;
+    if (rv != 0) return rv;
+    if (!request->wants_bytes || fresh.status >= 400)
+        (void)json_parse(&fresh.json, buf_slice(&fresh.body), NULL);
     if (fresh.nonce[0] != '\0') {
         memcpy(client->nonce, fresh.nonce, sizeof client->nonce);
         memcpy(client->nonce_from, turn->node->url, sizeof client->nonce_from);
         memcpy(client->nonce_peer, requester_peer(turn->requester), sizeof client->nonce_peer);
     }
-    replace(response, &fresh);
+    client_response_replace(response, &fresh);
     return 0;
 }
 
@@ -205,18 +201,14 @@ static int get_nonce(const struct turn *turn, struct client_response *response,
 {
     const struct client_request question = {.method = "GET",
                                             .path = slice_of("/api/cluster/backup")};
-    struct client_response rejection;
-    client_response_init(&rejection);
+    LOCAL_RESPONSE(rejection);
     turn->client->nonce[0] = '\0';
     int rv = exchange(turn, &question, &rejection, errmsg);
     if (rv == 0 && rejection.status < 300) {
         errmsg_set(errmsg, "%s is not a Live Tea node", turn->node->url);
         rv = ERR_FORMAT;
     }
-    if (rv == 0 && turn->client->nonce[0] == '\0')
-        replace(response, &rejection);
-    else
-        client_response_close(&rejection);
+    if (rv == 0 && turn->client->nonce[0] == '\0') client_response_replace(response, &rejection);
     return rv;
 }
 

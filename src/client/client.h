@@ -16,6 +16,7 @@
  */
 #pragma once
 #include "base/buf.h"
+#include "base/json.h"
 #include "base/signature.h"
 #include "client/address.h"
 
@@ -46,6 +47,7 @@ struct client_request {
     struct slice path;              /* with the query, percent-encoded */
     struct slice body;              /* JSON, or empty */
     bool is_binary;                 /* the body is not JSON */
+    bool wants_bytes;               /* a successful response is not JSON */
     uint64_t range_from, range_len; /* the bytes to get; a length of 0 = all */
     const uint8_t *key;             /* signs the request, SHA256_SIZE bytes; NULL = not signed */
     const char *bearer;             /* a token that is sent as it is, or NULL */
@@ -65,6 +67,7 @@ struct client_response {
     char location[URL_MAX + 1]; /* target of a redirect; else empty */
     char nonce[SIGNATURE_NONCE_MAX + 1];
     struct buf body;
+    struct json *json; /* the parsed body; NULL if it is not JSON */
 };
 
 /* `nodes`: addresses as in address.h, for example "http://127.0.0.1:4000, tea-2:4000". Returns 0,
@@ -73,6 +76,13 @@ int client_init(struct client *client, const char *nodes, struct errmsg *errmsg)
 
 void client_response_init(struct client_response *response);
 void client_response_close(struct client_response *response);
+/* Declares a response that is closed when its block ends. */
+#define LOCAL_RESPONSE(name)                                                     \
+    __attribute__((cleanup(client_response_close))) struct client_response name; \
+    client_response_init(&(name))
+/* Replaces `response` by `fresh`, except for `was_sent`. The caller still closes both. */
+void client_response_replace(struct client_response *response, struct client_response *fresh);
+
 /* Did a proxy reject the request, because it wants a password or hides the address? */
 bool client_is_rejected_by_proxy(const struct client_response *response);
 /* Did the node do nothing, so that another one may try? True for 502, 503, a proxy's rejection, and

@@ -57,18 +57,17 @@ static bool is_listed(const struct setup *setup, const struct peer *peer)
 bool caddy_read_members(struct setup *setup)
 {
     struct errmsg errmsg;
-    struct json *status = diagnosis_fetch_status(&setup->admin.client, &errmsg);
+    LOCAL_RESPONSE(response);
+    const struct json *status = diagnosis_fetch_status(&setup->admin.client, &response, &errmsg);
     const struct json *members = json_get(status, "members");
-    int64_t voters = 0;
+    uint64_t voters = cli_number(json_get(status, "cluster"), "voters");
     setup->members_count = 0;
-    (void)json_to_i64(json_get(json_get(status, "cluster"), "voters"), &voters);
     for (size_t i = 0; voters > 0 && i < json_count(members) && i < MEMBERS_MAX; i++) {
         struct peer peer;
         if (read_member(&peer, json_at(members, i)) && !is_listed(setup, &peer))
             setup->members[setup->members_count++] = peer;
     }
     qsort(setup->members, setup->members_count, sizeof *setup->members, compare_names);
-    json_free(status);
     return setup->members_count > 0;
 }
 

@@ -42,8 +42,7 @@ static bool is_ready(const struct json *status, bool needs_vote)
 {
     struct slice role = json_slice(json_get(json_get(status, "node"), "role"));
     const struct json *cluster = json_get(status, "cluster");
-    int64_t voters = 0;
-    (void)json_to_i64(json_get(cluster, "voters"), &voters);
+    uint64_t voters = cli_number(cluster, "voters");
     bool is_member = slice_is(role, "leader") || slice_is(role, "follower") ||
                      (slice_is(role, "standby") && (!needs_vote || voters >= PEERS_MAX));
     bool has_quorum = !slice_is(json_slice(json_get(cluster, "health")), "no_majority");
@@ -56,15 +55,15 @@ static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary
     bool has_responded = false;
     for (uint64_t until_ms = clock_ms() + setup->timeout_ms; clock_ms() < until_ms;
          admin_rest(POLL_MS)) {
-        struct json *status = diagnosis_fetch_status(&setup->admin.client, summary);
+        LOCAL_RESPONSE(response);
+        const struct json *status =
+            diagnosis_fetch_status(&setup->admin.client, &response, summary);
         struct slice sentence = json_slice(json_get(json_get(status, "cluster"), "sentence"));
-        bool is_done = is_ready(status, is_join);
         has_responded = status != NULL;
         if (has_responded) errmsg_set(summary, "%.*s", (int)sentence.len, sentence.at);
         if (slice_is(json_slice(json_get(json_get(status, "node"), "role")), "catching_up"))
             until_ms = clock_ms() + setup->timeout_ms;
-        json_free(status);
-        if (is_done) return true;
+        if (is_ready(status, is_join)) return true;
         if (!has_responded && setup_run("systemctl is-failed livetea", NULL) == 0) break;
     }
     if (!has_responded) return setup_fail_unit(setup, "livetea", "the node does not run");
@@ -80,22 +79,21 @@ static bool is_accounts_off(const struct client_response *response)
     return client_response_is(response, "accounts_off");
 }
 
-/* Returns the parsed response, or NULL. */
-static struct json *ask(struct setup *setup, const char *method, const char *path)
+static bool ask(struct setup *setup, const char *method, const char *path,
+                struct client_response *response)
 {
     struct admin_call call = {
         .method = method, .path = slice_from(path), .is_expected = is_accounts_off};
-    struct json *result = NULL;
-    return admin_call(&setup->admin, &call, &result) == 0 ? result : NULL;
+    return admin_call(&setup->admin, &call, response) == 0;
 }
 
 /* Links of earlier runs may lie in logs. */
 static bool revoke_links(struct setup *setup)
 {
-    struct json *list = ask(setup, "GET", "/api/invitations");
-    const struct json *items = json_get(list, "invitations");
-    bool is_done = list != NULL;
-    for (size_t i = 0; is_done && i < json_count(items); i++) {
+    LOCAL_RESPONSE(list);
+    if (!ask(setup, "GET", "/api/invitations", &list)) return false;
+    const struct json *items = json_get(list.json, "invitations");
+    for (size_t i = 0; i < json_count(items); i++) {
         const struct json *item = json_at(items, i);
         char path[64];
         int64_t id;
@@ -103,12 +101,10 @@ static bool revoke_links(struct setup *setup)
         if (!json_to_i64(json_get(item, "id"), &id)) continue;
         snprintf(path, sizeof path, "/api/invitations/%" PRId64, id);
         setup_step(setup, "revoke an earlier administrator's link");
-        struct json *body = ask(setup, "DELETE", path);
-        is_done = body != NULL;
-        json_free(body);
+        LOCAL_RESPONSE(ignored);
+        if (!ask(setup, "DELETE", path, &ignored)) return false;
     }
-    json_free(list);
-    return is_done;
+    return true;
 }
 
 static bool has_unclaimed(const struct json *people)
@@ -126,19 +122,16 @@ static bool has_unclaimed(const struct json *people)
  * administrator until the first person has joined. */
 static bool enable_accounts(struct setup *setup, struct buf *link)
 {
-    if (admin_open(&setup->admin) != 0) return false;
-    struct json *body = ask(setup, "GET", "/api/accounts");
-    setup->has_unclaimed = has_unclaimed(json_get(body, "accounts"));
-    if (body != NULL && json_count(json_get(body, "accounts")) == 0) {
-        json_free(body);
-        if (!revoke_links(setup)) return false;
-        setup_step(setup, "switch accounts on");
-        body = ask(setup, "POST", "/api/accounts/enable");
-        text_add_plain(link, json_slice(json_get(body, "url")));
-    }
-    bool is_done = body != NULL;
-    json_free(body);
-    return is_done;
+    LOCAL_RESPONSE(response);
+    if (admin_open(&setup->admin) != 0 || !ask(setup, "GET", "/api/accounts", &response))
+        return false;
+    setup->has_unclaimed = has_unclaimed(json_get(response.json, "accounts"));
+    if (json_count(json_get(response.json, "accounts")) > 0) return true;
+    if (!revoke_links(setup)) return false;
+    setup_step(setup, "switch accounts on");
+    if (!ask(setup, "POST", "/api/accounts/enable", &response)) return false;
+    text_add_plain(link, json_slice(json_get(response.json, "url")));
+    return true;
 }
 
 /* ---- Caddy and the backup ---- */
