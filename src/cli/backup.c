@@ -30,8 +30,8 @@ enum old_kind {
 
 struct backup {
     struct history history;
-    struct new_file file;
-    enum old_kind old; /* what is at FILE now */
+    struct new_file *file; /* the history's */
+    enum old_kind old;     /* what is at FILE now */
     struct backup_head old_head;
 };
 
@@ -41,15 +41,15 @@ static int read_old(struct backup *backup)
 {
     static char bytes[BACKUP_HEAD_MAX];
     struct backup_head *head = &backup->old_head;
-    if (new_file_is_stream(&backup->file)) return 0;
-    FILE *old = fopen(backup->file.path, "rbe");
+    if (new_file_is_stream(backup->file)) return 0;
+    FILE *old = fopen(backup->file->path, "rbe");
     if (old == NULL && errno == ENOENT) return 0;
     size_t len = old == NULL ? 0 : fread(bytes, 1, sizeof bytes, old);
     bool is_read = old != NULL && !ferror(old);
     if (old != NULL) fclose(old);
     if (!is_read)
-        return new_file_reject(&backup->file, "%s cannot be read, and is not replaced",
-                               backup->file.path);
+        return new_file_reject(backup->file, "%s cannot be read, and is not replaced",
+                               backup->file->path);
     if (len == 0) return 0;
     if (backup_head_decode(head, slice_make(bytes, len), NULL) != 0)
         backup->old = OLD_OTHER;
@@ -70,23 +70,23 @@ static int reject_shorter(const struct backup *backup)
     const struct backup_head *old = &backup->old_head, *head = &backup->history.head;
     if (backup->old != OLD_BACKUP || !is_same_cluster(backup) || old->number <= head->number)
         return 0;
-    return new_file_reject(&backup->file,
+    return new_file_reject(backup->file,
                            "%s has %" PRIu64 " events of this cluster, %s only %" PRIu64
                            ". It is not replaced: give another FILE, or move it away",
-                           backup->file.path, old->number, head->node, head->number);
+                           backup->file->path, old->number, head->node, head->number);
 }
 
 /* After the events were copied. */
 static int make_room(const struct backup *backup)
 {
     if (backup->old == OLD_OTHER)
-        return new_file_keep_old(&backup->file, "was not a backup that can be read");
+        return new_file_keep_old(backup->file, "was not a backup that can be read");
     if (backup->old != OLD_BACKUP) return 0;
-    if (!is_same_cluster(backup)) return new_file_keep_old(&backup->file, "has another history");
-    return new_file_reject(&backup->file,
+    if (!is_same_cluster(backup)) return new_file_keep_old(backup->file, "has another history");
+    return new_file_reject(backup->file,
                            "%s has another history of this cluster: its event %" PRIu64
                            " differs. It is not replaced: give another FILE, or move it away",
-                           backup->file.path, backup->old_head.number);
+                           backup->file->path, backup->old_head.number);
 }
 
 /* ---- the new one ---- */
@@ -98,7 +98,7 @@ static int on_event(void *owner, const struct event *event, struct slice framed)
     if (backup->old == OLD_BACKUP && event->number == old->number &&
         memcmp(&event->digest, &old->digest, sizeof old->digest) == 0)
         backup->old = OLD_CONTAINED;
-    return new_file_write(&backup->file, framed);
+    return new_file_write(backup->file, framed);
 }
 
 static int on_marker(void *owner, struct slice record)
@@ -106,15 +106,8 @@ static int on_marker(void *owner, struct slice record)
     struct backup *backup = owner;
     char length[4];
     little_store(length, BACKUP_MARKER, sizeof length);
-    int code = new_file_write(&backup->file, slice_make(length, sizeof length));
-    return code != 0 ? code : new_file_write(&backup->file, record);
-}
-
-static int write_head(struct backup *backup)
-{
-    LOCAL_BUF(head, BACKUP_HEAD_MAX);
-    backup_head_encode(&head, &backup->history.head);
-    return new_file_write(&backup->file, buf_slice(&head));
+    int code = new_file_write(backup->file, slice_make(length, sizeof length));
+    return code != 0 ? code : new_file_write(backup->file, record);
 }
 
 static int copy_all(struct backup *backup)
@@ -123,13 +116,16 @@ static int copy_all(struct backup *backup)
     int code = read_old(backup);
     if (code == 0) code = history_begin(&backup->history);
     if (code == 0) code = reject_shorter(backup);
-    if (code == 0) code = write_head(backup);
+    if (code != 0) return code;
+    LOCAL_BUF(head, BACKUP_HEAD_MAX);
+    backup_head_encode(&head, &backup->history.head);
+    code = new_file_write(backup->file, buf_slice(&head));
     if (code == 0) code = history_read_events(&backup->history, on_event, backup);
     if (code == 0 && backup->history.head.version >= BACKUP_MARKERS_VERSION)
         code = history_read_markers(&backup->history, on_marker, backup);
     if (code != 0) return code;
     backup_end_encode(end, &backup->history.head);
-    code = new_file_write(&backup->file, slice_make(end, sizeof end));
+    code = new_file_write(backup->file, slice_make(end, sizeof end));
     return code != 0 ? code : make_room(backup);
 }
 
@@ -144,34 +140,24 @@ static void report_backup(struct history *history)
     if (rv == 0)
         errmsg_set(&why, "%s answers with status %d%s", response.node, response.status,
                    response.status == 405 ? ", as releases before 0.3.0 do" : "");
-    if ((rv != 0 || response.status != 202) && !history->is_quiet)
-        fprintf(history->admin.cli->err,
-                "livetea backup: the backup is good, but 'livetea status' may not show it: %s\n",
-                why.text);
+    if ((rv != 0 || response.status != 202) && !history->file.is_quiet)
+        admin_report(&history->admin, 0,
+                     "the backup is good, but 'livetea status' may not show it: %s", why.text);
 }
 
 static int run_backup(const struct args *args)
 {
-    const struct cli *cli = args->cli;
-    struct backup backup = {0};
-    struct new_file *file = &backup.file;
-    int code = history_open(&backup.history, args);
+    struct backup backup = {.file = &backup.history.file};
+    int code = history_open(&backup.history, args, "--force replaces it");
     if (code != 0) return code;
-    *file = (struct new_file){.cli = cli,
-                              .command = "backup",
-                              .path = backup.history.path,
-                              .may_replace = args_has(args, "force"),
-                              .way_out = "--force replaces it",
-                              .is_quiet = backup.history.is_quiet};
-    if (new_file_is_stream(file) && cli->is_terminal)
+    if (new_file_is_stream(backup.file) && args->cli->is_terminal)
         return args_error(args, "a backup is nothing to read");
-    code = new_file_open(file);
-    if (code != 0) return cli_finish(cli, code);
-    code = history_close(&backup.history, file, copy_all(&backup));
-    if (code == 0 && !new_file_is_stream(file)) report_backup(&backup.history);
-    if (code == 0 && !file->is_quiet)
-        history_tell(&backup.history, file->bytes, new_file_is_stream(file) ? cli->err : cli->out);
-    return cli_finish(cli, code);
+    code = new_file_open(backup.file);
+    if (code != 0) return code;
+    code = history_close(&backup.history, copy_all(&backup));
+    if (code == 0 && !new_file_is_stream(backup.file)) report_backup(&backup.history);
+    if (code == 0 && !backup.file->is_quiet) history_tell(&backup.history);
+    return cli_finish(args->cli, code);
 }
 
 const struct cli_command backup_command = {

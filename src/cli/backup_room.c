@@ -51,7 +51,7 @@ static uint64_t ask_nodes(const struct history *history, const struct client *al
 static const char *short_place(const struct history *history, uint64_t events_bytes,
                                uint64_t files_bytes, struct errmsg *why)
 {
-    const char *dir = history->files.dir, *path = history->path;
+    const char *dir = history->files.dir, *path = history->file.path;
     if (strcmp(path, "-") != 0) {
         if (reserve_disk_of(dir) == reserve_disk_of(path)) events_bytes += files_bytes;
         if (reserve_check(path, events_bytes, why) != 0) return path;
@@ -84,7 +84,7 @@ static int check_room(struct history *history, const struct client *all)
     history->number = 0;
     history->digest = (struct digest){{0}};
     if (code == 0 && short_place(history, events_bytes, files->new_bytes, NULL) != NULL)
-        code = file_copies_prune_first(files, history->path);
+        code = file_copies_prune_first(files, history->file.path);
     buf_reset(&files->needed);
     const char *place = short_place(history, events_bytes, files->new_bytes, &why);
     if (code != 0 || place == NULL) return code;

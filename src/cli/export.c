@@ -9,50 +9,27 @@ enum { LINE_BYTES_MAX = 1024 * 1024 };
 
 static const struct option_spec export_options[] = {HISTORY_OPTION_ROWS};
 
-struct export
-{
-    struct history history;
-    struct new_file file;
-    struct buf line;
-};
-
 static int on_event(void *owner, const struct event *event, struct slice framed)
 {
-    struct export *export = owner;
+    struct history *history = owner;
     (void)framed;
-    buf_reset(&export->line);
-    event_json_add_line(&export->line, event, NULL);
-    if (event->number < export->history.head.number) event_json_add_more(&export->line);
-    return new_file_write(&export->file, buf_slice(&export->line));
-}
-
-static int copy_all(struct export *export)
-{
-    int code = history_begin(&export->history);
-    if (code != 0) return code;
-    buf_init(&export->line, LINE_BYTES_MAX);
-    code = history_read_events(&export->history, on_event, export);
-    buf_close(&export->line);
-    return code;
+    LOCAL_BUF(line, LINE_BYTES_MAX);
+    event_json_add_line(&line, event, NULL);
+    if (event->number < history->head.number) event_json_add_more(&line);
+    return new_file_write(&history->file, buf_slice(&line));
 }
 
 static int run_export(const struct args *args)
 {
-    const struct cli *cli = args->cli;
-    struct export export = {0};
-    struct new_file *file = &export.file;
-    int code = history_open(&export.history, args);
+    struct history history;
+    int code = history_open(&history, args, "give another FILE");
+    if (code == 0) code = new_file_open(&history.file);
     if (code != 0) return code;
-    *file = (struct new_file){.cli = cli,
-                              .command = "export",
-                              .path = export.history.path,
-                              .way_out = "give another FILE"};
-    code = new_file_open(file);
-    if (code != 0) return cli_finish(cli, code);
-    code = history_close(&export.history, file, copy_all(&export));
-    if (code == 0)
-        history_tell(&export.history, file->bytes, new_file_is_stream(file) ? cli->err : cli->out);
-    return cli_finish(cli, code);
+    code = history_begin(&history);
+    if (code == 0) code = history_read_events(&history, on_event, &history);
+    code = history_close(&history, code);
+    if (code == 0) history_tell(&history);
+    return cli_finish(args->cli, code);
 }
 
 const struct cli_command export_command = {

@@ -192,9 +192,9 @@ static void note_missing(struct file_copies *copies, const struct event *event,
     if (copies->lost + copies->unavailable > NAMED_MAX) return;
     LOCAL_BUF(words, WORDS_MAX);
     file_words_add_one(&words, event, file);
-    fprintf(copies->admin->cli->err, "livetea %s: %.*s %s\n", copies->admin->command,
-            (int)words.len, words.at,
-            is_lost ? "is lost: no node has it" : "was not copied: no node could send it intact");
+    admin_report(copies->admin, 0, "%.*s %s", (int)words.len, words.at,
+                 is_lost ? "is lost: no node has it"
+                         : "was not copied: no node could send it intact");
 }
 
 int file_copies_take(struct file_copies *copies, const struct event *event,

@@ -48,11 +48,9 @@ static void need_files_of(struct file_copies *copies, FILE *backup, const char *
     static char bytes[EVENT_BYTES_MAX];
     size_t len = fread(bytes, 1, BACKUP_HEAD_FIXED, backup);
     size_t head_size = backup_head_size(slice_make(bytes, len), NULL);
-    if (head_size == 0) {
-        fprintf(copies->admin->cli->err,
-                "livetea %s: %s is not a backup, or is compressed, so no files are kept for it\n",
-                copies->admin->command, path);
-    }
+    if (head_size == 0)
+        admin_report(copies->admin, 0,
+                     "%s is not a backup, or is compressed, so no files are kept for it", path);
     if (head_size == 0 || fseek(backup, (long)head_size, SEEK_SET) != 0) return;
     while (fread(bytes, 1, 4, backup) == 4) {
         len = little_load_u32(bytes); /* too large for a read marker and the end */

@@ -132,11 +132,9 @@ static int try_all(struct search *search, const struct client *all)
 static int tell_none(const struct search *search)
 {
     const struct history *history = search->history;
-    FILE *err = history->admin.cli->err;
-    fprintf(err, "%.*s", (int)search->reasons.len, search->reasons.at);
+    fprintf(history->admin.cli->err, "%.*s", (int)search->reasons.len, search->reasons.at);
     if (search->has_history)
-        fprintf(err, "livetea %s: with --stale it takes what a node has, %s\n",
-                history->admin.command, may_lack);
+        admin_report(&history->admin, 0, "with --stale it takes what a node has, %s", may_lack);
     return search->has_response ? CLI_REJECTED : CLI_UNREACHABLE;
 }
 
@@ -230,7 +228,7 @@ static int take_events(struct history *history, struct slice rest, history_event
 static void tell_progress(const struct history *history)
 {
     const struct cli *cli = history->admin.cli;
-    if (history->is_quiet || !cli->is_terminal || strcmp(history->path, "-") == 0) return;
+    if (history->file.is_quiet || !cli->is_terminal || new_file_is_stream(&history->file)) return;
     fprintf(cli->err, "\r%" PRIu64 " of %" PRIu64 " events", history->number, history->head.number);
     if (history->number == history->head.number) fputc('\n', cli->err);
     fflush(cli->err);
@@ -286,7 +284,7 @@ int history_read_markers(struct history *history,
 static const char *place_files(struct history *history, const char *dir)
 {
     struct file_copies *files = &history->files;
-    bool has_dir = dir != NULL || strcmp(history->path, "-") != 0;
+    bool has_dir = dir != NULL || !new_file_is_stream(&history->file);
     files->admin = &history->admin;
     if (files->is_off && (dir != NULL || files->must_prune))
         return "--without-files cannot be used with --files or --prune";
@@ -294,36 +292,39 @@ static const char *place_files(struct history *history, const char *dir)
     if (dir != NULL && dir[0] == '\0') return "--files needs the name of a folder";
     if (!has_dir) return files->must_prune ? "--prune needs --files DIR here" : NULL;
     int len = dir != NULL ? snprintf(files->dir, sizeof files->dir, "%s", dir)
-                          : snprintf(files->dir, sizeof files->dir, "%s.files", history->path);
+                          : snprintf(files->dir, sizeof files->dir, "%s.files", history->file.path);
     return (size_t)len < sizeof files->dir ? NULL : "the path is too long";
 }
 
-int history_open(struct history *history, const struct args *args)
+int history_open(struct history *history, const struct args *args, const char *way_out)
 {
     *history = (struct history){.admin = admin_of(args),
-                                .path = args->words[0],
                                 .is_stale = args_has(args, "stale"),
-                                .is_quiet = args_has(args, "quiet"),
+                                .file = {.cli = args->cli,
+                                         .command = args->command->name,
+                                         .path = args->words[0],
+                                         .may_replace = args_has(args, "force"),
+                                         .way_out = way_out,
+                                         .is_quiet = args_has(args, "quiet")},
                                 .files = {.is_off = args_has(args, "without-files"),
                                           .must_prune = args_has(args, "prune"),
                                           .keep_for = args_text(args, "keep-for")}};
-    if (slice_from(history->path).len == 0) return args_error(args, "into which file?");
+    if (slice_from(history->file.path).len == 0) return args_error(args, "into which file?");
     const char *problem = place_files(history, args_text(args, "files"));
     return problem != NULL ? args_error(args, "%s", problem) : admin_open(&history->admin);
 }
 
-int history_close(struct history *history, struct new_file *file, int code)
+int history_close(struct history *history, int code)
 {
     struct file_copies *files = &history->files;
-    const char *command = history->admin.command;
-    code = new_file_close(file, code);
-    if (code != 0 && !file->is_named) file_copies_take_back(files);
+    code = new_file_close(&history->file, code);
+    if (code != 0 && !history->file.is_named) file_copies_take_back(files);
     if (code == 0 && files->lost + files->unavailable > 0) {
-        fprintf(history->admin.cli->err,
-                "livetea %s: %s has all events, but lacks %" PRIu64 " of their files. %s\n",
-                command, history->path, files->lost + files->unavailable,
-                files->unavailable > 0 ? "Try again when all nodes are up"
-                                       : "It can only be used with --without-files");
+        admin_report(&history->admin, 0,
+                     "%s has all events, but lacks %" PRIu64 " of their files. %s",
+                     history->file.path, files->lost + files->unavailable,
+                     files->unavailable > 0 ? "Try again when all nodes are up"
+                                            : "It can only be used with --without-files");
         /* Trying again does not help with lost files. */
         if (files->unavailable > 0 && !history->is_stale) code = CLI_REJECTED;
     }
@@ -332,18 +333,20 @@ int history_close(struct history *history, struct new_file *file, int code)
     return code;
 }
 
-void history_tell(const struct history *history, uint64_t bytes, FILE *out)
+void history_tell(const struct history *history)
 {
+    const struct cli *cli = history->admin.cli;
+    FILE *out = new_file_is_stream(&history->file) ? cli->err : cli->out;
     LOCAL_BUF(line, 2048);
     buf_printf(&line, "%" PRIu64 " events of ", history->head.number);
     text_add_plain(&line, slice_from(history->head.cluster_name));
     buf_add(&line, slice_of(" from "));
     text_add_plain(&line, slice_from(history->head.node));
     buf_add(&line, slice_of(", "));
-    table_add_bytes(&line, bytes);
-    fprintf(out, "%.*s: %s\n", (int)line.len, line.at, history->path);
+    table_add_bytes(&line, history->file.bytes);
+    fprintf(out, "%.*s: %s\n", (int)line.len, line.at, history->file.path);
     file_copies_tell(&history->files, out);
     if (history->is_stale)
-        fprintf(history->admin.cli->err, "livetea %s: --stale: this is what %s has, %s\n",
-                history->admin.command, history->admin.client.nodes[0].url, may_lack);
+        admin_report(&history->admin, 0, "--stale: this is what %s has, %s",
+                     history->admin.client.nodes[0].url, may_lack);
 }

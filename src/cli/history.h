@@ -27,8 +27,8 @@
 
 struct history {
     struct admin admin;
-    bool is_stale, is_quiet;
-    const char *path; /* FILE */
+    bool is_stale;
+    struct new_file file; /* FILE */
     struct backup_head head;
     uint64_t number; /* of the last event that was read */
     struct digest digest;
@@ -40,8 +40,9 @@ struct event;
 /* `framed`: the event as it is in a backup, with its length. Returns 0 or an exit code. */
 typedef int (*history_event_fn)(void *owner, const struct event *event, struct slice framed);
 
-/* Takes the options and FILE. Returns 0 or CLI_USAGE, reported. */
-int history_open(struct history *history, const struct args *args);
+/* Takes the options and FILE. `way_out` is the advice if FILE exists. Returns 0 or CLI_USAGE,
+ * reported. The caller opens `file`. */
+int history_open(struct history *history, const struct args *args, const char *way_out);
 /* Fills `head`. Returns 0 or an exit code, reported, like the next. */
 int history_find(struct history *history);
 int history_read_events(struct history *history, history_event_fn on_event, void *owner);
@@ -50,9 +51,9 @@ int history_read_markers(struct history *history,
                          int (*on_marker)(void *owner, struct slice record), void *owner);
 /* Call it last, with the command's exit code so far. Closes FILE. If that is on disk, prunes the
  * folder and reports missing files. Otherwise deletes the new copies. Returns the new exit code. */
-int history_close(struct history *history, struct new_file *file, int code);
+int history_close(struct history *history, int code);
 /* "48213 events of livetea from tea-1, 12 MB: FILE" */
-void history_tell(const struct history *history, uint64_t bytes, FILE *out);
+void history_tell(const struct history *history);
 
 /* Calls history_find, and checks that the copy leaves the reserves of this machine and of all
  * nodes. In backup_room.c. */

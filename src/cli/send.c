@@ -104,30 +104,26 @@ static int send_text(struct write_request *write, const struct placing *placing,
     return code;
 }
 
-static int send_message(struct write_request *write)
+static int run_send(const struct args *args)
 {
-    const struct args *args = write->args;
+    LOCAL_WRITE_REQUEST(write);
     struct placing placing = {.reply_to = 0};
     struct uploads uploads = {.count = 0};
     const char *text = args->words[1];
-    write->is_split = args_has(args, "split");
-    if (!write->is_split) write->too_long_hint = "Use --split to send it as several messages.";
-    int code = write_request_take_sender(write);
-    if (code == 0) code = take_placing(write, &placing);
+    int code = write_request_open(&write, args);
+    write.is_split = args_has(args, "split");
+    if (!write.is_split) write.too_long_hint = "Use --split to send it as several messages.";
+    if (code == 0) code = write_request_take_sender(&write);
+    if (code == 0) code = take_placing(&write, &placing);
     if (code == 0) code = uploads_open(&uploads, args);
     /* In a shell's loop, standard input is the rest of the loop's lines. */
     if (text == NULL && uploads.count > 0) text = "";
-    if (code == 0) code = write_request_take_text(write, text);
-    write_request_add_room(&write->path, args->words[0]);
-    buf_add(&write->path, slice_of("/messages"));
-    if (code == 0) code = send_text(write, &placing, &uploads);
+    if (code == 0) code = write_request_take_text(&write, text);
+    write_request_add_room(&write.path, args->words[0]);
+    buf_add(&write.path, slice_of("/messages"));
+    if (code == 0) code = send_text(&write, &placing, &uploads);
     uploads_close(&uploads);
     return code;
-}
-
-static int run_send(const struct args *args)
-{
-    return write_request_run(args, send_message);
 }
 
 const struct cli_command send_command = {
@@ -159,20 +155,17 @@ static int need_token(const struct write_request *write)
 
 static const struct option_spec edit_options[] = {WRITE_REQUEST_OPTION_ROWS};
 
-static int edit(struct write_request *write)
-{
-    int code = add_message(write);
-    if (code == 0) code = need_token(write);
-    if (code == 0) code = write_request_take_text(write, write->args->words[2]);
-    if (code != 0) return code;
-    write->done = "The message was edited.";
-    json_add_text(&write->body, "text", buf_slice(&write->text));
-    return write_request_send(write, "PATCH");
-}
-
 static int run_edit(const struct args *args)
 {
-    return write_request_run(args, edit);
+    LOCAL_WRITE_REQUEST(write);
+    int code = write_request_open(&write, args);
+    if (code == 0) code = add_message(&write);
+    if (code == 0) code = need_token(&write);
+    if (code == 0) code = write_request_take_text(&write, args->words[2]);
+    if (code != 0) return code;
+    write.done = "The message was edited.";
+    json_add_text(&write.body, "text", buf_slice(&write.text));
+    return write_request_send(&write, "PATCH");
 }
 
 const struct cli_command edit_command = {
@@ -210,19 +203,16 @@ static int sign(struct write_request *write)
     return admin_open(&write->admin);
 }
 
-static int remove_message(struct write_request *write)
-{
-    const char *emoji = args_text(write->args, "reaction");
-    int code = add_message(write);
-    if (code == 0 && emoji != NULL) code = add_reaction(write, emoji);
-    if (code == 0 && (write->bearer.token[0] == '\0' || emoji != NULL)) code = sign(write);
-    write->done = emoji == NULL ? "The message was removed." : "The reaction was removed.";
-    return code != 0 ? code : write_request_send(write, "DELETE");
-}
-
 static int run_remove(const struct args *args)
 {
-    return write_request_run(args, remove_message);
+    LOCAL_WRITE_REQUEST(write);
+    const char *emoji = args_text(args, "reaction");
+    int code = write_request_open(&write, args);
+    if (code == 0) code = add_message(&write);
+    if (code == 0 && emoji != NULL) code = add_reaction(&write, emoji);
+    if (code == 0 && (write.bearer.token[0] == '\0' || emoji != NULL)) code = sign(&write);
+    write.done = emoji == NULL ? "The message was removed." : "The reaction was removed.";
+    return code != 0 ? code : write_request_send(&write, "DELETE");
 }
 
 const struct cli_command remove_command = {
@@ -246,19 +236,16 @@ static const struct option_spec react_options[] = {
     AS_ROW,
     {.name = "undo", .help = "Take the reaction back. Needs a token."}};
 
-static int react(struct write_request *write)
-{
-    bool is_undo = args_has(write->args, "undo");
-    int code = add_message(write);
-    if (code == 0) code = add_reaction(write, write->args->words[2]);
-    if (code == 0) code = is_undo ? need_token(write) : write_request_take_sender(write);
-    write->done = is_undo ? "The reaction was taken back." : "The reaction was added.";
-    return code != 0 ? code : write_request_send(write, is_undo ? "DELETE" : "PUT");
-}
-
 static int run_react(const struct args *args)
 {
-    return write_request_run(args, react);
+    LOCAL_WRITE_REQUEST(write);
+    bool is_undo = args_has(args, "undo");
+    int code = write_request_open(&write, args);
+    if (code == 0) code = add_message(&write);
+    if (code == 0) code = add_reaction(&write, args->words[2]);
+    if (code == 0) code = is_undo ? need_token(&write) : write_request_take_sender(&write);
+    write.done = is_undo ? "The reaction was taken back." : "The reaction was added.";
+    return code != 0 ? code : write_request_send(&write, is_undo ? "DELETE" : "PUT");
 }
 
 const struct cli_command react_command = {
@@ -280,21 +267,18 @@ static const struct option_spec pin_options[] = {
     AS_ROW,
     {.name = "undo", .help = "Unpin the message. Needs a token."}};
 
-static int pin(struct write_request *write)
-{
-    bool is_undo = args_has(write->args, "undo");
-    int code = add_message(write);
-    if (code == 0 && is_undo && write->bearer.token[0] == '\0')
-        return args_error(write->args, "--undo needs a token: use --token-file");
-    if (code == 0) code = write_request_take_sender(write);
-    write->done = is_undo ? "The message was unpinned." : "The message was pinned.";
-    json_add_bool(&write->body, "pinned", !is_undo);
-    return code != 0 ? code : write_request_send(write, "PATCH");
-}
-
 static int run_pin(const struct args *args)
 {
-    return write_request_run(args, pin);
+    LOCAL_WRITE_REQUEST(write);
+    bool is_undo = args_has(args, "undo");
+    int code = write_request_open(&write, args);
+    if (code == 0) code = add_message(&write);
+    if (code == 0 && is_undo && write.bearer.token[0] == '\0')
+        return args_error(args, "--undo needs a token: use --token-file");
+    if (code == 0) code = write_request_take_sender(&write);
+    write.done = is_undo ? "The message was unpinned." : "The message was pinned.";
+    json_add_bool(&write.body, "pinned", !is_undo);
+    return code != 0 ? code : write_request_send(&write, "PATCH");
 }
 
 const struct cli_command pin_command = {
@@ -313,20 +297,17 @@ const struct cli_command pin_command = {
 
 static const struct option_spec describe_options[] = {WRITE_REQUEST_OPTION_ROWS, AS_ROW};
 
-static int describe(struct write_request *write)
-{
-    int code = write_request_take_sender(write);
-    if (code == 0) code = write_request_take_text(write, write->args->words[1]);
-    if (code != 0) return code;
-    write->done = "The description was changed.";
-    write_request_add_room(&write->path, write->args->words[0]);
-    json_add_text(&write->body, "description", buf_slice(&write->text));
-    return write_request_send(write, "PATCH");
-}
-
 static int run_describe(const struct args *args)
 {
-    return write_request_run(args, describe);
+    LOCAL_WRITE_REQUEST(write);
+    int code = write_request_open(&write, args);
+    if (code == 0) code = write_request_take_sender(&write);
+    if (code == 0) code = write_request_take_text(&write, args->words[1]);
+    if (code != 0) return code;
+    write.done = "The description was changed.";
+    write_request_add_room(&write.path, args->words[0]);
+    json_add_text(&write.body, "description", buf_slice(&write.text));
+    return write_request_send(&write, "PATCH");
 }
 
 const struct cli_command describe_command = {

@@ -74,11 +74,6 @@ static bool has_flag(const struct json *message, const char *key)
     return json_to_bool(json_get(message, key), false);
 }
 
-static bool is_removed(const struct json *message)
-{
-    return has_flag(message, "removed");
-}
-
 static void add_json(struct buf *out, const struct json *message)
 {
     buf_add_char(out, '{');
@@ -99,7 +94,7 @@ static void add_json(struct buf *out, const struct json *message)
     if (json_get(message, "replies") != NULL) copy_number(out, message, "replies");
     if (has_flag(message, "pinned")) json_add_bool(out, "pinned", true);
     if (json_get(message, "edited_at") != NULL) copy_text(out, message, "edited_at");
-    if (is_removed(message)) json_add_bool(out, "removed", true);
+    if (has_flag(message, "removed")) json_add_bool(out, "removed", true);
     copy_reactions(out, json_get(message, "reactions"));
     if (json_get(message, "files") != NULL) {
         json_add_key(out, "files");
@@ -111,7 +106,7 @@ static void add_json(struct buf *out, const struct json *message)
 /* " (edited)", " (removed)" or "" */
 static const char *mark_of(const struct json *message)
 {
-    if (is_removed(message)) return " (removed)";
+    if (has_flag(message, "removed")) return " (removed)";
     bool is_edit = slice_is(json_slice(json_get(message, "type")), "message_edited");
     return is_edit || json_get(message, "edited_at") != NULL ? " (edited)" : "";
 }
@@ -141,7 +136,7 @@ static void add_text(struct buf *out, const struct json *message, const struct r
     buf_add(out, slice_from(is_removal ? " removed by " : " "));
     text_add_plain(out, json_slice(json_get(message, "sender")));
     if (reading->has_marks) add_marks(out, message, reading);
-    bool has_text = !is_removal && !(reading->has_marks && is_removed(message));
+    bool has_text = !is_removal && !(reading->has_marks && has_flag(message, "removed"));
     if (has_text) buf_add_char(out, ':');
     for (const char *before = " "; has_text && text.len > 0; before = "\n    ") {
         buf_add(out, slice_from(before));

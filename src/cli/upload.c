@@ -71,7 +71,7 @@ struct transfer { /* of one file */
     struct uploads *uploads;
     struct write_request *write;
     struct upload *file;
-    struct client_response response;
+    struct client_response *response;
     uint64_t offset;
 };
 
@@ -83,7 +83,7 @@ static int give_up(const struct transfer *transfer, int code, const char *why)
 
 static int tell_refusal(const struct transfer *transfer)
 {
-    const struct client_response *response = &transfer->response;
+    const struct client_response *response = transfer->response;
     struct admin *admin = &transfer->write->admin;
     if (response->status == 413 && !response->from_node)
         return give_up(transfer, CLI_REJECTED, "a proxy refuses requests of 512 KiB (413)");
@@ -97,7 +97,7 @@ static int tell_refusal(const struct transfer *transfer)
 /* Repeats the request while the nodes cannot answer. Returns 0 if there is a response. */
 static int ask(struct transfer *transfer, struct client_request *request)
 {
-    struct client_response *response = &transfer->response;
+    struct client_response *response = transfer->response;
     struct uploads *uploads = transfer->uploads;
     struct errmsg errmsg = {{0}};
     for (uint64_t until_ms = 0;;) {
@@ -121,7 +121,7 @@ static int ask(struct transfer *transfer, struct client_request *request)
 static int take_text(const struct transfer *transfer, const char *key, struct buf *out)
 {
     buf_reset(out);
-    buf_add(out, json_slice(json_get(transfer->response.json, key)));
+    buf_add(out, json_slice(json_get(transfer->response->json, key)));
     if (out->len > 0 && !out->overflowed) return 0;
     return give_up(transfer, CLI_UNREACHABLE, "the answer is not one of a Live Tea node");
 }
@@ -145,7 +145,7 @@ static int get_ticket(struct transfer *transfer)
     int code = ask(transfer, &request);
     buf_reset(&file->token);
     transfer->offset = 0;
-    if (code == 0 && transfer->response.status != 201) code = tell_refusal(transfer);
+    if (code == 0 && transfer->response->status != 201) code = tell_refusal(transfer);
     return code != 0 ? code : take_text(transfer, "ticket", &file->ticket);
 }
 
@@ -173,7 +173,7 @@ static int put_pieces(struct transfer *transfer, char *bytes)
 /* Does what the response to put_pieces asks for. */
 static int follow(struct transfer *transfer)
 {
-    const struct client_response *response = &transfer->response;
+    const struct client_response *response = transfer->response;
     int64_t offset = -1;
     if (response->status == 201) return take_text(transfer, "upload", &transfer->file->token);
     if (client_response_is(response, "upload_gone")) return get_ticket(transfer);
@@ -201,10 +201,10 @@ static int put_file(struct transfer *transfer)
 
 int uploads_send(struct uploads *uploads, struct write_request *write)
 {
-    struct transfer transfer = {.uploads = uploads, .write = write};
+    LOCAL_RESPONSE(response);
+    struct transfer transfer = {.uploads = uploads, .write = write, .response = &response};
     int code = 0;
     if (uploads->count == 0) return 0;
-    client_response_init(&transfer.response);
     /* All tickets first, so that a file that is too large is refused before any upload. */
     for (size_t i = 0; code == 0 && i < uploads->count; i++) {
         transfer.file = &uploads->files[i];
@@ -218,6 +218,5 @@ int uploads_send(struct uploads *uploads, struct write_request *write)
         json_add_text(&write->body, NULL, buf_slice(&transfer.file->token));
     }
     buf_add_char(&write->body, ']');
-    client_response_close(&transfer.response);
     return code;
 }

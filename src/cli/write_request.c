@@ -28,26 +28,29 @@ static void make_id(struct write_request *write)
     write->id = write->fresh_id;
 }
 
-int write_request_run(const struct args *args, int (*fill_and_send)(struct write_request *write))
+int write_request_open(struct write_request *write, const struct args *args)
 {
-    struct write_request write = {.admin = admin_of(args),
-                                  .args = args,
-                                  .id = args_text(args, "id"),
-                                  .sender = args_text(args, "as")};
-    int code = cli_client(args->cli, write.admin.command, write.admin.nodes, &write.admin.client);
-    if (code == 0) code = bearer_load(&write.bearer, args);
+    *write = (struct write_request){.admin = admin_of(args),
+                                    .args = args,
+                                    .id = args_text(args, "id"),
+                                    .sender = args_text(args, "as")};
+    buf_init(&write->text, WRITE_REQUEST_INPUT_MAX);
+    buf_init(&write->path, WRITE_REQUEST_PATH_MAX);
+    buf_init(&write->body, BODY_MAX);
+    buf_add_char(&write->body, '{');
+    int code =
+        cli_client(args->cli, write->admin.command, write->admin.nodes, &write->admin.client);
+    if (code == 0) code = bearer_load(&write->bearer, args);
     if (code != 0) return code;
-    if (write.id == NULL) make_id(&write);
-    if (!text_valid(slice_from(write.id))) return args_error(args, "the id must be UTF-8");
-    buf_init(&write.text, WRITE_REQUEST_INPUT_MAX);
-    buf_init(&write.path, WRITE_REQUEST_PATH_MAX);
-    buf_init(&write.body, BODY_MAX);
-    buf_add_char(&write.body, '{');
-    code = fill_and_send(&write);
-    buf_close(&write.text);
-    buf_close(&write.path);
-    buf_close(&write.body);
-    return code;
+    if (write->id == NULL) make_id(write);
+    return text_valid(slice_from(write->id)) ? 0 : args_error(args, "the id must be UTF-8");
+}
+
+void write_request_close(struct write_request *write)
+{
+    buf_close(&write->text);
+    buf_close(&write->path);
+    buf_close(&write->body);
 }
 
 static bool is_between(struct slice text, size_t place, char first, char last)

@@ -39,9 +39,14 @@ struct write_request {
     const char *done; /* printed after success; NULL = the number of the event is printed */
 };
 
-/* Prepares a request from the options, lets `fill_and_send` use it, and releases it. Like the
- * functions below, returns 0, or an exit code after it has reported the error. */
-int write_request_run(const struct args *args, int (*fill_and_send)(struct write_request *write));
+/* Declares a request that is closed when its block ends. */
+#define LOCAL_WRITE_REQUEST(name) \
+    __attribute__((cleanup(write_request_close))) struct write_request name = {0}
+void write_request_close(struct write_request *write);
+
+/* Prepares a request from the options. Like the functions below, returns 0, or an exit code after
+ * it has reported the error. */
+int write_request_open(struct write_request *write, const struct args *args);
 
 /* Sets `text` to this word, or to standard input if it is NULL. Cleans standard input of what only
  * a terminal understands, such as colour codes and carriage returns, and repairs its encoding. */

@@ -45,26 +45,8 @@ static void derive_name(struct load *load)
                host_name(host));
 }
 
-/* Finds the secret's file. The shared file belongs to root. A node that may not read it uses the
- * copy that systemd provides, even if a setting names the shared file. */
-static void derive_secret(struct load *load, const char *credentials, bool makes_own)
-{
-    struct config *config = load->config;
-    char *file = config->node.secret_file, copy[CONFIG_FILE_PATH_MAX + 1];
-    struct secret_places places = {.credentials = credentials,
-                                   .shared = SECRET_SHARED_FILE,
-                                   .data_dir = config->node.data_dir,
-                                   .makes_own = makes_own};
-    if (file[0] == '\0') {
-        if (!secret_find(file, sizeof config->node.secret_file, &places))
-            buf_add(load->errors, slice_of("CREDENTIALS_DIRECTORY: too long\n"));
-    } else if (strcmp(file, SECRET_SHARED_FILE) == 0 && access(file, R_OK) != 0 &&
-               secret_credential(copy, sizeof copy, credentials, "secret")) {
-        memcpy(file, copy, sizeof copy);
-    }
-}
-
-/* Other shared files belong to root too, and systemd provides copies in the same way. */
+/* The shared files belong to root. A node that may not read one uses the copy that systemd
+ * provides, even if a setting names the shared file. */
 static void derive_copy(char file[CONFIG_FILE_PATH_MAX + 1], const char *credentials,
                         const char *name)
 {
@@ -73,6 +55,19 @@ static void derive_copy(char file[CONFIG_FILE_PATH_MAX + 1], const char *credent
     if (strcmp(file, copy) == 0 && access(file, R_OK) != 0 &&
         secret_credential(copy, sizeof copy, credentials, name))
         memcpy(file, copy, sizeof copy);
+}
+
+static void derive_secret(struct load *load, const char *credentials, bool makes_own)
+{
+    struct config *config = load->config;
+    struct secret_places places = {.credentials = credentials,
+                                   .shared = SECRET_SHARED_FILE,
+                                   .data_dir = config->node.data_dir,
+                                   .makes_own = makes_own};
+    if (config->node.secret_file[0] != '\0')
+        derive_copy(config->node.secret_file, credentials, "secret");
+    else if (!secret_find(config->node.secret_file, sizeof config->node.secret_file, &places))
+        buf_add(load->errors, slice_of("CREDENTIALS_DIRECTORY: too long\n"));
 }
 
 static bool is_lone(const struct config *config)

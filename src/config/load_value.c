@@ -89,11 +89,8 @@ void load_set_written(struct load *load, int place, struct slice value, struct c
     const struct setting *setting = &settings[place];
     bool has_comment = origin.source == CONFIG_FILE && has_hash_comment(setting, value);
     const char *problem = NULL;
-    if (!has_comment && names_existing(setting, value)) {
-        load_set(load, place, value, origin);
-        return;
-    }
-    if (!setting_unquote(&value)) {
+    bool keeps_quotes = !has_comment && names_existing(setting, value);
+    if (!keeps_quotes && !setting_unquote(&value)) {
         if (has_comment)
             problem = "a comment after a value must start with ';'";
         else if (setting_has_stray_quote(setting, value))

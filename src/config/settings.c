@@ -503,6 +503,12 @@ int settings_find(struct slice section, struct slice key)
     return -1;
 }
 
+int settings_named(struct slice name)
+{
+    struct slice section = slice_cut(&name, '.');
+    return settings_find(section, name);
+}
+
 void setting_option_name(const struct setting *setting, char out[SETTING_NAME_MAX])
 {
     snprintf(out, SETTING_NAME_MAX, "%s-%s", setting->section, setting->key);
@@ -556,16 +562,6 @@ bool setting_has_stray_quote(const struct setting *setting, struct slice value)
     return false;
 }
 
-static void *place_of(struct config *config, const struct setting *setting)
-{
-    return (char *)config + setting->place;
-}
-
-static const void *value_of(const struct config *config, const struct setting *setting)
-{
-    return (const char *)config + setting->place;
-}
-
 static const char *set_text(void *place, const struct setting *setting, struct slice text)
 {
     if (!text_valid(text)) return "is not UTF-8, but perhaps Latin-1: save it as UTF-8";
@@ -603,14 +599,13 @@ static const char *set_number(void *place, const struct setting *setting, struct
     /* Only one thread sets settings, so the sentence may stay here until the next call. */
     static char error_message[128];
     uint64_t value;
-    struct buf words;
     bool is_size = setting->kind == SETTING_SIZE, is_duration = setting->kind == SETTING_DURATION;
     if (is_duration && !setting_duration(text, &value))
         return "must be a time with its unit, like 250ms, 30s, 5m or 1h";
     if (is_size && !setting_size(text, &value)) return "must be a size, like 64KiB, 1MiB or 1GiB";
     if (!is_size && !is_duration && !slice_to_u64(text, &value)) return "must be a whole number";
     if (value < setting->min || value > setting->max) {
-        buf_init(&words, sizeof error_message - 1);
+        LOCAL_BUF(words, sizeof error_message - 1);
         void (*add)(struct buf *, uint64_t) = is_size       ? setting_add_size
                                               : is_duration ? setting_add_duration
                                                             : buf_add_u64;
@@ -619,7 +614,6 @@ static const char *set_number(void *place, const struct setting *setting, struct
         buf_add(&words, slice_of(" to "));
         add(&words, setting->max);
         snprintf(error_message, sizeof error_message, "%.*s", (int)words.len, words.at);
-        buf_close(&words);
         return error_message;
     }
     if (is_size) {
@@ -662,7 +656,7 @@ static const char *set_switch(bool *place, struct slice text)
 
 const char *setting_set(struct config *config, const struct setting *setting, struct slice text)
 {
-    void *place = place_of(config, setting);
+    void *place = (char *)config + setting->place;
     text = slice_trim(text);
     if (text.len == 0 && setting->fallback != NULL) text = slice_from(setting->fallback);
     if (text.len == 0 && setting->kind != SETTING_TEXT) return NULL;
@@ -686,7 +680,7 @@ const char *setting_set(struct config *config, const struct setting *setting, st
 
 void setting_show(struct buf *out, const struct config *config, const struct setting *setting)
 {
-    const void *value = value_of(config, setting);
+    const void *value = (const char *)config + setting->place;
     switch (setting->kind) {
     case SETTING_TEXT: buf_add(out, slice_from(value)); break;
     case SETTING_COUNT: buf_add_u64(out, *(const uint32_t *)value); break;

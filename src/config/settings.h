@@ -40,6 +40,13 @@ extern const size_t settings_count;
 
 /* The setting's index in the table, or -1. */
 int settings_find(struct slice section, struct slice key);
+/* The same for a name such as "node.data_dir". */
+int settings_named(struct slice name);
+
+static inline enum config_source config_source_of(const struct config *config, const char *name)
+{
+    return config->origins[settings_named(slice_from(name))].source;
+}
 
 /* Write "http-max-connections" and "LIVETEA_HTTP_MAX_CONNECTIONS". */
 void setting_option_name(const struct setting *setting, char out[SETTING_NAME_MAX]);

@@ -55,6 +55,5 @@ bool welcome_read(struct welcome *welcome, struct slice bytes)
 int welcome_next_setting(struct slice *lines, struct slice *value)
 {
     *value = slice_cut(lines, '\n');
-    struct slice key = slice_cut(value, '='), section = slice_cut(&key, '.');
-    return settings_find(section, key);
+    return settings_named(slice_cut(value, '='));
 }

@@ -46,6 +46,19 @@ static int fail(const struct export_entry *entry, int code, const char *why, str
     return code;
 }
 
+static int cannot_read(const struct export_entry *entry, const zip_error_t *zip_error,
+                       struct errmsg *errmsg)
+{
+    char why[200];
+    zip_error_t error;
+    zip_error_init_with_code(&error, zip_error == NULL ? 0 : zip_error_code_zip(zip_error));
+    snprintf(why, sizeof why, "cannot be read (%s)",
+             zip_error == NULL ? strerror(errno) : zip_error_strerror(&error));
+    bool is_io = zip_error == NULL || zip_error_code_zip(&error) == ZIP_ER_READ;
+    zip_error_fini(&error);
+    return fail(entry, is_io ? ERR_IO : ERR_FORMAT, why, errmsg);
+}
+
 /* ---- the names ---- */
 
 /* Is it one of the files that macOS adds to a folder or a zip? */
@@ -126,11 +139,8 @@ static int on_name(void *owner, const char *name)
     struct stat found;
     errno = ENAMETOOLONG;
     if (snprintf(path, sizeof path, "%s/%s", folder->path, name) >= (int)sizeof path ||
-        lstat(path, &found) != 0) {
-        char why[200];
-        snprintf(why, sizeof why, "cannot be read (%s)", strerror(errno));
-        return fail(&(struct export_entry){.path = slice_from(name)}, ERR_IO, why, folder->errmsg);
-    }
+        lstat(path, &found) != 0)
+        return cannot_read(&(struct export_entry){.path = slice_from(name)}, NULL, folder->errmsg);
     if (!S_ISDIR(found.st_mode) || folder->depth == FOLDER_DEPTH_MAX) {
         struct export_entry entry = {.kind = EXPORT_MISPLACED};
         if (S_ISREG(found.st_mode)) entry = (struct export_entry){.size = (uint64_t)found.st_size};
@@ -347,19 +357,6 @@ struct reading {
     int fd;
 };
 
-static int cannot_read(const struct export_entry *entry, const zip_error_t *zip_error,
-                       struct errmsg *errmsg)
-{
-    char why[200];
-    zip_error_t error;
-    zip_error_init_with_code(&error, zip_error == NULL ? 0 : zip_error_code_zip(zip_error));
-    snprintf(why, sizeof why, "cannot be read (%s)",
-             zip_error == NULL ? strerror(errno) : zip_error_strerror(&error));
-    bool is_io = zip_error == NULL || zip_error_code_zip(&error) == ZIP_ER_READ;
-    zip_error_fini(&error);
-    return fail(entry, is_io ? ERR_IO : ERR_FORMAT, why, errmsg);
-}
-
 static int read_piece(const struct reading *reading, const struct export_entry *entry, char *into,
                       size_t *len, struct errmsg *errmsg)
 {
@@ -389,7 +386,8 @@ int export_read(struct slack_export *source, const struct export_entry *entry,
         rv = read_piece(&reading, entry, source->piece, &len, errmsg);
         if (rv == 0 && (len > left || (len == 0 && left > 0)))
             rv = fail(entry, ERR_FORMAT, "does not have the size that it declares", errmsg);
-        if (rv == 0 && len > 0) rv = on_bytes(owner, slice_make(source->piece, len));
+        if (rv == 0 && len > 0 && on_bytes != NULL)
+            rv = on_bytes(owner, slice_make(source->piece, len));
     }
     if (reading.zipped != NULL) zip_fclose(reading.zipped);
     if (reading.fd >= 0) close(reading.fd);

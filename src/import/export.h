@@ -51,7 +51,8 @@ const struct export_entry *export_find_file(const struct slack_export *source, s
 typedef int (*export_bytes_fn)(void *owner, struct slice bytes);
 typedef int (*export_record_fn)(void *owner, const struct json *record);
 
-/* Passes an entry's bytes in pieces. Returns 0, ERR_IO, or ERR_FORMAT if the entry is damaged. */
+/* Passes an entry's bytes in pieces, unless `on_bytes` is NULL. Returns 0, ERR_IO, or ERR_FORMAT if
+ * the entry is damaged. */
 int export_read(struct slack_export *source, const struct export_entry *entry,
                 export_bytes_fn on_bytes, void *owner, struct errmsg *errmsg);
 /* Passes each object of a list or day. Damage may show only after some of them. Returns like

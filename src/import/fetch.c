@@ -46,6 +46,7 @@ struct wanted {
 };
 
 struct fetch {
+    const struct args *args;
     const struct cli *cli;
     const char *path, *files_dir;
     struct slack_export *source;
@@ -139,7 +140,7 @@ static void list_files(struct fetch *fetch)
             export_records(fetch->source, &entries[i], on_record, fetch, &errmsg) == 0)
             continue;
         progress_end(&fetch->progress);
-        (void)data_failed(fetch->cli, &fetch_command, CLI_REJECTED, &errmsg);
+        (void)data_failed(fetch->args, ERR_IO, &errmsg);
         fetch->is_damaged = true;
     }
     progress_end(&fetch->progress);
@@ -214,9 +215,9 @@ static int download(struct fetch *fetch, struct wanted *file, const char *path)
         note_missing(fetch, file, problem);
     fetch->silent = response.status == 0 ? fetch->silent + 1 : 0;
     if (response.status != 429 && fetch->silent < SILENT_MAX) return code;
-    fprintf(fetch->cli->err, "livetea fetch: files.slack.com %s. Run this again later.\n",
-            response.status == 429 ? "takes no more requests now" : "does not answer");
-    return CLI_UNREACHABLE;
+    return cli_report(fetch->cli, "fetch", CLI_UNREACHABLE,
+                      "files.slack.com %s. Run this again later.",
+                      response.status == 429 ? "takes no more requests now" : "does not answer");
 }
 
 static bool is_present(const struct fetch *fetch, const struct wanted *file, const char *path)
@@ -291,11 +292,10 @@ static int fetch_all(struct fetch *fetch)
     struct errmsg errmsg;
     int code = 0, rv = export_open(&fetch->source, fetch->path, &errmsg);
     if (rv == 0) rv = outgoing_new(&fetch->outgoing, &errmsg);
-    if (rv != 0) return data_failed(fetch->cli, &fetch_command, data_exit(rv), &errmsg);
-    if (mkdir(fetch->files_dir, 0700) != 0 && errno != EEXIST) {
-        errmsg_set(&errmsg, "%s: %s", fetch->files_dir, strerror(errno));
-        return data_failed(fetch->cli, &fetch_command, CLI_REJECTED, &errmsg);
-    }
+    if (rv != 0) return data_failed(fetch->args, rv, &errmsg);
+    if (mkdir(fetch->files_dir, 0700) != 0 && errno != EEXIST)
+        return cli_report(fetch->cli, "fetch", CLI_REJECTED, "%s: %s.", fetch->files_dir,
+                          strerror(errno));
     list_files(fetch);
     progress_begin(&fetch->progress, fetch->cli, "files");
     for (size_t i = 0; code == 0 && i < fetch->files_count; i++) {
@@ -325,7 +325,7 @@ static int run_fetch(const struct args *args)
 {
     const struct cli *cli = args->cli;
     struct fetch fetch = {
-        .cli = cli, .path = args->words[1], .files_dir = args_text(args, "files")};
+        .args = args, .cli = cli, .path = args->words[1], .files_dir = args_text(args, "files")};
     size_t len = slice_from(fetch.files_dir).len;
     if (fetch.path == NULL || strcmp(args->words[0], "slack") != 0 || len == 0)
         return args_error(args, "give: slack EXPORT --files DIR");

@@ -117,7 +117,7 @@ static int run_real(struct import *import)
     int rv = fresh_dir_begin(&import->dir, options->data_dir, options->node_name, &import->errmsg);
     if (rv != 0) return rv;
     import->chat = fresh_dir_chat(import->dir);
-    data_files_init(&import->files, cli, &import_any_command, options);
+    data_files_init(&import->files, options);
     rv = fill(import, options->data_dir);
     rv = data_files_end(&import->files, import->dir, rv, &import->errmsg);
     data_files_close(&import->files);
@@ -158,7 +158,7 @@ static int import_slack(const struct args *args, const struct data_options *opti
     table_clear(&import.files_seen);
     buf_close(&import.warnings);
     mem_free(import.visits);
-    if (rv != 0) return data_failed(cli, &import_any_command, data_exit(rv), &import.errmsg);
+    if (rv != 0) return data_failed(args, rv, &import.errmsg);
     return cli_finish(cli, CLI_DONE);
 }
 
@@ -178,9 +178,9 @@ static int run_import(const struct args *args)
     if (words[0] == NULL) return args_error(args, "which file?");
     if (words[1] != NULL) return args_error(args, "unexpected argument '%s'", words[1]);
     int code = data_options_read(args, words[0], &options);
-    if (code == 0 && !options.dry_run) code = data_options_name_node(args->cli, &options, name);
+    if (code == 0 && !options.dry_run) code = data_options_name_node(&options, name);
     if (code != 0) return code;
-    return is_slack ? import_slack(args, &options) : import_ndjson(args, &options);
+    return is_slack ? import_slack(args, &options) : import_ndjson(&options);
 }
 
 const struct cli_command import_any_command = {

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/encoding.h"
 #include "base/file.h"
 #include "base/text.h"
 #include "import/import.h"
@@ -190,8 +191,7 @@ int people_file_read(struct import *import, const char *path)
     struct table proxy_logins = {0};
     LOCAL_BUF(text, PEOPLE_FILE_MAX);
     int rv = file_load(path, &text, &import->errmsg);
-    struct slice rest = buf_slice(&text);
-    if (slice_starts(rest, slice_of("\xef\xbb\xbf"))) rest = slice_skip(rest, 3);
+    struct slice rest = encoding_skip_mark(buf_slice(&text));
     const char *problem = NULL;
     size_t number = 1;
     struct slice headings = next_line(&rest);

@@ -7,6 +7,7 @@
 #include "import/import.h"
 
 enum { LISTED_MAX = 500 * 1000, FOLDER_MAX = 1024, TOPIC_BYTES_MAX = 8 * 1024 };
+enum { FOLDED_MAX = 32 * FOLDER_MAX };
 
 static struct room *room_at(const struct import *import, uint64_t found)
 {
@@ -21,19 +22,17 @@ struct room *rooms_find(const struct import *import, struct slice id)
 /* Zip tools change the normal form of a name. No folder's own name begins with a slash. */
 static void fold_folder(struct buf *out, struct slice folder)
 {
-    buf_init(out, (size_t)32 * FOLDER_MAX);
     buf_add_char(out, '/');
     text_fold(out, text_beginning(folder, FOLDER_MAX));
 }
 
 struct room *rooms_find_folder(const struct import *import, struct slice folder)
 {
-    struct buf folded;
+    LOCAL_BUF(folded, FOLDED_MAX);
     uint64_t found = table_get(&import->rooms_by_folder, folder);
     if (found != 0) return room_at(import, found);
     fold_folder(&folded, folder);
     found = table_get(&import->rooms_by_folder, buf_slice(&folded));
-    buf_close(&folded);
     return found == 0 ? rooms_find(import, folder) : room_at(import, found);
 }
 
@@ -194,11 +193,10 @@ static int on_room(void *owner, const struct json *json)
     room->creator = people_find(import, json_text(json, "creator"));
     read_members(import, room, json_get(json, "members"));
     if (name.len == 0) return 0;
-    struct buf folded;
+    LOCAL_BUF(folded, FOLDED_MAX);
     fold_folder(&folded, name);
     add_folder(import, name);
     add_folder(import, buf_slice(&folded));
-    buf_close(&folded);
     return 0;
 }
 

@@ -143,13 +143,6 @@ static int read_fetched(struct copy *copy, const char *path)
     return rv;
 }
 
-static int on_checked_bytes(void *owner, struct slice bytes)
-{
-    (void)owner;
-    (void)bytes;
-    return 0;
-}
-
 /* Takes the entry, or else the path. */
 static int copy_file(struct import *import, struct file_info *file,
                      const struct export_entry *entry, const char *path)
@@ -172,7 +165,7 @@ static enum reason store(struct import *import, struct file_info *file,
     if (import->dir != NULL)
         rv = copy_file(import, file, entry, path);
     else if (entry != NULL)
-        rv = export_read(import->source, entry, on_checked_bytes, NULL, &import->errmsg);
+        rv = export_read(import->source, entry, NULL, NULL, &import->errmsg);
     if (rv == 0) return REASONS;
     if (rv != ERR_FORMAT || !import->options->incomplete) import->failure = rv;
     return SKIP_FILE_DAMAGED;

@@ -1,5 +1,6 @@
 #include "offline/data_commands.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -28,7 +29,8 @@ static int check_as(const struct args *args, const char *option, const char *sec
 
 int data_options_read(const struct args *args, const char *file, struct data_options *options)
 {
-    *options = (struct data_options){.file = file,
+    *options = (struct data_options){.args = args,
+                                     .file = file,
                                      .data_dir = args_text(args, "data-dir"),
                                      .node_name = args_text(args, "node-name"),
                                      .files = args_text(args, "files"),
@@ -46,36 +48,39 @@ int data_options_read(const struct args *args, const char *file, struct data_opt
     return code != 0 ? code : check_as(args, "node-name", "node", "name");
 }
 
-int data_options_name_node(const struct cli *cli, struct data_options *options,
-                           char name[NODE_NAME_MAX + 1])
+int data_options_name_node(struct data_options *options, char name[NODE_NAME_MAX + 1])
 {
-    const char *said = cli_environment(cli, "LIVETEA_NODE_NAME");
+    const char *said = cli_environment(options->args->cli, "LIVETEA_NODE_NAME");
     if (options->node_name == NULL && said != NULL) {
         const char *problem = data_problem("node", "name", said);
         if (problem != NULL)
-            return cli_usage_error(cli, "import", "LIVETEA_NODE_NAME '%s': %s", said, problem);
+            return args_error(options->args, "LIVETEA_NODE_NAME '%s': %s", said, problem);
         options->node_name = said;
     }
     if (options->node_name == NULL && config_host_name(name)) options->node_name = name;
     if (options->node_name == NULL)
-        return cli_usage_error(cli, "import",
-                               "this host's name cannot be a node's: use --node-name NAME");
+        return args_error(options->args,
+                          "this host's name cannot be a node's: use --node-name NAME");
     return 0;
 }
 
-int data_exit(int rv)
+int data_failed(const struct args *args, int rv, const struct errmsg *errmsg)
 {
-    if (rv == 0) return CLI_DONE;
-    if (rv == ERR_CONFIG) return CLI_USAGE;
-    return rv == ERR_DATA || rv == ERR_FORMAT || rv == ERR_TOO_LARGE ? DATA_NOT_USABLE
-                                                                     : CLI_REJECTED;
+    int code = rv == ERR_CONFIG ? CLI_USAGE : CLI_REJECTED;
+    if (rv == ERR_DATA || rv == ERR_FORMAT || rv == ERR_TOO_LARGE) code = DATA_NOT_USABLE;
+    return cli_report(args->cli, args->command->name, code, "%s.", errmsg->text);
 }
 
-int data_failed(const struct cli *cli, const struct cli_command *command, int code,
-                const struct errmsg *errmsg)
+FILE *data_open_input(const struct data_options *options, const char **name)
 {
-    fprintf(cli->err, "livetea %s: %s.\n", command->name, errmsg->text);
-    return code;
+    const struct args *args = options->args;
+    bool is_stream = strcmp(options->file, "-") == 0;
+    *name = is_stream ? "standard input" : options->file;
+    FILE *file = is_stream ? args->cli->in : fopen(options->file, "rbe");
+    if (file == NULL)
+        cli_report(args->cli, args->command->name, 0, "cannot open %s: %s.", *name,
+                   strerror(errno));
+    return file;
 }
 
 int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg)

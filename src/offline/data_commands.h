@@ -14,6 +14,7 @@ extern const struct cli_command verify_command, restore_command, recover_command
 enum { DATA_NOT_USABLE = 3 };
 
 struct data_options {
+    const struct args *args;
     const char *file; /* NULL = not given */
     const char *data_dir, *node_name;
     const char *files;     /* the folder with a backup's files */
@@ -27,17 +28,16 @@ struct data_options {
 int data_options_read(const struct args *args, const char *file, struct data_options *options);
 /* Sets the name of an imported node if no option has: from the environment, else the host's, which
  * goes into `name`. Returns like data_options_read. */
-int data_options_name_node(const struct cli *cli, struct data_options *options,
-                           char name[NODE_NAME_MAX + 1]);
+int data_options_name_node(struct data_options *options, char name[NODE_NAME_MAX + 1]);
 /* Imports NDJSON. The command is in import/import_command.c, because it also imports from Slack. */
-int import_ndjson(const struct args *args, const struct data_options *options);
+int import_ndjson(const struct data_options *options);
 /* Returns why a setting cannot have this value, or NULL. */
 const char *data_problem(const char *section, const char *key, const char *value);
-/* The exit code for an ERR_ code. */
-int data_exit(int rv);
-/* Writes "livetea COMMAND: MESSAGE." to standard error, and returns `code`. */
-int data_failed(const struct cli *cli, const struct cli_command *command, int code,
-                const struct errmsg *errmsg);
+/* Writes "livetea COMMAND: MESSAGE." to standard error, and returns the exit code for `rv`. */
+int data_failed(const struct args *args, int rv, const struct errmsg *errmsg);
+/* Opens options->file, or takes standard input for "-", and sets its name for messages. Returns
+ * NULL after it has reported an error. */
+FILE *data_open_input(const struct data_options *options, const char **name);
 /* Opens and locks a stopped node's directory, for any node name. Returns the errors of
  * data_dir_open, and ERR_DATA if there is no VERSION. */
 int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg);

@@ -27,18 +27,12 @@ static bool is_same_dir(const char *a, const char *b)
                                  first.st_dev == second.st_dev && first.st_ino == second.st_ino);
 }
 
-static enum config_source source_of(const struct config *config, const char *section,
-                                    const char *key)
-{
-    return config->origins[settings_find(slice_from(section), slice_from(key))].source;
-}
-
 /* A trial restore in another directory must not touch the files of this machine's node. */
 static bool are_settings_for(const struct config *config, const char *data_dir)
 {
     if (is_same_dir(config->node.data_dir, data_dir)) return true;
-    if (source_of(config, "node", "data_dir") != CONFIG_DEFAULT) return false;
-    return source_of(config, "files", "dir") == CONFIG_ENVIRONMENT ||
+    if (config_source_of(config, "node.data_dir") != CONFIG_DEFAULT) return false;
+    return config_source_of(config, "files.dir") == CONFIG_ENVIRONMENT ||
            is_same_dir("/var/lib/livetea", data_dir);
 }
 
@@ -46,8 +40,7 @@ static void find_own(struct data_files *files, const char *named)
 {
     char dir[CONFIG_FILES_DIR_SIZE];
     struct config *config = mem_new(sizeof *config);
-    struct buf ignored; /* errors in other settings do not matter here */
-    buf_init(&ignored, WORDS_MAX);
+    LOCAL_BUF(ignored, WORDS_MAX); /* errors in other settings do not matter here */
     (void)config_load(config, &(struct config_input){.environment = files->cli->environment},
                       &ignored, &ignored);
     if (named == NULL && config->files.dir[0] != '\0' && are_settings_for(config, files->data_dir))
@@ -55,7 +48,6 @@ static void find_own(struct data_files *files, const char *named)
     snprintf(dir, sizeof dir, "%s/files", files->data_dir);
     files->is_outside = named != NULL;
     file_store_init(&files->disk, named == NULL ? dir : named);
-    buf_close(&ignored);
     mem_free(config);
 }
 
@@ -70,11 +62,10 @@ static void find_backup(struct data_files *files, const char *file)
         memcpy(files->from, shared, sizeof shared);
 }
 
-void data_files_init(struct data_files *files, const struct cli *cli,
-                     const struct cli_command *command, const struct data_options *options)
+void data_files_init(struct data_files *files, const struct data_options *options)
 {
-    *files = (struct data_files){.cli = cli,
-                                 .command = command->name,
+    *files = (struct data_files){.cli = options->args->cli,
+                                 .command = options->args->command->name,
                                  .data_dir = options->data_dir,
                                  .may_lack = options->without_files};
     buf_init(&files->added, SIZE_MAX / 2);
@@ -271,10 +262,9 @@ static int walk_all(struct walk *walk, struct event_store *store)
     event_reader_end(walk->reader);
     event_reader_close(walk->reader);
     progress_end(&walk->progress);
-    if (files->lacking > NAMED_MAX) {
-        fprintf(files->cli->err, "livetea %s: and %" PRIu64 " more files.\n", files->command,
-                files->lacking - NAMED_MAX);
-    }
+    if (files->lacking > NAMED_MAX)
+        cli_report(files->cli, files->command, 0, "and %" PRIu64 " more files.",
+                   files->lacking - NAMED_MAX);
     return rv != 0 ? rv : walk->rv;
 }
 
@@ -316,10 +306,11 @@ static int finish(struct data_files *files, struct fresh_dir *dir, int rv, struc
     return rv;
 }
 
-int data_files_finish(struct data_files *files, struct fresh_dir *dir, struct errmsg *errmsg)
+int data_files_finish(struct data_files *files, struct fresh_dir *dir, int rv,
+                      struct errmsg *errmsg)
 {
     struct event_store *store = NULL;
-    int rv = fresh_dir_store(dir, &store, errmsg);
+    if (rv == 0) rv = fresh_dir_store(dir, &store, errmsg);
     if (rv == 0) rv = data_files_check(files, store, errmsg);
     if (rv == 0 && files->lacking > 0 && !files->may_lack) {
         errmsg_set(errmsg,

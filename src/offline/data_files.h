@@ -30,8 +30,7 @@ struct data_files {
     struct buf added; /* a struct file_ref for each file that was not there before */
 };
 
-void data_files_init(struct data_files *files, const struct cli *cli,
-                     const struct cli_command *command, const struct data_options *options);
+void data_files_init(struct data_files *files, const struct data_options *options);
 void data_files_close(struct data_files *files);
 
 /* Checks each file against its digest, and replaces it if it can. Names the first files that are
@@ -42,9 +41,10 @@ int data_files_check(struct data_files *files, struct event_store *store, struct
 int data_files_glance(struct data_files *files, struct event_store *store, struct errmsg *errmsg);
 
 struct fresh_dir;
-/* For restore and import: adds the files, and then does fresh_dir_finish. Without may_lack,
- * returns ERR_DATA if a file is lacking. After an error nothing stays on disk. */
-int data_files_finish(struct data_files *files, struct fresh_dir *dir, struct errmsg *errmsg);
+/* For restore and import: if `rv` is 0, adds the files, and then does fresh_dir_finish. Without
+ * may_lack, a lacking file is ERR_DATA. Returns the first error; then nothing stays on disk. */
+int data_files_finish(struct data_files *files, struct fresh_dir *dir, int rv,
+                      struct errmsg *errmsg);
 
 /* For an import that brings the bytes itself. It appends the pieces of an upload, and keeps the
  * upload once an event has it. Both return 0, ERR_IO, ERR_FULL or ERR_BUSY. */

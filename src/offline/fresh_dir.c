@@ -155,21 +155,19 @@ int fresh_dir_begin(struct fresh_dir **out, const char *path, const char *node,
         errmsg_set(errmsg, "cannot create %s: %s", path, strerror(errno));
         return ERR_IO;
     }
-    struct fresh_dir *fresh = mem_new(sizeof *fresh);
-    rv = data_dir_open(&fresh->dir, path, node, errmsg);
-    if (rv != 0) {
-        if (!is_there) rmdir(path);
-        mem_free(fresh);
-        return rv;
-    }
+    struct data_dir dir;
+    rv = data_dir_open(&dir, path, node, errmsg);
+    if (rv != 0 && !is_there) rmdir(path);
+    if (rv != 0) return rv;
     /* Check again: the process that had the lock before may have filled the directory. */
     bool is_there_now;
     rv = check_empty(path, &is_there_now, errmsg);
     if (rv != 0) {
-        data_dir_close(&fresh->dir);
-        mem_free(fresh);
+        data_dir_close(&dir);
         return rv;
     }
+    struct fresh_dir *fresh = mem_new(sizeof *fresh);
+    fresh->dir = dir;
     fresh->has_made_dir = !is_there;
     chat_init(&fresh->chat, &no_limits);
     fresh->markers = markers_new();
@@ -234,11 +232,9 @@ static int rename_history(struct fresh_dir *fresh, struct errmsg *errmsg)
     char partial[PATH_SIZE], history[PATH_SIZE];
     data_dir_path(&fresh->dir, "history.partial", partial, sizeof partial);
     data_dir_path(&fresh->dir, "history", history, sizeof history);
-    int fd = open(fresh->dir.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int rv = fd < 0 || rename(partial, history) != 0 || fsync(fd) != 0 ? ERR_IO : 0;
-    if (rv != 0) errmsg_set(errmsg, "cannot rename %s: %s", partial, strerror(errno));
-    if (fd >= 0) close(fd);
-    return rv;
+    if (rename(partial, history) == 0 && file_sync_directory(fresh->dir.path, NULL) == 0) return 0;
+    errmsg_set(errmsg, "cannot rename %s: %s", partial, strerror(errno));
+    return ERR_IO;
 }
 
 static int write_markers(struct fresh_dir *fresh, const uint8_t cluster[16], struct errmsg *errmsg)

@@ -223,74 +223,58 @@ static int read_lines(struct import *import)
 
 /* ---- the command ---- */
 
-static int fill(struct import *import, const struct cli *cli, const char *data_dir,
-                const char *node)
+static int fill(struct import *import, const struct data_options *options)
 {
+    const struct cli *cli = options->args->cli;
     char count[GROUPED_SIZE];
-    int rv = fresh_dir_begin(&import->dir, data_dir, node, &import->errmsg);
+    int rv = fresh_dir_begin(&import->dir, options->data_dir, options->node_name, &import->errmsg);
     if (rv != 0) return rv;
     progress_begin(&import->progress, cli, "importing");
     rv = read_lines(import);
     progress_end(&import->progress);
-    if (rv != 0) {
-        fresh_dir_abandon(import->dir);
-        return rv;
-    }
     const struct chat *chat = fresh_dir_chat(import->dir);
     uint64_t number = chat->number;
     size_t bots = accounts_count_bots(chat->accounts);
     bool has_accounts = accounts_enabled(chat->accounts);
     LOCAL_BUF(text, 64);
     buf_add_hex(&text, chat->digest.bytes, sizeof chat->digest.bytes);
-    rv = data_files_finish(&import->files, import->dir, &import->errmsg);
-    if (rv == 0 && number > 1 && !import->has_marks && !import->may_be_incomplete) {
-        fprintf(cli->err,
-                "livetea import: %s does not say whether it is complete: check that event %" PRIu64
-                " was the last\n",
-                import->name, number);
+    rv = data_files_finish(&import->files, import->dir, rv, &import->errmsg);
+    if (rv != 0) return rv;
+    if (number > 1 && !import->has_marks && !import->may_be_incomplete) {
+        cli_report(cli, "import", 0,
+                   "%s does not say whether it is complete: check that event %" PRIu64
+                   " was the last",
+                   import->name, number);
     }
-    if (rv == 0) {
-        fprintf(cli->out, "Imported %s events into %s, digest %.*s.\n",
-                progress_grouped(count, number), data_dir, (int)text.len, text.at);
-        data_files_tell(&import->files);
-    }
-    if (rv == 0 && bots > 0) {
+    fprintf(cli->out, "Imported %s events into %s, digest %.*s.\n", progress_grouped(count, number),
+            options->data_dir, (int)text.len, text.at);
+    data_files_tell(&import->files);
+    if (bots > 0) {
         fprintf(cli->out,
                 "An export has no tokens, so the tokens of %zu %s gone. Give each bot a new one: "
                 "livetea bots add NAME\n",
                 bots, bots == 1 ? "bot are" : "bots are");
     }
-    if (rv == 0 && has_accounts) {
+    if (has_accounts) {
         fprintf(cli->out, "An export has no passwords. Give each person a link to choose one: "
                           "livetea accounts reset LOGIN\n");
     }
-    return rv;
+    return 0;
 }
 
-int import_ndjson(const struct args *args, const struct data_options *options)
+int import_ndjson(const struct data_options *options)
 {
-    const struct cli *cli = args->cli;
-    static struct import import;
-    import = (struct import){.name = options->file,
-                             .file = cli->in,
-                             .format = 1,
-                             .may_be_incomplete = options->incomplete};
-    if (strcmp(options->file, "-") != 0) {
-        import.file = fopen(options->file, "rbe");
-    } else {
-        import.name = "standard input";
-    }
-    if (import.file == NULL) {
-        errmsg_set(&import.errmsg, "cannot open %s: %s", options->file, strerror(errno));
-        return data_failed(cli, args->command, CLI_REJECTED, &import.errmsg);
-    }
+    const struct cli *cli = options->args->cli;
+    struct import import = {.format = 1, .may_be_incomplete = options->incomplete};
+    import.file = data_open_input(options, &import.name);
+    if (import.file == NULL) return CLI_REJECTED;
     buf_init(&import.text, LINE_MAX_BYTES + BLOCK);
-    data_files_init(&import.files, cli, args->command, options);
-    int rv = fill(&import, cli, options->data_dir, options->node_name);
+    data_files_init(&import.files, options);
+    int rv = fill(&import, options);
     data_files_close(&import.files);
     buf_close(&import.text);
     if (import.file != cli->in) fclose(import.file);
-    if (rv != 0) return data_failed(cli, args->command, data_exit(rv), &import.errmsg);
+    if (rv != 0) return data_failed(options->args, rv, &import.errmsg);
     data_tell_format(cli, import.format);
     data_tell_start(cli, options->data_dir, options->node_name);
     return cli_finish(cli, CLI_DONE);

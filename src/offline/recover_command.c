@@ -37,6 +37,7 @@ static const struct option_spec recover_options[] = {
     DATA_FILES_DIR_ROW};
 
 struct recover {
+    const struct args *args;
     const struct cli *cli;
     struct data_dir dir;
     char raft_path[PATH_SIZE];
@@ -86,19 +87,15 @@ static int open_history(struct recover *recover)
 
 /* A manifest in the log stands for events that this node would have fetched. Later entries
  * continue from those, and not from the events that are here. Returns ERR_CLOSED then. */
-static int look_at_entry(struct recover *recover, struct slice bytes)
+static int look_at_entry(void *owner, uint64_t index, struct slice bytes)
 {
+    struct recover *recover = owner;
     struct manifest manifest;
+    (void)index;
     if (manifest_decode(&manifest, bytes, NULL) != 0) return 0;
     if (manifest.number <= recover->chat.number) return 0;
     recover->missing_to = manifest.number;
     return ERR_CLOSED;
-}
-
-static int count_entry(void *owner, uint64_t index, struct slice bytes)
-{
-    (void)index;
-    return look_at_entry(owner, bytes);
 }
 
 static int look_at_raft(struct recover *recover)
@@ -118,8 +115,8 @@ static int look_at_raft(struct recover *recover)
     bool is_covered = recover->raft.has_snapshot && manifest->number <= recover->meta.number;
     recover->after = recover->meta.index;
     if (is_covered && manifest->index > recover->after) recover->after = manifest->index;
-    rv = log_check_entries(recover->raft_path, recover->after, count_entry, recover, &recover->last,
-                           &recover->errmsg);
+    rv = log_check_entries(recover->raft_path, recover->after, look_at_entry, recover,
+                           &recover->last, &recover->errmsg);
     if (rv == ERR_CLOSED) {
         recover->last--; /* this entry cannot be used */
         return 0;
@@ -186,7 +183,7 @@ static int confirm(struct recover *recover)
 {
     const struct cli *cli = recover->cli;
     int rv = data_files_glance(&recover->files, recover->store, &recover->errmsg);
-    if (rv != 0) return data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);
+    if (rv != 0) return data_failed(recover->args, rv, &recover->errmsg);
     if (recover->files.lacking > 0) {
         fprintf(cli->out,
                 "Files that this node lacks: %" PRIu64 ". --files DIR takes them from a backup.\n",
@@ -225,7 +222,7 @@ static void on_command(void *owner, const struct command *command)
 static int apply_entry(void *owner, uint64_t index, struct slice bytes)
 {
     struct recover *recover = owner;
-    int rv = look_at_entry(recover, bytes);
+    int rv = look_at_entry(recover, index, bytes);
     if (rv != 0) return rv;
     recover->index = index;
     (void)batch_read(bytes, on_command, recover, NULL);
@@ -257,13 +254,10 @@ static int move_raft_aside(struct recover *recover, char aside[PATH_SIZE])
         data_dir_path(&recover->dir, name, aside, PATH_SIZE);
         if (access(aside, F_OK) != 0) break;
     }
-    int fd = open(recover->dir.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    rv = fd < 0 || rename(recover->raft_path, aside) != 0 || fsync(fd) != 0 ? ERR_IO : 0;
-    if (rv != 0)
-        errmsg_set(&recover->errmsg, "cannot move %s aside: %s", recover->raft_path,
-                   strerror(errno));
-    if (fd >= 0) close(fd);
-    return rv;
+    if (rename(recover->raft_path, aside) == 0 && file_sync_directory(recover->dir.path, NULL) == 0)
+        return 0;
+    errmsg_set(&recover->errmsg, "cannot move %s aside: %s", recover->raft_path, strerror(errno));
+    return ERR_IO;
 }
 
 /* MEMBERS is about the old cluster. A node would ignore it with a warning. */
@@ -315,26 +309,22 @@ static int recover_dir(struct recover *recover, bool yes)
 {
     char aside[PATH_SIZE], count[GROUPED_SIZE];
     const struct cli *cli = recover->cli;
-    if (recover->dir.state == DATA_DIR_ALONE) {
-        fprintf(cli->err, "livetea recover: %s is the start of a new cluster already.\n",
-                recover->dir.path);
-        return CLI_REJECTED;
-    }
-    if (recover->dir.state == DATA_DIR_JOINING) {
-        fprintf(cli->err,
-                "livetea recover: %s belongs to a node that has never joined a cluster: it has no "
-                "history.\n",
-                recover->dir.path);
-        return CLI_REJECTED;
-    }
+    if (recover->dir.state == DATA_DIR_ALONE)
+        return cli_report(cli, "recover", CLI_REJECTED, "%s is the start of a new cluster already.",
+                          recover->dir.path);
+    if (recover->dir.state == DATA_DIR_JOINING)
+        return cli_report(
+            cli, "recover", CLI_REJECTED,
+            "%s belongs to a node that has never joined a cluster: it has no history.",
+            recover->dir.path);
     int rv = open_history(recover);
     if (rv == 0) rv = look_at_raft(recover);
-    if (rv != 0) return data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);
+    if (rv != 0) return data_failed(recover->args, rv, &recover->errmsg);
     tell(recover);
     int code = yes ? CLI_DONE : confirm(recover);
     if (code != CLI_DONE) return code;
     rv = make_alone(recover, aside);
-    if (rv != 0) return data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);
+    if (rv != 0) return data_failed(recover->args, rv, &recover->errmsg);
     fprintf(cli->out, "Recovered %s events", progress_grouped(count, recover->chat.number));
     fprintf(cli->out, ", %s of them from the raft log", progress_grouped(count, recover->taken));
     fprintf(cli->out, aside[0] == '\0' ? ".%s\n" : "; the log is kept in %s.\n", aside);
@@ -346,26 +336,20 @@ static int recover_dir(struct recover *recover, bool yes)
 
 static int run_recover(const struct args *args)
 {
-    const struct cli *cli = args->cli;
     static const struct chat_limits no_limits;
+    struct recover recover = {.args = args, .cli = args->cli};
     struct data_options options;
     int code = data_options_read(args, NULL, &options);
     if (code != 0) return code;
-    struct recover *recover = mem_new(sizeof *recover);
-    recover->cli = cli;
-    chat_init(&recover->chat, &no_limits);
-    int rv = data_open(&recover->dir, options.data_dir, &recover->errmsg);
-    if (rv != 0) {
-        code = data_failed(cli, &recover_command, data_exit(rv), &recover->errmsg);
-    } else {
-        data_files_init(&recover->files, cli, &recover_command, &options);
-        code = recover_dir(recover, args_has(args, "yes"));
-        data_files_close(&recover->files);
-        chat_close(&recover->chat);
-        event_store_close(recover->store);
-        data_dir_close(&recover->dir);
-    }
-    mem_free(recover);
+    int rv = data_open(&recover.dir, options.data_dir, &recover.errmsg);
+    if (rv != 0) return data_failed(args, rv, &recover.errmsg);
+    chat_init(&recover.chat, &no_limits);
+    data_files_init(&recover.files, &options);
+    code = recover_dir(&recover, args_has(args, "yes"));
+    data_files_close(&recover.files);
+    chat_close(&recover.chat);
+    event_store_close(recover.store);
+    data_dir_close(&recover.dir);
     return code;
 }
 

@@ -75,6 +75,13 @@ static int bad(struct restore *restore, const char *why)
     return ERR_FORMAT;
 }
 
+static int read_exactly(struct restore *restore, char *into, size_t len)
+{
+    size_t got;
+    int rv = read_bytes(restore, into, len, &got);
+    return rv == 0 && got < len ? bad(restore, "it is cut off") : rv;
+}
+
 static int read_end(struct restore *restore, const char length[4])
 {
     char end[BACKUP_END_SIZE + 1];
@@ -108,11 +115,9 @@ static int check_event(struct restore *restore, struct slice bytes)
 
 static int take_event(struct restore *restore, size_t len)
 {
-    size_t got;
     if (len > EVENT_BYTES_MAX) return bad(restore, "the next event is too long");
     struct shared *bytes = shared_new(len);
-    int rv = read_bytes(restore, bytes->bytes, len, &got);
-    if (rv == 0 && got < len) rv = bad(restore, "it is cut off");
+    int rv = read_exactly(restore, bytes->bytes, len);
     if (rv == 0) rv = check_event(restore, shared_slice(bytes));
     if (rv == 0) rv = fresh_dir_add(restore->dir, bytes, &restore->errmsg);
     shared_unref(bytes);
@@ -122,22 +127,19 @@ static int take_event(struct restore *restore, size_t len)
 static int take_marker(struct restore *restore)
 {
     char record[READ_RECORD_SIZE];
-    size_t got;
-    int rv = read_bytes(restore, record, sizeof record, &got);
+    int rv = read_exactly(restore, record, sizeof record);
     if (rv != 0) return rv;
-    if (got < sizeof record) return bad(restore, "it is cut off");
-    size_t damaged = markers_merge(fresh_dir_markers(restore->dir), slice_make(record, got));
+    size_t damaged =
+        markers_merge(fresh_dir_markers(restore->dir), slice_make(record, sizeof record));
     return damaged == 0 ? 0 : bad(restore, "a read marker is invalid");
 }
 
 static int read_events(struct restore *restore)
 {
     char length[4];
-    size_t got;
     for (;;) {
-        int rv = read_bytes(restore, length, sizeof length, &got);
+        int rv = read_exactly(restore, length, sizeof length);
         if (rv != 0) return rv;
-        if (got < sizeof length) return bad(restore, "it is cut off");
         uint32_t len = little_load_u32(length);
         if (len == BACKUP_END) return read_end(restore, length);
         bool is_marker = len == BACKUP_MARKER && restore->head.version >= BACKUP_MARKERS_VERSION;
@@ -156,9 +158,7 @@ static int fill(struct restore *restore, const struct data_options *options, con
     rv = read_events(restore);
     progress_end(&restore->progress);
     restore->has_accounts = accounts_enabled(fresh_dir_chat(restore->dir)->accounts);
-    if (rv == 0) return data_files_finish(&restore->files, restore->dir, &restore->errmsg);
-    fresh_dir_abandon(restore->dir);
-    return rv;
+    return data_files_finish(&restore->files, restore->dir, rv, &restore->errmsg);
 }
 
 static void tell(const struct restore *restore, const struct data_options *options,
@@ -183,26 +183,18 @@ static int run_restore(const struct args *args)
 {
     const struct cli *cli = args->cli;
     struct data_options options;
-    static struct restore restore;
+    struct restore restore = {.cli = cli};
     int code = data_options_read(args, args->words[0], &options);
     if (code != 0) return code;
-    restore = (struct restore){.cli = cli, .name = options.file, .file = cli->in};
-    if (strcmp(options.file, "-") != 0) {
-        restore.file = fopen(options.file, "rbe");
-    } else {
-        restore.name = "standard input";
-    }
-    if (restore.file == NULL) {
-        errmsg_set(&restore.errmsg, "cannot open %s: %s", options.file, strerror(errno));
-        return data_failed(cli, &restore_command, CLI_REJECTED, &restore.errmsg);
-    }
+    restore.file = data_open_input(&options, &restore.name);
+    if (restore.file == NULL) return CLI_REJECTED;
     int rv = read_head(&restore);
     const char *node = options.node_name == NULL ? restore.head.node : options.node_name;
-    data_files_init(&restore.files, cli, &restore_command, &options);
+    data_files_init(&restore.files, &options);
     if (rv == 0) rv = fill(&restore, &options, node);
     data_files_close(&restore.files);
     if (restore.file != cli->in) fclose(restore.file);
-    if (rv != 0) return data_failed(cli, &restore_command, data_exit(rv), &restore.errmsg);
+    if (rv != 0) return data_failed(args, rv, &restore.errmsg);
     tell(&restore, &options, node);
     return cli_finish(cli, CLI_DONE);
 }

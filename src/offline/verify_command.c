@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "base/buf.h"
-#include "base/mem.h"
 #include "cli/file_words.h"
 #include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
@@ -110,8 +109,8 @@ static void look_at_raft(struct verify *verify)
     }
 }
 
-static int check_pages(struct verify *verify, struct event_store_damage *damage,
-                       struct errmsg *errmsg)
+static int open_history(struct verify *verify, struct event_store_damage *damage,
+                        struct errmsg *errmsg)
 {
     char path[PATH_SIZE];
     struct progress progress;
@@ -119,16 +118,9 @@ static int check_pages(struct verify *verify, struct event_store_damage *damage,
     progress_begin(&progress, verify->cli, "pages");
     int rv = lmdb_file_check(path, progress_tell, &progress, damage, errmsg);
     progress_end(&progress);
-    return rv;
-}
-
-static int open_history(struct verify *verify, struct errmsg *errmsg)
-{
-    char path[PATH_SIZE];
-    data_dir_path(&verify->dir, "history", path, sizeof path);
     struct event_store_options options = {
         .dir = path, .read_only = !verify->must_rebuild, .is_offline = true, .is_unchecked = true};
-    int rv = event_store_open(&verify->store, &options, errmsg);
+    if (rv == 0) rv = event_store_open(&verify->store, &options, errmsg);
     if (rv == 0) event_store_meta(verify->store, &verify->meta);
     return rv;
 }
@@ -149,8 +141,7 @@ static void look_at_history(struct verify *verify)
     struct event_store_damage damage = {.number = 0};
     struct errmsg errmsg;
     char count[GROUPED_SIZE];
-    int rv = check_pages(verify, &damage, &errmsg);
-    if (rv == 0) rv = open_history(verify, &errmsg);
+    int rv = open_history(verify, &damage, &errmsg);
     if (rv == 0 && verify->must_rebuild) rv = rebuild(verify, &damage, &errmsg);
     if (rv == 0) {
         progress_begin(&progress, verify->cli, "events");
@@ -323,24 +314,17 @@ static int look(struct verify *verify)
 
 static int run_verify(const struct args *args)
 {
-    const struct cli *cli = args->cli;
+    struct verify verify = {.cli = args->cli, .must_rebuild = args_has(args, "rebuild")};
     struct data_options options;
     struct errmsg errmsg = {.text = ""};
     int code = data_options_read(args, NULL, &options);
     if (code != 0) return code;
-    struct verify *verify = mem_new(sizeof *verify);
-    verify->cli = cli;
-    verify->must_rebuild = args_has(args, "rebuild");
-    int rv = data_open(&verify->dir, options.data_dir, &errmsg);
-    if (rv != 0) {
-        code = data_failed(cli, &verify_command, data_exit(rv), &errmsg);
-    } else {
-        data_files_init(&verify->files, cli, &verify_command, &options);
-        code = cli_finish(cli, look(verify));
-        data_files_close(&verify->files);
-        data_dir_close(&verify->dir);
-    }
-    mem_free(verify);
+    int rv = data_open(&verify.dir, options.data_dir, &errmsg);
+    if (rv != 0) return data_failed(args, rv, &errmsg);
+    data_files_init(&verify.files, &options);
+    code = cli_finish(args->cli, look(&verify));
+    data_files_close(&verify.files);
+    data_dir_close(&verify.dir);
     return code;
 }
 

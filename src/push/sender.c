@@ -65,7 +65,6 @@ struct sender {
     struct pause pauses[PAUSES_KEPT];
     size_t tokens_made, pauses_made; /* both arrays are rings */
     struct push_message message;
-    struct buf url, headers, body;
     struct push_status status;
 };
 
@@ -173,46 +172,45 @@ static const struct token *token_for(struct sender *sender, struct slice origin,
     return token;
 }
 
-/* Fills the sender's buffers. Returns false if a key is invalid. */
-static bool prepare(struct sender *sender, const struct push *push, struct slice origin)
+/* Returns false if a key is invalid. */
+static bool add_encrypted(struct buf *out, const struct push_message *message)
 {
-    const struct push_message *message = &sender->message;
-    const struct token *token = token_for(sender, origin, message->key);
     struct push_once once;
-    if (token == NULL) return false;
-    buf_reset(&sender->url);
-    buf_add(&sender->url, message->to.endpoint);
-    buf_add_char(&sender->url, '\0');
-    buf_reset(&sender->headers);
-    buf_printf(&sender->headers,
-               "Content-Type: application/octet-stream\nContent-Encoding: aes128gcm\nTTL: 86400\n"
-               "Urgency: %s\nAuthorization: %.*s\n",
-               push->is_mention ? "high" : "normal", (int)token->header.len, token->header.at);
-    buf_reset(&sender->body);
     push_once_make(&once);
-    bool is_done = push_encrypt(&sender->body, buf_slice(&message->payload), &message->to, &once);
+    bool is_done = push_encrypt(out, buf_slice(&message->payload), &message->to, &once);
     crypto_forget(&once, sizeof once);
     return is_done;
 }
 
 static void post(struct sender *sender, struct job *job, uint64_t now_ms)
 {
+    const struct push_message *message = &sender->message;
+    const struct token *token = NULL;
     struct queue *queue = &sender->queues[job->service];
     struct push_service service;
-    if (!push_service_find(&service, slice_from(sender->options.hosts),
-                           sender->message.to.endpoint) ||
-        !prepare(sender, &job->push, service.origin)) {
+    LOCAL_BUF(url, PUSH_ENDPOINT_MAX + 1);
+    LOCAL_BUF(headers, HEADERS_MAX + 256);
+    LOCAL_BUF(body, PUSH_PAYLOAD_MAX + PUSH_OVERHEAD);
+    if (push_service_find(&service, slice_from(sender->options.hosts), message->to.endpoint))
+        token = token_for(sender, service.origin, message->key);
+    if (token == NULL || !add_encrypted(&body, message)) {
         fail(job, "the subscription or the cluster's key is invalid");
         return;
     }
+    buf_add(&url, message->to.endpoint);
+    buf_add_char(&url, '\0');
+    buf_printf(&headers,
+               "Content-Type: application/octet-stream\nContent-Encoding: aes128gcm\nTTL: 86400\n"
+               "Urgency: %s\nAuthorization: %.*s\n",
+               job->push.is_mention ? "high" : "normal", (int)token->header.len, token->header.at);
     job->push.attempts++;
     DL_APPEND(queue->in_flight, job);
     queue->in_flight_count++;
     queue->posted_ms = now_ms;
     outgoing_post(sender->outgoing,
-                  &(struct outgoing_post){.url = sender->url.at,
-                                          .headers = buf_slice(&sender->headers),
-                                          .body = buf_slice(&sender->body),
+                  &(struct outgoing_post){.url = url.at,
+                                          .headers = buf_slice(&headers),
+                                          .body = buf_slice(&body),
                                           .timeout_ms = sender->timeout_ms,
                                           .is_public_only = service.is_public_only,
                                           .on_response = on_response,
@@ -339,9 +337,6 @@ int sender_new(struct sender **out, const struct sender_options *options, struct
     sender->timeout_ms = longer == NULL ? TIMEOUT_MS : (uint32_t)strtoul(longer, NULL, 10);
     outgoing_watch(outgoing, options->wake_fd);
     buf_init(&sender->message.payload, PUSH_PAYLOAD_MAX);
-    buf_init(&sender->url, PUSH_ENDPOINT_MAX + 1);
-    buf_init(&sender->headers, HEADERS_MAX + 256);
-    buf_init(&sender->body, PUSH_PAYLOAD_MAX + PUSH_OVERHEAD);
     for (size_t i = 0; i < TOKENS_KEPT; i++) {
         buf_init(&sender->tokens[i].origin, URL_MAX);
         buf_init(&sender->tokens[i].header, HEADERS_MAX);
@@ -365,9 +360,6 @@ void sender_free(struct sender *sender)
         buf_close(&sender->tokens[i].header);
     }
     buf_close(&sender->message.payload);
-    buf_close(&sender->url);
-    buf_close(&sender->headers);
-    buf_close(&sender->body);
     crypto_forget(sender, sizeof *sender);
     mem_free(sender);
 }

@@ -64,7 +64,6 @@ static int fetch(const struct setup *setup, const char *url, const char *address
                                     .address = address,
                                     .ca_file = own[0] == '\0' ? NULL : own};
     struct outgoing_response response;
-    buf_init(body, BODY_MAX);
     outgoing_fetch(&request, &response, body);
     if (response.status == 0)
         errmsg_set(why, "%s", response.error.text);
@@ -77,12 +76,9 @@ static bool responds(const struct setup *setup, const char *path, const char *ad
                      const char *expected, struct errmsg *why)
 {
     char url[2 * URL_MAX];
-    struct buf body;
+    LOCAL_BUF(body, BODY_MAX);
     snprintf(url, sizeof url, "https://%s%s", setup_name(setup), path);
-    bool is_right =
-        fetch(setup, url, address, &body, why) == 200 && slice_is(buf_slice(&body), expected);
-    buf_close(&body);
-    return is_right;
+    return fetch(setup, url, address, &body, why) == 200 && slice_is(buf_slice(&body), expected);
 }
 
 bool check_https_here(const struct setup *setup, struct errmsg *why)
@@ -96,7 +92,7 @@ enum site { SITE_SILENT, SITE_OTHER, SITE_OTHER_CHAT, SITE_OUTDATED, SITE_OURS }
 static enum site find_site(const struct setup *setup, const char *address, struct errmsg *why)
 {
     char url[2 * URL_MAX], tag[SITE_TAG_SIZE] = "";
-    struct buf body;
+    LOCAL_BUF(body, BODY_MAX);
     if (setup->secret.count > 0) caddy_site_tag(tag, setup);
     snprintf(url, sizeof url, "http://%s/.well-known/livetea", setup_name(setup));
     int status = fetch(setup, url, address, &body, why);
@@ -105,7 +101,6 @@ static enum site find_site(const struct setup *setup, const char *address, struc
     if (status == 200 && slice_is(word, "livetea")) site = SITE_OTHER_CHAT;
     if (site == SITE_OTHER_CHAT && slice_starts(text, slice_make(tag, SITE_TAG_CLUSTER_LEN)))
         site = slice_is(text, tag) ? SITE_OURS : SITE_OUTDATED;
-    buf_close(&body);
     return site;
 }
 
@@ -127,10 +122,9 @@ static bool check_authority(const struct setup *setup)
 {
     const char *url = setup->config.caddy.acme_url;
     struct errmsg why;
-    struct buf body;
+    LOCAL_BUF(body, BODY_MAX);
     if (!setup_step(setup, "check that %s answers", url)) return true;
     bool is_there = fetch(setup, url, NULL, &body, &why) == 200 || check_https_here(setup, NULL);
-    buf_close(&body);
     return is_there ||
            setup_fail(setup,
                       "the certificate authority %s cannot be reached (%s). Without internet, use "

@@ -41,12 +41,6 @@ bool join_was_used(const char *folder, const char *token)
 
 /* ---- for `livetea serve` ---- */
 
-static bool is_given(const struct config *config, const char *key)
-{
-    int place = settings_find(slice_of("cluster"), slice_from(key));
-    return config->origins[place].source > CONFIG_CLUSTER;
-}
-
 /* Finds this node's address for the others, and adds the settings that follow from the token. */
 static int plan(struct buf *lines, char self[SELF_SIZE], const struct config *config,
                 const struct join_token *token, struct errmsg *errmsg)
@@ -54,12 +48,12 @@ static int plan(struct buf *lines, char self[SELF_SIZE], const struct config *co
     char address[ADDRESS_MAX + 1];
     const char *listen = config->cluster.listen;
     struct slice host = address_host(listen);
-    bool is_exact = is_given(config, "listen") && host.len > 0 && !slice_is(host, "0.0.0.0") &&
-                    !slice_is(host, "[::]");
+    bool is_exact = config_source_of(config, "cluster.listen") > CONFIG_CLUSTER && host.len > 0 &&
+                    !slice_is(host, "0.0.0.0") && !slice_is(host, "[::]");
+    bool has_address = config_source_of(config, "cluster.advertise") > CONFIG_CLUSTER;
     int rv = 0;
-    if (is_given(config, "advertise") || is_exact)
-        snprintf(address, sizeof address, "%s",
-                 is_given(config, "advertise") ? config->cluster.advertise : listen);
+    if (has_address || is_exact)
+        snprintf(address, sizeof address, "%s", has_address ? config->cluster.advertise : listen);
     else
         rv = join_own_address(address, token, listen + host.len, errmsg);
     if (rv != 0) return rv;
@@ -76,9 +70,9 @@ static int check_secret_file(bool *must_write, const struct config *config,
                              const struct join_token *token, struct errmsg *errmsg)
 {
     const char *path = config->node.secret_file;
-    int place = settings_find(slice_of("node"), slice_of("secret_file"));
     struct secret secret;
-    *must_write = config->origins[place].source == CONFIG_DEFAULT || access(path, F_OK) != 0;
+    *must_write =
+        config_source_of(config, "node.secret_file") == CONFIG_DEFAULT || access(path, F_OK) != 0;
     /* Try it now, because a failure after the token is used would need another token. */
     char test[PATH_MAX];
     snprintf(test, sizeof test, "%s.new", path);

@@ -27,7 +27,8 @@ static bool want_node(struct setup *setup, const char *usual)
     const char *given = args_text(setup->args, "advertise");
     const struct config *config = &setup->config;
     char host[NODE_NAME_MAX + 1], stored[NODE_NAME_MAX + 1], address[2 * ADDRESS_MAX], all[16];
-    bool has_name = settings_file_has(setup, "node.name"), has_host = config_host_name(host);
+    bool has_name = config_source_of(config, "node.name") != CONFIG_DEFAULT,
+         has_host = config_host_name(host);
     /* A restored or imported directory has a name already. */
     if (name == NULL && data_dir_is_used(data_dir_of(setup), stored) && stored[0] != '\0')
         name = stored;
@@ -44,8 +45,8 @@ static bool want_node(struct setup *setup, const char *usual)
     if (listen != NULL && !settings_file_want(setup, "http.listen", listen)) return false;
     if (strcmp(config->cluster.peers_line, "TO-BE-SET") == 0)
         (void)settings_file_want(setup, "cluster.peers", "");
-    bool has_one =
-        settings_file_has(setup, "cluster.advertise") || config->cluster.peers_line[0] != '\0';
+    bool has_one = config_source_of(config, "cluster.advertise") != CONFIG_DEFAULT ||
+                   config->cluster.peers_line[0] != '\0';
     if (given == NULL && has_one) return true;
     if (given == NULL) given = usual;
     bool has_port = strchr(given, ':') != NULL && given[strlen(given) - 1] != ']';

@@ -178,8 +178,9 @@ static bool start_caddy(struct setup *setup)
     return false;
 }
 
-bool services_start(struct setup *setup, bool is_join, struct buf *link)
+bool services_start(struct setup *setup, bool is_join)
 {
+    LOCAL_BUF(link, 2 * (size_t)URL_MAX); /* for the first administrator */
     struct errmsg summary = {{0}};
     bool is_real = !setup->is_dry_run, must_restart = setup->changes > 0;
     if (is_real && !load(setup)) return false;
@@ -190,7 +191,7 @@ bool services_start(struct setup *setup, bool is_join, struct buf *link)
         !(await_node(setup, is_join, &summary) && load(setup)))
         return false;
     if (is_real && caddy_read_members(setup) && !put_members(setup)) return false;
-    if (!is_join && !(is_real ? enable_accounts(setup, link)
+    if (!is_join && !(is_real ? enable_accounts(setup, &link)
                               : !setup_step(setup, "switch accounts on, if they are off")))
         return false;
     bool has_caddy = setup_has_caddy(setup) || !is_real;
@@ -216,9 +217,9 @@ bool services_start(struct setup *setup, bool is_join, struct buf *link)
         setup_note(setup, "Imported people, also administrators, get in by a personal link:\n"
                           "    livetea accounts invite --imported");
     }
-    if (link->len == 0) return is_open;
+    if (link.len == 0) return is_open;
     setup_note(setup, "This link makes one administrator, and is valid for 7 days:");
-    fprintf(setup->cli->out, "%.*s\n", (int)link->len, link->at);
+    fprintf(setup->cli->out, "%.*s\n", (int)link.len, link.at);
     return is_open;
 }
 

@@ -42,20 +42,9 @@ const char *setup_name(const struct setup *setup)
     return setup->config.http.public_url + strlen("https://");
 }
 
-static int find(const char *name)
-{
-    struct slice key = slice_from(name), section = slice_cut(&key, '.');
-    return settings_find(section, key);
-}
-
-bool settings_file_has(const struct setup *setup, const char *name)
-{
-    return setup->config.origins[find(name)].source != CONFIG_DEFAULT;
-}
-
 bool settings_file_want(struct setup *setup, const char *name, const char *value)
 {
-    int place = find(name);
+    int place = settings_named(slice_from(name));
     const struct setting *setting = &settings[place];
     LOCAL_BUF(old, SETUP_FILE_MAX);
     setting_show(&old, &setup->config, setting);

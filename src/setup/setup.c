@@ -85,8 +85,7 @@ static bool set_up(struct setup *setup)
     if (!setup->is_dry_run && mkdir(SETUP_FOLDER, 0755) == 0) (void)chmod(SETUP_FOLDER, 0755);
     (void)secret_read(&setup->secret, SECRET_SHARED_FILE, NULL);
     if (!settings_file_read(setup) || !(is_join ? plan_join : plan_chat)(setup)) return false;
-    LOCAL_BUF(link, 2 * (size_t)URL_MAX);
-    return services_start(setup, is_join, &link);
+    return services_start(setup, is_join);
 }
 
 static int run_setup(const struct args *args)

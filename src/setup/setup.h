@@ -58,8 +58,7 @@ bool plan_join(struct setup *setup);
 
 /* ---- services.c ---- */
 
-/* `link` is an empty buffer for the first administrator's link. */
-bool services_start(struct setup *setup, bool is_join, struct buf *link);
+bool services_start(struct setup *setup, bool is_join);
 _Noreturn void services_follow(struct setup *setup);
 
 /* ---- system.c ---- */
@@ -90,7 +89,6 @@ bool settings_file_read(struct setup *setup);
 /* The name that people type. */
 const char *setup_name(const struct setup *setup);
 /* `name` is "section.key". */
-bool settings_file_has(const struct setup *setup, const char *name);
 bool settings_file_want(struct setup *setup, const char *name, const char *value);
 /* Writes the file. If it is the operator's, fails unless it has all wanted values. */
 bool settings_file_write(struct setup *setup);

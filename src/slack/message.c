@@ -29,12 +29,10 @@ static void add_pairs(struct slack_text *text, const struct json *pairs, const c
                       const char *colon, const char *value_name)
 {
     if (json_type(pairs) == JSON_T_OBJECT || json_is_string(pairs)) { /* a script's mistake */
-        struct buf json;
-        buf_init(&json, JSON_TEXT_MAX);
+        LOCAL_BUF(json, JSON_TEXT_MAX);
         json_add_tree(&json, pairs);
         slack_text_end_line(text);
         if (json.len > 2) slack_mrkdwn_add(text, buf_slice(&json), SLACK_PLAIN);
-        buf_close(&json);
         return;
     }
     for (size_t i = 0; i < json_count(pairs); i++) {

@@ -15,14 +15,10 @@
 #include <string.h>
 #include <zlib.h>
 
-#include <openssl/sha.h>
+#include "base/crypto.h"
+#include "base/file.h"
 
 enum { HASH_DIGITS = 16, FILE_MAX = 16 * 1024 * 1024, GZIP_WINDOW = 15 + 16, COLUMNS = 24 };
-
-struct bytes {
-    unsigned char *at;
-    size_t len;
-};
 
 static void die(const char *what, const char *which)
 {
@@ -30,29 +26,9 @@ static void die(const char *what, const char *which)
     exit(1);
 }
 
-static struct bytes bytes_new(size_t size)
+static void gzip(struct buf *out, const struct buf *plain)
 {
-    struct bytes bytes = {.at = calloc(1, size + 1), .len = size};
-    if (bytes.at == NULL) die("out of memory", "memory");
-    return bytes;
-}
-
-static struct bytes read_file(const char *path)
-{
-    struct bytes bytes = bytes_new(FILE_MAX);
-    FILE *file = fopen(path, "rb");
-
-    if (file == NULL) die(strerror(errno), path);
-    bytes.len = fread(bytes.at, 1, FILE_MAX, file);
-    if (ferror(file) != 0 || fgetc(file) != EOF) die("cannot be read, or is too large", path);
-    (void)fclose(file);
-    if (bytes.len == 0) die("is empty", path);
-    return bytes;
-}
-
-static struct bytes gzip(struct bytes plain)
-{
-    z_stream stream = {.next_in = plain.at, .avail_in = (uInt)plain.len};
+    z_stream stream = {.next_in = (Bytef *)plain->at, .avail_in = (uInt)plain->len};
     gz_header header = {.os = 255};
 
     if (deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, GZIP_WINDOW, 9, Z_DEFAULT_STRATEGY) !=
@@ -60,24 +36,23 @@ static struct bytes gzip(struct bytes plain)
         die("cannot start", "zlib");
     }
     (void)deflateSetHeader(&stream, &header);
-    struct bytes out = bytes_new(deflateBound(&stream, (uLong)plain.len) + 64);
-    stream.next_out = out.at;
-    stream.avail_out = (uInt)out.len;
+    stream.avail_out = (uInt)deflateBound(&stream, (uLong)plain->len) + 64;
+    stream.next_out = (Bytef *)buf_extend(out, stream.avail_out);
     if (deflate(&stream, Z_FINISH) != Z_STREAM_END) die("cannot compress", "zlib");
-    out.len = (size_t)stream.total_out;
+    buf_truncate(out, (size_t)stream.total_out);
     (void)deflateEnd(&stream);
-    return out;
 }
 
-static struct bytes brotli(struct bytes plain)
+static void brotli(struct buf *out, const struct buf *plain)
 {
-    struct bytes out = bytes_new(BrotliEncoderMaxCompressedSize(plain.len) + 64);
+    size_t len = BrotliEncoderMaxCompressedSize(plain->len) + 64;
+    uint8_t *into = (uint8_t *)buf_extend(out, len);
 
     if (BrotliEncoderCompress(BROTLI_MAX_QUALITY, BROTLI_MAX_WINDOW_BITS, BROTLI_MODE_TEXT,
-                              plain.len, plain.at, &out.len, out.at) == BROTLI_FALSE) {
+                              plain->len, (const uint8_t *)plain->at, &len, into) == BROTLI_FALSE) {
         die("cannot compress", "brotli");
     }
-    return out;
+    buf_truncate(out, len);
 }
 
 static const char *type_of(const char *name)
@@ -104,54 +79,45 @@ static const char *type_of(const char *name)
     return NULL;
 }
 
-static void write_array(FILE *out, const char *kind, int number, struct bytes bytes)
+/* Writes an array to `out`, and its two members of the file's entry to `table`. */
+static void write_array(FILE *out, struct buf *table, const char *kind, int number,
+                        struct slice bytes)
 {
     (void)fprintf(out, "static const unsigned char %s_%d[] = {", kind, number);
     for (size_t i = 0; i < bytes.len; i++) {
-        (void)fprintf(out, "%s%u,", i % COLUMNS == 0 ? "\n" : "", bytes.at[i]);
+        (void)fprintf(out, "%s%u,", i % COLUMNS == 0 ? "\n" : "", (unsigned char)bytes.at[i]);
     }
     (void)fprintf(out, "\n};\n");
+    buf_printf(table, ",\n     .%s = %s_%d,\n     .%s_len = sizeof %s_%d", kind, kind, number, kind,
+               kind, number);
 }
 
 /* Writes a file's arrays to `out`, and its entry to `table`. */
-static void embed(FILE *out, FILE *table, const char *name, const char *path, int number)
+static void embed(FILE *out, struct buf *table, const char *name, const char *path, int number)
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH];
-    struct bytes plain = read_file(path);
-    struct bytes gzipped = gzip(plain);
-    struct bytes brotlied = brotli(plain);
-    bool has_gzip = gzipped.len < plain.len;
-    bool has_brotli = brotlied.len < plain.len;
+    uint8_t digest[SHA256_SIZE];
+    LOCAL_BUF(plain, FILE_MAX);
+    LOCAL_BUF(gzipped, SIZE_MAX / 2);
+    LOCAL_BUF(brotlied, SIZE_MAX / 2);
+    if (file_load(path, &plain, NULL) != 0) die("cannot be read, or is too large", path);
+    if (plain.len == 0) die("is empty", path);
+    gzip(&gzipped, &plain);
+    brotli(&brotlied, &plain);
+    crypto_sha256(digest, (struct slice[]){buf_slice(&plain)}, 1);
 
-    (void)SHA256(plain.at, plain.len, digest);
-    write_array(out, "plain", number, plain);
-    if (has_gzip) write_array(out, "gzip", number, gzipped);
-    if (has_brotli) write_array(out, "brotli", number, brotlied);
-
-    (void)fprintf(table, "    {.name = \"%s\",\n     .type = \"%s\",\n     .hash = \"", name,
-                  type_of(name));
-    for (size_t i = 0; i < HASH_DIGITS / 2; i++)
-        (void)fprintf(table, "%02x", digest[i]);
-    (void)fprintf(table, "\",\n     .plain = plain_%d,\n     .plain_len = sizeof plain_%d", number,
-                  number);
-    if (has_gzip) {
-        (void)fprintf(table, ",\n     .gzip = gzip_%d,\n     .gzip_len = sizeof gzip_%d", number,
-                      number);
-    }
-    if (has_brotli) {
-        (void)fprintf(table, ",\n     .brotli = brotli_%d,\n     .brotli_len = sizeof brotli_%d",
-                      number, number);
-    }
-    (void)fprintf(table, "},\n");
-    free(plain.at);
-    free(gzipped.at);
-    free(brotlied.at);
+    buf_printf(table, "    {.name = \"%s\",\n     .type = \"%s\",\n     .hash = \"", name,
+               type_of(name));
+    buf_add_hex(table, digest, HASH_DIGITS / 2);
+    buf_add_char(table, '"');
+    write_array(out, table, "plain", number, buf_slice(&plain));
+    if (gzipped.len < plain.len) write_array(out, table, "gzip", number, buf_slice(&gzipped));
+    if (brotlied.len < plain.len) write_array(out, table, "brotli", number, buf_slice(&brotlied));
+    buf_add(table, slice_of("},\n"));
 }
 
 int main(int argc, char **argv)
 {
-    char *text = NULL;
-    size_t len = 0;
+    LOCAL_BUF(table, SIZE_MAX / 2);
 
     if (argc < 3) {
         (void)fprintf(stderr, "usage: livetea_embed OUTPUT.c name=path...\n");
@@ -159,19 +125,15 @@ int main(int argc, char **argv)
     }
     FILE *out = fopen(argv[1], "wb");
     if (out == NULL) die(strerror(errno), argv[1]);
-    FILE *table = open_memstream(&text, &len);
-    if (table == NULL) die(strerror(errno), "memory");
     (void)fprintf(out, "/* Made by livetea_embed; do not edit. */\n#include \"web/assets.h\"\n\n");
     for (int i = 2; i < argc; i++) {
         char *path = strchr(argv[i], '=');
         if (path == NULL || path == argv[i]) die("is not of the form name=path", argv[i]);
         *path++ = '\0';
-        embed(out, table, argv[i], path, i);
+        embed(out, &table, argv[i], path, i);
     }
-    if (fclose(table) != 0) die(strerror(errno), "memory");
-    (void)fprintf(out, "\nconst struct asset assets[] = {\n%s};\n", text);
+    (void)fprintf(out, "\nconst struct asset assets[] = {\n%.*s};\n", (int)table.len, table.at);
     (void)fprintf(out, "const size_t assets_count = sizeof assets / sizeof *assets;\n");
-    free(text);
     if (fclose(out) != 0) die(strerror(errno), argv[1]);
     return 0;
 }

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #include "base/emoji_list.h"
+#include "base/file.h"
 #include "base/json.h"
 
 enum { FILE_MAX = 16 * 1024 * 1024, EMOJI_MAX = 8192, FIRST_CHECKED_VERSION = 13 };
@@ -119,13 +120,10 @@ static void add_list(struct buf *out, const struct json *all)
 
 static struct json *read_json(const char *path)
 {
-    static char text[FILE_MAX];
     struct json *json = NULL;
-    FILE *file = fopen(path, "rb");
-    if (file == NULL) die("cannot be opened", path);
-    size_t len = fread(text, 1, sizeof text, file);
-    (void)fclose(file);
-    if (json_parse(&json, slice_make(text, len), NULL) != 0) die("is not JSON", path);
+    LOCAL_BUF(text, FILE_MAX);
+    if (file_load(path, &text, NULL) != 0) die("cannot be opened", path);
+    if (json_parse(&json, buf_slice(&text), NULL) != 0) die("is not JSON", path);
     return json;
 }
 

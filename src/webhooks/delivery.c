@@ -37,7 +37,6 @@ struct webhooks {
     pthread_t thread;
     struct outgoing *outgoing;
     struct event_reader *reader;
-    struct buf body;
 
     pthread_mutex_t mutex; /* never held during I/O */
     bool is_leader, is_stopping;
@@ -156,15 +155,15 @@ static void send_event(struct delivery *delivery, const struct event *event)
 {
     struct webhooks *webhooks = delivery->webhooks;
     LOCAL_BUF(headers, HEADERS_MAX);
-    buf_reset(&webhooks->body);
+    LOCAL_BUF(body, JSON_TEXT_MAX);
     pthread_mutex_lock(&webhooks->mutex);
-    event_json_add_line(&webhooks->body, event, webhooks->accounts);
+    event_json_add_line(&body, event, webhooks->accounts);
     pthread_mutex_unlock(&webhooks->mutex);
-    add_headers(&headers, &delivery->endpoint, event, buf_slice(&webhooks->body));
+    add_headers(&headers, &delivery->endpoint, event, buf_slice(&body));
     delivery->sending = event->number;
     outgoing_post(webhooks->outgoing, &(struct outgoing_post){.url = delivery->endpoint.url,
                                                               .headers = buf_slice(&headers),
-                                                              .body = buf_slice(&webhooks->body),
+                                                              .body = buf_slice(&body),
                                                               .timeout_ms = WEBHOOK_TIMEOUT_MS,
                                                               .on_response = on_response,
                                                               .owner = delivery});
@@ -245,7 +244,6 @@ static void webhooks_free(struct webhooks *webhooks)
 {
     if (webhooks->outgoing != NULL) outgoing_free(webhooks->outgoing);
     if (webhooks->reader != NULL) event_reader_close(webhooks->reader);
-    buf_close(&webhooks->body);
     accounts_unref(webhooks->accounts);
     pthread_mutex_destroy(&webhooks->mutex);
     crypto_forget(webhooks->all, webhooks->count * sizeof *webhooks->all);
@@ -261,7 +259,6 @@ int webhooks_start(struct webhooks **out, const char *path, struct event_store *
     struct webhooks *webhooks =
         mem_new(sizeof *webhooks + endpoints->count * sizeof *webhooks->all);
     pthread_mutex_init(&webhooks->mutex, NULL);
-    buf_init(&webhooks->body, JSON_TEXT_MAX);
     webhooks->count = endpoints->count;
     for (size_t i = 0; i < webhooks->count; i++)
         webhooks->all[i] = (struct delivery){.webhooks = webhooks, .endpoint = endpoints->all[i]};
