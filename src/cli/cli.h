@@ -93,7 +93,7 @@ int cli_call(const struct cli *cli, const struct cli_command *command, int argc,
 /* Returns an environment variable, or NULL if it is unset or empty. */
 const char *cli_environment(const struct cli *cli, const char *name);
 
-/* Prints "livetea COMMAND: TEXT" as a line on err. Returns `code`. */
+/* Prints "livetea COMMAND: TEXT" as a line on err. Returns `code`, which is 0 for a note. */
 __attribute__((format(printf, 4, 5))) int cli_report(const struct cli *cli, const char *command,
                                                      int code, const char *format, ...);
 

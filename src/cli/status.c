@@ -191,11 +191,12 @@ static int ask_ready(struct client *client)
 static int tell_failure(const struct cli *cli, const struct client_response *response)
 {
     const int code = CLI_UNREACHABLE;
-    if (client_response_is(response, "not_found"))
+    if (client_response_is(response, "not_found")) {
         return cli_report(
             cli, "status", code,
             "%s has no /status. With http.admin_listen set, a node serves it only there",
             response->node);
+    }
     if (cli_is_private(response))
         return cli_report(cli, "status", code, CLI_PRIVATE_WORDS, response->node, response->status);
     if (response->status < 500 && response->location[0] == '\0')

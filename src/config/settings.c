@@ -4,8 +4,8 @@
 
 #include <ctype.h>
 #include <stdio.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/duration.h"
 #include "base/ip.h"
 #include "base/text.h"
@@ -624,18 +624,12 @@ static const char *set_number(void *place, const struct setting *setting, struct
     return NULL;
 }
 
-/* Compares without regard to case. */
-static bool is_word(struct slice text, const char *word)
-{
-    return text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
-}
-
 static const char *set_choice(void *place, const struct setting *setting, struct slice text)
 {
     static char error_message[128];
     int len = snprintf(error_message, sizeof error_message, "must be one of");
     for (int i = 0; i < SETTING_CHOICES_MAX && setting->choices[i] != NULL; i++) {
-        if (is_word(text, setting->choices[i])) {
+        if (ascii_is(text, setting->choices[i])) {
             *(int *)place = i;
             return NULL;
         }
@@ -647,8 +641,8 @@ static const char *set_choice(void *place, const struct setting *setting, struct
 
 static const char *set_switch(bool *place, struct slice text)
 {
-    bool yes = is_word(text, "true") || is_word(text, "yes") || is_word(text, "on");
-    bool no = is_word(text, "false") || is_word(text, "no") || is_word(text, "off");
+    bool yes = ascii_is(text, "true") || ascii_is(text, "yes") || ascii_is(text, "on");
+    bool no = ascii_is(text, "false") || ascii_is(text, "no") || ascii_is(text, "off");
     if (!yes && !no) return "must be true or false";
     *place = yes;
     return NULL;

@@ -312,11 +312,12 @@ static int recover_dir(struct recover *recover, bool yes)
     if (recover->dir.state == DATA_DIR_ALONE)
         return cli_report(cli, "recover", CLI_REJECTED, "%s is the start of a new cluster already.",
                           recover->dir.path);
-    if (recover->dir.state == DATA_DIR_JOINING)
+    if (recover->dir.state == DATA_DIR_JOINING) {
         return cli_report(
             cli, "recover", CLI_REJECTED,
             "%s belongs to a node that has never joined a cluster: it has no history.",
             recover->dir.path);
+    }
     int rv = open_history(recover);
     if (rv == 0) rv = look_at_raft(recover);
     if (rv != 0) return data_failed(recover->args, rv, &recover->errmsg);
