@@ -1,7 +1,7 @@
 #include "config/welcome.h"
 
 #include "base/file.h"
-#include "cluster/net/wire.h"
+#include "base/wire.h"
 #include "config/settings.h"
 
 const char *const welcome_names[WELCOME_PARTS] = {[WELCOME_SECRET] = "secret",

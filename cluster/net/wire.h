@@ -1,3 +1,0 @@
-/* For src/config/welcome.c. */
-#pragma once
-#include "base/wire.h"
