@@ -285,6 +285,7 @@ describe('missed messages', () => {
     await choose('All messages');
     await a.page.locator(`.side a[href="/${other}"]`).click();
     await a.page.locator(`#compose-form[action="/${other}"]`).waitFor();
+    await a.page.locator('#here').waitFor(); // the last part of the head that arrives
     await choose('All messages');
     for (const [i, room] of [here, other].entries()) {
       await post(there, 'for others');
