@@ -1,4 +1,6 @@
 /* A person's notifications: /api/me/notifications, and /api/me/push for the session's device. */
+#include <assert.h>
+
 #include "api/accounts/lists.h"
 #include "api/acting.h"
 #include "base/json.h"
@@ -110,6 +112,7 @@ static void on_tested(void *owner, const struct round_trip *trip)
 void reply_push_test(struct request_context *ctx, const struct task *task)
 {
     const struct credential *session = caller_session(ctx);
+    assert(session != NULL);
     struct push_device device = {task->account, session->number, session->subscription};
     struct outcome too_fast = outcome_rejected(CHAT_TOO_FAST);
     too_fast.wait_ms = web_thread_rate_test(ctx->thread, &task->account);
