@@ -36,8 +36,14 @@ static void a_field_has_its_own_error_code(void **state)
     assert_string_equal(plan(*state, KARI, &action_set_role, "", "login=ola"), "invalid_role");
     assert_string_equal(plan(*state, KARI, &action_invite, "", "role=bot"), "invalid_role");
     assert_int_equal(task->outcome.status, 422);
-    assert_string_equal(plan(*state, OLA, &action_change_room, "tea", "muted=on"), "invalid_form");
-    assert_int_equal(task->outcome.status, 400);
+}
+
+/* As in release 0.3.0. */
+static void a_flag_in_a_form_is_false_unless_it_is_true(void **state)
+{
+    begin_team(*state);
+    assert_string_equal(plan(*state, OLA, &action_change_room, "tea", "muted=on"), "");
+    assert_true(task->steps_count == 1 && slice_is(task->steps[0].body.text, "-muted"));
 }
 
 static void a_direct_conversation_is_created_once(void **state)
@@ -75,6 +81,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         STORE_TEST(access_is_checked_before_the_fields),
         STORE_TEST(a_field_has_its_own_error_code),
+        STORE_TEST(a_flag_in_a_form_is_false_unless_it_is_true),
         STORE_TEST(a_direct_conversation_is_created_once),
         STORE_TEST(a_plan_checks_access_to_its_room),
     };
