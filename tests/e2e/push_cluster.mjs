@@ -63,6 +63,8 @@ test('only the leader sends, and it knows who is active or has read on another n
 
 test('the leader is killed during 100 mentions: each is pushed, and none shows twice', limit, async t => {
   const leader = await cluster.leader(), survivors = await cluster.followers();
+  // The cursor after the earlier pushes must be in the log. It is saved once a second.
+  await pause(3000);
   const from = ola.device.pushes.length, sending = [];
   const killing = until('a third is pushed', () => ola.device.pushes.length >= from + 33, 30_000, 5).then(() => leader.kill());
   for (let i = 0; i < 100; i++) {
