@@ -160,16 +160,18 @@ static bool use_token(struct setup *setup)
     char self[SELF_SIZE];
     struct welcome welcome;
     struct errmsg errmsg;
-    if (data_dir_is_used(data_dir_of(setup), NULL))
+    if (data_dir_is_used(data_dir_of(setup), NULL)) {
         return setup_fail(setup,
                           "this machine has a chat's data already. To join with the token, run "
                           "`systemctl stop livetea`, move %s away, and run setup again.",
                           data_dir_of(setup));
-    if (setup->is_operators)
+    }
+    if (setup->is_operators) {
         return setup_fail(setup, CONFIG_DEFAULT_FILE
                           " is your own file, so setup does not change "
                           "it. Move it away, and run setup again: the shared settings come "
                           "with the token.");
+    }
     if (!setup_step(setup, "get the secret and the shared settings from %s", setup->token.address))
         return true;
     snprintf(self, sizeof self, "%s=%s", setup->config.node.name, setup->config.cluster.advertise);

@@ -72,12 +72,13 @@ bool settings_file_write(struct setup *setup)
 {
     char first_line[FIRST_LINE_SIZE];
     const char *section = "";
-    if (setup->is_operators)
+    if (setup->is_operators) {
         return setup->missing.len == 0 ||
                setup_fail(setup,
                           "%s is your own file, so setup does not change it. Set these values "
                           "there, restart the node if it runs, and run setup again:%.*s",
                           CONFIG_DEFAULT_FILE, (int)setup->missing.len, setup->missing.at);
+    }
     LOCAL_BUF(rest, SETUP_FILE_MAX);
     LOCAL_BUF(text, SETUP_FILE_MAX);
     buf_add(&rest, slice_of("# You may edit this file. Setup then never changes it again.\n"

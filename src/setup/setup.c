@@ -1,5 +1,6 @@
 #include "setup/setup.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <signal.h>
 #include <sys/stat.h>
@@ -74,6 +75,7 @@ static int check_arguments(struct setup *setup, const struct args *args)
     struct slice token = slice_trim(slice_from(join)); /* copied with blanks */
     const char *problem = join_token_read(&setup->token, token);
     if (problem != NULL) return args_error(args, "%s", problem);
+    assert(token.at != NULL);
     memcpy(setup->token_text, token.at, token.len);
     return 0;
 }

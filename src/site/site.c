@@ -319,7 +319,7 @@ static void render_visit(struct visit *visit)
     struct site *site = visit->site;
     struct rooms *rooms = site->thread->rooms;
     struct session *session = &visit->cookie.session;
-    const char *node = site->thread->config->node.name;
+    struct slice node = slice_from(site->thread->config->node.name);
     struct zone zone = site_zone(site, NULL);
     struct topic *topic = visit->place;
     if (topic == NULL)
@@ -328,8 +328,8 @@ static void render_visit(struct visit *visit)
 
     /* Complete the session first. The page's nonce and those of later joins are derived from it. */
     session->issued_s = clock_wall_ms() / 1000;
-    session->node_len = (uint8_t)strlen(node);
-    memcpy(session->node, node, session->node_len);
+    session->node_len = (uint8_t)node.len;
+    if (node.len > 0) memcpy(session->node, node.at, node.len);
     pages_style_nonce(visit->nonce, session);
     visit->get = (struct live_get){.host = viewers_host(site->thread->viewers),
                                    .route = &visit->address,

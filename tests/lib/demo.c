@@ -382,12 +382,13 @@ void demo_dead(struct demo *demo, struct slice path, struct slice who, struct bu
     struct buf to;
     buf_init(&to, HTTP_LINE_MAX);
     struct session session = fake_identity(&demo->fake, who, who);
-    if (find_route(path, &address, &to) == LIVE_FOUND)
+    if (find_route(path, &address, &to) == LIVE_FOUND) {
         live_dead_render(&(struct live_get){.host = &demo->fake.host.live,
                                             .route = &address,
                                             .session = &session,
                                             .topic = &address_room(demo, &address)->topic,
                                             .html = html,
                                             .title = title});
+    }
     buf_close(&to);
 }

@@ -231,8 +231,8 @@ static int restore(struct errmsg *errmsg)
 
 static int import(struct errmsg *errmsg)
 {
-    return RUN(import_any_command, FIXTURES "/three.ndjson", "--data-dir", path, "--node-name",
-               "tea-1");
+    static char file[] = FIXTURES "/three.ndjson";
+    return RUN(import_any_command, file, "--data-dir", path, "--node-name", "tea-1");
 }
 
 /* Checks that the directory is complete, or has at most a lock file that nobody holds. */

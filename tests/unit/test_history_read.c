@@ -24,7 +24,9 @@ static struct {
     void *owner;
 } barrier;
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_web_thread_to_domain(struct web_thread *from, struct msg *msg);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_web_thread_barrier(struct web_thread *from, void (*on_status)(void *owner, int status),
                                void *owner);
 

@@ -22,6 +22,7 @@ static struct {
     char told[1024]; /* all notices in one text */
 } fixture;
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_channel_push(struct channel *channel, const char *event, struct slice notice);
 void __wrap_channel_push(struct channel *channel, const char *event, struct slice notice)
 {

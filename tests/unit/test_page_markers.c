@@ -43,6 +43,7 @@ void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
     mem_free(msg);
 }
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_live_inform(struct live *live, int kind, const struct page_info *info);
 void __wrap_live_inform(struct live *live, int kind, const struct page_info *info)
 {

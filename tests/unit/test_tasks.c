@@ -9,8 +9,10 @@ static struct web_thread thread;
 static struct caller ola;
 static unsigned barriers, commands, results;
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_web_thread_barrier(struct web_thread *from, void (*on_status)(void *owner, int status),
                                void *owner);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_submit(struct web_thread *from, const struct principal *principal,
                    const struct conn *conn, const struct submission *submission);
 

@@ -70,6 +70,7 @@ void background_cancel(struct later *later)
 }
 
 /* Stands for the page. */
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_live_inform(struct live *live, int kind, const struct page_info *info);
 void __wrap_live_inform(struct live *live, int kind, const struct page_info *info)
 {
@@ -97,9 +98,9 @@ bool sessions_admit(void *thread, struct channel *channel, struct session *sessi
     return false;
 }
 
-void sessions_release(void *thread, struct channel *channel)
+void sessions_release(void *owner, struct channel *channel)
 {
-    (void)thread;
+    (void)owner;
     (void)channel;
     fail();
 }

@@ -301,6 +301,7 @@ static void fail(struct reading *reading, struct outcome outcome)
 static void look(struct reading *reading);
 
 /* A long poll that has found nothing waits for news, in steps. */
+/* NOLINTNEXTLINE(misc-no-recursion): each turn uses up `has_news` or `is_ahead` */
 static void poll_on(void *owner)
 {
     struct reading *reading = owner;
@@ -317,6 +318,7 @@ static void poll_on(void *owner)
     }
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): each turn uses up `has_news` or `is_ahead` */
 static void end_look(struct reading *reading)
 {
     struct history_result *result = &reading->request.result;
@@ -382,6 +384,7 @@ static void need_store(struct reading *reading, uint64_t needed)
     reading->later = history_await(thread, needed, HISTORY_STORE_MAX_MS, start_read, reading);
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): each turn uses up `has_news` or `is_ahead` */
 static void look(struct reading *reading)
 {
     const struct history_query *query = &reading->query;

@@ -520,6 +520,7 @@ static void free_room(struct rooms *rooms, struct room *room)
 {
     assert(room->waiters == NULL && !room->is_dirty);
     end_idling(rooms, room);
+    assert(rooms->rooms != NULL);
     if (rooms->to_list == room) rooms->to_list = room->hh.next;
     HASH_DEL(rooms->rooms, room);
     free_topics(&room->topics, room_shared_free);

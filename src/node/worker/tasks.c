@@ -60,7 +60,9 @@ static bool has_all_events(struct task *task, int status)
 
 static void release_place(struct run *run)
 {
-    if (run->has_place) job_thread_release(run->client.services->passwords);
+    if (!run->has_place) return;
+    assert(run->client.services != NULL);
+    job_thread_release(run->client.services->passwords);
     run->has_place = false;
 }
 
