@@ -100,7 +100,7 @@ void context_add_wait(struct request_context *ctx, uint32_t wait_ms);
 
 /* ---- errors; browsers must not cache them either ---- */
 
-/* With status 503, the client is told to try again after a second. */
+/* With status 503, it asks the client to retry after a second. */
 __attribute__((format(printf, 4, 5))) void context_error(struct request_context *ctx, int status,
                                                          const char *code, const char *format, ...);
 /* The outcome must be a failure. */

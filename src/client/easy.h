@@ -1,4 +1,4 @@
-/* What all users of libcurl in this folder share: an easy handle with our rules.
+/* An easy handle with our rules, for all users of libcurl in this folder.
  *
  * A handle speaks only HTTP/1.1, plain or with TLS. It follows no redirects, and ignores http_proxy
  * and .netrc, so a secret goes only to the given address. It always verifies the certificate,

@@ -1,4 +1,4 @@
-/* What a page can ask of its node: it acts, reads, reports presence and keeps read markers.
+/* A page's interface to its node: it acts, reads, reports presence and keeps read markers.
  *
  * A page is a view of the LiveView engine (live/view.h). A request that takes time delays the reply
  * to the running event, or in `mount` the first render. Its result comes to the page's handle_info,

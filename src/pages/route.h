@@ -1,4 +1,4 @@
-/* What the URL of a page says. pages_find (pages/pages.h) reads it. */
+/* The parts of a page's URL. pages_find (pages/pages.h) reads it. */
 #pragma once
 #include "base/limits.h"
 #include "live/view.h"

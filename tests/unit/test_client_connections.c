@@ -1,4 +1,4 @@
-/* What the client does with its connections. The client runs on a thread, and each test plays the
+/* The client's handling of connections. The client runs on a thread, and each test plays the
  * node step by step. */
 #include <arpa/inet.h>
 #include <dlfcn.h>

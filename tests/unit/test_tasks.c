@@ -1,4 +1,4 @@
-/* What a task waits for before it plans. The test is the domain thread. */
+/* A task's waits before it plans. The test is the domain thread. */
 #include "account_fixture.h"
 #include "actions/actions.h"
 #include "auth/authenticate.h"
