@@ -3,7 +3,7 @@
 #include "base/text.h"
 
 enum {
-    FENCE = 3,      /* backticks, or more, as in pages/markup/blocks.c */
+    FENCE = 3,      /* backticks, or more, as in chat/markup/blocks.c */
     FENCE_LINE = 4, /* characters of a fence and its line feed */
     FENCED_MIN = 32 /* shorter messages have no space for fences */
 };

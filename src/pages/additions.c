@@ -4,7 +4,7 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "chat/file_names.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/sidebar.h"
 
 enum {

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "chat/files.h"
 #include "pages/excerpt.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 
 enum {
     SHOWN_BYTES_MAX = 2 * 1024 * 1024, /* a larger picture is loaded only after a click */

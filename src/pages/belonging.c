@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/directory.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/room_shared.h"
 
 enum { OUTSIDERS_MAX = 10, NAMES_CHECKED_MAX = 50, TEXT_MAX = 4096 };

@@ -6,7 +6,7 @@
 #include "pages/additions.h"
 #include "pages/attachments.h"
 #include "pages/bot_marks.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/thread_marks.h"
 
 enum { LONG_LINES = 25, LONG_CODE_POINTS = 2000, BAR_MAX = 64 /* bytes of its tags */ };

@@ -2,7 +2,7 @@
 
 #include "base/text.h"
 #include "chat/file_names.h"
-#include "pages/markup/parts.h"
+#include "chat/markup/parts.h"
 
 enum {
     SHOWN_BYTES = 400,

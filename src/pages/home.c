@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/room.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/pages.h"
 #include "pages/sidebar.h"
 #include "pages/visitor.h"

@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "chat/marker.h"
-#include "pages/markup/names.h"
+#include "chat/markup/names.h"
 #include "pages/unread.h"
 
 struct reading {

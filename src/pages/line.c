@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/bot_marks.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/picture.h"
 #include "pages/sidebar.h"
 #include "pages/when.h"

@@ -27,7 +27,7 @@ struct overview_room { /* a public one; sorted by activity, newest first */
     char name[ROOM_MAX];
     char sender[NAME_MAX_BYTES];     /* of the last message */
     char text[OVERVIEW_TEXT_MAX];    /* beginning of that message, with controls as blanks */
-    char preview[OVERVIEW_TEXT_MAX]; /* the same without formatting marks (pages/markup/markup.h) */
+    char preview[OVERVIEW_TEXT_MAX]; /* the same without formatting marks (pages/markup.h) */
     uint64_t messages, last_number;
     struct uncounted uncounted;
     int64_t last_at_ms;

@@ -4,7 +4,7 @@
 
 #include "base/crypto.h"
 #include "base/text.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/sidebar.h"
 
 /* ---- the frame ---- */

@@ -2,7 +2,7 @@
 
 #include "base/text.h"
 #include "pages/additions.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/picture.h"
 #include "pages/sidebar.h"
 

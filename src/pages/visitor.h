@@ -5,7 +5,7 @@
  * page's model.
  */
 #pragma once
-#include "pages/markup/names.h"
+#include "chat/markup/names.h"
 #include "pages/my_rooms.h"
 #include "pages/page.h"
 #include "pages/unread.h"

@@ -183,7 +183,7 @@ static void add_if(struct buf *out, bool is_wanted, const char *mark)
     if (is_wanted) buf_add(out, slice_from(mark));
 }
 
-/* Our marks need certain neighbours (pages/markup/spans.c). Without them they would be shown. */
+/* Our marks need certain neighbours (chat/markup/spans.c). Without them they would be shown. */
 static void add_styled(struct buf *out, struct slice words, unsigned style)
 {
     bool is_code = (style & SLACK_CODE) != 0,

@@ -8,7 +8,7 @@
 #include "chat/search.h"
 #include "chat/split.h"
 #include "costs.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/pages.h"
 #include "slack/message.h"
 #include "web/http.h"

@@ -2,7 +2,7 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "fuzz.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "shown.h"
 
 enum { HTML_MAX = 4 * 1024 * 1024 };

@@ -8,7 +8,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/text.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "shown.h"
 
 enum { HTML_MAX = 1024 * 1024 };

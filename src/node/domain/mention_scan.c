@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "chat/bot_rooms.h"
 #include "chat/changes.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "store/read_all.h"
 
 enum {

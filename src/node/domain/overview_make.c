@@ -8,7 +8,7 @@
 #include "chat/changes.h"
 #include "chat/file_names.h"
 #include "node/health.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 
 /* Copies as many whole code points as fit, with spaces for control characters. Returns the
  * length. */

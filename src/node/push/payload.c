@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/file_names.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 
 enum { TITLE_MAX = 200, BODY_MAX = 600 }; /* bytes; a lock screen shows less */
 

@@ -3,7 +3,7 @@
 #include "base/json.h"
 #include "chat/file_names.h"
 #include "chat/marker.h"
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 #include "pages/say.h"
 #include "pages/sidebar.h"
 

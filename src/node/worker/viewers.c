@@ -6,6 +6,7 @@
 #include "base/crypto.h"
 #include "base/hash_table.h"
 #include "base/mem.h"
+#include "chat/markup/names.h"
 #include "node/worker/notices.h"
 #include "node/worker/page_frames.h"
 #include "node/worker/page_markers.h"
@@ -13,7 +14,6 @@
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
 #include "pages/inbox.h"
-#include "pages/markup/names.h"
 #include "pages/pages.h"
 
 struct viewer {

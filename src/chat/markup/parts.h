@@ -8,7 +8,7 @@
  * Pure, and linear in the length of the text.
  */
 #pragma once
-#include "pages/markup/names.h"
+#include "chat/markup/names.h"
 
 enum part_kind {
     PART_TEXT,    /* as it was typed, without line breaks at the edges of blocks */

@@ -7,7 +7,7 @@
  */
 #pragma once
 #include "base/buf.h"
-#include "pages/markup/names.h"
+#include "chat/markup/names.h"
 
 /* Appends the program's own markup, without escaping. */
 static inline void markup_add(struct buf *out, const char *markup)

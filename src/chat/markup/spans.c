@@ -4,8 +4,8 @@
  * ends it is found, that part is turned into the beginning. So a mark without a partner stays text.
  */
 #include "base/text.h"
-#include "pages/markup/parts.h"
-#include "pages/markup/url.h"
+#include "chat/markup/parts.h"
+#include "chat/markup/url.h"
 
 enum {
     PARTS_MAX = 512,   /* in a line; the rest is plain text */

@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "base/text.h"
-#include "pages/markup/parts.h"
+#include "chat/markup/parts.h"
 
 struct reader {
     const struct names *names;

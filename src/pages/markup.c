@@ -1,10 +1,10 @@
-#include "pages/markup/markup.h"
+#include "pages/markup.h"
 
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/text.h"
+#include "chat/markup/parts.h"
 #include "chat/room.h"
-#include "pages/markup/parts.h"
 #include "pages/pages.h"
 #include "pages/sidebar.h"
 

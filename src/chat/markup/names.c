@@ -1,4 +1,4 @@
-#include "pages/markup/names.h"
+#include "chat/markup/names.h"
 
 #include <strings.h>
 

@@ -1,4 +1,4 @@
-#include "pages/markup/url.h"
+#include "chat/markup/url.h"
 
 #include "base/text.h"
 
