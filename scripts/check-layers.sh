@@ -9,23 +9,24 @@ layers='
 base    base
 chat    base chat
 store   base chat store
+projections base chat store projections
 cluster base chat store cluster
 web     base web
 live    base live
 actions base chat store push config actions
-pages   base chat live actions pages
+pages   base chat projections live actions pages
 slack   base slack
 client  base client
 cli     base chat store client cli
 webhooks base chat store client webhooks
 push    base chat client push
 config  base chat store cluster webhooks push config
-offline base chat store cluster cli config offline
+offline base chat store projections cluster cli config offline
 import  base chat store cluster slack client cli config offline import
 setup   base chat store cluster client cli config setup
-node    base chat store cluster web live actions pages webhooks push config auth node
+node    base chat store projections cluster web live actions pages webhooks push config auth node
 auth    base chat store web live pages client config auth
-api     base chat store cluster web live actions pages slack push config node auth api
+api     base chat store projections cluster web live actions pages slack push config node auth api
 site    base chat store web live actions pages node auth api site
 app     base chat store cluster web live pages cli webhooks config offline import setup node auth api site app
 tools   base tools
@@ -55,7 +56,7 @@ uv.h            src/base/* src/web/* cluster/* src/config/* src/offline/* src/no
 uthash.h        src/base/hash_table.h tests/*
 utlist.h        *
 store/*_internal.h src/store/*
-store/read_all.h src/store/* cluster/* src/node/domain/message_cache.c src/node/domain/mention_scan.c src/node/push/* src/node/worker/submit.c src/api/backup_api.c src/offline/* src/import/*
+store/read_all.h src/store/* cluster/* src/node/domain/message_cache.c src/node/domain/bot_scan.c src/projections/replay.c src/node/push/* src/node/worker/submit.c src/api/backup_api.c src/offline/* src/import/*
 '
 
 wrong=0

@@ -30,7 +30,7 @@ static size_t add_listed(struct buf *out, const struct overview *overview)
         const struct overview_room *room = &overview->rooms[i];
         json_open(out, NULL);
         json_add_text(out, "room", slice_make(room->name, room->name_len));
-        json_add_u64(out, "messages", room->messages - room->uncounted.gone_seq);
+        json_add_u64(out, "messages", room->messages - room->gone_seq);
         add_last(out, room->last_number, slice_make(room->sender, room->sender_len),
                  slice_make(room->text, room->text_len), room->last_at_ms);
         json_add_u64(out, "here", room->here);

@@ -408,7 +408,6 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
 
     struct push_thread_options push = {.config = config,
                                        .store = server->event_store,
-                                       .mentions = domain_thread_mentions(server->domain),
                                        .zones = server->zones,
                                        .domain = domain_box};
     rv = push_thread_start(&server->push, &push, errmsg);
@@ -430,7 +429,6 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                          .store = server->event_store,
                                          .secret = &server->secret,
                                          .zones = server->zones,
-                                         .mentions = domain_thread_mentions(server->domain),
                                          .search_filter = search_thread_filter(server->search),
                                          .drained = &server->drained};
         rv = web_thread_start(&server->web[i], &web, errmsg);

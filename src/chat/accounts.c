@@ -5,6 +5,7 @@
 #include "base/checksum.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/markup/name_hash.h"
 #include "chat/permissions.h"
 
 enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
@@ -12,6 +13,7 @@ enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point 
 struct entry { /* has what searches compare, so that they need not read the accounts */
     struct sender_id id;
     uint64_t login_look, name_look; /* look_of; 0 = it has no such name that counts */
+    uint64_t name_hash;             /* of an active person's display name; else 0 */
     struct shared *account;
     bool is_active_bot;
 };
@@ -141,6 +143,8 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
     if (account->login[0] == '\0' || !(account_is_person(account) || account->is_active)) return;
     entry->login_look = look_of(slice_from(account->login));
     entry->name_look = look_of(account_name(account));
+    if (account_is_person(account) && account->is_active)
+        entry->name_hash = name_hash(account_name(account));
 }
 
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event)
@@ -293,6 +297,14 @@ const struct account *accounts_find_person(const struct accounts *accounts, stru
         found = account;
     }
     return found;
+}
+
+size_t accounts_count_named(const struct accounts *accounts, uint64_t hash)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < accounts_count(accounts); i++)
+        count += accounts->entries[i].name_hash == hash;
+    return count;
 }
 
 const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,

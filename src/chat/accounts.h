@@ -57,6 +57,8 @@ bool accounts_allow(const struct accounts *accounts, struct slice name,
                     const struct sender_id *sender_id);
 /* Finds the only active person whose display name looks like `name`. */
 const struct account *accounts_find_person(const struct accounts *accounts, struct slice name);
+/* Counts the active people whose display name has this name_hash. */
+size_t accounts_count_named(const struct accounts *accounts, uint64_t hash);
 /* Finds a person other than `except` whose display name looks like `name`, active or not. */
 const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
                                              const struct account *except);

@@ -38,12 +38,13 @@ static struct slice keep(char **at, struct slice text)
 }
 
 static struct slice last_text_of(const struct chat_room *room, struct event *last,
-                                 struct buf *files)
+                                 bool *is_last_line, struct buf *files)
 {
     struct changes changes;
     if (room->last == NULL || event_decode(last, shared_slice(room->last), NULL) != 0 ||
         !changes_read(&changes, shared_slice_or_empty(room->last_changes)))
         return slice_make(NULL, 0);
+    *is_last_line = is_line(last, &changes);
     struct slice text = changes_text(&changes, last);
     if (text.len == 0 && !changes.is_removed) file_names_add_summary(files, last->files);
     return text_beginning(text, CARD_TEXT_MAX);
@@ -54,7 +55,8 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
     struct event last = {.number = 0};
     LOCAL_BUF(files, FILE_SUMMARY_MAX);
     struct slice key = chat_room_name(room), value = shared_slice_or_empty(room->state);
-    struct slice text = last_text_of(room, &last, &files);
+    bool last_is_line = false;
+    struct slice text = last_text_of(room, &last, &last_is_line, &files);
     struct room_state state = room_state_read(value);
     LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     buf_add_char(&path, '/');
@@ -65,10 +67,10 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
     char *at = bytes->bytes + sizeof *card;
     *card = (struct room_card){.version = version,
                                .messages = room->seq,
-                               .uncounted = room->uncounted,
                                .last_number = room->last_number,
                                .last_at_ms = last.number != 0 ? last.at_ms : room->last_at_ms,
-                               .last_sender_id = room->last_sender_id};
+                               .last_sender_id = room->last_sender_id,
+                               .last_is_line = last_is_line};
     room_id_of(&card->id, key);
     card->key = keep(&at, key);
     card->state = room_state_read(keep(&at, value));

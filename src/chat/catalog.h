@@ -10,7 +10,6 @@
 #pragma once
 #include "chat/account.h"
 #include "chat/room.h"
-#include "chat/uncounted.h"
 
 enum { CARD_TEXT_MAX = 120 }; /* bytes */
 
@@ -22,11 +21,11 @@ struct room_card { /* the slices point into the card's own memory */
     struct slice path; /* "/lobby" */
     struct room_state state;
     uint64_t messages;
-    struct uncounted uncounted;
     /* ---- of the last message ---- */
     uint64_t last_number;
     int64_t last_at_ms;
     struct sender_id last_sender_id;
+    bool last_is_line;        /* it is in memory, and is_line holds */
     struct slice last_sender; /* the name in the event */
     struct slice last_text;   /* its beginning; empty if it is removed or not in memory */
     struct slice last_files;  /* "photo.jpg and 2 more" if it has only files; else empty */

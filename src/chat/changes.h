@@ -48,8 +48,8 @@ struct thread_reply {
 /* The value of a message that is removed or gone (deletions.h). */
 struct slice changes_of_removed(void);
 
-/* The store's first value for a message that is only in a thread. So a node that starts can tell
- * which messages count as unread without reading them. */
+/* The store's first value for a message that is only in a thread. Release 0.3.0 counts unread
+ * messages by it, and a node may go back to that release. */
 struct slice changes_of_reply(void);
 
 /* Reads a value; an empty one means that nothing has changed. Returns false if it is damaged. */
@@ -74,6 +74,12 @@ static inline bool changes_is_removal(const struct event *event)
 {
     return event->kind == EVENT_MESSAGE_REMOVED ||
            (event->kind == EVENT_MESSAGE_EDITED && event->is_erased);
+}
+
+/* Does the message count as unread in its room? */
+static inline bool is_line(const struct event *message, const struct changes *changes)
+{
+    return !message->is_erased && !changes->is_removed && !is_only_in_thread(message);
 }
 
 /* Applies an event that changes a message. `before` may be empty. Returns a new value, with one

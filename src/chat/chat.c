@@ -360,7 +360,7 @@ static void follow_state(struct chat *chat, struct chat_room *room)
     if (!room_is_private(chat_room_name(room)))
         chat->public_count = chat->public_count + room->is_deleted - is_deleted;
     room->is_deleted = is_deleted;
-    room->uncounted.gone_seq = state.gone_seq;
+    room->gone_seq = state.gone_seq;
     if (room->last == NULL || room->seq > state.gone_seq) return;
     shared_unref(room->last_changes);
     room->last_changes = shared_copy(changes_of_removed());
@@ -378,13 +378,9 @@ static void update_room(struct chat *chat, const struct event *event)
         if (!is_only_in_thread(event)) room->last_at_ms = event->at_ms;
         room->last_sender_id = event->sender_id;
         room->run = run_after(event);
-        uncounted_set(&room->uncounted, event->seq, event->seq,
-                      event->is_erased || is_only_in_thread(event));
         make_newest(chat, room);
     }
     message_remember_change(chat, event);
-    if (event->kind == EVENT_MESSAGE_REMOVED)
-        uncounted_set(&room->uncounted, room->seq, event->seq, true);
     bool has_new_state = room_state_follows(room->state, event);
     if (has_new_state) room->state = room_state_apply(room->state, event, &replaced);
     if (is_new || has_new_state) follow_state(chat, room);

@@ -41,7 +41,6 @@
 #include "chat/rate.h"
 #include "chat/rejections.h"
 #include "chat/retractions.h"
-#include "chat/uncounted.h"
 
 /* The error message for CHAT_TEXT_TOO_LONG, with the text's length and the limit. */
 void chat_explain_length(struct errmsg *out, struct slice text, uint32_t code_points_max);
@@ -64,7 +63,7 @@ struct chat_room {
     int64_t last_at_ms;   /* of its last message that is not only in a thread */
     struct sender_id last_sender_id;
     uint32_t run;                    /* of its last message */
-    struct uncounted uncounted;      /* after a restart empty, unless the room is listed */
+    uint64_t gone_seq;               /* as in its state */
     struct shared *last;             /* its last message, encoded; NULL if the room is not listed */
     struct shared *last_changes;     /* that message's changes (changes.h), or NULL */
     struct shared *state;            /* see room.h */

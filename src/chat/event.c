@@ -256,12 +256,6 @@ struct slice event_peek_room(struct slice bytes)
     return take_string(&cursor, ROOM_MAX, take_key(&cursor, "room"));
 }
 
-struct slice event_peek_sender(struct slice bytes)
-{
-    struct cursor cursor = skip_members(bytes, 7);
-    return take_string(&cursor, NAME_MAX_BYTES, take_key(&cursor, "sender"));
-}
-
 struct sender_id event_peek_sender_id(struct slice bytes)
 {
     struct cursor cursor = skip_members(bytes, 6);

@@ -163,7 +163,6 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
  * empty. */
 struct slice event_peek_type(struct slice bytes);
 struct slice event_peek_room(struct slice bytes);
-struct slice event_peek_sender(struct slice bytes);
 struct sender_id event_peek_sender_id(struct slice bytes);
 struct slice event_peek_body(struct slice bytes);
 struct slice event_peek_files(struct slice bytes);

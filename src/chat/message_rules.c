@@ -21,7 +21,7 @@ bool message_is_removed(const struct chat *chat, const struct command *command)
         return true;
     if (command->about == 0 || command->kind == EVENT_MESSAGES_EXPIRED) return false;
     const struct chat_room *room = chat_find_room(chat, command->room);
-    if (room != NULL && command->about_seq != 0 && command->about_seq <= room->uncounted.gone_seq)
+    if (room != NULL && command->about_seq != 0 && command->about_seq <= room->gone_seq)
         return true;
     HASH_FIND(hh, chat->removed, &command->about, sizeof command->about, removed);
     return removed != NULL && removed->number >= chat->window.first;

@@ -4,10 +4,11 @@ livetea_layer(node
         search_thread.c sign_in_services.c
         store_thread.c domain/access_log.c domain/backup_time.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
-        domain/mention_scan.c domain/message_cache.c domain/overview_make.c domain/report_make.c
+        domain/bot_scan.c domain/follower.c domain/projector.c
+        domain/message_cache.c domain/overview_make.c domain/report_make.c
         domain/next_backup.c domain/owners_pruning.c domain/stats.c
         push/audience.c push/payload.c push/push_thread.c
         worker/background.c worker/history.c worker/page_frames.c worker/page_requests.c worker/notices.c
         worker/page_markers.c worker/rooms.c worker/sessions.c worker/submit.c worker/sweeper.c
         worker/tasks.c worker/upload_rules.c worker/viewers.c worker/web_thread.c
-    BELOW auth config push webhooks pages actions live web cluster store chat base)
+    BELOW auth config push webhooks pages actions live web cluster projections store chat base)

@@ -35,6 +35,12 @@ static void check_level(struct ready_check *check, const struct report *report)
                  cluster->superseded_by);
         return;
     }
+    if (report->awaits_counts && !cluster->is_disk_full) {
+        snprintf(check->why, sizeof check->why,
+                 "counting unread messages: at event %" PRIu64 " of %" PRIu64, report->projected,
+                 report->events);
+        return;
+    }
     /* A full disk has its own line. */
     check->holds =
         (cluster->is_ready || cluster->is_disk_full) && cluster->behind <= READY_BEHIND_MAX;

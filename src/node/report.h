@@ -63,6 +63,9 @@ struct report {
     uint64_t events;       /* applied here */
     int64_t last_event_ms; /* the time of the last one; no later event has an earlier time */
     uint64_t durable;      /* of these, how many are in the event store */
+    uint64_t projected;    /* and how many are in the projections */
+    bool is_projecting;    /* they are being built from the start of the history */
+    bool awaits_counts;    /* they lack events that the node had when it caught up */
     uint64_t rooms, people;
     uint64_t history_bytes, raft_bytes, free_bytes;
     uint64_t map_bytes; /* store.map_size, the limit of history_bytes */

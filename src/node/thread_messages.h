@@ -8,12 +8,12 @@
 #include "base/mailbox.h"
 #include "base/mem.h"
 #include "base/zones.h"
-#include "chat/mentions.h"
 #include "chat/room_access.h"
 #include "chat/token.h"
 #include "cluster/files/files.h"
 #include "cluster/net/link.h"
 #include "node/report.h"
+#include "projections/projections.h"
 #include "push/sender.h"
 #include "store/about.h"
 #include "store/read_markers.h"
@@ -31,7 +31,7 @@ enum msg_kind {
     MSG_CHANGE,         /* web -> domain: change the cluster; returns with the result */
     MSG_BARRIER,      /* web -> domain: returns when all accepted events are on this node's disk */
     MSG_EVENTS,       /* domain -> web: committed events of shown rooms, in order */
-    MSG_MENTIONS,     /* domain -> web: the index of mentions has changed */
+    MSG_PROJECTIONS,  /* domain -> web: newer projections, and what has changed in them */
     MSG_ACCOUNTS,     /* domain -> web: new tables of accounts and rooms, before any later event */
     MSG_JOB,          /* web -> job thread: returns when the job has run */
     MSG_REPORT,       /* domain -> web: the node's state */
@@ -186,27 +186,13 @@ struct accounts_msg { /* MSG_ACCOUNTS */
     bool has_new_rooms;        /* names or states have changed, not only counts */
 };
 
-struct mention_news { /* a mention that was made a moment ago */
-    struct mention mention;
-    struct shared *event;   /* the message or the edit; one reference */
-    struct shared *targets; /* those that it adds, uint64_t each; one reference */
-};
-
-struct mentions_msg { /* MSG_MENTIONS */
+struct projections_msg { /* MSG_PROJECTIONS */
     struct msg msg;
-    bool has_others; /* older mentions have come or gone, too */
+    struct projections projections; /* a copy */
+    struct shared *changes; /* struct projection_change each; one reference. NULL = anything */
     size_t count;
-    struct mention_news news[];
+    struct shared *events[]; /* new ones that may notify somebody; one reference each */
 };
-
-static inline void mentions_msg_free(struct mentions_msg *msg)
-{
-    for (size_t i = 0; i < msg->count; i++) {
-        shared_unref(msg->news[i].event);
-        shared_unref(msg->news[i].targets);
-    }
-    mem_free(msg);
-}
 
 struct job_msg { /* MSG_JOB */
     struct round_trip trip;
@@ -241,8 +227,8 @@ struct push_view { /* MSG_PUSH_VIEW */
     struct catalog *catalog;
     uint8_t cluster[CLUSTER_TAG_SIZE];
     bool is_leader;
-    uint64_t scanned; /* the store and the index of mentions have all events up to this one */
-    uint64_t cursor;  /* from the raft log */
+    struct projections projections; /* a copy. The store has their events, too */
+    uint64_t cursor;                /* from the raft log */
     size_t active_count;
     struct sender_id active[]; /* people who are using the chat; only on the leader */
 };

@@ -48,7 +48,6 @@ static void make_rooms(struct lists *lists, struct buf *scratch)
                           arena_take(&lists->arena, ROOM_MARK + 1));
         lists->rooms[i].messages = from->messages;
         lists->rooms[i].last_number = from->last_number;
-        lists->rooms[i].uncounted = from->uncounted;
         lists->rooms[i].listed = from;
         size_t place = i;
         for (; place > 0 &&

@@ -20,7 +20,6 @@ struct sidebar_room {
     struct room_key key;  /* for read markers */
     uint64_t messages;    /* number of messages in the room */
     uint64_t last_number;
-    struct uncounted uncounted;
     const struct overview_room *listed; /* NULL if it is not in the overview */
 };
 

@@ -27,25 +27,40 @@ static int by_urgency(const void *left, const void *right)
 {
     const struct inbox_item *a = left, *b = right;
     if (a->is_unread != b->is_unread) return b->is_unread - a->is_unread;
-    return a->mention.since < b->mention.since ? 1 : -1;
+    return a->since < b->since ? 1 : -1;
+}
+
+/* Projections know direct messages only by their seq. The newest ones of each room are enough. */
+static void find_numbers(struct inbox_item *items, size_t count, const struct live *live)
+{
+    const struct projections *projections = page_host(live->host)->projections;
+    for (size_t i = 0; i < count; i++) {
+        bool has_enough_later = i + ROWS_MAX < count && items[i + ROWS_MAX].room == items[i].room &&
+                                items[i + ROWS_MAX].number == 0;
+        if (items[i].number != 0 || has_enough_later) continue;
+        LOCAL_BUF(key, ROOM_MAX);
+        room_key_add_private(&key, &projections_room(projections, items[i].room)->id);
+        items[i].number = items[i].since = page_number(live, buf_slice(&key), items[i].seq);
+    }
 }
 
 static void fill_rows(struct mentions_page *view, struct live *live)
 {
-    struct inbox inbox;
-    inbox_read(&inbox, live, true);
-    inbox_add_named_replies(&inbox, live);
-    if (inbox.count > 0) qsort(inbox.items, inbox.count, sizeof *inbox.items, by_urgency);
-    view->has_more = inbox.count > ROWS_MAX && inbox.items[ROWS_MAX].is_unread;
-    for (size_t i = 0; i < inbox.count && i < ROWS_MAX; i++) {
-        const struct inbox_item *item = &inbox.items[i];
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    inbox_list(&list, &reader, INBOX_MENTIONS | INBOX_DIRECT | INBOX_NAMED | INBOX_READ);
+    struct inbox_item *items = (void *)list.at;
+    size_t count = list.len / sizeof *items;
+    find_numbers(items, count, live);
+    if (count > 0) qsort(items, count, sizeof *items, by_urgency);
+    view->has_more = count > ROWS_MAX && items[ROWS_MAX].is_unread;
+    for (size_t i = 0; i < count && i < ROWS_MAX; i++) {
         struct result *row = &view->rows[view->rows_count];
-        if (!result_make(row, live, item->mention.number, NULL, &view->v.mine.arena)) continue;
-        row->is_unread = item->is_unread;
+        if (!result_make(row, live, items[i].number, NULL, &view->v.mine.arena)) continue;
+        row->is_unread = items[i].is_unread;
         if (row->is_unread) row->classes = "unread";
         view->rows_count++;
     }
-    inbox_close(&inbox);
 }
 
 static void mentions_view_render(struct render *r, const void *page, const void *shared)

@@ -1,7 +1,7 @@
 #include "pages/missed.h"
 
-#include "pages/inbox.h"
 #include "pages/unread.h"
+#include "projections/lines.h"
 
 bool missed_find(const struct live *live, uint64_t number, struct message *message)
 {
@@ -39,28 +39,38 @@ static uint64_t line_from(const struct room_shared *shared, uint64_t from, bool 
     return is_covered ? number : 0;
 }
 
-/* Returns the open room's counts. They may already include newer messages than the page. */
-static struct sidebar_room open_room(const struct live *live, const struct room_shared *shared)
+/* The first message from this seq on that counts as unread. */
+static uint64_t next_line(const struct live *live, uint64_t seq)
 {
-    const struct room_card *card = catalog_find(page_catalog(live->host), shared->room);
-    if (card == NULL) return *sidebar_open_room(&shared->sidebar);
-    return (struct sidebar_room){.messages = card->messages, .uncounted = card->uncounted};
+    return lines_next(page_host(live->host)->projections, reader_room(live), seq);
+}
+
+/* The projections may be ahead of the page, or behind it. Then the page has the other lines. */
+static uint64_t count_lines(const struct live *live, const struct room_shared *shared,
+                            uint64_t from)
+{
+    const struct projections *projections = page_host(live->host)->projections;
+    uint64_t room = reader_room(live);
+    const struct room_row *known = projections_room(projections, room);
+    uint64_t unknown = known == NULL || known->seq < from ? from : known->seq + 1;
+    uint64_t count = lines_count(projections, room, ANYBODY, from) -
+                     lines_count(projections, room, ANYBODY, shared->seq + 1);
+    if (shared->lines_count >= PAGE_MESSAGES && shared->lines[0].seq > unknown)
+        count += shared->lines[0].seq - unknown;
+    for (size_t i = 0; i < shared->lines_count; i++)
+        count += shared->lines[i].seq >= unknown;
+    return count;
 }
 
 static void put_line(struct missed *missed, const struct live *live,
                      const struct room_shared *shared, uint64_t from)
 {
-    struct sidebar_room room = open_room(live, shared);
-    uint64_t gone_seq = shared->state.gone_seq;
-    if (from != 0 && from <= gone_seq) from = gone_seq + 1;
-    while (uncounted_has(&room.uncounted, room.messages, from))
-        from++;
-    if (from == 0 || from > shared->seq) return;
+    if (from == 0) return;
+    from = next_line(live, from > shared->state.gone_seq ? from : shared->state.gone_seq + 1);
+    if (from > shared->seq) return;
     if (shared->lines_count > 0 && from > shared->lines[shared->lines_count - 1].seq) return;
-    uint64_t count = shared->seq + 1 - from;
     missed->from = from;
-    missed->count = count - uncounted_from(&room.uncounted, room.messages, from) +
-                    uncounted_from(&room.uncounted, room.messages, shared->seq + 1);
+    missed->count = count_lines(live, shared, from);
     missed->at = line_from(shared, from, false);
 }
 
@@ -72,20 +82,21 @@ static uint64_t unseen_from(const struct live *live)
     return first_unread(reader_position(live, &room), account_membership(page_account(live), &id));
 }
 
+static void keep_lowest(void *seq, const struct inbox_item *item)
+{
+    if (item->seq < *(uint64_t *)seq) *(uint64_t *)seq = item->seq;
+}
+
 /* Somebody who is here for the first time has missed what came after they joined, or after they
  * were mentioned. Otherwise nothing. */
 static void begin_first_visit(struct live *live, const struct room_shared *shared)
 {
     struct room_key room;
-    struct inbox inbox;
-    size_t first;
     room_key_of(&room, shared->room);
     if (reader_position(live, &room) != 0) return;
     uint64_t from = unseen_from(live) == 0 ? shared->seq + 1 : unseen_from(live);
-    inbox_read(&inbox, live, false);
-    if (inbox_of_room(&inbox, &room, &first) > 0 && inbox.items[first].mention.seq < from)
-        from = inbox.items[first].mention.seq;
-    inbox_close(&inbox);
+    struct inbox_reader reader = reader_inbox(live);
+    inbox_each(&reader, short_id(&room), INBOX_MENTIONS, keep_lowest, &from);
     reader_saw(live, from - 1);
 }
 
@@ -169,10 +180,8 @@ void missed_look(struct missed *missed, struct live *live, const struct room_sha
         return;
     }
     from = unseen_from(live);
-    struct sidebar_room room = open_room(live, shared);
     bool is_unseen = missed->count > 0 && missed->from >= from;
-    if (is_unseen && uncounted_has(&room.uncounted, room.messages, missed->from))
-        missed_end(missed);
+    if (is_unseen && next_line(live, missed->from) != missed->from) missed_end(missed);
     bool is_free = missed->from == 0 || (missed->is_away && missed->from < from);
     if (is_free) put_line(missed, live, shared, from);
 }

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "chat/marker.h"
 #include "pages/unread.h"
+#include "projections/lines.h"
 
 enum { SHOWN_MAX = 99, CSS_MAX = 48 * 1024, TITLE_SHOWN_MAX = 160 };
 enum { STARRED, ROOMS, DIRECT };
@@ -62,22 +63,20 @@ static int by_name(const void *left, const void *right)
 }
 
 struct gathering {
-    const struct inbox *inbox;
+    const struct projections *projections;
     const struct room_card *open; /* or NULL */
     struct my_room *rooms;
     size_t count;
 };
 
-/* A mention can be newer than the card. */
-static bool is_hidden(const struct inbox *inbox, const struct room_card *card,
+/* The projections can be newer than the card. */
+static bool is_hidden(const struct projections *projections, const struct room_card *card,
                       const struct membership *membership)
 {
-    struct room_key key = room_key_of_id(&card->id);
-    size_t first;
     if ((flags_of(membership) & MEMBERSHIP_HIDDEN) == 0 || card->messages > membership->hidden_at)
         return false;
-    size_t count = inbox_of_room(inbox, &key, &first);
-    return count == 0 || inbox->items[first + count - 1].mention.seq <= membership->hidden_at;
+    const struct room_row *room = projections_room(projections, short_id(&card->id));
+    return room == NULL || room->seq <= membership->hidden_at;
 }
 
 /* Archived and hidden rooms are listed only while they are open. */
@@ -86,7 +85,7 @@ static void gather(struct gathering *gathering, const struct room_card *card,
 {
     if (card == NULL) return;
     if (card != gathering->open &&
-        (card->state.is_archived || is_hidden(gathering->inbox, card, membership)))
+        (card->state.is_archived || is_hidden(gathering->projections, card, membership)))
         return;
     struct my_room *room = &gathering->rooms[gathering->count++];
     *room = (struct my_room){
@@ -100,22 +99,22 @@ static struct gathering gather_all(struct my_rooms *mine, const struct live *liv
                                    const struct account *account)
 {
     const struct catalog *catalog = page_catalog(live->host);
-    const struct inbox *inbox = &mine->inbox;
-    size_t most = account->memberships_count + inbox->count + 1;
-    struct gathering gathering = {.inbox = inbox,
+    const struct summary *summary = &mine->summary;
+    size_t most = account->memberships_count + summary->count + 1;
+    struct gathering gathering = {.projections = page_host(live->host)->projections,
                                   .open = catalog_find(catalog, route_room(live->route)),
                                   .rooms = arena_take(&mine->arena, most * sizeof(struct my_room))};
-    const struct room_card *before = NULL;
     for (size_t i = 0; i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];
         gather(&gathering, catalog_find_id(catalog, &membership->room), membership);
     }
-    for (size_t i = 0; i < inbox->count; i++) {
-        const struct room_id *id = &inbox->items[i].mention.room;
-        if (account_membership(account, id) != NULL) continue;
+    for (size_t i = 0; i < summary->count; i++) {
+        const struct room_id *id =
+            &projections_room(gathering.projections, summary->rows[i].room)->id;
+        if (summary->rows[i].unread.mentions == 0 || account_membership(account, id) != NULL)
+            continue;
         const struct room_card *card = catalog_find_id(catalog, id);
-        if (card != before && card != gathering.open) gather(&gathering, card, NULL);
-        before = card;
+        if (card != gathering.open) gather(&gathering, card, NULL);
     }
     if (gathering.open != NULL && account_membership(account, &gathering.open->id) == NULL)
         gather(&gathering, gathering.open, NULL);
@@ -179,6 +178,7 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
 struct counting {
     struct my_rooms *mine;
     struct live *live;
+    struct inbox_reader reader;
     uint64_t from;      /* marker_of_all */
     uint64_t unread;    /* messages that are not mentions, in rooms that are not muted */
     uint64_t open_only; /* those of them in the open room */
@@ -204,21 +204,19 @@ static void add_rule(struct buf *css, struct slice mark, uint64_t unread, uint64
 static void count_room(struct counting *counting, const struct sidebar_room *room,
                        const struct membership *membership)
 {
-    size_t first;
+    const struct projections *projections = counting->reader.projections;
+    uint64_t id = short_id(&room->key);
     if (room->current.len > 0 && reader_looks(counting->live)) return;
-    uint64_t mentions = inbox_of_room(&counting->mine->inbox, &room->key, &first), unread = 0;
-    uint64_t position = reader_position(counting->live, &room->key);
-    uint64_t from = first_unread(position, membership);
     bool is_open_cluster = counting->mine->sections_count == 0;
-    if (from == 0 && mentions > 0) from = counting->mine->inbox.items[first].mention.seq;
-    bool is_followed =
-        is_open_cluster || (membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0);
-    if (is_followed && from != 0 && room->messages >= from)
-        unread = room->messages + 1 - from - uncounted_from(&room->uncounted, room->messages, from);
+    struct unread counts = is_open_cluster ? inbox_count(&counting->reader, id)
+                                           : summary_of(&counting->mine->summary, id);
+    uint64_t mentions = counts.mentions, unread = counts.messages;
+    bool is_followed = is_open_cluster
+                           ? counting->from != 0 && room->last_number >= counting->from
+                           : membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0;
     /* A room that was never opened stands out, but has no number. */
-    bool is_new =
-        is_followed && position == 0 && room->messages > room->uncounted.gone_seq &&
-        (!is_open_cluster || (counting->from != 0 && room->last_number >= counting->from));
+    bool is_new = is_followed && reader_position(counting->live, &room->key) == 0 &&
+                  lines_has(projections, id, ANYBODY, lines_next(projections, id, 1));
     if (mentions == 0 && unread == 0 && !is_new) return;
     add_rule(&counting->mine->css, room->mark, unread, mentions);
     uint64_t others = unread > mentions ? unread - mentions : 0;
@@ -230,60 +228,56 @@ static struct sidebar_room as_sidebar_room(const struct my_room *room)
 {
     return (struct sidebar_room){.current = room->current,
                                  .mark = slice_first(room->classes, ROOM_MARK),
-                                 .key = room_key_of_id(&room->card->id),
-                                 .messages = room->card->messages,
-                                 .uncounted = room->card->uncounted};
+                                 .key = room_key_of_id(&room->card->id)};
 }
 
-/* Returns the mentions in the open room. If it is in sight, that reads those that edits added. */
-static uint64_t see_open_room(const struct inbox *inbox, const struct live *live)
+struct seeing { /* the open room */
+    struct counting *counting;
+    uint64_t thread; /* of the last item */
+};
+
+/* What is in sight reads the mentions that edits added. Marks the link below the first message of
+ * each thread that has unread replies. */
+static void see_item(void *owner, const struct inbox_item *item)
 {
+    struct seeing *seeing = owner;
+    const struct live *live = seeing->counting->live;
     struct room_key room;
-    size_t first = 0;
-    if (live->route->room_len == 0 || inbox->count == 0) return 0;
-    room_key_of(&room, route_room(live->route));
-    size_t count = inbox_of_room(inbox, &room, &first);
-    room = marker_of_edits(room);
-    for (size_t i = first; i < first + count && reader_looks(live); i++) {
-        const struct mention *mention = &inbox->items[i].mention;
-        if (mention->since != mention->number) page_mark(live, &room, mention->since + 1);
+    bool is_in_sight =
+        item->thread == 0 ? reader_looks(live) : item->thread == live->reader->thread;
+    if (is_in_sight && item->since != item->number) {
+        room_key_of(&room, route_room(live->route));
+        room = marker_of_edits(room);
+        page_mark(live, &room, item->since + 1);
     }
-    return count;
+    if (item->thread != seeing->thread)
+        buf_printf(&seeing->counting->mine->css, "#m-%" PRIu64 "{--replies-new:inline}",
+                   item->thread);
+    seeing->thread = item->thread;
 }
 
-/* Marks the link below the first message of each thread in the open room that has unread replies.
- * The open thread reads the mentions that edits added. Returns the unread replies of all rooms. */
-static uint64_t count_threads(struct my_rooms *mine, const struct live *live)
+/* Returns the mentions in the open room. */
+static uint64_t see_open_room(struct counting *counting)
 {
-    struct room_key room;
-    size_t first = 0;
-    uint64_t before = 0;
-    inbox_read_threads(&mine->threads, live, false);
-    if (mine->threads.count == 0) return 0;
-    add_rule(&mine->css, slice_of("to-threads"), 0, mine->threads.count);
-    room_key_of(&room, route_room(live->route));
-    size_t count = inbox_of_room(&mine->threads, &room, &first);
-    room = marker_of_edits(room);
-    for (size_t i = first; i < first + count; i++) {
-        const struct mention *mention = &mine->threads.items[i].mention;
-        uint64_t thread = mention->thread;
-        if (thread == live->reader->thread && mention->since != mention->number)
-            page_mark(live, &room, mention->since + 1);
-        if (thread != before)
-            buf_printf(&mine->css, "#m-%" PRIu64 "{--replies-new:inline}", thread);
-        before = thread;
-    }
-    return mine->threads.count;
+    if (counting->live->route->room_len == 0 || counting->mine->summary.count == 0) return 0;
+    uint64_t room = reader_room(counting->live);
+    struct unread unread = summary_of(&counting->mine->summary, room);
+    if (unread.mentions + unread.replies > 0)
+        inbox_each(&counting->reader, room, INBOX_MENTIONS | INBOX_REPLIES, see_item,
+                   &(struct seeing){.counting = counting});
+    return unread.mentions;
 }
 
 void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sidebar *sidebar)
 {
     const struct account *account = page_account(live);
-    struct counting counting = {
-        .mine = mine, .live = live, .from = page_read_up_to(live, &marker_of_all)};
+    struct counting counting = {.mine = mine,
+                                .live = live,
+                                .reader = reader_inbox(live),
+                                .from = page_read_up_to(live, &marker_of_all)};
     *mine = (struct my_rooms){.sections_count = 0};
     buf_init(&mine->css, CSS_MAX);
-    inbox_read(&mine->inbox, live, false);
+    summary_load(&mine->summary, &counting.reader);
     if (account != NULL) make_sections(mine, live, account);
     for (size_t i = 0; i < sidebar->rooms_count; i++)
         count_room(&counting, &sidebar->rooms[i], NULL);
@@ -293,10 +287,11 @@ void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sideba
             count_room(&counting, &room, mine->sections[i].rooms[k].membership);
         }
     }
-    uint64_t elsewhere = mine->inbox.count - see_open_room(&mine->inbox, live);
-    uint64_t mentions = reader_looks(live) ? elsewhere : mine->inbox.count;
+    uint64_t elsewhere = mine->summary.total.mentions - see_open_room(&counting);
+    uint64_t mentions = reader_looks(live) ? elsewhere : mine->summary.total.mentions;
     if (mentions > 0) add_rule(&mine->css, slice_of("to-mentions"), 0, mentions);
-    uint64_t replies = count_threads(mine, live);
+    uint64_t replies = mine->summary.total.replies;
+    if (replies > 0) add_rule(&mine->css, slice_of("to-threads"), 0, replies);
     if (mentions + replies > 0) /* for setup_installed.js; pushes have the same number */
         buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", mentions + replies);
     elsewhere += replies;
@@ -308,34 +303,36 @@ void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sideba
 void my_rooms_close(struct my_rooms *mine)
 {
     buf_close(&mine->css);
-    inbox_close(&mine->inbox);
-    inbox_close(&mine->threads);
+    summary_close(&mine->summary);
     arena_drop(&mine->arena);
 }
 
-static uint64_t newest_of(const struct inbox *inbox, uint64_t number)
+/* The lists and the catalog may be newer than the projections, or older. */
+static void mark_room(const struct live *live, struct room_key room, uint64_t messages)
 {
-    for (size_t i = 0; i < inbox->count; i++)
-        if (inbox->items[i].mention.since > number) number = inbox->items[i].mention.since;
-    return number;
+    const struct room_row *row =
+        projections_room(page_host(live->host)->projections, short_id(&room));
+    reader_mark_read(live, &room, row != NULL && row->seq > messages ? row->seq : messages);
 }
 
 void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
 {
-    struct my_rooms mine;
-    uint64_t number = sidebar->overview == NULL ? 0 : sidebar->overview->number;
-    my_rooms_make(&mine, live, sidebar);
+    const struct account *account = page_account(live);
+    uint64_t listed = sidebar->overview == NULL ? 0 : sidebar->overview->number;
+    uint64_t projected = page_host(live->host)->projections->number;
     for (size_t i = 0; sidebar->lists != NULL && i < sidebar->lists->rooms_count; i++) {
         const struct sidebar_room *room = &sidebar->lists->rooms[i];
-        if (reader_position(live, &room->key) != 0)
-            reader_mark_read(live, &room->key, room->messages);
+        if (reader_position(live, &room->key) != 0) mark_room(live, room->key, room->messages);
     }
-    for (size_t i = 0; i < mine.sections_count; i++) {
-        for (size_t k = 0; k < mine.sections[i].rooms_count; k++) {
-            struct sidebar_room room = as_sidebar_room(&mine.sections[i].rooms[k]);
-            reader_mark_read(live, &room.key, room.messages);
-        }
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(rooms, INBOX_ARRAY_MAX);
+    if (account != NULL) inbox_rooms(&rooms, &reader);
+    const uint64_t *all = (const void *)rooms.at;
+    for (size_t i = 0; i < rooms.len / sizeof *all; i++) {
+        const struct room_row *row = projections_room(reader.projections, all[i]);
+        const struct room_card *card =
+            row == NULL ? NULL : catalog_find_id(page_catalog(live->host), &row->id);
+        if (card != NULL) mark_room(live, room_key_of_id(&card->id), card->messages);
     }
-    page_mark(live, &marker_of_all, newest_of(&mine.threads, newest_of(&mine.inbox, number)) + 1);
-    my_rooms_close(&mine);
+    page_mark(live, &marker_of_all, (listed > projected ? listed : projected) + 1);
 }

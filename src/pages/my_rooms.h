@@ -1,15 +1,16 @@
 /* A reader's own list of rooms, and what is unread in each.
  *
  * It is made anew for each rendering, from the reader's account, the catalog, the read markers and
- * the mentions. So an idle page stores none of it. In an open cluster the rooms are those of the
+ * the projections. So an idle page stores none of it. In an open cluster the rooms are those of the
  * shared sidebar.
  *
  * The order depends on names alone, and the counts are rules in the reader's private style. So a
- * message changes only that style. Removed messages do not count (chat/uncounted.h).
+ * message changes only that style.
  */
 #pragma once
-#include "pages/inbox.h"
+#include "pages/page.h"
 #include "pages/sidebar.h"
+#include "projections/summary.h"
 
 enum { MY_ROOMS_SHOWN_MAX = 300 }; /* of more, those with the newest messages are shown */
 
@@ -34,8 +35,7 @@ struct my_rooms {
     struct my_section sections[3]; /* none in an open cluster */
     size_t sections_count;
     struct buf css;
-    struct inbox inbox;   /* the unread mentions */
-    struct inbox threads; /* the unread replies */
+    struct summary summary;
     struct arena arena;
 };
 

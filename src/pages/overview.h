@@ -10,7 +10,6 @@
 #include "chat/deletions.h"
 #include "chat/ids.h"
 #include "chat/retractions.h"
-#include "chat/uncounted.h"
 #include "cluster/status.h"
 
 enum {
@@ -29,7 +28,8 @@ struct overview_room { /* a public one; sorted by activity, newest first */
     char text[OVERVIEW_TEXT_MAX];    /* beginning of that message, with controls as blanks */
     char preview[OVERVIEW_TEXT_MAX]; /* the same without formatting marks (pages/markup.h) */
     uint64_t messages, last_number;
-    struct uncounted uncounted;
+    uint64_t gone_seq; /* messages up to this seq are deleted */
+    bool last_is_line; /* see is_line */
     int64_t last_at_ms;
     uint32_t here; /* people in the room */
 };

@@ -72,6 +72,15 @@ bool page_message(const struct live *live, uint64_t number, struct message *mess
     return is_found;
 }
 
+uint64_t page_number(const struct live *live, struct slice room, uint64_t seq)
+{
+    const struct page_host *host = page_host(live->host);
+    struct room_access *access = access_to(live, room);
+    uint64_t number = access == NULL ? 0 : host->number(host->owner, access, seq);
+    room_access_unref(access);
+    return number;
+}
+
 const struct accounts *page_accounts(const struct live_host *host)
 {
     return page_host(host)->accounts == NULL ? NULL : *page_host(host)->accounts;

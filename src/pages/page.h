@@ -13,7 +13,7 @@
 #include "live/channel.h"
 #include "pages/route.h"
 
-struct mentions;
+struct projections;
 
 enum { READER_RECENT = 6 }; /* rooms and threads that a reader may open within a second */
 
@@ -77,10 +77,10 @@ struct page_host {
     void *owner;
     struct token_keys keys;
     const char *node; /* this node's name */
-    /* Where the thread keeps its newest tables, and the index of mentions. All may be NULL. */
+    /* Where the thread keeps its newest tables, which may be NULL, and its projections. */
     struct accounts *const *accounts;
     struct catalog *const *catalog;
-    struct mentions *mentions;
+    const struct projections *projections;
     void (*random)(void *owner, void *out, size_t len);
 
     /* May this session join? Completes its principal from its account. `release` follows when the
@@ -107,6 +107,8 @@ struct page_host {
     /* Finds a message of this room, with its changes. */
     bool (*message)(void *owner, const struct room_access *room, uint64_t number,
                     struct message *message);
+    /* The number of the stored message with this seq, or 0. */
+    uint64_t (*number)(void *owner, const struct room_access *room, uint64_t seq);
     /* The name of one of the most active public rooms, or an empty one after the last. */
     struct slice (*room_at)(void *owner, size_t place);
     /* Have the room's readers been sent all of its events that the host knows? May be NULL. */
@@ -154,6 +156,8 @@ bool page_history(struct live *live, struct slice room, struct page_place place)
 void page_search(struct live *live, struct slice words, uint64_t before);
 /* Finds a message of any room that the reader may read, with its changes. The caller drops it. */
 bool page_message(const struct live *live, uint64_t number, struct message *message);
+/* The number of a message by its room and seq. 0 if the reader may not read it. */
+uint64_t page_number(const struct live *live, struct slice room, uint64_t seq);
 
 const struct accounts *page_accounts(const struct live_host *host);
 const struct catalog *page_catalog(const struct live_host *host);

@@ -5,7 +5,6 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "chat/marker.h"
-#include "pages/inbox.h"
 #include "pages/unread.h"
 
 enum {
@@ -100,17 +99,20 @@ static uint64_t find_thread(const struct live *live)
     return thread;
 }
 
+static void keep_first(void *owner, const struct inbox_item *item)
+{
+    struct inbox_item *first = owner;
+    if (item->thread == first->thread && (first->number == 0 || item->number < first->number))
+        first->number = item->number;
+}
+
 /* Somebody who opens a thread for the first time has missed what waits for them there. */
 static uint64_t first_waiting(const struct live *live)
 {
-    struct inbox inbox;
-    uint64_t number = 0;
-    inbox_read_threads(&inbox, live, false);
-    for (size_t i = inbox.count; i > 0; i--)
-        if (inbox.items[i - 1].mention.thread == live->reader->thread)
-            number = inbox.items[i - 1].mention.number;
-    inbox_close(&inbox);
-    return number;
+    struct inbox_reader reader = reader_inbox(live);
+    struct inbox_item first = {.thread = live->reader->thread};
+    inbox_each(&reader, reader_room(live), INBOX_REPLIES, keep_first, &first);
+    return first.number;
 }
 
 static uint64_t find_unread(const struct live *live, const struct changes *changes)

@@ -65,13 +65,6 @@ static void make_rooms(struct sidebar *sidebar, const struct lists *lists, size_
     sidebar->has_more_rooms = sidebar->has_rooms && lists->overview->rooms_total > most;
 }
 
-const struct sidebar_room *sidebar_open_room(const struct sidebar *sidebar)
-{
-    for (size_t i = 0; i < sidebar->rooms_count; i++)
-        if (sidebar->rooms[i].current.len > 0) return &sidebar->rooms[i];
-    return &sidebar->own;
-}
-
 /* ---- people ---- */
 
 /* Is the person also among those before? */

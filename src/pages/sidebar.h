@@ -71,9 +71,6 @@ void *side_shared_new(const char *path, struct slice ui_title);
 void side_shared_free(void *shared);
 bool side_shared_lists(void *shared, struct lists *lists);
 
-/* The open room, as it is in `rooms`, or `own` if it is not there yet. */
-const struct sidebar_room *sidebar_open_room(const struct sidebar *sidebar);
-
 /* A message has come, so its sender is no longer typing. Returns false if they were not. */
 bool sidebar_said(struct sidebar *sidebar, const struct sender_id *sender_id);
 

@@ -32,26 +32,26 @@ struct threads_page {
 #define threads_shared side_shared
 #include "threads.heex.h"
 
-struct summary {
+struct thread_summary {
     uint64_t thread, newest, unread;
 };
 
 static int by_thread(const void *left, const void *right)
 {
     const struct inbox_item *a = left, *b = right;
-    if (a->mention.thread != b->mention.thread)
-        return a->mention.thread < b->mention.thread ? -1 : 1;
-    return a->mention.number < b->mention.number ? -1 : 1;
+    if (a->thread != b->thread) return a->thread < b->thread ? -1 : 1;
+    return a->number < b->number ? -1 : 1;
 }
 
 static int by_urgency(const void *left, const void *right)
 {
-    const struct summary *a = left, *b = right;
+    const struct thread_summary *a = left, *b = right;
     if ((a->unread > 0) != (b->unread > 0)) return a->unread > 0 ? -1 : 1;
     return a->newest < b->newest ? 1 : -1;
 }
 
-static void add_row(struct threads_page *view, struct live *live, const struct summary *summary)
+static void add_row(struct threads_page *view, struct live *live,
+                    const struct thread_summary *summary)
 {
     struct thread_row *row = &view->rows[view->rows_count];
     struct arena *arena = &view->v.mine.arena;
@@ -67,19 +67,20 @@ static void add_row(struct threads_page *view, struct live *live, const struct s
 
 static void fill_rows(struct threads_page *view, struct live *live)
 {
-    struct inbox inbox;
-    size_t count = 0;
-    inbox_read_threads(&inbox, live, true);
-    struct summary *all = arena_take(&view->v.mine.arena, (inbox.count + 1) * sizeof *all);
-    if (inbox.count > 0) qsort(inbox.items, inbox.count, sizeof *inbox.items, by_thread);
-    for (size_t i = 0; i < inbox.count; i++) {
-        const struct inbox_item *item = &inbox.items[i];
-        if (count == 0 || all[count - 1].thread != item->mention.thread)
-            all[count++] = (struct summary){.thread = item->mention.thread};
-        all[count - 1].newest = item->mention.number;
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    inbox_list(&list, &reader, INBOX_REPLIES | INBOX_READ);
+    struct inbox_item *items = (void *)list.at;
+    size_t items_count = list.len / sizeof *items, count = 0;
+    struct thread_summary *all = arena_take(&view->v.mine.arena, (items_count + 1) * sizeof *all);
+    if (items_count > 0) qsort(items, items_count, sizeof *items, by_thread);
+    for (size_t i = 0; i < items_count; i++) {
+        const struct inbox_item *item = &items[i];
+        if (count == 0 || all[count - 1].thread != item->thread)
+            all[count++] = (struct thread_summary){.thread = item->thread};
+        all[count - 1].newest = item->number;
         all[count - 1].unread += item->is_unread;
     }
-    inbox_close(&inbox);
     qsort(all, count, sizeof *all, by_urgency);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
         add_row(view, live, &all[i]);

@@ -78,11 +78,36 @@ uint64_t reader_position(const struct live *live, const struct room_key *room)
     return position;
 }
 
-uint64_t first_unread(uint64_t position, const struct membership *membership)
+static uint64_t position_of(const struct inbox_reader *reader, const struct room_key *room)
 {
-    /* A position of a later generation is higher than any seq. */
-    if (membership != NULL && position <= membership->joined_at) return membership->joined_at + 1;
-    return marker_seq(position);
+    return reader_position(reader->owner, room);
+}
+
+struct inbox_reader reader_inbox(const struct live *live)
+{
+    struct inbox_reader reader = {.projections = page_host(live->host)->projections,
+                                  .accounts = page_accounts(live->host),
+                                  .id = &live->session->principal.id,
+                                  .name = session_name(live->session),
+                                  .position = position_of,
+                                  .owner = live};
+    inbox_open(&reader);
+    return reader;
+}
+
+void reader_begin(const struct live *live, uint64_t number)
+{
+    const struct principal *principal = &live->session->principal;
+    if (principal->kind == PRINCIPAL_ACCOUNT || principal->name_len == 0) return;
+    uint64_t from = page_read_up_to(live, &marker_of_all);
+    page_mark(live, &marker_of_all, from == 0 ? number : from); /* keeps it from expiring, too */
+}
+
+uint64_t reader_room(const struct live *live)
+{
+    struct room_key room;
+    room_key_of(&room, route_room(live->route));
+    return short_id(&room);
 }
 
 uint64_t reader_title_count(const struct live *live)

@@ -7,6 +7,7 @@
  */
 #pragma once
 #include "pages/page.h"
+#include "projections/inbox.h"
 
 /* Is the newest message of the open room in sight? Then new messages there count as read. */
 bool reader_looks(const struct live *live);
@@ -23,9 +24,14 @@ void reader_mark_read(const struct live *live, const struct room_key *room, uint
 
 /* The reader's position in a room. 0 = never opened. */
 uint64_t reader_position(const struct live *live, const struct room_key *room);
-/* The seq of the first unread message, or 0 if that is unknown. Messages from before somebody
- * joined a room count as read. `membership` may be NULL. */
-uint64_t first_unread(uint64_t position, const struct membership *membership);
+
+/* Asks the projections with these positions. Valid for this turn of the loop. */
+struct inbox_reader reader_inbox(const struct live *live);
+/* Lets mentions wait for a browser with a name, from event `number` on, unless they do already.
+ * Does nothing for an account, whose mentions wait from its creation on. */
+void reader_begin(const struct live *live, uint64_t number);
+/* The open room, as the projections know it. */
+uint64_t reader_room(const struct live *live);
 
 /* The number of unread messages that the page's title shows. */
 uint64_t reader_title_count(const struct live *live);

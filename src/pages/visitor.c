@@ -15,7 +15,7 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
     visitor->csrf_len = (uint16_t)token.len;
     name_ways(visitor->ways, session_name(live->session),
               slice_from(live->session->principal.login));
-    if (sidebar->overview != NULL) inbox_begin(live, sidebar->overview->number + 1);
+    if (sidebar->overview != NULL) reader_begin(live, sidebar->overview->number + 1);
     if (page_hint(live) == CHAT_NAME_INVALID) visitor->name_state = NAME_INVALID;
     if (page_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
 }

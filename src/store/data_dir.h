@@ -9,6 +9,7 @@
  *   TOKENS    used join tokens that this node has issued (cluster/members/node_admit.h)
  *   raft/     libraft's log
  *   history/  the event store
+ *   projections  a checkpoint of the read models (projections/checkpoint.h); may be missing
  *   files/    uploaded files (file_store.h), unless files.dir is set
  *
  * The directory has mode 0700. If its group or others can reach it, it is rejected. It is opened

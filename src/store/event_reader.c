@@ -261,27 +261,6 @@ static int read_room_before(struct event_reader *reader, struct slice room, uint
     return code;
 }
 
-static int read_uncounted(struct event_reader *reader, struct chat_room *room)
-{
-    assert(reader->open);
-    MDB_cursor *cursor = NULL;
-    MDB_val key;
-    MDB_val data;
-    int rv = open_before(reader, chat_room_name(room), 0, &cursor);
-    if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_GET_CURRENT);
-    for (int i = 0; i < UNCOUNTED_MAX && rv == 0 && is_of_room(&key, chat_room_name(room)); i++) {
-        struct changes changes;
-        if (data.mv_size > 8) { /* most messages have no changes */
-            if (!changes_read(&changes, slice_skip(slice_of_val(&data), 8))) rv = MDB_CORRUPTED;
-            uncounted_set(&room->uncounted, room->seq, stream_key_seq(&key),
-                          changes.is_removed || changes.is_only_in_thread);
-        }
-        if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_PREV);
-    }
-    mdb_cursor_close(cursor);
-    return rv == MDB_NOTFOUND ? 0 : code_of(rv);
-}
-
 /* Finds the number of a room's event by its seq. */
 static int stream_number(struct event_reader *reader, struct slice room, uint64_t seq,
                          uint64_t *number)
@@ -424,11 +403,6 @@ int event_reader_room_before(struct event_reader *reader, struct slice room, uin
 {
     return report(reader, read_room_before(reader, room, before_seq, limit, on_event, owner),
                   "the events of a room cannot be read");
-}
-
-int event_reader_uncounted(struct event_reader *reader, struct chat_room *room)
-{
-    return report(reader, read_uncounted(reader, room), "the messages of a room cannot be read");
 }
 
 int event_reader_room_after(struct event_reader *reader, struct slice room, uint64_t after,

@@ -60,8 +60,7 @@ static int restore_last_messages(struct event_reader *reader, struct chat *chat)
     for (; room != NULL && room->seq > 0 && count < LIST_ROOMS_MAX; room = room->older, count++) {
         struct event event = {.number = 0};
         struct slice bytes = {NULL, 0};
-        int rv = event_reader_uncounted(reader, room);
-        if (rv == 0) rv = event_reader_message(reader, room->last_number, &event, &bytes);
+        int rv = event_reader_message(reader, room->last_number, &event, &bytes);
         if (rv != 0) return rv == ERR_NOT_FOUND ? ERR_DATA : rv;
         if (!slice_equal(event.room, chat_room_name(room)) || event.seq != room->seq)
             return ERR_DATA;

@@ -2,7 +2,7 @@
  *
  * Nothing that is read here may reach a client, except in an operator's backup. So
  * scripts/check-layers.sh lists the files that may include this header: replication, the message
- * cache, the scan for mentions, the push thread, deduplication, backups and the offline commands.
+ * cache, the read models, the push thread, deduplication, backups and the offline commands.
  * All others use the checked readers of event_store.h, whose rules for transactions and errors also
  * hold here.
  */
@@ -52,9 +52,6 @@ int event_reader_room_after(struct event_reader *reader, struct slice room, uint
  * not a message. `bytes` may be NULL. */
 int event_reader_message(struct event_reader *reader, uint64_t number, struct event *event,
                          struct slice *bytes);
-
-/* Sets room->uncounted by the room's newest messages. Reads no events, so it is fast. */
-int event_reader_uncounted(struct event_reader *reader, struct chat_room *room);
 
 /* Reads a room's state (chat/room.h). */
 int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state);

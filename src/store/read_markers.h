@@ -2,7 +2,7 @@
  *
  * A position is the seq of the first message that a person has not seen. The messages of a room
  * are numbered without gaps, so of 120 messages somebody at 101 has 20 unread, less those that were
- * removed (chat/uncounted.h). Somebody who opened a room before anybody wrote there is at 1.
+ * removed (projections/lines.h). Somebody who opened a room before anybody wrote there is at 1.
  * chat/marker.h says how a room is marked as unread, and which markers belong to no room.
  *
  * Positions only rise. To merge two tables, take the higher values of each position. So nodes can

@@ -4,7 +4,6 @@
 #include "base/json.h"
 #include "base/params.h"
 #include "base/text.h"
-#include "chat/mentions.h"
 #include "chat/search.h"
 #include "chat/split.h"
 #include "costs.h"
@@ -106,13 +105,13 @@ static void render_message(struct slice input)
 
 static void take_name(void *owner, struct slice name)
 {
-    mention_targets_add(owner, name_hash(name));
+    *(volatile uint64_t *)owner += name_hash(name);
 }
 
 static void find_mentions(struct slice input)
 {
-    struct mention_targets targets = {.count = 0};
-    markup_mentions(input, known_names(), take_name, &targets);
+    uint64_t hashes = 0;
+    markup_mentions(input, known_names(), take_name, &hashes);
 }
 
 /* Runs of backticks of every length that can begin code. */

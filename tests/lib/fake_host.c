@@ -219,6 +219,7 @@ void fake_host_init(struct fake_host *fake)
     *fake = (struct fake_host){.now_ms = MORNING_MS, .app = chat_app};
     buf_init(&fake->scratch, RESPONSE_MAX);
     buf_init(&fake->words, 6 * HTTP_LINE_MAX);
+    projections_init(&fake->projections);
     fake->host = (struct page_host){
         .live = {.app = &fake->app,
                  .owner = fake,
@@ -235,6 +236,7 @@ void fake_host_init(struct fake_host *fake)
         .owner = fake,
         .keys = {.secrets = {SLICE("a secret of thirty-two bytes ...")}},
         .node = "tea-2",
+        .projections = &fake->projections,
         .random = host_random,
         .submit = host_submit,
         .ticket = host_ticket,
@@ -253,6 +255,7 @@ void fake_host_close(struct fake_host *fake)
 {
     while (fake->requests != NULL)
         fake_request_free(fake_host_take(fake));
+    projections_close(&fake->projections);
     buf_close(&fake->scratch);
     buf_close(&fake->words);
 }
@@ -266,4 +269,23 @@ struct session fake_identity(const struct fake_host *fake, struct slice session,
     if (name.len > 0) memcpy(who.principal.name, name.at, name.len);
     session_derive(&who);
     return who;
+}
+
+void fake_host_project(struct fake_host *fake, struct slice room, uint64_t count, uint64_t first,
+                       uint64_t last)
+{
+    struct room_key key;
+    room_key_of(&key, room);
+    struct table *lines = &fake->projections.tables[TABLE_LINES];
+    const struct lines_row of_room = {.room = short_id(&key)}, *row;
+    while ((row = table_first(lines, &of_room, 1)) != NULL)
+        table_drop(lines, row);
+    for (uint64_t seq = 1; seq <= count; seq++) {
+        struct event event = {.kind = EVENT_MESSAGE_SENT,
+                              .number = fake->projections.number + 1,
+                              .room = room,
+                              .seq = seq,
+                              .is_erased = seq >= first && seq <= last};
+        projections_apply(&fake->projections, &(struct fact){.event = &event}, NULL);
+    }
 }

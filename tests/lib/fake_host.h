@@ -8,6 +8,7 @@
  */
 #pragma once
 #include "pages/say.h"
+#include "projections/projections.h"
 
 #define MORNING_MS INT64_C(1795596423000) /* Wednesday 25 November 2026, 08:47:03 UTC */
 
@@ -35,6 +36,7 @@ struct fake_host {
     struct page_host host;
     struct live_app app;
     struct buf scratch, words;
+    struct projections projections;
     struct fake_request *requests;
     struct fake_position positions[FAKE_POSITIONS];
     int64_t now_ms;
@@ -60,3 +62,6 @@ void fake_request_free(struct fake_request *request);
 struct session fake_identity(const struct fake_host *fake, struct slice session, struct slice name);
 /* Says that the person has read everything in a room before `seq`. */
 void fake_host_read(struct fake_host *fake, struct slice room, uint64_t seq);
+/* Tells the projections that the room has `count` messages. Those from `first` to `last` are removed. */
+void fake_host_project(struct fake_host *fake, struct slice room, uint64_t count, uint64_t first,
+                       uint64_t last);

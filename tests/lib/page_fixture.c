@@ -176,6 +176,7 @@ void add_room(struct overview *overview, const char *name, uint64_t messages, ui
     room->last_number = last_number;
     room->last_at_ms = MORNING_MS;
     overview->rooms_total++;
+    fake_host_project(&site.fake, slice_from(name), messages, 0, 0);
 }
 
 void add_person(struct overview *overview, const struct session *who, bool is_typing)

@@ -9,6 +9,8 @@
 
 #include "chat/changes.h"
 #include "chat/room.h"
+#include "projections/lines.h"
+#include "projections/replay.h"
 #include "store/about.h"
 #include "store/read_all.h"
 #include "store/wipe.h"
@@ -353,28 +355,35 @@ static void a_room_keeps_its_description(void **state)
     assert_null(chat_find_room(&fixture->chat, slice_of("tea"))->state);
 }
 
-/* For unread counts. */
-static void a_room_knows_its_removed_messages_also_after_a_restart(void **state)
+/* The messages of "tea" that count as unread from this seq on. Stores all events first. */
+static uint64_t count_lines(struct fixture *fixture, uint64_t seq)
+{
+    struct projections projections;
+    struct room_key room;
+    append(fixture, 1, fixture->count);
+    struct event_reader *reader = begin_reading(fixture);
+    projections_init(&projections);
+    assert_int_equal(
+        replay_events(&(struct replay){.projections = &projections, .reader = reader}, EVENTS_MAX),
+        0);
+    room_key_of(&room, slice_of("tea"));
+    uint64_t count = lines_count(&projections, short_id(&room), ANYBODY, seq);
+    projections_close(&projections);
+    event_reader_close(reader);
+    return count;
+}
+
+static void removed_messages_do_not_count_however_old_they_are(void **state)
 {
     struct fixture *fixture = *state;
     say_many(fixture, 500);
-    struct chat_room *room = chat_find_room(&fixture->chat, slice_of("tea"));
-    uint64_t last = room->seq;
-    assert_true(last > UNCOUNTED_MAX);
+    const struct chat_room *room = chat_find_room(&fixture->chat, slice_of("tea"));
     removes(fixture, room->last_number);
-    removes(fixture, 2); /* older than the newest UNCOUNTED_MAX */
+    removes(fixture, 2);
     removes(fixture, 488);
     say(fixture, "tea", "next");
-    assert_true(uncounted_has(&room->uncounted, room->seq, last));
-    assert_int_equal(uncounted_from(&room->uncounted, room->seq, 1), 2);
-
-    struct chat restored;
-    append(fixture, 1, fixture->count);
-    chat_init(&restored, &store_limits);
-    assert_int_equal(event_store_restore(fixture->store, &restored, NULL), 0);
-    assert_memory_equal(&chat_find_room(&restored, slice_of("tea"))->uncounted, &room->uncounted,
-                        sizeof room->uncounted);
-    chat_close(&restored);
+    assert_int_equal(count_lines(fixture, 1), room->seq - 3);
+    assert_int_equal(count_lines(fixture, room->seq - 1), 1);
 }
 
 static void a_list_of_rooms_shows_the_newest_text(void **state)
@@ -696,8 +705,6 @@ static void check_threads(struct fixture *fixture, const struct chat *restored)
     assert_string_equal(found.at, expected_threads);
     buf_close(&found);
     assert_true(room->last_at_ms == live->last_at_ms && room->run == live->run);
-    assert_int_equal(uncounted_from(&room->uncounted, room->seq, 1),
-                     uncounted_from(&live->uncounted, live->seq, 1));
 }
 
 /* "1:3,4 pins 2": message 1 has the replies 3 and 4, and message 2 is pinned. */
@@ -819,7 +826,7 @@ static void only_a_reply_in_the_room_counts_as_unread(void **state)
     struct command loud = reply_to(fixture, 1);
     loud.is_broadcast = true;
     assert_int_equal(submit(fixture, loud), CHAT_ACCEPTED);
-    assert_true(uncounted_has(&room->uncounted, 3, 2) && !uncounted_has(&room->uncounted, 3, 3));
+    assert_true(count_lines(fixture, 2) == 1 && count_lines(fixture, 3) == 1);
     assert_int_equal(event_at(fixture, 4).previous_at_ms, event_at(fixture, 1).at_ms);
     must_reply(fixture, 1);
     expect_threads(fixture, "1:2,4,5 pins");
@@ -1098,7 +1105,7 @@ int main(void)
         STORE_TEST(a_message_says_how_many_changes_it_can_take),
         STORE_TEST(invalid_changes_are_rejected),
         STORE_TEST(a_room_keeps_its_description),
-        STORE_TEST(a_room_knows_its_removed_messages_also_after_a_restart),
+        STORE_TEST(removed_messages_do_not_count_however_old_they_are),
         STORE_TEST(a_list_of_rooms_shows_the_newest_text),
         STORE_TEST(format_3_erases_a_replaced_description),
         STORE_TEST(an_operator_removes_any_description),

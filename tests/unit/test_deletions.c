@@ -105,8 +105,8 @@ static void has_same_deletions(struct fixture *fixture, const struct chat *resto
 {
     assert_int_equal(restored->deletions.retention_s, fixture->chat.deletions.retention_s);
     assert_int_equal(restored->public_count, fixture->chat.public_count);
-    assert_int_equal(chat_find_room(restored, slice_of("tea"))->uncounted.gone_seq,
-                     chat_find_room(&fixture->chat, slice_of("tea"))->uncounted.gone_seq);
+    assert_int_equal(chat_find_room(restored, slice_of("tea"))->gone_seq,
+                     chat_find_room(&fixture->chat, slice_of("tea"))->gone_seq);
 }
 
 static void the_sweep_finds_the_last_expired_message_and_the_wipe_erases_up_to_it(void **state)

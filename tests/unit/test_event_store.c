@@ -497,7 +497,7 @@ static void assert_same_chat(struct chat *a, struct chat *b)
         assert_true(x->seq == y->seq && x->last_number == y->last_number);
         assert_true(x->last_at_ms == y->last_at_ms && x->run == y->run);
         assert_memory_equal(&x->last_sender_id, &y->last_sender_id, 16);
-        assert_memory_equal(&x->uncounted, &y->uncounted, sizeof x->uncounted);
+        assert_int_equal(x->gone_seq, y->gone_seq);
         assert_true(slice_equal(shared_slice(x->last), shared_slice(y->last)));
         assert_ptr_equal(chat_find_room(b, chat_room_name(x)), y);
     }

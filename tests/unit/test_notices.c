@@ -38,7 +38,8 @@ static void add_room(const char *name, uint64_t number, const char *sender)
     struct overview *overview = fixture.overview;
     struct overview_room *room = &overview->rooms[0];
     memmove(room + 1, room, overview->rooms_count++ * sizeof *room);
-    *room = (struct overview_room){.last_number = overview->number = number, .messages = 10};
+    *room = (struct overview_room){
+        .last_number = overview->number = number, .messages = 10, .last_is_line = true};
     room->name_len = (uint8_t)strlen(name);
     memcpy(room->name, name, room->name_len);
     room->sender_len = (uint8_t)strlen(sender);
@@ -112,7 +113,7 @@ static void nobody_gets_a_notice_of_a_removed_message(void **state)
 {
     (void)state;
     add_room("ops", 7, "Maja");
-    uncounted_set(&fixture.overview->rooms[0].uncounted, 10, 10, true);
+    fixture.overview->rooms[0].last_is_line = false;
     assert_string_equal(told(), "");
 }
 

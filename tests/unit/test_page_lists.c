@@ -187,8 +187,7 @@ static void show_removed(uint64_t messages, uint64_t first, uint64_t last)
     struct shared *bytes;
     struct overview *overview = new_overview(&bytes);
     add_room(overview, "lobby", messages, 1000 + messages);
-    for (uint64_t seq = first; seq <= last; seq++)
-        uncounted_set(&overview->rooms[0].uncounted, messages, seq, true);
+    fake_host_project(&site.fake, slice_of("lobby"), messages, first, last);
     show_overview(bytes);
 }
 

@@ -10,34 +10,6 @@ static_assert(NAMES_MAX >= RECENT_MAX + PAGE_MESSAGES + PRESENT_MAX,
 static_assert(NAMES_MAX - LIST_ROOMS_MAX > 0, "all rooms of the list fit");
 static_assert((NAMES_SLOTS & (NAMES_SLOTS - 1)) == 0, "an odd step reaches every slot");
 
-/* ---- hashes ---- */
-
-enum { APOSTROPHE = 0x2019 /* phones type it for ' */, WIDE_BLANK = 0x3000, HARD_BLANK = 0xa0 };
-
-static uint32_t simple(uint32_t point)
-{
-    if (point < 0x80) return point >= 'A' && point <= 'Z' ? point + ('a' - 'A') : point;
-    if (point == APOSTROPHE) return '\'';
-    if (point == HARD_BLANK || point == WIDE_BLANK) return ' ';
-    return text_lower_point(point);
-}
-
-/* FNV-1a, but over code points. */
-static const uint64_t no_hash = 0xcbf29ce484222325U;
-
-static uint64_t hash_on(uint64_t hash, uint32_t point)
-{
-    return (hash ^ simple(point)) * 0x100000001b3U;
-}
-
-uint64_t name_hash(struct slice name)
-{
-    uint64_t hash = no_hash;
-    while (name.len > 0)
-        hash = hash_on(hash, text_next(&name));
-    return hash;
-}
-
 void name_add_class(struct buf *out, uint64_t hash)
 {
     buf_printf(out, "w-%04x", (unsigned)(hash >> 48));
@@ -69,6 +41,19 @@ void name_set_add(struct name_set *set, struct slice name)
     if (name.len == 0 || set->count == NAMES_MAX) return;
     add_hash(set, name_hash(name));
     if (points > set->longest) set->longest = (uint16_t)points;
+}
+
+void name_set_ask(struct name_set *set, bool (*has)(const void *owner, uint64_t hash),
+                  const void *owner)
+{
+    set->has = has;
+    set->owner = owner;
+    set->longest = NAME_CODE_POINTS_MAX;
+}
+
+static bool set_has(const struct name_set *set, uint64_t hash)
+{
+    return set->has != NULL ? set->has(set->owner, hash) : set->slots[slot_of(set, hash)] == hash;
 }
 
 /* ---- where a name ends ---- */
@@ -108,14 +93,13 @@ static size_t longest_known(const struct name_set *set, uint32_t sign, struct sl
                             const char *joiners)
 {
     struct slice rest = text;
-    uint64_t hash = no_hash;
+    uint64_t hash = NAME_HASH_EMPTY;
     size_t longest = 0, signs = 0;
     for (size_t points = 0; points < set->longest && rest.len > 0; points++) {
         uint32_t point = text_next(&rest);
         if (point == sign && ++signs > INNER_SIGNS_MAX) break;
-        hash = hash_on(hash, point);
-        if (set->slots[slot_of(set, hash)] == hash && ends(point, rest, joiners))
-            longest = text.len - rest.len;
+        hash = name_hash_on(hash, point);
+        if (set_has(set, hash) && ends(point, rest, joiners)) longest = text.len - rest.len;
     }
     return longest;
 }
@@ -123,8 +107,8 @@ static size_t longest_known(const struct name_set *set, uint32_t sign, struct sl
 /* Is it the "'s" of "Ana's"? */
 static bool is_ending(struct slice text)
 {
-    uint32_t point = simple(text_next(&text));
-    return point == '\'' && simple(text_next(&text)) == 's' && !is_word(text);
+    uint32_t point = name_simple(text_next(&text));
+    return point == '\'' && name_simple(text_next(&text)) == 's' && !is_word(text);
 }
 
 /* Returns the length of a word: letters of one kind, perhaps with `joiners` between them. */
@@ -135,7 +119,7 @@ static size_t word_len(struct slice text, const char *joiners)
     if (kind < TEXT_LETTER) return 0;
     while (rest.len > 0) {
         struct slice ahead = rest;
-        uint32_t point = simple(text_next(&ahead));
+        uint32_t point = name_simple(text_next(&ahead));
         if (joins(point, joiners) && !is_ending(rest)) point = first_point(ahead);
         if (text_kind(point) != kind) break;
         rest = ahead;
@@ -145,7 +129,7 @@ static size_t word_len(struct slice text, const char *joiners)
 
 void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
 {
-    uint64_t joined = no_hash;
+    uint64_t joined = NAME_HASH_EMPTY;
     struct slice first = slice_first(name, word_len(name, in_people));
     memset(ways, 0, NAME_WAYS * sizeof *ways);
     if (name.len == 0) return;
@@ -158,7 +142,7 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
     if (first.len > 0) ways[1] = name_hash(first);
     while (name.len > 0) {
         uint32_t point = text_next(&name);
-        if (point != ' ') joined = hash_on(joined, point);
+        if (point != ' ') joined = name_hash_on(joined, point);
     }
     ways[2] = joined;
 }
@@ -179,7 +163,7 @@ const struct account *name_find_person(const struct accounts *accounts, struct s
     if (slice_find(name, ' ') < name.len) return accounts_find_person(accounts, name);
     if (name.len > sizeof login) return NULL;
     for (size_t i = 0; i < name.len; i++)
-        login[i] = (unsigned char)name.at[i] < 0x80 ? (char)simple((uint32_t)name.at[i]) : ' ';
+        login[i] = (unsigned char)name.at[i] < 0x80 ? (char)name_simple((uint32_t)name.at[i]) : ' ';
     const struct account *account = accounts_find_login(accounts, slice_make(login, name.len));
     return account != NULL && account->is_active ? account : NULL;
 }
@@ -199,14 +183,19 @@ static size_t login_len(struct slice text)
     return text_kind(first_point(slice_skip(text, len))) == TEXT_LETTER ? 0 : len;
 }
 
+size_t names_two_words(struct slice text)
+{
+    size_t first = word_len(text, in_people);
+    if (first == 0 || !slice_starts(slice_skip(text, first), slice_of(" "))) return 0;
+    size_t second = word_len(slice_skip(text, first + 1), in_people), len = first + 1 + second;
+    return second == 0 || len > NAME_MAX_BYTES ? 0 : len;
+}
+
 /* "@Priya Patel" means her, and not somebody else whose login is priya. */
 static size_t full_name_len(struct full_names *full, struct slice text)
 {
-    size_t first = word_len(text, in_people);
-    if (full == NULL || first == 0 || !slice_starts(slice_skip(text, first), slice_of(" ")))
-        return 0;
-    size_t second = word_len(slice_skip(text, first + 1), in_people), len = first + 1 + second;
-    if (second == 0 || len > NAME_MAX_BYTES || full->looked_up++ >= FULL_NAMES_MAX) return 0;
+    size_t len = full == NULL ? 0 : names_two_words(text);
+    if (len == 0 || full->looked_up++ >= FULL_NAMES_MAX) return 0;
     return accounts_find_person(full->accounts, slice_first(text, len)) == NULL ? 0 : len;
 }
 
@@ -226,7 +215,7 @@ static bool is_number_or_color(struct slice word)
 {
     size_t digits = 0, letters = 0;
     for (size_t i = 0; i < word.len; i++) {
-        uint32_t point = simple((unsigned char)word.at[i]);
+        uint32_t point = name_simple((unsigned char)word.at[i]);
         if (point >= '0' && point <= '9')
             digits++;
         else if (point >= 'a' && point <= 'f')

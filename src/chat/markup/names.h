@@ -3,20 +3,20 @@
  * Names can contain blanks ("Dr. Ana"), and in many languages the next word follows without one. So
  * the text is first compared with the names that are known in the room, and the longest match wins.
  * Without a match, the name ends with the word.
- *
- * Names are compared by a hash that ignores case and the shape of apostrophes. If two names have
- * the same hash, both are highlighted, which is harmless.
  */
 #pragma once
 #include "base/buf.h"
 #include "base/limits.h"
+#include "chat/markup/name_hash.h"
 
 enum { NAMES_MAX = 384, NAMES_SLOTS = 512 };
 
 struct name_set { /* all zero = empty */
     uint64_t slots[NAMES_SLOTS];
     uint16_t count;
-    uint16_t longest; /* code points */
+    uint16_t longest;                              /* code points */
+    bool (*has)(const void *owner, uint64_t hash); /* see name_set_ask; or NULL */
+    const void *owner;
 };
 
 struct account;
@@ -37,12 +37,15 @@ struct names { /* the names known in a room */
 
 /* Does nothing if the set has NAMES_MAX names already. */
 void name_set_add(struct name_set *set, struct slice name);
+/* Makes a set of any size, whose function `has` knows the name_hash of each member. */
+void name_set_ask(struct name_set *set, bool (*has)(const void *owner, uint64_t hash),
+                  const void *owner);
 
 /* Return the length of the name at the beginning of `text`, or 0. `names` may be NULL. */
 size_t names_person(const struct names *names, struct slice text);
 size_t names_room(const struct names *names, struct slice text);
-
-uint64_t name_hash(struct slice name);
+/* The same for two words that could be a display name. */
+size_t names_two_words(struct slice text);
 
 /* The hashes of the ways to mention somebody: the login and Ola Nordmann, or without a login also
  * Ola and OlaNordmann. Unused ones are 0. */

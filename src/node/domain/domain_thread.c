@@ -1,4 +1,4 @@
-/* Connects the raft node with the web threads and the store thread.
+/* Connects the raft node with the event store, the read models and the web threads.
  *
  * While the node applies a raft entry, this file collects its events and the responses to commands.
  * After the entry it sends events to the web threads, then events to the store, then the responses.
@@ -14,16 +14,18 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "chat/bot_rooms.h"
 #include "cluster/gossip/node_heartbeats.h"
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
 #include "node/domain/access_log.h"
 #include "node/domain/backup_time.h"
+#include "node/domain/bot_scan.h"
 #include "node/domain/disk_space.h"
 #include "node/domain/event_waits.h"
 #include "node/domain/markers_keeper.h"
-#include "node/domain/mention_scan.h"
 #include "node/domain/owners_pruning.h"
+#include "node/domain/projector.h"
 #include "node/domain/report_make.h"
 #include "node/fatal.h"
 #include "node/health.h"
@@ -59,6 +61,7 @@ struct domain_thread {
     uv_sem_t quiet;
     bool is_quiet;
     bool leads;                  /* when the newest report was made */
+    bool awaits_counts;          /* in the newest report, the projections were behind */
     bool was_ready;              /* the state that was logged last */
     uint64_t told_ms;            /* when the newest report was made */
     uint64_t told_presence;      /* the version of presence in it */
@@ -86,7 +89,8 @@ struct domain_thread {
     bool in_entry;
     struct accounts *accounts; /* the tables that the other threads have; one reference each */
     struct catalog *catalog;
-    struct mention_scan *mentions;
+    struct projector projector;
+    struct follower bot_scan; /* its owner is the struct bot_rooms */
     struct outgoing to_store, to_web[STATS_THREADS_MAX];
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
@@ -132,7 +136,7 @@ static void send_push_view(struct domain_thread *domain)
                                .accounts = accounts_ref(domain->accounts),
                                .catalog = catalog_ref(domain->catalog),
                                .is_leader = domain->leads,
-                               .scanned = mention_scan_number(domain->mentions),
+                               .projections = projections_copy(&domain->projector.shown),
                                .cursor = webhook_cursor(node_cursors(domain->node), PUSH_CURSOR)};
     memcpy(view->cluster, domain->cluster_tag, sizeof view->cluster);
     if (people > 0) view->active_count = presence_list_active(presence, view->active);
@@ -236,24 +240,30 @@ static void send_tables(struct domain_thread *domain, bool is_after_events)
     if (is_after_events) send_push_view(domain); /* otherwise it follows with the report */
 }
 
-static void on_mentions(void *owner, struct mentions_msg *found)
-{
-    const struct domain_thread *domain = owner;
-    for (int i = 0; i < domain->web_count; i++) {
-        struct mentions_msg *msg =
-            mem_copy(found, sizeof *found + found->count * sizeof *found->news);
-        msg->msg.kind = MSG_MENTIONS;
-        for (size_t k = 0; k < msg->count; k++) {
-            shared_ref(msg->news[k].event);
-            shared_ref(msg->news[k].targets);
-        }
-        mailbox_send(domain->web[i], &msg->msg);
-    }
-    mentions_msg_free(found);
-}
-
 static void show_presence(struct domain_thread *domain);
 static void tell_report(struct domain_thread *domain);
+static void on_change(void *owner);
+
+static void on_projections(void *owner, const struct projections_msg *news)
+{
+    struct domain_thread *domain = owner;
+    for (int i = 0; i < domain->web_count; i++) {
+        struct projections_msg *msg =
+            mem_copy(news, sizeof *news + news->count * sizeof *news->events);
+        msg->projections = projections_copy(&news->projections);
+        if (msg->changes != NULL) shared_ref(msg->changes);
+        for (size_t k = 0; k < msg->count; k++)
+            shared_ref(msg->events[k]);
+        mailbox_send(domain->web[i], &msg->msg);
+    }
+    if (domain->awaits_counts && !domain->is_quiet) on_change(domain);
+}
+
+static void follow_store(struct domain_thread *domain)
+{
+    follower_follow(&domain->projector.follower, domain->stats.durable);
+    follower_follow(&domain->bot_scan, domain->stats.durable);
+}
 
 static void on_entry(void *owner, uint64_t index)
 {
@@ -449,6 +459,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
                                  .node = domain->node,
                                  .chat = &domain->chat,
                                  .cache = domain->cache,
+                                 .projector = &domain->projector,
                                  .stats = &domain->stats,
                                  .webhooks = domain->webhooks,
                                  .push = &domain->push_status,
@@ -460,10 +471,10 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_format = domain->dir->format;
     domain->told_order = domain->chat.deletions.last_order;
     domain->told_presence = presence_version(node_presence(domain->node));
+    domain->awaits_counts = report->awaits_counts;
     log_ready(domain, report);
     backup_time_save(&domain->backup_time, &domain->loop, report->cluster.last_backup_at_ms);
-    mention_scan_meet(domain->mentions, report->overview);
-    mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
+    follow_store(domain);
     if (is_second) sync_cursors(domain);
     domain->leads = report->cluster.is_leader;
     memcpy(domain->cluster_tag, report->cluster.id, sizeof domain->cluster_tag);
@@ -537,6 +548,7 @@ static void on_second(uv_timer_t *timer)
                       stats->history_bytes + stats->raft_bytes);
     send_marks(domain);
     if (stats->free_bytes >= DISK_FREE_MIN) markers_keeper_save(&domain->markers, &domain->loop);
+    projector_tick(&domain->projector);
     send_report(domain, true);
 }
 
@@ -694,7 +706,7 @@ static void take_durable(struct domain_thread *domain, struct durable_msg *msg)
     for (int i = 0; i < domain->web_count; i++)
         mailbox_send(domain->web[i], mem_copy(msg, sizeof *msg));
     mem_free(msg);
-    mention_scan_follow(domain->mentions, domain->stats.durable, &domain->chat);
+    follow_store(domain);
     settle_barriers(domain);
     webhooks_update(domain->webhooks, domain->leads, domain->stats.durable);
 }
@@ -796,7 +808,7 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_LOG_STATUS: log_status(domain); break;
     case MSG_QUIET:
         domain->is_quiet = true;
-        mention_scan_stop(domain->mentions);
+        domain->projector.follower.is_stopped = domain->bot_scan.is_stopped = true;
         settle_barriers(domain);
         send_marks(domain);
         node_stop(domain->node, now_quiet, domain);
@@ -885,8 +897,12 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->stats.history_bytes = event_store_disk_bytes(options->store);
     domain->cache = message_cache_new(&domain->loop, options->store, domain->meta.number,
                                       on_room_loaded, domain);
-    domain->mentions =
-        mention_scan_new(&domain->loop, options->store, domain->meta.number, on_mentions, domain);
+    projector_init(&domain->projector, &domain->loop, options->store, options->dir, on_projections,
+                   domain);
+    domain->bot_scan = (struct follower){.loop = &domain->loop,
+                                         .store = options->store,
+                                         .step = bot_scan_step,
+                                         .owner = bot_rooms_new()};
     mailbox_init(&domain->mailbox, &domain->loop, on_msg, domain);
     uv_timer_init(&domain->loop, &domain->second);
     uv_timer_init(&domain->loop, &domain->soon);
@@ -916,15 +932,10 @@ void domain_thread_web(struct domain_thread *domain, struct web_thread *const *t
         /* No request may find a cluster with accounts open, not even the first one. */
         threads[i]->accounts = accounts_ref(chat_accounts(&domain->chat));
         threads[i]->catalog = catalog_ref(domain->chat.catalog);
-        threads[i]->bot_rooms = mention_scan_bot_rooms(domain->mentions);
+        threads[i]->bot_rooms = domain->bot_scan.owner;
         threads[i]->last_naming = domain->chat.last_naming;
     }
     domain->web_count = (int)threads_count;
-}
-
-struct mentions *domain_thread_mentions(const struct domain_thread *domain)
-{
-    return mention_scan_index(domain->mentions);
 }
 
 int domain_thread_run(struct domain_thread *domain, const struct other_threads *others,
@@ -940,6 +951,7 @@ int domain_thread_run(struct domain_thread *domain, const struct other_threads *
     node_set_files(domain->node, &(struct files_status){.lacks_from = 1});
     node_note_backup(domain->node, backup_time_load(&domain->backup_time, domain->dir));
     tell_markers(domain);
+    follow_store(domain);
     rv = uv_thread_create(&domain->thread, run, domain);
     if (rv == 0) return 0;
     errmsg_set(errmsg, "domain thread: %s", uv_strerror(rv));
@@ -961,7 +973,8 @@ void domain_thread_join(struct domain_thread *domain)
     chat_close(&domain->chat);
     accounts_unref(domain->accounts);
     catalog_unref(domain->catalog);
-    mention_scan_free(domain->mentions);
+    projector_close(&domain->projector);
+    bot_rooms_free(domain->bot_scan.owner);
     event_waits_close(&domain->event_waits);
     mem_free(domain->to_store.events);
     for (size_t i = 0; i < STATS_THREADS_MAX; i++)

@@ -34,8 +34,6 @@ struct mailbox *domain_thread_mailbox(struct domain_thread *domain);
 /* Sets the web threads. Call it before domain_thread_run. */
 void domain_thread_web(struct domain_thread *domain, struct web_thread *const *threads,
                        size_t threads_count);
-/* The index that the web threads read. It lives until domain_thread_join. */
-struct mentions *domain_thread_mentions(const struct domain_thread *domain);
 /* Waits until MSG_QUIET is done: the node has stopped, and every waiting command has a response. */
 void domain_thread_wait_quiet(struct domain_thread *domain);
 /* Starts the node and the thread. Returns 0, ERR_IO or an error of node_start. */

@@ -29,7 +29,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
     struct changes changes;
     *out = (struct overview_room){.messages = room->seq,
                                   .last_number = room->last_number,
-                                  .uncounted = room->uncounted,
+                                  .gone_seq = room->gone_seq,
                                   .last_at_ms = room->last_at_ms,
                                   .name_len = room->name_len,
                                   .here = (uint32_t)presence_count(presence, chat_room_name(room))};
@@ -40,6 +40,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
         excerpt(out->sender, sizeof out->sender, accounts_author(accounts, &last).name);
     if (room->last_changes != NULL) last.changes = shared_slice(room->last_changes);
     if (!changes_read(&changes, last.changes)) return;
+    out->last_is_line = is_line(&last, &changes);
     struct slice text = changes_text(&changes, &last);
     out->text_len = excerpt(out->text, sizeof out->text, text);
     LOCAL_BUF(preview, PREVIEW_MAX);

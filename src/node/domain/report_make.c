@@ -81,6 +81,19 @@ void report_complete(struct report *report)
         cluster->members[i].behind = newest - cluster->members[i].number;
 }
 
+/* A ready node has right counts. Later they lag by a moment, which does not make it unready. */
+static void fill_projections(const struct report_input *input, struct report *report)
+{
+    struct stats *stats = input->stats;
+    if (report->cluster.has_gap) stats->has_caught_up = false;
+    if (!stats->has_caught_up) stats->caught_up_at = report->events;
+    stats->has_caught_up |= report->cluster.is_ready && !report->cluster.has_gap;
+    report->projected = input->projector->shown.number;
+    report->is_projecting = input->projector->is_building;
+    report->awaits_counts =
+        stats->has_caught_up && report->projected < stats->caught_up_at && !report->is_projecting;
+}
+
 struct report *report_make(const struct report_input *input)
 {
     const struct stats *stats = input->stats;
@@ -117,6 +130,7 @@ struct report *report_make(const struct report_input *input)
     report->happened_count = stats->events_count;
     memcpy(report->happened, stats->events, stats->events_count * sizeof *stats->events);
     fill_quantiles(input, report);
+    fill_projections(input, report);
     report_complete(report);
     report->ready = readiness_write(NULL, report, false);
     report->overview = overview_now(input, report);

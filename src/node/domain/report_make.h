@@ -2,6 +2,7 @@
 #pragma once
 #include "config/config.h"
 #include "node/domain/message_cache.h"
+#include "node/domain/projector.h"
 #include "node/domain/stats.h"
 
 struct report_input {
@@ -10,6 +11,7 @@ struct report_input {
     struct node *node;
     struct chat *chat;
     const struct message_cache *cache;
+    const struct projector *projector;
     struct webhooks *webhooks; /* may be NULL */
     const struct push_status *push;
     struct stats *stats; /* its overview version is incremented */

@@ -7,7 +7,7 @@
 #include "chat/changes.h"
 #include "chat/credentials.h"
 #include "node/push/payload.h"
-#include "pages/inbox.h"
+#include "projections/summary.h"
 #include "store/read_all.h"
 
 enum { FOLLOWED_EVERY_MS = 60 * 1000 };
@@ -18,7 +18,7 @@ struct follower {
 };
 
 struct person {
-    const struct account *account;
+    struct inbox_reader reader; /* its `projections` are set for each use */
 };
 
 /* ---- subscriptions ---- */
@@ -45,6 +45,23 @@ static bool read_subscription(struct audience *audience, uint64_t number,
     return subscription_read(subscription, buf_slice(&audience->subscription));
 }
 
+static uint64_t position_of(const struct inbox_reader *reader, const struct room_key *room)
+{
+    const struct audience *audience = reader->owner;
+    return markers_up_to(&audience->markers, reader->id, room);
+}
+
+static struct inbox_reader reader_of(const struct audience *audience, const struct account *account)
+{
+    struct inbox_reader reader = {.projections = &audience->view->projections,
+                                  .accounts = audience->view->accounts,
+                                  .id = &account->id,
+                                  .position = position_of,
+                                  .owner = audience};
+    inbox_open(&reader);
+    return reader;
+}
+
 static void list_account(struct audience *audience, const struct account *account)
 {
     bool has_one = false;
@@ -55,7 +72,8 @@ static void list_account(struct audience *audience, const struct account *accoun
         if (session->subscription < audience->oldest) audience->oldest = session->subscription;
     }
     if (!has_one) return;
-    buf_append(&audience->people, &(struct person){account}, sizeof(struct person));
+    buf_append(&audience->people, &(struct person){reader_of(audience, account)},
+               sizeof(struct person));
     for (size_t i = 0; i < account->memberships_count; i++) {
         struct follower follower = {account->memberships[i].room, account};
         if ((account->memberships[i].flags & MEMBERSHIP_FOLLOWED) != 0)
@@ -132,24 +150,25 @@ static size_t first_follower(const struct follower *all, size_t count, const str
 
 void audience_add(struct audience *audience, const struct event *message, struct sender *sender)
 {
-    const struct person *people = (const void *)audience->people.at;
+    struct person *people = (void *)audience->people.at;
     const struct follower *followers = (const void *)audience->followers.at;
     size_t count = audience->followers.len / sizeof *followers;
     struct push push = {.number = message->number, .is_mention = true};
-    struct mention mention;
-    struct mention_targets targets;
     room_id_of(&push.room, message->room);
-    bool mentions = mentions_get(audience->mentions, message->number, &mention, &targets);
-    for (size_t i = 0; mentions && i < audience->people.len / sizeof *people; i++)
-        if (inbox_concerns(people[i].account, &mention, &targets))
-            add_devices(audience, people[i].account, push, sender);
+    bool mentions = projections_may_notify(&audience->view->projections, message);
+    for (size_t i = 0; mentions && i < audience->people.len / sizeof *people; i++) {
+        struct inbox_reader *reader = &people[i].reader;
+        reader->projections = &audience->view->projections;
+        if (inbox_concerns(reader, message)) add_devices(audience, reader->account, push, sender);
+    }
     if (is_only_in_thread(message)) return;
     push.is_mention = false;
     for (size_t i = first_follower(followers, count, &push.room);
          i < count && id_compare(&followers[i].room, &push.room) == 0; i++) {
         const struct account *account = followers[i].account;
+        struct inbox_reader reader = reader_of(audience, account);
         if (!sender_id_equal(&account->id, &message->sender_id) &&
-            !(mentions && inbox_concerns(account, &mention, &targets)))
+            !(mentions && inbox_concerns(&reader, message)))
             add_devices(audience, account, push, sender);
     }
 }
@@ -174,10 +193,16 @@ struct recipient {
     const struct room_card *card;
 };
 
-static uint64_t position_of(const void *owner, const struct room_key *room)
+struct search_for { /* a message among the unread items */
+    const struct event *message;
+    bool is_found;
+};
+
+static void find_item(void *owner, const struct inbox_item *item)
 {
-    const struct recipient *recipient = owner;
-    return markers_up_to(&recipient->audience->markers, &recipient->account->id, room);
+    struct search_for *search = owner;
+    search->is_found |= item->number == 0 ? item->seq == search->message->seq
+                                          : item->number == search->message->number;
 }
 
 static bool is_active(const struct recipient *recipient)
@@ -188,7 +213,7 @@ static bool is_active(const struct recipient *recipient)
 }
 
 static bool is_wanted(const struct recipient *recipient, const struct push *push,
-                      const struct event *event, const struct inbox_summary *inbox)
+                      const struct event *event, const struct inbox_reader *reader)
 {
     const struct account *account = recipient->account;
     const struct membership *membership = account_membership(account, &push->room);
@@ -198,10 +223,15 @@ static bool is_wanted(const struct recipient *recipient, const struct push *push
     if ((flags & MEMBERSHIP_SILENCED) != 0 || now_ms - event->at_ms > PUSH_AGE_MAX_MS ||
         notify_is_quiet(&account->choices, recipient->audience->zones, now_ms))
         return false;
-    if (push->is_mention) return inbox->has_message;
+    if (push->is_mention) {
+        struct search_for search = {.message = event};
+        inbox_each(reader, short_id(&room), INBOX_MENTIONS | INBOX_DIRECT | INBOX_REPLIES,
+                   find_item, &search);
+        return search.is_found;
+    }
     return membership != NULL && (flags & MEMBERSHIP_FOLLOWED) != 0 &&
            event->number > membership->since &&
-           event->seq >= marker_seq(position_of(recipient, &room));
+           event->seq >= marker_seq(position_of(reader, &room));
 }
 
 /* Within a transaction. */
@@ -221,25 +251,23 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
         changes_read(&changes, event.changes) && !changes.is_removed && !event.is_erased;
     room_access_unref(room);
     if (!is_there) return PUSH_NEVER;
-    struct inbox_summary inbox =
-        inbox_summarize(&(struct inbox_reader){.id = &principal.id,
-                                               .account = recipient->account,
-                                               .mentions = audience->mentions,
-                                               .position = position_of,
-                                               .owner = recipient},
-                        push->number);
-    if (!is_wanted(recipient, push, &event, &inbox)) return PUSH_NEVER;
+    struct inbox_reader reader = reader_of(audience, recipient->account);
+    if (!is_wanted(recipient, push, &event, &reader)) return PUSH_NEVER;
     if (is_active(recipient)) return push->is_mention ? PUSH_LATER : PUSH_NEVER;
     if (!push->is_mention && push->attempts == 0 &&
         rate_take(&audience->followed_rate, &payer, clock_ms()) > 0)
         return PUSH_NEVER;
-    payload_add(&message->payload, &(struct payload){.message = &event,
-                                                     .text = changes_text(&changes, &event),
-                                                     .card = recipient->card,
-                                                     .accounts = view->accounts,
-                                                     .to = recipient->account,
-                                                     .origin = message->to.origin,
-                                                     .badge = inbox.unread});
+    struct summary summary;
+    summary_load(&summary, &reader);
+    payload_add(&message->payload,
+                &(struct payload){.message = &event,
+                                  .text = changes_text(&changes, &event),
+                                  .card = recipient->card,
+                                  .accounts = view->accounts,
+                                  .to = recipient->account,
+                                  .origin = message->to.origin,
+                                  .badge = summary.total.mentions + summary.total.replies});
+    summary_close(&summary);
     return PUSH_NOW;
 }
 

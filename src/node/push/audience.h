@@ -16,7 +16,6 @@ struct audience {
     /* ---- the thread keeps these up to date ---- */
     const struct push_view *view;
     struct markers_view markers;
-    struct mentions *mentions;
     struct event_reader *reader;
     const struct zones *zones;
     const char *hosts;

@@ -84,7 +84,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
 {
     struct push_thread *thread = owner;
     struct event event;
-    if (number > thread->view->scanned) return false;
+    if (number > thread->view->projections.number) return false;
     if (event_decode(&event, bytes, NULL) == 0 && is_message(&event) && !event.is_erased) {
         int64_t age_ms = clock_wall_ms() - event.at_ms, delay_ms = thread->config->push.delay_ms;
         /* After a wrong clock, events may have times far ahead. Those do not wait. */
@@ -109,7 +109,7 @@ static int follow(struct push_thread *thread)
     /* Without subscriptions the cursor has stood still. */
     if (thread->next == 0) thread->next = audience->oldest;
     if (thread->next < view->cursor) thread->next = view->cursor;
-    if (thread->next > view->scanned || event_reader_begin(audience->reader, NULL) != 0)
+    if (thread->next > view->projections.number || event_reader_begin(audience->reader, NULL) != 0)
         return TELL_EVERY_MS;
     thread->scan_ends_ns = clock_ns() + SCAN_NS;
     (void)event_reader_rows(audience->reader, thread->next, on_row, thread);
@@ -124,6 +124,7 @@ static void view_free(struct push_view *view)
     if (view == NULL) return;
     accounts_unref(view->accounts);
     catalog_unref(view->catalog);
+    projections_close(&view->projections);
     mem_free(view);
 }
 
@@ -198,8 +199,7 @@ int push_thread_start(struct push_thread **out, const struct push_thread_options
     thread->config = config;
     thread->domain = options->domain;
     thread->news.msg.kind = MSG_PUSH_STATUS;
-    thread->audience = (struct audience){
-        .mentions = options->mentions, .zones = options->zones, .hosts = config->push.hosts};
+    thread->audience = (struct audience){.zones = options->zones, .hosts = config->push.hosts};
     audience_init(&thread->audience);
     uv_loop_init(&thread->loop);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);

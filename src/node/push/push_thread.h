@@ -12,7 +12,6 @@
 #pragma once
 #include "base/mailbox.h"
 #include "base/zones.h"
-#include "chat/mentions.h"
 #include "config/config.h"
 #include "store/event_store.h"
 
@@ -24,7 +23,6 @@ struct push_thread;
 struct push_thread_options {
     const struct config *config;
     struct event_store *store;
-    struct mentions *mentions;
     const struct zones *zones;
     struct mailbox *domain;
 };

@@ -58,6 +58,23 @@ bool history_event(const struct web_thread *thread, const struct principal *prin
     return event->bytes != NULL;
 }
 
+static bool keep_number(void *number, const struct event *event, struct slice bytes)
+{
+    (void)bytes;
+    *(uint64_t *)number = event->number;
+    return false;
+}
+
+uint64_t history_number(const struct web_thread *thread, const struct room_access *room,
+                        uint64_t seq)
+{
+    uint64_t number = 0;
+    if (event_reader_begin(thread->reader, NULL) != 0) return 0;
+    (void)event_reader_before(thread->reader, room, seq + 1, 1, keep_number, &number);
+    event_reader_end(thread->reader);
+    return number;
+}
+
 struct outcome history_outdated(int status)
 {
     if (status == ERR_BUSY)

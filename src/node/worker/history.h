@@ -95,6 +95,9 @@ uint32_t history_step_ms(const struct web_thread *thread, uint64_t deadline_ms);
 /* Finds a stored event of any kind that the principal may read. The caller drops it. */
 bool history_event(const struct web_thread *thread, const struct principal *principal,
                    uint64_t number, struct message *event);
+/* The number of a stored message by its seq, or 0. */
+uint64_t history_number(const struct web_thread *thread, const struct room_access *room,
+                        uint64_t seq);
 /* Explains why this node may lack events. `status` is a barrier's (thread_messages.h), not 0. */
 struct outcome history_outdated(int status);
 /* The failures of a read on the pool: background_read has refused it, or the store has. */

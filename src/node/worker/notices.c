@@ -62,17 +62,15 @@ static void tell(const struct live *live, const struct notice *notice)
     channel_push(live->channel, "notice", buf_slice(&json));
 }
 
-void notices_tell_mention(const struct live *live, const struct mention_news *news)
+void notices_tell_mention(const struct live *live, const struct event *event)
 {
-    struct event event;
-    if (event_decode(&event, shared_slice(news->event), NULL) != 0) return;
     LOCAL_BUF(files, FILE_SUMMARY_MAX);
-    bool has_text = event.body.len > 0; /* a direct message or a reply may have only files */
-    if (!has_text) file_names_add_summary(&files, event.files);
-    tell(live, &(struct notice){.number = news->mention.number,
-                                .room = event.room,
-                                .sender = accounts_author(page_accounts(live->host), &event).name,
-                                .text = has_text ? event.body : buf_slice(&files),
+    bool has_text = event->body.len > 0; /* a direct message or a reply may have only files */
+    if (!has_text) file_names_add_summary(&files, event->files);
+    tell(live, &(struct notice){.number = is_message(event) ? event->number : event->about,
+                                .room = event->room,
+                                .sender = accounts_author(page_accounts(live->host), event).name,
+                                .text = has_text ? event->body : buf_slice(&files),
                                 .is_preview = !has_text});
 }
 
@@ -85,12 +83,10 @@ static bool is_followed(const struct followed *followed, const struct room_id *r
     return false;
 }
 
-static bool is_unread(const struct live *live, const struct room_id *room, uint64_t messages,
-                      const struct uncounted *uncounted)
+static bool is_unread(const struct live *live, const struct room_id *room, uint64_t messages)
 {
     struct room_key key = room_key_of_id(room);
-    return marker_seq(page_read_up_to(live, &key)) <= messages &&
-           !uncounted_has(uncounted, messages, messages);
+    return marker_seq(page_read_up_to(live, &key)) <= messages;
 }
 
 static void tell_listed(const struct live *live, const struct overview_room *room)
@@ -102,8 +98,8 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
                             .is_preview = true};
     struct room_id id;
     room_id_of(&id, notice.room);
-    if (is_followed(page_socket_of(live->channel)->followed, &id) &&
-        is_unread(live, &id, room->messages, &room->uncounted) &&
+    if (is_followed(page_socket_of(live->channel)->followed, &id) && room->last_is_line &&
+        is_unread(live, &id, room->messages) &&
         !slice_equal(notice.sender, session_name(live->session)))
         tell(live, &notice);
 }
@@ -111,7 +107,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
 static void tell_card(const struct live *live, const struct room_card *card)
 {
     if (card == NULL || card->last_number <= page_socket_of(live->channel)->followed->number ||
-        !is_unread(live, &card->id, card->messages, &card->uncounted) ||
+        !card->last_is_line || !is_unread(live, &card->id, card->messages) ||
         sender_id_equal(&card->last_sender_id, &live->session->principal.id))
         return;
     bool has_text = card->last_files.len == 0;

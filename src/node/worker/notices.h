@@ -1,7 +1,7 @@
 /* What a browser may notify its reader of: mentions, and new messages in the rooms that they
  * follow.
  *
- * Notices are JSON for the topic "say" (pages/say.h). A mention goes out once it is in the index.
+ * Notices are JSON for the topic "say" (pages/say.h). A mention goes out once it is projected.
  * For followed rooms, the overview or the catalog has what is new: the newest message of each room,
  * once a second at most, unless it was removed.
  */
@@ -9,6 +9,6 @@
 #include "node/thread_messages.h"
 #include "pages/page.h"
 
-void notices_tell_mention(const struct live *live, const struct mention_news *news);
+void notices_tell_mention(const struct live *live, const struct event *event);
 /* Tells the page of the last message in each room that it follows, if that is new and unread. */
 void notices_tell_followed(const struct live *live, const struct overview *overview);

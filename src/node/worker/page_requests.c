@@ -117,6 +117,11 @@ static bool host_message(void *owner, const struct room_access *room, uint64_t n
     return rooms_read(thread->rooms, room, number, message);
 }
 
+static uint64_t host_number(void *thread, const struct room_access *room, uint64_t seq)
+{
+    return history_number(thread, room, seq);
+}
+
 static struct slice host_room_at(void *owner, size_t place)
 {
     const struct overview *overview = ((const struct web_thread *)owner)->overview;
@@ -139,6 +144,7 @@ void page_requests_offer(struct page_host *host)
     host->search = host_search;
     host->event = host_event;
     host->message = host_message;
+    host->number = host_number;
     host->room_at = host_room_at;
     host->is_sent = host_is_sent;
 }

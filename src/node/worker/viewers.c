@@ -6,15 +6,14 @@
 #include "base/crypto.h"
 #include "base/hash_table.h"
 #include "base/mem.h"
-#include "chat/markup/names.h"
 #include "node/worker/notices.h"
 #include "node/worker/page_frames.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/page_requests.h"
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
-#include "pages/inbox.h"
 #include "pages/pages.h"
+#include "pages/unread.h"
 
 struct viewer {
     uint64_t id;
@@ -31,7 +30,6 @@ struct viewer {
     struct sender_id present; /* the id that was sent with PRESENCE_ENTER */
     struct reading reading;
     uint64_t lists, catalog;    /* viewers->lists and the catalog's version when it was last told */
-    uint64_t ways[NAME_WAYS];   /* the ways to write this person's name in a mention */
     struct viewer *next, *prev; /* in viewers->all */
     struct viewer *next_queued, *prev_queued;
     UT_hash_handle hh; /* by id */
@@ -258,8 +256,6 @@ static void host_open(void *owner, struct live *live)
     HASH_ADD(hh, viewers->by_id, id, sizeof viewer->id, viewer);
     DL_APPEND(viewers->all, viewer);
     page_markers_add(&viewers->markers, &viewer->reading, live);
-    name_ways(viewer->ways, session_name(live->session),
-              slice_from(live->session->principal.login));
 
     next_turn(viewers);
     if (viewers->queued == NULL && viewers->joins_in_turn < JOINS_PER_TURN_MAX) {
@@ -420,7 +416,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .node = thread->config->node.name,
                                        .accounts = &thread->accounts,
                                        .catalog = &thread->catalog,
-                                       .mentions = thread->mentions,
+                                       .projections = &thread->projections,
                                        .owner = thread,
                                        .random = host_random,
                                        .admit = sessions_admit,
@@ -486,19 +482,18 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
     }
 }
 
-void viewers_mention(struct viewers *viewers, const struct mentions_msg *msg)
+void viewers_project(struct viewers *viewers, const struct projections_msg *msg)
 {
     struct viewer *viewer;
-    if (msg->has_others) viewers_lists(viewers);
-    if (msg->count == 0) return;
-    DL_FOREACH(viewers->all, viewer) {
-        for (size_t i = 0; i < msg->count; i++) {
-            const struct mention_news *news = &msg->news[i];
-            if (!inbox_takes(viewer->live, viewer->ways, &news->mention,
-                             (const void *)news->targets->bytes,
-                             news->targets->len / sizeof(uint64_t)))
-                continue;
-            notices_tell_mention(viewer->live, news);
+    if (msg->changes == NULL || msg->changes->len > 0) viewers->lists++;
+    for (size_t i = 0; i < msg->count; i++) {
+        struct event event;
+        if (event_decode(&event, shared_slice(msg->events[i]), NULL) != 0) continue;
+        DL_FOREACH(viewers->all, viewer) {
+            if (viewer->live->session->principal.name_len == 0) continue;
+            struct inbox_reader reader = reader_inbox(viewer->live);
+            if (!inbox_concerns(&reader, &event)) continue;
+            notices_tell_mention(viewer->live, &event);
             page_markers_refresh(&viewers->markers, &viewer->reading);
         }
     }

@@ -30,7 +30,7 @@ void viewers_reached(struct viewers *viewers, struct event_wait *msg);
  * these accounts. NULL = all accounts. */
 void viewers_check(struct viewers *viewers, const struct id_list *changed);
 /* Notifies the people who were mentioned, whichever room their pages show. */
-void viewers_mention(struct viewers *viewers, const struct mentions_msg *msg);
+void viewers_project(struct viewers *viewers, const struct projections_msg *msg);
 /* Tells all views that the lists of rooms, people or nodes have changed. */
 void viewers_lists(struct viewers *viewers);
 /* The same if only the rooms' counts have changed. Leaves out accounts that are in none of those

@@ -127,12 +127,17 @@ static void take_events(struct web_thread *thread, struct events_msg *msg)
     mem_free(msg);
 }
 
-static void take_mentions(struct web_thread *thread, struct mentions_msg *msg)
+static void take_projections(struct web_thread *thread, const struct projections_msg *msg)
 {
-    if (msg->count > 0 && msg->news[msg->count - 1].mention.since > thread->accounts_number)
-        thread->accounts_number = msg->news[msg->count - 1].mention.since;
-    viewers_mention(thread->viewers, msg);
-    mentions_msg_free(msg);
+    projections_close(&thread->projections);
+    thread->projections = msg->projections;
+    /* The tables of an event are sent before the store gets it. */
+    if (msg->projections.number > thread->accounts_number)
+        thread->accounts_number = msg->projections.number;
+    thread->has_news = true;
+    viewers_project(thread->viewers, msg);
+    shared_unref(msg->changes);
+    shared_unref_all(msg->events, msg->count);
 }
 
 static void take_tail(struct web_thread *thread, struct room_msg *msg)
@@ -206,7 +211,7 @@ static void on_msg(void *owner, struct msg *msg)
         sweeper_end_subscriptions(thread, &((const struct push_status_msg *)msg)->gone);
         break;
     case MSG_ACCOUNTS: take_accounts(thread, (const struct accounts_msg *)msg); break;
-    case MSG_MENTIONS: take_mentions(thread, (struct mentions_msg *)msg); return;
+    case MSG_PROJECTIONS: take_projections(thread, (const struct projections_msg *)msg); break;
     case MSG_EVENTS: take_events(thread, (struct events_msg *)msg); return;
     case MSG_ROOM_LOADED: take_tail(thread, (struct room_msg *)msg); return;
     case MSG_EVENT_WAIT: viewers_reached(thread->viewers, (struct event_wait *)msg); break;
@@ -343,7 +348,7 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     thread->number = options->number;
     thread->config = config;
     thread->zones = options->zones;
-    thread->mentions = options->mentions;
+    projections_init(&thread->projections);
     thread->domain = options->domain;
     thread->files = options->files;
     thread->push = options->push;
@@ -410,6 +415,7 @@ void web_thread_free(struct web_thread *thread)
     report_unref(thread->report);
     accounts_unref(thread->accounts);
     catalog_unref(thread->catalog);
+    projections_close(&thread->projections);
     mem_free(thread);
 }
 

@@ -56,9 +56,9 @@ struct web_thread {
     /* The newest ones, or NULL if there are none yet. Valid for one turn of the loop. */
     struct report *report;
     const struct overview *overview;
-    struct accounts *accounts; /* the newest table; take a reference to keep it */
-    struct catalog *catalog;   /* the same */
-    struct mentions *mentions;
+    struct accounts *accounts;      /* the newest table; take a reference to keep it */
+    struct catalog *catalog;        /* the same */
+    struct projections projections; /* the newest; take a copy to keep them */
     struct bot_rooms *bot_rooms;
     struct search_filter *search_filter;
     uint64_t last_naming;        /* bot_rooms is outdated until it has this event */
@@ -101,7 +101,6 @@ struct web_thread_options {
     struct event_store *store;   /* each web thread opens readers of it */
     const struct secret *secret; /* of the cluster */
     const struct zones *zones;
-    struct mentions *mentions;
     struct search_filter *search_filter;
     uv_sem_t *drained; /* posted once, when the last browser has gone after MSG_DRAIN */
 };

@@ -1,0 +1,199 @@
+#include "node/domain/projector.h"
+
+#include <inttypes.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "base/reserve.h"
+#include "projections/checkpoint.h"
+#include "projections/replay.h"
+#include "store/wipe.h"
+
+enum {
+    STEP_EVENTS = 16 * 1024,
+    STEP_CHANGES = 4096,
+    STEP_NOTICES = 256,
+    FRESH_MS = 60 * 1000, /* older messages make no notice */
+    /* A checkpoint is due after this many events, or after this part of the history if that is
+     * more. So the bytes written for each event stay the same while the file grows. */
+    SAVE_EVENTS = 20 * 1000,
+    SAVE_PART = 200,
+    SAVE_PAUSE = 10, /* times as long as the last one took */
+    AFTER_FAILURE_MS = 60 * 1000,
+    WAIT_EVENTS = 250 * 1000 /* a start waits for about a second of replay */
+};
+
+static uint64_t events_between_saves(uint64_t number)
+{
+    return number / SAVE_PART > SAVE_EVENTS ? number / SAVE_PART : SAVE_EVENTS;
+}
+
+/* ---- a step, on the pool ---- */
+
+/* A file that is not used may have mentions that are removed by now. */
+static void load(struct projector *projector, struct event_reader *reader)
+{
+    struct projections *projections = &projector->step.projections;
+    struct errmsg errmsg = {.text = "the checkpoint is of another history"};
+    int rv = checkpoint_load(projections, projector->path, &errmsg);
+    if (rv == 0 && !replay_fits(projections, reader)) rv = ERR_DATA;
+    if (rv != 0 && rv != ERR_NOT_FOUND)
+        log_warn("unread counts are computed again", "reason=\"%s\"", errmsg.text);
+    if (rv != 0) projections_close(projections);
+    checkpoint_clean(projector->path, rv == 0);
+    projector->step.loaded = projections->number;
+    projector->step.is_loaded = true;
+}
+
+static bool on_event(void *owner, const struct event *event, struct slice bytes)
+{
+    struct projector *projector = owner;
+    struct projections_msg *msg = projector->step.msg;
+    if (event->number > projector->known &&
+        projections_may_notify(&projector->step.projections, event) &&
+        clock_wall_ms() - event->at_ms < FRESH_MS)
+        msg->events[msg->count++] = shared_copy(bytes);
+    return msg->count < STEP_NOTICES;
+}
+
+static uint64_t step(void *owner, struct event_reader *reader)
+{
+    struct projector *projector = owner;
+    if (!projector->step.is_loaded) load(projector, reader);
+    (void)replay_events(&(struct replay){.projections = &projector->step.projections,
+                                         .reader = reader,
+                                         .news = &projector->step.news,
+                                         .on_event = on_event,
+                                         .owner = projector},
+                        STEP_EVENTS);
+    return projector->step.projections.number;
+}
+
+/* ---- after a step ---- */
+
+static void tell_building(struct projector *projector, bool is_first_step)
+{
+    uint64_t number = projector->shown.number, known = projector->known;
+    if (is_first_step && number + WAIT_EVENTS + events_between_saves(known) < known) {
+        projector->is_building = true;
+        log_info("computing unread counts", "number=%" PRIu64 " of=%" PRIu64, number, known);
+    } else if (projector->is_building && number >= known) {
+        projector->is_building = false;
+        log_info("unread counts are computed", "number=%" PRIu64, number);
+    }
+}
+
+static void on_step(void *owner)
+{
+    struct projector *projector = owner;
+    struct projection_news *news = &projector->step.news;
+    struct projections_msg *msg = projector->step.msg;
+    bool is_first = projector->shown.number == 0;
+    projections_close(&projector->shown);
+    projector->shown = projections_copy(&projector->step.projections);
+    if (is_first) projector->saving.number = projector->step.loaded;
+    if (news->has_erased && projector->saving.erased_ms == 0)
+        projector->saving.erased_ms = clock_ms();
+    tell_building(projector, is_first);
+
+    msg->projections = projector->shown;
+    msg->changes =
+        is_first || news->changes.overflowed ? NULL : shared_copy(buf_slice(&news->changes));
+    projector->on_news(projector->owner, msg);
+    shared_unref(msg->changes);
+    shared_unref_all(msg->events, msg->count);
+    msg->count = 0;
+    buf_reset(&news->changes);
+    news->has_erased = false;
+}
+
+/* ---- checkpoints ---- */
+
+/* Without space for a new checkpoint, the old one must go if it has removed mentions. */
+static void save(uv_work_t *work)
+{
+    struct projector *projector = work->data;
+    const struct projections *projections = &projector->saving.projections;
+    struct errmsg *errmsg = &projector->saving.errmsg;
+    int rv = reserve_check(projector->path, checkpoint_bytes(projections), errmsg);
+    if (rv == 0) rv = checkpoint_save(projector->path, projections, errmsg);
+    if (rv != 0 && projector->saving.has_erased) checkpoint_clean(projector->path, false);
+    projector->saving.has_failed = rv != 0;
+}
+
+static void on_saved(uv_work_t *work, int status)
+{
+    struct projector *projector = work->data;
+    uint64_t now_ms = clock_ms();
+    (void)status;
+    projector->saving.is_running = false;
+    projector->saving.again_ms = now_ms + SAVE_PAUSE * (now_ms - projector->saving.began_ms);
+    if (projector->saving.has_failed) {
+        projector->saving.again_ms = now_ms + AFTER_FAILURE_MS;
+        log_warn("unread counts not saved", "reason=\"%s\" note=\"the next start takes longer\"",
+                 projector->saving.errmsg.text);
+    } else {
+        projector->saving.number = projector->saving.projections.number;
+    }
+    projections_close(&projector->saving.projections);
+}
+
+static void begin_saving(struct projector *projector)
+{
+    projector->saving.projections = projections_copy(&projector->shown);
+    projector->saving.has_erased = projector->saving.erased_ms != 0;
+    projector->saving.erased_ms = 0;
+    projector->saving.began_ms = clock_ms();
+    projector->saving.is_running = true;
+}
+
+void projector_tick(struct projector *projector)
+{
+    uint64_t number = projector->shown.number, erased_ms = projector->saving.erased_ms;
+    bool is_long = number >= projector->saving.number + events_between_saves(number) &&
+                   clock_ms() >= projector->saving.again_ms;
+    bool must_erase = erased_ms != 0 && clock_ms() >= erased_ms + wipe_after_ms();
+    if (projector->saving.is_running || (!is_long && !must_erase)) return;
+    begin_saving(projector);
+    int rv = uv_queue_work(projector->follower.loop, &projector->saving.work, save, on_saved);
+    assert(rv == 0);
+}
+
+/* ---- start and stop ---- */
+
+void projector_init(struct projector *projector, uv_loop_t *loop, struct event_store *store,
+                    const struct data_dir *dir,
+                    void (*on_news)(void *owner, const struct projections_msg *msg), void *owner)
+{
+    struct event_meta meta;
+    event_store_meta(store, &meta);
+    *projector = (struct projector){.follower = {.loop = loop,
+                                                 .store = store,
+                                                 .step = step,
+                                                 .on_step = on_step,
+                                                 .owner = projector},
+                                    .known = meta.number,
+                                    .on_news = on_news,
+                                    .owner = owner,
+                                    .saving.work.data = projector};
+    data_dir_path(dir, CHECKPOINT_FILE, projector->path, sizeof projector->path);
+    projections_init(&projector->shown);
+    projections_init(&projector->step.projections);
+    buf_init(&projector->step.news.changes, STEP_CHANGES * sizeof(struct projection_change));
+    projector->step.msg =
+        mem_new(sizeof(struct projections_msg) + STEP_NOTICES * sizeof(struct shared *));
+    projector->step.msg->msg.kind = MSG_PROJECTIONS;
+}
+
+void projector_close(struct projector *projector)
+{
+    if (projector->shown.number > projector->saving.number) {
+        begin_saving(projector);
+        save(&projector->saving.work);
+        on_saved(&projector->saving.work, 0);
+    }
+    projections_close(&projector->shown);
+    projections_close(&projector->step.projections);
+    buf_close(&projector->step.news.changes);
+    mem_free(projector->step.msg);
+}

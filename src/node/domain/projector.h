@@ -1,0 +1,52 @@
+/* Runs this node's projections (projections/projections.h), and saves their checkpoints.
+ *
+ * After a start it loads the checkpoint and replays the events since, which are few. Without a
+ * checkpoint it builds them from the first event. That can take minutes, so the node does not wait
+ * for it, and checkpoints are saved on the way.
+ *
+ * A checkpoint is also due within wipe_after_ms of a removed mention, and at the end.
+ *
+ * For the domain thread. The work runs on libuv's pool.
+ */
+#pragma once
+#include "node/domain/follower.h"
+#include "node/thread_messages.h"
+#include "store/data_dir.h"
+
+struct projector {
+    struct follower follower;
+    struct projections shown; /* after the last step; take a copy to keep it */
+    uint64_t known;           /* the store's last event at the start */
+    bool is_building;         /* `shown` has not reached that event, and was far from it */
+
+    /* ---- private ---- */
+    void (*on_news)(void *owner, const struct projections_msg *msg);
+    void *owner;
+    char path[512];
+    struct { /* belongs to the pool while a step runs */
+        struct projections projections;
+        struct projection_news news;
+        struct projections_msg *msg;
+        uint64_t loaded; /* the number of the checkpoint that the start has found */
+        bool is_loaded;
+    } step;
+    struct {
+        uv_work_t work;
+        struct projections projections; /* belongs to the pool while it is saved */
+        struct errmsg errmsg;
+        uint64_t number;    /* of the last checkpoint */
+        uint64_t began_ms;  /* when it began */
+        uint64_t again_ms;  /* the next one begins no earlier */
+        uint64_t erased_ms; /* when a row went that the last checkpoint may have; 0 = none */
+        bool is_running, has_erased, has_failed;
+    } saving;
+};
+
+/* `on_news` gets a thread message after each step, and copies what it needs. */
+void projector_init(struct projector *projector, uv_loop_t *loop, struct event_store *store,
+                    const struct data_dir *dir,
+                    void (*on_news)(void *owner, const struct projections_msg *msg), void *owner);
+/* Saves a checkpoint if one is due. Call it once a second. */
+void projector_tick(struct projector *projector);
+/* Call it after the loop has ended. */
+void projector_close(struct projector *projector);

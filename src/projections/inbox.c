@@ -1,0 +1,390 @@
+#include "projections/inbox.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "chat/marker.h"
+#include "projections/lines.h"
+
+struct looking { /* one reader in one room */
+    const struct inbox_reader *reader;
+    const struct table *tables;
+    const struct room_row *room;
+    const struct membership *membership; /* or NULL */
+    struct room_key key;
+    uint64_t person, position;
+    uint64_t all; /* the position of marker_of_all */
+    bool is_muted;
+    unsigned parts;
+    inbox_fn take;
+    void *owner;
+};
+
+void inbox_open(struct inbox_reader *reader)
+{
+    const struct account *account = accounts_find(reader->accounts, reader->id);
+    uint64_t ways[NAME_WAYS];
+    if (!accounts_enabled(reader->accounts)) account = NULL;
+    reader->account = account;
+    reader->targets[0] = (struct inbox_target){.target = short_id(reader->id)};
+    reader->targets[1] = (struct inbox_target){.target = EVERYBODY};
+    reader->targets_count = 2;
+    if (account == NULL)
+        name_ways(ways, reader->name, slice_of(""));
+    else
+        name_ways(ways, account_name(account), slice_from(account->login));
+    for (size_t i = 0; i < NAME_WAYS; i++) {
+        uint64_t after = account == NULL ? 0
+                         : i == 0        ? account->login_number
+                                         : account->name_number;
+        if (ways[i] != 0)
+            reader->targets[reader->targets_count++] = (struct inbox_target){ways[i], after};
+    }
+}
+
+static uint64_t position_of(const struct inbox_reader *reader, struct room_key key)
+{
+    return reader->position(reader, &key);
+}
+
+/* Returns false if the room has no events, or if the person may not read it. */
+static bool look(struct looking *looking, const struct inbox_reader *reader, uint64_t room)
+{
+    const struct room_row *row = projections_room(reader->projections, room);
+    if (row == NULL) return false;
+    const struct membership *membership = account_membership(reader->account, &row->id);
+    if (membership == NULL && row->is_private) return false;
+    *looking = (struct looking){.reader = reader,
+                                .tables = reader->projections->tables,
+                                .room = row,
+                                .membership = membership,
+                                .key = room_key_of_id(&row->id),
+                                .person = short_id(reader->id),
+                                .position = position_of(reader, room_key_of_id(&row->id)),
+                                .all = position_of(reader, marker_of_all),
+                                .is_muted = membership != NULL &&
+                                            (membership->flags & MEMBERSHIP_MUTED) != 0};
+    return true;
+}
+
+/* ---- whom a mention means ---- */
+
+/* "@Priya Patel" means the only person with this name. Otherwise it means the login priya. */
+static bool is_meant(const struct inbox_reader *reader, const struct inbox_target *target,
+                     const struct mention_row *row)
+{
+    const struct account *account = reader->account;
+    if (row->since <= target->after) return false;
+    if (account == NULL || target->after == 0) return true;
+    if (target->after == account->name_number)
+        return accounts_count_named(reader->accounts, row->target) == 1;
+    return row->longer == 0 || row->longer == name_hash(account_name(account)) ||
+           accounts_count_named(reader->accounts, row->longer) != 1;
+}
+
+/* @all means those who were in the room, and have not muted it. */
+static bool is_addressed(const struct looking *looking, uint64_t since)
+{
+    if (looking->reader->account == NULL) return looking->position != 0;
+    return looking->membership != NULL && since > looking->membership->since && !looking->is_muted;
+}
+
+static bool concerns(const struct looking *looking, const struct inbox_target *target,
+                     const struct mention_row *row)
+{
+    if (row->sender == looking->person) return false;
+    return row->target == EVERYBODY ? is_addressed(looking, row->since)
+                                    : is_meant(looking->reader, target, row);
+}
+
+/* ---- what is unread ---- */
+
+uint64_t first_unread(uint64_t position, const struct membership *membership)
+{
+    /* A position of a later generation is higher than any seq. */
+    if (membership != NULL && position <= membership->joined_at) return membership->joined_at + 1;
+    return marker_seq(position);
+}
+
+static bool is_mention_unread(const struct looking *looking, const struct mention_row *row)
+{
+    bool is_new = row->since >= looking->all;
+    bool is_marked_unread = looking->position != marker_seq(looking->position);
+    if (row->thread == 0 && row->seq >= marker_seq(looking->position))
+        return is_new || is_marked_unread;
+    if (!is_new) return false;
+    if (row->thread != 0 &&
+        row->number >= position_of(looking->reader, marker_of_thread(row->thread)))
+        return true;
+    return row->since != row->number &&
+           row->since >= position_of(looking->reader, marker_of_edits(looking->key));
+}
+
+/* The seq from which the room's messages count as unread direct messages, or 0. */
+static uint64_t first_direct(const struct looking *looking)
+{
+    bool counts = looking->room->is_direct && !looking->is_muted;
+    return counts ? first_unread(looking->position, looking->membership) : 0;
+}
+
+/* ---- mentions ---- */
+
+struct named { /* the person's mentions in one room, by thread and number; each message once */
+    struct mention_row *all;
+    size_t count;
+};
+
+static int by_thread(const void *left, const void *right)
+{
+    const struct mention_row *a = left, *b = right;
+    if (a->thread != b->thread) return a->thread < b->thread ? -1 : 1;
+    return (a->number > b->number) - (a->number < b->number);
+}
+
+/* Of two rows for one message, the later one stays, because it is read last. */
+static int by_thread_and_age(const void *left, const void *right)
+{
+    const struct mention_row *a = left, *b = right;
+    int order = by_thread(a, b);
+    return order != 0 ? order : (a->since < b->since) - (a->since > b->since);
+}
+
+/* Without INBOX_READ it may leave out mentions that are read. That saves looking for names. */
+static struct named find_named(struct buf *rows, const struct looking *looking)
+{
+    const struct inbox_reader *reader = looking->reader;
+    if (reader->account == NULL && looking->all == 0) return (struct named){.count = 0};
+    for (size_t i = 0; i < reader->targets_count; i++) {
+        struct mention_row key = {.target = reader->targets[i].target, .room = looking->room->room};
+        struct table_range range = table_range(&looking->tables[TABLE_MENTIONS], &key, 2);
+        for (const struct mention_row *row; (row = table_next(&range)) != NULL;) {
+            bool is_wanted = (looking->parts & INBOX_READ) != 0 || is_mention_unread(looking, row);
+            if (is_wanted && concerns(looking, &reader->targets[i], row))
+                buf_append(rows, row, sizeof *row);
+        }
+    }
+    struct named named = {.all = (void *)rows->at};
+    size_t count = rows->len / sizeof *named.all;
+    if (count > 1) qsort(named.all, count, sizeof *named.all, by_thread_and_age);
+    for (size_t i = 0; i < count; i++)
+        if (i == 0 || named.all[i].number != named.all[named.count - 1].number)
+            named.all[named.count++] = named.all[i];
+    return named;
+}
+
+static bool is_named(const struct named *named, uint64_t thread, uint64_t number)
+{
+    struct mention_row key = {.thread = thread, .number = number};
+    return named->count > 0 &&
+           bsearch(&key, named->all, named->count, sizeof key, by_thread) != NULL;
+}
+
+static void give(const struct looking *looking, struct inbox_item item)
+{
+    item.room = looking->room->room;
+    if (item.is_unread || (looking->parts & INBOX_READ) != 0) looking->take(looking->owner, &item);
+}
+
+static void give_mention(const struct looking *looking, const struct mention_row *row)
+{
+    give(looking, (struct inbox_item){.number = row->number,
+                                      .seq = row->thread == 0 ? row->seq : 0,
+                                      .thread = row->thread,
+                                      .since = row->since,
+                                      .is_unread = is_mention_unread(looking, row)});
+}
+
+/* Is it among the unread direct messages anyway? */
+static bool is_direct_line(const struct looking *looking, uint64_t seq)
+{
+    uint64_t from = first_direct(looking), room = looking->room->room;
+    const struct projections *projections = looking->reader->projections;
+    return from != 0 && seq >= from && lines_has(projections, room, ANYBODY, seq) &&
+           !lines_has(projections, room, looking->person, seq);
+}
+
+static void give_mentions(const struct looking *looking, const struct named *named)
+{
+    for (size_t i = 0; i < named->count && named->all[i].thread == 0; i++)
+        if (!is_direct_line(looking, named->all[i].seq)) give_mention(looking, &named->all[i]);
+}
+
+static void give_direct(const struct looking *looking)
+{
+    const struct projections *projections = looking->reader->projections;
+    uint64_t seq = first_direct(looking), room = looking->room->room;
+    while (seq != 0 && (seq = lines_next(projections, room, seq)) <= looking->room->seq) {
+        if (is_direct_line(looking, seq))
+            give(looking, (struct inbox_item){.seq = seq, .is_unread = true});
+        seq++;
+    }
+}
+
+/* ---- replies ---- */
+
+/* One that the room shows is read there, too. If it is a mention, it does not count again. */
+static void give_followed(const struct looking *looking, const struct named *named,
+                          const struct follower_row *followed)
+{
+    struct reply_row key = {
+        .room = followed->room, .thread = followed->thread, .number = followed->since + 1};
+    if ((looking->parts & INBOX_READ) == 0 && key.number < looking->all) key.number = looking->all;
+    struct table_range range = table_range(&looking->tables[TABLE_REPLIES], &key, 2);
+    uint64_t read = UINT64_MAX; /* the thread's position, once it is needed */
+    for (const struct reply_row *row; (row = table_next(&range)) != NULL;) {
+        if (row->sender == looking->person || is_named(named, row->thread, row->number)) continue;
+        if (read == UINT64_MAX) read = position_of(looking->reader, marker_of_thread(row->thread));
+        bool is_in_room =
+            row->seq != 0 && (row->seq < marker_seq(looking->position) ||
+                              is_named(named, 0, row->number) || is_direct_line(looking, row->seq));
+        give(looking, (struct inbox_item){.number = row->number,
+                                          .seq = row->seq,
+                                          .thread = row->thread,
+                                          .since = row->number,
+                                          .is_unread = row->number >= looking->all &&
+                                                       row->number >= read && !is_in_room});
+    }
+}
+
+static void give_replies(const struct looking *looking, const struct named *named)
+{
+    for (size_t i = 0; i < named->count; i++)
+        if (named->all[i].thread != 0) give_mention(looking, &named->all[i]);
+    bool has_begun = looking->reader->account != NULL || looking->all != 0;
+    if ((looking->parts & INBOX_REPLIES) == 0 || looking->is_muted || !has_begun) return;
+    struct follower_row key = {.person = looking->person,
+                               .room = looking->room->room,
+                               .thread = looking->room->gone_number + 1};
+    struct table_range range = table_range(&looking->tables[TABLE_FOLLOWERS], &key, 2);
+    for (const struct follower_row *row; (row = table_next(&range)) != NULL;)
+        give_followed(looking, named, row);
+}
+
+/* ---- all ---- */
+
+static void give_all(struct looking *looking, unsigned parts, inbox_fn take, void *owner)
+{
+    LOCAL_BUF(rows, INBOX_ARRAY_MAX);
+    looking->parts = parts;
+    looking->take = take;
+    looking->owner = owner;
+    struct named named = find_named(&rows, looking);
+    if ((parts & INBOX_MENTIONS) != 0) give_mentions(looking, &named);
+    if ((parts & INBOX_DIRECT) != 0) give_direct(looking);
+    if ((parts & (INBOX_NAMED | INBOX_REPLIES)) != 0) give_replies(looking, &named);
+}
+
+void inbox_each(const struct inbox_reader *reader, uint64_t room, unsigned parts, inbox_fn take,
+                void *owner)
+{
+    struct looking looking;
+    if (look(&looking, reader, room)) give_all(&looking, parts, take, owner);
+}
+
+struct counting {
+    struct unread unread;
+    uint64_t first_seq; /* of the first mention */
+};
+
+static void count_item(void *owner, const struct inbox_item *item)
+{
+    struct counting *counting = owner;
+    if (item->thread != 0)
+        counting->unread.replies++;
+    else if (counting->unread.mentions++ == 0)
+        counting->first_seq = item->seq;
+}
+
+struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
+{
+    const struct projections *projections = reader->projections;
+    struct counting counting = {.first_seq = 0};
+    struct looking looking;
+    if (!look(&looking, reader, room)) return counting.unread;
+    give_all(&looking, INBOX_MENTIONS | INBOX_REPLIES, count_item, &counting);
+    uint64_t from = first_unread(looking.position, looking.membership);
+    if (from == 0) from = counting.first_seq;
+    if (from == 0 || looking.is_muted || (reader->account != NULL && looking.membership == NULL))
+        return counting.unread;
+    counting.unread.messages = lines_count(projections, room, ANYBODY, from);
+    if (looking.room->is_direct) {
+        counting.unread.messages -= lines_count(projections, room, looking.person, from);
+        counting.unread.mentions += counting.unread.messages;
+    }
+    return counting.unread;
+}
+
+static void add_rooms(struct buf *out, const struct table *table, uint64_t whose)
+{
+    uint64_t key[TABLE_KEYS_MAX] = {whose}; /* the room is second in both tables */
+    for (const uint64_t *row; (row = table_first(table, key, 1)) != NULL;) {
+        buf_append(out, &row[1], sizeof *row);
+        key[1] = row[1] + 1;
+        if (key[1] == 0) break;
+    }
+}
+
+void inbox_rooms(struct buf *out, const struct inbox_reader *reader)
+{
+    const struct account *account = reader->account;
+    const struct table *tables = reader->projections->tables;
+    assert(out->len == 0);
+    for (size_t i = 0; account != NULL && i < account->memberships_count; i++)
+        buf_append(out, &(uint64_t){short_id(&account->memberships[i].room)}, sizeof(uint64_t));
+    for (size_t i = 0; i < reader->targets_count; i++)
+        if (account == NULL || reader->targets[i].target != EVERYBODY)
+            add_rooms(out, &tables[TABLE_MENTIONS], reader->targets[i].target);
+    add_rooms(out, &tables[TABLE_FOLLOWERS], short_id(reader->id));
+    uint64_t *rooms = (void *)out->at;
+    size_t count = out->len / sizeof *rooms, kept = 0;
+    if (count > 1) qsort(rooms, count, sizeof *rooms, short_id_compare);
+    for (size_t i = 0; i < count; i++)
+        if (i == 0 || rooms[i] != rooms[kept - 1]) rooms[kept++] = rooms[i];
+    buf_truncate(out, kept * sizeof *rooms);
+}
+
+static bool follows(const struct looking *looking, const struct event *reply)
+{
+    uint64_t room = looking->room->room;
+    struct follower_row key = {.person = looking->person, .room = room, .thread = reply->thread};
+    struct reply_row row = {.room = room, .thread = reply->thread, .number = reply->number};
+    const struct follower_row *followed = table_find(&looking->tables[TABLE_FOLLOWERS], &key);
+    return followed != NULL && followed->since < reply->number && !looking->is_muted &&
+           table_find(&looking->tables[TABLE_REPLIES], &row) != NULL;
+}
+
+bool inbox_concerns(const struct inbox_reader *reader, const struct event *event)
+{
+    struct room_key room;
+    struct looking looking;
+    room_key_of(&room, event->room);
+    if (sender_id_equal(&event->sender_id, reader->id) || !look(&looking, reader, short_id(&room)))
+        return false;
+    for (size_t i = 0; i < reader->targets_count; i++) {
+        struct mention_row key = {.target = reader->targets[i].target,
+                                  .room = short_id(&room),
+                                  .number = is_message(event) ? event->number : event->about};
+        const struct mention_row *row = table_find(&looking.tables[TABLE_MENTIONS], &key);
+        if (row != NULL && (is_message(event) || row->since == event->number) &&
+            concerns(&looking, &reader->targets[i], row))
+            return true;
+    }
+    if (!is_message(event)) return false;
+    if (event->thread != 0 && follows(&looking, event)) return true;
+    return looking.room->is_direct && is_addressed(&looking, event->number) &&
+           lines_has(reader->projections, short_id(&room), ANYBODY, event->seq);
+}
+
+static void append_item(void *items, const struct inbox_item *item)
+{
+    buf_append(items, item, sizeof *item);
+}
+
+void inbox_list(struct buf *items, const struct inbox_reader *reader, unsigned parts)
+{
+    LOCAL_BUF(rooms, INBOX_ARRAY_MAX);
+    inbox_rooms(&rooms, reader);
+    const uint64_t *all = (const void *)rooms.at;
+    for (size_t i = 0; i < rooms.len / sizeof *all; i++)
+        inbox_each(reader, all[i], parts, append_item, items);
+}

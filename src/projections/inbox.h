@@ -1,0 +1,88 @@
+/* What waits for one person: the projections, as seen with their account and their read markers.
+ *
+ * This is the read check of the projections. It is also the only place that says what is unread:
+ *
+ *   messages   the lines after the person's position, in a room that they are in and have not muted
+ *   mentions   messages that name or quote them, @all in such a room, and each direct message. A
+ *              mention is unread until their position has passed it, or they mark all as read. One
+ *              that an edit has added is unread until they look into its room again
+ *   replies    in threads that they follow, or that name them; until they have seen them there
+ *
+ * A name means the account that has it today, in messages since the account got it. So a mention
+ * of an outsider in a private room appears when they join, on every node.
+ *
+ * All answers are for one room, so a change costs only where it shows. Pure.
+ */
+#pragma once
+#include "chat/accounts.h"
+#include "chat/markup/names.h"
+#include "projections/projections.h"
+
+/* For buffers of rooms or items. The projections, which are in memory, are the real limit. */
+#define INBOX_ARRAY_MAX (SIZE_MAX / 2)
+
+struct inbox_reader {
+    const struct projections *projections;
+    const struct accounts *accounts;
+    const struct sender_id *id;
+    struct slice name; /* only in an open cluster */
+    /* Returns the position of one of their read markers (chat/marker.h). */
+    uint64_t (*position)(const struct inbox_reader *reader, const struct room_key *room);
+    const void *owner;
+    /* ---- set by inbox_open ---- */
+    const struct account *account; /* NULL in an open cluster */
+    size_t targets_count;
+    struct inbox_target {
+        uint64_t target;
+        uint64_t after; /* it means the person after this event */
+    } targets[NAME_WAYS + 2];
+};
+
+/* Completes the reader. Call it again when their account has changed. */
+void inbox_open(struct inbox_reader *reader);
+
+/* Fills an empty buffer with the rooms in which something may wait, uint64_t each, in rising
+ * order. In an open cluster, those with only unread messages are missing. */
+void inbox_rooms(struct buf *out, const struct inbox_reader *reader);
+
+/* ---- counts ---- */
+
+struct unread {
+    uint64_t messages, mentions, replies;
+};
+
+/* The seq of the first unread message, or 0 if that is unknown. Messages from before somebody
+ * joined a room count as read. `membership` may be NULL. */
+uint64_t first_unread(uint64_t position, const struct membership *membership);
+struct unread inbox_count(const struct inbox_reader *reader, uint64_t room);
+
+/* ---- items ---- */
+
+enum inbox_part {
+    INBOX_MENTIONS = 1, /* without those among INBOX_DIRECT */
+    INBOX_DIRECT = 2,   /* unread direct messages */
+    INBOX_NAMED = 4,    /* replies that name or quote the person */
+    INBOX_REPLIES = 8,  /* those, and all others in followed threads */
+    INBOX_READ = 16     /* also the items that are read */
+};
+
+struct inbox_item {
+    uint64_t room;
+    uint64_t number; /* of the message; 0 for INBOX_DIRECT */
+    uint64_t seq;    /* 0 for a reply that is only in its thread */
+    uint64_t thread; /* 0 unless it is among the replies */
+    uint64_t since;  /* number of the event that made it an item: the message, or an edit */
+    bool is_unread;
+};
+
+typedef void (*inbox_fn)(void *owner, const struct inbox_item *item);
+
+/* Calls `take` for the room's items of these parts. */
+void inbox_each(const struct inbox_reader *reader, uint64_t room, unsigned parts, inbox_fn take,
+                void *owner);
+
+/* Appends the items of all rooms, struct inbox_item each. */
+void inbox_list(struct buf *items, const struct inbox_reader *reader, unsigned parts);
+
+/* Has this message or edit made an item for the person? Does not ask whether it is read. */
+bool inbox_concerns(const struct inbox_reader *reader, const struct event *event);

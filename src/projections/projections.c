@@ -1,0 +1,86 @@
+#include "projections/projections.h"
+
+#include <assert.h>
+
+/* The order matters: all use what project_room sets, and a cut needs the replies for mentions. */
+static void (*const all_projections[])(struct projecting *p) = {project_room, project_lines,
+                                                                project_mentions, project_threads};
+
+void projections_init(struct projections *projections)
+{
+    *projections =
+        (struct projections){.tables = {[TABLE_ROOMS] = TABLE_OF(room_row, room),
+                                        [TABLE_PARTNERS] = TABLE_OF(partner_row, person),
+                                        [TABLE_LINES] = TABLE_OF(lines_row, block),
+                                        [TABLE_MENTIONS] = TABLE_OF(mention_row, number),
+                                        [TABLE_TARGETS] = TABLE_OF(target_row, target),
+                                        [TABLE_NAMES] = TABLE_OF(name_row, hash),
+                                        [TABLE_REPLIES] = TABLE_OF(reply_row, number),
+                                        [TABLE_FOLLOWERS] = TABLE_OF(follower_row, thread),
+                                        [TABLE_LEAVERS] = TABLE_OF(leaver_row, room)}};
+}
+
+struct projections projections_copy(const struct projections *projections)
+{
+    struct projections copy = *projections;
+    for (size_t i = 0; i < PROJECTION_TABLES; i++)
+        copy.tables[i] = table_copy(&projections->tables[i]);
+    return copy;
+}
+
+void projections_close(struct projections *projections)
+{
+    for (size_t i = 0; i < PROJECTION_TABLES; i++)
+        table_close(&projections->tables[i]);
+    projections_init(projections);
+}
+
+const struct room_row *projections_room(const struct projections *projections, uint64_t room)
+{
+    return table_find(&projections->tables[TABLE_ROOMS], &(struct room_row){.room = room});
+}
+
+bool projections_may_notify(const struct projections *projections, const struct event *event)
+{
+    struct room_key key;
+    if (event->is_erased || (!is_message(event) && event->kind != EVENT_MESSAGE_EDITED))
+        return false;
+    if (event->thread != 0) return true;
+    room_key_of(&key, event->room);
+    const struct room_row *room = projections_room(projections, short_id(&key));
+    struct target_row any = {.room = short_id(&key),
+                             .number = is_message(event) ? event->number : event->about};
+    return (room != NULL && room->is_direct && is_message(event)) ||
+           table_first(&projections->tables[TABLE_TARGETS], &any, 2) != NULL;
+}
+
+void projecting_note(const struct projecting *p, enum projection_part kind, uint64_t subject)
+{
+    struct projection_change change = {.room = p->room.room, .kind = kind, .subject = subject};
+    if (p->news == NULL) return;
+    struct buf *changes = &p->news->changes;
+    bool is_repeated =
+        changes->len >= sizeof change &&
+        memcmp(changes->at + changes->len - sizeof change, &change, sizeof change) == 0;
+    if (!is_repeated) buf_append(changes, &change, sizeof change);
+}
+
+void projections_apply(struct projections *projections, const struct fact *fact,
+                       struct projection_news *news)
+{
+    const struct event *event = fact->event;
+    struct projecting p = {.tables = projections->tables,
+                           .event = event,
+                           .about = &fact->about,
+                           .quoted = &fact->quoted,
+                           .first = &fact->first,
+                           .has_accounts = projections->has_accounts,
+                           .news = news};
+    assert(event->number == projections->number + 1);
+    projections->number = event->number;
+    projections->digest = event->digest;
+    projections->has_accounts |= event->kind == EVENT_ACCOUNTS_ENABLED;
+    if (is_roomless_kind(event->kind)) return;
+    for (size_t i = 0; i < sizeof all_projections / sizeof *all_projections; i++)
+        all_projections[i](&p);
+}

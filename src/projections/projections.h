@@ -1,0 +1,177 @@
+/* Projections: the read models behind unread counts, mentions and threads.
+ *
+ * Each projection is one file, with a pure function that applies an event to its tables:
+ *
+ *   rooms.c      what the others must know about a room
+ *   lines.c      which messages count as unread
+ *   mentions.c   whom each message mentions
+ *   threads.c    the replies in each thread, and who follows it
+ *
+ * The tables depend on the history alone, not on read markers or today's accounts. inbox.h adds
+ * those when it reads. So all nodes have the same rows, and nothing is dropped for its age.
+ *
+ * One rule keeps them equal. A node that replays the history finds bodies erased that other nodes
+ * have seen. So a row that depends on a body must go with the event that erases that body. An
+ * erased message counts as removed, because a backup may end before its removal.
+ *
+ * replay.h feeds the tables from the event store, and checkpoint.h saves them for the next start.
+ * To add a projection, list its rows, tables and function here and in projections.c, and raise
+ * PROJECTIONS_VERSION. Each node then builds all of them again.
+ *
+ * Rooms and people are known by the first 8 bytes of their ids. Pure.
+ */
+#pragma once
+#include "base/buf.h"
+#include "base/little_endian.h"
+#include "chat/event.h"
+#include "projections/table.h"
+
+enum { PROJECTIONS_VERSION = 1 };
+
+/* Of a struct room_id, room_key or sender_id. */
+static inline uint64_t short_id(const void *id)
+{
+    return little_load(id, 8);
+}
+
+/* For qsort and bsearch, also of structs that begin with a short_id. */
+static inline int short_id_compare(const void *left, const void *right)
+{
+    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
+    return (a > b) - (a < b);
+}
+
+/* ---- the rows; each begins with its key, on a line of its own ---- */
+
+struct room_row {
+    uint64_t room;
+    struct room_id id;
+    uint64_t seq;         /* of its last message */
+    uint64_t gone_number; /* messages up to here are deleted (chat/deletions.h) */
+    uint64_t is_private, is_direct;
+};
+
+struct partner_row { /* a person in a direct conversation */
+    uint64_t room, person;
+};
+
+enum { BLOCK_LINES = 64, ANYBODY = 0 };
+
+struct lines_row { /* `sender` is ANYBODY. Direct conversations have rows for each sender, too */
+    uint64_t room, sender, block;
+    uint64_t bits; /* bit 0 is the seq block * BLOCK_LINES; never 0 */
+};
+
+enum { EVERYBODY = 1 }; /* the target of @all */
+
+struct mention_row { /* `target` is a person, a name_hash or EVERYBODY */
+    uint64_t target, room, number;
+    uint64_t seq, sender;
+    uint64_t thread; /* if only a thread shows the message; else 0 */
+    uint64_t since;  /* number of the event that made it a mention: the message, or an edit */
+    uint64_t longer; /* name_hash of the name with its next word, or 0: "@Priya Patel" */
+};
+
+struct target_row { /* leads from a message to its mention_rows */
+    uint64_t room, number, target;
+};
+
+struct name_row { /* somebody has written under this name in an open cluster */
+    uint64_t hash;
+};
+
+struct reply_row { /* unless the reply is removed */
+    uint64_t room, thread, number;
+    uint64_t sender;
+    uint64_t seq; /* if the room shows it, too; else 0 */
+};
+
+struct follower_row {
+    uint64_t person, room, thread;
+    uint64_t since; /* the replies after this event concern the person */
+};
+
+struct leaver_row {
+    uint64_t person, room;
+    uint64_t number; /* of the event by which the person last left the room */
+};
+
+enum {
+    TABLE_ROOMS,
+    TABLE_PARTNERS,
+    TABLE_LINES,
+    TABLE_MENTIONS,
+    TABLE_TARGETS,
+    TABLE_NAMES,
+    TABLE_REPLIES,
+    TABLE_FOLLOWERS,
+    TABLE_LEAVERS,
+    PROJECTION_TABLES
+};
+
+/* ---- all projections after one event ---- */
+
+struct projections {
+    uint64_t number; /* of that event; 0 = none */
+    struct digest digest;
+    bool has_accounts;
+    struct table tables[PROJECTION_TABLES];
+};
+
+void projections_init(struct projections *projections);
+/* Costs almost nothing. Any thread can read and close the copy. */
+struct projections projections_copy(const struct projections *projections);
+void projections_close(struct projections *projections);
+
+const struct room_row *projections_room(const struct projections *projections, uint64_t room);
+/* Does this message or edit concern particular people? Most messages do not. */
+bool projections_may_notify(const struct projections *projections, const struct event *event);
+
+/* ---- applying an event ---- */
+
+enum projection_part {
+    CHANGED_LINES,   /* the room has more or fewer messages that count */
+    CHANGED_MENTION, /* `subject` is the target that has more or fewer mentions in the room */
+    CHANGED_THREAD,  /* `subject` is the thread that has more or fewer replies */
+    CHANGED_ROOM     /* anything in the room may have changed */
+};
+
+struct projection_change {
+    uint64_t room, kind, subject;
+};
+
+struct projection_news { /* what some events have changed */
+    struct buf changes;  /* struct projection_change each. If it has overflowed, anything */
+    bool has_erased;     /* a row is gone that told something about a text */
+};
+
+/* Projections may use the heads of these messages, but not their bodies. */
+struct fact { /* an event, with the messages that it names */
+    const struct event *event;
+    struct event about;  /* the message that it changes, or up to which it deletes; else zeros */
+    struct event quoted; /* the message that a new or edited one quotes; else zeros */
+    struct event first;  /* the first message of a new reply's thread; else zeros */
+};
+
+/* The event must be the next one. `news` may be NULL. */
+void projections_apply(struct projections *projections, const struct fact *fact,
+                       struct projection_news *news);
+
+/* ---- for the projections ---- */
+
+struct projecting {
+    struct table *tables;
+    const struct event *event, *about, *quoted, *first;
+    bool has_accounts;
+    struct projection_news *news;
+    /* ---- set by project_room ---- */
+    struct room_row room; /* after the event */
+    uint64_t gone_seq;    /* the event deletes the room's messages up to this seq; else 0 */
+};
+
+void projecting_note(const struct projecting *p, enum projection_part kind, uint64_t subject);
+
+void project_room(struct projecting *p);
+void project_lines(struct projecting *p);
+void project_mentions(struct projecting *p);
+void project_threads(struct projecting *p);
