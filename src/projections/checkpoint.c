@@ -48,7 +48,7 @@ static void flush(struct writing *writing)
 
 static struct writing write_all(int fd, const struct projections *projections)
 {
-    static const uint64_t lowest[TABLE_KEYS_MAX];
+    static const uint64_t lowest[TREE_KEYS_MAX];
     LOCAL_BUF(piece, 2 * PIECE);
     struct writing writing = {.fd = fd, .piece = &piece};
     struct head head = {.version = PROJECTIONS_VERSION,
@@ -60,8 +60,8 @@ static struct writing write_all(int fd, const struct projections *projections)
         head.rows[i] = projections->tables[i].count;
     buf_append(&piece, &head, sizeof head);
     for (size_t i = 0; i < PROJECTION_TABLES; i++) {
-        struct table_range range = table_range(&projections->tables[i], lowest, 0);
-        for (struct slice rows; (rows = table_next_rows(&range)).len > 0;) {
+        struct tree_range range = tree_range(&projections->tables[i], lowest, 0);
+        for (struct slice rows; (rows = tree_next_rows(&range)).len > 0;) {
             buf_add(&piece, rows);
             if (piece.len >= PIECE) flush(&writing);
         }
@@ -115,7 +115,7 @@ static int read_exactly(int fd, void *into, size_t size, uint32_t *checksum)
     return len == size ? 0 : ERR_FORMAT;
 }
 
-static int read_table(struct table *table, int fd, uint64_t rows, uint32_t *checksum)
+static int read_table(struct tree *table, int fd, uint64_t rows, uint32_t *checksum)
 {
     uint64_t *piece = mem_grow(NULL, PIECE);
     size_t row_size = table->words * sizeof *piece;
@@ -124,7 +124,7 @@ static int read_table(struct table *table, int fd, uint64_t rows, uint32_t *chec
         size_t count =
             rows - table->count < PIECE / row_size ? rows - table->count : PIECE / row_size;
         rv = read_exactly(fd, piece, count * row_size, checksum);
-        if (rv == 0 && !table_append(table, piece, count)) rv = ERR_FORMAT;
+        if (rv == 0 && !tree_append(table, piece, count)) rv = ERR_FORMAT;
     }
     mem_free(piece);
     return rv;

@@ -8,7 +8,7 @@
 
 struct looking { /* one reader in one room */
     const struct inbox_reader *reader;
-    const struct table *tables;
+    const struct tree *tables;
     const struct room_row *room;
     const struct membership *membership; /* or NULL */
     struct room_key key;
@@ -156,8 +156,8 @@ static struct named find_named(struct buf *rows, const struct looking *looking)
     if (reader->account == NULL && looking->all == 0) return (struct named){.count = 0};
     for (size_t i = 0; i < reader->targets_count; i++) {
         struct mention_row key = {.target = reader->targets[i].target, .room = looking->room->room};
-        struct table_range range = table_range(&looking->tables[TABLE_MENTIONS], &key, 2);
-        for (const struct mention_row *row; (row = table_next(&range)) != NULL;) {
+        struct tree_range range = tree_range(&looking->tables[TABLE_MENTIONS], &key, 2);
+        for (const struct mention_row *row; (row = tree_next(&range)) != NULL;) {
             bool is_wanted = (looking->parts & INBOX_READ) != 0 || is_mention_unread(looking, row);
             if (is_wanted && concerns(looking, &reader->targets[i], row))
                 buf_append(rows, row, sizeof *row);
@@ -229,9 +229,9 @@ static void give_followed(const struct looking *looking, const struct named *nam
     struct reply_row key = {
         .room = followed->room, .thread = followed->thread, .number = followed->since + 1};
     if ((looking->parts & INBOX_READ) == 0 && key.number < looking->all) key.number = looking->all;
-    struct table_range range = table_range(&looking->tables[TABLE_REPLIES], &key, 2);
+    struct tree_range range = tree_range(&looking->tables[TABLE_REPLIES], &key, 2);
     uint64_t read = UINT64_MAX; /* the thread's position, once it is needed */
-    for (const struct reply_row *row; (row = table_next(&range)) != NULL;) {
+    for (const struct reply_row *row; (row = tree_next(&range)) != NULL;) {
         if (row->sender == looking->person || is_named(named, row->thread, row->number)) continue;
         if (read == UINT64_MAX) read = position_of(looking->reader, marker_of_thread(row->thread));
         bool is_in_room =
@@ -255,8 +255,8 @@ static void give_replies(const struct looking *looking, const struct named *name
     struct follower_row key = {.person = looking->person,
                                .room = looking->room->room,
                                .thread = looking->room->gone_number + 1};
-    struct table_range range = table_range(&looking->tables[TABLE_FOLLOWERS], &key, 2);
-    for (const struct follower_row *row; (row = table_next(&range)) != NULL;)
+    struct tree_range range = tree_range(&looking->tables[TABLE_FOLLOWERS], &key, 2);
+    for (const struct follower_row *row; (row = tree_next(&range)) != NULL;)
         give_followed(looking, named, row);
 }
 
@@ -314,10 +314,10 @@ struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
     return counting.unread;
 }
 
-static void add_rooms(struct buf *out, const struct table *table, uint64_t whose)
+static void add_rooms(struct buf *out, const struct tree *table, uint64_t whose)
 {
-    uint64_t key[TABLE_KEYS_MAX] = {whose}; /* the room is second in both tables */
-    for (const uint64_t *row; (row = table_first(table, key, 1)) != NULL;) {
+    uint64_t key[TREE_KEYS_MAX] = {whose}; /* the room is second in both tables */
+    for (const uint64_t *row; (row = tree_first(table, key, 1)) != NULL;) {
         buf_append(out, &row[1], sizeof *row);
         key[1] = row[1] + 1;
         if (key[1] == 0) break;
@@ -327,7 +327,7 @@ static void add_rooms(struct buf *out, const struct table *table, uint64_t whose
 void inbox_rooms(struct buf *out, const struct inbox_reader *reader)
 {
     const struct account *account = reader->account;
-    const struct table *tables = reader->projections->tables;
+    const struct tree *tables = reader->projections->tables;
     assert(out->len == 0);
     for (size_t i = 0; account != NULL && i < account->memberships_count; i++)
         buf_append(out, &(uint64_t){short_id(&account->memberships[i].room)}, sizeof(uint64_t));
@@ -348,9 +348,9 @@ static bool follows(const struct looking *looking, const struct event *reply)
     uint64_t room = looking->room->room;
     struct follower_row key = {.person = looking->person, .room = room, .thread = reply->thread};
     struct reply_row row = {.room = room, .thread = reply->thread, .number = reply->number};
-    const struct follower_row *followed = table_find(&looking->tables[TABLE_FOLLOWERS], &key);
+    const struct follower_row *followed = tree_find(&looking->tables[TABLE_FOLLOWERS], &key);
     return followed != NULL && followed->since < reply->number && !looking->is_muted &&
-           table_find(&looking->tables[TABLE_REPLIES], &row) != NULL;
+           tree_find(&looking->tables[TABLE_REPLIES], &row) != NULL;
 }
 
 bool inbox_concerns(const struct inbox_reader *reader, const struct event *event)
@@ -364,7 +364,7 @@ bool inbox_concerns(const struct inbox_reader *reader, const struct event *event
         struct mention_row key = {.target = reader->targets[i].target,
                                   .room = short_id(&room),
                                   .number = is_message(event) ? event->number : event->about};
-        const struct mention_row *row = table_find(&looking.tables[TABLE_MENTIONS], &key);
+        const struct mention_row *row = tree_find(&looking.tables[TABLE_MENTIONS], &key);
         if (row != NULL && (is_message(event) || row->since == event->number) &&
             concerns(&looking, &reader->targets[i], row))
             return true;

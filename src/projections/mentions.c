@@ -64,7 +64,7 @@ static void take_part(void *owner, const struct part *part)
 
 static bool is_known_name(const void *names, uint64_t hash)
 {
-    return table_find(names, &(struct name_row){hash}) != NULL;
+    return tree_find(names, &(struct name_row){hash}) != NULL;
 }
 
 static void read_text(struct finding *finding)
@@ -85,8 +85,8 @@ static struct mention_row key_of(const struct target_row *row)
 static void drop(struct projecting *p, struct target_row row)
 {
     struct mention_row key = key_of(&row);
-    table_drop(&p->tables[TABLE_MENTIONS], &key);
-    table_drop(&p->tables[TABLE_TARGETS], &row);
+    tree_drop(&p->tables[TABLE_MENTIONS], &key);
+    tree_drop(&p->tables[TABLE_TARGETS], &row);
     if (p->gone_seq == 0) projecting_note(p, CHANGED_MENTION, row.target);
     if (p->news != NULL) p->news->has_erased = true;
 }
@@ -95,8 +95,8 @@ static void put(struct projecting *p, const struct event *message, uint64_t thre
                 uint64_t longer)
 {
     struct target_row index = {.room = p->room.room, .number = message->number, .target = target};
-    struct mention_row key = key_of(&index), *row = table_open(&p->tables[TABLE_MENTIONS], &key);
-    table_open(&p->tables[TABLE_TARGETS], &index);
+    struct mention_row key = key_of(&index), *row = tree_open(&p->tables[TABLE_MENTIONS], &key);
+    tree_open(&p->tables[TABLE_TARGETS], &index);
     if (row->since == 0) row->since = p->event->number;
     row->seq = message->seq;
     row->sender = short_id(&message->sender_id);
@@ -110,7 +110,7 @@ static void drop_others(struct projecting *p, uint64_t number, const struct find
 {
     struct target_row key = {.room = p->room.room, .number = number};
     for (const struct target_row *row;
-         (row = table_first(&p->tables[TABLE_TARGETS], &key, 2)) != NULL;) {
+         (row = tree_first(&p->tables[TABLE_TARGETS], &key, 2)) != NULL;) {
         key = *row;
         if (kept == NULL || place_of(kept, key.target) == kept->count) drop(p, key);
         if (++key.target == 0) break;
@@ -135,16 +135,16 @@ static void take_text(struct projecting *p, const struct event *message)
 /* Replies move into the room when their thread's first message is deleted. */
 static void move_out_of_threads(struct projecting *p)
 {
-    struct table_range replies =
-        table_range(&p->tables[TABLE_REPLIES], &(struct reply_row){.room = p->room.room}, 1);
+    struct tree_range replies =
+        tree_range(&p->tables[TABLE_REPLIES], &(struct reply_row){.room = p->room.room}, 1);
     const struct reply_row *reply;
-    while ((reply = table_next(&replies)) != NULL && reply->thread <= p->room.gone_number) {
-        struct table_range targets =
-            table_range(&p->tables[TABLE_TARGETS],
-                        &(struct target_row){.room = reply->room, .number = reply->number}, 2);
-        for (const struct target_row *row; (row = table_next(&targets)) != NULL;) {
+    while ((reply = tree_next(&replies)) != NULL && reply->thread <= p->room.gone_number) {
+        struct tree_range targets =
+            tree_range(&p->tables[TABLE_TARGETS],
+                       &(struct target_row){.room = reply->room, .number = reply->number}, 2);
+        for (const struct target_row *row; (row = tree_next(&targets)) != NULL;) {
             struct mention_row key = key_of(row),
-                               *mention = table_open(&p->tables[TABLE_MENTIONS], &key);
+                               *mention = tree_open(&p->tables[TABLE_MENTIONS], &key);
             mention->thread = 0;
         }
     }
@@ -153,7 +153,7 @@ static void move_out_of_threads(struct projecting *p)
 static void cut(struct projecting *p)
 {
     const struct target_row key = {.room = p->room.room}, *row;
-    while ((row = table_first(&p->tables[TABLE_TARGETS], &key, 1)) != NULL &&
+    while ((row = tree_first(&p->tables[TABLE_TARGETS], &key, 1)) != NULL &&
            row->number <= p->room.gone_number)
         drop(p, *row);
     move_out_of_threads(p);
@@ -163,7 +163,7 @@ void project_mentions(struct projecting *p)
 {
     const struct event *event = p->event;
     if (is_message(event) && !p->has_accounts)
-        table_open(&p->tables[TABLE_NAMES], &(struct name_row){name_hash(event->sender)});
+        tree_open(&p->tables[TABLE_NAMES], &(struct name_row){name_hash(event->sender)});
     if (is_message(event) && !event->is_erased) take_text(p, event);
     if (event->kind == EVENT_MESSAGE_EDITED && !event->is_erased) take_text(p, p->about);
     if (changes_is_removal(event)) drop_others(p, event->about, NULL);

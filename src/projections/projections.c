@@ -9,35 +9,35 @@ static void (*const all_projections[])(struct projecting *p) = {project_room, pr
 void projections_init(struct projections *projections)
 {
     *projections =
-        (struct projections){.tables = {[TABLE_ROOMS] = TABLE_OF(room_row, room),
-                                        [TABLE_PARTNERS] = TABLE_OF(partner_row, person),
-                                        [TABLE_LINES] = TABLE_OF(lines_row, block),
-                                        [TABLE_MENTIONS] = TABLE_OF(mention_row, number),
-                                        [TABLE_TARGETS] = TABLE_OF(target_row, target),
-                                        [TABLE_NAMES] = TABLE_OF(name_row, hash),
-                                        [TABLE_REPLIES] = TABLE_OF(reply_row, number),
-                                        [TABLE_FOLLOWERS] = TABLE_OF(follower_row, thread),
-                                        [TABLE_LEAVERS] = TABLE_OF(leaver_row, room)}};
+        (struct projections){.tables = {[TABLE_ROOMS] = TREE_OF(room_row, room),
+                                        [TABLE_PARTNERS] = TREE_OF(partner_row, person),
+                                        [TABLE_LINES] = TREE_OF(lines_row, block),
+                                        [TABLE_MENTIONS] = TREE_OF(mention_row, number),
+                                        [TABLE_TARGETS] = TREE_OF(target_row, target),
+                                        [TABLE_NAMES] = TREE_OF(name_row, hash),
+                                        [TABLE_REPLIES] = TREE_OF(reply_row, number),
+                                        [TABLE_FOLLOWERS] = TREE_OF(follower_row, thread),
+                                        [TABLE_LEAVERS] = TREE_OF(leaver_row, room)}};
 }
 
 struct projections projections_copy(const struct projections *projections)
 {
     struct projections copy = *projections;
     for (size_t i = 0; i < PROJECTION_TABLES; i++)
-        copy.tables[i] = table_copy(&projections->tables[i]);
+        copy.tables[i] = tree_copy(&projections->tables[i]);
     return copy;
 }
 
 void projections_close(struct projections *projections)
 {
     for (size_t i = 0; i < PROJECTION_TABLES; i++)
-        table_close(&projections->tables[i]);
+        tree_close(&projections->tables[i]);
     projections_init(projections);
 }
 
 const struct room_row *projections_room(const struct projections *projections, uint64_t room)
 {
-    return table_find(&projections->tables[TABLE_ROOMS], &(struct room_row){.room = room});
+    return tree_find(&projections->tables[TABLE_ROOMS], &(struct room_row){.room = room});
 }
 
 bool projections_may_notify(const struct projections *projections, const struct event *event)
@@ -51,7 +51,7 @@ bool projections_may_notify(const struct projections *projections, const struct 
     struct target_row any = {.room = short_id(&key),
                              .number = is_message(event) ? event->number : event->about};
     return (room != NULL && room->is_direct && is_message(event)) ||
-           table_first(&projections->tables[TABLE_TARGETS], &any, 2) != NULL;
+           tree_first(&projections->tables[TABLE_TARGETS], &any, 2) != NULL;
 }
 
 void projecting_note(const struct projecting *p, enum projection_part kind, uint64_t subject)

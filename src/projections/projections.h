@@ -24,7 +24,7 @@
 #include "base/buf.h"
 #include "base/little_endian.h"
 #include "chat/event.h"
-#include "projections/table.h"
+#include "projections/tree.h"
 
 enum { PROJECTIONS_VERSION = 1 };
 
@@ -115,7 +115,7 @@ struct projections {
     uint64_t number; /* of that event; 0 = none */
     struct digest digest;
     bool has_accounts;
-    struct table tables[PROJECTION_TABLES];
+    struct tree tables[PROJECTION_TABLES];
 };
 
 void projections_init(struct projections *projections);
@@ -160,7 +160,7 @@ void projections_apply(struct projections *projections, const struct fact *fact,
 /* ---- for the projections ---- */
 
 struct projecting {
-    struct table *tables;
+    struct tree *tables;
     const struct event *event, *about, *quoted, *first;
     bool has_accounts;
     struct projection_news *news;

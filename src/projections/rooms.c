@@ -9,8 +9,8 @@ static void add_partners(struct projecting *p, struct room_row *room)
     if (!id_list_read(&people, p->event->body)) return;
     room->is_direct = people.count > 0;
     for (size_t i = 0; i < people.count; i++)
-        table_open(&p->tables[TABLE_PARTNERS],
-                   &(struct partner_row){room->room, short_id(&people.ids[i])});
+        tree_open(&p->tables[TABLE_PARTNERS],
+                  &(struct partner_row){room->room, short_id(&people.ids[i])});
 }
 
 static void cut(struct projecting *p, struct room_row *room)
@@ -27,7 +27,7 @@ void project_room(struct projecting *p)
     struct room_id id;
     room_id_of(&id, event->room);
     struct room_row *room =
-        table_open(&p->tables[TABLE_ROOMS], &(struct room_row){.room = short_id(&id)});
+        tree_open(&p->tables[TABLE_ROOMS], &(struct room_row){.room = short_id(&id)});
     room->id = id;
     room->is_private = room_is_private(event->room);
     if (is_message(event)) room->seq = event->seq;

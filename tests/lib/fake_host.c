@@ -276,10 +276,10 @@ void fake_host_project(struct fake_host *fake, struct slice room, uint64_t count
 {
     struct room_key key;
     room_key_of(&key, room);
-    struct table *lines = &fake->projections.tables[TABLE_LINES];
+    struct tree *lines = &fake->projections.tables[TABLE_LINES];
     const struct lines_row of_room = {.room = short_id(&key)}, *row;
-    while ((row = table_first(lines, &of_room, 1)) != NULL)
-        table_drop(lines, row);
+    while ((row = tree_first(lines, &of_room, 1)) != NULL)
+        tree_drop(lines, row);
     for (uint64_t seq = 1; seq <= count; seq++) {
         struct event event = {.kind = EVENT_MESSAGE_SENT,
                               .number = fake->projections.number + 1,

@@ -40,7 +40,7 @@ livetea_unit(deletions store_fixture)
 livetea_unit(files store_fixture)
 livetea_unit(repair cluster store_fixture)
 target_link_options(test_repair PRIVATE -Wl,--wrap=event_reader_rows)
-livetea_unit(table projections)
+livetea_unit(tree projections)
 livetea_unit(push push store_fixture)
 livetea_unit(account_history store_fixture)
 target_compile_definitions(test_account_history PRIVATE

@@ -820,7 +820,6 @@ static void only_a_reply_in_the_room_counts_as_unread(void **state)
 {
     struct fixture *fixture = *state;
     begin_messages(fixture, 1);
-    const struct chat_room *room = chat_find_room(&fixture->chat, slice_of("tea"));
     must_reply(fixture, 1);
     must(fixture, EVENT_REACTION_CHANGED, 2, "+\U0001F44D");
     struct command loud = reply_to(fixture, 1);

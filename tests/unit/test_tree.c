@@ -1,4 +1,4 @@
-/* The sorted table of the projections, compared with a plain array. */
+/* The sorted tree of the projections, compared with a plain array. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "projections/table.h"
+#include "projections/tree.h"
 
 enum { GROUPS = 8, ITEMS = 1500, VERSIONS = 6 };
 
@@ -17,7 +17,7 @@ struct row { /* long, so that the tree gets three levels */
 };
 
 struct version {
-    struct table table;
+    struct tree tree;
     uint64_t values[GROUPS][ITEMS]; /* 0 = no row */
 };
 
@@ -30,15 +30,15 @@ static uint64_t draw(uint64_t below)
 
 static void check_group(const struct version *version, uint64_t group, uint64_t from)
 {
-    struct table_range range =
-        table_range(&version->table, &(struct row){.group = group, .item = from}, 1);
+    struct tree_range range =
+        tree_range(&version->tree, &(struct row){.group = group, .item = from}, 1);
     for (uint64_t item = from; item < ITEMS; item++) {
         const struct row *found =
-            table_find(&version->table, &(struct row){.group = group, .item = item});
+            tree_find(&version->tree, &(struct row){.group = group, .item = item});
         assert_int_equal(found == NULL ? 0 : found->value, version->values[group][item]);
-        if (found != NULL) assert_ptr_equal(table_next(&range), found);
+        if (found != NULL) assert_ptr_equal(tree_next(&range), found);
     }
-    assert_null(table_next(&range));
+    assert_null(tree_next(&range));
 }
 
 static void check(const struct version *version)
@@ -50,7 +50,7 @@ static void check(const struct version *version)
         for (size_t item = 0; item < ITEMS; item++)
             count += version->values[group][item] != 0;
     }
-    assert_int_equal(version->table.count, count);
+    assert_int_equal(version->tree.count, count);
 }
 
 static void change(struct version *version, bool adds)
@@ -58,11 +58,11 @@ static void change(struct version *version, bool adds)
     struct row key = {.group = draw(GROUPS), .item = draw(ITEMS)};
     uint64_t *value = &version->values[key.group][key.item];
     if (adds) {
-        struct row *row = table_open(&version->table, &key);
+        struct row *row = tree_open(&version->tree, &key);
         assert_int_equal(row->value, *value);
         row->value = *value = 1 + draw(1000);
     } else {
-        assert_int_equal(table_drop(&version->table, &key), *value != 0);
+        assert_int_equal(tree_drop(&version->tree, &key), *value != 0);
         *value = 0;
     }
 }
@@ -72,16 +72,16 @@ static void copies_keep_their_rows_while_the_table_grows_and_shrinks(void **stat
     static const unsigned adds_of_100[VERSIONS] = {100, 80, 50, 0, 0, 90};
     struct version *all = mem_new_array(VERSIONS + 1, sizeof *all), *now = &all[VERSIONS];
     (void)state;
-    now->table = (struct table)TABLE_OF(row, item);
+    now->tree = (struct tree)TREE_OF(row, item);
     for (size_t i = 0; i < VERSIONS; i++) {
         for (size_t k = 0; k < 30000; k++)
             change(now, draw(100) < adds_of_100[i]);
         all[i] = *now;
-        all[i].table = table_copy(&now->table);
+        all[i].tree = tree_copy(&now->tree);
     }
     for (size_t i = 0; i <= VERSIONS; i++) {
         check(&all[i]);
-        table_close(&all[i].table);
+        tree_close(&all[i].tree);
     }
     mem_free(all);
 }
@@ -90,24 +90,24 @@ static void appended_rows_must_rise_and_can_be_changed(void **state)
 {
     struct version *from = mem_new(sizeof *from), *to = mem_new(sizeof *to);
     (void)state;
-    from->table = (struct table)TABLE_OF(row, item);
+    from->tree = (struct tree)TREE_OF(row, item);
     for (size_t i = 0; i < 20000; i++)
         change(from, true);
     *to = *from;
-    to->table = (struct table)TABLE_OF(row, item);
-    struct table_range range = table_range(&from->table, &(struct row){.group = 0}, 0);
-    for (struct slice rows; (rows = table_next_rows(&range)).len > 0;) {
-        assert_true(table_append(&to->table, (const void *)rows.at, rows.len / sizeof(struct row)));
-        assert_false(table_append(&to->table, (const void *)rows.at, 1));
+    to->tree = (struct tree)TREE_OF(row, item);
+    struct tree_range range = tree_range(&from->tree, &(struct row){.group = 0}, 0);
+    for (struct slice rows; (rows = tree_next_rows(&range)).len > 0;) {
+        assert_true(tree_append(&to->tree, (const void *)rows.at, rows.len / sizeof(struct row)));
+        assert_false(tree_append(&to->tree, (const void *)rows.at, 1));
     }
     const struct row falling[] = {{.group = GROUPS, .item = 2}, {.group = GROUPS, .item = 1}};
-    assert_false(table_append(&to->table, (const void *)falling, 2));
+    assert_false(tree_append(&to->tree, (const void *)falling, 2));
     check(to);
     for (size_t i = 0; i < 20000; i++)
         change(to, i % 2 == 0);
     check(to);
-    table_close(&from->table);
-    table_close(&to->table);
+    tree_close(&from->tree);
+    tree_close(&to->tree);
     mem_free(from);
     mem_free(to);
 }
