@@ -1055,6 +1055,17 @@ paths:
       summary: Remove your picture
       security: *person
       responses: *gone
+  /api/me/unread:
+    get:
+      tags: [Accounts]
+      operationId: getUnread
+      summary: Your unread counts, for each room in which something is unread
+      security: *person
+      responses:
+        '200':
+          description: The counts as the sidebar has them
+          content: {application/json: {schema: {$ref: '#/components/schemas/Unread'}}}
+        default: {$ref: '#/components/responses/Error'}
   /api/me/notifications:
     get:
       tags: [Accounts]
@@ -1945,6 +1956,22 @@ components:
         picture: {type: string, description: The path of their picture}
         signed_in_at: {type: string, format: date-time, description: When the last session began}
         reset_at: {type: string, format: date-time, description: When the last reset link was made}
+    Unread:
+      type: object
+      required: [rooms, number, pending]
+      properties:
+        rooms:
+          type: array
+          items:
+            type: object
+            required: [room, messages, mentions, replies]
+            properties:
+              room: {type: string, description: "The room's key, as in `GET /api/rooms`"}
+              messages: {type: integer, description: "On the room's page; 0 if you have muted it, or are not in it"}
+              mentions: {type: integer, description: "Messages that mention or quote you, and direct messages"}
+              replies: {type: integer, description: "Replies that mention you, or are in a thread that you follow"}
+        number: {type: integer, description: "The counts include the events up to this one: all that the node had when you asked"}
+        pending: {type: boolean, description: "The node still counts its history after an upgrade, so the counts are incomplete"}
     Notifications:
       type: object
       properties:

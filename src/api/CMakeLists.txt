@@ -4,8 +4,8 @@ livetea_layer(api
         messages.c metrics.c monitoring.c parameters.c rooms.c routes.c search.c send.c
         slack_body.c slack_webhook.c status.c webhooks_api.c
         accounts/deleting.c accounts/lists.c accounts/notifications.c accounts/routes.c
-        files/download.c files/find.c files/piece_pool.c files/upload.c
+        accounts/unread.c files/download.c files/find.c files/piece_pool.c files/upload.c
         files/upload_routes.c
         slack/arguments.c slack/call.c slack/channel.c slack/files.c slack/messages.c
         slack/methods.c slack/post.c slack/token.c
-    BELOW auth node config push slack pages actions live web cluster store chat base)
+    BELOW auth node config push slack pages actions live web cluster projections store chat base)

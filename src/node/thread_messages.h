@@ -147,6 +147,7 @@ struct barrier_msg { /* MSG_BARRIER */
     /* 0: every event accepted anywhere before the request is in this node's event store.
      * ERR_BUSY: all are applied here, but not on disk yet. Other codes are node_barrier's. */
     int status;
+    bool is_for_projections; /* see web_thread_await_projections */
     /* private to the domain thread */
     struct barrier_request request;
     void *domain;

@@ -12,7 +12,7 @@ import { transferTo } from '../lib/members.mjs';
 import { Description } from '../lib/openapi.mjs';
 import { Page } from '../lib/phoenix.mjs';
 import { PushService, pushArgs } from '../lib/push_service.mjs';
-import { addPerson, operate, password, startTeam } from '../lib/team.mjs';
+import { addPerson, must, operate, password, startTeam } from '../lib/team.mjs';
 import { deadline, until, within } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -404,6 +404,8 @@ describe('a cluster answers as described', () => {
     await until('she is too fast', () => kari(button, 429));
     await until('the status has a problem', async () => JSON.parse(await operator('GET /status', 200)).push_services[0].problem);
     assert.match(await operator('GET /api/events', 200, { query: `after=${session}&kinds=all` }), /notifications_set.*push_key_made.*push_subscribed.*push_ended/s);
+    await must(one, 'POST /api/rooms/lobby/messages', await addPerson(team, 'ola'), { text: '@kari tea?' });
+    assert.equal(JSON.parse(await kari('GET /api/me/unread', 200)).rooms[0].mentions, 1);
   });
 
   test('each described status was tested', () => {

@@ -243,6 +243,7 @@ static void send_tables(struct domain_thread *domain, bool is_after_events)
 static void show_presence(struct domain_thread *domain);
 static void tell_report(struct domain_thread *domain);
 static void on_change(void *owner);
+static void settle_barriers(struct domain_thread *domain);
 
 static void on_projections(void *owner, const struct projections_msg *news)
 {
@@ -256,6 +257,7 @@ static void on_projections(void *owner, const struct projections_msg *news)
             shared_ref(msg->events[k]);
         mailbox_send(domain->web[i], &msg->msg);
     }
+    settle_barriers(domain);
     if (domain->awaits_counts && !domain->is_quiet) on_change(domain);
 }
 
@@ -349,8 +351,10 @@ static void settle_barriers(struct domain_thread *domain)
 {
     struct barrier_msg *msg, *next;
     DL_FOREACH_SAFE(domain->barriers, msg, next) {
-        bool is_stored = msg->number <= domain->stats.durable;
-        bool is_late = domain->is_quiet || uv_now(&domain->loop) >= msg->deadline_ms;
+        bool is_stored = msg->number <= (msg->is_for_projections ? domain->projector.shown.number
+                                                                 : domain->stats.durable);
+        bool is_late = domain->is_quiet || uv_now(&domain->loop) >= msg->deadline_ms ||
+                       (msg->is_for_projections && domain->projector.is_building);
         if (!is_stored && !is_late) continue;
         DL_DELETE(domain->barriers, msg);
         respond_barrier(msg, is_stored ? 0 : ERR_BUSY);
@@ -380,6 +384,8 @@ static void take_barrier(struct domain_thread *domain, struct barrier_msg *msg)
     msg->request.on_barrier = on_all_applied;
     if (domain->node == NULL || domain->is_quiet)
         respond_barrier(msg, ERR_CLOSED);
+    else if (msg->is_for_projections)
+        on_all_applied(&msg->request, 0);
     else
         node_barrier(domain->node, &msg->request);
 }

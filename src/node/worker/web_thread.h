@@ -155,6 +155,10 @@ void web_thread_to_main(struct web_thread *thread, struct msg *msg);
 /* Waits until this node has every event that any node had accepted. See struct barrier_msg. */
 void web_thread_barrier(struct web_thread *thread, void (*on_response)(void *owner, int status),
                         void *owner);
+/* Waits until thread->projections have every event that this node has applied. Needs no quorum.
+ * The status is ERR_BUSY if that takes too long, and at once during their first build. */
+void web_thread_await_projections(struct web_thread *thread,
+                                  void (*on_response)(void *owner, int status), void *owner);
 /* Lets the leader change the cluster. `done` gets a struct change_msg. */
 void web_thread_change(struct web_thread *thread, const struct change_request *request,
                        round_trip_fn done, void *owner);
