@@ -2216,6 +2216,7 @@ components:
           properties:
             events: {type: integer, description: The number of the last event}
             durable: {type: integer, description: The last number in the event store on disk}
+            projected: {type: integer, description: The last number in unread counts and mentions}
             rooms: *count
             present: {type: integer, description: 'People on all nodes, each counted once'}
             messages_per_second: {type: number}

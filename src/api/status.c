@@ -290,6 +290,7 @@ static void add_figures(struct buf *out, const struct report *report)
     json_open(out, "chat");
     json_add_u64(out, "events", report->events);
     json_add_u64(out, "durable", report->durable);
+    json_add_u64(out, "projected", report->projected);
     json_add_u64(out, "rooms", report->rooms);
     json_add_u64(out, "present", report->people);
     json_add_double(out, "messages_per_second", report->messages_per_second, 1);

@@ -8,11 +8,14 @@
 #include <unistd.h>
 
 #include "base/buf.h"
+#include "base/reserve.h"
 #include "cli/file_words.h"
 #include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
 #include "offline/data_files.h"
 #include "offline/progress.h"
+#include "projections/checkpoint.h"
+#include "projections/replay.h"
 #include "store/data_dir.h"
 #include "store/event_store.h"
 #include "store/lmdb_file.h"
@@ -180,6 +183,71 @@ static void look_for_leftovers(struct verify *verify)
              progress_grouped(words, count));
 }
 
+/* Applies all events that the projections lack. Returns ERR_NOT_FOUND for another history's. */
+static int project(struct verify *verify, struct projections *projections)
+{
+    enum { EVENTS_AT_ONCE = 64 * 1024 };
+    struct progress progress;
+    struct replay replay = {.projections = projections};
+    int rv = event_reader_open(&replay.reader, verify->store, NULL);
+    if (rv == 0) rv = event_reader_begin(replay.reader, NULL);
+    if (rv == 0 && !replay_fits(projections, replay.reader)) rv = ERR_NOT_FOUND;
+    progress_begin(&progress, verify->cli, "unread counts");
+    while (rv == 0 && projections->number < verify->meta.number) {
+        rv = replay_events(&replay, EVENTS_AT_ONCE);
+        progress_tell(&progress, projections->number, verify->meta.number);
+    }
+    progress_end(&progress);
+    event_reader_close(replay.reader);
+    return rv;
+}
+
+/* Compares a checkpoint with a replay of all events. One that a node would not use is no damage. */
+static void check_counts(struct verify *verify, struct projections *projections, const char *path)
+{
+    struct errmsg errmsg = {.text = "the checkpoint is of another history"};
+    int rv = checkpoint_load(projections, path, &errmsg);
+    if (rv == ERR_NOT_FOUND) return;
+    if (rv != 0 || project(verify, projections) != 0) {
+        tell(verify, "counts", "%s. The node computes them again", errmsg.text);
+        return;
+    }
+    uint32_t checksum = checkpoint_checksum(projections);
+    projections_close(projections);
+    if (project(verify, projections) == 0 && checkpoint_checksum(projections) == checksum) {
+        tell(verify, "counts", "equal to the history");
+        return;
+    }
+    errmsg_set(&errmsg, "the unread counts in %s differ from the history", path);
+    verify->is_derived_bad = true;
+    tell_bad(verify, PART_HISTORY, ERR_DATA, &errmsg);
+}
+
+static void rebuild_counts(struct verify *verify, struct projections *projections, const char *path)
+{
+    struct errmsg errmsg = {.text = "cannot read the history"};
+    checkpoint_clean(path, false);
+    if (project(verify, projections) == 0 &&
+        reserve_check(path, checkpoint_bytes(projections), &errmsg) == 0 &&
+        checkpoint_save(path, projections, &errmsg) == 0)
+        tell(verify, "counts", "made again from the events");
+    else
+        tell(verify, "counts", "%s. The node computes them again", errmsg.text);
+}
+
+static void look_at_counts(struct verify *verify)
+{
+    char path[PATH_SIZE];
+    struct projections projections;
+    data_dir_path(&verify->dir, CHECKPOINT_FILE, path, sizeof path);
+    projections_init(&projections);
+    if (verify->must_rebuild)
+        rebuild_counts(verify, &projections, path);
+    else
+        check_counts(verify, &projections, path);
+    projections_close(&projections);
+}
+
 /* Damage here does not count: a node starts without the damaged positions. */
 static void look_at_reads(const struct verify *verify)
 {
@@ -291,6 +359,7 @@ static int look(struct verify *verify)
     look_at_raft(verify);
     look_at_history(verify);
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_for_leftovers(verify);
+    if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_at_counts(verify);
     look_at_reads(verify);
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_whether_they_fit(verify);
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_at_files(verify);

@@ -153,7 +153,7 @@ static void make_reading_only(struct lists *lists, struct buf *scratch)
     lists->reading_only = arena_move(&lists->arena, scratch);
 }
 
-/* Explains why this node does not have the newest messages yet, and how many are missing. */
+/* Explains why this node does not show the newest messages or counts yet, and how much is missing. */
 static void make_lagging(struct lists *lists, struct buf *scratch)
 {
     const struct overview *overview = lists->overview;
@@ -171,6 +171,11 @@ static void make_lagging(struct lists *lists, struct buf *scratch)
         buf_add(scratch, slice_of("This node is catching up: "));
         when_add_count(scratch, behind);
         buf_add(scratch, behind == 1 ? slice_of(" message to go.") : slice_of(" messages to go."));
+    } else if (overview->counted > 0) {
+        buf_printf(scratch,
+                   "This node is still counting unread messages: %u %% done. Until then, badges "
+                   "and mentions may be missing.",
+                   (unsigned)(100 * overview->counted / overview->number));
     }
     if (scratch->len > 0) lists->lagging = arena_move(&lists->arena, scratch);
 }

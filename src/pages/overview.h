@@ -75,6 +75,7 @@ struct overview {
     bool has_threads;  /* and pins: the cluster has data format 3 */
     bool has_accounts; /* then each reader has their own list of rooms: my_rooms.h */
     uint64_t goal;     /* with OVERVIEW_GAP: number of the last event that is missing */
+    uint64_t counted;  /* while the projections are first built, their last event; else 0 */
     bool is_disk_full; /* stores nothing new until there is room again */
     enum health health;
     char summary[HEALTH_SUMMARY_MAX]; /* "All 3 nodes are up. Any one may fail." */

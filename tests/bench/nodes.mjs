@@ -25,7 +25,7 @@ export const isPinned = os.cpus().length >= 2;
 export const nodeCore = '0', loadCore = '1';
 /* Returns the program of an earlier release. The first call builds it. */
 export const oldRelease = version => execFileSync(path.join(top, 'scripts/old-release'),
-  [{ '0.1.0': '0628ad4', '0.2.0': 'e9b484f' }[version], 'optimised'], { encoding: 'utf8' }).trim();
+  [{ '0.1.0': '0628ad4', '0.2.0': 'e9b484f', '0.3.0': '87dbc591' }[version], 'optimised'], { encoding: 'utf8' }).trim();
 
 export const say = text => process.stderr.write(`${text}\n`);
 

@@ -229,13 +229,13 @@ function countOf(name, otherwise) {
   process.exit(2);
 }
 
-for (const program of positionals[0] === 'slack' ? programs.slice(0, 1) : programs) {
+for (const program of ['company', 'slack'].includes(positionals[0]) ? programs.slice(0, 1) : programs) {
   if (fs.existsSync(program)) continue;
   say(`bench: ${program} is not there; is the build complete?`);
   process.exit(1);
 }
 const repeats = Number(process.env.LIVETEA_REPEATS ?? 3);
-const specials = ['files', 'growth', 'instant', 'peers', 'push', 'retention', 'search', 'slack'];
+const specials = ['company', 'files', 'growth', 'instant', 'peers', 'push', 'retention', 'search', 'slack'];
 const [special, ...others] = ['history', ...specials].includes(positionals[0]) ? positionals : ['', ...positionals];
 const chosen = specials.includes(special) ? [] : [...new Set(choose(special === 'history' && others.length === 0 ? growths.messages.ids : others))];
 // All benchmarks must fit into ten minutes, so they use a shorter history.
@@ -260,6 +260,11 @@ function finish(name, text, result, faults) {
 if (special === 'peers') {
   const { text, ...result } = await peers(others, { rounds: repeats, spread: given.spread });
   finish('bench-peers.json', text, result, result.faults);
+}
+if (special === 'company') {
+  const { company } = await import('./company.mjs'); // the other parts need no npm package
+  const { text, ...result } = await company(countOf('people'), countOf('messages'), repeats);
+  finish('bench-company.json', text, result, result.faults);
 }
 if (special === 'files') {
   const { text, ...result } = await files(countOf('files', 0), repeats);

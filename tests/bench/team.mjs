@@ -19,7 +19,7 @@ async function must(command) {
   if (code !== 0) throw new Error(err);
 }
 
-async function signIn(node, number) {
+export async function signIn(node, number) {
   const answer = await request(`${node.url}/-/sign-in`, { headers: { 'x-remote-user': loginOf(number) } });
   if (answer.status !== 303) throw new Error(`signing in: ${answer.status}`);
   return answer.headers['set-cookie'][0].split(';')[0];

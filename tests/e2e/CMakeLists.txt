@@ -56,7 +56,7 @@ foreach(name checkers search hooks hidden_room names rooms_api api_changes comma
     livetea_e2e(${name} core)
 endforeach()
 
-foreach(name admin api backfill bots cluster_port conformance containers erased files_cli
+foreach(name admin api backfill bots checkpoints cluster_port conformance containers erased files_cli
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes office slack_omissions unwell ws_cases)

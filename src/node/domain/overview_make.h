@@ -5,6 +5,7 @@
 struct overview_input {
     const struct cluster_status *cluster;
     size_t stuck_webhooks;
+    uint64_t counted; /* see struct overview */
     struct chat *chat;
     const struct presence *presence;
     const struct cluster_event *events; /* newest first */

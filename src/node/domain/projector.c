@@ -1,6 +1,7 @@
 #include "node/domain/projector.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "base/clock.h"
 #include "base/log.h"
@@ -29,6 +30,13 @@ static uint64_t events_between_saves(uint64_t number)
 }
 
 /* ---- a step, on the pool ---- */
+
+/* Tests can hold the projections at an event. */
+static uint64_t last_to_project(void)
+{
+    const char *number = getenv("TEA_TEST_PROJECT_UP_TO");
+    return number == NULL ? UINT64_MAX : strtoull(number, NULL, 10);
+}
 
 /* A file that is not used may have mentions that are removed by now. */
 static void load(struct projector *projector, struct event_reader *reader)
@@ -60,23 +68,31 @@ static uint64_t step(void *owner, struct event_reader *reader)
 {
     struct projector *projector = owner;
     if (!projector->step.is_loaded) load(projector, reader);
+    uint64_t number = projector->step.projections.number, last = last_to_project();
+    if (number >= last) return number;
     (void)replay_events(&(struct replay){.projections = &projector->step.projections,
                                          .reader = reader,
                                          .news = &projector->step.news,
                                          .on_event = on_event,
                                          .owner = projector},
-                        STEP_EVENTS);
+                        last - number < STEP_EVENTS ? last - number : STEP_EVENTS);
     return projector->step.projections.number;
 }
 
 /* ---- after a step ---- */
+
+static void log_progress(const struct projector *projector)
+{
+    log_info("computing unread counts", "number=%" PRIu64 " of=%" PRIu64, projector->shown.number,
+             projector->known);
+}
 
 static void tell_building(struct projector *projector, bool is_first_step)
 {
     uint64_t number = projector->shown.number, known = projector->known;
     if (is_first_step && number + WAIT_EVENTS + events_between_saves(known) < known) {
         projector->is_building = true;
-        log_info("computing unread counts", "number=%" PRIu64 " of=%" PRIu64, number, known);
+        log_progress(projector);
     } else if (projector->is_building && number >= known) {
         projector->is_building = false;
         log_info("unread counts are computed", "number=%" PRIu64, number);
@@ -154,6 +170,7 @@ void projector_tick(struct projector *projector)
                    clock_ms() >= projector->saving.again_ms;
     bool must_erase = erased_ms != 0 && clock_ms() >= erased_ms + wipe_after_ms();
     if (projector->saving.is_running || (!is_long && !must_erase)) return;
+    if (projector->is_building) log_progress(projector);
     begin_saving(projector);
     int rv = uv_queue_work(projector->follower.loop, &projector->saving.work, save, on_saved);
     assert(rv == 0);

@@ -43,6 +43,7 @@ static struct shared *overview_now(const struct report_input *from, const struct
     struct overview_input input = {
         .cluster = &report->cluster,
         .stuck_webhooks = count_stuck_webhooks(report),
+        .counted = report->is_projecting ? report->projected : 0,
         .chat = from->chat,
         .presence = node_presence(from->node),
         .events = stats->events,

@@ -1,0 +1,205 @@
+// `scripts/bench company`: what changes cost one node while everybody has a page open, in turns
+// with release 0.3.0. Both begin with a copy of the same data, which 0.3.0 has imported.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { request } from '../lib/http.mjs';
+import { writeEntries } from '../lib/slack_export.mjs';
+import { pause, until } from '../lib/wait.mjs';
+import { companyEntries, drawMessage, planCompany, randomFrom, slackId } from './company_export.mjs';
+import { median, oldRelease, say, short } from './nodes.mjs';
+import { fillOptions, forEachNumber, keepSending, loginOf, signIn, teamOptions } from './team.mjs';
+
+// After nodes.mjs has chosen the build.
+const { Cluster, program } = await import('../lib/cluster.mjs');
+const { Page, Socket, topic } = await import('../lib/phoenix.mjs');
+
+const options = ['--http-max-per-address', '0', '--http-max-connections', '20000', '--http-threads', '1', '--chat-rate', '0'];
+const MESSAGES_EACH = 500, RATE = 14, TRAFFIC_S = 10, ACTS = 4, THREAD = 55;
+const SETTLE_MS = 2500; // lists and read markers follow within two seconds
+
+/* ---- measuring ---- */
+
+const cpuMs = ({ pid }) => fs.readdirSync(`/proc/${pid}/task`)
+  .reduce((sum, task) => sum + Number(fs.readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ')[0]) / 1e6, 0);
+const memoryOf = ({ pid }) => Number(/RssAnon:\s+(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) * 1024;
+
+/* The share of a core that the node uses during `act`, and the time that takes. */
+async function busy(node, act) {
+  const from = performance.now(), before = cpuMs(node);
+  await act();
+  const ms = performance.now() - from;
+  return { share: (cpuMs(node) - before) / ms, ms };
+}
+
+/* Waits for the work of a start: the search filter, and in 0.3.0 the scan for mentions. */
+async function calm(node) {
+  let before = 0;
+  await until('the node is idle', async () => {
+    const { share } = await busy(node, () => pause(1000)), isSteady = share < 0.15 && Math.abs(share - before) < 0.02;
+    before = share;
+    return isSteady;
+  }, 900_000);
+}
+
+async function timeToReady(node) {
+  const from = performance.now();
+  node.start();
+  await until('the node is ready', () => node.isReady(), 120_000, 5);
+  return performance.now() - from;
+}
+
+/* ---- people ---- */
+
+async function call(node, cookie, method, where, value = {}) {
+  const body = JSON.stringify(value), headers = { cookie, origin: node.url, 'content-type': 'application/json', 'content-length': body.length };
+  const answer = await request(`${node.url}/api/${where}`, { method, body, headers, ms: 60_000 });
+  if (answer.status >= 300) throw new Error(`${method} ${where}: ${answer.status} ${answer.text}`);
+  return { ...JSON.parse(answer.text), status: answer.status };
+}
+
+async function openPage(node, cookie, where) {
+  const page = await Page.open(node.url, where, { cookie }), socket = await Socket.open(node.url, { csrf: page.csrf });
+  const join = { url: node.url + where, params: { _csrf_token: page.csrf, tz: 0, say: true }, session: page.session };
+  const { status } = (await socket.ask('4', '4', topic, 'phx_join', join, { ms: 120_000 }))[4];
+  if (status !== 'ok') throw new Error(`${where} was not joined`);
+  socket.frames.length = 0;
+  return socket;
+}
+
+async function bytesOf(socket, act) {
+  await pause(SETTLE_MS);
+  socket.frames.length = 0;
+  await act();
+  await pause(SETTLE_MS);
+  return socket.frames.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
+}
+
+/* ---- one run ---- */
+
+async function everydayTraffic(cluster, company, as) {
+  const random = randomFrom(3), newest = new Map();
+  const stop = keepSending(cluster, RATE, async () => {
+    const { place, from, isReply, reactor, mentioned, text } = drawMessage(company, random);
+    const key = place.name.startsWith('D') ? (await as(from, 'POST', 'direct', { with: place.members.filter(one => one !== from).map(loginOf) })).room : place.name;
+    const thread = isReply ? newest.get(key) : undefined;
+    const sent = await as(from, 'POST', `rooms/${key}/messages`, { text: mentioned === undefined ? text : `@${loginOf(mentioned)} ${text}`, thread });
+    if (thread === undefined) newest.set(key, sent.number);
+    if (reactor !== undefined) await as(reactor, 'PUT', `rooms/${key}/messages/${sent.number}/reactions/${encodeURIComponent('👍')}`);
+    return sent;
+  });
+  await pause(TRAFFIC_S * 1000);
+  const statuses = await stop();
+  if (Object.keys(statuses).join() !== '201') throw new Error(`responses to everyday traffic: ${JSON.stringify(statuses)}`);
+}
+
+async function costs(cluster, company, cookies, as) {
+  const [node] = cluster.nodes, { share: idle } = await busy(node, () => pause(2 * SETTLE_MS));
+  const each = async act => {
+    const { share, ms } = await busy(node, async () => {
+      for (let i = 1; i <= ACTS; i++) await act(i).then(() => pause(SETTLE_MS));
+    });
+    return Math.max(0, share - idle) * ms / ACTS;
+  };
+  let last;
+  return {
+    idle: 100 * idle,
+    message: await each(async i => { last = await as(i, 'POST', 'rooms/general/messages', { text: 'good morning' }); }),
+    reaction: await each(i => as(i, 'PUT', `rooms/general/messages/${last.number}/reactions/${encodeURIComponent('👍')}`)),
+    conversation: await each(i => as(i, 'POST', 'direct', { with: [loginOf(cookies.length - 1), loginOf(cookies.length - 2)] })),
+    traffic: 100 * (await busy(node, () => everydayTraffic(cluster, company, as))).share,
+  };
+}
+
+async function sizes(node, cookies, as) {
+  const write = more => as(1, 'POST', 'rooms/general/messages', { text: 'a short reply', ...more }), { number: thread } = await write();
+  for (let i = 0; i < THREAD; i++) await write({ thread });
+  const socket = await openPage(node, cookies[0], `/general/thread/${thread}`);
+  const reply = await bytesOf(socket, () => write({ thread }));
+  const change = await bytesOf(socket, () => socket.ask('4', '5', topic, 'live_patch', { url: `${node.url}/room-1` }));
+  await socket.cut();
+  return { reply, change };
+}
+
+async function run(cluster, company, cookies, release) {
+  const [node] = cluster.nodes, as = (person, ...rest) => call(node, cookies[person], ...rest), { zipf } = randomFrom(4);
+  fs.rmSync(node.dataDir, { recursive: true, force: true });
+  node.program = release.program;
+  const empty = await timeToReady(node);
+  await node.kill();
+  fs.rmSync(node.dataDir, { recursive: true });
+  execFileSync('cp', ['-a', release.kept, node.dataDir]);
+  const ready = await timeToReady(node);
+  await calm(node);
+  const alone = memoryOf(node), shown = cookies.map(() => []);
+  for (const { name, members } of company.rooms) for (const person of members) shown[person].push(name);
+  const sockets = await forEachNumber(cookies.length, person => openPage(node, cookies[person], `/${shown[person][zipf(shown[person].length)]}`));
+  await calm(node);
+  const page = (memoryOf(node) - alone) / cookies.length;
+  const figures = { empty, ready, memory: alone / 1e6, page, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as) };
+  if (!sockets.every(socket => socket.isOpen)) throw new Error('the pages did not stay open');
+  await node.kill();
+  return figures;
+}
+
+/* ---- the data ---- */
+
+/* Leaves the data of both releases. Resolves to everybody's cookie, and the time of the first build. */
+async function prepare(cluster, company, people, messages, [before, now]) {
+  const [node] = cluster.nodes, at = name => path.join(cluster.dir, name), numbers = Array.from({ length: people }, (_, number) => number);
+  const keep = async ({ kept }) => {
+    await node.stop(120_000);
+    execFileSync('cp', ['-a', node.dataDir, kept]);
+  };
+  say(`importing ${people} people and ${messages} messages`);
+  writeEntries(at('export.zip'), companyEntries(company, people, messages));
+  fs.writeFileSync(at('people.tsv'), `slack_id\tlogin\trole\tactive\tproxy_login\n${numbers.map(number =>
+    `${slackId(number)}\t${loginOf(number)}\t${number === 0 ? 'admin' : 'member'}\tyes\t${loginOf(number)}\n`).join('')}`);
+  fs.mkdirSync(node.dir, { recursive: true });
+  execFileSync(before.program, ['import', 'slack', at('export.zip'), '--people', at('people.tsv'), '--data-dir', node.dataDir, '--node-name', node.name], { stdio: 'pipe' });
+  await Object.assign(node, { program: before.program }).start(fillOptions).ready(120_000);
+  const cookies = await forEachNumber(people, number => signIn(node, number));
+  await keep(before);
+  cluster.options.push(...teamOptions);
+  const from = performance.now();
+  await Object.assign(node, { program }).start().ready(120_000);
+  await until('the counts are built', async () => (({ projected, events }) => projected === events)((await node.status()).chat), 900_000, 50);
+  const build = performance.now() - from;
+  await cluster.finishUpgrade();
+  await keep(now);
+  return { cookies, build, checkpoint: fs.statSync(path.join(now.kept, 'projections')).size };
+}
+
+const rows = {
+  reaction: 'a reaction, ms of CPU', conversation: 'a new conversation, ms of CPU', message: 'a message to everybody, ms of CPU',
+  traffic: `${RATE} everyday messages a second, % of a core`, idle: 'nothing happens, % of a core', reply: `a reply in an open thread of ${THREAD}, bytes`,
+  change: 'a change of room, bytes', page: 'memory of an idle page, bytes', memory: 'memory without pages, MB', ready: 'ready after a start, ms',
+  empty: 'the same for an empty node, ms',
+};
+
+async function measureSize(people, messages, repeats) {
+  const cluster = await Cluster.prepare({ nodes: 1, options: [...options] }), company = planCompany(people);
+  const releases = [oldRelease('0.3.0'), program].map((one, i) => ({ program: one, kept: path.join(cluster.dir, `kept-${i}`), runs: [] }));
+  try {
+    const { cookies, build, checkpoint } = await prepare(cluster, company, people, messages, releases);
+    for (let round = 1; round <= repeats; round++) {
+      say(`round ${round} of ${repeats}`);
+      for (const release of releases) release.runs.push(await run(cluster, company, cookies, release));
+    }
+    const line = (what, ...cells) => what.padEnd(46) + cells.map(cell => cell.padStart(12)).join('');
+    const text = [line(`${people} people, ${messages} messages`, '0.3.0', 'now', 'ratio'), ...Object.entries(rows).map(([name, what]) => {
+      const [was, is] = releases.map(({ runs }) => median(runs.map(figures => figures[name])));
+      return line(`  ${what}`, short(was), short(is), (is / was).toFixed(3));
+    }), `  the first build of the counts took ${short(build / 1000)} s; their checkpoint has ${short(checkpoint / 1e6)} MB`].join('\n');
+    return { text, people, messages, build, checkpoint, before: releases[0].runs, now: releases[1].runs };
+  } finally {
+    await cluster.down();
+  }
+}
+
+/* Without `people`, measures 200 and 2,000. */
+export async function company(people, messages, repeats) {
+  const results = [];
+  for (const count of people ? [people] : [200, 2000]) results.push(await measureSize(count, messages ?? count * MESSAGES_EACH, repeats));
+  return { text: results.map(({ text }) => text).join('\n\n'), results, faults: [] };
+}
