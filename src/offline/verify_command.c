@@ -202,7 +202,7 @@ static int project(struct verify *verify, struct projections *projections)
     return rv;
 }
 
-/* Compares a checkpoint with a replay of all events. One that a node would not use is no damage. */
+/* Compares a checkpoint with a replay of all events. Accepts one that a node would not use. */
 static void check_counts(struct verify *verify, struct projections *projections, const char *path)
 {
     struct errmsg errmsg = {.text = "the checkpoint is of another history"};

@@ -153,7 +153,7 @@ static void make_reading_only(struct lists *lists, struct buf *scratch)
     lists->reading_only = arena_move(&lists->arena, scratch);
 }
 
-/* Explains why this node does not show the newest messages or counts yet, and how much is missing. */
+/* Explains why this node lacks the newest messages or counts, and how much is missing. */
 static void make_lagging(struct lists *lists, struct buf *scratch)
 {
     const struct overview *overview = lists->overview;

@@ -236,8 +236,8 @@ struct seeing { /* the open room */
     uint64_t thread; /* of the last item */
 };
 
-/* What is in sight reads the mentions that edits added. Marks the link below the first message of
- * each thread that has unread replies. */
+/* Marks mentions that edits added as read if they are in sight. Marks the link below the first
+ * message of each thread that has unread replies. */
 static void see_item(void *owner, const struct inbox_item *item)
 {
     struct seeing *seeing = owner;

@@ -141,7 +141,7 @@ static int by_thread(const void *left, const void *right)
     return (a->number > b->number) - (a->number < b->number);
 }
 
-/* Of two rows for one message, the later one stays, because it is read last. */
+/* The later of a message's rows stays, because it is read last. */
 static int by_thread_and_age(const void *left, const void *right)
 {
     const struct mention_row *a = left, *b = right;

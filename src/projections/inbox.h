@@ -1,4 +1,4 @@
-/* What waits for one person: the projections, as seen with their account and their read markers.
+/* A person's inbox: the projections, as seen with their account and their read markers.
  *
  * This is the read check of the projections. It is also the only place that says what is unread:
  *

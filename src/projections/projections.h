@@ -28,7 +28,7 @@
 
 enum { PROJECTIONS_VERSION = 1 };
 
-/* Of a struct room_id, room_key or sender_id. */
+/* Takes a struct room_id, room_key or sender_id. */
 static inline uint64_t short_id(const void *id)
 {
     return little_load(id, 8);

@@ -1,7 +1,7 @@
 /* The projection of threads: their replies, and who follows them.
  *
  * People follow a thread that they began or have replied in, and each thread in a direct
- * conversation of theirs. Leaving the room ends that, until they reply again. Who follows depends
+ * conversation of theirs. Leaving the room ends that, until they reply again. Following depends
  * only on the heads of events, so removing a reply does not change it.
  */
 #include "chat/changes.h"

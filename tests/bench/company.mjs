@@ -144,7 +144,7 @@ async function run(cluster, company, cookies, release) {
 
 /* ---- the data ---- */
 
-/* Leaves the data of both releases. Resolves to everybody's cookie, and the time of the first build. */
+/* Leaves the data of both releases. Resolves to the cookies and the first build's figures. */
 async function prepare(cluster, company, people, messages, [before, now]) {
   const [node] = cluster.nodes, at = name => path.join(cluster.dir, name), numbers = Array.from({ length: people }, (_, number) => number);
   const keep = async ({ kept }) => {
@@ -154,7 +154,7 @@ async function prepare(cluster, company, people, messages, [before, now]) {
   say(`importing ${people} people and ${messages} messages`);
   writeEntries(at('export.zip'), companyEntries(company, people, messages));
   fs.writeFileSync(at('people.tsv'), `slack_id\tlogin\trole\tactive\tproxy_login\n${numbers.map(number =>
-    `${slackId(number)}\t${loginOf(number)}\t${number === 0 ? 'admin' : 'member'}\tyes\t${loginOf(number)}\n`).join('')}`);
+    [slackId(number), loginOf(number), number === 0 ? 'admin' : 'member', 'yes', loginOf(number)].join('\t')).join('\n')}\n`);
   fs.mkdirSync(node.dir, { recursive: true });
   execFileSync(before.program, ['import', 'slack', at('export.zip'), '--people', at('people.tsv'), '--data-dir', node.dataDir, '--node-name', node.name], { stdio: 'pipe' });
   await Object.assign(node, { program: before.program }).start(fillOptions).ready(120_000);

@@ -1,7 +1,7 @@
 // The Slack export of an invented company, the same in every run.
 //
 // Each person brings 1.5 rooms and 20 direct conversations, so a sidebar has about 65 rows. Sizes
-// and traffic follow Zipf's law. Of the messages, 40 % are direct, 30 % are replies, 12 % have a
+// and traffic follow Zipf's law. 40 % of the messages are direct, 30 % are replies, 12 % have a
 // reaction and 9 % a mention.
 import { deflated, reaction, room, start, ts, user } from '../lib/slack_export.mjs';
 import { loginOf } from './team.mjs';

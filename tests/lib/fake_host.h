@@ -62,6 +62,6 @@ void fake_request_free(struct fake_request *request);
 struct session fake_identity(const struct fake_host *fake, struct slice session, struct slice name);
 /* Says that the person has read everything in a room before `seq`. */
 void fake_host_read(struct fake_host *fake, struct slice room, uint64_t seq);
-/* Tells the projections that the room has `count` messages. Those from `first` to `last` are removed. */
+/* Projects a room with `count` messages. Those from `first` to `last` are removed. */
 void fake_host_project(struct fake_host *fake, struct slice room, uint64_t count, uint64_t first,
                        uint64_t last);
