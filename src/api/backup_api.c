@@ -16,7 +16,7 @@
 
 enum { GONE_MS = 5000 }; /* a voter that is away for longer counts as gone */
 
-static_assert(BACKUP_RESPONSE_BYTES + READ_LASTING_BUCKET_MAX * READ_RECORD_SIZE < RESPONSE_MAX,
+static_assert(BACKUP_RESPONSE_BYTES + READ_BUCKET_FULL * READ_RECORD_SIZE < RESPONSE_MAX,
               "a response has room for one more bucket of read markers");
 
 const struct field backup_fields[] = {

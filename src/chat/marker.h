@@ -4,12 +4,14 @@
  * bits, and to the next generation in its upper bits. Positions of earlier generations no
  * longer count. Only a cluster with accounts has generations.
  *
- * Three kinds of marker count events instead of a room's messages. Mentions below them are read:
+ * Four kinds of marker count events instead of a room's messages. Mentions below them are read:
  *
- *   marker_of_all     in all rooms. It is set by "Mark all as read", and when a browser in an open
- *                     cluster gets a name
- *   marker_of_edits   those that edits have added in one room, to messages that may be read already
- *   marker_of_thread  the replies in one thread
+ *   marker_of_all      in all rooms. It is set by "Mark all as read", and when a browser in an open
+ *                      cluster gets a name
+ *   marker_of_edits    those that edits have added in one room, to messages that may be read
+ *   marker_of_thread   the replies in one thread
+ *   marker_of_threads  the replies in a range of threads. It replaces their evicted markers
+ *                      (projections/read_threads.h)
  */
 #pragma once
 #include "base/little_endian.h"
@@ -43,20 +45,52 @@ static inline struct room_key marker_of_edits(struct room_key room)
     return room;
 }
 
-/* The key is a tag and the number of the thread's first message. */
-enum { MARKER_THREAD_TAG = 0x7e54c9 };
+/* These keys are a tag above a number. A thread's number is that of its first message. */
+enum {
+    MARKER_THREAD_TAG = 0x7e54c9,
+    MARKER_THREADS_TAG = 0x7e54d0, /* plus the level */
+    THREAD_LEVELS = 10
+};
+
+static inline struct room_key marker_tagged(uint64_t tag, uint64_t number)
+{
+    struct room_key key = {{0}};
+    little_store((char *)key.bytes, tag << MARKER_SEQ_BITS | marker_seq(number), sizeof key.bytes);
+    return key;
+}
+
+static inline uint64_t marker_tag(const struct room_key *key)
+{
+    return little_load((const char *)key->bytes, sizeof key->bytes) >> MARKER_SEQ_BITS;
+}
+
+static inline uint64_t marker_number(const struct room_key *key)
+{
+    return marker_seq(little_load((const char *)key->bytes, sizeof key->bytes));
+}
 
 static inline struct room_key marker_of_thread(uint64_t thread)
 {
-    struct room_key key = {{0}};
-    little_store((char *)key.bytes,
-                 (uint64_t)MARKER_THREAD_TAG << MARKER_SEQ_BITS | marker_seq(thread),
-                 sizeof key.bytes);
-    return key;
+    return marker_tagged(MARKER_THREAD_TAG, thread);
 }
 
 static inline bool marker_is_of_thread(const struct room_key *key)
 {
-    return little_load((const char *)key->bytes, sizeof key->bytes) >> MARKER_SEQ_BITS ==
-           MARKER_THREAD_TAG;
+    return marker_tag(key) == MARKER_THREAD_TAG;
+}
+
+/* A range of level 0 is one thread. Each further level joins 8 ranges. */
+static inline uint64_t thread_range(uint64_t thread, unsigned level)
+{
+    return thread >> 3 * level;
+}
+
+static inline struct room_key marker_of_threads(uint64_t thread, unsigned level)
+{
+    return marker_tagged(MARKER_THREADS_TAG + level, thread_range(thread, level));
+}
+
+static inline bool marker_is_of_threads(const struct room_key *key)
+{
+    return marker_tag(key) - MARKER_THREADS_TAG < THREAD_LEVELS;
 }

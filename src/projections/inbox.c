@@ -106,6 +106,24 @@ uint64_t first_unread(uint64_t position, const struct membership *membership)
     return marker_seq(position);
 }
 
+uint64_t inbox_range_position(const struct inbox_reader *reader, uint64_t thread)
+{
+    uint64_t highest = 0;
+    for (unsigned level = 0; level < THREAD_LEVELS; level++) {
+        uint64_t position = position_of(reader, marker_of_threads(thread, level));
+        if (position > highest) highest = position;
+    }
+    return highest;
+}
+
+/* The thread's position, as far as it matters for the replies up to `number`. */
+static uint64_t thread_position(const struct inbox_reader *reader, uint64_t thread, uint64_t number)
+{
+    uint64_t own = position_of(reader, marker_of_thread(thread));
+    uint64_t range = own > number ? 0 : inbox_range_position(reader, thread);
+    return own > range ? own : range;
+}
+
 static bool is_mention_unread(const struct looking *looking, const struct mention_row *row)
 {
     bool is_new = row->since >= looking->all;
@@ -114,7 +132,7 @@ static bool is_mention_unread(const struct looking *looking, const struct mentio
         return is_new || is_marked_unread;
     if (!is_new) return false;
     if (row->thread != 0 &&
-        row->number >= position_of(looking->reader, marker_of_thread(row->thread)))
+        row->number >= thread_position(looking->reader, row->thread, row->number))
         return true;
     return row->since != row->number &&
            row->since >= position_of(looking->reader, marker_of_edits(looking->key));
@@ -230,10 +248,14 @@ static void give_followed(const struct looking *looking, const struct named *nam
         .room = followed->room, .thread = followed->thread, .number = followed->since + 1};
     if ((looking->parts & INBOX_READ) == 0 && key.number < looking->all) key.number = looking->all;
     struct tree_range range = tree_range(&looking->tables[TABLE_REPLIES], &key, 2);
-    uint64_t read = UINT64_MAX; /* the thread's position, once it is needed */
+    uint64_t read = 0;     /* the thread's position */
+    bool is_final = false; /* `read` holds for all later replies */
     for (const struct reply_row *row; (row = tree_next(&range)) != NULL;) {
         if (row->sender == looking->person || is_named(named, row->thread, row->number)) continue;
-        if (read == UINT64_MAX) read = position_of(looking->reader, marker_of_thread(row->thread));
+        if (row->number >= read && !is_final) {
+            read = thread_position(looking->reader, row->thread, row->number);
+            is_final = row->number >= read;
+        }
         bool is_in_room =
             row->seq != 0 && (row->seq < marker_seq(looking->position) ||
                               is_named(named, 0, row->number) || is_direct_line(looking, row->seq));
@@ -251,7 +273,8 @@ static void give_replies(const struct looking *looking, const struct named *name
     for (size_t i = 0; i < named->count; i++)
         if (named->all[i].thread != 0) give_mention(looking, &named->all[i]);
     bool has_begun = looking->reader->account != NULL || looking->all != 0;
-    if ((looking->parts & INBOX_REPLIES) == 0 || looking->is_muted || !has_begun) return;
+    bool is_muted = looking->is_muted && (looking->parts & INBOX_MUTED) == 0;
+    if ((looking->parts & INBOX_REPLIES) == 0 || is_muted || !has_begun) return;
     struct follower_row key = {.person = looking->person,
                                .room = looking->room->room,
                                .thread = looking->room->gone_number + 1};
@@ -329,8 +352,10 @@ void inbox_rooms(struct buf *out, const struct inbox_reader *reader)
     const struct account *account = reader->account;
     const struct tree *tables = reader->projections->tables;
     assert(out->len == 0);
-    for (size_t i = 0; account != NULL && i < account->memberships_count; i++)
-        buf_append(out, &(uint64_t){short_id(&account->memberships[i].room)}, sizeof(uint64_t));
+    for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
+        uint64_t room = short_id(&account->memberships[i].room);
+        buf_append(out, &room, sizeof room);
+    }
     for (size_t i = 0; i < reader->targets_count; i++)
         if (account == NULL || reader->targets[i].target != EVERYBODY)
             add_rooms(out, &tables[TABLE_MENTIONS], reader->targets[i].target);

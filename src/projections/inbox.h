@@ -54,6 +54,8 @@ struct unread {
 /* The seq of the first unread message, or 0 if that is unknown. Messages from before somebody
  * joined a room count as read. `membership` may be NULL. */
 uint64_t first_unread(uint64_t position, const struct membership *membership);
+/* The position that evicted markers have left for this thread (read_threads.h), or 0. */
+uint64_t inbox_range_position(const struct inbox_reader *reader, uint64_t thread);
 struct unread inbox_count(const struct inbox_reader *reader, uint64_t room);
 
 /* ---- items ---- */
@@ -63,7 +65,8 @@ enum inbox_part {
     INBOX_DIRECT = 2,   /* unread direct messages */
     INBOX_NAMED = 4,    /* replies that name or quote the person */
     INBOX_REPLIES = 8,  /* those, and all others in followed threads */
-    INBOX_READ = 16     /* also the items that are read */
+    INBOX_READ = 16,    /* also the items that are read */
+    INBOX_MUTED = 32    /* also the replies in muted rooms */
 };
 
 struct inbox_item {

@@ -13,11 +13,12 @@
 enum {
     VERSION = 1,
     CHECKED_SIZE = READ_RECORD_SIZE - 4,
-    FILE_MAX = READ_RECORD_SIZE *
-               (READ_BUCKETS * READ_LASTING_BUCKET_MAX + 1), /* the head and a full table */
     SPARE_SIZE = 1024 * 1024, /* a log may exceed twice the table's size by this much */
     CHUNK_SIZE = 16 * 1024 * READ_RECORD_SIZE
 };
+
+/* The head, a full table, and as many evicted records. */
+#define FILE_MAX ((size_t)READ_RECORD_SIZE * (2 * READ_BUCKETS * READ_BUCKET_FULL + 1))
 
 static const char magic[8] = {'L', 'T', 'E', 'A', 'R', 'E', 'A', 'D'};
 
@@ -108,8 +109,10 @@ bool markers_file_begin(struct markers_file *file, struct read_markers *markers,
         char head[READ_RECORD_SIZE];
         make_head(head, cluster);
         buf_append(&file->waiting, head, sizeof head);
-        for (size_t i = 0; i < READ_BUCKETS; i++)
+        for (size_t i = 0; i < READ_BUCKETS; i++) {
             buf_add(&file->waiting, buf_slice(&markers->buckets[i]));
+            buf_add(&file->waiting, buf_slice(&markers->evicted[i])); /* not replaced yet */
+        }
     } else {
         buf_add(&file->waiting, buf_slice(unsaved));
     }

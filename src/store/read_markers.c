@@ -13,7 +13,9 @@ enum {
     KEY_SIZE = PERSON_SIZE + sizeof(struct room_key), /* what records are sorted by */
     CHECKED_SIZE = READ_RECORD_SIZE - 4,
     GATHERED_MAX = 1024 * 1024, /* bytes of news, and of unsaved records */
-    LASTING_DAYS = 1 << 24      /* more than any day since 1970 that an event can have */
+    LASTING_DAYS = 1 << 24,     /* more than any day since 1970 that an event can have */
+    PERMANENT_DAYS = 2 * LASTING_DAYS,
+    THREADS_SHARE = 5 /* permanent markers leave at least one fifth of a limit to the others */
 };
 
 static_assert(READ_BUCKETS <= 1 << 16, "two bytes of a person's id choose the bucket");
@@ -42,6 +44,23 @@ static uint64_t seq_of(const char *record)
 static uint32_t last_day_of(const char *record)
 {
     return little_load_u32(record + KEY_SIZE + 8);
+}
+
+static struct room_key key_of(const char *record)
+{
+    struct room_key key;
+    memcpy(&key, record + PERSON_SIZE, sizeof key);
+    return key;
+}
+
+static bool is_lasting(const char *record)
+{
+    return last_day_of(record) >= LASTING_DAYS;
+}
+
+static bool is_permanent(const char *record)
+{
+    return last_day_of(record) >= PERMANENT_DAYS;
 }
 
 bool markers_is_sound(const char *record)
@@ -78,9 +97,11 @@ static bool is_at(struct slice records, size_t at, const void *key, size_t len)
 
 static struct slice records_of(struct slice records, const void *person)
 {
-    size_t from = find(records, person, PERSON_SIZE), to = from;
-    while (is_at(records, to, person, PERSON_SIZE))
-        to += READ_RECORD_SIZE;
+    char last[KEY_SIZE];
+    memset(last, 0xff, sizeof last);
+    memcpy(last, person, PERSON_SIZE);
+    size_t from = find(records, person, PERSON_SIZE), to = find(records, last, sizeof last);
+    if (is_at(records, to, last, sizeof last)) to += READ_RECORD_SIZE;
     return slice_first(slice_skip(records, from), to - from);
 }
 
@@ -192,8 +213,7 @@ static void filter(struct read_markers *markers, size_t bucket,
  * outlasts those of readers without a name. */
 static int64_t strength_of(const char *record)
 {
-    struct room_key key;
-    memcpy(&key, record + PERSON_SIZE, sizeof key);
+    struct room_key key = key_of(record);
     return (int64_t)last_day_of(record) -
            (marker_is_of_thread(&key) ? READ_KEPT_FIRST_DAYS - READ_KEPT_NAMELESS_DAYS - 1 : 0);
 }
@@ -211,24 +231,37 @@ static bool is_other(const void *one, const char *record)
     return memcmp(record, one, KEY_SIZE) != 0;
 }
 
+/* Returns the record that must go before `record` joins its rivals, which may be `record` itself.
+ * Returns NULL if there is room. */
+static const char *find_loser(struct slice rivals, size_t limit, const char *record)
+{
+    const char *weakest = record;
+    size_t count = rivals.len / READ_RECORD_SIZE, evictable = !is_permanent(record);
+    if (count < limit) return NULL;
+    for (size_t at = 0; at < rivals.len; at += READ_RECORD_SIZE) {
+        evictable += !is_permanent(rivals.at + at);
+        if (is_weaker(rivals.at + at, weakest)) weakest = rivals.at + at;
+    }
+    if (count >= READ_BUCKET_FULL) return is_permanent(weakest) ? record : weakest;
+    return !is_lasting(weakest) || evictable > limit / THREADS_SHARE ? weakest : NULL;
+}
+
 /* Returns false if the table has no place for this record, because all others are kept longer. */
 static bool make_room(struct read_markers *markers, size_t bucket, const char *record)
 {
-    char weakest[READ_RECORD_SIZE];
-    struct slice rivals = records_of(buf_slice(&markers->buckets[bucket]), record);
-    bool is_lasting = last_day_of(record) >= LASTING_DAYS;
-    if (rivals.len / READ_RECORD_SIZE < (is_lasting ? READ_LASTING_ROOMS_MAX : READ_ROOMS_MAX)) {
-        rivals = buf_slice(&markers->buckets[bucket]);
-        if (rivals.len / READ_RECORD_SIZE <
-            (is_lasting ? READ_LASTING_BUCKET_MAX : READ_BUCKET_MAX))
-            return true;
-    }
-    memcpy(weakest, record, sizeof weakest);
-    for (size_t at = 0; at < rivals.len; at += READ_RECORD_SIZE)
-        if (is_weaker(rivals.at + at, weakest)) memcpy(weakest, rivals.at + at, sizeof weakest);
-    if (!is_other(record, weakest)) return false;
-    filter(markers, bucket, is_other, weakest);
-    return true;
+    char evicted[READ_RECORD_SIZE];
+    struct slice all = buf_slice(&markers->buckets[bucket]);
+    bool lasts = is_lasting(record);
+    const char *loser = find_loser(records_of(all, record),
+                                   lasts ? READ_LASTING_ROOMS_MAX : READ_ROOMS_MAX, record);
+    if (loser == NULL)
+        loser = find_loser(all, lasts ? READ_LASTING_BUCKET_MAX : READ_BUCKET_MAX, record);
+    if (loser == NULL) return true;
+    memcpy(evicted, loser, sizeof evicted);
+    if (is_lasting(evicted) && !is_permanent(evicted))
+        buf_append(&markers->evicted[bucket], evicted, sizeof evicted);
+    if (loser != record) filter(markers, bucket, is_other, evicted);
+    return loser != record;
 }
 
 /* Merges one record, which then has the higher values. Returns false if nothing has changed. */
@@ -237,7 +270,10 @@ static bool merge(struct read_markers *markers, char record[READ_RECORD_SIZE])
     size_t bucket = bucket_of(record);
     struct slice records = buf_slice(&markers->buckets[bucket]);
     size_t at = find(records, record, KEY_SIZE);
+    struct room_key key = key_of(record);
     if (last_day_of(record) < markers->day) return false;
+    if (is_lasting(record) && !is_permanent(record) && !marker_is_of_thread(&key))
+        set_values(record, seq_of(record), last_day_of(record) - LASTING_DAYS + PERMANENT_DAYS);
     if (is_at(records, at, record, KEY_SIZE)) {
         const char *old = records.at + at;
         uint64_t seq = seq_of(record);
@@ -308,6 +344,43 @@ size_t markers_merge(struct read_markers *markers, struct slice records)
     return records.len > 0 ? damaged + 1 : damaged;
 }
 
+static int by_person(const void *a, const void *b)
+{
+    return memcmp(a, b, PERSON_SIZE);
+}
+
+void markers_offer_evicted(struct read_markers *markers, uint64_t highest,
+                           bool (*take)(void *owner, const struct evicted_marker *all,
+                                        size_t count),
+                           void *owner)
+{
+    for (size_t i = 0; i < READ_BUCKETS; i++) {
+        if (markers->evicted[i].len == 0) continue;
+        struct buf taken = markers->evicted[i]; /* `take` may evict more */
+        buf_init(&markers->evicted[i], taken.max);
+        qsort(taken.at, taken.len / READ_RECORD_SIZE, READ_RECORD_SIZE, by_person);
+        struct evicted_marker *all = mem_new_array(taken.len / READ_RECORD_SIZE, sizeof *all);
+        for (struct slice rest = buf_slice(&taken), own; rest.len > 0;
+             rest = slice_skip(rest, own.len)) {
+            size_t count = 0;
+            own = slice_first(rest, 0);
+            for (; is_at(rest, own.len, rest.at, PERSON_SIZE); own.len += READ_RECORD_SIZE) {
+                struct room_key key = key_of(rest.at + own.len);
+                all[count] = (struct evicted_marker){.thread = marker_number(&key),
+                                                     .position = seq_of(rest.at + own.len)};
+                memcpy(&all[count].person, rest.at, PERSON_SIZE);
+                count += all[count].position <= highest;
+            }
+            bool is_taken = count == 0 || take(owner, all, count);
+            for (size_t at = 0; at < own.len; at += READ_RECORD_SIZE)
+                if (!is_taken || seq_of(own.at + at) > highest)
+                    buf_append(&markers->evicted[i], own.at + at, READ_RECORD_SIZE);
+        }
+        mem_free(all);
+        buf_close(&taken);
+    }
+}
+
 static bool is_current(const void *day, const char *record)
 {
     return last_day_of(record) >= *(const uint32_t *)day;
@@ -367,7 +440,7 @@ static uint64_t highest_position(const void *owner, const struct room_key *room)
     const struct room_ends *ends = owner;
     const struct room_end *end = bsearch(room, ends->all, ends->count, sizeof *ends->all, by_key);
     if (end != NULL) return end->seq + 1;
-    return marker_is_of_thread(room) ? ends->number + 1 : 0;
+    return marker_is_of_thread(room) || marker_is_of_threads(room) ? ends->number + 1 : 0;
 }
 
 void markers_fit(struct read_markers *markers, const struct chat *chat)
@@ -399,8 +472,10 @@ size_t markers_count(const struct read_markers *markers)
 struct read_markers *markers_new(void)
 {
     struct read_markers *markers = mem_new(sizeof *markers);
-    for (size_t i = 0; i < READ_BUCKETS; i++)
-        buf_init(&markers->buckets[i], READ_LASTING_BUCKET_MAX * READ_RECORD_SIZE);
+    for (size_t i = 0; i < READ_BUCKETS; i++) {
+        buf_init(&markers->buckets[i], (size_t)READ_BUCKET_FULL * READ_RECORD_SIZE);
+        buf_init(&markers->evicted[i], (size_t)READ_BUCKET_FULL * READ_RECORD_SIZE);
+    }
     buf_init(&markers->news, GATHERED_MAX);
     buf_init(&markers->unsaved, GATHERED_MAX);
     return markers;
@@ -408,8 +483,10 @@ struct read_markers *markers_new(void)
 
 void markers_free(struct read_markers *markers)
 {
-    for (size_t i = 0; i < READ_BUCKETS; i++)
+    for (size_t i = 0; i < READ_BUCKETS; i++) {
         buf_close(&markers->buckets[i]);
+        buf_close(&markers->evicted[i]);
+    }
     buf_close(&markers->news);
     buf_close(&markers->unsaved);
     mem_free(markers);

@@ -23,7 +23,10 @@
  * the newest message, which all nodes agree on.
  *
  * An account's positions last, because without them old mentions would be unread again. Their last
- * day is millennia ahead, and they have higher limits.
+ * day is millennia ahead, and they have higher limits. At those limits only markers of single
+ * threads are evicted, and projections/read_threads.h replaces them. The others are permanent.
+ * Their last day is later than any thread's, so nodes of release 0.3.0 evict the same markers.
+ * Permanent markers may exceed the limits, up to READ_BUCKET_FULL.
  *
  * A person who logs in for the first time gets the positions of the visitor that their browser was
  * before (markers_ahead).
@@ -41,7 +44,10 @@
  *
  *   person's id 16 | room's key 8 | seq u64 | last day u32, since 1970 | CRC-32C of the 36 bytes
  */
-enum { READ_RECORD_SIZE = 40 };
+enum {
+    READ_RECORD_SIZE = 40,
+    READ_BUCKET_FULL = 50000 /* positions; such a bucket takes no new one unless it can evict */
+};
 
 struct chat;
 
@@ -53,8 +59,9 @@ struct read_markers {
     uint64_t digests[READ_BUCKETS];   /* equal for equal buckets, on every node */
     bool is_changed[READ_BUCKETS];    /* since the web threads got the last copy */
     uint32_t day;                     /* of the newest message, since 1970 */
-    struct buf news;    /* records raised by markers_raise; the sender to other nodes empties it */
-    struct buf unsaved; /* records raised in any way; markers_file.h empties it */
+    struct buf news; /* records raised by markers_raise; the sender to other nodes empties it */
+    struct buf evicted[READ_BUCKETS]; /* accounts' records; markers_offer_evicted empties them */
+    struct buf unsaved;               /* records raised in any way; markers_file.h empties it */
 };
 
 struct read_markers *markers_new(void);
@@ -77,6 +84,18 @@ void markers_wrote(struct read_markers *markers, const struct sender_id *sender_
 
 /* Merges records from elsewhere. Leaves out damaged ones and returns their number. */
 size_t markers_merge(struct read_markers *markers, struct slice records);
+
+struct evicted_marker { /* of a thread */
+    struct sender_id person;
+    uint64_t thread, position;
+};
+
+/* Calls `take` for each person with evicted markers, and passes those up to position `highest`.
+ * They are forgotten if it returns true. It may raise markers. */
+void markers_offer_evicted(struct read_markers *markers, uint64_t highest,
+                           bool (*take)(void *owner, const struct evicted_marker *all,
+                                        size_t count),
+                           void *owner);
 
 /* Lowers positions that lie beyond the end of their room, and drops those of rooms that are gone.
  * `end` returns 0 for these, else the seq after the last one. */

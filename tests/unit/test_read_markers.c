@@ -371,8 +371,29 @@ static void an_account_keeps_all_its_positions(void **state)
         markers_raise_lasting(markers, &ann, &key, 1);
     }
     markers_set_day(markers, TODAY + 20 * READ_KEPT_DAYS);
-    markers_raise_lasting(markers, &ann, &tea, 2); /* replaces one that was read longer ago */
-    assert_int_equal(sum_of(markers, &ann), READ_LASTING_ROOMS_MAX + 1);
+    markers_raise_lasting(markers, &ann, &tea, 2);
+    assert_int_equal(markers_count(markers), READ_LASTING_ROOMS_MAX + 1);
+    assert_int_equal(up_to(markers, &ann, &tea), 2);
+}
+
+/* The first person reaches their own limit, and all together that of the bucket. */
+static void threads_never_evict_the_rooms_of_an_account(void **state)
+{
+    struct read_markers *markers = *state;
+    enum { PEOPLE = 4, MORE = 20 };
+    const struct sender_id first = person(0, 1);
+    markers_raise_lasting(markers, &first, &tea, 7);
+    markers_raise_lasting(markers, &first, &marker_of_all, 9);
+    markers_set_day(markers, TODAY + 2 * READ_KEPT_DAYS);
+    for (unsigned i = 0; i < READ_LASTING_BUCKET_MAX + 2 * MORE; i++) {
+        struct sender_id reader =
+            person(i < READ_LASTING_ROOMS_MAX + MORE ? 0 : 1 + i % (PEOPLE - 1), 1);
+        struct room_key key = marker_of_thread(i + 1);
+        markers_raise_lasting(markers, &reader, &key, i + 2);
+    }
+    assert_int_equal(markers_count(markers), READ_LASTING_BUCKET_MAX);
+    assert_int_equal(up_to(markers, &first, &tea), 7);
+    assert_int_equal(up_to(markers, &first, &marker_of_all), 9);
 }
 
 static void marking_as_unread_wins_over_what_was_read_before(void **state)
@@ -419,6 +440,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(dropped_positions_do_not_return, setup, teardown),
         cmocka_unit_test_setup_teardown(invented_ids_push_out_each_other, setup, teardown),
         cmocka_unit_test_setup_teardown(an_account_keeps_all_its_positions, setup, teardown),
+        cmocka_unit_test_setup_teardown(threads_never_evict_the_rooms_of_an_account, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(threads_do_not_push_out_rooms, setup, teardown),
         cmocka_unit_test_setup_teardown(marking_as_unread_wins_over_what_was_read_before, setup,
                                         teardown),

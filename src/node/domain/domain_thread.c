@@ -895,6 +895,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->raft_durable = domain->meta.raft_durable;
     markers_keeper_open(&domain->markers, options->dir);
     domain->markers.chat = &domain->chat;
+    domain->markers.projections = &domain->projector.shown;
 
     uv_loop_init(&domain->loop);
     uv_sem_init(&domain->quiet, 0);

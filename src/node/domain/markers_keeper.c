@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "projections/read_threads.h"
 
 enum { TELL_EVERY_MS = 1000, AFTER_FAILURE_MS = 60 * 1000, WRITTEN_MAX = 100 * 1000 };
 
@@ -82,6 +83,8 @@ void markers_keeper_tell(struct markers_keeper *keeper, struct mailbox *const *w
     struct markers_change changes[READ_BUCKETS];
     if (now_ms - keeper->told_ms < TELL_EVERY_MS) return;
     take_written(keeper);
+    if (keeper->projections != NULL)
+        read_threads_keep(keeper->markers, keeper->projections, keeper->chat->accounts);
     size_t count = take_changed(keeper->markers, changes);
     if (count == 0) return;
     keeper->told_ms = now_ms;

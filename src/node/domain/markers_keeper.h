@@ -10,7 +10,8 @@
 #include "store/markers_file.h"
 
 struct markers_keeper {
-    const struct chat *chat; /* may be NULL; set it after markers_keeper_open */
+    const struct chat *chat;               /* may be NULL; set it after markers_keeper_open */
+    const struct projections *projections; /* set it together with `chat` */
     struct read_markers *markers;
     /* its own */
     struct data_dir *dir;
