@@ -13,6 +13,8 @@
  *       events have salts (chat/event.h), and backups are version 2 (store/backup.h)
  *   3   bots are accounts (chat/accounts.h); there are more kinds of events (chat/kinds.h);
  *       replaced descriptions are erased (chat/room.h); the log has the cursors of webhooks
+ *   4   batches and all events have version 4 (chat/command.h, chat/event.h). It selects the rules
+ *       that docs/formats.md lists
  *
  * `livetea finish-upgrade` switches the format with an entry in the log. This is allowed once every
  * member has reported that it reads the new format; for a member that is away, its last report
@@ -26,6 +28,7 @@
  */
 #pragma once
 #include "base/err.h"
+#include "chat/command.h"
 #include "cluster/members/change.h"
 #include "cluster/members/peer_progress.h"
 #include "store/data_dir.h"

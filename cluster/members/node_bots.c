@@ -86,7 +86,7 @@ void node_bots_conversion(const struct node *node, int64_t at_ms, struct buf *ou
                               .unseen_up_to = chat->number,
                               .at_ms = at_ms,
                               .salt.is_set = true,
-                              .is_v3 = true};
+                              .format = chat->format};
     LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     sender_id_of_api(&command.sender_id, command.sender);
     for (size_t i = 0; i < count; i++) {

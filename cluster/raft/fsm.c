@@ -207,7 +207,7 @@ static void on_command(void *owner, const struct command *command)
     struct fsm *fsm = owner;
     struct event event = {.number = 0};
     /* In case we missed the switch: */
-    if (command->salt.is_set) take_format(fsm, command->is_v3 ? FORMAT_ACCOUNTS : FORMAT_SALTED);
+    if (command->salt.is_set) take_format(fsm, command->format);
     enum chat_outcome outcome = chat_apply(fsm->chat, command, fsm->index, &event);
     if (outcome == CHAT_APPLIED) {
         struct shared *bytes = event_encode(&event);

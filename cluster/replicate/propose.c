@@ -136,6 +136,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         uint32_t wait_ms = 0;
         if (count == BATCH_COMMANDS_MAX) break;
         proposal->command.at_ms = wall_ms;
+        proposal->command.format = propose->chat->format;
         enum chat_rejection rejection =
             proposal->has_token ? chat_judge(propose->chat, &proposal->command)
                                 : chat_execute(propose->chat, &proposal->command, now_ms, &wait_ms);
@@ -147,7 +148,6 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         }
         proposal->has_token = true;
         proposal->command.salt = handler->draw_salt(handler->owner);
-        proposal->command.is_v3 = propose->chat->format >= 3;
         bool fits = batch_add(&propose->batch, &proposal->command);
         if (!fits) break;
         count++;

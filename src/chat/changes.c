@@ -183,7 +183,8 @@ static struct slice emoji_of(const struct changes *changes, const struct event *
 {
     if (event->kind == EVENT_REACTION_REMOVED) return event->body;
     struct slice emoji = slice_skip(event->body, 1);
-    const struct reaction *alike = event->is_v3 ? changes_find_reaction(changes, emoji) : NULL;
+    const struct reaction *alike =
+        event->version >= 3 ? changes_find_reaction(changes, emoji) : NULL;
     return alike == NULL ? emoji : alike->emoji;
 }
 

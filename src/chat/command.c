@@ -10,7 +10,6 @@
 enum {
     BATCH_PLAIN = 1, /* versions */
     BATCH_SALTED = 2,
-    BATCH_V3 = 3,
     BATCH_HEADER = 24,      /* bytes before the msgpack */
     BATCH_CHECKED_FROM = 8, /* the checksum leaves out the magic and itself */
     BATCH_ARRAY_HEAD = 5,   /* array32 */
@@ -96,8 +95,7 @@ static void take_command(struct cursor *cursor, struct command *command, uint32_
 {
     uint64_t members = take_array_size(cursor, "command");
     if (members != COMMAND_MEMBERS && members < COMMAND_MEMBERS_ALL) fail(cursor, "command");
-    *command =
-        (struct command){.room = take_text(cursor, ROOM_MAX, "room"), .is_v3 = version == BATCH_V3};
+    *command = (struct command){.room = take_text(cursor, ROOM_MAX, "room"), .format = version};
     command->sender = take_text(cursor, NAME_MAX_BYTES, "sender");
     if (version >= BATCH_SALTED) {
         command->text = take_salted(cursor, CHAT_TEXT_MAX, &command->salt, "text");
@@ -157,7 +155,7 @@ bool batch_add(struct buf *batch, const struct command *command)
     size_t most = batch->len + BATCH_HEADER + BATCH_ARRAY_HEAD + COMMAND_OVERHEAD_MAX +
                   command_texts_len(command) + 8;
     uint32_t version = command->salt.is_set ? BATCH_SALTED : BATCH_PLAIN;
-    if (command->is_v3) version = BATCH_V3;
+    if (command->format > BATCH_SALTED) version = command->format;
     if (most > BATCH_BYTES_MAX || most > batch->max) return false;
 
     if (batch->len == 0) {
@@ -203,7 +201,7 @@ static const char *batch_open(struct slice bytes, struct slice *packed, uint32_t
     if (little_load_u32(bytes.at + 4) != crc32c(slice_skip(bytes, BATCH_CHECKED_FROM)))
         return "checksum does not match";
     *version = little_load_u32(bytes.at + 8);
-    if (*version < BATCH_PLAIN || *version > BATCH_V3) return "of an unknown version";
+    if (*version < BATCH_PLAIN || *version > DATA_FORMAT_NEWEST) return "of an unknown version";
     *count = little_load_u32(bytes.at + 12);
     if (*count == 0 || *count > BATCH_COMMANDS_MAX) return "impossible number of commands";
 

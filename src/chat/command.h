@@ -45,6 +45,8 @@
 
 struct buf;
 
+enum { DATA_FORMAT_NEWEST = 4 }; /* see cluster/formats.h */
+
 struct command {
     enum event_kind kind;
     struct slice room, sender, text;
@@ -63,7 +65,9 @@ struct command {
     int64_t at_ms;    /* the leader's wall clock when it accepted the command; 0 before */
     bool retried;     /* it may be in the log already; then the rate limit has a reserve */
     struct salt salt; /* random, for its event (event.h); the leader sets it */
-    bool is_v3;       /* its batch has version 3; the leader sets it */
+    /* The data format whose rules apply to it: the version of its batch. The leader sets it before
+     * it judges the command; 0 until then. */
+    uint32_t format;
     /* not in the log */
     bool id_is_text;  /* the id was made from a text, which others may use too: ids.h */
     uint64_t address; /* ip_number of an anonymous client, for the rate limit; else 0 */

@@ -59,7 +59,7 @@ static bool is_plain(const struct event *event)
 static uint32_t version_of(const struct event *event)
 {
     if (is_plain(event)) return EVENT_PLAIN;
-    return event->is_v3 ? EVENT_V3 : EVENT_SALTED;
+    return event->version >= EVENT_V3 ? event->version : EVENT_SALTED;
 }
 
 uint32_t event_format(const struct event *event)
@@ -133,7 +133,7 @@ struct shared *event_encode(const struct event *event)
 static void take_body(struct cursor *cursor, struct event *event, uint64_t version)
 {
     event->is_plain = version == EVENT_PLAIN;
-    event->is_v3 = version == EVENT_V3;
+    event->version = (uint32_t)version;
     if (has_key(cursor, "hash")) {
         take_sixteen(cursor, event->body_hash.bytes, take_key(cursor, "hash"));
         event->is_erased = true;
@@ -145,7 +145,7 @@ static void take_body(struct cursor *cursor, struct event *event, uint64_t versi
         event->body = take_salted(cursor, CHAT_TEXT_MAX, &event->salt, take_key(cursor, "body"));
     }
     if (!text_valid(event->body)) fail(cursor, "body");
-    if (event->is_v3 && has_key(cursor, "files"))
+    if (version >= EVENT_V3 && has_key(cursor, "files"))
         event->files = take_files(cursor, take_key(cursor, "files"));
 }
 
@@ -169,7 +169,7 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
     event->sender = take_text(cursor, NAME_MAX_BYTES, take_key(cursor, "sender"));
     take_body(cursor, event, version);
     if (event->files.len > 0) members--;
-    bool has_thread = version == EVENT_V3 && members >= EVENT_MEMBERS + THREAD_MEMBERS;
+    bool has_thread = version >= EVENT_V3 && members >= EVENT_MEMBERS + THREAD_MEMBERS;
     if (has_thread) members -= THREAD_MEMBERS;
     bool has_about = version >= EVENT_SALTED && members == EVENT_MEMBERS + 1;
     if (!has_about && (members != EVENT_MEMBERS || is_account_kind(event->kind)))
@@ -190,7 +190,8 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
 
 static void check_place(struct cursor *cursor, const struct event *event)
 {
-    bool may_be_first = event->is_v3 && (is_room_change(event) || is_management_kind(event->kind));
+    bool may_be_first =
+        event->version >= EVENT_V3 && (is_room_change(event) || is_management_kind(event->kind));
     bool is_right_seq = (event->seq == 0) == is_roomless_kind(event->kind) || may_be_first;
     if (event->number == 0 || !is_right_seq || event->seq > event->number)
         fail(cursor, "number or seq is impossible");
@@ -218,7 +219,7 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
     uint64_t version = take_u64(&cursor, take_key(&cursor, "v"));
     *event = (struct event){.kind = EVENT_MESSAGE_SENT};
     bool is_known = event_find_kind(type, &event->kind);
-    if (cursor.wrong == NULL && version > EVENT_V3) {
+    if (cursor.wrong == NULL && version > DATA_FORMAT_NEWEST) {
         errmsg_set(errmsg, "event: version %" PRIu64 " is newer than this program knows", version);
         return ERR_TOO_LARGE;
     }
@@ -229,7 +230,7 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
     if (!is_known) fail(&cursor, "type");
     take_event(&cursor, event, version, members);
     check_place(&cursor, event);
-    if (version == 0 || (event->is_v3 && !may_be_v3(event))) fail(&cursor, "v");
+    if (version == 0 || !is_version_lawful(event)) fail(&cursor, "v");
     if (cursor.wrong == NULL) return 0;
     errmsg_set(errmsg, "event: %s", cursor.wrong);
     return ERR_FORMAT;
@@ -310,6 +311,8 @@ void event_body_hash(struct digest *out, const struct event *event)
 
 void event_digest(struct digest *out, const struct digest *previous, const struct event *event)
 {
+    static const char *const prefixes[DATA_FORMAT_NEWEST + 1] = {
+        [2] = "livetea event\n", [3] = "livetea event 3\n", [4] = "livetea event 4\n"};
     char head[16 + 8 + 8];   /* previous, number, length of the room */
     char middle[8 + 16 + 8]; /* seq, sender id, length of the sender */
     char tail[8 + 16 + 8];   /* at_ms, command id, about */
@@ -334,7 +337,7 @@ void event_digest(struct digest *out, const struct digest *previous, const struc
     struct digest body_hash;
     if (!is_plain(event)) {
         event_body_hash(&body_hash, event);
-        prefix = event->is_v3 ? slice_of("livetea event 3\n") : slice_of("livetea event\n");
+        prefix = slice_from(prefixes[version_of(event)]);
         body[0] = slice_make(body_hash.bytes, sizeof body_hash.bytes);
         body[1] = event_kinds[event->kind].type;
     }

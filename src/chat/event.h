@@ -10,8 +10,8 @@
  * 14 to 18 members in this order, then the map's CRC-32C u32.
  *
  *   type             str      "message_sent"
- *   v                uint     1 if a cluster with data format 1 made the event; 3 if may_be_v3 says
- *                             so, and the format was 3 or later; else 2
+ *   v                uint     the data format of the cluster that made the event. In format 3 it is
+ *                             2 unless may_be_v3 says otherwise
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
  *   room             str      1 to ROOM_MAX bytes; empty for an account or the whole chat
@@ -22,7 +22,7 @@
  *   text             str      in version 1: up to CHAT_TEXT_MAX bytes
  *   or body          bin      from version 2 on: the salt, 16 bytes, then the body
  *   or hash          bin 16   if the body was erased: hash(salt, body); in version 1 zeros
- *   files            bin      in version 3, and only if there are any: a list (files.h). It is
+ *   files            bin      from version 3 on, and only if there are any: a list (files.h). It is
  *                             erased with the body
  *   at_ms            uint     the command's time, or the previous event's if that is later
  *   previous_at_ms   uint     time of the previous message in the room, not counting those that
@@ -30,7 +30,7 @@
  *   run              uint     messages directly before it under the same heading, below RUN_MAX
  *   about            uint     from version 2 on, and only if it is not 0: see kinds.h
  *   or account       bin 16   if the event is about an account: its id
- *   thread           uint     in version 3, and only if it is not 0: see struct event
+ *   thread           uint     from version 3 on, and only if it is not 0: see struct event
  *   broadcast        bool     only after `thread`
  *   id               bin 16   of the command
  *   digest           bin 16   of the history up to this event
@@ -47,6 +47,7 @@
  *               | id | about u64, unless it is 0
  *   version 3   "livetea event 3\n" | the same as in version 2 | account, if it has one
  *               | if it has a thread: "thread", its number u64, broadcast u8
+ *   version 4   "livetea event 4\n" | the same as in version 3
  *
  * So two nodes with the same digest at a number have the same history up to there. A body of
  * version 2 can be erased with its salt, and the history still verifies. Without the salt, nobody
@@ -84,7 +85,9 @@ struct event {
     bool is_erased;          /* only body_hash is left of the body and its salt */
     struct digest body_hash; /* set if the body was erased; use event_body_hash */
     bool is_plain;           /* version 1, so the digest covers the text itself */
-    bool is_v3; /* version 3: erases the description that it replaces; ignores U+FE0F */
+    /* Selects the rules of a replay. From 3 on, a description erases the one that it replaces, and
+     * reactions ignore U+FE0F. Below 3 it may be 0, because the salt tells 1 from 2. */
+    uint32_t version;
 
     /* What became of a message since (changes.h). Not encoded; only where a room is read. */
     struct slice changes;
@@ -135,6 +138,13 @@ static inline bool may_be_v3(const struct event *event)
     if (is_message(event) && (event->files.len > 0 || event->is_erased)) return true;
     return event->thread != 0 || event_kinds[kind].subject == SUBJECT_ROOM ||
            changes_accounts(kind) || kind == EVENT_REACTION_CHANGED;
+}
+
+/* Can an event of its kind and content have its version? */
+static inline bool is_version_lawful(const struct event *event)
+{
+    if (event->version == 3) return may_be_v3(event);
+    return event->version <= DATA_FORMAT_NEWEST;
 }
 
 /* The first data format that has such an event. */

@@ -76,7 +76,7 @@ void event_json_add_line(struct buf *out, const struct event *event,
     bool has_body = !event->is_erased && !is_secret_kind(event->kind);
     add_members(out, event, has_body ? event->body : slice_of(""), accounts);
     add_files(out, event, true);
-    if (event->is_v3) json_add_u64(out, "v", 3);
+    if (event->version >= 3) json_add_u64(out, "v", event->version);
     if (!has_body) {
         struct digest hash;
         event_body_hash(&hash, event);
@@ -149,9 +149,10 @@ static bool take_thread(const struct json *json, struct event *event)
 static bool take_version(const struct json *json, struct event *event)
 {
     uint64_t version = 0;
-    event->is_v3 = json_get(json, "v") != NULL;
-    if (!event->is_v3) return event->thread == 0 && event->files.len == 0;
-    return take_number(json, "v", &version) && version == 3 && may_be_v3(event);
+    if (json_get(json, "v") == NULL) return event->thread == 0 && event->files.len == 0;
+    if (!take_number(json, "v", &version) || version < 3 || version > UINT32_MAX) return false;
+    event->version = (uint32_t)version;
+    return is_version_lawful(event);
 }
 
 const char *event_json_read(struct event *event, bool *has_more, const struct json *json,

@@ -224,11 +224,11 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     if (state.is_archived) state.is_default = false;
     if (ends_description(&state, event)) {
         bool is_new = event->kind == EVENT_ROOM_DESCRIBED;
-        if (event->is_v3 && state.description.len > 0)
+        if (event->version >= 3 && state.description.len > 0)
             *replaced =
                 state.description_number != 0 ? state.description_number : ROOM_LAST_DESCRIPTION;
         state.description = is_new ? event->body : slice_make(NULL, 0);
-        state.description_number = is_new && event->is_v3 ? event->number : 0;
+        state.description_number = is_new && event->version >= 3 ? event->number : 0;
     }
     apply_deletion(&state, event);
     state.pins = pins_after(pins, &state, event);

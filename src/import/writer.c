@@ -25,7 +25,8 @@ bool writer_send(struct import *import, const struct person *sender, struct comm
     }
     command->at_ms = import->at_ms;
     command->unseen_up_to = chat->number;
-    command->is_v3 = command->salt.is_set = true;
+    command->format = DATA_FORMAT_NEWEST;
+    command->salt.is_set = true;
     crypto_random(command->salt.bytes, sizeof command->salt.bytes);
     /* For a message in a room that exists, chat_apply checks all that chat_judge would. */
     if (command->kind != EVENT_MESSAGE_SENT) {

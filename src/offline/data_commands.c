@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "chat/command.h"
 #include "config/config.h"
 #include "config/settings.h"
 

@@ -5,7 +5,7 @@
 #include "base/checksum.h"
 #include "base/little_endian.h"
 #include "base/wire.h"
-#include "store/data_dir.h"
+#include "chat/command.h"
 
 enum {
     FIXED = 16 + 16 + 8 + 8 + 16, /* up to the texts */

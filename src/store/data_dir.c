@@ -15,6 +15,7 @@
 #include "base/buf.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "chat/command.h"
 
 enum { VERSION_FILE_MAX = 4096, PATH_SIZE = 512 };
 

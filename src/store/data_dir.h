@@ -22,9 +22,6 @@
 #include "base/err.h"
 #include "base/limits.h"
 
-/* See cluster/formats.h. */
-enum { DATA_FORMAT_NEWEST = 3 };
-
 enum data_dir_state {
     DATA_DIR_EMPTY,   /* a first start: there is no VERSION and nothing else */
     DATA_DIR_FORMING, /* has agreed to form a cluster; raft may have started already */

@@ -10,6 +10,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { NEWEST_FORMAT } from '../lib/formats.mjs';
 import { json } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
 import { pause, until, within } from '../lib/wait.mjs';
@@ -115,7 +116,7 @@ async function settleIn(cluster, history, random, onProblem) {
   }
   cluster.nodes.forEach((_, i) => watchers.push(
     new Watcher({ history, cluster, sub: `s${i}`, at: i, room: rooms[i % 2], localAddress: address(count + i), random, onProblem })));
-  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === 3);
+  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === NEWEST_FORMAT);
   for (let i = 0; i < cluster.nodes.length; i++) {
     const by = `robot-${i}`;
     const { value } = await change(cluster, 'POST', 'programs', { name: by });

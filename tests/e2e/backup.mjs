@@ -494,7 +494,7 @@ describe('what restore and import say', () => {
     const checked = bytes.readUInt32LE(12) - 4;
     bytes.writeUInt32LE(1, 8);
     bytes.writeUInt32LE(crc32c(bytes.subarray(0, checked)), checked);
-    assert.match(await make('restore', bytes), /The file has data format 1\. The new cluster uses format 3/);
+    assert.match(await make('restore', bytes), /The file has data format 1\. The new cluster uses format 4/);
   });
 
   const skip = spawnSync('unshare', ['--mount', 'true']).status === 0 ? false : 'needs root, with the right to mount';

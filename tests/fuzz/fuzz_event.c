@@ -150,7 +150,7 @@ static bool read_line(struct command *command, const struct chat *chat, struct s
 {
     *command = (struct command){.unseen_up_to = chat->number,
                                 .at_ms = chat->at_ms + 1000,
-                                .is_v3 = true,
+                                .format = DATA_FORMAT_NEWEST,
                                 .salt.is_set = true};
     memcpy(&command->id, &chat->number, sizeof chat->number);
     if (!event_find_kind(slice_cut(&line, ' '), &command->kind)) return false;

@@ -42,7 +42,7 @@ static struct slice digest_of(struct chat *chat, struct slice line, char text[33
         command.salt = said.salt;
         command.thread = said.thread;
         command.is_broadcast = said.is_broadcast;
-        command.is_v3 = said.is_v3 || event_kinds[said.kind].format >= 3;
+        command.format = event_format(&said);
         is_event = said.at_ms >= chat->at_ms &&
                    chat_apply(chat, &command, said.index, &event) == CHAT_APPLIED;
     }

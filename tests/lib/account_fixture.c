@@ -54,7 +54,7 @@ static enum chat_rejection send_command(struct fixture *fixture, const char *roo
                               .unseen_up_to = fixture->count,
                               .at_ms = team_ms,
                               .salt = {.is_set = true, .bytes = {5}},
-                              .is_v3 = true};
+                              .format = 3};
     if (is_account_kind(kind)) command.account = id_of_person(subject);
     command.about = team_about;
     command.about_seq = kind == EVENT_MESSAGES_EXPIRED ? 0 : team_about_seq;

@@ -29,7 +29,7 @@ static struct command command_of(const struct fixture *fixture, enum event_kind 
                             .unseen_up_to = fixture->count,
                             .at_ms = 1000 + (int64_t)fixture->count,
                             .salt = {.is_set = true, .bytes = {9}},
-                            .is_v3 = true};
+                            .format = 3};
 }
 
 /* Applies the command if the leader accepts it. */

@@ -29,7 +29,7 @@ static struct command change(const struct fixture *fixture, enum event_kind kind
                               .unseen_up_to = fixture->count,
                               .at_ms = 5000 + (int64_t)fixture->count,
                               .salt = {.is_set = true, .bytes = {9}},
-                              .is_v3 = fixture->chat.format >= 3};
+                              .format = fixture->chat.format};
     struct event event;
     if (about != 0 && about <= fixture->count) {
         assert_int_equal(event_decode(&event, shared_slice(fixture->events[about - 1]), NULL), 0);
@@ -804,7 +804,7 @@ static void a_thread_needs_a_message_of_its_room_and_format_3(void **state)
                             change(fixture, EVENT_MESSAGE_PINNED, 1, "yes"),
                             change(fixture, EVENT_MESSAGE_PINNED, 1, "maybe"),
                             change(fixture, EVENT_MESSAGE_PINNED, 0, "yes")};
-    bad[0].is_v3 = bad[4].is_v3 = false;
+    bad[0].format = bad[4].format = 2;
     bad[1].is_broadcast = true;
     bad[2].kind = EVENT_MESSAGE_EDITED;
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
@@ -932,7 +932,7 @@ static void the_bytes_and_the_digest_of_a_reply_have_its_thread(void **state)
     others[0].thread = 2;
     others[1].is_broadcast = true;
     others[2].thread = 3; /* these two are invalid */
-    others[3].is_v3 = false;
+    others[3].version = 2;
     assert_true(event_follows(&reply, &previous) && event_format(&reply) == 3);
     for (size_t i = 0; i < 4; i++) {
         struct shared *bytes = event_encode(&others[i]);

@@ -47,7 +47,7 @@ static void assert_same_command(const struct command *a, const struct command *b
     assert_true(a->at_ms == b->at_ms);
     assert_true(a->address == b->address);
     assert_true(a->retried == b->retried);
-    assert_true(a->kind == b->kind && a->is_v3 == b->is_v3);
+    assert_true(a->kind == b->kind && a->format == b->format);
     assert_memory_equal(&a->account, &b->account, sizeof a->account);
 }
 
@@ -187,8 +187,8 @@ static void a_batch(struct buf *batch, uint32_t version)
     for (size_t i = 0; i < 3; i++) {
         struct command command = a_command(texts[i]);
         command.salt.is_set = version >= 2;
-        command.is_v3 = version == 3;
-        if (version == 3 && i == 1) make_account_command(&command);
+        command.format = version;
+        if (version >= 3 && i == 1) make_account_command(&command);
         assert_true(batch_add(batch, &command));
     }
     batch_finish(batch, 3);
@@ -206,6 +206,7 @@ static void a_batch_returns_its_commands_in_order(void **state)
     assert_true(slice_is(reading.commands[0].text, "one"));
     assert_true(slice_is(reading.commands[1].text, ""));
     struct command last = a_command("three, which is much longer than the others");
+    last.format = 1;
     assert_same_command(&reading.commands[2], &last);
     buf_close(&batch);
 }
@@ -238,7 +239,7 @@ static void damage_batch(uint32_t version)
 static void a_damaged_batch_returns_nothing(void **state)
 {
     (void)state;
-    for (uint32_t version = 1; version <= 3; version++)
+    for (uint32_t version = 1; version <= DATA_FORMAT_NEWEST; version++)
         damage_batch(version);
 }
 
@@ -273,7 +274,7 @@ static void forge_batch(uint32_t version)
 static void a_forged_batch_returns_all_commands_or_none(void **state)
 {
     (void)state;
-    for (uint32_t version = 1; version <= 3; version++)
+    for (uint32_t version = 1; version <= DATA_FORMAT_NEWEST; version++)
         forge_batch(version);
 }
 
@@ -352,6 +353,7 @@ static void a_batch_has_a_salt_for_each_command(void **state)
     for (uint8_t i = 0; i < 3; i++) {
         struct command expected = a_command(texts[i]);
         struct salt salt = salt_of(i);
+        expected.format = 2;
         assert_same_command(&reading.commands[i], &expected);
         assert_true(reading.commands[i].salt.is_set);
         assert_memory_equal(reading.commands[i].salt.bytes, salt.bytes, sizeof salt.bytes);
@@ -415,14 +417,14 @@ static void a_batch_of_version_3_has_accounts(void **state)
     struct buf batch;
     struct reading reading = {.count = 0};
     struct command second = a_command("");
-    second.is_v3 = true;
+    second.format = 3;
     make_account_command(&second);
     a_batch(&batch, 3);
     assert_int_equal(batch.at[8], 3);
     assert_int_equal(batch_read(buf_slice(&batch), on_command, &reading, NULL), 0);
     assert_int_equal(reading.count, 3);
     assert_same_command(&reading.commands[1], &second);
-    assert_true(reading.commands[0].is_v3 && reading.commands[0].salt.is_set);
+    assert_true(reading.commands[0].format == 3 && reading.commands[0].salt.is_set);
     buf_close(&batch);
 
     reading.commands[0] = second;

@@ -43,7 +43,8 @@ static struct event an_event(enum form form)
     event.salt.is_set = form != PLAIN;
     if (event.salt.is_set) memset(event.salt.bytes, 0x5a, sizeof event.salt.bytes);
     if (form == ERASED) erase(&event);
-    event.is_v3 = form == DESCRIBED_V3 || form == ACCOUNT_V3;
+    event.version = form == PLAIN ? 1 : 2;
+    if (form == DESCRIBED_V3 || form == ACCOUNT_V3) event.version = 3;
     if (form == DESCRIBED_V3) event.kind = EVENT_ROOM_DESCRIBED;
     if (form == ACCOUNT_V3) {
         event.kind = EVENT_TOKEN_SET;
@@ -78,7 +79,7 @@ static void check_event_comes_back(enum form form)
     assert_true(slice_equal(read.sender, event.sender));
     assert_true(slice_equal(read.body, event.body));
     assert_memory_equal(&read.sender_id, &event.sender_id, 16);
-    assert_true(read.kind == event.kind && read.is_v3 == event.is_v3);
+    assert_true(read.kind == event.kind && read.version == event.version);
     assert_memory_equal(&read.account, &event.account, 16);
     assert_memory_equal(&read.id, &event.id, 16);
     assert_memory_equal(&read.digest, &event.digest, 16);
@@ -162,7 +163,8 @@ static void forge_event(enum form form)
                 bool has_room = !is_roomless_kind(event.kind);
                 assert_true(event.number > 0 && event.seq <= event.number && event.run < RUN_MAX);
                 assert_true((event.room.len > 0) == has_room);
-                assert_true((event.seq > 0) == has_room || (event.is_v3 && is_room_change(&event)));
+                assert_true((event.seq > 0) == has_room ||
+                            (event.version >= 3 && is_room_change(&event)));
             }
             free(copy);
         }
@@ -184,12 +186,12 @@ static void a_newer_version_is_distinguished_from_damage(void **state)
     char *copy = exact_copy(shared_slice(bytes));
     char *version = memmem(copy, bytes->len, "\xa1v\x01", 3);
     assert_non_null(version);
-    version[2] = 4;
+    version[2] = DATA_FORMAT_NEWEST + 1;
     copy[0] = (char)0x8f; /* one more field */
     seal_event(copy, bytes->len);
     struct errmsg errmsg = {.text = ""};
     assert_int_equal(event_decode(&event, slice_make(copy, bytes->len), &errmsg), ERR_TOO_LARGE);
-    assert_non_null(strstr(errmsg.text, "version 4"));
+    assert_non_null(strstr(errmsg.text, "version 5"));
     free(copy);
     shared_unref(bytes);
 }
@@ -305,8 +307,8 @@ static void the_digest_covers_the_version_and_the_account(void **state)
     const struct digest previous = {{1}};
     struct event event = an_event(DESCRIBED_V3);
     event_digest(&event.digest, &previous, &event);
-    event.is_v3 = false;
-    assert_false(event_follows(&event, &previous));
+    for (event.version = 2; event.version <= DATA_FORMAT_NEWEST; event.version++)
+        assert_int_equal(event_follows(&event, &previous), event.version == 3);
 
     event = an_event(ACCOUNT_V3);
     event_digest(&event.digest, &previous, &event);

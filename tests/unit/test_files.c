@@ -50,7 +50,7 @@ static struct command command_of(const struct fixture *fixture, const char *text
                             .unseen_up_to = fixture->count,
                             .at_ms = BEGAN_MS,
                             .salt = {.is_set = true, .bytes = {5}},
-                            .is_v3 = true};
+                            .format = 3};
 }
 
 static struct event event_of(const struct fixture *fixture, uint64_t number)
@@ -223,7 +223,7 @@ static void only_messages_of_format_3_have_files(void **state)
     struct fixture *fixture = *state;
     struct event event;
     struct command command = command_of(fixture, "text", LIST(file_of(1, "a")));
-    command.is_v3 = false;
+    command.format = 2;
     assert_int_equal(chat_apply(&fixture->chat, &command, 1, &event), CHAT_INVALID);
     command.kind = EVENT_ROOM_DESCRIBED;
     assert_int_equal(chat_judge(&fixture->chat, &command), CHAT_FILES_INVALID);

@@ -37,10 +37,10 @@ static void add_events(struct buf *out, bool has_marks)
                               .id = {{(uint8_t)i}},
                               .at_ms = 1763886771204,
                               .salt = {.is_set = i > 1, .bytes = {(uint8_t)i}}};
-        if (i == EVENTS) { /* so the three events have the data formats 1, 2 and 3 */
+        if (i == EVENTS) { /* so the three events have the data formats 1, 2 and the newest */
             event.kind = EVENT_ROOM_DESCRIBED;
             event.seq--;
-            event.is_v3 = true;
+            event.version = DATA_FORMAT_NEWEST;
         }
         event_digest(&digest, &digest, &event);
         event.digest = digest;
@@ -196,7 +196,7 @@ static void a_switch_to_a_newer_format_is_reported(void **state)
     struct trial *trial = *state;
     struct slice whole = buf_slice(&trial->text);
     assert_imported(trial, slice_first(whole, slice_find(whole, '\n')), "--incomplete",
-                    "The file has data format 1. The new cluster uses format 3", NULL);
+                    "The file has data format 1. The new cluster uses format 4", NULL);
     assert_imported(trial, whole, NULL, "Imported 3 events", NULL);
     assert_null(strstr(trial->out, "format"));
 }

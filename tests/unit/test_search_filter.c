@@ -77,7 +77,8 @@ static void send(struct fixture *fixture, struct command command)
     command.id = id_of(fixture->count + 1);
     command.unseen_up_to = fixture->count;
     command.at_ms = team_ms;
-    command.salt.is_set = command.is_v3 = true;
+    command.salt.is_set = true;
+    command.format = DATA_FORMAT_NEWEST;
     if (command.about != 0) {
         assert_int_equal(
             event_decode(&event, shared_slice(fixture->events[command.about - 1]), NULL), 0);

@@ -546,13 +546,15 @@ static void a_repeated_reply_waits_for_the_rest_of_its_thread(void **state)
     (void)state;
     report.cluster.format = chat.format = 3;
     first.sender = reply.sender = slice_of("Maja");
-    first.salt.is_set = first.is_v3 = true;
+    first.salt.is_set = true;
+    first.format = 3;
     reply.thread = 2;
     keep_as(&first, true);
     send_as(&maja, reply);
     uv_run(&loop, UV_RUN_DEFAULT); /* until it stops waiting for the store */
     assert_null(mailed);
-    reply.salt.is_set = reply.is_v3 = true;
+    reply.salt.is_set = true;
+    reply.format = 3;
     keep(&reply);
     void (*tell)(void *owner, int status) = on_barrier;
     on_barrier = NULL;

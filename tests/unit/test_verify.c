@@ -267,7 +267,7 @@ static void a_reply_that_its_thread_lacks_is_found(void **state)
                             .id = id_of(2),
                             .unseen_up_to = 1,
                             .salt = {.is_set = true},
-                            .is_v3 = true};
+                            .format = 3};
     say(fixture, "tea", "hello");
     apply(fixture, &reply, 1);
     append(fixture, 1, 2);
