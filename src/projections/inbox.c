@@ -67,6 +67,11 @@ static bool look(struct looking *looking, const struct inbox_reader *reader, uin
     return true;
 }
 
+static bool wants_read(const struct looking *looking, uint64_t since)
+{
+    return (looking->parts & INBOX_READ) != 0 && since > looking->reader->read_after;
+}
+
 /* ---- whom a mention means ---- */
 
 /* "@Priya Patel" means the only person with this name. Otherwise it means the login priya. */
@@ -176,7 +181,7 @@ static struct named find_named(struct buf *rows, const struct looking *looking)
         struct mention_row key = {.target = reader->targets[i].target, .room = looking->room->room};
         struct tree_range range = tree_range(&looking->tables[TABLE_MENTIONS], &key, 2);
         for (const struct mention_row *row; (row = tree_next(&range)) != NULL;) {
-            bool is_wanted = (looking->parts & INBOX_READ) != 0 || is_mention_unread(looking, row);
+            bool is_wanted = wants_read(looking, row->since) || is_mention_unread(looking, row);
             if (is_wanted && concerns(looking, &reader->targets[i], row))
                 buf_append(rows, row, sizeof *row);
         }
@@ -200,7 +205,7 @@ static bool is_named(const struct named *named, uint64_t thread, uint64_t number
 static void give(const struct looking *looking, struct inbox_item item)
 {
     item.room = looking->room->room;
-    if (item.is_unread || (looking->parts & INBOX_READ) != 0) looking->take(looking->owner, &item);
+    if (item.is_unread || wants_read(looking, item.since)) looking->take(looking->owner, &item);
 }
 
 static void give_mention(const struct looking *looking, const struct mention_row *row)
@@ -246,7 +251,8 @@ static void give_followed(const struct looking *looking, const struct named *nam
 {
     struct reply_row key = {
         .room = followed->room, .thread = followed->thread, .number = followed->since + 1};
-    if ((looking->parts & INBOX_READ) == 0 && key.number < looking->all) key.number = looking->all;
+    uint64_t wanted = wants_read(looking, looking->all) ? looking->reader->read_after : looking->all;
+    if (key.number < wanted) key.number = wanted;
     struct tree_range range = tree_range(&looking->tables[TABLE_REPLIES], &key, 2);
     uint64_t read = 0;     /* the thread's position */
     bool is_final = false; /* `read` holds for all later replies */

@@ -29,6 +29,7 @@ struct inbox_reader {
     /* Returns the position of one of their read markers (chat/marker.h). */
     uint64_t (*position)(const struct inbox_reader *reader, const struct room_key *room);
     const void *owner;
+    uint64_t read_after; /* INBOX_READ gives only the read items after this event; 0 = all */
     /* ---- set by inbox_open ---- */
     const struct account *account; /* NULL in an open cluster */
     size_t targets_count;
