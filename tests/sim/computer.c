@@ -9,6 +9,7 @@
 #include "cluster/formats.h"
 #include "cluster/gossip/heartbeat.h"
 #include "cluster/replicate/propose.h"
+#include "computer_counts.h"
 #include "loop.h"
 #include "simulation.h"
 #include "store/read_all.h"
@@ -64,6 +65,7 @@ static void store(void *argument)
     for (size_t i = 0; i < computer->unstored_count; i++)
         shared_unref(computer->unstored[i]);
     computer->unstored_count = 0;
+    computer_counts_stored(computer);
     node_durable(computer->node, computer->durable);
     node_committed(computer->node, computer->disk.vote_ms);
     node_lag(computer->node, 0);
@@ -98,6 +100,7 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     computer->is_in_entry = true;
     if (event->number != computer->applied + 1) process_exit(99, "an event is missing");
     add_line(computer, event);
+    computer_counts_event(computer, event);
     check_files_event(computer->simulation, event);
     users_tell_readers(computer);
     computer->simulation->fetched_erased += event->is_erased && is_account_kind(event->kind);
@@ -217,6 +220,7 @@ static void open_store(struct computer *computer, struct event_meta *meta)
     event_store_meta(computer->store, meta);
     read_history(computer);
     users_tell_readers(computer);
+    computer_counts_start(computer);
     computer->durable = meta->number;
     computer->entry = meta->index;
     computer->marked = meta->raft_durable;
@@ -370,6 +374,7 @@ void computer_init(struct computer *computer, struct simulation *simulation, uns
              simulation->uses_names ? "tea-%u.example:7000" : "10.0.0.%u:7000", place + 1);
     snprintf(computer->path, sizeof computer->path, "%s/%u", simulation->root, place + 1);
     process_init(&computer->process, &simulation->schedule, computer->name);
+    projections_init(&computer->projections);
     computer->process.clock_wrong_ms = simulation->passed_ms;
     computer->process.on_turn = end_turn;
     computer->process.on_exit = on_ended;
@@ -382,6 +387,7 @@ void computer_free(struct computer *computer)
     directory_copy_free(&computer->copy);
     directory_empty(computer->path, &computer->disk.log);
     file_disk_free(&computer->file_disk);
+    projections_close(&computer->projections);
     mem_free(computer->lines);
 }
 

@@ -10,6 +10,7 @@
 #include "directory.h"
 #include "file_disk.h"
 #include "network.h"
+#include "projections/projections.h"
 #include "raft_disk.h"
 
 #define SIMULATED_SECRET "a secret that all of them know"
@@ -53,6 +54,8 @@ struct computer {
     size_t lines_size;
     uint64_t applied; /* number of the last one */
     uint64_t durable; /* number of the last one in the store */
+
+    struct projections projections; /* computer_counts.h; each start replaces them */
 
     /* The process's */
     struct data_dir dir;

@@ -6,6 +6,7 @@
 #include "checker_files.h"
 #include "cluster/files/files_state.h"
 #include "cluster/gossip/node_clocks.h"
+#include "computer_counts.h"
 #include "file_faults.h"
 #include "forming.h"
 #include "operator.h"
@@ -125,6 +126,7 @@ static void name_errors(const struct checker_report *report, char *out, size_t s
 
 static void judge(struct simulation *simulation, bool is_finished, struct run_result *result)
 {
+    struct errmsg errmsg;
     for (unsigned i = 0; i < simulation->count; i++)
         if (simulation->computers[i].is_member) computer_tell_history(&simulation->computers[i]);
     bool is_good = checker_run(simulation->checker, &result->report);
@@ -140,6 +142,10 @@ static void judge(struct simulation *simulation, bool is_finished, struct run_re
         snprintf(result->error, sizeof result->error, "STUCK");
         snprintf(result->words, sizeof result->words,
                  "not every command is answered and every node up to date in time");
+    } else if (!simulation_check_counts(simulation, &errmsg)) {
+        result->is_good = false;
+        snprintf(result->error, sizeof result->error, "WRONG_COUNTS");
+        snprintf(result->words, sizeof result->words, "%s", errmsg.text);
     }
 }
 
@@ -212,7 +218,9 @@ void run_seed(const struct run_options *options, struct run_result *result)
 {
     struct simulation *simulation = mem_new(sizeof *simulation);
     *result = (struct run_result){.is_good = false};
+    struct oracle oracle = {.number = 0};
     begin(simulation, options);
+    simulation->oracle = &oracle;
     struct users *users = users_new(
         simulation,
         &(struct users_options){.clients = 6, .pages = 4, .commands = 200, .pause_ms = 600});
@@ -232,5 +240,6 @@ void run_seed(const struct run_options *options, struct run_result *result)
     result->counts = *simulation;
     simulation_close(simulation);
     users_free(users);
+    oracle_close(&oracle);
     mem_free(simulation);
 }

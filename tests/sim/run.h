@@ -12,7 +12,7 @@ struct run_options {
 
 struct run_result {
     bool is_good;
-    char error[240]; /* names of the checker's errors, the first one first; or COMPLAINT, STUCK */
+    char error[240]; /* names of the checker's errors, the first one first; or another word */
     char words[1100];
     struct checker_report report;
     struct simulation counts; /* only its numbers */

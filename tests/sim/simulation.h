@@ -1,6 +1,7 @@
 /* A whole simulated cluster: computers, the network between them, the people who use them, and what
  * checks what they saw. */
 #pragma once
+#include "checker_counts.h"
 #include "computer.h"
 #include "mutations.h"
 
@@ -59,7 +60,8 @@ struct simulation {
     char root[64];   /* the directory with those of the nodes */
     char peers[512]; /* the founders' setting */
     struct checker *checker;
-    struct users *users; /* may be NULL */
+    struct users *users;   /* may be NULL */
+    struct oracle *oracle; /* may be NULL */
     struct operator_request *asked;
     struct known_file *files; /* checker_files.h */
     enum mistake mistake;
@@ -88,6 +90,7 @@ struct simulation {
     uint64_t locked_out;     /* messages of deactivated accounts that were rejected */
     uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
     uint64_t room_facts[ROOM_FACTS], file_facts[FILE_FACTS];
+    struct counted counted;
     uint64_t acknowledged; /* the highest number that anybody was told */
     uint64_t wait_max_ms;  /* for an answer */
 };

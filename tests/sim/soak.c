@@ -31,6 +31,7 @@ struct totals {
     uint64_t teams, teams_restored, links_used_up, locked_out, fetched_erased;
     uint64_t private_teams, private_restored, room_facts[ROOM_FACTS];
     uint64_t with_files, file_facts[FILE_FACTS];
+    uint64_t unread_mentions, unread_replies;
 };
 
 static void read_arguments(struct settings *settings, int argc, char **argv)
@@ -110,6 +111,8 @@ static void add(struct totals *totals, const struct run_result *result)
     totals->with_files += counts->has_files;
     for (int i = 0; i < FILE_FACTS; i++)
         totals->file_facts[i] += counts->file_facts[i];
+    totals->unread_mentions += counts->counted.mentions;
+    totals->unread_replies += counts->counted.replies;
     totals->faults += result->faults;
     for (int i = 0; i < FAULTS; i++)
         totals->kinds[i] += result->kinds[i];
@@ -165,6 +168,8 @@ static void report(const struct totals *t, double seconds)
            " came too late for a link, %" PRIu64 " messages after a deactivation, %" PRIu64
            " events fetched without a body\n",
            t->teams, t->teams_restored, t->links_used_up, t->locked_out, t->fetched_erased);
+    printf("oracle: %" PRIu64 " unread mentions and %" PRIu64 " unread replies on every node\n",
+           t->unread_mentions, t->unread_replies);
     report_rooms(t);
     report_files(t);
     printf("after the last fault: nodes up to date after %.1f s on average, %.1f s at most; then "
@@ -180,7 +185,7 @@ static bool is_telling(const struct totals *t)
     if (t->seeds < TELLING_SEEDS) return true;
     bool is_rich = t->found > 0 && t->searched_again > 0 && t->gaps > 0 && t->changes > 0 &&
                    t->exits > 0 && t->restored > 0 && t->links_used_up > 0 && t->locked_out > 0 &&
-                   t->fetched_erased > 0;
+                   t->fetched_erased > 0 && t->unread_mentions > 0 && t->unread_replies > 0;
     for (int i = 0; i < ROOM_FACTS; i++)
         is_rich = is_rich && t->room_facts[i] > 0;
     for (int i = 0; i < FILE_FACTS; i++)

@@ -92,6 +92,16 @@ struct arriving {
     uint64_t attempt;
 };
 
+/* Half of the texts mention somebody. Each try of a command must have the same text. */
+static void add_mention(const struct deed *deed, char *text, size_t size)
+{
+    unsigned dice = (7 * sequence_of(deed->id) + 5 * name_of(deed->id)) % 18;
+    size_t len = strlen(text);
+    if (dice == 0) snprintf(text + len, size - len, " @all");
+    if (dice > 0 && dice < 9)
+        snprintf(text + len, size - len, " @%c%u", deed->has_account ? 'p' : 'c', dice);
+}
+
 /* Writes the command's text, except that of a removal, which the node finds. */
 static void write_text(const struct deed *deed, char *out, size_t size)
 {
@@ -101,6 +111,8 @@ static void write_text(const struct deed *deed, char *out, size_t size)
                  (char)(0x80 + deed->emoji));
     else
         snprintf(out, size, "c%u-%u", client_of(deed->id), sequence_of(deed->id));
+    if (deed->kind == SAYS || deed->kind == EDITS) add_mention(deed, out, size);
+    if (deed->kind == SETS_LOGIN) snprintf(out, size, "p%u", deed->account);
     if (deed->kind == PINS || deed->kind == UNPINS)
         snprintf(out, size, "%s", deed->kind == PINS ? "yes" : "no");
     if (deed->kind == REMOVES) out[0] = '\0';
@@ -133,7 +145,7 @@ static void on_arrived(struct process_event *event, bool is_dropped)
         command.room = slice_of("");
         command.account = (struct sender_id){{(uint8_t)deed->room, (uint8_t)deed->emoji, [15] = 1}};
     }
-    memcpy(command.sender_id.bytes, &client, sizeof client);
+    command.sender_id = id_of_client(client);
     memcpy(command.id.bytes, &id, sizeof id);
     struct buf body, files;
     buf_init(&body, CHAT_TEXT_MAX);

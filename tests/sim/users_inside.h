@@ -26,7 +26,7 @@ struct deed { /* what a command does */
 
 static inline struct sender_id id_of_client(unsigned client)
 {
-    struct sender_id id = {{0}};
+    struct sender_id id = {{[7] = 1}}; /* projections have a meaning for small numbers */
     memcpy(id.bytes, &client, sizeof client);
     return id;
 }

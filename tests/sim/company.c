@@ -1,0 +1,262 @@
+/* What the people of the light simulation do. They try much that the chat rejects. */
+#include "company.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "chat/permissions.h"
+
+enum { PEOPLE = 5, OPERATOR = PEOPLE, OPEN_ROOMS = 2, NAMED_ROOMS = 4, NEWEST = 12 };
+
+#define PICK(company, array) (array)[draw(&(company)->chance, sizeof(array) / sizeof *(array))]
+
+static const char *const logins[PEOPLE] = {"kari", "ola", "per", "lisa", "nina"};
+static const char *const names[] = {"Kari Nordmann", "Ola Nordmann", "Ola Hansen", "Peer Gynt"};
+static const char *const room_keys[NAMED_ROOMS] = {
+    "tea", "coffee", "~00112233445566778899aabbccddeeff", "~ffeeddccbbaa99887766554433221100"};
+
+struct doing {
+    struct company *company;
+    struct command command;
+    struct buf *room, *text;
+    unsigned person;
+};
+
+static struct sender_id id_of(unsigned person)
+{
+    if (person == OPERATOR) return principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME)).id;
+    return (struct sender_id){{(uint8_t)(40 * person + 7), 1}};
+}
+
+static unsigned anybody(struct company *company)
+{
+    return (unsigned)draw(&company->chance, PEOPLE);
+}
+
+static void submit(struct company *company, unsigned person, struct command command)
+{
+    command.sender_id = id_of(person);
+    command.sender = slice_from(person == OPERATOR             ? OPERATOR_NAME
+                                : company->oracle.has_accounts ? ""
+                                                               : logins[person]);
+    replicas_submit(company, &command);
+}
+
+static void add_ids(struct buf *out, unsigned people)
+{
+    for (unsigned person = 0; person < PEOPLE; person++) {
+        struct sender_id id = id_of(person);
+        if ((people >> person & 1) != 0) buf_add_hex(out, &id, sizeof id);
+    }
+}
+
+/* ---- the beginning ---- */
+
+static void set_account(struct company *company, unsigned person, enum event_kind kind,
+                        const char *body)
+{
+    submit(company, OPERATOR,
+           (struct command){.kind = kind, .account = id_of(person), .text = slice_from(body)});
+}
+
+void company_found(struct company *company)
+{
+    set_account(company, OPERATOR, EVENT_ACCOUNTS_ENABLED, "");
+    for (unsigned person = 0; person < PEOPLE; person++) {
+        set_account(company, person, EVENT_ACCOUNT_CREATED, "member");
+        set_account(company, person, EVENT_LOGIN_SET, logins[person]);
+        if (person < 3) set_account(company, person, EVENT_NAME_SET, names[person]);
+    }
+    for (size_t i = 0; i < NAMED_ROOMS; i++) {
+        LOCAL_BUF(people, CHAT_TEXT_MAX);
+        unsigned founder = anybody(company);
+        struct command command = {.kind = EVENT_ROOM_CREATED, .room = slice_from(room_keys[i])};
+        submit(company, founder, command);
+        add_ids(&people, 1u << anybody(company) | (unsigned)draw(&company->chance, 1 << PEOPLE));
+        command.kind = EVENT_MEMBERS_ADDED;
+        command.text = buf_slice(&people);
+        submit(company, founder, command);
+    }
+    company->founded = company->oracle.number;
+}
+
+/* ---- messages ---- */
+
+static void write_text(struct doing *doing)
+{
+    static const char *const others[] = {"tea", "tea", "@all", "@nobody", "`@kari`", "@OLA,"};
+    struct company *company = doing->company;
+    for (uint64_t left = draw_between(&company->chance, 1, 3); left > 0; left--) {
+        uint64_t dice = draw(&company->chance, 10);
+        if (dice < 5)
+            buf_printf(doing->text, "@%s", dice < 3 ? PICK(company, logins) : PICK(company, names));
+        else
+            buf_printf(doing->text, "%s", PICK(company, others));
+        if (left > 1) buf_add_char(doing->text, ' ');
+    }
+}
+
+/* Chooses a message, mostly a new one, and goes to its room. Returns NULL if there is none. */
+static const struct oracle_message *choose_message(struct doing *doing)
+{
+    const struct oracle *oracle = &doing->company->oracle;
+    struct schedule *chance = &doing->company->chance;
+    size_t count = oracle->messages_count;
+    if (count == 0) return NULL;
+    size_t back = draw(chance, count > NEWEST && draw_chance(chance, 70) ? NEWEST : count);
+    const struct oracle_message *message = &oracle->messages[count - 1 - back];
+    buf_reset(doing->room);
+    buf_add(doing->room, slice_from(oracle->rooms[message->room].key));
+    return message;
+}
+
+static void quote(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message == NULL) return;
+    doing->command.about = message->number;
+    doing->command.thread = message->thread;
+    write_text(doing);
+}
+
+static void reply(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message == NULL) return;
+    doing->command.thread = message->number;
+    doing->command.is_broadcast = draw_chance(&doing->company->chance, 25);
+    write_text(doing);
+}
+
+static void change_own(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message == NULL) return;
+    doing->command.about = message->number;
+    for (unsigned person = 0; person < PEOPLE; person++) {
+        struct sender_id id = id_of(person);
+        if (sender_id_equal(&id, &message->sender)) doing->person = person;
+    }
+    if (doing->command.kind == EVENT_MESSAGE_EDITED) write_text(doing);
+}
+
+static void react(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message != NULL) doing->command.about = message->number;
+    buf_add(doing->text, slice_of("+\xf0\x9f\x91\x8d"));
+}
+
+/* ---- rooms ---- */
+
+static void expire(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message == NULL) return;
+    submit(doing->company, OPERATOR,
+           (struct command){.kind = EVENT_ROOM_RETENTION_SET,
+                            .room = buf_slice(doing->room),
+                            .text = slice_of("1s")});
+    doing->person = OPERATOR;
+    doing->command.about = message->number;
+    buf_printf(doing->text, "%" PRIu64 " %" PRId64, message->seq, message->at_ms);
+}
+
+static void delete_room(struct doing *doing)
+{
+    (void)choose_message(doing);
+    doing->person = OPERATOR;
+}
+
+/* Creates a conversation of two or three, or a room that was deleted. */
+static void create(struct doing *doing)
+{
+    struct sender_id ids[PEOPLE];
+    struct room_id room;
+    size_t count = 0;
+    if (draw_chance(&doing->company->chance, 50)) return;
+    unsigned people = 1u << doing->person | 1u << anybody(doing->company) | 1;
+    for (unsigned person = 0; person < PEOPLE; person++)
+        if ((people >> person & 1) != 0) ids[count++] = id_of(person);
+    room_id_of_direct(&room, ids, count);
+    buf_reset(doing->room);
+    buf_add_char(doing->room, '~');
+    buf_add_hex(doing->room, &room, sizeof room);
+    add_ids(doing->text, people);
+}
+
+static void name_member(struct doing *doing)
+{
+    bool is_own = draw_chance(&doing->company->chance, 50);
+    add_ids(doing->text, 1u << (is_own ? doing->person : anybody(doing->company)));
+}
+
+static void mark(struct doing *doing)
+{
+    static const char *const marks[] = {"+muted", "-muted", "-muted", "+starred", "+silenced"};
+    (void)choose_message(doing);
+    buf_add(doing->text, slice_from(PICK(doing->company, marks)));
+}
+
+/* ---- accounts ---- */
+
+static void manage(struct doing *doing)
+{
+    doing->command.account = id_of(doing->person);
+    doing->person = OPERATOR;
+    buf_reset(doing->room);
+    if (doing->command.kind == EVENT_NAME_SET)
+        buf_add(doing->text, slice_from(PICK(doing->company, names)));
+}
+
+/* ---- choosing ---- */
+
+static const struct {
+    unsigned share;
+    enum event_kind kind;
+    void (*prepare)(struct doing *doing);
+} deeds[] = {{50, EVENT_MESSAGE_SENT, write_text},
+             {8, EVENT_MESSAGE_SENT, quote},
+             {50, EVENT_MESSAGE_SENT, reply},
+             {20, EVENT_MESSAGE_EDITED, change_own},
+             {12, EVENT_MESSAGE_REMOVED, change_own},
+             {2, EVENT_REACTION_CHANGED, react},
+             {3, EVENT_MESSAGES_EXPIRED, expire},
+             {1, EVENT_ROOM_DELETED, delete_room},
+             {10, EVENT_ROOM_CREATED, create},
+             {14, EVENT_MEMBERS_ADDED, name_member},
+             {10, EVENT_MEMBER_REMOVED, name_member},
+             {8, EVENT_ROOM_MARKED, mark},
+             {6, EVENT_NAME_SET, manage},
+             {1, EVENT_ACCOUNT_DEACTIVATED, manage},
+             {4, EVENT_ACCOUNT_ACTIVATED, manage},
+             {1, EVENT_ACCOUNT_ERASED, manage}};
+
+static const char *choose_room(struct company *company)
+{
+    const struct oracle *oracle = &company->oracle;
+    if (!oracle->has_accounts) return room_keys[draw(&company->chance, OPEN_ROOMS)];
+    return oracle->rooms[draw(&company->chance, oracle->rooms_count)].key;
+}
+
+void company_act(struct company *company)
+{
+    LOCAL_BUF(room, ROOM_MAX);
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
+    size_t place = 0;
+    unsigned all = 0;
+    for (size_t i = 0; i < sizeof deeds / sizeof *deeds; i++)
+        all += deeds[i].share;
+    for (uint64_t dice = draw(&company->chance, all); dice >= deeds[place].share; place++)
+        dice -= deeds[place].share;
+    struct doing doing = {.company = company,
+                          .command.kind = deeds[place].kind,
+                          .room = &room,
+                          .text = &text,
+                          .person = anybody(company)};
+    buf_add(&room, slice_from(choose_room(company)));
+    deeds[place].prepare(&doing);
+    doing.command.room = buf_slice(&room);
+    doing.command.text = buf_slice(&text);
+    submit(company, doing.person, doing.command);
+}

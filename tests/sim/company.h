@@ -1,0 +1,69 @@
+/* A light simulation for the projections: a small company, and three replicas of its history.
+ *
+ * A replica has a real chat, event store, projections and checkpoint. But a plain list of events
+ * takes the place of raft and the network, so thousands of seeds take a minute. company.c decides
+ * what people do, replicas.c what happens to the replicas, and test_counts.c runs the seeds.
+ */
+#pragma once
+#include "chat/chat.h"
+#include "checker_counts.h"
+#include "schedule.h"
+
+enum { REPLICAS = 3, COMPANY_EVENTS = 1024 };
+
+#define COMPANY_FACT_TABLE(X)                                \
+    X(FROM_CHECKPOINTS, "starts from a checkpoint")          \
+    X(FOREIGN_CHECKPOINTS, "checkpoints of another history") \
+    X(FETCHED_ERASED, "events fetched without a body")       \
+    X(RESTORES, "restores")                                  \
+    X(WIPES, "wipes")
+
+#define COMPANY_FACT_ENUM(name, words) name,
+enum company_fact { COMPANY_FACT_TABLE(COMPANY_FACT_ENUM) COMPANY_FACTS };
+#undef COMPANY_FACT_ENUM
+
+struct company_totals { /* of all seeds */
+    uint64_t facts[COMPANY_FACTS];
+    uint64_t tried[EVENT_KINDS], applied[EVENT_KINDS]; /* commands */
+    struct counted counted;
+};
+
+struct replica {
+    char name[16], dir[96], checkpoint[128];
+    struct chat chat;
+    struct event_store *store;
+    struct event_reader *reader;
+    struct shared *unstored[COMPANY_EVENTS];
+    size_t unstored_count;
+    struct projections projections;
+};
+
+struct company {
+    struct schedule chance; /* only for its draws and traces */
+    struct replica replicas[REPLICAS], *leader;
+    struct shared *log[COMPANY_EVENTS]; /* the events as they were written, or restored */
+    uint64_t founded;                   /* number of the last event that set the company up */
+    uint64_t commands;                  /* that were tried; each has its count as its id */
+    uint32_t format;
+    struct oracle oracle;
+    struct read_markers *markers; /* all replicas have the same */
+    struct company_totals *totals;
+};
+
+/* ---- company.c ---- */
+
+/* Enables accounts, and adds people and rooms. */
+void company_found(struct company *company);
+/* Somebody tries something, which the chat may reject. */
+void company_act(struct company *company);
+
+/* ---- replicas.c ---- */
+
+void replicas_open(struct company *company, const char *root);
+void replicas_close(struct company *company);
+/* Applies the command at the leader, unless that rejects it. */
+void replicas_submit(struct company *company, struct command *command);
+/* A replica makes some progress, or has a fault. */
+void replicas_disturb(struct company *company);
+/* Lets all catch up, and compares them with the oracle. */
+bool replicas_check(struct company *company, struct errmsg *errmsg);

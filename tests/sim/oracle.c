@@ -1,0 +1,274 @@
+/* What the oracle remembers of the events and read markers. */
+#include "oracle.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+
+void oracle_forget(struct oracle *oracle)
+{
+    mem_free(oracle->people);
+    mem_free(oracle->messages);
+    *oracle = (struct oracle){.markers = oracle->markers, .markers_count = oracle->markers_count};
+}
+
+void oracle_close(struct oracle *oracle)
+{
+    oracle_forget(oracle);
+    mem_free(oracle->markers);
+}
+
+/* Returns an array with space for one more. Its size doubles at each power of two. */
+static void *with_space(void *array, size_t count, size_t size)
+{
+    return (count & (count - 1)) == 0 ? mem_grow(array, (2 * count + 1) * size) : array;
+}
+
+static void set_lower(char out[ORACLE_WORD_SIZE], struct slice text)
+{
+    assert(text.len < ORACLE_WORD_SIZE);
+    for (size_t i = 0; i < text.len; i++)
+        out[i] = (char)tolower((unsigned char)text.at[i]);
+    out[text.len] = '\0';
+}
+
+/* ---- read markers ---- */
+
+void oracle_raise(struct oracle *oracle, const struct oracle_marker *marker)
+{
+    oracle->markers = with_space(oracle->markers, oracle->markers_count, sizeof *marker);
+    oracle->markers[oracle->markers_count++] = *marker;
+}
+
+uint64_t oracle_position(const struct oracle *oracle, const struct sender_id *person,
+                         struct room_key key)
+{
+    uint64_t highest = 0;
+    for (size_t i = 0; i < oracle->markers_count; i++) {
+        const struct oracle_marker *marker = &oracle->markers[i];
+        if (marker->position > highest && room_key_equal(&marker->key, &key) &&
+            sender_id_equal(&marker->person, person))
+            highest = marker->position;
+    }
+    return highest;
+}
+
+/* ---- people ---- */
+
+static struct oracle_person *person_of(struct oracle *oracle, const struct sender_id *id)
+{
+    for (size_t i = 0; i < oracle->people_count; i++)
+        if (sender_id_equal(&oracle->people[i].id, id)) return &oracle->people[i];
+    oracle->people = with_space(oracle->people, oracle->people_count, sizeof *oracle->people);
+    oracle->people[oracle->people_count] = (struct oracle_person){.id = *id};
+    return &oracle->people[oracle->people_count++];
+}
+
+bool oracle_is_reader(const struct oracle *oracle, const struct oracle_person *person)
+{
+    return oracle->has_accounts ? person->is_active && person->login[0] != '\0'
+                                : person->name[0] != '\0';
+}
+
+static void take_account(struct oracle *oracle, const struct event *event)
+{
+    struct oracle_person *person = person_of(oracle, &event->account);
+    switch ((int)event->kind) {
+    case EVENT_ACCOUNTS_ENABLED: oracle->has_accounts = true; break;
+    case EVENT_ACCOUNT_CREATED:
+        if (slice_starts(event->body, slice_of("bot "))) break;
+        *person = (struct oracle_person){.id = person->id, .has_account = true, .is_active = true};
+        break;
+    case EVENT_LOGIN_SET:
+        set_lower(person->login, event->body);
+        person->login_number = event->number;
+        break;
+    case EVENT_NAME_SET:
+        set_lower(person->name, event->body);
+        person->name_number = event->number;
+        break;
+    case EVENT_ACCOUNT_DEACTIVATED: person->is_active = false; break;
+    case EVENT_ACCOUNT_ACTIVATED: person->is_active = person->has_account; break;
+    case EVENT_ACCOUNT_ERASED: *person = (struct oracle_person){.id = person->id}; break;
+    default: break;
+    }
+}
+
+/* ---- rooms ---- */
+
+static size_t room_of(struct oracle *oracle, struct slice key)
+{
+    for (size_t i = 0; i < oracle->rooms_count; i++)
+        if (slice_equal(slice_from(oracle->rooms[i].key), key)) return i;
+    assert(oracle->rooms_count < ORACLE_ROOMS);
+    struct oracle_room *room = &oracle->rooms[oracle->rooms_count];
+    memcpy(room->key, key.at, key.len);
+    room_key_of(&room->marker, key);
+    room->is_private = key.at[0] == '~';
+    return oracle->rooms_count++;
+}
+
+static void change_member(struct oracle_member *member, const struct event *event)
+{
+    if (event->kind == EVENT_MEMBER_REMOVED) {
+        *member = (struct oracle_member){.left = event->number};
+    } else if (event->kind == EVENT_ROOM_MARKED) {
+        if (slice_is(slice_skip(event->body, 1), "muted"))
+            member->is_muted = event->body.at[0] == '+';
+    } else if (member->since == 0) {
+        member->since = event->number;
+        member->joined_at = event->seq;
+        member->is_partner = event->kind == EVENT_ROOM_CREATED && event->body.len > 0;
+    }
+}
+
+static void take_members(struct oracle *oracle, size_t room, const struct event *event)
+{
+    struct sender_id id = event->sender_id;
+    if (event->kind == EVENT_ROOM_CREATED) oracle->rooms[room].is_direct = event->body.len > 0;
+    if (event->kind == EVENT_ROOM_MARKED || event->body.len == 0)
+        change_member(&person_of(oracle, &id)->in[room], event);
+    for (struct slice rest = event->body;
+         slice_to_bytes(slice_first(rest, 2 * sizeof id), &id, sizeof id);
+         rest = slice_skip(rest, 2 * sizeof id))
+        change_member(&person_of(oracle, &id)->in[room], event);
+}
+
+static void delete_room(struct oracle *oracle, size_t room, uint64_t number)
+{
+    oracle->rooms[room].gone_number = number;
+    for (size_t i = 0; i < oracle->people_count; i++)
+        oracle->people[i].in[room] = (struct oracle_member){.since = 0};
+}
+
+/* ---- messages ---- */
+
+static int by_number(const void *number, const void *message)
+{
+    uint64_t a = *(const uint64_t *)number, b = ((const struct oracle_message *)message)->number;
+    return (a > b) - (a < b);
+}
+
+static struct oracle_message *find(const struct oracle *oracle, uint64_t number)
+{
+    if (oracle->messages_count == 0) return NULL;
+    return bsearch(&number, oracle->messages, oracle->messages_count, sizeof *oracle->messages,
+                   by_number);
+}
+
+const struct oracle_message *oracle_message(const struct oracle *oracle, uint64_t number)
+{
+    return find(oracle, number);
+}
+
+bool oracle_is_there(const struct oracle *oracle, const struct oracle_message *message)
+{
+    return !message->is_removed && message->number > oracle->rooms[message->room].gone_number;
+}
+
+static struct oracle_word *find_word(struct oracle_message *message, const char *text)
+{
+    for (size_t i = 0; i < message->words_count; i++)
+        if (strcmp(message->words[i].text, text) == 0) return &message->words[i];
+    return NULL;
+}
+
+static void add_word(struct oracle_message *message, struct slice text, struct slice longer)
+{
+    struct oracle_word word = {.since = 0};
+    set_lower(word.text, text);
+    set_lower(word.longer, longer);
+    struct oracle_word *known = find_word(message, word.text);
+    assert(message->words_count < ORACLE_WORDS);
+    if (known == NULL)
+        message->words[message->words_count++] = word;
+    else if (strcmp(known->longer, word.longer) != 0)
+        known->longer[0] = '\0';
+}
+
+static size_t word_end(struct slice text, size_t at)
+{
+    while (at < text.len && (isalnum((unsigned char)text.at[at]) || text.at[at] == '-'))
+        at++;
+    return at;
+}
+
+/* `text` follows an "@". */
+static void read_name(const struct oracle *oracle, struct oracle_message *message,
+                      struct slice text)
+{
+    size_t end = word_end(text, 0);
+    struct slice one = slice_first(text, end), two = slice_of("");
+    if (slice_is(one, "all")) {
+        bool is_in_room =
+            message->is_broadcast || message->thread <= oracle->rooms[message->room].gone_number;
+        if (is_in_room) add_word(message, one, two);
+        return;
+    }
+    if (oracle->has_accounts && end < text.len && text.at[end] == ' ' &&
+        word_end(text, end + 1) > end + 1)
+        two = slice_first(text, word_end(text, end + 1));
+    add_word(message, one, two);
+    if (two.len > 0) add_word(message, two, slice_of(""));
+}
+
+/* For a new message, or an edit of it. */
+static void take_text(const struct oracle *oracle, struct oracle_message *message,
+                      const struct event *event)
+{
+    struct oracle_message before = *message;
+    struct slice text = event->body;
+    message->is_removed |= event->is_erased;
+    message->words_count = 0;
+    for (size_t i = 0; i < text.len; i++)
+        if (text.at[i] == '@' && (i == 0 || text.at[i - 1] == ' '))
+            read_name(oracle, message, slice_skip(text, i + 1));
+    for (size_t i = 0; i < message->words_count; i++) {
+        const struct oracle_word *old = find_word(&before, message->words[i].text);
+        message->words[i].since = old != NULL ? old->since : event->number;
+    }
+}
+
+static void take_message(struct oracle *oracle, size_t room, const struct event *event)
+{
+    oracle->messages =
+        with_space(oracle->messages, oracle->messages_count, sizeof *oracle->messages);
+    struct oracle_message *message = &oracle->messages[oracle->messages_count++];
+    *message = (struct oracle_message){.number = event->number,
+                                       .seq = event->seq,
+                                       .thread = event->thread,
+                                       .quoted = event->about,
+                                       .at_ms = event->at_ms,
+                                       .room = room,
+                                       .sender = event->sender_id,
+                                       .is_broadcast = event->is_broadcast};
+    take_text(oracle, message, event);
+    if (!oracle->has_accounts) set_lower(person_of(oracle, &event->sender_id)->name, event->sender);
+}
+
+void oracle_take(struct oracle *oracle, const struct event *event)
+{
+    assert(event->number == oracle->number + 1);
+    oracle->number = event->number;
+    if (event->room.len == 0) {
+        take_account(oracle, event);
+        return;
+    }
+    size_t room = room_of(oracle, event->room);
+    struct oracle_message *about = find(oracle, event->about);
+    if (about != NULL && event->kind == EVENT_MESSAGE_EDITED) take_text(oracle, about, event);
+    if (about != NULL && event->kind == EVENT_MESSAGE_REMOVED) about->is_removed = true;
+    switch ((int)event->kind) {
+    case EVENT_MESSAGE_SENT: take_message(oracle, room, event); break;
+    case EVENT_MESSAGES_EXPIRED: oracle->rooms[room].gone_number = event->about; break;
+    case EVENT_ROOM_DELETED: delete_room(oracle, room, event->number); break;
+    case EVENT_ROOM_CREATED:
+    case EVENT_MEMBERS_ADDED:
+    case EVENT_MEMBER_REMOVED:
+    case EVENT_ROOM_MARKED: take_members(oracle, room, event); break;
+    default: break;
+    }
+}

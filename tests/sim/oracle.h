@@ -1,0 +1,96 @@
+/* The oracle: a naive count of what is unread, over all events and read markers.
+ *
+ * It keeps every message, and judges each one for each person from the start. It shares no code
+ * with src/projections, the parser of markup or the table of accounts. It gets the events as they
+ * were written, while most nodes see some bodies only after their erasure.
+ *
+ * Its parser knows only the texts that the simulations write: ASCII words between single blanks.
+ */
+#pragma once
+#include "chat/event.h"
+
+enum { ORACLE_ROOMS = 40, ORACLE_WORDS = 12, ORACLE_WORD_SIZE = 48 };
+
+struct oracle_room {
+    char key[ROOM_MAX + 1];
+    struct room_key marker;
+    bool is_private, is_direct;
+    uint64_t gone_number; /* messages up to this event are deleted */
+};
+
+struct oracle_member {
+    uint64_t since;     /* number of the event by which the person joined; 0 = not a member */
+    uint64_t joined_at; /* how many messages the room had then */
+    uint64_t left;      /* number of the event by which the person last left; 0 = never */
+    bool is_muted, is_partner;
+};
+
+struct oracle_person { /* an account, or a visitor of an open cluster */
+    struct sender_id id;
+    bool has_account, is_active;
+    char login[ORACLE_WORD_SIZE], name[ORACLE_WORD_SIZE]; /* a visitor has only a name */
+    uint64_t login_number, name_number;                   /* of the events that set them */
+    struct oracle_member in[ORACLE_ROOMS];
+};
+
+struct oracle_word { /* what follows an "@": one word, or two */
+    char text[ORACLE_WORD_SIZE];
+    char longer[ORACLE_WORD_SIZE]; /* one word with the next, unless that varies in the text */
+    uint64_t since;                /* the message has had it from this event on */
+};
+
+struct oracle_message {
+    uint64_t number, seq, thread, quoted;
+    int64_t at_ms;
+    size_t room;
+    struct sender_id sender;
+    bool is_broadcast, is_removed;
+    size_t words_count;
+    struct oracle_word words[ORACLE_WORDS];
+};
+
+struct oracle_marker {
+    struct sender_id person;
+    struct room_key key;
+    uint64_t position;
+};
+
+struct oracle { /* begins as zeros */
+    uint64_t number;
+    bool has_accounts;
+    struct oracle_room rooms[ORACLE_ROOMS];
+    struct oracle_person *people;
+    struct oracle_message *messages; /* by rising number */
+    struct oracle_marker *markers;
+    size_t rooms_count, people_count, messages_count, markers_count;
+};
+
+void oracle_close(struct oracle *oracle);
+/* Forgets the events, and keeps the read markers. */
+void oracle_forget(struct oracle *oracle);
+/* Takes the next event. A message with an erased text or edit counts as removed. */
+void oracle_take(struct oracle *oracle, const struct event *event);
+void oracle_raise(struct oracle *oracle, const struct oracle_marker *marker);
+
+/* Returns NULL if the event is not a message. */
+const struct oracle_message *oracle_message(const struct oracle *oracle, uint64_t number);
+uint64_t oracle_position(const struct oracle *oracle, const struct sender_id *person,
+                         struct room_key key);
+/* Is it neither removed nor deleted? */
+bool oracle_is_there(const struct oracle *oracle, const struct oracle_message *message);
+/* Can the person open a page? */
+bool oracle_is_reader(const struct oracle *oracle, const struct oracle_person *person);
+
+/* ---- in oracle_rules.c ---- */
+
+enum oracle_state { ORACLE_NOTHING, ORACLE_READ, ORACLE_UNREAD };
+
+struct oracle_verdict {        /* what one message is to one person */
+    bool is_unread;            /* it counts among the room's unread messages */
+    enum oracle_state mention; /* in the list of mentions */
+    enum oracle_state reply;   /* in the list of threads */
+};
+
+/* Fills in one verdict for each of oracle->messages. */
+void oracle_judge(struct oracle_verdict *verdicts, const struct oracle *oracle,
+                  const struct oracle_person *person);
