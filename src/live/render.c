@@ -297,6 +297,10 @@ bool render_form(struct render *r, unsigned scope, const struct fragment *fragme
 
 bool render_list(struct render *r, size_t count, const struct fragment *fragment)
 {
+    if (count == RENDER_UNCHANGED) {
+        assert(r->mode == RENDER_DIFF && !top(r)->full);
+        return false;
+    }
     if (count == 0) {
         if (r->mode != RENDER_HTML) render_slice(r, slice_of(""));
         return false;

@@ -45,6 +45,9 @@ enum {
     RENDER_ALL = 7
 };
 
+/* The count of a list that a diff must skip: the page has not made it, because it is as before. */
+#define RENDER_UNCHANGED SIZE_MAX
+
 enum { RENDER_DEPTH_MAX = 12, RENDER_DIGITS_MAX = 20 };
 
 struct template
