@@ -59,7 +59,7 @@ endforeach()
 foreach(name admin api backfill bots checkpoints cluster_port conformance containers erased files_cli
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
-        deleting_shapes office slack_omissions unwell ws_cases)
+        deleting_shapes office slack_omissions unread unwell ws_cases)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")

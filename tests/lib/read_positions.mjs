@@ -6,7 +6,14 @@ import { crc32c } from './crc32c.mjs';
 
 const fileOf = node => path.join(node.dataDir, 'reads');
 const clusterOf = node => Buffer.from(/^cluster (\w+)$/m.exec(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'))[1], 'hex');
-const roomKey = room => crypto.createHash('sha256').update(`livetea room\n${room}`).digest().subarray(0, 8);
+export const roomKey = room =>
+  (room.startsWith('~') ? Buffer.from(room.slice(1), 'hex') : crypto.createHash('sha256').update(`livetea room\n${room}`).digest()).subarray(0, 8);
+
+export function threadKey(thread) {
+  const key = Buffer.alloc(8);
+  key.writeBigUInt64LE(0x7e54c9n << 40n | BigInt(thread));
+  return key;
+}
 
 const sealed = bytes => {
   bytes.writeUInt32LE(crc32c(bytes.subarray(0, 36)), 36);
@@ -32,14 +39,15 @@ export function writePositions(node, positions) {
   fs.writeFileSync(fileOf(node), Buffer.concat([sealed(head), ...positions.map(record)]), { mode: 0o600 });
 }
 
-/* The seq of the first message that this person has not seen, according to the node's file. 0 if
- * unknown. */
-export function readUpTo(node, { person, room }) {
-  const bytes = fs.existsSync(fileOf(node)) ? fs.readFileSync(fileOf(node)) : Buffer.alloc(0);
-  const key = Buffer.concat([Buffer.from(person, 'hex'), roomKey(room)]);
-  let highest = 0;
+/* A person's positions according to the node's file, by their keys in hex. */
+export function positionsOf(node, person) {
+  const bytes = fs.existsSync(fileOf(node)) ? fs.readFileSync(fileOf(node)) : Buffer.alloc(0), positions = new Map();
   for (let at = 40; at + 40 <= bytes.length; at += 40) {
-    if (bytes.subarray(at, at + 24).equals(key)) highest = Math.max(highest, Number(bytes.readBigUInt64LE(at + 24)));
+    const key = bytes.toString('hex', at + 16, at + 24);
+    if (bytes.toString('hex', at, at + 16) === person) positions.set(key, Math.max(positions.get(key) ?? 0, Number(bytes.readBigUInt64LE(at + 24))));
   }
-  return highest;
+  return positions;
 }
+
+/* The seq of the first message that this person has not seen. 0 if unknown. */
+export const readUpTo = (node, { person, room }) => positionsOf(node, person).get(roomKey(room).toString('hex')) ?? 0;
