@@ -4,12 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/mem.h"
 #include "base/text.h"
 #include "chat/marker.h"
-#include "pages/unread.h"
+#include "pages/pages.h"
 #include "projections/lines.h"
 
-enum { SHOWN_MAX = 99, CSS_MAX = 48 * 1024, TITLE_SHOWN_MAX = 160 };
+enum { SHOWN_MAX = 99, CSS_MAX = 768 * 1024, TITLE_SHOWN_MAX = 160 };
 enum { STARRED, ROOMS, DIRECT };
 
 static unsigned flags_of(const struct membership *membership)
@@ -36,12 +37,19 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     room->kind = "";
 }
 
-static struct slice classes_of(const struct my_room *room, struct arena *arena)
+static void write_mark(char text[ROOM_MARK], uint64_t room)
 {
     static const char digits[] = "0123456789abcdef";
+    text[0] = 'r';
+    text[1] = '-';
+    for (size_t i = 2; i < ROOM_MARK; i++, room >>= 4)
+        text[i] = digits[room & 0xf];
+}
+
+static struct slice classes_of(const struct my_room *room, struct arena *arena)
+{
     char text[] = "r-00000000 muted";
-    for (size_t i = 0; i < ROOM_MARK - 2; i++)
-        text[2 + i] = digits[room->card->id.bytes[i / 2] >> (i % 2 * 4) & 0xf];
+    write_mark(text, short_id(&room->card->id));
     bool is_muted = (flags_of(room->membership) & MEMBERSHIP_MUTED) != 0;
     return arena_keep(arena, slice_make(text, is_muted ? sizeof text - 1 : ROOM_MARK));
 }
@@ -49,7 +57,6 @@ static struct slice classes_of(const struct my_room *room, struct arena *arena)
 static int by_activity(const void *left, const void *right)
 {
     const struct my_room *a = left, *b = right;
-    if (a->current.len != b->current.len) return a->current.len > 0 ? -1 : 1;
     if (a->card->last_number == b->card->last_number) return id_compare(&a->card->id, &b->card->id);
     return a->card->last_number > b->card->last_number ? -1 : 1;
 }
@@ -96,10 +103,9 @@ static void gather(struct gathering *gathering, const struct room_card *card,
 
 /* The account's rooms, and public ones that are open or have mentions. */
 static struct gathering gather_all(struct my_rooms *mine, const struct live *live,
-                                   const struct account *account)
+                                   const struct account *account, const struct summary *summary)
 {
     const struct catalog *catalog = page_catalog(live->host);
-    const struct summary *summary = &mine->summary;
     size_t most = account->memberships_count + summary->count + 1;
     struct gathering gathering = {.projections = page_host(live->host)->projections,
                                   .open = catalog_find(catalog, route_room(live->route)),
@@ -142,8 +148,26 @@ static void tell_apart(struct my_room *rooms, size_t count, const struct live *l
     }
 }
 
+/* Marks the read conversations after the newest ones as older, and keeps `older_max` of those.
+ * Returns true if there are any. */
+static bool leave_out_older(struct gathering *all, const struct summary *summary, size_t older_max)
+{
+    size_t kept = 0, read = 0;
+    qsort(all->rooms, all->count, sizeof *all->rooms, by_activity);
+    for (size_t i = 0; i < all->count; i++) {
+        struct my_room room = all->rooms[i];
+        struct unread unread = summary_of(summary, short_id(&room.card->id));
+        bool is_read = room.section == DIRECT && unread.mentions + unread.replies == 0;
+        read += is_read;
+        room.is_older = is_read && read > MY_CONVERSATIONS_MAX && room.current.len == 0;
+        if (!room.is_older || read <= MY_CONVERSATIONS_MAX + older_max) all->rooms[kept++] = room;
+    }
+    all->count = kept;
+    return read > MY_CONVERSATIONS_MAX;
+}
+
 static void make_sections(struct my_rooms *mine, const struct live *live,
-                          const struct account *account)
+                          const struct my_summary *summary)
 {
     static const struct my_section empty[] = {
         {.title = "Starred"},
@@ -152,24 +176,54 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
          .add_label = "Browse or create rooms",
          .add_link = "patch"},
         {.title = "Direct messages", .add_path = "/-/people", .add_label = "New direct message"}};
-    struct gathering all = gather_all(mine, live, account);
-    if (all.count > MY_ROOMS_SHOWN_MAX) {
-        qsort(all.rooms, all.count, sizeof *all.rooms, by_activity);
-        all.count = MY_ROOMS_SHOWN_MAX;
-    }
+    struct gathering all = gather_all(mine, live, summary->reader.account, &summary->counts);
+    bool is_home = live->route->room_len == 0 && live->route->page == PAGE_home;
+    mine->has_older = leave_out_older(&all, &summary->counts, is_home ? MY_OLDER_MAX : 0);
     for (size_t i = 0; i < all.count; i++) {
         my_room_describe(&all.rooms[i], live, all.rooms[i].card, &mine->arena);
         all.rooms[i].classes = classes_of(&all.rooms[i], &mine->arena);
     }
     qsort(all.rooms, all.count, sizeof *all.rooms, by_name);
     tell_apart(all.rooms, all.count, live, &mine->arena);
+    struct my_room *listed = arena_take(&mine->arena, (all.count + 1) * sizeof *listed);
     for (size_t part = STARRED, next = 0; part <= DIRECT; part++) {
         struct my_section section = empty[part];
         section.rooms = all.rooms + next;
-        for (; next < all.count && all.rooms[next].section == part; next++)
+        section.listed = listed;
+        for (; next < all.count && all.rooms[next].section == part; next++) {
             section.rooms_count++;
+            if (!all.rooms[next].is_older) listed[section.listed_count++] = all.rooms[next];
+        }
+        listed += section.listed_count;
         if (section.rooms_count > 0 || part != STARRED)
             mine->sections[mine->sections_count++] = section;
+    }
+}
+
+/* A room that was never opened stands out, but has no number. */
+static bool is_new(const struct inbox_reader *reader, struct room_key room)
+{
+    uint64_t id = short_id(&room);
+    return reader->position(reader, &room) == 0 &&
+           lines_has(reader->projections, id, ANYBODY, lines_next(reader->projections, id, 1));
+}
+
+static void remember_list(struct my_listing *listing, const struct my_rooms *mine,
+                          const struct my_summary *summary)
+{
+    const struct my_room *rooms = mine->sections[0].listed; /* the sections share one array */
+    const struct my_section *last = &mine->sections[mine->sections_count - 1];
+    size_t count = (size_t)(last->listed - rooms) + last->listed_count, end = count;
+    mem_free(listing->rooms);
+    *listing = (struct my_listing){.version = summary->list_version,
+                                   .rooms = mem_new_array(count + 1, sizeof *listing->rooms),
+                                   .count = count,
+                                   .has_older = mine->has_older};
+    for (size_t i = 0; i < count; i++) {
+        const struct membership *membership = rooms[i].membership;
+        bool stands_out = membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0 &&
+                          is_new(&summary->reader, room_key_of_id(&rooms[i].card->id));
+        listing->rooms[stands_out ? listing->new_count++ : --end] = short_id(&rooms[i].card->id);
     }
 }
 
@@ -178,8 +232,8 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
 struct counting {
     struct my_rooms *mine;
     struct live *live;
-    struct inbox_reader reader;
-    uint64_t from;      /* marker_of_all */
+    const struct my_summary *summary;
+    uint64_t open;      /* the open room, or 0 */
     uint64_t unread;    /* messages that are not mentions, in rooms that are not muted */
     uint64_t open_only; /* those of them in the open room */
 };
@@ -201,34 +255,39 @@ static void add_rule(struct buf *css, struct slice mark, uint64_t unread, uint64
     buf_add_char(css, '}');
 }
 
-static void count_room(struct counting *counting, const struct sidebar_room *room,
-                       const struct membership *membership)
+static void count_room(struct counting *counting, uint64_t room, struct slice mark,
+                       struct unread counts, bool stands_out)
 {
-    const struct projections *projections = counting->reader.projections;
-    uint64_t id = short_id(&room->key);
-    if (room->current.len > 0 && reader_looks(counting->live)) return;
-    bool is_open_cluster = counting->mine->sections_count == 0;
-    struct unread counts = is_open_cluster ? inbox_count(&counting->reader, id)
-                                           : summary_of(&counting->mine->summary, id);
-    uint64_t mentions = counts.mentions, unread = counts.messages;
-    bool is_followed = is_open_cluster
-                           ? counting->from != 0 && room->last_number >= counting->from
-                           : membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0;
-    /* A room that was never opened stands out, but has no number. */
-    bool is_new = is_followed && reader_position(counting->live, &room->key) == 0 &&
-                  lines_has(projections, id, ANYBODY, lines_next(projections, id, 1));
-    if (mentions == 0 && unread == 0 && !is_new) return;
-    add_rule(&counting->mine->css, room->mark, unread, mentions);
-    uint64_t others = unread > mentions ? unread - mentions : 0;
+    if (room == counting->open && reader_looks(counting->live)) return;
+    if (counts.mentions == 0 && counts.messages == 0 && !stands_out) return;
+    add_rule(&counting->mine->css, mark, counts.messages, counts.mentions);
+    uint64_t others = counts.messages > counts.mentions ? counts.messages - counts.mentions : 0;
     counting->unread += others;
-    if (room->current.len > 0) counting->open_only = others;
+    if (room == counting->open) counting->open_only = others;
 }
 
-static struct sidebar_room as_sidebar_room(const struct my_room *room)
+static void count_own_rooms(struct counting *counting, const struct my_listing *listing)
 {
-    return (struct sidebar_room){.current = room->current,
-                                 .mark = slice_first(room->classes, ROOM_MARK),
-                                 .key = room_key_of_id(&room->card->id)};
+    char mark[ROOM_MARK];
+    for (size_t i = 0; i < listing->count; i++) {
+        uint64_t room = listing->rooms[i];
+        write_mark(mark, room);
+        count_room(counting, room, slice_make(mark, sizeof mark),
+                   summary_of(&counting->summary->counts, room), i < listing->new_count);
+    }
+}
+
+static void count_shared_rooms(struct counting *counting, const struct sidebar *sidebar)
+{
+    const struct inbox_reader *reader = &counting->summary->reader;
+    uint64_t from = sidebar->rooms_count == 0 ? 0 : page_read_up_to(counting->live, &marker_of_all);
+    for (size_t i = 0; i < sidebar->rooms_count; i++) {
+        const struct sidebar_room *room = &sidebar->rooms[i];
+        uint64_t id = short_id(&room->key);
+        count_room(counting, id, room->mark,
+                   summary_recount(&counting->summary->counts, reader, id),
+                   from != 0 && room->last_number >= from && is_new(reader, room->key));
+    }
 }
 
 struct seeing { /* the open room */
@@ -259,51 +318,66 @@ static void see_item(void *owner, const struct inbox_item *item)
 /* Returns the mentions in the open room. */
 static uint64_t see_open_room(struct counting *counting)
 {
-    if (counting->live->route->room_len == 0 || counting->mine->summary.count == 0) return 0;
-    uint64_t room = reader_room(counting->live);
-    struct unread unread = summary_of(&counting->mine->summary, room);
-    if (unread.mentions + unread.replies > 0)
-        inbox_each(&counting->reader, room, INBOX_MENTIONS | INBOX_REPLIES, see_item,
-                   &(struct seeing){.counting = counting});
-    return unread.mentions;
+    const struct my_summary *summary = counting->summary;
+    struct unread unread = summary_of(&summary->counts, counting->open);
+    if (unread.mentions + unread.replies == 0) return 0;
+    inbox_each(&summary->reader, counting->open, INBOX_MENTIONS | INBOX_REPLIES, see_item,
+               &(struct seeing){.counting = counting});
+    return summary_of(&summary->counts, counting->open).mentions; /* some may be read by now */
 }
 
-void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sidebar *sidebar)
+static void count_totals(struct counting *counting)
 {
-    const struct account *account = page_account(live);
-    struct counting counting = {.mine = mine,
-                                .live = live,
-                                .reader = reader_inbox(live),
-                                .from = page_read_up_to(live, &marker_of_all)};
-    *mine = (struct my_rooms){.sections_count = 0};
-    buf_init(&mine->css, CSS_MAX);
-    summary_load(&mine->summary, &counting.reader);
-    if (account != NULL) make_sections(mine, live, account);
-    for (size_t i = 0; i < sidebar->rooms_count; i++)
-        count_room(&counting, &sidebar->rooms[i], NULL);
-    for (size_t i = 0; i < mine->sections_count; i++) {
-        for (size_t k = 0; k < mine->sections[i].rooms_count; k++) {
-            struct sidebar_room room = as_sidebar_room(&mine->sections[i].rooms[k]);
-            count_room(&counting, &room, mine->sections[i].rooms[k].membership);
-        }
-    }
-    uint64_t elsewhere = mine->summary.total.mentions - see_open_room(&counting);
-    uint64_t mentions = reader_looks(live) ? elsewhere : mine->summary.total.mentions;
+    struct my_rooms *mine = counting->mine;
+    struct live *live = counting->live;
+    uint64_t here = see_open_room(counting);
+    struct unread total = counting->summary->counts.total;
+    uint64_t elsewhere = total.mentions - here;
+    uint64_t mentions = reader_looks(live) ? elsewhere : total.mentions;
     if (mentions > 0) add_rule(&mine->css, slice_of("to-mentions"), 0, mentions);
-    uint64_t replies = mine->summary.total.replies;
+    uint64_t replies = total.replies;
     if (replies > 0) add_rule(&mine->css, slice_of("to-threads"), 0, replies);
     if (mentions + replies > 0) /* for setup_installed.js; pushes have the same number */
         buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", mentions + replies);
     elsewhere += replies;
-    if (elsewhere > 0 || counting.unread > counting.open_only) /* on phones, above a room */
-        add_rule(&mine->css, slice_of("back"), counting.unread - counting.open_only, elsewhere);
-    reader_set_title_count(live, counting.unread + mentions + replies);
+    if (elsewhere > 0 || counting->unread > counting->open_only) /* on phones, above a room */
+        add_rule(&mine->css, slice_of("back"), counting->unread - counting->open_only, elsewhere);
+    reader_set_title_count(live, counting->unread + mentions + replies);
+}
+
+/* A page for a GET has no live summary. Pages without a room may show more of their rooms. */
+void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct live *live,
+                   const struct sidebar *sidebar)
+{
+    const struct page_host *host = page_host(live->host);
+    const struct my_summary *summary =
+        host->summary == NULL ? NULL : host->summary(host->owner, live);
+    struct my_summary loaded = {.list_version = 0};
+    if (summary == NULL) {
+        loaded.reader = reader_inbox(live);
+        summary_load(&loaded.counts, &loaded.reader);
+        summary = &loaded;
+    }
+    bool is_room = live->route->room_len > 0;
+    *mine = (struct my_rooms){.has_older = listing->has_older};
+    buf_init(&mine->css, CSS_MAX);
+    if (is_room && listing->version != 0 && listing->version == summary->list_version) {
+        mine->sections_count = RENDER_UNCHANGED;
+    } else if (summary->reader.account != NULL) {
+        make_sections(mine, live, summary);
+        remember_list(listing, mine, summary);
+    }
+    struct counting counting = {
+        .mine = mine, .live = live, .summary = summary, .open = is_room ? reader_room(live) : 0};
+    count_shared_rooms(&counting, sidebar);
+    count_own_rooms(&counting, listing);
+    count_totals(&counting);
+    summary_close(&loaded.counts);
 }
 
 void my_rooms_close(struct my_rooms *mine)
 {
     buf_close(&mine->css);
-    summary_close(&mine->summary);
     arena_drop(&mine->arena);
 }
 

@@ -1,18 +1,20 @@
 /* A reader's own list of rooms, and what is unread in each.
  *
- * It is made anew for each rendering, from the reader's account, the catalog, the read markers and
- * the projections. So an idle page stores none of it. In an open cluster the rooms are those of the
- * shared sidebar.
+ * The list comes from the reader's account and the catalog, and the counts from their summary
+ * (unread.h). In an open cluster the rooms are those of the shared sidebar.
  *
  * The order depends on names alone, and the counts are rules in the reader's private style. So a
- * message changes only that style.
+ * message changes only that style, and a room's page makes the list only when it may have changed.
  */
 #pragma once
 #include "pages/page.h"
 #include "pages/sidebar.h"
-#include "projections/summary.h"
+#include "pages/unread.h"
 
-enum { MY_ROOMS_SHOWN_MAX = 300 }; /* of more, those with the newest messages are shown */
+enum {
+    MY_CONVERSATIONS_MAX = 30, /* the newest ones, beside those that are starred, unread or open */
+    MY_OLDER_MAX = 300         /* of the others, the home page lists the newest */
+};
 
 struct my_room {
     const struct room_card *card;
@@ -22,6 +24,7 @@ struct my_room {
     const char *sign;     /* the classes of the icon before its name */
     const char *kind;     /* for screen readers */
     unsigned section;
+    bool is_older; /* a conversation that only the home page lists */
 };
 
 struct my_section {
@@ -29,18 +32,28 @@ struct my_section {
     const char *add_link;        /* "patch" if that page is live, else NULL */
     const struct my_room *rooms; /* by name */
     size_t rooms_count;
+    const struct my_room *listed; /* those of them that the sidebar has */
+    size_t listed_count;
+};
+
+struct my_listing {   /* what a page remembers of the list that it has sent; begins as zeros */
+    uint64_t version; /* see struct my_summary */
+    uint64_t *rooms;  /* first those that the reader has never opened; owned */
+    size_t count, new_count;
+    bool has_older;
 };
 
 struct my_rooms {
     struct my_section sections[3]; /* none in an open cluster */
-    size_t sections_count;
+    size_t sections_count;         /* may be RENDER_UNCHANGED in a room */
+    bool has_older;                /* the sidebar leaves out some conversations */
     struct buf css;
-    struct summary summary;
     struct arena arena;
 };
 
 /* Also sets the count for the page's title. */
-void my_rooms_make(struct my_rooms *mine, struct live *live, const struct sidebar *sidebar);
+void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct live *live,
+                   const struct sidebar *sidebar);
 void my_rooms_close(struct my_rooms *mine);
 void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar);
 

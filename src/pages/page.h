@@ -13,9 +13,18 @@
 #include "live/channel.h"
 #include "pages/route.h"
 
+struct my_summary;
 struct projections;
 
 enum { READER_RECENT = 6 }; /* rooms and threads that a reader may open within a second */
+
+struct recent_positions { /* read markers that the thread's view may not have yet: see unread.h */
+    unsigned next;        /* index of the entry to replace next */
+    struct {
+        struct room_key room;
+        uint64_t position;
+    } all[READER_RECENT];
+};
 
 struct reader { /* live->reader: survives a change of rooms */
     /* ---- from the join ---- */
@@ -32,12 +41,8 @@ struct reader { /* live->reader: survives a change of rooms */
     /* ---- for unread.c ---- */
     bool looks;
     bool keeps_unread; /* has marked the open room as unread */
-    unsigned next;     /* index in `recent` of the entry to replace next */
     uint64_t title_count;
-    struct {
-        struct room_key room;
-        uint64_t position;
-    } recent[READER_RECENT];
+    struct recent_positions recent;
 };
 
 enum {                              /* the kinds of handle_info, beside those in live/view.h */
@@ -124,6 +129,8 @@ struct page_host {
     void (*mark)(void *owner, const struct live *live, const struct room_key *room,
                  uint64_t position);
     uint64_t (*read_up_to)(void *owner, const struct live *live, const struct room_key *room);
+    /* The reader's live summary, for one rendering. The function and its result may be NULL. */
+    const struct my_summary *(*summary)(void *owner, const struct live *live);
 };
 
 static inline const struct page_host *page_host(const struct live_host *host)

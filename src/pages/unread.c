@@ -18,19 +18,28 @@ void reader_enter(struct live *live)
     live->reader->keeps_unread = false;
 }
 
-/* Keeps a position until the markers have it. */
-static void remember(struct live *live, const struct room_key *room, uint64_t position)
+void recent_remember(struct recent_positions *recent, const struct room_key *room,
+                     uint64_t position)
 {
-    struct reader *reader = live->reader;
     size_t at = 0;
-    while (at < READER_RECENT && !room_key_equal(&reader->recent[at].room, room))
+    while (at < READER_RECENT && !room_key_equal(&recent->all[at].room, room))
         at++;
     if (at == READER_RECENT) {
-        at = reader->next++ % READER_RECENT;
-        reader->recent[at].room = *room;
-        reader->recent[at].position = 0;
+        at = recent->next++ % READER_RECENT;
+        recent->all[at].room = *room;
+        recent->all[at].position = 0;
     }
-    if (position > reader->recent[at].position) reader->recent[at].position = position;
+    if (position > recent->all[at].position) recent->all[at].position = position;
+}
+
+uint64_t recent_position(const struct recent_positions *recent, const struct room_key *room,
+                         uint64_t known)
+{
+    for (size_t i = 0; i < READER_RECENT; i++) {
+        if (recent->all[i].position > known && room_key_equal(&recent->all[i].room, room))
+            known = recent->all[i].position;
+    }
+    return known;
 }
 
 static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t seq), uint64_t seq)
@@ -38,7 +47,7 @@ static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t s
     struct room_key room;
     room_key_of(&room, route_room(live->route));
     uint64_t position = to(reader_position(live, &room), seq);
-    remember(live, &room, position);
+    recent_remember(&live->reader->recent, &room, position);
     page_read(live, position);
 }
 
@@ -46,7 +55,7 @@ void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number)
 {
     struct room_key marker = marker_of_thread(thread);
     if (reader_position(live, &marker) > number) return;
-    remember(live, &marker, number + 1);
+    recent_remember(&live->reader->recent, &marker, number + 1);
     page_mark(live, &marker, number + 1);
 }
 
@@ -69,13 +78,7 @@ void reader_mark_read(const struct live *live, const struct room_key *room, uint
 
 uint64_t reader_position(const struct live *live, const struct room_key *room)
 {
-    const struct reader *reader = live->reader;
-    uint64_t position = page_read_up_to(live, room);
-    for (size_t i = 0; i < READER_RECENT; i++) {
-        if (reader->recent[i].position > position && room_key_equal(&reader->recent[i].room, room))
-            position = reader->recent[i].position;
-    }
-    return position;
+    return recent_position(&live->reader->recent, room, page_read_up_to(live, room));
 }
 
 static uint64_t position_of(const struct inbox_reader *reader, const struct room_key *room)

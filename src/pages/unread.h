@@ -7,7 +7,19 @@
  */
 #pragma once
 #include "pages/page.h"
-#include "projections/inbox.h"
+#include "projections/summary.h"
+
+struct my_summary { /* all pages of a person on one web thread share it */
+    struct inbox_reader reader;
+    struct summary counts;
+    uint64_t list_version; /* rises when their list of rooms may have changed; 0 = unknown */
+};
+
+void recent_remember(struct recent_positions *recent, const struct room_key *room,
+                     uint64_t position);
+/* Returns the remembered position if it is above `known`, else `known`. */
+uint64_t recent_position(const struct recent_positions *recent, const struct room_key *room,
+                         uint64_t known);
 
 /* Is the newest message of the open room in sight? Then new messages there count as read. */
 bool reader_looks(const struct live *live);

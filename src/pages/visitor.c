@@ -4,11 +4,11 @@
 #include "base/text.h"
 #include "pages/pages.h"
 
-enum { STYLE_MAX = 64 * 1024 };
+enum { STYLE_MAX = 1024 * 1024 };
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar)
 {
-    *visitor = (struct visitor){.live = live};
+    *visitor = (struct visitor){.live = live, .listing = mem_new(sizeof *visitor->listing)};
     LOCAL_BUF(token, TOKEN_MAX);
     token_add_csrf(&token, &page_host(live->host)->keys, live->session->csrf);
     visitor->csrf = mem_string(token.at, token.len);
@@ -22,6 +22,8 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
 
 void visitor_unmount(struct visitor *visitor)
 {
+    mem_free(visitor->listing->rooms);
+    mem_free(visitor->listing);
     mem_free(visitor->csrf);
     mem_free(visitor->name);
 }
@@ -88,7 +90,7 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .is_visitor = name.len > 0 && principal->kind != PRINCIPAL_ACCOUNT,
         .is_admin = principal->is_admin,
     };
-    my_rooms_make(&view->mine, visitor->live, sidebar);
+    my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar);
     buf_init(&view->style_text, STYLE_MAX);
     add_style(&view->style_text, visitor, buf_slice(&view->mine.css), css);
     view->style.text = buf_slice(&view->style_text);

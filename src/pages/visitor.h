@@ -19,8 +19,9 @@ enum name_state {
 
 struct visitor {
     struct live *live;
-    char *csrf; /* the csrf token for forms */
-    char *name; /* as entered in the form, or NULL */
+    struct my_listing *listing; /* a rendering updates it */
+    char *csrf;                 /* the csrf token for forms */
+    char *name;                 /* as entered in the form, or NULL */
     uint16_t csrf_len, name_len;
     enum name_state name_state;
     uint64_t ways[NAME_WAYS]; /* forms of the name in mentions: see name_ways */

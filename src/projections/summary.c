@@ -1,8 +1,61 @@
 #include "projections/summary.h"
 
-#include <stdlib.h>
-
 #include "base/mem.h"
+#include "chat/marker.h"
+#include "projections/lines.h"
+
+/* ---- rows ---- */
+
+/* The place of the room's row, or of the next one. */
+static size_t place_of(const struct summary *summary, uint64_t room)
+{
+    size_t from = 0, to = summary->count;
+    while (from < to) {
+        size_t middle = (from + to) / 2;
+        if (summary->rows[middle].room < room)
+            from = middle + 1;
+        else
+            to = middle;
+    }
+    return from;
+}
+
+struct unread summary_of(const struct summary *summary, uint64_t room)
+{
+    size_t place = place_of(summary, room);
+    bool has_row = place < summary->count && summary->rows[place].room == room;
+    return has_row ? summary->rows[place].unread : (struct unread){.messages = 0};
+}
+
+static bool has_any(struct unread unread)
+{
+    return unread.messages + unread.mentions + unread.replies > 0;
+}
+
+static bool put(struct summary *summary, uint64_t room, struct unread unread)
+{
+    struct unread before = summary_of(summary, room);
+    if (memcmp(&before, &unread, sizeof unread) == 0) return false;
+    summary->total.messages += unread.messages - before.messages;
+    summary->total.mentions += unread.mentions - before.mentions;
+    summary->total.replies += unread.replies - before.replies;
+    size_t place = place_of(summary, room), size = sizeof *summary->rows;
+    if (!has_any(before)) {
+        summary->rows = mem_grow(summary->rows, (summary->count + 1) * size);
+        memmove(&summary->rows[place + 1], &summary->rows[place],
+                (summary->count++ - place) * size);
+    }
+    summary->rows[place] = (struct summary_row){room, unread};
+    if (!has_any(unread))
+        memmove(&summary->rows[place], &summary->rows[place + 1],
+                (--summary->count - place) * size);
+    return true;
+}
+
+static bool count_row(struct summary *summary, const struct inbox_reader *reader, uint64_t room)
+{
+    return put(summary, room, inbox_count(reader, room));
+}
 
 void summary_load(struct summary *summary, const struct inbox_reader *reader)
 {
@@ -10,15 +63,8 @@ void summary_load(struct summary *summary, const struct inbox_reader *reader)
     inbox_rooms(&rooms, reader);
     const uint64_t *all = (const void *)rooms.at;
     *summary = (struct summary){.count = 0};
-    for (size_t i = 0; i < rooms.len / sizeof *all; i++) {
-        struct unread unread = inbox_count(reader, all[i]);
-        if (unread.messages + unread.mentions + unread.replies == 0) continue;
-        summary->rows = mem_grow(summary->rows, (summary->count + 1) * sizeof *summary->rows);
-        summary->rows[summary->count++] = (struct summary_row){all[i], unread};
-        summary->total.messages += unread.messages;
-        summary->total.mentions += unread.mentions;
-        summary->total.replies += unread.replies;
-    }
+    for (size_t i = 0; i < rooms.len / sizeof *all; i++)
+        count_row(summary, reader, all[i]);
 }
 
 void summary_close(struct summary *summary)
@@ -26,11 +72,69 @@ void summary_close(struct summary *summary)
     mem_free(summary->rows);
 }
 
-struct unread summary_of(const struct summary *summary, uint64_t room)
+/* Only in a direct conversation, or without a position, do lines and mentions affect each other. */
+struct unread summary_recount(const struct summary *summary, const struct inbox_reader *reader,
+                              uint64_t room)
 {
-    const struct summary_row *row =
-        summary->count == 0
-            ? NULL
-            : bsearch(&room, summary->rows, summary->count, sizeof *row, short_id_compare);
-    return row == NULL ? (struct unread){.messages = 0} : row->unread;
+    struct unread unread = summary_of(summary, room);
+    const struct room_row *row = projections_room(reader->projections, room);
+    if (row == NULL) return unread;
+    const struct membership *membership = account_membership(reader->account, &row->id);
+    if (membership == NULL ? reader->account != NULL : (membership->flags & MEMBERSHIP_MUTED) != 0)
+        return unread;
+    struct room_key key = room_key_of_id(&row->id);
+    uint64_t from = first_unread(reader->position(reader, &key), membership);
+    if (row->is_direct || (from == 0 && unread.mentions > 0)) return inbox_count(reader, room);
+    unread.messages = from == 0 ? 0 : lines_count(reader->projections, room, ANYBODY, from);
+    return unread;
+}
+
+/* ---- following ---- */
+
+bool summary_concerns(const struct summary *summary, const struct inbox_reader *reader,
+                      const struct projection_change *change)
+{
+    if (change->kind == CHANGED_LINES) {
+        const struct room_row *row = projections_room(reader->projections, change->room);
+        if (reader->account == NULL) return has_any(summary_of(summary, change->room));
+        return row != NULL && account_membership(reader->account, &row->id) != NULL;
+    }
+    if (change->kind == CHANGED_THREAD) {
+        struct follower_row key = {
+            .person = short_id(reader->id), .room = change->room, .thread = change->subject};
+        return tree_find(&reader->projections->tables[TABLE_FOLLOWERS], &key) != NULL ||
+               summary_of(summary, change->room).replies > 0;
+    }
+    for (size_t i = 0; change->kind == CHANGED_MENTION && i < reader->targets_count; i++)
+        if (reader->targets[i].target == change->subject) return true;
+    return change->kind == CHANGED_ROOM;
+}
+
+bool summary_follow(struct summary *summary, const struct inbox_reader *reader,
+                    const struct projection_change *change)
+{
+    if (!summary_concerns(summary, reader, change)) return false;
+    if (change->kind != CHANGED_LINES) return count_row(summary, reader, change->room);
+    return put(summary, change->room, summary_recount(summary, reader, change->room));
+}
+
+/* A marker that is not a room's can only make mentions and replies read. The exception is the first
+ * marker_of_all in an open cluster, from which on they wait. */
+bool summary_follow_marker(struct summary *summary, const struct inbox_reader *reader,
+                           const struct room_key *risen)
+{
+    if (projections_room(reader->projections, short_id(risen)) != NULL)
+        return count_row(summary, reader, short_id(risen));
+    if (reader->account == NULL && room_key_equal(risen, &marker_of_all)) {
+        summary_close(summary);
+        summary_load(summary, reader);
+        return true;
+    }
+    bool has_changed = false;
+    for (size_t i = summary->count; i-- > 0;) {
+        struct summary_row row = summary->rows[i];
+        if (row.unread.mentions + row.unread.replies > 0)
+            has_changed |= count_row(summary, reader, row.room);
+    }
+    return has_changed;
 }

@@ -245,6 +245,37 @@ describe('with accounts', () => {
       await until('the conversation is open', async () => await kari.path() === `/${room}`);
     }
   });
+
+  test('of read conversations the newest 30 are listed, and the home page has the others', limit, async () => {
+    tokens.vera = await addPerson(cluster, 'vera');
+    const others = [];
+    for (let i = 0; i < 6; i++) {
+      others.push(`p${i}`);
+      tokens[`p${i}`] = await addPerson(cluster, `p${i}`);
+    }
+    const rooms = [];
+    for (let set = 1; set <= 34; set++) {
+      const people = others.filter((_, i) => set >> i & 1);
+      rooms.push((await call('vera', 'POST /api/direct', { with: people })).room);
+      await say(set === 1 ? 'p0' : 'vera', rooms.at(-1), 'hello');
+    }
+    const vera = await signIn('vera', cluster.nodes[0]);
+    const lists = (where, indexes) => until(`${where} lists its conversations`, async () => {
+      const paths = await vera.page.locator(`${where} li a`).evaluateAll(all => all.map(a => a.pathname.slice(1)));
+      assert.deepEqual(rooms.map((_, i) => i).filter(i => paths.includes(rooms[i])), indexes);
+      return true;
+    });
+    const newest = from => rooms.map((_, i) => i).slice(from);
+    await lists('.side', [0, ...newest(4)]);
+    await hasTitle(vera, '(1) #lobby');
+    await say('vera', rooms[1], 'again');
+    await lists('.side', [0, 1, ...newest(5)]);
+    await vera.page.getByRole('link', { name: 'More conversations' }).click();
+    await lists('#home', newest(0));
+    await lists('.side', [0, 1, ...newest(5)]);
+    await vera.accessible();
+    await vera.context.close();
+  });
 });
 
 describe('in an open cluster', () => {

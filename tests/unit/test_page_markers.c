@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "node/worker/page_markers.h"
+#include "node/worker/summaries.h"
 #include "node/worker/web_thread.h"
 
 enum { PAGES = 200 };
@@ -17,12 +17,14 @@ struct page {
     struct session session;
     struct page_route route;
     struct reading reading;
+    struct watcher watcher;
     unsigned informed;
 };
 
 static struct {
     struct web_thread thread;
     struct page_markers markers;
+    struct summaries summaries;
     struct read_markers *table; /* the table of the domain thread */
     unsigned mails;
     struct page pages[PAGES];
@@ -55,20 +57,25 @@ void __wrap_live_inform(struct live *live, int kind, const struct page_info *inf
 
 /* ---- helpers ---- */
 
-static struct page *open_page(uint8_t person, const char *room)
+static struct page *open_page(uint16_t person, const char *room)
 {
     struct page *page = &fixture.pages[fixture.pages_count++];
     *page = (struct page){
         .live = {.state = LIVE_MOUNTED, .session = &page->session, .route = &page->route},
-        .session = {.principal.id = {{person}}, .principal.name_len = 3}};
+        .session = {.principal.id = {{(uint8_t)person, 0, (uint8_t)(person >> 8)}},
+                    .principal.name_len = 3}};
     page->route.room_len = (uint8_t)strlen(room);
     memcpy(page->route.room, room, strlen(room));
     page_markers_add(&fixture.markers, &page->reading, &page->live);
+    summaries_add(&fixture.summaries, &page->watcher, &page->reading);
+    summaries_follow(&fixture.summaries, &page->watcher, true);
     return page;
 }
 
 static void close_page(struct page *page)
 {
+    summaries_remove(&fixture.summaries, &page->watcher);
+    page->watcher.person = NULL;
     page_markers_remove(&fixture.markers, &page->reading);
     page->live.state = LIVE_OPENING;
 }
@@ -83,7 +90,7 @@ static void news_come(void)
         msg->changes[msg->count++] = (struct markers_change){
             .bucket = i, .records = shared_copy(buf_slice(&fixture.table->buckets[i]))};
     }
-    page_markers_take(&fixture.markers, msg);
+    page_markers_take(&fixture.markers, msg, summaries_take_marker, &fixture.summaries);
     mem_free(msg);
 }
 
@@ -106,12 +113,17 @@ static int setup(void **state)
     fixture.table = markers_new();
     assert_int_equal(uv_loop_init(&fixture.thread.loop), 0);
     page_markers_init(&fixture.markers, &fixture.thread);
+    projections_init(&fixture.thread.projections);
+    fixture.summaries.markers = &fixture.markers;
     return 0;
 }
 
 static int teardown(void **state)
 {
     (void)state;
+    for (size_t i = 0; i < fixture.pages_count; i++)
+        if (fixture.pages[i].watcher.person != NULL) close_page(&fixture.pages[i]);
+    summaries_close(&fixture.summaries);
     page_markers_stop(&fixture.markers);
     uv_run(&fixture.thread.loop, UV_RUN_DEFAULT);
     page_markers_close(&fixture.markers);
@@ -126,8 +138,8 @@ static void a_page_can_report_a_position_for_every_message(void **state)
     (void)state;
     struct page *page = open_page(1, "tea");
     for (uint64_t seq = 1; seq <= 1000; seq++)
-        page_markers_seen(&fixture.markers, &page->reading, seq);
-    page_markers_seen(&fixture.markers, &page->reading, 7);
+        page_markers_seen(&page->reading, seq);
+    page_markers_seen(&page->reading, 7);
     assert_int_equal(fixture.mails, 0);
     page_markers_tell(&fixture.markers);
     page_markers_tell(&fixture.markers);
@@ -141,7 +153,7 @@ static void the_last_position_is_reported_when_the_page_closes(void **state)
 {
     (void)state;
     struct page *page = open_page(1, "tea");
-    page_markers_seen(&fixture.markers, &page->reading, 5);
+    page_markers_seen(&page->reading, 5);
     close_page(page);
     assert_int_equal(fixture.mails, 1);
     news_come();
@@ -157,9 +169,8 @@ static void other_pages_of_the_person_are_informed(void **state)
     struct page *phone = open_page(1, "tea"), *desktop = open_page(1, "cake");
     struct page *same_room = open_page(1, "tea"), *home = open_page(1, "");
     struct page *somebody = open_page(2, "tea");
-    struct page *neighbour = open_page(1, "tea"); /* another person in the same bucket */
-    neighbour->session.principal.id.bytes[5] = 1;
-    page_markers_seen(&fixture.markers, &phone->reading, 5);
+    struct page *neighbour = open_page(257, "tea"); /* another person in the same bucket */
+    page_markers_seen(&phone->reading, 5);
     page_markers_tell(&fixture.markers);
     news_come();
     turn();
@@ -171,14 +182,44 @@ static void other_pages_of_the_person_are_informed(void **state)
     assert_int_equal(neighbour->informed, 0);
 
     /* Both pages show the same new message. */
-    page_markers_seen(&fixture.markers, &phone->reading, 6);
-    page_markers_seen(&fixture.markers, &same_room->reading, 6);
+    page_markers_seen(&phone->reading, 6);
+    page_markers_seen(&same_room->reading, 6);
     page_markers_tell(&fixture.markers);
     news_come();
     turn();
     assert_int_equal(phone->informed, 0);
     assert_int_equal(same_room->informed, 1);
     assert_int_equal(desktop->informed, 2);
+}
+
+static void project(struct projection_change change, size_t times)
+{
+    struct shared *changes = shared_copy(slice_make(&change, sizeof change));
+    for (size_t i = 0; i < times; i++)
+        summaries_project(&fixture.summaries, changes);
+    shared_unref(changes);
+    for (size_t i = 0; i < fixture.pages_count; i++)
+        summaries_follow(&fixture.summaries, &fixture.pages[i].watcher, false);
+    turn();
+}
+
+static void a_change_informs_only_the_pages_that_show_it(void **state)
+{
+    (void)state;
+    struct page *here = open_page(1, "tea"), *elsewhere = open_page(1, "cake");
+    struct page *other = open_page(2, "");
+    project((struct projection_change){short_id(&tea), CHANGED_LINES, 0}, SUMMARIES_LOG);
+    assert_int_equal(here->informed, 1);
+    project((struct projection_change){short_id(&tea), CHANGED_THREAD, 7}, 1);
+    assert_int_equal(here->informed + elsewhere->informed + other->informed, 1);
+    uint64_t target = short_id(&other->session.principal.id);
+    project((struct projection_change){short_id(&tea), CHANGED_MENTION, target}, 1);
+    assert_int_equal(other->informed, 1);
+    assert_int_equal(elsewhere->informed, 0);
+
+    /* A summary that has fallen behind the log does not know what has changed. */
+    project((struct projection_change){short_id(&tea), CHANGED_LINES, 0}, SUMMARIES_LOG + 1);
+    assert_int_equal(elsewhere->informed, 1);
 }
 
 static void a_person_takes_the_positions_of_a_visitor(void **state)
@@ -188,7 +229,7 @@ static void a_person_takes_the_positions_of_a_visitor(void **state)
     const struct sender_id *before = &visitor->session.principal.id,
                            *sender_id = &person->session.principal.id;
     assert_false(page_markers_hand_over(&fixture.markers, before, sender_id));
-    page_markers_seen(&fixture.markers, &visitor->reading, 5);
+    page_markers_seen(&visitor->reading, 5);
     page_markers_tell(&fixture.markers);
     news_come();
     assert_true(page_markers_hand_over(&fixture.markers, before, sender_id));
@@ -198,8 +239,8 @@ static void a_person_takes_the_positions_of_a_visitor(void **state)
 
     /* Later they only rise. */
     struct page *next = open_page(2, "tea");
-    page_markers_seen(&fixture.markers, &next->reading, 9);
-    page_markers_seen(&fixture.markers, &visitor->reading, 7);
+    page_markers_seen(&next->reading, 9);
+    page_markers_seen(&visitor->reading, 7);
     page_markers_tell(&fixture.markers);
     news_come();
     unsigned mails = fixture.mails;
@@ -212,7 +253,7 @@ static void a_closed_page_is_not_informed(void **state)
 {
     (void)state;
     struct page *phone = open_page(1, "tea"), *desktop = open_page(1, "cake");
-    page_markers_seen(&fixture.markers, &phone->reading, 5);
+    page_markers_seen(&phone->reading, 5);
     page_markers_tell(&fixture.markers);
     news_come();
     close_page(desktop);
@@ -227,7 +268,7 @@ static void many_pages_are_informed_in_several_turns(void **state)
     unsigned informed = 0, turns = 0;
     while (fixture.pages_count < PAGES)
         open_page(1, "cake");
-    page_markers_seen(&fixture.markers, &phone->reading, 5);
+    page_markers_seen(&phone->reading, 5);
     page_markers_tell(&fixture.markers);
     news_come();
     while (informed < PAGES - 1) {
@@ -249,6 +290,7 @@ int main(void)
         TEST(a_page_can_report_a_position_for_every_message),
         TEST(the_last_position_is_reported_when_the_page_closes),
         TEST(other_pages_of_the_person_are_informed),
+        TEST(a_change_informs_only_the_pages_that_show_it),
         TEST(a_person_takes_the_positions_of_a_visitor),
         TEST(a_closed_page_is_not_informed),
         TEST(many_pages_are_informed_in_several_turns),

@@ -36,21 +36,9 @@ void page_markers_tell(struct page_markers *markers)
     }
 }
 
-/* The sum of all positions, with the page's own room as the page knows it. So a page's own reading
- * does not count as news for it. */
-static uint64_t known_sum(const struct page_markers *markers, const struct reading *reading)
+void page_markers_seen(struct reading *reading, uint64_t seq)
 {
-    const struct sender_id *sender_id = &reading->live->session->principal.id;
-    uint64_t own = markers_up_to(&markers->view, sender_id, &reading->room);
-    return markers_sum(&markers->view, sender_id) - own +
-           (own > reading->seen ? own : reading->seen);
-}
-
-void page_markers_seen(struct page_markers *markers, struct reading *reading, uint64_t seq)
-{
-    if (seq <= reading->seen) return;
-    reading->seen = seq;
-    reading->sum = known_sum(markers, reading);
+    if (seq > reading->seen) reading->seen = seq;
 }
 
 uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *session,
@@ -113,26 +101,35 @@ void page_markers_refresh(struct page_markers *markers, struct reading *reading)
     uv_idle_start(&markers->idle, on_idle);
 }
 
-static void check_positions(struct page_markers *markers, struct reading *reading)
+/* Both buckets are sorted by the key with which each record begins. */
+static void compare_buckets(struct slice before, struct slice after, marker_fn take, void *owner)
 {
-    uint64_t sum = known_sum(markers, reading);
-    if (sum != reading->sum) page_markers_refresh(markers, reading);
-    reading->sum = sum;
+    enum { KEY_SIZE = sizeof(struct sender_id) + sizeof(struct room_key) };
+    while (before.len > 0 || after.len > 0) {
+        int order = before.len == 0  ? 1
+                    : after.len == 0 ? -1
+                                     : memcmp(before.at, after.at, KEY_SIZE);
+        const char *key = order < 0 ? before.at : after.at;
+        struct marker_change change = {
+            .before = order <= 0 ? little_load(before.at + KEY_SIZE, 8) : 0,
+            .after = order >= 0 ? little_load(after.at + KEY_SIZE, 8) : 0};
+        if (order <= 0) before = slice_skip(before, READ_RECORD_SIZE);
+        if (order >= 0) after = slice_skip(after, READ_RECORD_SIZE);
+        if (change.before == change.after) continue;
+        memcpy(&change.person, key, sizeof change.person);
+        memcpy(&change.marker, key + sizeof change.person, sizeof change.marker);
+        take(owner, &change);
+    }
 }
 
-void page_markers_take(struct page_markers *markers, struct markers_msg *msg)
+void page_markers_take(struct page_markers *markers, const struct markers_msg *msg, marker_fn take,
+                       void *owner)
 {
-    bool is_changed[READ_BUCKETS] = {false};
-    struct reading *reading;
     for (size_t i = 0; i < msg->count; i++) {
-        struct shared **bucket = &markers->view.buckets[msg->changes[i].bucket];
-        shared_unref(*bucket);
+        struct shared **bucket = &markers->view.buckets[msg->changes[i].bucket], *before = *bucket;
         *bucket = msg->changes[i].records;
-        is_changed[msg->changes[i].bucket] = true;
-    }
-    DL_FOREACH(markers->all, reading) {
-        if (is_changed[markers_bucket(&reading->live->session->principal.id)])
-            check_positions(markers, reading);
+        compare_buckets(shared_slice_or_empty(before), shared_slice_or_empty(*bucket), take, owner);
+        shared_unref(before);
     }
 }
 
@@ -142,7 +139,6 @@ void page_markers_add(struct page_markers *markers, struct reading *reading, str
 {
     *reading = (struct reading){.live = live};
     if (live->route->room_len > 0) room_key_of(&reading->room, route_room(live->route));
-    reading->sum = known_sum(markers, reading);
     DL_APPEND(markers->all, reading);
 }
 

@@ -7,22 +7,21 @@
  * look positions up without waiting for the domain thread, which sends changes at most once a
  * second.
  *
- * When a person reads on in another window, their pages on this thread get PAGE_LISTS, at most
- * MARKER_PAGES_PER_TURN pages in one turn of the loop.
+ * Pages that must show something new wait in a queue, and MARKER_PAGES_PER_TURN of them get
+ * PAGE_LISTS in one turn of the loop.
  */
 #pragma once
 #include "node/thread_messages.h"
 #include "pages/page.h"
 
-enum { MARKER_PAGES_PER_TURN = 64 };
+enum { MARKER_PAGES_PER_TURN = 32 };
 
 struct reading { /* one page that is open or opening */
     struct live *live;
     struct room_key room;
     uint64_t seen; /* the person has seen all messages of the room before this seq */
     uint64_t told; /* the value of `seen` that the domain thread has */
-    uint64_t sum;  /* markers_sum of the positions that the page shows */
-    bool is_due;   /* in markers->due: positions have risen, and the page needs PAGE_LISTS */
+    bool is_due;   /* in markers->due: the page needs PAGE_LISTS */
     struct reading *next, *prev, *next_due, *prev_due;
 };
 
@@ -42,7 +41,7 @@ void page_markers_close(struct page_markers *markers);
 void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live);
 /* Sends the last position to the domain thread. live->route must still be that of the page. */
 void page_markers_remove(struct page_markers *markers, struct reading *reading);
-void page_markers_seen(struct page_markers *markers, struct reading *reading, uint64_t seq);
+void page_markers_seen(struct reading *reading, uint64_t seq);
 uint64_t page_markers_up_to(const struct page_markers *markers, const struct session *session,
                             const struct room_key *room);
 
@@ -59,5 +58,16 @@ bool page_markers_hand_over(struct page_markers *markers, const struct sender_id
 
 /* Sends new positions to the domain thread. Call it once a second. */
 void page_markers_tell(struct page_markers *markers);
-/* Handles MSG_MARKERS. Does not free the thread message. */
-void page_markers_take(struct page_markers *markers, struct markers_msg *msg);
+
+struct marker_change {
+    struct sender_id person;
+    struct room_key marker;
+    uint64_t before, after; /* positions; 0 = none */
+};
+
+typedef void (*marker_fn)(void *owner, const struct marker_change *change);
+
+/* Handles MSG_MARKERS, and calls `take` for each position that differs in the new view. Does not
+ * free the thread message. */
+void page_markers_take(struct page_markers *markers, const struct markers_msg *msg, marker_fn take,
+                       void *owner);

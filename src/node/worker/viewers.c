@@ -12,8 +12,8 @@
 #include "node/worker/page_requests.h"
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
+#include "node/worker/summaries.h"
 #include "pages/pages.h"
-#include "pages/unread.h"
 
 struct viewer {
     uint64_t id;
@@ -29,7 +29,9 @@ struct viewer {
     uint64_t typed_ms;        /* when the last PRESENCE_TYPING was sent; 0 = never */
     struct sender_id present; /* the id that was sent with PRESENCE_ENTER */
     struct reading reading;
-    uint64_t lists, catalog;    /* viewers->lists and the catalog's version when it was last told */
+    struct watcher watcher;
+    uint64_t lists;             /* viewers->lists when it was last told */
+    uint64_t texts;             /* the projections' number then */
     struct viewer *next, *prev; /* in viewers->all */
     struct viewer *next_queued, *prev_queued;
     UT_hash_handle hh; /* by id */
@@ -43,18 +45,25 @@ struct viewers {
     struct viewer *to_tell; /* the next view that needs the newest lists; NULL = none */
     bool tells_again;       /* the lists have changed again: start over afterwards */
     uint64_t lists;         /* counts the calls of viewers_lists */
+    uint64_t retractions;   /* their count in the last overview */
+    uint64_t texts;         /* no text was edited or removed after this event */
+    struct summaries summaries;
+    struct buf notices;       /* events that may notify, oldest first; a struct shared * each */
+    struct viewer *to_notify; /* the next view for the first of them; NULL = it has not begun */
     size_t queued_count;
     uint64_t last_id;
     unsigned joins_in_turn;
     uint64_t join_ns;          /* time to open a view, smoothed */
-    uv_idle_t idle;            /* active while views are in `queued` or `to_tell` */
+    uv_idle_t idle;            /* active while views or notices wait */
     struct buf scratch, words; /* see struct live_host */
     uint64_t turn_ms;          /* loop time of the turn that joins_in_turn counts */
 };
 
 enum {
-    LISTS_PER_TURN = 16,  /* views that get new lists in one turn of the loop */
-    TYPING_EVERY_MS = 500 /* between two reports to the domain thread that a person is typing */
+    LISTS_PER_TURN = 16,   /* views that get new lists in one turn of the loop */
+    CHECKS_PER_TURN = 256, /* views that are checked for news, or for a notice, in one turn */
+    NOTICES_MAX = 1024,    /* events that wait; further ones raise the counts, but make no notice */
+    TYPING_EVERY_MS = 500  /* between two reports to the domain thread that a person is typing */
 };
 
 /* ---- presence ---- */
@@ -199,33 +208,66 @@ static void open_queued(struct viewers *viewers)
     }
 }
 
-/* Pages without a room show more than counts, such as the texts of mentions. */
-static bool has_news(const struct viewer *viewer)
+/* The news that no summary follows: the counts of an open cluster's rooms, and the texts on pages
+ * without a room. Those come from the store, which has what the projections have. */
+static bool has_other_news(const struct viewer *viewer)
 {
-    const struct catalog *catalog = viewer->viewers->thread->catalog;
-    const struct account *account = page_account(viewer->live);
-    if (account == NULL || !shows_room(viewer) || viewer->lists != viewer->viewers->lists)
-        return true;
-    const struct room_card *open = catalog_find(catalog, route_room(viewer->live->route));
-    return open == NULL || open->version > viewer->catalog ||
-           catalog_has_news(catalog, account, viewer->catalog);
+    const struct viewers *viewers = viewer->viewers;
+    return !accounts_enabled(viewers->thread->accounts) || viewer->lists != viewers->lists ||
+           (!shows_room(viewer) && viewer->texts < viewers->texts);
 }
 
 static void send_lists(struct viewers *viewers)
 {
-    for (int i = 0; i < LISTS_PER_TURN && viewers->to_tell != NULL; i++) {
+    for (int i = 0, told = 0; i < CHECKS_PER_TURN && told < LISTS_PER_TURN; i++) {
         struct viewer *viewer = viewers->to_tell;
+        if (viewer == NULL) break;
         viewers->to_tell = viewer->next; /* live_inform may free the viewer */
         if (viewer->live->state != LIVE_MOUNTED) continue;
         notices_tell_followed(viewer->live, viewers->thread->overview);
-        if (!has_news(viewer)) continue;
+        summaries_follow(&viewers->summaries, &viewer->watcher, false);
+        if (has_other_news(viewer)) page_markers_refresh(&viewers->markers, &viewer->reading);
         viewer->lists = viewers->lists;
-        viewer->catalog = catalog_version(viewers->thread->catalog);
-        live_inform(viewer->live, PAGE_LISTS, NULL);
+        viewer->texts = viewers->thread->projections.number;
+        told += viewer->reading.is_due;
     }
     if (viewers->to_tell != NULL || !viewers->tells_again) return;
     viewers->tells_again = false;
     viewers->to_tell = viewers->all;
+}
+
+static void end_notice(struct viewers *viewers)
+{
+    struct shared **waiting = (void *)viewers->notices.at;
+    size_t rest = viewers->notices.len - sizeof(void *);
+    shared_unref(waiting[0]);
+    memmove(waiting, waiting + 1, rest);
+    buf_truncate(&viewers->notices, rest);
+}
+
+/* Only the members of a private room are asked. A notice comes together with its counts. */
+static void send_notices(struct viewers *viewers)
+{
+    struct shared **waiting = (void *)viewers->notices.at;
+    struct event event;
+    struct room_id room;
+    if (viewers->notices.len == 0) return;
+    int rv = event_decode(&event, shared_slice(waiting[0]), NULL);
+    assert(rv == 0);
+    room_id_of(&room, event.room);
+    bool is_private = room_is_private(event.room);
+    if (viewers->to_notify == NULL) viewers->to_notify = viewers->all;
+    for (int i = 0; i < CHECKS_PER_TURN && viewers->to_notify != NULL; i++) {
+        struct viewer *viewer = viewers->to_notify;
+        viewers->to_notify = viewer->next;
+        const struct inbox_reader *reader = summaries_reader(&viewers->summaries, &viewer->watcher);
+        if ((is_private && account_membership(reader->account, &room) == NULL) ||
+            viewer->live->session->principal.name_len == 0 || !inbox_concerns(reader, &event))
+            continue;
+        notices_tell_mention(viewer->live, &event);
+        summaries_follow(&viewers->summaries, &viewer->watcher, false);
+    }
+    if (viewers->to_notify == NULL) end_notice(viewers);
 }
 
 static void on_idle(uv_idle_t *idle)
@@ -233,7 +275,9 @@ static void on_idle(uv_idle_t *idle)
     struct viewers *viewers = idle->data;
     open_queued(viewers);
     send_lists(viewers);
-    if (viewers->queued == NULL && viewers->to_tell == NULL) uv_idle_stop(idle);
+    send_notices(viewers);
+    if (viewers->queued == NULL && viewers->to_tell == NULL && viewers->notices.len == 0)
+        uv_idle_stop(idle);
 }
 
 /* The owner of the host's functions is the thread. */
@@ -256,6 +300,9 @@ static void host_open(void *owner, struct live *live)
     HASH_ADD(hh, viewers->by_id, id, sizeof viewer->id, viewer);
     DL_APPEND(viewers->all, viewer);
     page_markers_add(&viewers->markers, &viewer->reading, live);
+    summaries_add(&viewers->summaries, &viewer->watcher, &viewer->reading);
+    viewer->lists = viewers->lists;
+    viewer->texts = viewers->thread->projections.number;
 
     next_turn(viewers);
     if (viewers->queued == NULL && viewers->joins_in_turn < JOINS_PER_TURN_MAX) {
@@ -289,9 +336,14 @@ static void host_close(void *owner, struct live *live)
         viewers->queued_count--;
     }
     cancel_wake(viewer);
+    summaries_remove(&viewers->summaries, &viewer->watcher);
     page_markers_remove(&viewers->markers, &viewer->reading);
     rooms_leave(viewers->thread->rooms, &viewer->waiter);
     if (viewers->to_tell == viewer) viewers->to_tell = viewer->next;
+    if (viewers->to_notify == viewer) {
+        viewers->to_notify = viewer->next;
+        if (viewer->next == NULL) end_notice(viewers);
+    }
     DL_DELETE(viewers->all, viewer);
     HASH_DEL(viewers->by_id, viewer);
     room_access_unref(viewer->access);
@@ -337,13 +389,25 @@ static void host_active(void *owner, struct live *live, bool is_active)
 static void host_mark(void *owner, const struct live *live, const struct room_key *room,
                       uint64_t position)
 {
-    page_markers_raise(&viewers_of(owner)->markers, live->session, room, position);
+    struct viewers *viewers = viewers_of(owner);
+    const struct viewer *viewer = live->host_data;
+    page_markers_raise(&viewers->markers, live->session, room, position);
+    if (viewer != NULL) summaries_mark(&viewers->summaries, &viewer->watcher, room, position);
 }
 
 static void host_read(void *owner, struct live *live, uint64_t position)
 {
     struct viewer *viewer = live->host_data;
-    page_markers_seen(&viewers_of(owner)->markers, &viewer->reading, position);
+    page_markers_seen(&viewer->reading, position);
+    summaries_mark(&viewers_of(owner)->summaries, &viewer->watcher, &viewer->reading.room,
+                   position);
+}
+
+static const struct my_summary *host_summary(void *owner, const struct live *live)
+{
+    const struct viewer *viewer = live->host_data;
+    if (viewer == NULL) return NULL;
+    return summaries_follow(&viewers_of(owner)->summaries, &viewer->watcher, true);
 }
 
 static uint64_t host_read_up_to(void *owner, const struct live *live, const struct room_key *room)
@@ -374,6 +438,11 @@ static void host_random(void *owner, void *out, size_t len)
  * not block it. New lists wait until every view has got the last ones. */
 void viewers_counts(struct viewers *viewers)
 {
+    const struct overview *overview = viewers->thread->overview;
+    if (overview != NULL && overview->retractions.count != viewers->retractions) {
+        viewers->retractions = overview->retractions.count;
+        viewers->texts = overview->number;
+    }
     if (viewers->to_tell != NULL) {
         viewers->tells_again = true;
         return;
@@ -386,6 +455,22 @@ void viewers_lists(struct viewers *viewers)
 {
     viewers->lists++;
     viewers_counts(viewers);
+}
+
+void viewers_catalog(struct viewers *viewers)
+{
+    if (summaries_take_catalog(&viewers->summaries)) viewers_counts(viewers);
+}
+
+void viewers_rename(struct viewers *viewers)
+{
+    summaries_outdate(&viewers->summaries, NULL);
+    viewers_lists(viewers);
+}
+
+void viewers_take_markers(struct viewers *viewers, const struct markers_msg *msg)
+{
+    page_markers_take(&viewers->markers, msg, summaries_take_marker, &viewers->summaries);
 }
 
 size_t viewers_count(const struct viewers *viewers)
@@ -424,6 +509,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .typing = host_typing,
                                        .active = host_active,
                                        .read = host_read,
+                                       .summary = host_summary,
                                        .mark = host_mark,
                                        .read_up_to = host_read_up_to};
     page_frames_offer(&viewers->host.live);
@@ -433,6 +519,8 @@ struct viewers *viewers_new(struct web_thread *thread)
     uv_idle_init(&thread->loop, &viewers->idle);
     viewers->idle.data = viewers;
     page_markers_init(&viewers->markers, thread);
+    viewers->summaries.markers = &viewers->markers;
+    buf_init(&viewers->notices, NOTICES_MAX * sizeof(void *));
     return viewers;
 }
 
@@ -450,6 +538,10 @@ struct page_markers *viewers_markers(struct viewers *viewers)
 void viewers_free(struct viewers *viewers)
 {
     assert(viewers->all == NULL);
+    while (viewers->notices.len > 0)
+        end_notice(viewers);
+    buf_close(&viewers->notices);
+    summaries_close(&viewers->summaries);
     page_markers_close(&viewers->markers);
     buf_close(&viewers->scratch);
     buf_close(&viewers->words);
@@ -467,6 +559,7 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
 {
     const struct accounts *accounts = viewers->thread->accounts;
     struct viewer *viewer, *next;
+    summaries_outdate(&viewers->summaries, changed);
     DL_FOREACH_SAFE(viewers->all, viewer, next) {
         const struct principal *principal = &viewer->live->session->principal;
         if (changed != NULL && !id_list_has(changed, &principal->id)) continue;
@@ -484,17 +577,11 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
 
 void viewers_project(struct viewers *viewers, const struct projections_msg *msg)
 {
-    struct viewer *viewer;
-    if (msg->changes == NULL || msg->changes->len > 0) viewers->lists++;
-    for (size_t i = 0; i < msg->count; i++) {
-        struct event event;
-        if (event_decode(&event, shared_slice(msg->events[i]), NULL) != 0) continue;
-        DL_FOREACH(viewers->all, viewer) {
-            if (viewer->live->session->principal.name_len == 0) continue;
-            struct inbox_reader reader = reader_inbox(viewer->live);
-            if (!inbox_concerns(&reader, &event)) continue;
-            notices_tell_mention(viewer->live, &event);
-            page_markers_refresh(&viewers->markers, &viewer->reading);
-        }
+    summaries_project(&viewers->summaries, msg->changes);
+    if (viewers->all == NULL) return;
+    for (size_t i = 0; i < msg->count && viewers->notices.len < NOTICES_MAX * sizeof(void *); i++) {
+        struct shared *event = shared_ref(msg->events[i]);
+        buf_append(&viewers->notices, (const void *)&event, sizeof(void *));
+        uv_idle_start(&viewers->idle, on_idle);
     }
 }

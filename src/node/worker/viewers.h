@@ -29,11 +29,16 @@ void viewers_reached(struct viewers *viewers, struct event_wait *msg);
 /* Closes the views of private rooms that their readers have left, and updates the other views of
  * these accounts. NULL = all accounts. */
 void viewers_check(struct viewers *viewers, const struct id_list *changed);
-/* Notifies the people who were mentioned, whichever room their pages show. */
+/* Notifies the people who were mentioned, whichever room their pages show. Other counts follow
+ * with the next viewers_counts. */
 void viewers_project(struct viewers *viewers, const struct projections_msg *msg);
-/* Tells all views that the lists of rooms, people or nodes have changed. */
-void viewers_lists(struct viewers *viewers);
-/* The same if only the rooms' counts have changed. Leaves out accounts that are in none of those
- * rooms. */
+/* Lets all summaries follow their changes (summaries.h). Only pages with news are rendered. */
 void viewers_counts(struct viewers *viewers);
+/* The same, but all pages are rendered. */
+void viewers_lists(struct viewers *viewers);
+/* Call it when the thread has another catalog. */
+void viewers_catalog(struct viewers *viewers);
+/* Somebody has another name or picture, or is activated or deactivated. */
+void viewers_rename(struct viewers *viewers);
+void viewers_take_markers(struct viewers *viewers, const struct markers_msg *msg);
 struct page_markers *viewers_markers(struct viewers *viewers);

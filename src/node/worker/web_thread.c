@@ -76,7 +76,7 @@ static void take_report(struct web_thread *thread, struct report *report)
     if (thread->sweeper != NULL) sweeper_look(thread->sweeper);
 }
 
-/* Has somebody another name or picture? */
+/* Has somebody another name or picture? A name also ceases to mean somebody who is deactivated. */
 static bool has_new_look(const struct accounts *before, const struct accounts *after,
                          const struct id_list *changed)
 {
@@ -84,7 +84,8 @@ static bool has_new_look(const struct accounts *before, const struct accounts *a
         const struct account *was = accounts_find(before, &changed->ids[i]);
         const struct account *is = accounts_find(after, &changed->ids[i]);
         if (was != NULL && (!slice_equal(account_name(was), account_name(is)) ||
-                            (is != NULL && is->picture_number != was->picture_number)))
+                            (is != NULL && (is->picture_number != was->picture_number ||
+                                            is->is_active != was->is_active))))
             return true;
     }
     return false;
@@ -108,8 +109,11 @@ static void take_accounts(struct web_thread *thread, const struct accounts_msg *
         sessions_check(thread, changed);
         viewers_check(thread->viewers, changed);
     }
-    if (is_renamed) rooms_rename(thread->rooms, before);
-    if (is_renamed || msg->has_new_rooms) viewers_lists(thread->viewers);
+    if (is_renamed) {
+        rooms_rename(thread->rooms, before);
+        viewers_rename(thread->viewers);
+    }
+    viewers_catalog(thread->viewers);
     accounts_unref(before);
 }
 
@@ -215,9 +219,7 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_EVENTS: take_events(thread, (struct events_msg *)msg); return;
     case MSG_ROOM_LOADED: take_tail(thread, (struct room_msg *)msg); return;
     case MSG_EVENT_WAIT: viewers_reached(thread->viewers, (struct event_wait *)msg); break;
-    case MSG_MARKERS:
-        page_markers_take(viewers_markers(thread->viewers), (struct markers_msg *)msg);
-        break;
+    case MSG_MARKERS: viewers_take_markers(thread->viewers, (const struct markers_msg *)msg); break;
     case MSG_DURABLE:
         background_stored(thread->background, ((const struct durable_msg *)msg)->number);
         break;
