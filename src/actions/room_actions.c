@@ -102,6 +102,37 @@ static bool take_people(struct task *task, struct id_list *people)
     return true;
 }
 
+/* Fails the task and names the account if it cannot be in one more room. The chat checks this, too,
+ * but names nobody, and only after a new room exists. `room` is NULL for a new one. */
+static bool check_place(struct task *task, const struct sender_id *id, const struct room_id *room,
+                        bool is_direct)
+{
+    const struct task_tables *tables = &task->tables;
+    const struct account *account = accounts_find(tables->accounts, id);
+    if (account == NULL || (room != NULL && account_membership(account, room) != NULL) ||
+        room_fits_account(tables->catalog, account, tables->format, is_direct))
+        return true;
+    bool is_own = sender_id_equal(id, &task->actor.id);
+    struct errmsg message;
+    const char *reason = "in as many rooms as possible, and must leave one first";
+    if (is_direct) reason = "in as many direct conversations as possible";
+    if (is_own)
+        errmsg_set(&message, "You are %s.", reason);
+    else
+        errmsg_set(&message, "@%s is %s.", account->login, reason);
+    return task_fail(task, chat_rejection_status(CHAT_MEMBERSHIPS_FULL),
+                     chat_rejection_code(CHAT_MEMBERSHIPS_FULL), is_own ? NULL : "members",
+                     message.text);
+}
+
+static bool check_places(struct task *task, const struct id_list *people,
+                         const struct room_id *room, bool is_direct)
+{
+    for (size_t i = 0; i < people->count; i++)
+        if (!check_place(task, &people->ids[i], room, is_direct)) return false;
+    return true;
+}
+
 static struct task_step *add_people(struct task *task, enum event_kind kind, struct slice room,
                                     const struct id_list *people)
 {
@@ -157,6 +188,9 @@ static void plan_create(struct task *task)
     struct id_list people;
     struct room_id id;
     if (task->outcome.status != 0 || !take_people(task, &people)) return;
+    if (!check_place(task, &task->actor.id, NULL, false) ||
+        !check_places(task, &people, NULL, false))
+        return;
     crypto_random(&id, sizeof id);
     task->room = is_private ? private_key(task, &id) : name;
     task_add_in(task, EVENT_ROOM_CREATED, task->room, slice_of(""));
@@ -180,7 +214,8 @@ static void plan_direct(struct task *task)
     }
     room_id_of_direct(&id, people.ids, people.count);
     task->room = private_key(task, &id);
-    if (catalog_find_id(task->tables.catalog, &id) == NULL)
+    if (catalog_find_id(task->tables.catalog, &id) == NULL &&
+        check_places(task, &people, &id, true))
         add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
 }
 
@@ -241,7 +276,10 @@ static void plan_change(struct task *task)
 static void plan_add_members(struct task *task)
 {
     struct id_list people;
-    if (take_room(task) == NULL || !take_people(task, &people)) return;
+    const struct room_card *card = take_room(task);
+    if (card == NULL || !take_people(task, &people) ||
+        !check_places(task, &people, &card->id, false))
+        return;
     if (people.count > 0)
         add_people(task, EVENT_MEMBERS_ADDED, task->room, &people);
     else

@@ -56,7 +56,8 @@ static enum chat_rejection judge_new_bot(const struct judging *judging)
     if (bot != NULL && bot->role != ROLE_BOT) return CHAT_BOT_EXISTS;
     /* A bot from an import has no token, and gets one by being added again. */
     if (bot != NULL && bot->is_active) return unless(bot->credentials_count == 0, CHAT_BOT_EXISTS);
-    return unless(accounts_count_bots(judging->accounts) < BOTS_MAX, CHAT_BOTS_FULL);
+    size_t most = judging->command->format >= 4 ? BOTS_ACTIVE_MAX : BOTS_MAX;
+    return unless(accounts_count_bots(judging->accounts) < most, CHAT_BOTS_FULL);
 }
 
 static enum chat_rejection judge_new_person(const struct judging *judging)

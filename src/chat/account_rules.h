@@ -7,6 +7,8 @@
 #include "chat/accounts.h"
 #include "chat/rejections.h"
 
+enum { BOTS_ACTIVE_MAX = 1000 }; /* from data format 4 on; before that BOTS_MAX */
+
 /* For every command. chat_apply uses it, too, so it never depends on Unicode's tables or on a body
  * that may be erased. Links and sessions expire by command->at_ms, unless that is 0. */
 enum chat_rejection accounts_judge(const struct accounts *accounts, const struct command *command);

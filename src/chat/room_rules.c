@@ -29,20 +29,48 @@ bool room_is_managed_by(const struct accounts *accounts, const struct room_card 
            (account_membership(creator, &card->id) == NULL || !creator->is_active);
 }
 
-/* ---- joining ---- */
+/* ---- limits ---- */
 
-static enum chat_rejection judge_joiner(const struct account *account, const struct room_id *room,
-                                        bool is_direct)
+static bool room_fits_cluster(const struct chat *chat, uint32_t format, bool is_direct)
+{
+    const struct room_card *card;
+    size_t count = 0;
+    if (chat->rooms_count < ROOMS_CREATED_MAX) return true;
+    if (format < 4) return false;
+    if (is_direct) return true;
+    for (size_t place = 0; (card = catalog_next(chat->catalog, &place)) != NULL;)
+        count += !card->state.is_archived && !card_is_direct(card);
+    return count < ROOMS_CREATED_MAX;
+}
+
+bool room_fits_account(const struct catalog *catalog, const struct account *account,
+                       uint32_t format, bool is_direct)
 {
     size_t count = 0;
+    for (size_t i = 0; i < account->memberships_count; i++)
+        count += ((account->memberships[i].flags & MEMBERSHIP_DIRECT) != 0) == is_direct;
+    if (is_direct) return count < JOINED_DIRECT_MAX;
+    if (format < 4 || count >= JOINED_WITH_ARCHIVED_MAX) return count < JOINED_ROOMS_MAX;
+    for (size_t i = 0; i < account->memberships_count && count >= JOINED_ROOMS_MAX; i++) {
+        const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
+        count -= card != NULL && card->state.is_archived;
+    }
+    return count < JOINED_ROOMS_MAX;
+}
+
+/* ---- joining ---- */
+
+static enum chat_rejection judge_joiner(const struct judging *judging,
+                                        const struct account *account, const struct room_id *room,
+                                        bool is_direct)
+{
     if (account == NULL || !account->is_active) return CHAT_NO_ACCOUNT;
     if (!account_is_person(account) && (is_direct || account->role != ROLE_BOT))
         return CHAT_NO_ACCOUNT;
-    for (size_t i = 0; i < account->memberships_count; i++)
-        count += ((account->memberships[i].flags & MEMBERSHIP_DIRECT) != 0) == is_direct;
-    return unless(count < (is_direct ? JOINED_DIRECT_MAX : JOINED_ROOMS_MAX) ||
-                      account_membership(account, room) != NULL,
-                  CHAT_MEMBERSHIPS_FULL);
+    return unless(
+        account_membership(account, room) != NULL ||
+            room_fits_account(judging->chat->catalog, account, judging->command->format, is_direct),
+        CHAT_MEMBERSHIPS_FULL);
 }
 
 static enum chat_rejection judge_joiners(const struct judging *judging,
@@ -50,8 +78,8 @@ static enum chat_rejection judge_joiners(const struct judging *judging,
 {
     enum chat_rejection rejection = CHAT_ACCEPTED;
     for (size_t i = 0; i < people->count && rejection == CHAT_ACCEPTED; i++)
-        rejection = judge_joiner(accounts_find(judging->chat->accounts, &people->ids[i]), room,
-                                 judging->command->kind == EVENT_ROOM_CREATED);
+        rejection = judge_joiner(judging, accounts_find(judging->chat->accounts, &people->ids[i]),
+                                 room, judging->command->kind == EVENT_ROOM_CREATED);
     return rejection;
 }
 
@@ -61,12 +89,13 @@ static enum chat_rejection judge_creation(const struct judging *judging)
     struct id_list people;
     struct room_id id, direct;
     if (judging->card != NULL) return CHAT_ROOM_EXISTS;
-    if (judging->chat->rooms_count >= ROOMS_CREATED_MAX) return CHAT_ROOMS_FULL;
+    if (!room_fits_cluster(judging->chat, command->format, command->text.len > 0))
+        return CHAT_ROOMS_FULL;
     room_id_of(&id, command->room);
     (void)id_list_read(&people, command->text);
     if (people.count == 0 && judging->sender->role == ROLE_OPERATOR)
         return unless(!room_is_private(command->room), CHAT_NEEDS_PERSON);
-    if (people.count == 0) return judge_joiner(judging->sender, &id, false);
+    if (people.count == 0) return judge_joiner(judging, judging->sender, &id, false);
     room_id_of_direct(&direct, people.ids, people.count);
     if (id_compare(&id, &direct) != 0 || !id_list_has(&people, &command->sender_id))
         return CHAT_ROOM_INVALID;

@@ -6,12 +6,21 @@
 #include "chat/chat.h"
 
 enum {
-    ROOMS_CREATED_MAX = 100000, /* rooms and direct conversations; bots can go beyond it */
+    /* Bots can go beyond it. From data format 4 on, it leaves out archived and deleted rooms, and
+     * direct conversations. */
+    ROOMS_CREATED_MAX = 100000,
+    /* Rooms of one account, including archived ones. Each change of an account copies them all. */
+    JOINED_WITH_ARCHIVED_MAX = 10000,
     DEFAULT_ROOMS_MAX = 10
 };
 
 /* Judges a command in a room, after accounts_judge has accepted its sender. */
 enum chat_rejection room_judge(const struct chat *chat, const struct command *command);
+
+/* May the account be in one more room, or direct conversation? From data format 4 on, archived
+ * rooms count only towards JOINED_WITH_ARCHIVED_MAX. */
+bool room_fits_account(const struct catalog *catalog, const struct account *account,
+                       uint32_t format, bool is_direct);
 
 /* May the account rename and archive the room, and remove others from it? If the creator of a
  * private room is gone, all its members may. */

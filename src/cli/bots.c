@@ -8,7 +8,7 @@
 #include "cli/admin.h"
 #include "cli/table.h"
 
-enum { ASK_MS = 5000, OUT_MAX = 64 * 1024, PATH_MAX_BYTES = 1024 };
+enum { ASK_MS = 5000, OUT_MAX = 1024 * 1024, PATH_MAX_BYTES = 1024 };
 
 static const char bots_path[] = "/api/cluster/programs";
 static const char if_stuck[] = "Nothing was changed.";

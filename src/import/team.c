@@ -154,18 +154,18 @@ static void describe(struct import *import, const struct room *room)
         (void)writer_in_room(import, room->creator, room, EVENT_ROOM_DESCRIBED, buf_slice(&line));
 }
 
-static void create_room(struct import *import, struct room *room)
+/* `created` counts the rooms that are not direct conversations. */
+static void create_room(struct import *import, struct room *room, size_t *created)
 {
     if (room->kind == ROOM_DIRECT && !room->has_messages) {
         room_leave_out(import, room, SKIP_CONVERSATION_EMPTY);
         return;
     }
-    if (import->chat->rooms_count >= ROOMS_CREATED_MAX && import->failure == 0) {
-        errmsg_set(&import->errmsg, "the export has more than %d rooms and conversations",
-                   (int)ROOMS_CREATED_MAX);
+    if (room->kind == ROOM_DIRECT && create_direct(import, room)) return;
+    if (++*created > ROOMS_CREATED_MAX && import->failure == 0) {
+        errmsg_set(&import->errmsg, "the export has more than %d rooms", (int)ROOMS_CREATED_MAX);
         import->failure = ERR_TOO_LARGE;
     }
-    if (room->kind == ROOM_DIRECT && create_direct(import, room)) return;
     if (!(room->kind == ROOM_PUBLIC ? create_public(import, room) : create_private(import, room))) {
         room->key[0] = '\0';
         room_leave_out(import, room, SKIP_ROOM_WITHOUT_PEOPLE);
@@ -178,25 +178,28 @@ static void create_room(struct import *import, struct room *room)
 
 void team_begin(struct import *import)
 {
+    size_t created = 0;
     create_accounts(import);
     /* Private rooms come first, because a person can be in only JOINED_ROOMS_MAX rooms. */
     for (size_t i = 0; i < import->rooms_count; i++) {
-        if (import->rooms[i]->kind != ROOM_PUBLIC) create_room(import, import->rooms[i]);
+        if (import->rooms[i]->kind != ROOM_PUBLIC) create_room(import, import->rooms[i], &created);
     }
     for (size_t i = 0; i < import->rooms_count; i++) {
-        if (import->rooms[i]->kind == ROOM_PUBLIC) create_room(import, import->rooms[i]);
+        if (import->rooms[i]->kind == ROOM_PUBLIC) create_room(import, import->rooms[i], &created);
     }
 }
 
 /* ---- the end ---- */
 
 /* Anybody can write in a public room, so its members can wait until the visits have ended. */
-static void fill_public_rooms(struct import *import, bool is_archived)
+static void finish_rooms(struct import *import, bool is_public, bool is_archived)
 {
     for (size_t i = 0; i < import->rooms_count; i++) {
         const struct room *room = import->rooms[i];
-        if (room->kind == ROOM_PUBLIC && room->is_archived == is_archived)
-            add_members(import, room);
+        if ((room->kind == ROOM_PUBLIC) != is_public || room->is_archived != is_archived) continue;
+        if (is_public) add_members(import, room);
+        if (is_archived && room->key[0] != '\0')
+            (void)writer_in_room(import, room->creator, room, EVENT_ROOM_ARCHIVED, slice_of("yes"));
     }
 }
 
@@ -222,13 +225,10 @@ static void mark_all_read(struct import *import)
 void team_end(struct import *import)
 {
     writer_dismiss_all(import);
-    fill_public_rooms(import, false);
-    fill_public_rooms(import, true);
-    for (size_t i = 0; i < import->rooms_count; i++) {
-        const struct room *room = import->rooms[i];
-        if (room->is_archived && room->key[0] != '\0')
-            (void)writer_in_room(import, room->creator, room, EVENT_ROOM_ARCHIVED, slice_of("yes"));
-    }
+    /* Archived rooms come first, because then they leave their members space for the others. */
+    finish_rooms(import, false, true);
+    finish_rooms(import, true, true);
+    finish_rooms(import, true, false);
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (person->role != ROLE_BOT && !person->is_active &&

@@ -7,6 +7,7 @@
 
 #define CLUSTER "0102030405060708"
 
+uint32_t team_format = 3;
 int64_t team_ms;
 uint64_t team_about, team_about_seq;
 
@@ -54,7 +55,7 @@ static enum chat_rejection send_command(struct fixture *fixture, const char *roo
                               .unseen_up_to = fixture->count,
                               .at_ms = team_ms,
                               .salt = {.is_set = true, .bytes = {5}},
-                              .format = 3};
+                              .format = team_format};
     if (is_account_kind(kind)) command.account = id_of_person(subject);
     command.about = team_about;
     command.about_seq = kind == EVENT_MESSAGES_EXPIRED ? 0 : team_about_seq;
@@ -202,6 +203,7 @@ void add_person(struct fixture *fixture, unsigned person, const char *role, cons
 void begin_team(struct fixture *fixture)
 {
     team_ms = 1000000;
+    team_format = 3;
     must_act(fixture, OPERATOR, EVENT_ACCOUNTS_ENABLED, OPERATOR, "");
     must_act(fixture, OPERATOR, EVENT_ROOM_CREATED, OPERATOR, "");
     add_person(fixture, KARI, "admin", "kari");

@@ -13,6 +13,7 @@ enum { OPERATOR, KARI, OLA, PER, LISA };
 #define LATER_MS    (100 * DAY_IN_MS)
 
 extern int64_t team_ms;                     /* the time of the next commands; begin_team sets it */
+extern uint32_t team_format;                /* their data format; begin_team sets it to 3 */
 extern uint64_t team_about, team_about_seq; /* the message that the next command is about */
 
 struct sender_id id_of_person(unsigned person);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "chat/account_rules.h"
 #include "chat/event_json.h"
 #include "damaged_store.h"
 
@@ -109,6 +110,19 @@ static void only_active_bots_count_towards_the_limit(void **state)
     assert_int_equal(deactivate(fixture, "bot-7"), CHAT_ACCEPTED);
     add(fixture, "late", "late");
     assert_int_equal(run(fixture, EVENT_ACCOUNT_CREATED, "bot-7", ""), CHAT_BOTS_FULL);
+
+    for (unsigned i = BOTS_MAX; i <= BOTS_ACTIVE_MAX; i++) {
+        char name[16];
+        struct event event;
+        snprintf(name, sizeof name, "bot-%u", i);
+        struct command command = command_of(fixture, EVENT_ACCOUNT_CREATED, name, "");
+        command.id = id_of(fixture->count + i);
+        command.format = 4;
+        if (i < BOTS_ACTIVE_MAX)
+            assert_int_equal(chat_apply(&fixture->chat, &command, i, &event), CHAT_APPLIED);
+        else
+            assert_int_equal(chat_judge(&fixture->chat, &command), CHAT_BOTS_FULL);
+    }
 }
 
 /* The leader accepts both, because it has applied neither. */

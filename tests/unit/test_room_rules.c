@@ -151,6 +151,37 @@ static void nobody_is_in_more_rooms_than_the_limit(void **state)
     EXPECT(CHAT_MEMBERSHIPS_FULL, "one-more", OLA, EVENT_ROOM_CREATED, "");
     EXPECT(CHAT_MEMBERSHIPS_FULL, "tea", PER, EVENT_MEMBERS_ADDED, ONLY(OLA));
     must_act_in(fixture, direct_key(1u << OLA), OLA, EVENT_ROOM_CREATED, ONLY(OLA));
+
+    must_act_in(fixture, "room-7", OLA, EVENT_ROOM_ARCHIVED, "yes");
+    EXPECT(CHAT_MEMBERSHIPS_FULL, "one-more", OLA, EVENT_ROOM_CREATED, "");
+    team_format = 4; /* leaves out archived rooms */
+    must_act_in(fixture, "one-more", OLA, EVENT_ROOM_CREATED, "");
+    EXPECT(CHAT_MEMBERSHIPS_FULL, "tea", PER, EVENT_MEMBERS_ADDED, ONLY(OLA));
+    must_act_in(fixture, "room-8", KARI, EVENT_ROOM_DELETED, "");
+    must_act_in(fixture, "tea", PER, EVENT_MEMBERS_ADDED, ONLY(OLA));
+}
+
+static void format_4_limits_only_the_rooms_in_use(void **state)
+{
+    struct fixture *fixture = begin(state);
+    struct chat *chat = &fixture->chat;
+    must_act_in(fixture, "old", OLA, EVENT_ROOM_CREATED, "");
+    while (chat->rooms_count < ROOMS_CREATED_MAX) {
+        struct chat_room room = {.last_number = chat->newest->last_number};
+        room.name_len = (uint8_t)snprintf(room.name, sizeof room.name, "r%zu", chat->rooms_count);
+        chat_restore_room(chat, &room);
+    }
+    chat_update_catalog(chat);
+    EXPECT(CHAT_ROOMS_FULL, direct_key(1u << OLA), OLA, EVENT_ROOM_CREATED, ONLY(OLA));
+
+    team_format = 4;
+    must_act_in(fixture, direct_key(1u << OLA), OLA, EVENT_ROOM_CREATED, ONLY(OLA));
+    EXPECT(CHAT_ROOMS_FULL, "new", OLA, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, "old", OLA, EVENT_ROOM_ARCHIVED, "yes");
+    must_act_in(fixture, "new", OLA, EVENT_ROOM_CREATED, "");
+    EXPECT(CHAT_ROOMS_FULL, "newer", OLA, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, "new", KARI, EVENT_ROOM_DELETED, "");
+    must_act_in(fixture, "newer", OLA, EVENT_ROOM_CREATED, "");
 }
 
 int main(void)
@@ -163,6 +194,7 @@ int main(void)
         STORE_TEST(an_archived_room_takes_nothing_new),
         STORE_TEST(a_new_token_takes_a_bot_out_of_its_rooms),
         STORE_TEST(nobody_is_in_more_rooms_than_the_limit),
+        STORE_TEST(format_4_limits_only_the_rooms_in_use),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
