@@ -1,14 +1,21 @@
 // A team's cluster goes from release 0.3.0 to this one, node by node, and one node goes back.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { after, before, describe, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
+import { NEWEST_FORMAT } from '../lib/formats.mjs';
 import { releaseAt } from '../lib/old_release.mjs';
-import { addPerson, ask, enable, must, operate } from '../lib/team.mjs';
-import { deadline, until } from '../lib/wait.mjs';
+import { addPerson, ask, askOnce, enable, must, operate } from '../lib/team.mjs';
+import { deadline, pause, until } from '../lib/wait.mjs';
 
 const old = releaseAt('87dbc591');
+const limit = { timeout: deadline(180_000) };
+const needsOld = { skip: !old && 'this clone lacks commit 87dbc591' };
 
-test('an upgraded node protects the names that bots used under 0.3.0', { timeout: deadline(180_000), skip: !old && 'this clone lacks commit 87dbc591' }, async t => {
+test('an upgraded node protects the names that bots used under 0.3.0', { ...limit, ...needsOld }, async t => {
   const cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] }), [first] = cluster.nodes;
   t.after(() => cluster.down());
   for (const node of cluster.nodes) Object.assign(node, { program: old }).start();
@@ -46,5 +53,155 @@ test('an upgraded node protects the names that bots used under 0.3.0', { timeout
     assert.ok(histories[first.name].length >= all.length);
     assert.deepEqual(differences(histories), []);
     return true;
+  });
+});
+
+describe('a rolling upgrade under load', needsOld, () => {
+  let cluster, one, two, three, kari, eve, ola, thread, writing;
+  let isWriting = true;
+  const sent = []; // the texts that Kari's nodes have acknowledged
+  const unread = { room: 'news', messages: 0, mentions: 0, replies: 0 }; // Eve's
+
+  const formats = () => cluster.nodes.map(node => Number(/^format (\d+)$/m.exec(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'))[1]));
+
+  /* Repeats the message with its id, at one node after the other, until one acknowledges it. */
+  async function send(token, room, text, more) {
+    const body = { text, id: randomUUID(), ...more };
+    let tries = sent.length;
+    const answer = await until(`a node takes "${text}"`, async () => {
+      const tried = await askOnce(cluster.nodes[tries++ % 3], `POST /api/rooms/${room}/messages`, token, body).catch(() => null);
+      return tried !== null && tried.status < 500 && tried;
+    }, 60_000, 50);
+    assert.equal(answer.status, 201, answer.text);
+    return answer.value.number;
+  }
+
+  async function keepWriting() {
+    while (isWriting) {
+      const text = `message ${sent.length}`;
+      await send(kari, 'busy', text);
+      sent.push(text);
+      await pause(20);
+    }
+  }
+
+  /* Adds to Eve's counts, and compares them on each upgraded node. */
+  async function addAndCount() {
+    await send(kari, 'questions', 'I do', { thread });
+    await send(kari, 'news', 'for everybody');
+    await send(kari, 'news', 'for @eve');
+    const removed = await send(kari, 'news', 'not for @eve after all');
+    await must(one, `DELETE /api/rooms/news/messages/${removed}`, kari);
+    unread.messages += 2;
+    unread.mentions++;
+    const expected = [unread, { room: 'questions', messages: 0, mentions: 0, replies: unread.mentions }];
+    for (const node of cluster.nodes.filter(each => each.program !== old)) {
+      await until(`${node.name} has the counts`, async () => {
+        const { rooms } = await must(node, 'GET /api/me/unread', eve);
+        assert.deepEqual(rooms.sort((a, b) => a.room.localeCompare(b.room)), expected);
+        return true;
+      });
+    }
+  }
+
+  async function change(node, program, whileStopped) {
+    assert.equal(await node.stop(), 0, node.logTail());
+    whileStopped?.();
+    await Object.assign(node, { program }).start().ready();
+    await cluster.ready();
+    const before = sent.length;
+    await until('Kari goes on writing', () => sent.length > before + 3, 60_000);
+    await addAndCount();
+  }
+
+  /* Returns the history after checking that all nodes have the same one, digests included. */
+  async function sameHistory() {
+    const last = await send(kari, 'busy', 'mark');
+    const eventsOf = async node => {
+      const events = [];
+      await until(`${node.name} has event ${last}`, async () => {
+        const text = await must(node, `GET /api/events?kinds=all&after=${events.at(-1)?.number ?? 0}`, cluster.token());
+        events.push(...text.split('\n').filter(Boolean).map(line => JSON.parse(line)));
+        return events.at(-1)?.number >= last;
+      }, 30_000);
+      return events.filter(event => event.number <= last);
+    };
+    const all = Object.fromEntries(await Promise.all(cluster.nodes.map(async node => [node.name, await eventsOf(node)])));
+    assert.deepEqual(differences(all), []);
+    return all[one.name];
+  }
+
+  const addBot = name => ask(one, 'POST /api/bots', cluster.token(), { name });
+  const invite = name => ask(one, 'POST /api/rooms', kari, { name, members: ['eve', 'ola'] });
+
+  before(async () => {
+    cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] });
+    [one, two, three] = cluster.nodes;
+    for (const node of cluster.nodes) Object.assign(node, { program: old }).start();
+    await cluster.ready();
+    await enable(cluster);
+    [kari, eve, ola] = [await addPerson(cluster, 'kari'), await addPerson(cluster, 'eve'), await addPerson(cluster, 'ola')];
+    await must(one, 'POST /api/rooms', kari, { name: 'busy' });
+    await must(one, 'POST /api/rooms', kari, { name: 'news', members: ['eve'] });
+    await must(one, 'POST /api/rooms', eve, { name: 'questions' });
+    for (let i = 0; (await ask(one, 'POST /api/rooms', ola, { name: `project-${i}` })).status === 201;) assert.ok(++i <= 500);
+    await must(one, 'PATCH /api/rooms/project-7', ola, { archived: true });
+    for (let i = 0; i < 64; i++) assert.equal((await addBot(`bot-${i}`)).status, 201);
+    thread = await send(eve, 'questions', 'Who has the key?');
+    await addAndCount();
+    writing = keepWriting();
+  }, limit);
+
+  after(async () => {
+    isWriting = false;
+    await Promise.allSettled([writing]);
+    await cluster?.down();
+  }, limit);
+
+  test('each upgraded node has exact counts, whichever release leads', limit, async () => {
+    await change(one, undefined);
+    for (const leader of [one, two]) {
+      await until(`${leader.name} leads`, async () => await cluster.leader() === leader || void await cluster.cli(['transfer', leader.name]), 30_000, 200);
+      await addAndCount();
+    }
+    await change(two, undefined);
+    await change(three, undefined);
+  });
+
+  test('a node can go back, though it has saved its projections', limit, async () => {
+    await change(two, old, () => {
+      assert.ok(fs.existsSync(path.join(two.dataDir, 'projections')));
+      execFileSync(old, ['verify', '--data-dir', two.dataDir], { stdio: 'pipe' });
+    });
+    assert.deepEqual((await sameHistory()).filter(event => event.v > 3), []);
+    assert.deepEqual(formats(), [3, 3, 3]);
+    await change(two, undefined);
+  });
+
+  test('higher limits wait for finish-upgrade, and an error names who is in too many rooms', limit, async () => {
+    assert.equal((await addBot('one-more')).value.error, 'too_many');
+    const { status, value } = await invite('party');
+    assert.deepEqual([status, value.error], [409, 'too_many_memberships']);
+    assert.match(value.message, /^@ola is in as many rooms as possible/);
+
+    await until('all nodes read the newest format', async () =>
+      (await Promise.all(cluster.nodes.map(node => node.status()))).every(each => each.cluster.format_possible === NEWEST_FORMAT));
+    await cluster.finishUpgrade();
+    assert.equal((await addBot('one-more')).status, 201);
+    assert.equal((await invite('party')).status, 201, 'no room was left behind, and the archived one does not count');
+    assert.equal((await invite('afterparty')).status, 409);
+  });
+
+  test('afterwards nothing is lost or doubled, and 0.3.0 rejects the directory', limit, async () => {
+    await change(three, undefined);
+    isWriting = false;
+    await writing;
+    const events = await sameHistory();
+    assert.deepEqual(events.filter(event => event.text.startsWith('message ')).map(event => event.text), sent);
+    const first = events.findIndex(event => event.v === NEWEST_FORMAT);
+    assert.ok(first > 0 && events.slice(first).every(event => event.v === NEWEST_FORMAT));
+    await three.stop();
+    assert.equal(await Object.assign(three, { program: old }).start().end(), 3);
+    assert.match(three.log(), /has format 4, made by a newer Live Tea/);
   });
 });
