@@ -114,8 +114,8 @@ for (const format of ['format-1', 'format-2']) {
   });
 }
 
-describe('what format 3 added', () => {
-  const known = kind => JSON.parse(fs.readFileSync(path.join(fixtures, `format-3/${kind}.json`), 'utf8'));
+for (const format of ['format-3', 'format-4']) describe(`what ${format} can hold`, () => {
+  const known = kind => JSON.parse(fs.readFileSync(path.join(fixtures, format, `${kind}.json`), 'utf8'));
 
   async function hasAll(node, { tokens }, { hasTokens = true } = {}) {
     const { description, messages } = await mustAskRoom(node, 'GET', 'ops/messages');
@@ -135,7 +135,7 @@ describe('what format 3 added', () => {
 
   for (const kind of ['alone', 'three']) {
     test(`is in the directories: ${kind}`, limit, async t => {
-      const { cluster, history } = await fromRelease('format-3', kind, { options: usual() });
+      const { cluster, history } = await fromRelease(format, kind, { options: usual() });
       const delivered = [];
       const server = http.createServer(({ headers }, response) => {
         delivered.push(parseInt(headers['webhook-id'], 10));
@@ -162,9 +162,9 @@ describe('what format 3 added', () => {
       t.after(() => cluster.down());
       const [node] = cluster.nodes;
       fs.mkdirSync(node.dir);
-      await outputOf(run([command, path.join(fixtures, 'format-3', file), '--data-dir', node.dataDir, '--node-name', node.name]));
+      await outputOf(run([command, path.join(fixtures, format, file), '--data-dir', node.dataDir, '--node-name', node.name]));
       await node.start().ready();
-      assert.deepEqual(await node.events(), historyOf('format-3', 'alone'));
+      assert.deepEqual(await node.events(), historyOf(format, 'alone'));
       await hasAll(node, known('alone'), { hasTokens: command === 'restore' });
     });
   }
