@@ -24,7 +24,7 @@ target_link_libraries(test_checker PRIVATE livetea_base)
 # The oracle for unread counts, and the light simulation that gives it many seeds.
 add_library(livetea_oracle STATIC checker_counts.c oracle.c oracle_rules.c)
 target_link_libraries(livetea_oracle PUBLIC livetea_projections PRIVATE livetea_compiler)
-livetea_sim_test(counts company.c replicas.c schedule.c)
+livetea_sim_test(counts company.c replicas.c schedule.c summaries.c)
 target_link_libraries(test_counts PRIVATE livetea_oracle)
 
 # The simulation. It replaces libuv, raft_uv and base/mem.h, and these functions.

@@ -6,14 +6,14 @@
 
 #include "chat/permissions.h"
 
-enum { PEOPLE = 5, OPERATOR = PEOPLE, OPEN_ROOMS = 2, NAMED_ROOMS = 4, NEWEST = 12 };
+enum { OPERATOR = PEOPLE, OPEN_ROOMS = 2, NAMED_ROOMS = 4, NEWEST = 12 };
 
 #define PICK(company, array) (array)[draw(&(company)->chance, sizeof(array) / sizeof *(array))]
 
-static const char *const logins[PEOPLE] = {"kari", "ola", "per", "lisa", "nina"};
+const char *const company_logins[PEOPLE] = {"kari", "ola", "per", "lisa", "nina"};
 static const char *const names[] = {"Kari Nordmann", "Ola Nordmann", "Ola Hansen", "Peer Gynt"};
 static const char *const room_keys[NAMED_ROOMS] = {
-    "tea", "coffee", "~00112233445566778899aabbccddeeff", "~ffeeddccbbaa99887766554433221100"};
+    "tea", "coffee", "~00112233445566778899aabbccddeeff", "~0123456789abcdef0123456789abcdef"};
 
 struct doing {
     struct company *company;
@@ -22,7 +22,7 @@ struct doing {
     unsigned person;
 };
 
-static struct sender_id id_of(unsigned person)
+struct sender_id company_id(unsigned person)
 {
     if (person == OPERATOR) return principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME)).id;
     return (struct sender_id){{(uint8_t)(40 * person + 7), 1}};
@@ -35,17 +35,17 @@ static unsigned anybody(struct company *company)
 
 static void submit(struct company *company, unsigned person, struct command command)
 {
-    command.sender_id = id_of(person);
+    command.sender_id = company_id(person);
     command.sender = slice_from(person == OPERATOR             ? OPERATOR_NAME
                                 : company->oracle.has_accounts ? ""
-                                                               : logins[person]);
+                                                               : company_logins[person]);
     replicas_submit(company, &command);
 }
 
 static void add_ids(struct buf *out, unsigned people)
 {
     for (unsigned person = 0; person < PEOPLE; person++) {
-        struct sender_id id = id_of(person);
+        struct sender_id id = company_id(person);
         if ((people >> person & 1) != 0) buf_add_hex(out, &id, sizeof id);
     }
 }
@@ -56,7 +56,7 @@ static void set_account(struct company *company, unsigned person, enum event_kin
                         const char *body)
 {
     submit(company, OPERATOR,
-           (struct command){.kind = kind, .account = id_of(person), .text = slice_from(body)});
+           (struct command){.kind = kind, .account = company_id(person), .text = slice_from(body)});
 }
 
 void company_found(struct company *company)
@@ -64,7 +64,7 @@ void company_found(struct company *company)
     set_account(company, OPERATOR, EVENT_ACCOUNTS_ENABLED, "");
     for (unsigned person = 0; person < PEOPLE; person++) {
         set_account(company, person, EVENT_ACCOUNT_CREATED, "member");
-        set_account(company, person, EVENT_LOGIN_SET, logins[person]);
+        set_account(company, person, EVENT_LOGIN_SET, company_logins[person]);
         if (person < 3) set_account(company, person, EVENT_NAME_SET, names[person]);
     }
     for (size_t i = 0; i < NAMED_ROOMS; i++) {
@@ -89,7 +89,8 @@ static void write_text(struct doing *doing)
     for (uint64_t left = draw_between(&company->chance, 1, 3); left > 0; left--) {
         uint64_t dice = draw(&company->chance, 10);
         if (dice < 5)
-            buf_printf(doing->text, "@%s", dice < 3 ? PICK(company, logins) : PICK(company, names));
+            buf_printf(doing->text, "@%s",
+                       dice < 3 ? PICK(company, company_logins) : PICK(company, names));
         else
             buf_printf(doing->text, "%s", PICK(company, others));
         if (left > 1) buf_add_char(doing->text, ' ');
@@ -134,7 +135,7 @@ static void change_own(struct doing *doing)
     if (message == NULL) return;
     doing->command.about = message->number;
     for (unsigned person = 0; person < PEOPLE; person++) {
-        struct sender_id id = id_of(person);
+        struct sender_id id = company_id(person);
         if (sender_id_equal(&id, &message->sender)) doing->person = person;
     }
     if (doing->command.kind == EVENT_MESSAGE_EDITED) write_text(doing);
@@ -177,7 +178,7 @@ static void create(struct doing *doing)
     if (draw_chance(&doing->company->chance, 50)) return;
     unsigned people = 1u << doing->person | 1u << anybody(doing->company) | 1;
     for (unsigned person = 0; person < PEOPLE; person++)
-        if ((people >> person & 1) != 0) ids[count++] = id_of(person);
+        if ((people >> person & 1) != 0) ids[count++] = company_id(person);
     room_id_of_direct(&room, ids, count);
     buf_reset(doing->room);
     buf_add_char(doing->room, '~');
@@ -202,7 +203,7 @@ static void mark(struct doing *doing)
 
 static void manage(struct doing *doing)
 {
-    doing->command.account = id_of(doing->person);
+    doing->command.account = company_id(doing->person);
     doing->person = OPERATOR;
     buf_reset(doing->room);
     if (doing->command.kind == EVENT_NAME_SET)

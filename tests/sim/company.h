@@ -7,9 +7,10 @@
 #pragma once
 #include "chat/chat.h"
 #include "checker_counts.h"
+#include "projections/summary.h"
 #include "schedule.h"
 
-enum { REPLICAS = 3, COMPANY_EVENTS = 1024 };
+enum { PEOPLE = 5, REPLICAS = 3, COMPANY_EVENTS = 1024 };
 
 #define COMPANY_FACT_TABLE(X)                                \
     X(FROM_CHECKPOINTS, "starts from a checkpoint")          \
@@ -36,6 +37,9 @@ struct replica {
     struct shared *unstored[COMPANY_EVENTS];
     size_t unstored_count;
     struct projections projections;
+    struct summary summaries[PEOPLE];
+    struct accounts *summarized; /* the table that the summaries know; one reference */
+    bool has_summaries;
 };
 
 struct company {
@@ -47,11 +51,15 @@ struct company {
     uint32_t format;
     struct oracle oracle;
     struct read_markers *markers; /* all replicas have the same */
+    struct errmsg stale;          /* about the first live summary that was wrong; else empty */
     struct company_totals *totals;
 };
 
 /* ---- company.c ---- */
 
+extern const char *const company_logins[PEOPLE];
+
+struct sender_id company_id(unsigned person);
 /* Enables accounts, and adds people and rooms. */
 void company_found(struct company *company);
 /* Somebody tries something, which the chat may reject. */
@@ -67,3 +75,10 @@ void replicas_submit(struct company *company, struct command *command);
 void replicas_disturb(struct company *company);
 /* Lets all catch up, and compares them with the oracle. */
 bool replicas_check(struct company *company, struct errmsg *errmsg);
+
+/* ---- summaries.c ---- */
+
+/* Call it when the projections have `changes`, or a marker has risen. `risen` may be NULL. */
+void summaries_follow(struct company *company, struct replica *replica, struct slice changes,
+                      const struct oracle_marker *risen);
+void summaries_close(struct replica *replica);

@@ -50,6 +50,7 @@ static void kill_replica(struct replica *replica)
 {
     shared_unref_all(replica->unstored, replica->unstored_count);
     replica->unstored_count = 0;
+    summaries_close(replica);
     projections_close(&replica->projections);
     chat_close(&replica->chat);
     event_reader_close(replica->reader);
@@ -120,10 +121,13 @@ static void store(struct replica *replica)
     replica->unstored_count = 0;
 }
 
-static void project(struct replica *replica, size_t limit)
+static void project(struct company *company, struct replica *replica, size_t limit)
 {
-    store(replica);
-    must(counts_follow(&replica->projections, replica->reader, limit, NULL));
+    struct projection_news news = {.has_erased = false};
+    buf_init(&news.changes, INBOX_ARRAY_MAX);
+    must(counts_follow(&replica->projections, replica->reader, limit, &news));
+    summaries_follow(company, replica, buf_slice(&news.changes), NULL);
+    buf_close(&news.changes);
 }
 
 struct fetched {
@@ -210,7 +214,7 @@ void replicas_submit(struct company *company, struct command *command)
     add_to_log(company, bytes);
     company->totals->applied[event.kind]++;
     if (leader->unstored_count == 1 && draw_chance(&company->chance, 80))
-        must(counts_follow(&leader->projections, leader->reader, SIZE_MAX, NULL));
+        project(company, leader, SIZE_MAX);
 }
 
 /* ---- faults ---- */
@@ -225,7 +229,8 @@ static void restore(struct company *company)
     fetch(&backup, &company->replicas[draw(&company->chance, REPLICAS)], 1,
           draw(&company->chance, end + 1));
     apply_log(company, company->leader, COMPANY_EVENTS);
-    project(company->leader, SIZE_MAX);
+    store(company->leader);
+    project(company, company->leader, SIZE_MAX);
     fetch(&backup, company->leader, backup.count + 1, end - backup.count);
     trace(&company->chance, "---- a backup of %" PRIu64 " events is restored", end);
     for (unsigned i = 0; i < REPLICAS; i++) {
@@ -266,7 +271,8 @@ void replicas_disturb(struct company *company)
     } else if (dice < 42) {
         backfill(company, replica, some);
     } else if (dice < 67) {
-        project(replica, some);
+        store(replica);
+        project(company, replica, some);
     } else if (dice < 79) {
         must(checkpoint_save(replica->checkpoint, &replica->projections, &problem));
     } else if (dice < 88) {
@@ -292,12 +298,15 @@ bool replicas_check(struct company *company, struct errmsg *errmsg)
         struct replica *replica = &company->replicas[i];
         if (draw_chance(&company->chance, 50)) backfill(company, replica, COMPANY_EVENTS);
         apply_log(company, replica, COMPANY_EVENTS);
-        project(replica, SIZE_MAX);
+        store(replica);
+        project(company, replica, SIZE_MAX);
         nodes[i] = (struct counted_node){.name = replica->name,
                                          .projections = &replica->projections,
                                          .accounts = replica->chat.accounts,
                                          .markers = company->markers,
                                          .reader = replica->reader};
     }
-    return counts_check(&company->oracle, nodes, REPLICAS, &company->totals->counted, errmsg);
+    *errmsg = company->stale;
+    return errmsg->text[0] == '\0' &&
+           counts_check(&company->oracle, nodes, REPLICAS, &company->totals->counted, errmsg);
 }

@@ -33,6 +33,8 @@ static void step(struct company *company)
               short_id(&marker.key), marker.position);
         counts_raise(company->markers, company->oracle.has_accounts, &marker);
         oracle_raise(&company->oracle, &marker);
+        for (unsigned i = 0; i < REPLICAS; i++)
+            summaries_follow(company, &company->replicas[i], slice_of(""), &marker);
     }
 }
 
