@@ -49,6 +49,8 @@ static void unmount(struct live *live)
     live->topic->users--;
     mem_free(live->page);
     mem_free(live->hashes);
+    render_rows_free(live->rows);
+    live->rows = NULL;
     live->page = NULL;
     live->hashes = NULL;
 }
@@ -133,6 +135,7 @@ static void send_changes(struct live *live, const struct live_ref *ref)
     bool has_stream = live->stream_shared != NULL;
     render_init(&r, RENDER_DIFF, RENDER_PRIVATE | (has_stream ? RENDER_STREAM : 0u), out);
     r.private_hashes = live->hashes;
+    r.rows = &live->rows;
     r.stream_at = live->stream_at;
     view->render(&r, live->page, has_stream ? live->stream_shared : live->topic->shared);
 
@@ -251,6 +254,7 @@ static bool send_tree(struct live *live)
     render_init(&r, RENDER_TREE, RENDER_ALL, out);
     r.spans = wants_gzip(live) ? &spans : NULL;
     r.private_hashes = live->hashes;
+    r.rows = &live->rows;
     /* If there are other readers, the topic's hashes describe the last broadcast. This reply may
      * contain newer values, so it must not change them. */
     r.shared_hashes = topic->readers == NULL ? topic->hashes : NULL;

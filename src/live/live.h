@@ -114,10 +114,11 @@ struct live {
     struct reader *reader;         /* reader_size bytes, zeroed at first; survives a patch */
     struct topic *topic;           /* NULL until it is opened */
     struct live *next_reader, *prev_reader;
-    void *page;          /* view->page_size bytes; NULL until it is opened */
-    uint64_t *hashes;    /* view->template->private_slots of them, and one more for the title */
-    void *host_data;     /* for the host */
-    struct live_ref ref; /* of the join or patch that is being answered */
+    void *page;       /* view->page_size bytes; NULL until it is opened */
+    uint64_t *hashes; /* view->template->private_slots of them, and one more for the title */
+    struct render_rows *rows; /* the hashes of its keyed lists */
+    void *host_data;          /* for the host */
+    struct live_ref ref;      /* of the join or patch that is being answered */
     struct live_ref join_ref;
     bool may_compress; /* see struct live_target */
     struct live_waits waits;

@@ -8,8 +8,16 @@
 
 #include "base/crypto.h"
 #include "base/json.h"
+#include "base/mem.h"
 
-enum { SLOT_ABSENT = 1, SLOT_PRESENT = 2 }; /* in the slot of an :if */
+enum { SLOT_ABSENT = 1, SLOT_PRESENT = 2 }; /* in the slot of an :if, or of a keyed list */
+
+struct render_rows {
+    struct render_rows *next;
+    const uint64_t *slot; /* of the list */
+    size_t count;
+    uint64_t hashes[];
+};
 
 void render_init(struct render *r, enum render_mode mode, unsigned scopes, struct buf *out)
 {
@@ -327,6 +335,71 @@ bool render_list(struct render *r, size_t count, const struct fragment *fragment
     return true;
 }
 
+void render_rows_free(struct render_rows *rows)
+{
+    for (struct render_rows *next; rows != NULL; rows = next) {
+        next = rows->next;
+        mem_free(rows);
+    }
+}
+
+bool render_keyed_list(struct render *r, size_t count, const struct fragment *fragment)
+{
+    const uint64_t *slot = r->slot;
+    bool is_shown = slot != NULL && *slot == SLOT_PRESENT && !top(r)->full;
+    if (!render_list(r, count, fragment)) return false;
+    if (slot == NULL || r->rows == NULL) return true;
+    struct render_rows **at = r->rows;
+    while (*at != NULL && (*at)->slot != slot)
+        at = &(*at)->next;
+    struct render_rows *before = *at, *now = mem_new(sizeof *now + count * sizeof *now->hashes);
+    now->next = before == NULL ? NULL : before->next;
+    now->slot = slot;
+    now->count = count;
+    *at = r->keyed.now = now;
+    r->keyed.before = is_shown ? before : NULL;
+    r->keyed.depth = r->depth;
+    r->keyed.next = 0;
+    r->keyed.has_moves = false;
+    if (!is_shown) {
+        mem_free(before);
+    } else if (!r->out->overflowed) { /* without statics, the client merges it into its list */
+        buf_truncate(r->out, top(r)->node_start);
+        buf_append(r->out, "{\"k\":{", 6);
+    }
+    return true;
+}
+
+/* Takes an item of a keyed list back if the client has it, or replaces it by its old place. */
+static void end_row(struct render *r, size_t place)
+{
+    struct render_rows *before = r->keyed.before;
+    if (r->out->overflowed) return;
+    struct slice item = slice_skip(buf_slice(r->out), r->keyed.value_start);
+    uint64_t hash = r->keyed.now->hashes[place] = hash_keyed(item.at, item.len) | 1;
+    if (before == NULL) return;
+    if (place < before->count && before->hashes[place] == hash) {
+        buf_truncate(r->out, r->keyed.start);
+        return;
+    }
+    for (size_t i = 0; i < before->count; i++) {
+        size_t old = (r->keyed.next + i) % before->count;
+        if (before->hashes[old] != hash) continue;
+        before->hashes[old] = 0; /* the client would share one object between two places */
+        r->keyed.next = old + 1;
+        r->keyed.has_moves = true;
+        buf_truncate(r->out, r->keyed.value_start);
+        buf_add_u64(r->out, old);
+        return;
+    }
+}
+
+/* Is the list's object still empty? */
+static bool has_no_entry(const struct render *r)
+{
+    return r->out->overflowed || buf_slice(r->out).at[r->out->len - 1] == '{';
+}
+
 /* Ends the current item, if there is one. */
 static void end_item(struct render *r, const struct render_level *level)
 {
@@ -336,6 +409,7 @@ static void end_item(struct render *r, const struct render_level *level)
         buf_add(r->out, level->fragment->statics[level->hole]);
     else
         buf_add_char(r->out, '}');
+    if (r->keyed.depth == r->depth) end_row(r, level->items - 1);
 }
 
 void render_item(struct render *r)
@@ -343,10 +417,15 @@ void render_item(struct render *r)
     struct render_level *level = top(r);
     end_item(r, level);
     if (r->mode != RENDER_HTML) {
-        if (level->items > 0) buf_add_char(r->out, ',');
+        size_t start = r->out->len;
+        if (!has_no_entry(r)) buf_add_char(r->out, ',');
         buf_add_char(r->out, '"');
         buf_add_u64(r->out, level->items);
         buf_append(r->out, "\":{", 3);
+        if (r->keyed.depth == r->depth) {
+            r->keyed.start = start;
+            r->keyed.value_start = r->out->len - 1;
+        }
     }
     level->items++;
     level->hole = 0;
@@ -355,7 +434,7 @@ void render_item(struct render *r)
 
 static void add_count(struct render *r, const struct render_level *level)
 {
-    if (level->items > 0) buf_add_char(r->out, ',');
+    if (!has_no_entry(r)) buf_add_char(r->out, ',');
     buf_append(r->out, "\"kc\":", 5);
     buf_add_u64(r->out, level->items);
     buf_add_char(r->out, '}');
@@ -372,20 +451,34 @@ static void take_back(struct render *r, const struct render_level *level)
     if (r->opened > 0) r->levels[r->opened - 1].any = level->any_before;
 }
 
+/* Returns true if the list has changed. */
+static bool end_rows(struct render *r, const struct render_level *level)
+{
+    struct render_rows *before = r->keyed.before;
+    bool has_changed = before == NULL || before->count != level->items || !has_no_entry(r);
+    if (r->keyed.has_moves) buf_add(r->out, slice_of(",\"km\":true"));
+    *level->slot = SLOT_PRESENT;
+    r->keyed.depth = 0;
+    mem_free(before);
+    return has_changed;
+}
+
 void render_list_end(struct render *r)
 {
     struct render_level level = *top(r);
+    bool is_keyed = r->keyed.depth == r->depth;
     end_item(r, &level);
     r->depth--;
     if (r->mode == RENDER_HTML) return;
 
+    bool has_new_rows = is_keyed && end_rows(r, &level);
     add_count(r, &level);
     buf_add_char(r->out, '}');
     r->opened--;
     if (r->out->overflowed) return;
     r->slot = level.slot;
     struct slice node = slice_skip(buf_slice(r->out), level.node_start);
-    if (!is_news(r, node)) take_back(r, &level);
+    if (is_keyed ? !has_new_rows : !is_news(r, node)) take_back(r, &level);
 }
 
 bool render_stream(struct render *r)

@@ -16,6 +16,8 @@
  * topic's; 0 = never written. The parts of a template are sent like this:
  *
  *   :for     has one slot: if anything in it has changed, all of it is sent; "" if it is empty
+ *   :key     such a list also has a hash for each item: only new and changed items are sent, and
+ *            the old places of those that have moved
  *   :if      sent whole when it appears, "" when it disappears; otherwise only the changes inside
  *   stream   has no slot: all items that its list has now are sent as inserts
  *   form     with phx-submit: a struct with "r":1 (docs/liveview.md)
@@ -63,6 +65,8 @@ struct fragment {
     struct slice json; /* the statics for a tree: "s":[..], followed by "r":1 for a form */
 };
 
+struct render_rows; /* the hashes of the items in one reader's keyed lists */
+
 struct render_level { /* a struct, list or stream that is being written */
     const struct fragment *fragment;
     unsigned hole;  /* index of the next hole */
@@ -81,8 +85,9 @@ struct render {
     unsigned scopes;                          /* RENDER_DIFF: which holes to write */
     struct buf *out;                          /* HTML or JSON */
     uint64_t *private_hashes, *shared_hashes; /* updated by TREE and DIFF; may be NULL */
-    int stream_at;                            /* -1 appends the stream's items, 0 prepends them */
-    bool stream_reset;                        /* the client must empty the stream first */
+    struct render_rows **rows;  /* the same for keyed lists; if NULL, they are sent whole */
+    int stream_at;              /* -1 appends the stream's items, 0 prepends them */
+    bool stream_reset;          /* the client must empty the stream first */
     bool stream_updates;        /* pages that do not have an item of the stream must not add it */
     struct shared *stream_json; /* TREE: the stream as render_init_stream made it, or NULL */
     size_t splice_at; /* offset in `out` for stream_json, which the caller adds; SIZE_MAX = none */
@@ -95,6 +100,13 @@ struct render {
     bool is_in_stream;
     unsigned depth, opened;
     uint64_t *slot;
+    struct {                              /* the keyed list that is being written */
+        struct render_rows *now, *before; /* `before` is NULL if the list is sent whole */
+        unsigned depth;                   /* of its level; 0 = there is none */
+        size_t start, value_start;        /* offsets in `out` of the current item */
+        size_t next;                      /* the old place at which the search for an item begins */
+        bool has_moves;
+    } keyed;
     char digits[RENDER_DIGITS_MAX];
     struct render_level levels[RENDER_DEPTH_MAX];
 };
@@ -106,6 +118,9 @@ void render_init(struct render *r, enum render_mode mode, unsigned scopes, struc
  * missing, so that it fits with or without stream_reset. `page` may be NULL. A template without a
  * stream writes nothing. */
 void render_init_stream(struct render *r, struct buf *out);
+
+/* Accepts NULL. */
+void render_rows_free(struct render_rows *rows);
 
 /* ---- called by compiled templates, in the order of the template ---- */
 
@@ -122,6 +137,8 @@ bool render_form(struct render *r, unsigned scope, const struct fragment *fragme
 /* Call it after render_hole. If it returns true, call render_item and render the holes for each of
  * the `count` items, then call render_list_end. */
 bool render_list(struct render *r, size_t count, const struct fragment *fragment);
+/* The same for a private list with :key that is in no other list. */
+bool render_keyed_list(struct render *r, size_t count, const struct fragment *fragment);
 void render_item(struct render *r);
 void render_list_end(struct render *r);
 /* Begins the stream's hole. If it returns true, call render_stream_list. If that returns true,

@@ -16,7 +16,8 @@
  *   :if={...} :if={!...}        shows the element if the value is true, not zero and not empty
  *   :for={m <- @list}           repeats the element `list_count` times for the items of `list`
  *   :for={tag <- m.tags}        the same inside another loop
- *   :key={...}                  ignored
+ *   :key={...}                  on a private :for outside other loops: a diff has only the items
+ *                               that have changed. Items are compared whole, so the key is not read
  *   <%!-- ... --%>              a comment, not sent
  *   <%!-- include: side.heex --%>  inserts that file, which must close all elements it opens
  *   <%!-- csrf: @v.csrf --%>    names the token for the forms after it
@@ -201,6 +202,8 @@ static void begin_for(const struct attribute *attribute, bool is_stream)
     if (list.negated) fail(attribute->value_place, "! is only allowed in :if");
     check_scope(&list, attribute->value_place);
     enum scope scope = list.scope == SCOPE_ITEM ? block()->scope : list.scope;
+    bool is_keyed = find_special(":key") != NULL && scope == SCOPE_PRIVATE && !block()->in_loop;
+    const char *kind = is_keyed ? "keyed_" : "";
     if (is_stream)
         begin_stream(attribute, &list);
     else
@@ -211,7 +214,7 @@ static void begin_for(const struct attribute *attribute, bool is_stream)
     add_code(" &&\n");
     add_line(list.line);
     add_code("        render_%slist(r, %s_count, &%s_fragments[%u])) {\n\1",
-             is_stream ? "stream_" : "", list.c, c.name, made->fragment);
+             is_stream ? "stream_" : kind, list.c, c.name, made->fragment);
     add_line(list.line);
     add_code("    for (size_t i%u = 0; i%u < %s_count; i%u++) {\n\1    render_item(r);\n", loop,
              loop, list.c, loop);

@@ -100,7 +100,39 @@ static void set(struct client_node *node, const char *key, struct client_node *v
 
 static const char *merge(struct client_node *old, const struct json *diff);
 
-/* Merges {"k":{"0":{...},"kc":n},"stream":...}. We never send moves. */
+static struct client_node *node_copy(const struct client_node *node)
+{
+    struct client_node *copy = mem_new(sizeof *copy);
+    *copy = (struct client_node){.type = node->type, .number = node->number};
+    if (node->key != NULL) copy->key = mem_string(node->key, strlen(node->key));
+    if (node->text != NULL) copy->text = mem_string(node->text, strlen(node->text));
+    for (const struct client_node *child = node->first; child != NULL; child = child->next)
+        add_child(copy, node_copy(child));
+    return copy;
+}
+
+/* Applies the moves among `news`, such as "3":7. They refer to the places before the diff. */
+static const char *move_entries(struct client_node *entries, const struct json *news)
+{
+    struct client_node *before = node_copy(entries);
+    const char *problem = NULL;
+    void *walk = NULL;
+    struct slice key;
+    for (const struct json *value; (value = json_member(news, &walk, &key)) != NULL;) {
+        char from[24];
+        int64_t place;
+        if (slice_is(key, "kc") || !json_to_i64(value, &place)) continue;
+        snprintf(from, sizeof from, "%lld", (long long)place);
+        if (place >= get(before, "kc")->number || get(before, from) == NULL)
+            problem = "a move of an entry that is not there";
+        else
+            set(entries, key.at, node_copy(get(before, from)));
+    }
+    node_free(before);
+    return problem;
+}
+
+/* Merges {"k":{"0":{...},"1":0,"km":true,"kc":n},"stream":...}. */
 static const char *merge_keyed(struct client_node *old, const struct json *diff)
 {
     struct client_node *entries = get(old, "k");
@@ -108,10 +140,14 @@ static const char *merge_keyed(struct client_node *old, const struct json *diff)
     int64_t entries_count;
     if (entries == NULL) return "a keyed diff for something that is not a list";
     if (!json_to_i64(json_get(news, "kc"), &entries_count)) return "a list without a count";
+    bool has_moves = json_get(news, "km") != NULL;
+    const char *bad_move = has_moves ? move_entries(entries, news) : NULL;
+    if (bad_move != NULL) return bad_move;
     void *walk = NULL;
     struct slice key;
     for (const struct json *value; (value = json_member(news, &walk, &key)) != NULL;) {
-        if (slice_is(key, "kc")) continue;
+        if (slice_is(key, "kc") || slice_is(key, "km")) continue;
+        if (has_moves && json_type(value) == JSON_T_NUMBER) continue;
         if (json_type(value) != JSON_T_OBJECT) return "an entry that is not an object";
         struct client_node *entry = get(entries, key.at);
         if (entry == NULL) {

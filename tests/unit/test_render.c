@@ -35,6 +35,7 @@ struct fixture {
     char ids[SYNTAX_MESSAGES][8];
     size_t messages_count;
     uint64_t private_hashes[64], shared_hashes[64];
+    struct render_rows *rows;
     struct client_tree tree;
     struct buf out, html, expected;
     uint64_t random;
@@ -69,6 +70,7 @@ static void fixture_init(struct fixture *fixture, uint64_t seed)
 static void fixture_close(struct fixture *fixture)
 {
     client_tree_close(&fixture->tree);
+    render_rows_free(fixture->rows);
     buf_close(&fixture->out);
     buf_close(&fixture->html);
     buf_close(&fixture->expected);
@@ -173,6 +175,7 @@ static void render_tree(struct fixture *fixture, bool is_patch, bool is_spliced)
     }
     render_init(&r, RENDER_TREE, RENDER_ALL, &fixture->out);
     r.private_hashes = fixture->private_hashes;
+    r.rows = &fixture->rows;
     r.shared_hashes = fixture->shared_hashes;
     r.stream_reset = is_patch;
     r.stream_json = stream;
@@ -203,6 +206,7 @@ static void render_diff(struct fixture *fixture, unsigned scopes, size_t first_m
     buf_reset(&fixture->out);
     render_init(&r, RENDER_DIFF, scopes, &fixture->out);
     r.private_hashes = fixture->private_hashes;
+    r.rows = &fixture->rows;
     r.shared_hashes = fixture->shared_hashes;
     bool with_shared = (scopes & (RENDER_SHARED | RENDER_STREAM)) != 0;
     syntax_render(&r, (scopes & RENDER_PRIVATE) != 0 ? &fixture->page : NULL,
@@ -325,6 +329,30 @@ static void an_output_that_does_not_fit_is_noticed(void **state)
     fixture_close(&fixture);
 }
 
+static void expect_part(struct fixture *fixture, const char *part)
+{
+    render_diff(fixture, RENDER_PRIVATE, fixture->messages_count);
+    if (memmem(fixture->out.at, fixture->out.len, part, strlen(part)) == NULL)
+        fail_msg("no %s in %.*s", part, (int)fixture->out.len, fixture->out.at);
+    compare(fixture);
+}
+
+static void a_keyed_list_sends_single_items(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    start(&fixture);
+    fixture.words[1] = slice_of("oolong");
+    fixture.page.words_count = 2;
+    expect_part(&fixture, "{\"k\":{\"1\":{\"0\":\"oolong\"},\"kc\":2}}");
+    fixture.words[0] = slice_of("sencha");
+    expect_part(&fixture, "{\"k\":{\"0\":{\"0\":\"sencha\"},\"kc\":2}}");
+    fixture.words[0] = fixture.words[1];
+    fixture.page.words_count = 1;
+    expect_part(&fixture, "{\"k\":{\"0\":1,\"km\":true,\"kc\":1}}");
+    fixture_close(&fixture);
+}
+
 static void the_largest_and_smallest_numbers_are_written(void **state)
 {
     struct render r;
@@ -346,6 +374,7 @@ int main(void)
         cmocka_unit_test(diffs_give_the_same_html_as_a_full_render),
         cmocka_unit_test(nothing_is_written_when_nothing_changed),
         cmocka_unit_test(only_what_changed_is_written),
+        cmocka_unit_test(a_keyed_list_sends_single_items),
         cmocka_unit_test(a_stream_sends_inserts_without_statics),
         cmocka_unit_test(an_output_that_does_not_fit_is_noticed),
         cmocka_unit_test(the_largest_and_smallest_numbers_are_written),
