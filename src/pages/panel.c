@@ -8,7 +8,9 @@
 #include "pages/unread.h"
 
 enum {
-    SHOWN_MAX = PAGE_MESSAGES + 1,
+    /* New replies join the shown ones up to this number. To drop the oldest moves all lines. */
+    GROWN_MAX = 2 * PAGE_MESSAGES,
+    SHOWN_MAX = GROWN_MAX + 1,
     CONTEXT = 5,    /* replies above the one that is wanted */
     KEPT_ABOVE = 35 /* replies above the lowest one in sight, more than fit a screen */
 };
@@ -134,6 +136,24 @@ static uint32_t place_above(const struct changes *changes, uint64_t number, uint
     return place > above ? place - above : 0;
 }
 
+/* Does the panel show the thread's end, and have room for the new replies? */
+static bool can_grow(const struct panel *panel, const struct changes *changes)
+{
+    uint32_t shown = changes->replies_count - changes_replies_before(changes, panel->from);
+    return panel->from != 0 && panel->later == 0 && shown > 0 && shown <= GROWN_MAX;
+}
+
+/* The place after the last reply to show. */
+static uint32_t end_place(const struct panel *panel, const struct changes *changes, uint32_t first)
+{
+    uint32_t count = changes->replies_count, end = first + PAGE_MESSAGES;
+    if (can_grow(panel, changes) || end >= count) return count;
+    if (panel->lines_count == 0) return end;
+    uint32_t shown =
+        changes_replies_before(changes, panel->lines[panel->lines_count - 1].number + 1);
+    return shown > end && shown <= first + GROWN_MAX ? shown : end;
+}
+
 /* The place of the first reply to show. It never takes away what the reader has in sight. */
 static uint32_t first_place(const struct panel *panel, const struct changes *changes)
 {
@@ -141,6 +161,7 @@ static uint32_t first_place(const struct panel *panel, const struct changes *cha
     if (panel->from != 0) {
         uint32_t kept = place_above(changes, panel->looked, KEPT_ABOVE);
         first = changes_replies_before(changes, panel->from);
+        if (can_grow(panel, changes)) return first;
         if (kept > first) first = kept;
     } else if (panel->focus != 0) {
         first = place_above(changes, panel->focus, CONTEXT);
@@ -152,7 +173,7 @@ static void find_replies(struct found *found, struct panel *panel, const struct 
                          const struct changes *changes)
 {
     uint32_t count = changes->replies_count, first = first_place(panel, changes);
-    uint32_t end = first + PAGE_MESSAGES < count ? first + PAGE_MESSAGES : count;
+    uint32_t end = end_place(panel, changes, first);
     for (uint32_t i = first; i < end; i++)
         find(found, shared, changes_reply(changes, i).number);
     panel->from = first < count ? changes_reply(changes, first).number : panel->thread;
@@ -228,7 +249,9 @@ void panel_saw(struct panel *panel, struct live *live, uint64_t number)
 
 void panel_wrote(struct panel *panel, struct live *live)
 {
-    panel->from = panel->first_unread = panel->focus = 0;
+    panel->first_unread = panel->focus = 0;
+    if (panel->lines_count > 0) panel->looked = panel->lines[panel->lines_count - 1].number;
+    if (panel->later != 0) panel->from = 0;
     panel_update(panel, live);
 }
 

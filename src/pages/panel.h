@@ -1,9 +1,11 @@
 /* The panel beside a room: a thread, or the pinned messages. Part of the room page's model.
  *
  * Few readers have the same thread open, so its messages are private holes, rendered for each of
- * them when one changes. A thread shows up to PAGE_MESSAGES replies: at first from the one that its
- * address names, else from the first unread one, else the newest. They move on as the reader does.
- * Links lead to the others, so all of it works without JavaScript.
+ * them when one changes. Their list is keyed (live/render.h), so only changed lines are sent.
+ *
+ * A thread opens with up to PAGE_MESSAGES replies: from the one that its address names, else from
+ * the first unread one, else the newest. They move on as the reader does. Links lead to the others,
+ * so all of it works without JavaScript.
  */
 #pragma once
 #include "pages/room_shared.h"

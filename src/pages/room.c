@@ -468,8 +468,7 @@ struct room_page { /* the template's fields, for a single rendering */
     struct slice me;   /* the class of the reader's own name */
     struct slice hint, aria_live, strip, strip_class;
     struct visitor_view v;
-    const struct panel *panel;
-    size_t panel_count; /* 0 or 1 */
+    struct panel panel;
     struct slice earlier_replies, later_replies;
     bool may_reply;
     uint64_t line, missed, page_from, page_to;
@@ -534,12 +533,13 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
     visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
 }
 
-static void fill_steps(struct room_page *view, const struct room_shared *shared)
+static void fill_steps(struct room_page *view, const struct live *live)
 {
+    const struct room_shared *shared = shared_of(live);
     buf_init(&view->earlier_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
     buf_init(&view->later_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
-    /* Replies in threads may have pushed the room's own messages out of the cache. */
-    if (!shared->is_place && (shared->lines_count >= PAGE_MESSAGES || view->at_start)) return;
+    /* A joined page has a script, and the link would change with each message. */
+    if (live->state != LIVE_DEAD) return;
     if (!view->at_start)
         additions_add_address(&view->earlier_text, shared->room,
                               shared->lines_count > 0 ? shared->lines[0].number : shared->newest);
@@ -567,8 +567,7 @@ static struct slice reply_address(struct room_page *view, struct slice room, uin
 
 static void fill_panel(struct room_page *view, const struct panel *panel, struct slice room)
 {
-    view->panel = panel;
-    view->panel_count = panel->is_open;
+    view->panel = *panel;
     view->may_reply = view->may_write && panel->takes_replies;
     view->earlier_replies = reply_address(view, room, panel->earlier);
     view->later_replies = reply_address(view, room, panel->later);
@@ -601,7 +600,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (topic->state.gone_seq > 0) view->room.readers = "Earlier messages were deleted.";
     view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
-    fill_steps(view, topic);
+    fill_steps(view, model->visitor.live);
     if (model->panel != NULL) fill_panel(view, model->panel, shared->room);
     fill_back(view, model->visitor.live->route);
     fill_strip(view, model);

@@ -208,12 +208,16 @@ void room_shared_place(void *shared_at, const struct message *messages, size_t c
     struct bodies older = bodies_for(shared->bodies, messages, count);
     struct bodies *own = shared->bodies;
     shared->bodies = &older;
-    shared->is_place = true;
     shared->has_later = has_later;
     for (size_t i = count; i > 0; i--)
         room_shared_add(shared, &messages[i - 1], now_ms);
     room_shared_settle(shared);
     shared->bodies = own;
+}
+
+void room_shared_reach_end(struct room_shared *shared)
+{
+    shared->has_later = false;
 }
 
 struct room_shared *room_shared_history(const struct room_shared *shared, struct zone zone,

@@ -17,9 +17,9 @@ struct room_shared {
     struct slice ui_title, room;
     struct room_state state; /* points into state_bytes */
     struct shared *state_bytes;
-    bool is_place, has_later; /* it has messages from the past; the room has later ones */
-    bool has_about;           /* the head shows the retention time, the description or the people */
-    bool has_threads;         /* and pins: the cluster has data format 3 */
+    bool has_later;   /* it has messages from the past, and the room has later ones */
+    bool has_about;   /* the head shows the retention time, the description or the people */
+    bool has_threads; /* and pins: the cluster has data format 3 */
     uint64_t pins;
     struct slice pins_path; /* begins with the room's path */
     uint32_t retention_s;   /* that applies here; 0 until it is known */
@@ -39,6 +39,8 @@ struct room_shared {
     struct buf scratch;
 };
 
+/* For a model from room_shared_place: the room has no later lines, at most replies in threads. */
+void room_shared_reach_end(struct room_shared *shared);
 /* Returns a model whose stream has a page of older messages, newest first. Apart from that only its
  * room is set. Free it with room_shared_free. */
 struct room_shared *room_shared_history(const struct room_shared *shared, struct zone zone,

@@ -8,6 +8,7 @@
 #include "node/worker/rooms.h"
 #include "node/worker/viewers.h"
 #include "pages/pages.h"
+#include "pages/room_shared.h"
 #include "pages/when.h"
 #include "site/site_internal.h"
 #include "web/assets.h"
@@ -371,34 +372,37 @@ static void respond_no_message(struct visit *visit)
     finish_visit(visit);
 }
 
+static void render_place(struct visit *visit, const struct history_result *result, bool is_at_end)
+{
+    struct site *site = visit->site;
+    visit->place = rooms_place_new(site->thread->rooms, visit->waiter.room, site_zone(site, NULL),
+                                   result->messages, result->count);
+    if (is_at_end) room_shared_reach_end(visit->place->shared);
+    render_visit(visit);
+}
+
 static void on_place_read(void *owner, const struct history_result *result)
 {
     struct visit *visit = owner;
-    struct site *site = visit->site;
-    bool has_message = false;
-    for (size_t i = 0; i < result->count; i++)
-        has_message |= result->messages[i].event.number == visit->address.number;
-    if (result->outcome.status >= 500) {
+    size_t later = 0; /* messages after the one in the address */
+    while (later < result->count && result->messages[later].event.number != visit->address.number)
+        later++;
+    if (result->outcome.status >= 500)
         reject_visit(visit);
-    } else if (!has_message) {
+    else if (later == result->count)
         respond_no_message(visit);
-    } else {
-        visit->place = rooms_place_new(site->thread->rooms, visit->waiter.room,
-                                       site_zone(site, NULL), result->messages, result->count);
-        render_visit(visit);
-    }
+    else
+        render_place(visit, result, later + 1 < PLACE_AHEAD);
 }
 
-static void read_place(struct visit *visit)
+static void read_page(struct visit *visit, struct history_place around, history_fn done)
 {
-    struct history_query query = {.room = visit->room,
-                                  .around = {.number = visit->address.number, .ahead = PLACE_AHEAD},
-                                  .limit = PAGE_MESSAGES,
-                                  .is_for_log = true};
+    struct history_query query = {
+        .room = visit->room, .around = around, .limit = PAGE_MESSAGES, .is_for_log = true};
     history_read(visit->site->thread, &query,
                  &(struct history_asker){.principal = &visit->ctx->caller.principal,
                                          .client = context_client(visit->ctx),
-                                         .done = on_place_read,
+                                         .done = done,
                                          .owner = visit});
 }
 
@@ -413,13 +417,40 @@ static bool is_in_thread(const struct visit *visit)
     return result;
 }
 
+/* ---- a room whose cache is full of replies ---- */
+
+/* Would the cache alone give a short page, although the room has older messages? */
+static bool lacks_lines(const struct recent_messages *recent)
+{
+    size_t lines = 0;
+    if (recent->next_seq - recent->count <= recent->gone_seq + 1) return false;
+    for (size_t i = recent->count; i > 0 && lines < PAGE_MESSAGES; i--)
+        lines += is_shown_in_room(&recent_at(recent, i - 1)->event, recent->gone_number);
+    return lines < PAGE_MESSAGES;
+}
+
+/* If the store is busy, the page has the lines of the cache. */
+static void on_newest_read(void *owner, const struct history_result *result)
+{
+    struct visit *visit = owner;
+    if (result->outcome.status == 0)
+        render_place(visit, result, true);
+    else if (result->outcome.status >= 500)
+        render_visit(visit);
+    else
+        reject_visit(visit);
+}
+
 static void on_visit_ready(struct room_waiter *waiter, int status)
 {
     struct visit *visit = (struct visit *)(void *)waiter; /* `waiter` is the first member */
     if (status != 0)
         reject_visit(visit);
     else if (visit->address.number != 0 && !is_in_thread(visit))
-        read_place(visit);
+        read_page(visit, (struct history_place){visit->address.number, .ahead = PLACE_AHEAD},
+                  on_place_read);
+    else if (visit->room != NULL && lacks_lines(room_recent(waiter->room)))
+        read_page(visit, (struct history_place){.number = 0}, on_newest_read);
     else
         render_visit(visit);
 }
