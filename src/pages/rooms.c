@@ -1,10 +1,11 @@
-/* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS. */
+/* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS&page=2. */
 #include <stdlib.h>
 
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/pages.h"
+#include "pages/paging.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
 
@@ -16,6 +17,7 @@ struct rooms_model {
     struct visitor visitor;
     struct room_id ids[ROWS_MAX]; /* chosen once, so that no message moves a room */
     size_t count;
+    bool has_more;
     struct errmsg error; /* its text may be empty */
 };
 
@@ -63,8 +65,10 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
         cards[count++] = card;
     }
     if (count > 0) qsort(cards, count, sizeof(void *), by_activity);
-    for (; model->count < count && model->count < ROWS_MAX; model->count++)
-        model->ids[model->count] = cards[model->count]->id;
+    size_t first = paging_first(live->route, ROWS_MAX);
+    for (size_t i = first; i < count && i < first + ROWS_MAX; i++)
+        model->ids[model->count++] = cards[i]->id;
+    model->has_more = count > first + ROWS_MAX;
     mem_free(cards);
 }
 
@@ -114,6 +118,7 @@ struct rooms_page {
     const char *error, *note;
     struct rooms_row *rows;
     size_t rows_count;
+    struct paging paging;
 };
 
 #define rooms_shared side_shared
@@ -155,7 +160,7 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
         if (may_read(live, card)) view->rows[view->rows_count++] = row_of(live, card, arena, &text);
     }
     if (view->rows_count == 0 && model->error.text[0] == '\0') view->note = "Nothing was found.";
-    if (model->count == ROWS_MAX) view->note = "There may be more. Type a name to find it.";
+    view->paging = paging_links(live->route, "/-/rooms", model->has_more, arena);
 }
 
 static void rooms_view_render(struct render *r, const void *page, const void *shared)

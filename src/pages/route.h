@@ -20,6 +20,7 @@ struct page_route {
     bool has_bad_words;    /* they were too long or not UTF-8, and are left out */
     uint16_t words_len;    /* including scope_len */
     uint16_t scope_len;    /* of "in:lobby " */
+    uint16_t pages_before; /* of a long list (paging.h); 0 = it shows the first page */
     uint64_t before;       /* a search begins below this number; 0 = at the newest event */
     uint64_t number;       /* of the message that the page opens at; 0 = the newest ones */
     uint64_t panel_number; /* PANEL_THREAD: of any message in the thread */

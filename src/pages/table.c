@@ -60,6 +60,17 @@ static void read_words(struct slice query, struct page_route *address)
     params_close(&params);
 }
 
+/* Reads "page". An invalid value means the first page. */
+static uint16_t read_pages_before(struct slice query)
+{
+    struct params params;
+    params_init(&params);
+    params_read_form(&params, query);
+    uint64_t page = params_number(&params, "page", 1);
+    params_close(&params);
+    return page == 0 || page > UINT16_MAX ? 0 : (uint16_t)(page - 1);
+}
+
 static enum live_find find_room(struct slice segment, struct page_route *address, struct buf *to)
 {
     enum live_find found = LIVE_NOWHERE;
@@ -112,6 +123,7 @@ enum live_find pages_find(struct slice path, struct page_route *address, struct 
             continue;
         address->view = pages[i]->view;
         address->page = (uint8_t)i;
+        address->pages_before = read_pages_before(query);
         if (pages[i]->has_words) read_words(query, address);
         return LIVE_FOUND;
     }

@@ -3,11 +3,17 @@
 #include <stdlib.h>
 
 #include "pages/pages.h"
+#include "pages/paging.h"
 #include "pages/result.h"
 #include "pages/thread_marks.h"
 #include "pages/visitor.h"
 
 enum { ROWS_MAX = 50 };
+
+struct threads_model {
+    struct visitor visitor;
+    uint64_t read_after; /* threads without a later or an unread reply belong to later pages */
+};
 
 static void *threads_shared_new(const struct shared_options *options)
 {
@@ -27,6 +33,8 @@ struct threads_page {
     struct slice strip, strip_class;
     struct thread_row rows[ROWS_MAX];
     size_t rows_count;
+    const char *note;
+    struct paging paging;
 };
 
 #define threads_shared side_shared
@@ -43,11 +51,17 @@ static int by_thread(const void *left, const void *right)
     return a->number < b->number ? -1 : 1;
 }
 
+static int by_age(const void *left, const void *right)
+{
+    const struct thread_summary *a = left, *b = right;
+    return a->newest < b->newest ? 1 : -1;
+}
+
 static int by_urgency(const void *left, const void *right)
 {
     const struct thread_summary *a = left, *b = right;
     if ((a->unread > 0) != (b->unread > 0)) return a->unread > 0 ? -1 : 1;
-    return a->newest < b->newest ? 1 : -1;
+    return by_age(a, b);
 }
 
 static void add_row(struct threads_page *view, struct live *live,
@@ -65,37 +79,73 @@ static void add_row(struct threads_page *view, struct live *live,
     view->rows_count++;
 }
 
-static void fill_rows(struct threads_page *view, struct live *live)
+/* Fills an empty buffer with a struct thread_summary for each thread, and returns their number. */
+static size_t list_threads(struct buf *threads, const struct live *live, uint64_t read_after)
 {
     struct inbox_reader reader = reader_inbox(live);
     LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    reader.read_after = read_after;
     inbox_list(&list, &reader, INBOX_REPLIES | INBOX_READ);
     struct inbox_item *items = (void *)list.at;
-    size_t items_count = list.len / sizeof *items, count = 0;
-    struct thread_summary *all = arena_take(&view->v.mine.arena, (items_count + 1) * sizeof *all);
-    if (items_count > 0) qsort(items, items_count, sizeof *items, by_thread);
-    for (size_t i = 0; i < items_count; i++) {
-        const struct inbox_item *item = &items[i];
-        if (count == 0 || all[count - 1].thread != item->thread)
-            all[count++] = (struct thread_summary){.thread = item->thread};
-        all[count - 1].newest = item->number;
-        all[count - 1].unread += item->is_unread;
+    size_t count = list.len / sizeof *items;
+    uint64_t unread = 0;
+    if (count > 0) qsort(items, count, sizeof *items, by_thread);
+    for (size_t i = 0; i < count; i++) {
+        unread += items[i].is_unread;
+        if (i + 1 < count && items[i + 1].thread == items[i].thread) continue;
+        struct thread_summary summary = {items[i].thread, items[i].number, unread};
+        buf_append(threads, &summary, sizeof summary);
+        unread = 0;
     }
-    qsort(all, count, sizeof *all, by_urgency);
-    for (size_t i = 0; i < count && i < ROWS_MAX; i++)
+    return threads->len / sizeof(struct thread_summary);
+}
+
+/* Goes through all replies once, so that no rendering has to. */
+static void threads_mount(struct live *live, void *page)
+{
+    struct threads_model *model = page;
+    visitor_page_mount(live, page);
+    if (live->state == LIVE_DEAD) return;
+    LOCAL_BUF(threads, INBOX_ARRAY_MAX);
+    size_t count = list_threads(&threads, live, 0);
+    size_t kept = paging_first(live->route, ROWS_MAX) + ROWS_MAX + PAGING_SPARE_ROWS;
+    struct thread_summary *all = (void *)threads.at;
+    if (count <= kept) return;
+    qsort(all, count, sizeof *all, by_age);
+    model->read_after = all[kept].newest;
+}
+
+static void fill_rows(struct threads_page *view, struct live *live, uint64_t read_after)
+{
+    size_t first = paging_first(live->route, ROWS_MAX), end = first + ROWS_MAX;
+    LOCAL_BUF(threads, INBOX_ARRAY_MAX);
+    size_t count = list_threads(&threads, live, read_after);
+    if (count <= end && read_after != 0) { /* many have gone since the page was opened */
+        buf_reset(&threads);
+        count = list_threads(&threads, live, 0);
+    }
+    struct thread_summary *all = (void *)threads.at;
+    if (count > 0) qsort(all, count, sizeof *all, by_urgency);
+    for (size_t i = first; i < count && i < end; i++)
         add_row(view, live, &all[i]);
+    view->paging = paging_links(live->route, "/-/threads", count > end, &view->v.mine.arena);
+    if (view->rows_count == 0)
+        view->note = first > 0
+                         ? "There are no more threads."
+                         : "Nothing yet. When somebody replies to your message, or in a thread "
+                           "where you have written, it waits here.";
 }
 
 static void threads_view_render(struct render *r, const void *page, const void *shared)
 {
-    const struct visitor *visitor = page;
-    if (visitor == NULL) {
+    const struct threads_model *model = page;
+    if (model == NULL) {
         threads_render(r, NULL, shared);
         return;
     }
     struct threads_page view = {.strip_class = slice_of("strip")};
-    visitor_fill(&view.v, visitor, side_shared_of(visitor->live), slice_of(""));
-    fill_rows(&view, visitor->live);
+    visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
+    fill_rows(&view, model->visitor.live, model->read_after);
     threads_render(r, &view, shared);
     visitor_view_close(&view.v);
 }
@@ -110,8 +160,8 @@ static void threads_title(struct buf *out, const void *page, const void *shared)
 static const struct view threads_view = {
     .name = "threads",
     .template = &threads_template,
-    .page_size = sizeof(struct visitor),
-    .mount = visitor_page_mount,
+    .page_size = sizeof(struct threads_model),
+    .mount = threads_mount,
     .unmount = visitor_page_unmount,
     .events = visitor_page_events,
     .render = threads_view_render,
