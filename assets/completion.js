@@ -55,7 +55,7 @@ export class Completion {
     const before = this.before = this.typed, isText = !Completion.isLiteral(before);
     // A colon after a letter, a digit or a colon is part of a time or an address. One letter after
     // it is a smiley such as :D or :-D. A name may go on with a surname.
-    const word = isText && /(?:(?<!\w)(?:@[^\s@#]+ \p{Lu}|[@#])[^\s@#]*|(?<![\p{L}\p{N}:]):(?!-\D)[\w+-]{2,})$/u.exec(before)?.[0] || "";
+    const word = isText && /(?:(?<!\w)(?:@[^\s@#]+ \p{Lu}|[@#])[^\s@#]*|(?<![\p{L}\p{N}:]):(?!-\D)[\w+-]{2,})$/u.exec(before.replaceAll("＠", "@"))?.[0] || "";
     const name = isText && !isComposing && data?.endsWith(":") && /(?<![\p{L}\p{N}:]):([\w+-]+):$/u.exec(before)?.[1];
     if (!word) this.dismissed = "";
     this.word = this.dismissed === before.slice(0, before.length - word.length + 1) ? "" : word;

@@ -6,7 +6,7 @@ export class People {
     document.addEventListener("click", ({ target }) => {
       const name = People.haveAccounts && target instanceof Element && target.closest(":is(#messages, #replies) :is(.who, .mention), .people li");
       if (!name || !getSelection()?.isCollapsed) return;
-      if (name.matches(".mention")) openDirect({ login: name.textContent?.slice(1) });
+      if (name.matches(".mention")) openDirect({ mark: name.getAttribute("data-mark") ?? undefined });
       else openDirect({ mark: name.closest("li")?.classList[name.matches(".who") ? 2 : 0] });
     });
   }

@@ -1796,6 +1796,15 @@ components:
         in_room: &in_room {type: boolean, enum: [true], description: 'Pages show this reply in the room, too'}
         replies: {type: integer, minimum: 1, description: 'The count of replies in its thread, without removed ones'}
         pinned: {type: boolean, enum: [true]}
+        mentions: &mentions
+          type: array
+          description: The people whom the text names, each once. From data format 4 on
+          items:
+            type: object
+            required: [id, login]
+            properties:
+              id: {type: string, pattern: '^[0-9a-f]{32}$'}
+              login: {type: string, description: The present one}
         edited_at: {type: string, format: date-time, description: When its text was last changed}
         removed: &removed {type: boolean, enum: [true], description: It was removed; `text` is empty}
         reactions:
@@ -1842,12 +1851,17 @@ components:
         in_room: *in_room
         about: {type: integer, format: int64, minimum: 1, description: Number of the message or description that it changes}
         account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
-        v: {type: integer, enum: [3], description: The event follows the rules of data format 3 (formats.md)}
+        v: {type: integer, enum: [3, 4], description: The data format whose rules the event follows (formats.md)}
         removed: *removed
         hash:
           type: string
           pattern: '^[0-9a-f]{32}$'
           description: What the digest covers instead of a removed text
+        mentions: *mentions
+        mention_list:
+          type: string
+          pattern: '^[0-9a-f]+$'
+          description: Only in an export, instead of `mentions`. The digest covers it
         salt:
           type: string
           pattern: '^[0-9a-f]{32}$'

@@ -5,15 +5,17 @@
 #include "base/checksum.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/markup/name_hash.h"
+#include "chat/markup/names.h"
 #include "chat/permissions.h"
 
 enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
 
+enum { BY_FIRST_NAME, BY_JOINED_NAME, BY_NAME, BY_LOGIN, CALLS }; /* the weakest first */
+
 struct entry { /* has what searches compare, so that they need not read the accounts */
     struct sender_id id;
     uint64_t login_look, name_look; /* look_of; 0 = it has no such name that counts */
-    uint64_t name_hash;             /* of an active person's display name; else 0 */
+    uint64_t calls[CALLS];          /* name_hash of each way to mention an active person; else 0 */
     struct shared *account;
     bool is_active_bot;
 };
@@ -143,8 +145,13 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
     if (account->login[0] == '\0' || !(account_is_person(account) || account->is_active)) return;
     entry->login_look = look_of(slice_from(account->login));
     entry->name_look = look_of(account_name(account));
-    if (account_is_person(account) && account->is_active)
-        entry->name_hash = name_hash(account_name(account));
+    if (!account_is_person(account) || !account->is_active) return;
+    uint64_t ways[NAME_WAYS];
+    name_ways(ways, account_name(account), slice_of(""));
+    entry->calls[BY_LOGIN] = name_hash(slice_from(account->login));
+    entry->calls[BY_NAME] = ways[0];
+    entry->calls[BY_FIRST_NAME] = ways[1];
+    entry->calls[BY_JOINED_NAME] = ways[2];
 }
 
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event)
@@ -285,26 +292,68 @@ const struct account *accounts_find_name(const struct accounts *accounts, struct
     return NULL;
 }
 
-const struct account *accounts_find_person(const struct accounts *accounts, struct slice name)
+static const struct account *find_only(const struct accounts *accounts, size_t call, uint64_t hash)
 {
     const struct account *found = NULL;
-    uint64_t look = look_of(name);
     for (size_t i = 0; i < accounts_count(accounts); i++) {
-        if (accounts->entries[i].name_look != look) continue;
-        const struct account *account = accounts_at(accounts, i);
-        if (!account_is_person(account) || !account->is_active) continue;
+        if (accounts->entries[i].calls[call] != hash) continue;
         if (found != NULL) return NULL;
-        found = account;
+        found = accounts_at(accounts, i);
     }
     return found;
+}
+
+const struct account *accounts_find_named(const struct accounts *accounts, uint64_t hash)
+{
+    return find_only(accounts, BY_NAME, hash);
 }
 
 size_t accounts_count_named(const struct accounts *accounts, uint64_t hash)
 {
     size_t count = 0;
     for (size_t i = 0; i < accounts_count(accounts); i++)
-        count += accounts->entries[i].name_hash == hash;
+        count += accounts->entries[i].calls[BY_NAME] == hash;
     return count;
+}
+
+const struct account *accounts_find_by_login(const struct accounts *accounts, uint64_t hash)
+{
+    return find_only(accounts, BY_LOGIN, hash);
+}
+
+enum { SIEVE_SIZE = 2048 };
+
+/* Returns the length of the longest end that names the entry, times CALLS, plus the call; or 0. */
+static size_t rank_of(const struct entry *entry, const struct name_end *ends, size_t count,
+                      const bool sieve[SIEVE_SIZE])
+{
+    size_t rank = 0;
+    for (size_t call = 0; call < CALLS; call++) {
+        if (entry->calls[call] == 0 || !sieve[entry->calls[call] % SIEVE_SIZE]) continue;
+        for (size_t i = 0; i < count; i++)
+            if (ends[i].hash == entry->calls[call] && ends[i].len * CALLS + call > rank)
+                rank = ends[i].len * CALLS + call;
+    }
+    return rank;
+}
+
+size_t accounts_find_called(const struct accounts *accounts, const struct name_end *ends,
+                            size_t count, const struct room_id *room, const struct account **person)
+{
+    bool sieve[SIEVE_SIZE] = {false}; /* spares most entries the comparison with each end */
+    size_t best = 0;
+    *person = NULL;
+    for (size_t i = 0; i < count; i++)
+        sieve[ends[i].hash % SIEVE_SIZE] = true;
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        size_t rank = 2 * rank_of(&accounts->entries[i], ends, count, sieve);
+        if (rank == 0) continue;
+        if (account_membership(accounts_at(accounts, i), room) != NULL) rank++;
+        if (rank < best) continue;
+        *person = rank > best ? accounts_at(accounts, i) : NULL;
+        best = rank;
+    }
+    return best / 2 / CALLS;
 }
 
 const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,

@@ -9,6 +9,7 @@
 enum { ACCOUNTS_MAX = 50000 };
 
 struct accounts;
+struct name_end;
 
 struct accounts *accounts_ref(struct accounts *accounts);
 void accounts_unref(struct accounts *accounts);
@@ -55,10 +56,18 @@ const struct account *accounts_complete(const struct accounts *accounts, struct 
 /* May this sender use this name? Only an active bot may use its name, or one that looks like it. */
 bool accounts_allow(const struct accounts *accounts, struct slice name,
                     const struct sender_id *sender_id);
-/* Finds the only active person whose display name looks like `name`. */
-const struct account *accounts_find_person(const struct accounts *accounts, struct slice name);
+/* Finds the only active person whose display name has this name_hash. */
+const struct account *accounts_find_named(const struct accounts *accounts, uint64_t hash);
 /* Counts the active people whose display name has this name_hash. */
 size_t accounts_count_named(const struct accounts *accounts, uint64_t hash);
+/* Finds the active person whose login has this name_hash. */
+const struct account *accounts_find_by_login(const struct accounts *accounts, uint64_t hash);
+/* Returns the length of the longest of `ends` (markup/names.h) that names an active person, or 0.
+ * A login comes before a whole name, and that before a first name. Then the members of `room` come
+ * first. Sets `person` to NULL if several are left. */
+size_t accounts_find_called(const struct accounts *accounts, const struct name_end *ends,
+                            size_t count, const struct room_id *room,
+                            const struct account **person);
 /* Finds a person other than `except` whose display name looks like `name`, active or not. */
 const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
                                              const struct account *except);

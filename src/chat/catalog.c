@@ -37,17 +37,18 @@ static struct slice keep(char **at, struct slice text)
     return kept;
 }
 
-static struct slice last_text_of(const struct chat_room *room, struct event *last,
-                                 bool *is_last_line, struct buf *files)
+static struct wording last_wording_of(const struct chat_room *room, struct event *last,
+                                      bool *is_last_line, struct buf *files)
 {
     struct changes changes;
     if (room->last == NULL || event_decode(last, shared_slice(room->last), NULL) != 0 ||
         !changes_read(&changes, shared_slice_or_empty(room->last_changes)))
-        return slice_make(NULL, 0);
+        return (struct wording){.number = 0};
     *is_last_line = is_line(last, &changes);
-    struct slice text = changes_text(&changes, last);
-    if (text.len == 0 && !changes.is_removed) file_names_add_summary(files, last->files);
-    return text_beginning(text, CARD_TEXT_MAX);
+    struct wording wording = changes_wording(&changes, last);
+    if (wording.text.len == 0 && !changes.is_removed) file_names_add_summary(files, last->files);
+    wording.text = text_beginning(wording.text, CARD_TEXT_MAX);
+    return wording;
 }
 
 static struct shared *card_new(const struct chat_room *room, uint64_t version)
@@ -56,13 +57,14 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
     LOCAL_BUF(files, FILE_SUMMARY_MAX);
     struct slice key = chat_room_name(room), value = shared_slice_or_empty(room->state);
     bool last_is_line = false;
-    struct slice text = last_text_of(room, &last, &last_is_line, &files);
+    struct wording wording = last_wording_of(room, &last, &last_is_line, &files);
     struct room_state state = room_state_read(value);
     LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     buf_add_char(&path, '/');
     text_escape_url(&path, room_is_private(key) ? key : room_state_name(&state, key));
-    struct shared *bytes = shared_new(sizeof(struct room_card) + key.len + value.len + path.len +
-                                      last.sender.len + text.len + files.len);
+    struct shared *bytes =
+        shared_new(sizeof(struct room_card) + key.len + value.len + path.len + last.sender.len +
+                   wording.text.len + wording.mentions.len + files.len);
     struct room_card *card = (void *)bytes->bytes;
     char *at = bytes->bytes + sizeof *card;
     *card = (struct room_card){.version = version,
@@ -77,7 +79,9 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
     card->name = room_state_name(&card->state, card->key);
     card->path = keep(&at, buf_slice(&path));
     card->last_sender = keep(&at, last.sender);
-    card->last_text = keep(&at, text);
+    card->last = wording;
+    card->last.text = keep(&at, wording.text);
+    card->last.mentions = keep(&at, wording.mentions);
     card->last_files = keep(&at, buf_slice(&files));
     return bytes;
 }

@@ -27,7 +27,7 @@ struct room_card { /* the slices point into the card's own memory */
     struct sender_id last_sender_id;
     bool last_is_line;        /* it is in memory, and is_line holds */
     struct slice last_sender; /* the name in the event */
-    struct slice last_text;   /* its beginning; empty if it is removed or not in memory */
+    struct wording last;      /* its beginning; empty if it is removed or not in memory */
     struct slice last_files;  /* "photo.jpg and 2 more" if it has only files; else empty */
 };
 

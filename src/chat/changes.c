@@ -12,12 +12,13 @@ enum {
     FLAG_EDITED = 2,
     FLAG_PINNED = 4,
     FLAG_REPLY = 8,
+    FLAG_MENTIONS = 16,
     ID = sizeof(struct sender_id),
     REPLY = 8 + ID
 };
 enum {
     EMPTY = 1 + 8 + 2 + 4 + 1, /* bytes of a value with nothing but flags */
-    VALUE_MAX = 64 + EDITS_MAX * 8 + REPLIES_MAX * REPLY + CHAT_TEXT_MAX +
+    VALUE_MAX = 64 + EDITS_MAX * 8 + REPLIES_MAX * REPLY + CHAT_TEXT_MAX + MENTION_LIST_MAX +
                 REACTIONS_MAX * (4 + REACTION_BYTES_MAX + REACTION_PEOPLE_MAX * ID)
 };
 
@@ -49,6 +50,7 @@ bool changes_read(struct changes *changes, struct slice value)
     changes->edits_count = (uint32_t)wire_get(&wire, 2);
     changes->edits = wire_take(&wire, 8 * (uint64_t)changes->edits_count).at;
     changes->text = wire_take(&wire, wire_get_u32(&wire));
+    if ((flags & FLAG_MENTIONS) != 0) changes->mentions = wire_take(&wire, wire_get(&wire, 2));
     uint64_t count = wire_get(&wire, 1);
     if (count > REACTIONS_MAX) return false;
     for (size_t i = 0; i < count; i++) {
@@ -240,6 +242,15 @@ static size_t replies_len(const struct changes *changes)
     return changes->replies_count == 0 ? 0 : 2 + (size_t)REPLY * changes->replies_count;
 }
 
+struct wording changes_wording(const struct changes *changes, const struct event *message)
+{
+    struct wording wording = event_wording(message);
+    wording.text = changes_text(changes, message);
+    if (changes->is_edited || changes->is_removed) wording.mentions = changes->mentions;
+    if (changes->is_edited) wording.number = last_edit(changes);
+    return wording;
+}
+
 static struct shared *finish(const struct buf *out)
 {
     assert(!out->overflowed);
@@ -256,9 +267,11 @@ struct shared *changes_apply(struct slice before, const struct event *event)
                    event->number > last_edit(&changes);
     bool is_edited = !is_removed && (changes.is_edited || is_edit);
     struct slice text = is_edit ? event->body : changes.text;
+    struct slice mentions = is_edit ? event->mentions : changes.mentions;
     if (event->kind == EVENT_MESSAGE_PINNED) changes.is_pinned = slice_is(event->body, "yes");
     unsigned flags = (is_edited ? FLAG_EDITED : 0u) | (changes.is_pinned ? FLAG_PINNED : 0u) |
-                     (changes.is_only_in_thread ? FLAG_REPLY : 0u);
+                     (changes.is_only_in_thread ? FLAG_REPLY : 0u) |
+                     (mentions.len > 0 ? FLAG_MENTIONS : 0u);
 
     LOCAL_BUF(out, VALUE_MAX);
     wire_put(&out, is_removed ? FLAG_REMOVED : flags, 1);
@@ -270,6 +283,8 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     } else {
         wire_put(&out, text.len, 4);
         buf_add(&out, text);
+        if (mentions.len > 0) wire_put(&out, mentions.len, 2);
+        buf_add(&out, mentions);
         bool is_reaction =
             event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED;
         add_reactions(&out, &changes, is_reaction ? event : NULL);

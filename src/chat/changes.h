@@ -5,9 +5,10 @@
  * and the web threads keep next to the message. Somebody who reacts twice counts once. If the last
  * events are applied a second time, the value stays the same.
  *
- * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread)
- * | time of the last edit i64 | edits u16, their numbers u64 each | length of the newest text u32,
- * text | reactions u8, each: length of the emoji u8, emoji, people u16, their sender ids 16 each
+ * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread,
+ * 16 mentions) | time of the last edit i64 | edits u16, their numbers u64 each
+ * | length of the newest text u32, text | only with their flag: length of its mentions u16, list
+ * | reactions u8, each: length of the emoji u8, emoji, people u16, their sender ids 16 each
  * | only if there are any: replies u16, each: its number u64, its sender id 16. Pure.
  */
 #pragma once
@@ -31,7 +32,8 @@ struct changes { /* the slices point into the value */
     bool is_removed, is_edited, is_pinned;
     bool is_only_in_thread; /* set only by the store: see changes_of_reply */
     int64_t edited_at_ms;
-    struct slice text; /* the newest text, if the message was edited */
+    struct slice text;     /* the newest text, if the message was edited */
+    struct slice mentions; /* of that text (mentions.h) */
     uint32_t edits_count;
     const char *edits; /* numbers of the edits' events, 8 bytes each */
     size_t reactions_count;
@@ -94,3 +96,5 @@ void changes_add_json(struct buf *out, const struct changes *changes);
 
 /* The text that a message shows now. */
 struct slice changes_text(const struct changes *changes, const struct event *message);
+/* The same with its mentions. */
+struct wording changes_wording(const struct changes *changes, const struct event *message);

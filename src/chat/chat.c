@@ -444,6 +444,7 @@ static void make_event(struct chat *chat, const struct command *command, uint64_
         .sender = command->sender,
         .body = command->text,
         .files = command->files,
+        .mentions = command->mentions,
         .salt = command->salt,
         .sender_id = command->sender_id,
         .id = command->id,

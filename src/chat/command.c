@@ -17,6 +17,7 @@ enum {
     COMMAND_MEMBERS_ALL = 12,
     COMMAND_MEMBERS_ACCOUNT = 13,
     COMMAND_MEMBERS_THREAD = 14,
+    COMMAND_MEMBERS_MENTIONS = 16,
     COMMAND_OVERHEAD_MAX = 144 /* bytes around the texts of one command */
 };
 
@@ -26,7 +27,8 @@ static const char batch_magic[4] = {'L', 'T', 'E', 'B'};
 
 size_t command_texts_len(const struct command *command)
 {
-    return command->room.len + command->sender.len + command->text.len + command->files.len;
+    return command->room.len + command->sender.len + command->text.len + command->files.len +
+           command->mentions.len;
 }
 
 static struct slice copy_text(char **at, struct slice text)
@@ -44,10 +46,12 @@ void command_copy(struct command *out, const struct command *command, char *byte
     out->sender = copy_text(&bytes, command->sender);
     out->text = copy_text(&bytes, command->text);
     out->files = copy_text(&bytes, command->files);
+    out->mentions = copy_text(&bytes, command->mentions);
 }
 
 static size_t members_of(const struct command *command)
 {
+    if (command->mentions.len > 0) return COMMAND_MEMBERS_MENTIONS;
     if (command_is_plain(command)) return COMMAND_MEMBERS;
     size_t members = is_account_kind(command->kind) ? COMMAND_MEMBERS_ACCOUNT : COMMAND_MEMBERS_ALL;
     if (command->thread != 0) members = COMMAND_MEMBERS_THREAD;
@@ -71,23 +75,36 @@ static void pack_command(struct buf *out, const struct command *command, bool is
     msgpack_pack_uint64(&packer, command->unseen_up_to);
     msgpack_pack_int64(&packer, is_forwarded ? (int64_t)command->address : command->at_ms);
     pack_flag(&packer, command->retried);
-    if (command_is_plain(command)) return;
+    bool has_mentions = command->mentions.len > 0;
+    if (command_is_plain(command) && !has_mentions) return;
     msgpack_pack_uint64(&packer, command->kind);
     msgpack_pack_uint64(&packer, command->about);
     msgpack_pack_uint64(&packer, command->about_seq);
     msgpack_pack_uint64(&packer, command->changes_left);
-    if (command->thread != 0) {
+    if (command->thread != 0 || has_mentions) {
         msgpack_pack_uint64(&packer, command->thread);
         pack_flag(&packer, command->is_broadcast);
     } else if (is_account_kind(command->kind)) {
         pack_sixteen(&packer, command->account.bytes);
     }
     if (command->files.len > 0) pack_bytes(&packer, command->files);
+    if (!has_mentions) return;
+    if (command->files.len == 0) msgpack_pack_bin(&packer, 0);
+    pack_bytes(&packer, command->mentions);
 }
 
 void command_encode(struct buf *out, const struct command *command)
 {
     pack_command(out, command, true);
+}
+
+static void take_lists(struct cursor *cursor, struct command *command)
+{
+    command->files = take_list(cursor, "files");
+    if (command->files.len > 0 && !file_list_is_lawful(command->files)) fail(cursor, "files");
+    command->mentions = take_list(cursor, "mentions");
+    if (!mentions_are_lawful(command->mentions, command->kind, command->text))
+        fail(cursor, "mentions");
 }
 
 /* `version` is that of the batch, or 0 for a forwarded command. */
@@ -125,12 +142,14 @@ static void take_command(struct cursor *cursor, struct command *command, uint32_
     } else if (members >= COMMAND_MEMBERS_THREAD) {
         command->thread = take_u64(cursor, "thread");
         command->is_broadcast = take_bool(cursor, "is_broadcast");
-        if (command->thread == 0 ||
+        if ((command->thread == 0 && members != COMMAND_MEMBERS_MENTIONS) ||
             !is_thread_lawful(command->kind, command->thread, command->is_broadcast))
             fail(cursor, "thread");
         taken = COMMAND_MEMBERS_THREAD;
     }
-    if (members == taken + 1)
+    if (members == COMMAND_MEMBERS_MENTIONS)
+        take_lists(cursor, command);
+    else if (members == taken + 1)
         command->files = take_files(cursor, "files");
     else if (members != taken)
         fail(cursor, "command");

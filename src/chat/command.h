@@ -10,6 +10,7 @@
  * big-endian. A command is an array of eight members in this order. A command of another kind than
  * message_sent, or with a value for `about`, has twelve, one about an account thirteen, and one
  * with a thread fourteen. One with files has one more than twelve, or than those.
+ * One with mentions has sixteen; its thread may be 0, and its list of files empty.
  *
  *   room           str      up to ROOM_MAX bytes
  *   sender         str      up to NAME_MAX_BYTES
@@ -28,6 +29,7 @@
  *   thread         uint     not 0
  *   is_broadcast   bool
  *   files          bin      a list (files.h), only if it is not empty
+ *   mentions       bin      a list (mentions.h); from version 4 on
  *
  * The version is the cluster's data format. A command that a node forwards to the leader has no
  * salt, and the number of the client's IP address instead of a time.
@@ -42,6 +44,7 @@
 #include "chat/files.h"
 #include "chat/ids.h"
 #include "chat/kinds.h"
+#include "chat/mentions.h"
 
 struct buf;
 
@@ -50,7 +53,8 @@ enum { DATA_FORMAT_NEWEST = 4 }; /* see cluster/formats.h */
 struct command {
     enum event_kind kind;
     struct slice room, sender, text;
-    struct slice files; /* a list (files.h) */
+    struct slice files;    /* a list (files.h) */
+    struct slice mentions; /* a list (mentions.h), which the first node adds */
     struct sender_id sender_id;
     struct sender_id account; /* the subject, if that is an account */
     struct command_id id;     /* the idempotency key */
@@ -73,7 +77,8 @@ struct command {
     uint64_t address; /* ip_number of an anonymous client, for the rate limit; else 0 */
 };
 
-/* Is it a message without files that answers no other? Data format 1 has only these. */
+/* Is it a message without files that answers no other? Data format 1 has only these, and
+ * without mentions. */
 static inline bool command_is_plain(const struct command *command)
 {
     return command->kind == EVENT_MESSAGE_SENT && command->about == 0 && command->thread == 0 &&
@@ -83,6 +88,7 @@ static inline bool command_is_plain(const struct command *command)
 /* The first data format that has such a command, unless its room is private. */
 static inline uint32_t command_format(const struct command *command)
 {
+    if (command->mentions.len > 0) return 4;
     return command->thread != 0 || command->files.len > 0 ? 3 : event_kinds[command->kind].format;
 }
 
@@ -114,7 +120,7 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
 
 /* ---- copying a command ---- */
 
-/* The number of bytes in its room, sender, text and list of files. */
+/* The number of bytes in its room, sender, text and lists. */
 size_t command_texts_len(const struct command *command);
 /* Copies the command, and its texts into `bytes`, which has room for command_texts_len. */
 void command_copy(struct command *out, const struct command *command, char *bytes);
@@ -129,7 +135,7 @@ int command_decode(struct command *command, struct slice *rest, struct errmsg *e
 /* ---- is it the same command? ---- */
 
 /* Two commands with one id are the same if this hash of kind, sender id, room, text, files, `about`
- * and a reply's thread is equal. Never 0. */
+ * and a reply's thread is equal. A repeat may have other mentions. Never 0. */
 uint64_t command_content(const struct command *command);
 /* Compares with the content of an event. If that is 0, its body was erased, and the id alone
  * decides. */

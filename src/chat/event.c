@@ -68,6 +68,13 @@ uint32_t event_format(const struct event *event)
     return version > format ? version : format;
 }
 
+static void pack_list(msgpack_packer *packer, const char *name, struct slice list)
+{
+    if (list.len == 0) return;
+    pack_key(packer, name);
+    pack_bytes(packer, list);
+}
+
 static void pack_body(msgpack_packer *packer, const struct event *event)
 {
     if (event->is_erased) {
@@ -78,15 +85,15 @@ static void pack_body(msgpack_packer *packer, const struct event *event)
     } else {
         pack_member_text(packer, "text", event->body);
     }
-    if (event->files.len == 0) return;
-    pack_key(packer, "files");
-    pack_bytes(packer, event->files);
+    pack_list(packer, "files", event->files);
+    pack_list(packer, "mentions", event->mentions);
 }
 
 struct shared *event_encode(const struct event *event)
 {
     assert(event->body.len <= CHAT_TEXT_MAX);
     assert(event->files.len <= FILE_LIST_MAX);
+    assert(event->mentions.len <= MENTION_LIST_MAX);
     assert(event->room.len <= ROOM_MAX);
     assert(event->sender.len <= NAME_MAX_BYTES);
     assert(event->at_ms >= 0 && event->at_ms <= AT_MS_MAX);
@@ -99,6 +106,7 @@ struct shared *event_encode(const struct event *event)
     bool has_account = is_account_kind(event->kind);
     size_t members = EVENT_MEMBERS + (event->about != 0 || has_account ? 1u : 0u);
     members += event->files.len > 0 ? 1u : 0u;
+    members += event->mentions.len > 0 ? 1u : 0u;
     msgpack_pack_map(&packer, members + (event->thread != 0 ? THREAD_MEMBERS : 0u));
     pack_member_text(&packer, "type", event_kinds[event->kind].type);
     pack_u64(&packer, "v", version_of(event));
@@ -147,6 +155,9 @@ static void take_body(struct cursor *cursor, struct event *event, uint64_t versi
     if (!text_valid(event->body)) fail(cursor, "body");
     if (version >= EVENT_V3 && has_key(cursor, "files"))
         event->files = take_files(cursor, take_key(cursor, "files"));
+    if (version < 4 || !has_key(cursor, "mentions")) return;
+    event->mentions = take_list(cursor, take_key(cursor, "mentions"));
+    if (!mentions_are_lawful(event->mentions, event->kind, event->body)) fail(cursor, "mentions");
 }
 
 static void take_thread(struct cursor *cursor, struct event *event)
@@ -169,6 +180,7 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
     event->sender = take_text(cursor, NAME_MAX_BYTES, take_key(cursor, "sender"));
     take_body(cursor, event, version);
     if (event->files.len > 0) members--;
+    if (event->mentions.len > 0) members--;
     bool has_thread = version >= EVENT_V3 && members >= EVENT_MEMBERS + THREAD_MEMBERS;
     if (has_thread) members -= THREAD_MEMBERS;
     bool has_about = version >= EVENT_SALTED && members == EVENT_MEMBERS + 1;
@@ -301,12 +313,22 @@ static void hash(struct digest *out, const struct slice *parts, size_t parts_cou
 
 void event_body_hash(struct digest *out, const struct event *event)
 {
-    const struct slice parts[] = {slice_make(event->salt.bytes, sizeof event->salt.bytes),
-                                  event->body, slice_of("\xff"), event->files};
+    char mentions[1 + 2] = "\xfe";
+    little_store(mentions + 1, event->mentions.len, 2);
+    struct slice parts[6] = {slice_make(event->salt.bytes, sizeof event->salt.bytes), event->body};
+    size_t count = 2;
+    if (event->mentions.len > 0) {
+        parts[count++] = slice_make(mentions, sizeof mentions);
+        parts[count++] = event->mentions;
+    }
+    if (event->files.len > 0) {
+        parts[count++] = slice_of("\xff");
+        parts[count++] = event->files;
+    }
     if (event->is_erased)
         *out = event->body_hash;
     else
-        hash(out, parts, event->files.len > 0 ? 4 : 2);
+        hash(out, parts, count);
 }
 
 void event_digest(struct digest *out, const struct digest *previous, const struct event *event)
@@ -370,7 +392,7 @@ struct shared *event_erase(const struct event *event)
     erased.is_plain = is_plain(event);
     if (!erased.is_plain) event_body_hash(&erased.body_hash, event);
     erased.is_erased = true;
-    erased.body = erased.files = slice_make(NULL, 0);
+    erased.body = erased.files = erased.mentions = slice_make(NULL, 0);
     erased.salt = (struct salt){.is_set = false};
     return event_encode(&erased);
 }

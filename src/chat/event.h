@@ -7,7 +7,7 @@
  * kinds.h lists the kinds, and says how to add one.
  *
  * An event has the same bytes in the store, in backups and between nodes: a msgpack map of
- * 14 to 18 members in this order, then the map's CRC-32C u32.
+ * 14 to 19 members in this order, then the map's CRC-32C u32.
  *
  *   type             str      "message_sent"
  *   v                uint     the data format of the cluster that made the event. In format 3 it is
@@ -24,6 +24,7 @@
  *   or hash          bin 16   if the body was erased: hash(salt, body); in version 1 zeros
  *   files            bin      from version 3 on, and only if there are any: a list (files.h). It is
  *                             erased with the body
+ *   mentions         bin      the same from version 4 on: a list (mentions.h)
  *   at_ms            uint     the command's time, or the previous event's if that is later
  *   previous_at_ms   uint     time of the previous message in the room, not counting those that
  *                             are only in a thread; 0 = there is none
@@ -37,8 +38,9 @@
  *
  * All versions begin with `type` and `v`. A program stops at one that it does not know.
  *
- * hash() is the first 16 bytes of SHA-256. If there are files, hash(salt, body) goes on with the
- * byte ff, which no text has, and their list. The digest is the hash of
+ * hash() is the first 16 bytes of SHA-256. If there are mentions, hash(salt, body) goes on with the
+ * byte fe, the length of their list u16, and the list. If there are files, it then goes on with the
+ * byte ff and their list. No text has these two bytes. The digest is the hash of
  *
  *   version 1   the previous event's digest, or zeros | number u64 | room's length u64, room
  *               | seq u64 | sender_id | sender's length u64, sender | text's length u64, text
@@ -81,6 +83,7 @@ struct event {
 
     struct slice body;       /* empty if it was erased */
     struct slice files;      /* a list (files.h); the same */
+    struct slice mentions;   /* a list (mentions.h); the same */
     struct salt salt;        /* not set in version 1, or if the body was erased */
     bool is_erased;          /* only body_hash is left of the body and its salt */
     struct digest body_hash; /* set if the body was erased; use event_body_hash */
@@ -162,8 +165,17 @@ static inline struct slice message_text(const struct event *event)
     return event->kind == EVENT_MESSAGE_SENT ? event->body : slice_make(NULL, 0);
 }
 
+/* The text of a message or an edit as it was sent. */
+static inline struct wording event_wording(const struct event *event)
+{
+    return (struct wording){event->body, event->mentions, event->number, is_only_in_thread(event)};
+}
+
 /* The largest size of an encoded event. */
-enum { EVENT_BYTES_MAX = CHAT_TEXT_MAX + FILE_LIST_MAX + ROOM_MAX + NAME_MAX_BYTES + 364 };
+enum {
+    EVENT_BYTES_MAX =
+        CHAT_TEXT_MAX + FILE_LIST_MAX + MENTION_LIST_MAX + ROOM_MAX + NAME_MAX_BYTES + 376
+};
 
 struct shared *event_encode(const struct event *event);
 /* Returns 0, ERR_FORMAT if the event is damaged, or ERR_TOO_LARGE if its version or kind is
@@ -176,7 +188,7 @@ struct slice event_peek_room(struct slice bytes);
 struct sender_id event_peek_sender_id(struct slice bytes);
 struct slice event_peek_body(struct slice bytes);
 struct slice event_peek_files(struct slice bytes);
-/* Has it a value for `about`, `account`, `thread` or `files`? */
+/* Has it a value for `about`, `account`, `thread`, `files` or `mentions`? */
 bool event_peek_has_subject(struct slice bytes);
 
 /* hash(salt, body), also if the body was erased. */

@@ -60,12 +60,37 @@ static void add_files(struct buf *out, const struct event *event, bool is_whole)
     file_list_add_json(out, event->files, buf_slice(&path), is_whole);
 }
 
+static void add_mentions(struct buf *out, struct slice list, const struct accounts *accounts)
+{
+    const struct account *named[MENTIONED_MAX];
+    size_t count = 0;
+    for (struct mention one; count < MENTIONED_MAX && mentions_next(&list, &one);) {
+        size_t first = 0;
+        if (one.kind != MENTION_PERSON) continue;
+        named[count] = accounts_find(accounts, (const void *)one.ids.at);
+        while (named[first] != named[count])
+            first++;
+        if (first == count && named[count] != NULL) count++;
+    }
+    if (count == 0) return;
+    json_add_key(out, "mentions");
+    buf_add_char(out, '[');
+    for (size_t i = 0; i < count; i++) {
+        json_open(out, NULL);
+        json_add_hex(out, "id", &named[i]->id, sizeof named[i]->id);
+        json_add_text(out, "login", slice_from(named[i]->login));
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+}
+
 void event_json_add(struct buf *out, const struct event *message, const struct accounts *accounts)
 {
     struct changes changes;
     if (!changes_read(&changes, message->changes)) changes = (struct changes){.is_removed = false};
     add_members(out, message, changes_text(&changes, message), accounts);
     if (!changes.is_removed) add_files(out, message, false);
+    add_mentions(out, changes_wording(&changes, message).mentions, accounts);
     changes_add_json(out, &changes);
     buf_add_char(out, '}');
 }
@@ -76,6 +101,9 @@ void event_json_add_line(struct buf *out, const struct event *event,
     bool has_body = !event->is_erased && !is_secret_kind(event->kind);
     add_members(out, event, has_body ? event->body : slice_of(""), accounts);
     add_files(out, event, true);
+    add_mentions(out, event->mentions, accounts);
+    if (accounts == NULL && event->mentions.len > 0)
+        json_add_hex(out, "mention_list", event->mentions.at, event->mentions.len);
     if (event->version >= 3) json_add_u64(out, "v", event->version);
     if (!has_body) {
         struct digest hash;
@@ -155,8 +183,21 @@ static bool take_version(const struct json *json, struct event *event)
     return is_version_lawful(event);
 }
 
+/* Appends the list to `lists`, which has the event's files. */
+static bool take_mentions(const struct json *json, struct event *event, struct buf *lists)
+{
+    struct slice hex;
+    if (json_get(json, "mention_list") == NULL) return true;
+    if (!take_text(json, "mention_list", &hex) || hex.len < 2 || event->version < 4) return false;
+    char *list = buf_extend(lists, hex.len / 2);
+    if (list == NULL || !slice_to_bytes(hex, list, hex.len / 2)) return false;
+    event->files.at = lists->at; /* it may have moved */
+    event->mentions = slice_make(list, hex.len / 2);
+    return mentions_are_lawful(event->mentions, event->kind, event->body);
+}
+
 const char *event_json_read(struct event *event, bool *has_more, const struct json *json,
-                            struct buf *files)
+                            struct buf *lists)
 {
     struct slice text;
     *event = (struct event){.number = 0};
@@ -176,14 +217,15 @@ const char *event_json_read(struct event *event, bool *has_more, const struct js
     if (is_account_kind(event->kind) && !take_hex(json, "account", event->account.bytes))
         return "account";
     if (!take_thread(json, event)) return "thread";
-    buf_reset(files);
-    if (json_get(json, "files") != NULL && !file_list_read_json(files, json_get(json, "files")))
+    buf_reset(lists);
+    if (json_get(json, "files") != NULL && !file_list_read_json(lists, json_get(json, "files")))
         return "files";
-    event->files = buf_slice(files);
+    event->files = buf_slice(lists);
     event->salt.is_set = json_get(json, "salt") != NULL;
     if (event->salt.is_set && !take_hex(json, "salt", event->salt.bytes)) return "salt";
     if (!take_hash(json, event)) return "hash";
     if (!take_version(json, event)) return "v";
+    if (!take_mentions(json, event, lists)) return "mention_list";
     if (!take_hex(json, "digest", event->digest.bytes)) return "digest";
     return NULL;
 }

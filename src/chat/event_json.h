@@ -4,6 +4,8 @@
  *   both      "number","index","room","seq","id","sender_id","sender","text","at", and "reply_to"
  *             if the message quotes another one. "login" if the sender has a person's account.
  *             "thread" and "in_room" for a reply in a thread. "files" if it has any (files.h)
+ *             "mentions" has the people whom the text names. An export has "mention_list" instead:
+ *             the whole list (mentions.h) in hex
  *   message   the newest text, with "edited_at" if it was edited, "reactions", "replies" and
  *             "pinned". A removed one has an empty text and "removed":true
  *   line      the text as it was sent, "salt" if the event has one, and the "digest" of the history
@@ -32,6 +34,6 @@ void event_json_add_more(struct buf *out);
 
 /* Reads the object of a line. Returns NULL, or the member that is missing or invalid; "type" also
  * means that the kind is unknown. The texts point into `json`. previous_at_ms and run stay 0.
- * The list of files is written to `files`, which needs room for FILE_LIST_MAX bytes. */
+ * The lists of files and mentions are written to `lists`, which needs room for both. */
 const char *event_json_read(struct event *event, bool *has_more, const struct json *json,
-                            struct buf *files);
+                            struct buf *lists);

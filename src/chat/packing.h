@@ -164,11 +164,17 @@ static inline uint64_t take_map(struct cursor *cursor)
     return 0;
 }
 
-static inline struct slice take_files(struct cursor *cursor, const char *name)
+/* One string of up to 65535 bytes. */
+static inline struct slice take_list(struct cursor *cursor, const char *name)
 {
     unsigned type = take_type(cursor);
-    uint64_t len = type == 0xc4 || type == 0xc5 ? take_wide(cursor, type - 0xc3) : 0;
-    struct slice list = take_bytes(cursor, len);
+    if (type != 0xc4 && type != 0xc5) fail(cursor, name);
+    return take_bytes(cursor, type == 0xc4 || type == 0xc5 ? take_wide(cursor, type - 0xc3) : 0);
+}
+
+static inline struct slice take_files(struct cursor *cursor, const char *name)
+{
+    struct slice list = take_list(cursor, name);
     if (list.len == 0 || !file_list_is_lawful(list)) fail(cursor, name);
     return list;
 }

@@ -4,6 +4,7 @@
  * private room, only for as long as the import needs it.
  */
 #include "base/mem.h"
+#include "chat/markup/people.h"
 #include "chat/permissions.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
@@ -34,10 +35,15 @@ bool writer_send(struct import *import, const struct person *sender, struct comm
         command_id_make(&command->id, command->at_ms, random);
         if (chat_judge(chat, command) != CHAT_ACCEPTED) return false;
     }
-    if (chat_apply(chat, command, chat->number + 1, event) != CHAT_APPLIED) return false;
-    if (import->dir == NULL) return true;
-    struct shared *bytes = event_encode(event);
-    import->failure = fresh_dir_add(import->dir, bytes, &import->errmsg);
+    LOCAL_BUF(mentions, MENTION_LIST_MAX);
+    if (command_may_mention(command))
+        mentions_resolve(&mentions, command, chat->accounts, slice_of(""));
+    struct command resolved = *command;
+    resolved.mentions = buf_slice(&mentions);
+    if (chat_apply(chat, &resolved, chat->number + 1, event) != CHAT_APPLIED) return false;
+    struct shared *bytes = import->dir == NULL ? NULL : event_encode(event);
+    event->mentions = slice_of(""); /* the list ends with this call */
+    if (bytes != NULL) import->failure = fresh_dir_add(import->dir, bytes, &import->errmsg);
     shared_unref(bytes);
     return import->failure == 0;
 }

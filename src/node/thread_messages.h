@@ -88,10 +88,11 @@ struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     struct command_response response;
     struct principal principal; /* who sent it */
     struct about_text about_text;
-    bool is_of_store;     /* the response comes from the event store, so it is final */
-    bool has_all;         /* the store has all events accepted before the command arrived */
-    uint64_t applied;     /* number of the newest event applied here when the command arrived */
-    uint64_t deadline_ms; /* after RESPONSE_SEARCH_AGAIN the web thread tries again until then */
+    struct shared *mentions; /* has the bytes of the command's list; or NULL */
+    bool is_of_store;        /* the response comes from the event store, so it is final */
+    bool has_all;            /* the store has all events accepted before the command arrived */
+    uint64_t applied;        /* number of the newest event applied here when the command arrived */
+    uint64_t deadline_ms;    /* after RESPONSE_SEARCH_AGAIN the web thread tries again until then */
     uint64_t started_ns;
     /* private to the web thread */
     bool has_id; /* the client chose the command's id, so it can repeat the command */

@@ -25,7 +25,7 @@
 
 enum {
     LINE_MAX_BYTES = 8 * (CHAT_TEXT_MAX + 2 * FILE_LIST_MAX + ROOM_MAX + NAME_MAX_BYTES) +
-                     1024, /* every character may be written as \uXXXX */
+                     2 * MENTION_LIST_MAX + 1024, /* every character may be written as \uXXXX */
     BLOCK = 256 * 1024
 };
 
@@ -179,8 +179,8 @@ static int take_line(struct import *import, struct slice line)
     struct event event;
     struct errmsg why;
     if (json_parse(&json, line, &why) != 0) return bad_json(import, line, &why);
-    LOCAL_BUF(files, FILE_LIST_MAX);
-    const char *wrong = event_json_read(&event, &import->has_more, json, &files);
+    LOCAL_BUF(lists, FILE_LIST_MAX + MENTION_LIST_MAX);
+    const char *wrong = event_json_read(&event, &import->has_more, json, &lists);
     int rv = wrong == NULL ? apply(import, &event) : bad_member(import, wrong);
     if (rv == 0) {
         if (event.is_erased && import->format < FORMAT_SALTED) import->format = FORMAT_SALTED;

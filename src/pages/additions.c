@@ -23,11 +23,12 @@ void additions_add_address(struct buf *out, struct slice room, uint64_t number)
 
 /* ---- the quoted line ---- */
 
-static void add_preview(struct buf *out, struct slice text, struct slice files)
+static void add_preview(struct buf *out, struct wording wording, struct slice files,
+                        const struct accounts *accounts)
 {
     LOCAL_BUF(preview, PREVIEW_MAX);
-    markup_preview(&preview, text);
-    if (text.len == 0) file_names_add_summary(&preview, files);
+    markup_preview(&preview, &wording, accounts);
+    if (wording.text.len == 0) file_names_add_summary(&preview, files);
     struct slice all = buf_slice(&preview);
     struct slice shown = text_beginning(all, QUOTE_MAX);
     buf_add_html(out, shown);
@@ -45,7 +46,7 @@ static void add_quoted(struct buf *out, const struct event *quoted, const struct
     markup_add(out, "<b>");
     buf_add_html(out, accounts_author(bodies_accounts(bodies), quoted).name);
     markup_add(out, "</b> ");
-    add_preview(out, changes_text(&changes, quoted), quoted->files);
+    add_preview(out, changes_wording(&changes, quoted), quoted->files, bodies_accounts(bodies));
 }
 
 static const struct event *find_in_memory(const struct bodies *bodies, uint64_t number)

@@ -7,7 +7,7 @@
 #include "pages/markup.h"
 #include "pages/room_shared.h"
 
-enum { OUTSIDERS_MAX = 10, NAMES_CHECKED_MAX = 50, TEXT_MAX = 4096 };
+enum { OUTSIDERS_MAX = 10, UNREACHED_MAX = 5, TEXT_MAX = 4096 };
 
 static const struct room_card *card_of(const struct live *live)
 {
@@ -17,16 +17,17 @@ static const struct room_card *card_of(const struct live *live)
 void belonging_close(struct belonging *belonging)
 {
     mem_free(belonging->outsiders);
+    mem_free(belonging->unreached);
     *belonging = (struct belonging){.outsiders = NULL};
 }
 
 /* ---- events ---- */
 
-/* A mention has a login, and a name has its person's mark (side_add_mark). */
+/* The finder sends a login. A name or a mention has its person's mark (side_add_mark). */
 static const struct account *find_clicked(const struct accounts *accounts,
                                           const struct params *params)
 {
-    const struct account *found = name_find_person(accounts, params_get(params, "login"));
+    const struct account *found = accounts_find_login(accounts, params_get(params, "login"));
     struct slice wanted = params_get(params, "mark");
     LOCAL_BUF(mark, PERSON_MARK + 8);
     for (size_t i = 0; found == NULL && wanted.len > 0 && i < accounts_count(accounts); i++) {
@@ -86,46 +87,65 @@ void belonging_add_outsiders(struct belonging *belonging, struct live_event *eve
                                    .target = slice_trim(buf_slice(&logins))});
 }
 
-/* ---- mentions of people who are not in a private room ---- */
+/* ---- mentions that reach nobody, or people who are not in a private room ---- */
 
-struct outsiders {
+struct misses {
     const struct accounts *accounts;
-    const struct room_card *card;
-    struct id_list found;
-    size_t checked;
+    const struct room_card *closed; /* the room, if people can be added to it and it is private */
+    struct id_list outsiders;
+    struct buf *names; /* that reach nobody */
+    size_t names_count;
+    bool has_person, has_everybody; /* among those names */
 };
 
-static void take_name(void *owner, struct slice name)
+static void take_part(void *owner, const struct part *part)
 {
-    struct outsiders *outsiders = owner;
-    if (outsiders->checked++ >= NAMES_CHECKED_MAX || outsiders->found.count == OUTSIDERS_MAX)
-        return;
-    const struct account *account = name_find_person(outsiders->accounts, name);
-    if (account != NULL && account_membership(account, &outsiders->card->id) == NULL)
-        id_list_put(&outsiders->found, &account->id);
+    struct misses *misses = owner;
+    if (part->person != NULL && misses->closed != NULL && misses->outsiders.count < OUTSIDERS_MAX &&
+        account_membership(part->person, &misses->closed->id) == NULL)
+        id_list_put(&misses->outsiders, &part->person->id);
+    if (!part->is_unreached || misses->names_count > UNREACHED_MAX) return;
+    const struct account *alike = accounts_find_name(misses->accounts, part_name(part));
+    if (alike != NULL && alike->role == ROLE_BOT) return; /* a bot reads its name in the text */
+    if (misses->names_count++ > 0) buf_add(misses->names, slice_of(", "));
+    buf_add(misses->names, misses->names_count > UNREACHED_MAX ? slice_of("…") : part->text);
+    *(name_is_everybody(part_name(part)) ? &misses->has_everybody : &misses->has_person) = true;
 }
 
-static void find_outsiders(struct belonging *belonging, const struct live *live, struct slice text)
+static char *explain(const struct misses *misses, bool is_in_thread)
 {
-    struct full_names full = {.accounts = page_accounts(live->host)};
-    const struct names logins = {.has_logins = true, .full = &full};
-    struct outsiders outsiders = {.accounts = page_accounts(live->host), .card = card_of(live)};
-    if (outsiders.card == NULL || card_is_direct(outsiders.card)) return;
-    markup_mentions(text, &logins, take_name, &outsiders);
-    if (outsiders.found.count == 0) return;
-    belonging_close(belonging);
-    belonging->outsiders_count = outsiders.found.count;
-    belonging->outsiders =
-        mem_copy(outsiders.found.ids, outsiders.found.count * sizeof *belonging->outsiders);
+    LOCAL_BUF(hint, TEXT_MAX);
+    buf_add(&hint, buf_slice(misses->names));
+    markup_add(&hint, " reached nobody.");
+    if (misses->has_person) markup_add(&hint, " Use a login, or a name that only one person has.");
+    if (misses->has_everybody)
+        markup_add(&hint, is_in_thread ? " A reply reaches the room only if it is also sent there."
+                                       : " No other member is active.");
+    return mem_string(hint.at, hint.len);
 }
 
 void belonging_sent(struct belonging *belonging, const struct live *live,
                     const struct command *command)
 {
+    const struct room_card *card = card_of(live);
     bool has_text = command->kind == EVENT_MESSAGE_SENT || command->kind == EVENT_MESSAGE_EDITED;
-    bool is_here = slice_equal(command->room, route_room(live->route));
-    if (has_text && is_here && room_is_private(command->room))
-        find_outsiders(belonging, live, command->text);
+    if (!has_text || card == NULL || !slice_equal(command->room, card->key)) return;
+    LOCAL_BUF(names, TEXT_MAX);
+    struct misses misses = {.accounts = page_accounts(live->host), .names = &names};
+    struct wording wording = {.text = command->text,
+                              .mentions = command->mentions,
+                              .number = UINT64_MAX,
+                              .has_no_audience = command->thread != 0 && !command->is_broadcast};
+    if (room_is_private(card->key) && !card_is_direct(card)) misses.closed = card;
+    if (command_may_mention(command))
+        wording_read(&wording, misses.accounts, NULL, take_part, &misses);
+    mem_free(belonging->unreached);
+    belonging->unreached = names.len == 0 ? NULL : explain(&misses, wording.has_no_audience);
+    if (misses.outsiders.count == 0) return;
+    mem_free(belonging->outsiders);
+    belonging->outsiders_count = misses.outsiders.count;
+    belonging->outsiders =
+        mem_copy(misses.outsiders.ids, misses.outsiders.count * sizeof *belonging->outsiders);
 }
 
 /* ---- view ---- */
@@ -186,7 +206,9 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
     buf_add(&text, slice_of("/-/search?in="));
     text_escape_url(&text, route_room(live->route));
     view->search = arena_move(arena, &text);
-    if (shared->state.description.len > 0) markup_html(&text, shared->state.description, NULL);
+    struct wording description = {.text = shared->state.description, .has_no_audience = true};
+    if (description.text.len > 0)
+        markup_html_within(&text, &description, page_accounts(live->host), NULL, MARKUP_MAX);
     view->description.text = arena_move(arena, &text);
 }
 
@@ -246,5 +268,6 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
         view->details = arena_move(arena, &text);
         add_outsiders(&text, belonging, live, card);
         view->outsiders = arena_move(arena, &text);
+        view->unreached = arena_keep(arena, slice_from(belonging->unreached));
     }
 }

@@ -8,6 +8,7 @@
 struct belonging {               /* part of the room page's model */
     struct sender_id *outsiders; /* whom the reader's last message mentions in vain, or NULL */
     size_t outsiders_count;
+    char *unreached; /* the hint about its names that reach nobody, or NULL */
 };
 
 enum { NOTIFY_OPTIONS_MAX = 3 };
@@ -24,7 +25,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     struct slice details; /* the path of the room's settings; empty in an open cluster */
     struct slice search;  /* the path of the search in this room */
     struct html description;
-    struct slice start, placeholder, outsiders;
+    struct slice start, placeholder, outsiders, unreached;
     struct slice deactivated; /* the name of such a person in a direct conversation */
     const char *readers;
     const char *bell; /* the class of its icon; NULL in an open cluster and in an archived room */

@@ -67,22 +67,22 @@ static void find_names(struct names *names, const struct bodies *bodies, struct 
     }
 }
 
-static void add_markup(struct buf *out, const struct event *event, struct slice text,
+static void add_markup(struct buf *out, const struct event *event, const struct wording *wording,
                        const struct bodies *bodies, size_t max)
 {
     struct names names;
-    bool has_names = slice_find(text, '@') < text.len || slice_find(text, '#') < text.len;
-    struct full_names full = {.accounts = bodies_accounts(bodies)};
+    struct slice text = wording->text;
+    bool has_names = names_has_sign(text) || slice_find(text, '#') < text.len;
     if (has_names) find_names(&names, bodies, event->room);
-    names.full = &full;
-    markup_html_within(out, text, has_names ? &names : NULL, max);
+    markup_html_within(out, wording, bodies_accounts(bodies), has_names ? &names : NULL, max);
 }
 
 /* ---- markup ---- */
 
-static void add_text(struct buf *out, const struct event *event, struct slice text,
+static void add_text(struct buf *out, const struct event *event, const struct wording *wording,
                      const struct bodies *bodies, size_t max)
 {
+    struct slice text = wording->text;
     if (text.len == 0) return;
     if (text_only_emoji(text)) {
         markup_add(out, "<span class=\"big\">");
@@ -91,25 +91,26 @@ static void add_text(struct buf *out, const struct event *event, struct slice te
         return;
     }
     if (!is_long(text)) {
-        add_markup(out, event, text, bodies, max);
+        add_markup(out, event, wording, bodies, max);
         return;
     }
     markup_add(out, "<div class=\"clip\">");
-    add_markup(out, event, text, bodies, max);
+    add_markup(out, event, wording, bodies, max);
     markup_add(out,
                "</div><details class=\"more\"><summary><span>Show all</span><span>Show less</span>"
                "</summary></details>");
 }
 
 /* The text and the files share MARKUP_MAX, so files do not make the largest page larger. */
-static void add_content(struct buf *out, const struct event *event, struct slice text,
+static void add_content(struct buf *out, const struct event *event, struct wording wording,
                         const struct bodies *bodies)
 {
     LOCAL_BUF(files, LINE_FILES_MAX);
     size_t taken = attachments_add(&files, event, bodies == NULL || bodies->shown_in == IN_ROOM);
-    const char *bar = bot_marks_is_bot(bodies_accounts(bodies), event) ? bot_marks_bar(text) : NULL;
+    const char *bar =
+        bot_marks_is_bot(bodies_accounts(bodies), event) ? bot_marks_bar(wording.text) : NULL;
     if (bar != NULL) buf_printf(out, "<div class=\"%s\">", bar);
-    add_text(out, event, text, bodies, MARKUP_MAX - taken - (bar != NULL ? BAR_MAX : 0));
+    add_text(out, event, &wording, bodies, MARKUP_MAX - taken - (bar != NULL ? BAR_MAX : 0));
     if (bar != NULL) markup_add(out, "</div>");
     buf_add(out, buf_slice(&files));
 }
@@ -129,7 +130,7 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
     } else {
         thread_marks_add_above(out, event, &changes, bodies);
         additions_add_quote(out, event, bodies);
-        add_content(out, event, changes_text(&changes, event), bodies);
+        add_content(out, event, changes_wording(&changes, event), bodies);
         additions_add_changes(out, &changes);
     }
     thread_marks_add_below(out, event, &changes, bodies);

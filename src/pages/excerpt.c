@@ -2,13 +2,13 @@
 
 #include "base/text.h"
 #include "chat/file_names.h"
-#include "chat/markup/parts.h"
+#include "chat/markup/people.h"
 
 enum {
     SHOWN_BYTES = 400,
     SHOWN_LINES = 6,
     BEFORE_BYTES = 80, /* shown before the first word that was found */
-    VISIBLE_MAX = 2 * CHAT_TEXT_MAX
+    VISIBLE_MAX = 2 * CHAT_TEXT_MAX + MENTIONED_MAX * NAME_MAX_BYTES
 };
 
 /* The bits of a style, from the outermost element to the innermost. */
@@ -126,13 +126,16 @@ static void add_part(struct buf *out, struct slice all, const char *styles,
     if (start + shown.len < all.len) buf_add(out, slice_of(" …"));
 }
 
-void excerpt_add(struct buf *out, struct slice text, const struct search *search)
+void excerpt_add(struct buf *out, const struct wording *wording, const struct accounts *accounts,
+                 const struct search *search)
 {
+    struct wording read = *wording;
     struct visible visible = {.style = 0};
     buf_init(&visible.text, VISIBLE_MAX);
     buf_init(&visible.styles, VISIBLE_MAX);
-    if (search == NULL) text = text_beginning(text, 4 * SHOWN_BYTES); /* the rest is never shown */
-    parts_read(text, NULL, take_part, &visible);
+    /* The rest is never shown. */
+    if (search == NULL) read.text = text_beginning(read.text, 4 * SHOWN_BYTES);
+    wording_read(&read, accounts, NULL, take_part, &visible);
     add_part(out, buf_slice(&visible.text), visible.styles.at, search);
     buf_close(&visible.text);
     buf_close(&visible.styles);

@@ -196,7 +196,7 @@ static struct home_room own_room(const struct my_room *from, const struct live *
     LOCAL_BUF(text, PREVIEW_MAX);
     when_add_short(&text, card->last_at_ms, live_wall_ms(live), live->zone);
     room.when = arena_move(arena, &text);
-    markup_preview(&text, card->last_text);
+    markup_preview(&text, &card->last, page_accounts(live->host));
     buf_add(&text, card->last_files);
     room.last = arena_keep(arena, buf_slice(&text));
     room.sender = card_last_author(card, page_accounts(live->host));

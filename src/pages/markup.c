@@ -8,7 +8,10 @@
 #include "pages/pages.h"
 #include "pages/sidebar.h"
 
-enum { PREVIEW_READ = PREVIEW_MAX / 2 }; /* a preview may be a little longer than the text */
+enum {
+    PREVIEW_READ = PREVIEW_MAX / 2, /* a preview may be a little longer than the text */
+    PREVIEW_MADE = PREVIEW_READ * NAME_MAX_BYTES /* and far longer with the names of mentions */
+};
 
 /* ---- HTML ---- */
 
@@ -38,10 +41,15 @@ static void add_address(struct buf *out, const struct part *part)
 static void add_person(struct buf *out, const struct part *part)
 {
     markup_add(out, "<span class=\"mention ");
-    if (name_is_everybody(slice_skip(part->text, 1)))
+    if (part->person != NULL) {
+        name_add_class(out, name_hash(slice_from(part->person->login)));
+        markup_add(out, "\" data-mark=\"");
+        side_add_mark(out, &part->person->id);
+    } else if (name_is_everybody(part_name(part))) {
         markup_add(out, "to-all");
-    else
-        name_add_class(out, name_hash(slice_skip(part->text, 1)));
+    } else {
+        name_add_class(out, name_hash(part_name(part)));
+    }
     markup_add(out, "\">");
     buf_add_html(out, part->text);
     markup_add(out, "</span>");
@@ -98,10 +106,12 @@ static bool fits(const struct buf *made)
     return !json.overflowed;
 }
 
-void markup_html_within(struct buf *out, struct slice text, const struct names *names, size_t max)
+void markup_html_within(struct buf *out, const struct wording *wording,
+                        const struct accounts *accounts, const struct names *names, size_t max)
 {
+    struct slice text = wording->text;
     LOCAL_BUF(made, max);
-    parts_read(text, names, add_html, &made);
+    wording_read(wording, accounts, names, add_html, &made);
     for (struct slice shown = text; !fits(&made);
          shown = text_beginning(shown, shown.len * 3 / 4)) {
         buf_reset(&made);
@@ -113,7 +123,7 @@ void markup_html_within(struct buf *out, struct slice text, const struct names *
 
 void markup_html(struct buf *out, struct slice text, const struct names *names)
 {
-    markup_html_within(out, text, names, MARKUP_MAX);
+    markup_html_within(out, &(struct wording){.text = text}, NULL, names, MARKUP_MAX);
 }
 
 /* ---- previews ---- */
@@ -138,28 +148,11 @@ static void add_preview(void *owner, const struct part *part)
     if (part->kind != PART_CODE_LINES) add_plain(out, part->text);
 }
 
-void markup_preview(struct buf *out, struct slice text)
+void markup_preview(struct buf *out, const struct wording *wording, const struct accounts *accounts)
 {
-    LOCAL_BUF(made, PREVIEW_MAX);
-    parts_read(text_beginning(text, PREVIEW_READ), NULL, add_preview, &made);
-    buf_add(out, slice_trim(buf_slice(&made)));
-}
-
-/* ---- mentions ---- */
-
-struct taker {
-    void (*take)(void *owner, struct slice name);
-    void *owner;
-};
-
-static void take_mention(void *owner, const struct part *part)
-{
-    const struct taker *taker = owner;
-    if (part->kind == PART_PERSON) taker->take(taker->owner, slice_skip(part->text, 1));
-}
-
-void markup_mentions(struct slice text, const struct names *names,
-                     void (*take)(void *owner, struct slice name), void *owner)
-{
-    parts_read(text, names, take_mention, &(struct taker){take, owner});
+    struct wording start = *wording;
+    LOCAL_BUF(made, PREVIEW_MADE);
+    start.text = text_beginning(start.text, PREVIEW_READ);
+    wording_read(&start, accounts, NULL, add_preview, &made);
+    buf_add(out, slice_trim(text_beginning(buf_slice(&made), PREVIEW_MAX)));
 }

@@ -7,7 +7,7 @@
  */
 #pragma once
 #include "base/buf.h"
-#include "chat/markup/names.h"
+#include "chat/markup/people.h"
 
 /* Appends the program's own markup, without escaping. */
 static inline void markup_add(struct buf *out, const char *markup)
@@ -19,13 +19,12 @@ static inline void markup_add(struct buf *out, const char *markup)
  * all formatting is left out. All of the message's text is escaped. The element around it must
  * preserve white space. */
 void markup_html(struct buf *out, struct slice text, const struct names *names);
-/* The same in at most `max` bytes. Cuts the text with "…" if it is too long even unformatted. */
-void markup_html_within(struct buf *out, struct slice text, const struct names *names, size_t max);
+/* The same in at most `max` bytes, with the mentions of wording_read. Cuts the text with "…" if it
+ * is too long even unformatted. */
+void markup_html_within(struct buf *out, const struct wording *wording,
+                        const struct accounts *accounts, const struct names *names, size_t max);
 
 /* Appends the beginning of the text as one line without marks, at most PREVIEW_MAX bytes. */
 enum { PREVIEW_MAX = 1024 };
-void markup_preview(struct buf *out, struct slice text);
-
-/* Calls `take` for each name that the text mentions, without its "@". */
-void markup_mentions(struct slice text, const struct names *names,
-                     void (*take)(void *owner, struct slice name), void *owner);
+void markup_preview(struct buf *out, const struct wording *wording,
+                    const struct accounts *accounts);

@@ -48,7 +48,8 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
     bool is_there = changes_read(&changes, message.event.changes) && !changes.is_removed;
     LOCAL_BUF(html, SCRATCH_MAX);
     if (is_there) {
-        excerpt_add(&html, changes_text(&changes, &message.event), search);
+        struct wording wording = changes_wording(&changes, &message.event);
+        excerpt_add(&html, &wording, page_accounts(live->host), search);
         attachments_add_brief(&html, &message.event, search);
         if (html.overflowed) buf_reset(&html);
         *result = (struct result){.text.text = arena_move(arena, &html), .classes = ""};

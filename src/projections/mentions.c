@@ -1,27 +1,30 @@
 /* The projection of mentions: whom each message mentions.
  *
- * A message mentions the names after its "@", and the author of the message that it quotes. @all
- * means nobody in a reply that only a thread shows.
+ * A message mentions those in its list (chat/mentions.h), and the author of the message that it
+ * quotes. @all and @here mean nobody in a reply that only a thread shows.
  *
- * A row has the name as it was written, because replaced logins and names are erased from the
- * history. inbox.c finds the person. With accounts a name is one word or two, and gets a row for
- * each reading. In an open cluster it is the longest name that somebody has written under.
+ * Without a list, a row has the name as it was written, because replaced logins and names are
+ * erased from the history. inbox.c finds the person. With accounts a name is one word or two, and
+ * gets a row for each reading. In an open cluster it is the longest name that somebody has written
+ * under.
  */
 #include "chat/changes.h"
 #include "chat/markup/parts.h"
 #include "projections/projections.h"
 
 enum {
-    TARGETS_MAX = 400,    /* of one message */
-    OPEN_TARGETS_MAX = 32 /* the same in an open cluster, where anybody can write */
+    TARGETS_MAX = MENTIONED_MAX + 2, /* of one message, with a quote and @all */
+    OPEN_TARGETS_MAX = 32            /* the same in an open cluster, where anybody can write */
 };
 
 struct finding { /* the targets of one text */
     const struct projecting *p;
     uint64_t thread;
     size_t count, full_names;
-    struct {
+    struct slice here; /* the ids of @here, which are not in `all` */
+    struct target {
         uint64_t target, longer;
+        bool is_by_id;
     } all[TARGETS_MAX];
 };
 
@@ -39,7 +42,8 @@ static size_t place_of(const struct finding *finding, uint64_t target)
 static void add_target(struct finding *finding, uint64_t target, uint64_t longer)
 {
     size_t place = place_of(finding, target);
-    if (place == (finding->p->has_accounts ? TARGETS_MAX : OPEN_TARGETS_MAX)) return;
+    bool is_open = !finding->p->has_accounts && finding->p->event->mentions.len == 0;
+    if (place == (is_open ? OPEN_TARGETS_MAX : TARGETS_MAX)) return;
     if (place < finding->count && finding->all[place].longer != longer) longer = 0;
     if (place == finding->count) finding->count++;
     finding->all[place].target = target;
@@ -50,7 +54,7 @@ static void take_part(void *owner, const struct part *part)
 {
     struct finding *finding = owner;
     if (part->kind != PART_PERSON) return;
-    struct slice name = slice_skip(part->text, 1), text = finding->p->event->body;
+    struct slice name = part_name(part), text = finding->p->event->body;
     struct slice full = slice_skip(text, (size_t)(name.at - text.at));
     if (name_is_everybody(name)) {
         if (finding->thread == 0) add_target(finding, EVERYBODY, 0);
@@ -75,6 +79,26 @@ static void read_text(struct finding *finding)
     parts_read(p->event->body, &names, take_part, finding);
 }
 
+static void read_list(struct finding *finding, struct slice list)
+{
+    for (struct mention one; mentions_next(&list, &one);) {
+        if (one.kind == MENTION_PERSON) {
+            add_target(finding, short_id(one.ids.at), 0);
+            finding->all[place_of(finding, short_id(one.ids.at))].is_by_id = true;
+        }
+        if (finding->thread != 0) continue;
+        if (one.kind == MENTION_ALL) add_target(finding, EVERYBODY, 0);
+        if (one.kind == MENTION_HERE && one.ids.len > 0) finding->here = one.ids;
+    }
+}
+
+static bool has_target(const struct finding *finding, uint64_t target)
+{
+    for (size_t at = 0; at < finding->here.len; at += sizeof(struct sender_id))
+        if (short_id(finding->here.at + at) == target) return true;
+    return place_of(finding, target) < finding->count;
+}
+
 /* ---- rows ---- */
 
 static struct mention_row key_of(const struct target_row *row)
@@ -91,18 +115,20 @@ static void drop(struct projecting *p, struct target_row row)
     if (p->news != NULL) p->news->has_erased = true;
 }
 
-static void put(struct projecting *p, const struct event *message, uint64_t thread, uint64_t target,
-                uint64_t longer)
+static void put(struct projecting *p, const struct event *message, uint64_t thread,
+                struct target to)
 {
-    struct target_row index = {.room = p->room.room, .number = message->number, .target = target};
+    struct target_row index = {
+        .room = p->room.room, .number = message->number, .target = to.target};
     struct mention_row key = key_of(&index), *row = tree_open(&p->tables[TABLE_MENTIONS], &key);
     tree_open(&p->tables[TABLE_TARGETS], &index);
     if (row->since == 0) row->since = p->event->number;
     row->seq = message->seq;
     row->sender = short_id(&message->sender_id);
     row->thread = thread;
-    row->longer = longer;
-    projecting_note(p, CHANGED_MENTION, target);
+    row->longer = to.longer;
+    row->is_by_id = to.is_by_id;
+    projecting_note(p, CHANGED_MENTION, to.target);
 }
 
 /* Drops the targets of a message, except those in `kept`, which may be NULL. */
@@ -112,7 +138,7 @@ static void drop_others(struct projecting *p, uint64_t number, const struct find
     for (const struct target_row *row;
          (row = tree_first(&p->tables[TABLE_TARGETS], &key, 2)) != NULL;) {
         key = *row;
-        if (kept == NULL || place_of(kept, key.target) == kept->count) drop(p, key);
+        if (kept == NULL || !has_target(kept, key.target)) drop(p, key);
         if (++key.target == 0) break;
     }
 }
@@ -121,15 +147,18 @@ static void drop_others(struct projecting *p, uint64_t number, const struct find
 static void take_text(struct projecting *p, const struct event *message)
 {
     const struct event *event = p->event;
-    bool has_sign = slice_find(event->body, '@') < event->body.len;
+    bool has_sign = event->mentions.len > 0 || names_has_sign(event->body);
     if (is_message(event) && !has_sign && event->about == 0) return;
     struct finding finding = {
         .p = p, .thread = is_shown_in_room(message, p->room.gone_number) ? 0 : message->thread};
     if (message->about != 0) add_target(&finding, short_id(&p->quoted->sender_id), 0);
-    if (has_sign) read_text(&finding);
+    read_list(&finding, event->mentions);
+    if (has_sign && event->mentions.len == 0) read_text(&finding);
     drop_others(p, message->number, &finding);
+    for (size_t at = 0; at < finding.here.len; at += sizeof(struct sender_id))
+        put(p, message, 0, (struct target){.target = short_id(finding.here.at + at)});
     for (size_t i = 0; i < finding.count; i++)
-        put(p, message, finding.thread, finding.all[i].target, finding.all[i].longer);
+        put(p, message, finding.thread, finding.all[i]);
 }
 
 /* Replies move into the room when their thread's first message is deleted. */

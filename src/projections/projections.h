@@ -67,9 +67,10 @@ enum { EVERYBODY = 1 }; /* the target of @all */
 struct mention_row { /* `target` is a person, a name_hash or EVERYBODY */
     uint64_t target, room, number;
     uint64_t seq, sender;
-    uint64_t thread; /* if only a thread shows the message; else 0 */
-    uint64_t since;  /* number of the event that made it a mention: the message, or an edit */
-    uint64_t longer; /* name_hash of the name with its next word, or 0: "@Priya Patel" */
+    uint64_t thread;   /* if only a thread shows the message; else 0 */
+    uint64_t since;    /* number of the event that made it a mention: the message, or an edit */
+    uint64_t longer;   /* name_hash of the name with its next word, or 0: "@Priya Patel" */
+    uint64_t is_by_id; /* the event has stored this person's id for a name; not for @here */
 };
 
 struct target_row { /* leads from a message to its mention_rows */

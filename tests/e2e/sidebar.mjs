@@ -100,7 +100,7 @@ describe('with accounts', () => {
     await kari.page.getByText('Per B is not in this room').waitFor();
     await say('kari', 'lobby', 'hello @per');
     await until('the public mention arrives', () => notices(per).length > 0);
-    assert.deepEqual(notices(per), ['hello @per']);
+    assert.deepEqual(notices(per), ['hello @Per B']);
     assert.doesNotMatch(JSON.stringify(per.received), new RegExp(`Board|${board}`));
     await press(kari, 'Add to this room');
     await shows(per, '*Mentions @1 | Rooms | *Board <1> @1 | lobby | Direct messages');
@@ -109,7 +109,7 @@ describe('with accounts', () => {
 
   test('a member who is removed at another node hears nothing more, and is told why', limit, async () => {
     await call('ola', `DELETE /api/rooms/${board}/members/kari`);
-    await ola.say('after she left @kari @all');
+    await ola.say('after she left @kari @all', 'after she left @Kari N @all');
     await kari.page.getByText('You are no longer a member of that room').waitFor();
     await shows(phone, 'Mentions | Rooms | lobby | Direct messages');
     await say('ola', 'lobby', 'still here');
@@ -161,7 +161,7 @@ describe('with accounts', () => {
     }
     await kari.open(`${cluster.nodes[1].url}/-/mentions`);
     await shows(kari, '*Mentions @5 | Starred | *zoo @1 | Rooms | *ant @1 | *lobby @1 | *ops @1 | Direct messages | *Ola H @1');
-    assert.deepEqual(await kari.page.locator('.unread .last').allTextContents(), ['still here, @kari', 'a reply', '@channel cake', 'the disk, @Kari', 'lunch?']);
+    assert.deepEqual(await kari.page.locator('.unread .last').allTextContents(), ['still here, @Kari N', 'a reply', '@channel cake', 'the disk, @Kari N', 'lunch?']);
     await kari.accessible();
     await phone.open(`${cluster.nodes[2].url}/lobby`);
     await shows(kari, '*Mentions @4 | Starred | *zoo @1 | Rooms | *ant @1 | lobby | *ops @1 | Direct messages | *Ola H @1');

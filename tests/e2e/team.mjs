@@ -81,7 +81,7 @@ test('from a link to the first message; bad input keeps what was typed', limit, 
   ola = await open(link);
   await submit(ola, 'Join', { name: 'Ola', login: 'ola', password });
   await ola.connected();
-  await ola.say('hello @kari');
+  await ola.say('hello @kari', 'hello @Kari Nordmann');
   assert.deepEqual((await ola.messages()).slice(1).map(({ sender }) => sender), ['Kari Nordmann', 'Ola']);
   await ola.accessible();
 });
@@ -140,7 +140,7 @@ test('settings: the name, a token, the sessions and the password', limit, async 
   await said(ola, "another person's login");
   assert.equal(await ola.page.inputValue('#name'), 'kari');
   await submit(ola, 'Save', { name: 'Ola Hansen' });
-  await line(kari, 'hello @kari').locator('.who', { hasText: 'Ola Hansen' }).waitFor();
+  await line(kari, 'hello @Kari Nordmann').locator('.who', { hasText: 'Ola Hansen' }).waitFor();
   await kari.assertSamePage();
 
   const other = await signIn(node, 'ola');

@@ -100,18 +100,18 @@ static void render_message(struct slice input)
     const struct names *names = known_names();
     if (!text_valid(input) || text_blank(input) || text_has_controls(input)) return;
     if (!text_only_emoji(input)) markup_html(output(), input, names);
-    markup_preview(output(), input);
+    markup_preview(output(), &(struct wording){.text = input}, NULL);
 }
 
-static void take_name(void *owner, struct slice name)
+static void take_name(void *owner, const struct part *part)
 {
-    *(volatile uint64_t *)owner += name_hash(name);
+    if (part->kind == PART_PERSON) *(volatile uint64_t *)owner += name_hash(part_name(part));
 }
 
 static void find_mentions(struct slice input)
 {
     uint64_t hashes = 0;
-    markup_mentions(input, known_names(), take_name, &hashes);
+    parts_read(input, known_names(), take_name, &hashes);
 }
 
 /* Runs of backticks of every length that can begin code. */

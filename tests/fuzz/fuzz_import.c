@@ -24,7 +24,7 @@ static struct slice digest_of(struct chat *chat, struct slice line, char text[33
     struct event said, event;
     bool has_more = false;
     struct buf files;
-    buf_init(&files, FILE_LIST_MAX);
+    buf_init(&files, FILE_LIST_MAX + MENTION_LIST_MAX);
     bool is_event = json_parse(&json, line, NULL) == 0 &&
                     event_json_read(&said, &has_more, json, &files) == NULL;
     struct command command = {.unseen_up_to = chat->number};

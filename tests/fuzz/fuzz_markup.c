@@ -27,7 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (problem != NULL) fprintf(stderr, "%s\n", problem);
     FUZZ_HOLDS(problem == NULL);
     buf_reset(&out);
-    markup_preview(&out, text);
+    markup_preview(&out, &(struct wording){.text = text}, NULL);
     FUZZ_HOLDS(text_valid(buf_slice(&out)) && slice_find(buf_slice(&out), '\n') == out.len);
     buf_close(&out);
     return 0;

@@ -247,13 +247,13 @@ export class Tab {
 
   /* Types a message, sends it with Enter, and waits until it is on the page and the box is empty.
    * Each key costs a frame, so the default run inserts all but the first at once. */
-  async say(text) {
+  async say(text, shown = text) {
     const [first] = text, keys = isAll ? text : first;
     await this.type(keys);
     if (keys !== text) await this.page.keyboard.insertText(text.slice(keys.length));
     await this.page.keyboard.press('Enter');
     await this.isEmpty();
-    await this.sees(text);
+    await this.sees(shown);
   }
 
   /* Moves the focus out of the box by a click elsewhere. */

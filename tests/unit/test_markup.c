@@ -403,11 +403,11 @@ struct asked {
     bool is_mentioned;
 };
 
-static void take_name(void *owner, struct slice name)
+static void take_name(void *owner, const struct part *part)
 {
     struct asked *asked = owner;
-    for (size_t i = 0; i < NAME_WAYS; i++)
-        asked->is_mentioned |= asked->ways[i] == name_hash(name);
+    for (size_t i = 0; part->kind == PART_PERSON && i < NAME_WAYS; i++)
+        asked->is_mentioned |= asked->ways[i] == name_hash(part_name(part));
 }
 
 static bool is_mentioned(const char *text, const char *person)
@@ -416,7 +416,7 @@ static bool is_mentioned(const char *text, const char *person)
     struct asked asked = {.is_mentioned = false};
     name_ways(asked.ways, slice_from(person), slice_of(""));
     name_set_add(&known.people, slice_from(person));
-    markup_mentions(slice_from(text), &known, take_name, &asked);
+    parts_read(slice_from(text), &known, take_name, &asked);
     return asked.is_mentioned;
 }
 
@@ -437,7 +437,7 @@ static void with_accounts_only_the_login_mentions(void **state)
     for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++) {
         struct asked asked = {.is_mentioned = false};
         name_ways(asked.ways, slice_of("Nordmann"), slice_from(examples[i].login));
-        markup_mentions(slice_from(examples[i].text), &logins, take_name, &asked);
+        parts_read(slice_from(examples[i].text), &logins, take_name, &asked);
         if (asked.is_mentioned != examples[i].is_mentioned)
             fail_msg("'%s', '%s'", examples[i].text, examples[i].login);
     }
@@ -663,8 +663,8 @@ static void any_bytes_are_handled(void **state)
         for (size_t i = 0; i < len; i++)
             text[i] = (char)next_random(&seed);
         (void)html_of(slice_make(text, len));
-        markup_mentions(slice_make(text, len), &names, take_name,
-                        &(struct asked){.is_mentioned = false});
+        parts_read(slice_make(text, len), &names, take_name,
+                   &(struct asked){.is_mentioned = false});
     }
     buf_close(&html);
 }
@@ -687,14 +687,14 @@ static void a_preview_is_one_line_without_marks(void **state)
     buf_init(&line, HTML_MAX);
     for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++) {
         buf_reset(&line);
-        markup_preview(&line, slice_from(examples[i].text));
+        markup_preview(&line, &(struct wording){.text = slice_from(examples[i].text)}, NULL);
         buf_add_char(&line, '\0');
         assert_string_equal(line.at, examples[i].html);
     }
 
     static char text[CHAT_TEXT_MAX];
     buf_reset(&line);
-    markup_preview(&line, repeated(text, slice_of("🫖")));
+    markup_preview(&line, &(struct wording){.text = repeated(text, slice_of("🫖"))}, NULL);
     assert_true(line.len >= 120 && line.len < CHAT_TEXT_MAX && text_valid(buf_slice(&line)));
     buf_close(&line);
 }

@@ -3,7 +3,7 @@
 #include <strings.h>
 
 #include "base/text.h"
-#include "chat/accounts.h"
+#include "chat/account.h"
 
 static_assert(NAMES_MAX >= RECENT_MAX + PAGE_MESSAGES + PRESENT_MAX,
               "recent senders and people online fit");
@@ -157,15 +157,32 @@ bool name_is_everybody(struct slice name)
     return false;
 }
 
-const struct account *name_find_person(const struct accounts *accounts, struct slice name)
+static const struct slice wide_sign = SLICE("＠");
+
+size_t names_sign(struct slice text)
 {
-    char login[LOGIN_MAX];
-    if (slice_find(name, ' ') < name.len) return accounts_find_person(accounts, name);
-    if (name.len > sizeof login) return NULL;
-    for (size_t i = 0; i < name.len; i++)
-        login[i] = (unsigned char)name.at[i] < 0x80 ? (char)name_simple((uint32_t)name.at[i]) : ' ';
-    const struct account *account = accounts_find_login(accounts, slice_make(login, name.len));
-    return account != NULL && account->is_active ? account : NULL;
+    if (slice_starts(text, wide_sign)) return wide_sign.len;
+    return slice_starts(text, slice_of("@")) ? 1 : 0;
+}
+
+bool names_has_sign(struct slice text)
+{
+    return slice_find(text, '@') < text.len ||
+           (text.len > 0 && memmem(text.at, text.len, wide_sign.at, wide_sign.len) != NULL);
+}
+
+size_t names_ends(struct name_end out[NAME_CODE_POINTS_MAX], struct slice text)
+{
+    struct slice rest = text;
+    uint64_t hash = NAME_HASH_EMPTY;
+    size_t count = 0;
+    for (size_t points = 0; points < NAME_CODE_POINTS_MAX && rest.len > 0; points++) {
+        uint32_t point = text_next(&rest);
+        hash = name_hash_on(hash, point);
+        if (ends(point, rest, in_rooms))
+            out[count++] = (struct name_end){hash, text.len - rest.len};
+    }
+    return count;
 }
 
 /* Returns the length of what could be a login, or 0. One or two digits are a number: "@5 pm". */
@@ -191,19 +208,13 @@ size_t names_two_words(struct slice text)
     return second == 0 || len > NAME_MAX_BYTES ? 0 : len;
 }
 
-/* "@Priya Patel" means her, and not somebody else whose login is priya. */
-static size_t full_name_len(struct full_names *full, struct slice text)
-{
-    size_t len = full == NULL ? 0 : names_two_words(text);
-    if (len == 0 || full->looked_up++ >= FULL_NAMES_MAX) return 0;
-    return accounts_find_person(full->accounts, slice_first(text, len)) == NULL ? 0 : len;
-}
-
 size_t names_person(const struct names *names, struct slice text)
 {
-    size_t len = names == NULL ? 0 : longest_known(&names->people, '@', text, in_known_people);
-    if (names != NULL && names->has_logins) len = full_name_len(names->full, text);
-    if (names != NULL && names->has_logins && len == 0) len = login_len(text);
+    size_t len = 0;
+    if (names != NULL && names->measure != NULL) return names->measure(names->owner, text);
+    if (names != NULL)
+        len = names->has_logins ? login_len(text)
+                                : longest_known(&names->people, '@', text, in_known_people);
     if (len > 0) return len;
     if (text.len > 0 && text.at[0] >= '0' && text.at[0] <= '9') return 0; /* "@5 pm" */
     len = word_len(text, in_people);

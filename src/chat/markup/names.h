@@ -1,4 +1,4 @@
-/* Finds where the name after an "@" or a "#" ends, and whom a mention means.
+/* Finds where the name after an "@" or a "#" ends.
  *
  * Names can contain blanks ("Dr. Ana"), and in many languages the next word follows without one. So
  * the text is first compared with the names that are known in the room, and the longest match wins.
@@ -19,20 +19,14 @@ struct name_set { /* all zero = empty */
     const void *owner;
 };
 
-struct account;
-struct accounts;
-
-enum { FULL_NAMES_MAX = 16 }; /* lookups for one message, each among all accounts */
-
-struct full_names { /* for one message */
-    const struct accounts *accounts;
-    unsigned looked_up;
-};
+enum { FULL_NAMES_MAX = 16 }; /* names of two words that count in a text without a list */
 
 struct names { /* the names known in a room */
     struct name_set people, rooms;
-    bool has_logins;         /* people are mentioned by their logins */
-    struct full_names *full; /* and by a display name of two words; may be NULL */
+    bool has_logins; /* people are mentioned by their logins */
+    /* Replaces names_person, unless it is NULL. */
+    size_t (*measure)(void *owner, struct slice text);
+    void *owner;
 };
 
 /* Does nothing if the set has NAMES_MAX names already. */
@@ -40,6 +34,18 @@ void name_set_add(struct name_set *set, struct slice name);
 /* Makes a set of any size, whose function `has` knows the name_hash of each member. */
 void name_set_ask(struct name_set *set, bool (*has)(const void *owner, uint64_t hash),
                   const void *owner);
+
+/* The length of the "@" at the beginning of `text`, or 0. Japanese keyboards type a wide one. */
+size_t names_sign(struct slice text);
+bool names_has_sign(struct slice text);
+
+struct name_end { /* a beginning of a text that could be a whole name */
+    uint64_t hash;
+    size_t len;
+};
+
+/* Lists them, the shortest first. Returns how many. */
+size_t names_ends(struct name_end out[NAME_CODE_POINTS_MAX], struct slice text);
 
 /* Return the length of the name at the beginning of `text`, or 0. `names` may be NULL. */
 size_t names_person(const struct names *names, struct slice text);
@@ -54,9 +60,6 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login);
 
 /* Is it "all", "channel", "everyone" or "here"? */
 bool name_is_everybody(struct slice name);
-
-/* Finds the active person whom this name after an "@" means, or returns NULL. */
-const struct account *name_find_person(const struct accounts *accounts, struct slice name);
 
 /* Adds a mention's class, "w-" and 4 hex digits. A reader's private style highlights their own. */
 void name_add_class(struct buf *out, uint64_t hash);

@@ -29,12 +29,22 @@ enum part_kind {
     PART_ITEM     /* `text`: the mark "- " or "* "; HTML lists show their own */
 };
 
+struct account;
+
 struct part {
     enum part_kind kind;
     bool is_end;
-    uint8_t depth; /* of a PART_ITEM: 0 to ITEM_DEPTH_MAX */
+    uint8_t depth;     /* of a PART_ITEM: 0 to ITEM_DEPTH_MAX */
+    bool is_unreached; /* wording_read: this PART_TEXT is a name that reaches nobody */
     struct slice text, scheme;
+    const struct account *person; /* wording_read: whom this PART_PERSON means; else NULL */
 };
+
+/* The name in a PART_PERSON, without its "@". */
+static inline struct slice part_name(const struct part *part)
+{
+    return slice_skip(part->text, names_sign(part->text));
+}
 
 enum { ITEM_DEPTH_MAX = 3 };
 

@@ -293,17 +293,24 @@ static void read_address(struct scan *s)
 static void read_person(struct scan *s)
 {
     struct url address;
-    if (url_read_email(&address, s->line, s->done, s->at)) {
+    size_t sign = names_sign(slice_skip(s->line, s->at));
+    if (sign == 0) {
+        read_point(s);
+        return;
+    }
+    if (sign == 1 && url_read_email(&address, s->line, s->done, s->at)) {
         add_word(s, PART_ADDRESS, address.start, address.end, address.scheme);
         return;
     }
     uint32_t before = point_before(s->line, s->at);
     bool is_free = text_kind(before) != TEXT_LETTER && before != '@';
-    size_t len = is_free ? names_person(s->names, slice_skip(s->line, s->at + 1)) : 0;
+    size_t len = is_free ? names_person(s->names, slice_skip(s->line, s->at + sign)) : 0;
     if (len > 0)
-        add_word(s, PART_PERSON, s->at, s->at + 1 + len, slice_of(""));
-    else
+        add_word(s, PART_PERSON, s->at, s->at + sign + len, slice_of(""));
+    else if (sign == 1)
         s->at++;
+    else
+        read_point(s);
 }
 
 static void read_room(struct scan *s)
@@ -327,6 +334,7 @@ void spans_read(struct slice line, const struct names *names, part_taker *take, 
         case '_':
         case '~': read_marks(&s); break;
         case '`': read_code(&s); break;
+        case '\xef': /* may begin a wide "@" */
         case '@': read_person(&s); break;
         case '#': read_room(&s); break;
         case 'H':

@@ -41,15 +41,15 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
     if (room->last_changes != NULL) last.changes = shared_slice(room->last_changes);
     if (!changes_read(&changes, last.changes)) return;
     out->last_is_line = is_line(&last, &changes);
-    struct slice text = changes_text(&changes, &last);
-    out->text_len = excerpt(out->text, sizeof out->text, text);
+    struct wording wording = changes_wording(&changes, &last);
+    out->text_len = excerpt(out->text, sizeof out->text, wording.text);
     LOCAL_BUF(preview, PREVIEW_MAX);
     if (changes.is_removed || last.is_erased)
         buf_add(&preview, slice_of("This message was removed."));
-    else if (text.len == 0)
+    else if (wording.text.len == 0)
         file_names_add_summary(&preview, last.files);
     else
-        markup_preview(&preview, text);
+        markup_preview(&preview, &wording, accounts);
     out->preview_len = excerpt(out->preview, sizeof out->preview, buf_slice(&preview));
 }
 

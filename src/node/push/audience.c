@@ -261,7 +261,7 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
     summary_load(&summary, &reader);
     payload_add(&message->payload,
                 &(struct payload){.message = &event,
-                                  .text = changes_text(&changes, &event),
+                                  .wording = changes_wording(&changes, &event),
                                   .card = recipient->card,
                                   .accounts = view->accounts,
                                   .to = recipient->account,

@@ -39,8 +39,8 @@ static void add_body(struct buf *out, const struct payload *payload)
 {
     if (payload->to->choices.hides_text)
         buf_add(out, slice_of(NOTIFY_HIDDEN_TEXT));
-    else if (payload->text.len > 0)
-        markup_preview(out, payload->text);
+    else if (payload->wording.text.len > 0)
+        markup_preview(out, &payload->wording, payload->accounts);
     else
         file_names_add_summary(out, payload->message->files);
 }

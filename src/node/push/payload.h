@@ -11,7 +11,7 @@
 
 struct payload {
     const struct event *message;
-    struct slice text; /* its newest one */
+    struct wording wording; /* its newest one */
     const struct room_card *card;
     const struct accounts *accounts;
     const struct account *to;

@@ -11,8 +11,9 @@ enum { NOTICE_MAX = 6 * PREVIEW_MAX + 2 * HTTP_LINE_MAX };
 
 struct notice {
     uint64_t number;
-    struct slice room, sender, text;
-    bool is_preview; /* the text has no marks any more */
+    struct slice room, sender;
+    struct wording wording;
+    struct slice preview; /* is shown if the wording is empty; it has no marks */
 };
 
 static bool is_unwanted(const struct live *live, const struct account *account,
@@ -24,14 +25,15 @@ static bool is_unwanted(const struct live *live, const struct account *account,
            notify_is_quiet(&account->choices, live->host->zones, live_wall_ms(live));
 }
 
-static void add_text(struct buf *out, const struct account *account, const struct notice *notice)
+static void add_text(struct buf *out, const struct live *live, const struct notice *notice)
 {
+    const struct account *account = page_account(live);
     if (account != NULL && account->choices.hides_text)
         buf_add(out, slice_of(NOTIFY_HIDDEN_TEXT));
-    else if (notice->is_preview)
-        buf_add(out, notice->text);
+    else if (notice->wording.text.len == 0)
+        buf_add(out, notice->preview);
     else
-        markup_preview(out, notice->text);
+        markup_preview(out, &notice->wording, page_accounts(live->host));
 }
 
 static void tell(const struct live *live, const struct notice *notice)
@@ -50,7 +52,7 @@ static void tell(const struct live *live, const struct notice *notice)
     json_add_text(&json, "room", buf_slice(&part));
     json_add_text(&json, "sender", notice->sender);
     buf_reset(&part);
-    add_text(&part, account, notice);
+    add_text(&part, live, notice);
     json_add_text(&json, "text", buf_slice(&part));
     buf_reset(&part);
     if (card != NULL && !card_is_direct(card))
@@ -70,8 +72,8 @@ void notices_tell_mention(const struct live *live, const struct event *event)
     tell(live, &(struct notice){.number = is_message(event) ? event->number : event->about,
                                 .room = event->room,
                                 .sender = accounts_author(page_accounts(live->host), event).name,
-                                .text = has_text ? event->body : buf_slice(&files),
-                                .is_preview = !has_text});
+                                .wording = event_wording(event),
+                                .preview = buf_slice(&files)});
 }
 
 /* ---- followed rooms ---- */
@@ -94,8 +96,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
     struct notice notice = {.number = room->last_number,
                             .room = slice_make(room->name, room->name_len),
                             .sender = slice_make(room->sender, room->sender_len),
-                            .text = slice_make(room->preview, room->preview_len),
-                            .is_preview = true};
+                            .preview = slice_make(room->preview, room->preview_len)};
     struct room_id id;
     room_id_of(&id, notice.room);
     if (is_followed(page_socket_of(live->channel)->followed, &id) && room->last_is_line &&
@@ -110,12 +111,11 @@ static void tell_card(const struct live *live, const struct room_card *card)
         !card->last_is_line || !is_unread(live, &card->id, card->messages) ||
         sender_id_equal(&card->last_sender_id, &live->session->principal.id))
         return;
-    bool has_text = card->last_files.len == 0;
     tell(live, &(struct notice){.number = card->last_number,
                                 .room = card->key,
                                 .sender = card_last_author(card, page_accounts(live->host)),
-                                .text = has_text ? card->last_text : card->last_files,
-                                .is_preview = !has_text});
+                                .wording = card->last,
+                                .preview = card->last_files});
 }
 
 void notices_tell_followed(const struct live *live, const struct overview *overview)

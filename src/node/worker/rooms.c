@@ -6,6 +6,7 @@
 #include "base/hash_table.h"
 #include "base/mem.h"
 #include "chat/changes.h"
+#include "chat/markup/people.h"
 #include "pages/bodies.h"
 #include "pages/lists.h"
 #include "pages/pages.h"
@@ -711,12 +712,34 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
     mark(rooms, room);
 }
 
-/* Has the sender another name or picture now? */
+struct renaming {
+    const struct accounts *now;
+    bool is_found;
+};
+
+static void find_renamed(void *owner, const struct part *part)
+{
+    struct renaming *renaming = owner;
+    const struct account *was = part->person;
+    const struct account *now = was == NULL ? NULL : accounts_find(renaming->now, &was->id);
+    if (now != NULL && (strcmp(was->name, now->name) != 0 || strcmp(was->login, now->login) != 0))
+        renaming->is_found = true;
+}
+
+/* Has the sender another name or picture now, or a mentioned person another name? */
 static bool is_renamed(const struct rooms *rooms, const struct accounts *before,
                        const struct event *event)
 {
     const struct accounts *now = rooms->thread->accounts;
-    return !slice_equal(accounts_author(before, event).name, accounts_author(now, event).name) ||
+    struct renaming renaming = {.now = now};
+    struct changes changes;
+    if (changes_read(&changes, event->changes)) {
+        struct wording wording = changes_wording(&changes, event);
+        if (names_has_sign(wording.text))
+            wording_read(&wording, before, NULL, find_renamed, &renaming);
+    }
+    return renaming.is_found ||
+           !slice_equal(accounts_author(before, event).name, accounts_author(now, event).name) ||
            picture_number(before, &event->sender_id) != picture_number(now, &event->sender_id);
 }
 

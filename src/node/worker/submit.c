@@ -73,6 +73,7 @@ static void finish(struct command_msg *msg)
 {
     struct outcome outcome = outcome_of(msg);
     if (msg->on_outcome != NULL) msg->on_outcome(msg->owner, &msg->request.command, &outcome);
+    shared_unref(msg->mentions);
     mem_free(msg);
 }
 
@@ -252,6 +253,8 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
             about_is_premature(msg->thread->reader, command, *rejection))
             return ERR_BUSY;
     }
+    /* The domain thread, which has added the mentions, learns of a new format first. */
+    if (command->mentions.len > 0) return rv;
     if (has_format(msg->thread, 2) && has_format(msg->thread, command_format(command))) return rv;
     if (command->kind == EVENT_ACCOUNTS_ENABLED && msg->applied == 0 &&
         clock_ms() + RETRY_MAX_MS < msg->deadline_ms + FORMAT_MAX_MS)
@@ -292,6 +295,9 @@ static int look_in_store(struct web_thread *thread, struct command_msg *msg)
         bool is_same = is_same_message(&event, command);
         /* They were removed, or this is a repeat with new uploads, which nobody needs. */
         if (!slice_equal(event.files, command->files)) command->files.len = 0;
+        shared_unref(msg->mentions);
+        msg->mentions = shared_copy(is_same ? event.mentions : slice_of(""));
+        command->mentions = shared_slice(msg->mentions);
         msg->is_of_store = true;
         msg->response =
             (struct command_response){.kind = is_same ? RESPONSE_ACCEPTED : RESPONSE_REJECTED,

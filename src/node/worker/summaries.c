@@ -159,7 +159,9 @@ static bool has_same_state(const struct room_card *a, const struct room_card *b)
 static bool has_same_last(const struct room_card *a, const struct room_card *b)
 {
     return a->messages == b->messages && a->last_is_line == b->last_is_line &&
-           slice_equal(a->last_text, b->last_text) && slice_equal(a->last_files, b->last_files);
+           slice_equal(a->last.text, b->last.text) &&
+           slice_equal(a->last.mentions, b->last.mentions) &&
+           slice_equal(a->last_files, b->last_files);
 }
 
 bool summaries_take_catalog(struct summaries *summaries)

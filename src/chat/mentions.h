@@ -1,0 +1,44 @@
+/* The list of a text's mentions: whom each name after an "@" meant when the text was written.
+ *
+ * A message or an edit has such a list from data format 4 on, if the cluster has accounts and the
+ * text has a name. markup/people.h makes and shows it. For each name, in the order of the text:
+ *
+ *   offset of the name in the text u16 | its length u16 | kind u8 | ids u16, 16 bytes each
+ *
+ * Numbers are little-endian. Pure.
+ */
+#pragma once
+#include "base/buf.h"
+#include "chat/ids.h"
+#include "chat/kinds.h"
+
+enum {
+    MENTION_LIST_MAX = 65535, /* bytes */
+    MENTION_HEAD = 7,         /* bytes before a mention's ids */
+    MENTIONED_MAX = 400       /* names of one text that are looked up; later ones reach nobody */
+};
+
+enum mention_kind {
+    MENTION_NOBODY,
+    MENTION_PERSON, /* has one id */
+    MENTION_ALL,
+    MENTION_HERE /* the first one in a text has the ids of the active members */
+};
+
+struct mention {
+    size_t at, len; /* bytes of the name, without its "@" */
+    enum mention_kind kind;
+    struct slice ids; /* struct sender_id each */
+};
+
+struct wording { /* a text, with all that is needed to show its mentions */
+    struct slice text, mentions;
+    uint64_t number;      /* of the event with this text; matters only without a list */
+    bool has_no_audience; /* @all and @here mean nobody, as in a thread */
+};
+
+void mentions_add(struct buf *list, const struct mention *mention);
+/* Removes the first mention from `rest`. Returns false at the end, or if the list is damaged. */
+bool mentions_next(struct slice *rest, struct mention *mention);
+/* Can an event of this kind and text have this list, which is not empty? The rules never change. */
+bool mentions_are_lawful(struct slice list, enum event_kind kind, struct slice text);

@@ -1,0 +1,132 @@
+/* Mentions with accounts: the rule by names for texts without a list, and the limits of a list. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "base/little_endian.h"
+#include "base/mem.h"
+#include "chat/markup/people.h"
+#include "pages/markup.h"
+
+enum { NAMED_AT = 10 }; /* the number of the event that gave everybody their login and name */
+
+static struct sender_id numbered(size_t number)
+{
+    struct sender_id id = {{0}};
+    little_store((char *)id.bytes, number, 8);
+    return id;
+}
+
+/* Adds a member of the room "tea". */
+static void put(struct accounts **accounts, size_t number, const char *login, const char *name)
+{
+    struct shared *bytes = account_new(0, 1);
+    struct account *account = (void *)bytes->bytes;
+    account->id = numbered(number);
+    account->role = number == 0 ? ROLE_OPERATOR : ROLE_MEMBER;
+    account->is_active = true;
+    account->login_number = account->name_number = NAMED_AT;
+    snprintf(account->login, sizeof account->login, "%s", login);
+    snprintf(account->name, sizeof account->name, "%s", name);
+    account->memberships_count = 1;
+    account->memberships[0] = (struct membership){.flags = 0};
+    room_id_of(&account->memberships[0].room, slice_of("tea"));
+    accounts_put(accounts, bytes);
+}
+
+static void an_old_text_shows_only_mentions_that_reach_somebody(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text, *shown;
+        uint64_t number;
+        bool is_mention;
+    } examples[] = {{"@jm!", "@Jürgen Müller!", NAMED_AT + 1, true},
+                    {"@jm!", "@jm!", NAMED_AT - 1, false},
+                    {"＠jürgen müller!", "@Jürgen Müller!", NAMED_AT + 1, true},
+                    {"@Jürgen!", "@Jürgen!", NAMED_AT + 1, false},
+                    {"@here", "@here", NAMED_AT + 1, true}};
+    struct accounts *accounts = NULL;
+    put(&accounts, 0, "", "");
+    put(&accounts, 1, "jm", "Jürgen Müller");
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        struct wording old = {.text = slice_from(examples[i].text), .number = examples[i].number};
+        LOCAL_BUF(out, MARKUP_MAX);
+        markup_preview(&out, &old, accounts);
+        assert_true(slice_is(buf_slice(&out), examples[i].shown));
+        buf_reset(&out);
+        markup_html_within(&out, &old, accounts, NULL, MARKUP_MAX);
+        assert_int_equal(slice_starts(buf_slice(&out), slice_of("<span")), examples[i].is_mention);
+    }
+    accounts_unref(accounts);
+}
+
+static void here_has_room_for_a_large_company_and_then_means_all(void **state)
+{
+    (void)state;
+    enum { PEOPLE = 3000, FEWER = 2000 };
+    struct accounts *accounts = NULL;
+    struct sender_id *active = mem_new_array(PEOPLE, sizeof *active);
+    struct command command = {.room = slice_of("tea"), .text = slice_of("@here")};
+    struct mention one;
+    for (size_t i = 0; i < PEOPLE; i++) {
+        put(&accounts, i + 1, "", "");
+        active[i] = numbered(i + 1);
+    }
+    LOCAL_BUF(list, MENTION_LIST_MAX);
+    mentions_resolve(&list, &command, accounts, slice_make(active, FEWER * sizeof *active));
+    struct slice rest = command.mentions = buf_slice(&list);
+    assert_true(mentions_next(&rest, &one));
+    assert_int_equal(one.ids.len, FEWER * sizeof *active);
+
+    struct command forwarded;
+    LOCAL_BUF(bytes, BATCH_BYTES_MAX);
+    command_encode(&bytes, &command);
+    rest = buf_slice(&bytes);
+    assert_int_equal(command_decode(&forwarded, &rest, NULL), 0);
+    assert_true(slice_equal(forwarded.mentions, command.mentions));
+    command.mentions.len = 0;
+    assert_int_equal(command_content(&forwarded), command_content(&command));
+
+    buf_reset(&list);
+    mentions_resolve(&list, &command, accounts, slice_make(active, PEOPLE * sizeof *active));
+    rest = buf_slice(&list);
+    assert_true(mentions_next(&rest, &one));
+    assert_int_equal(one.kind, MENTION_ALL);
+    mem_free(active);
+    accounts_unref(accounts);
+}
+
+static void a_list_must_fit_its_text(void **state)
+{
+    (void)state;
+    const struct slice id = slice_of("0123456789abcdef"), text = slice_of("@Jü x");
+    const struct mention wrong[] = {{.at = 0, .len = 1},
+                                    {.at = 1, .len = 2},
+                                    {.at = 5, .len = 2},
+                                    {.at = 1, .len = 3, .ids = id},
+                                    {.at = 1, .len = 3, .kind = MENTION_PERSON}};
+    LOCAL_BUF(list, MENTION_LIST_MAX);
+    for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
+        mentions_add(&list, &wrong[i]);
+        assert_false(mentions_are_lawful(buf_slice(&list), EVENT_MESSAGE_SENT, text));
+        buf_reset(&list);
+    }
+    mentions_add(&list, &(struct mention){.at = 1, .len = 3, .kind = MENTION_PERSON, .ids = id});
+    assert_true(mentions_are_lawful(buf_slice(&list), EVENT_MESSAGE_EDITED, text));
+    assert_false(mentions_are_lawful(buf_slice(&list), EVENT_ROOM_DESCRIBED, text));
+    assert_false(mentions_are_lawful(slice_make(list.at, list.len - 1), EVENT_MESSAGE_SENT, text));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(an_old_text_shows_only_mentions_that_reach_somebody),
+        cmocka_unit_test(here_has_room_for_a_large_company_and_then_means_all),
+        cmocka_unit_test(a_list_must_fit_its_text)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
