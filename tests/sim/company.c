@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "chat/markup/people.h"
 #include "chat/permissions.h"
 
 enum { OPERATOR = PEOPLE, OPEN_ROOMS = 2, NAMED_ROOMS = 4, NEWEST = 12 };
@@ -33,12 +34,27 @@ static unsigned anybody(struct company *company)
     return (unsigned)draw(&company->chance, PEOPLE);
 }
 
+/* The first node's accounts may be behind. A node that has not heard of format 4 makes no list. */
+static void resolve(struct buf *list, struct company *company, const struct command *command)
+{
+    const struct accounts *accounts = PICK(company, company->replicas).chat.accounts;
+    struct sender_id active[] = {company_id((unsigned)draw(&company->chance, 2)), company_id(2),
+                                 company_id(3)};
+    if (company->format >= 4 && accounts_enabled(accounts) && command_may_mention(command) &&
+        draw_chance(&company->chance, 90))
+        mentions_resolve(list, command, accounts,
+                         slice_make(active, draw(&company->chance, 4) * sizeof *active));
+}
+
 static void submit(struct company *company, unsigned person, struct command command)
 {
+    LOCAL_BUF(mentions, MENTION_LIST_MAX);
     command.sender_id = company_id(person);
     command.sender = slice_from(person == OPERATOR             ? OPERATOR_NAME
                                 : company->oracle.has_accounts ? ""
                                                                : company_logins[person]);
+    resolve(&mentions, company, &command);
+    command.mentions = buf_slice(&mentions);
     replicas_submit(company, &command);
 }
 
@@ -84,7 +100,8 @@ void company_found(struct company *company)
 
 static void write_text(struct doing *doing)
 {
-    static const char *const others[] = {"tea", "tea", "@all", "@nobody", "`@kari`", "@OLA,"};
+    static const char *const others[] = {"tea",     "tea",     "@all", "@here",
+                                         "@nobody", "`@kari`", "@OLA,"};
     struct company *company = doing->company;
     for (uint64_t left = draw_between(&company->chance, 1, 3); left > 0; left--) {
         uint64_t dice = draw(&company->chance, 10);

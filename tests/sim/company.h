@@ -16,6 +16,7 @@ enum { PEOPLE = 5, REPLICAS = 3, COMPANY_EVENTS = 1024 };
     X(FROM_CHECKPOINTS, "starts from a checkpoint")          \
     X(FOREIGN_CHECKPOINTS, "checkpoints of another history") \
     X(FETCHED_ERASED, "events fetched without a body")       \
+    X(LISTS, "texts with a list of mentions")                \
     X(RESTORES, "restores")                                  \
     X(WIPES, "wipes")
 

@@ -196,16 +196,48 @@ static size_t word_end(struct slice text, size_t at)
     return at;
 }
 
+static bool is_in_room(const struct oracle *oracle, const struct oracle_message *message)
+{
+    return message->is_broadcast || message->thread <= oracle->rooms[message->room].gone_number;
+}
+
+static struct oracle_meant *find_meant(struct oracle_message *message, const void *id)
+{
+    for (size_t i = 0; i < message->meant_count; i++)
+        if (sender_id_equal(&message->meant[i].id, id)) return &message->meant[i];
+    return NULL;
+}
+
+static void add_meant(struct oracle_message *message, const void *id, bool is_named)
+{
+    struct oracle_meant *meant = find_meant(message, id);
+    if (meant == NULL) {
+        assert(message->meant_count < ORACLE_WORDS);
+        meant = &message->meant[message->meant_count++];
+        *meant = (struct oracle_meant){.id = *(const struct sender_id *)id};
+    }
+    meant->is_named |= is_named;
+}
+
+static void read_list(const struct oracle *oracle, struct oracle_message *message,
+                      struct slice list)
+{
+    for (struct mention one; mentions_next(&list, &one);) {
+        if (one.kind != MENTION_PERSON && !is_in_room(oracle, message)) continue;
+        if (one.kind == MENTION_ALL) add_word(message, slice_of("all"), slice_of(""));
+        for (size_t at = 0; at < one.ids.len; at += sizeof(struct sender_id))
+            add_meant(message, one.ids.at + at, one.kind == MENTION_PERSON);
+    }
+}
+
 /* `text` follows an "@". */
 static void read_name(const struct oracle *oracle, struct oracle_message *message,
                       struct slice text)
 {
     size_t end = word_end(text, 0);
     struct slice one = slice_first(text, end), two = slice_of("");
-    if (slice_is(one, "all")) {
-        bool is_in_room =
-            message->is_broadcast || message->thread <= oracle->rooms[message->room].gone_number;
-        if (is_in_room) add_word(message, one, two);
+    if (slice_is(one, "all") || slice_is(one, "here")) {
+        if (is_in_room(oracle, message)) add_word(message, slice_of("all"), two);
         return;
     }
     if (oracle->has_accounts && end < text.len && text.at[end] == ' ' &&
@@ -222,13 +254,21 @@ static void take_text(const struct oracle *oracle, struct oracle_message *messag
     struct oracle_message before = *message;
     struct slice text = event->body;
     message->is_removed |= event->is_erased;
-    message->words_count = 0;
-    for (size_t i = 0; i < text.len; i++)
+    message->words_count = message->meant_count = 0;
+    read_list(oracle, message, event->mentions);
+    for (size_t i = 0; i < text.len && event->mentions.len == 0; i++)
         if (text.at[i] == '@' && (i == 0 || text.at[i - 1] == ' '))
             read_name(oracle, message, slice_skip(text, i + 1));
     for (size_t i = 0; i < message->words_count; i++) {
         const struct oracle_word *old = find_word(&before, message->words[i].text);
         message->words[i].since = old != NULL ? old->since : event->number;
+    }
+    const struct oracle_message *quoted = find(oracle, message->quoted);
+    for (size_t i = 0; i < message->meant_count; i++) {
+        struct oracle_meant *meant = &message->meant[i], *old = find_meant(&before, &meant->id);
+        meant->since = old != NULL ? old->since : event->number;
+        if (quoted != NULL && sender_id_equal(&quoted->sender, &meant->id))
+            meant->since = message->number;
     }
 }
 

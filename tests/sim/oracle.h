@@ -5,6 +5,7 @@
  * were written, while most nodes see some bodies only after their erasure.
  *
  * Its parser knows only the texts that the simulations write: ASCII words between single blanks.
+ * If a text has a stored list of mentions, the oracle believes that list.
  */
 #pragma once
 #include "chat/event.h"
@@ -39,14 +40,21 @@ struct oracle_word { /* what follows an "@": one word, or two */
     uint64_t since;                /* the message has had it from this event on */
 };
 
+struct oracle_meant { /* a person in the stored list of a text's mentions */
+    struct sender_id id;
+    uint64_t since;
+    bool is_named; /* not only by @here */
+};
+
 struct oracle_message {
     uint64_t number, seq, thread, quoted;
     int64_t at_ms;
     size_t room;
     struct sender_id sender;
     bool is_broadcast, is_removed;
-    size_t words_count;
-    struct oracle_word words[ORACLE_WORDS];
+    size_t words_count, meant_count;
+    struct oracle_word words[ORACLE_WORDS]; /* with a stored list, only "all" */
+    struct oracle_meant meant[ORACLE_WORDS];
 };
 
 struct oracle_marker {

@@ -82,6 +82,10 @@ static uint64_t mentioned_since(const struct question *q)
     for (size_t i = 0; i < message->words_count; i++)
         if (message->words[i].since > since && means(q, &message->words[i]))
             since = message->words[i].since;
+    for (size_t i = 0; i < message->meant_count; i++)
+        if (message->meant[i].since > since &&
+            sender_id_equal(&message->meant[i].id, &q->person->id))
+            since = message->meant[i].since;
     return since;
 }
 

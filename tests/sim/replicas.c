@@ -213,6 +213,7 @@ void replicas_submit(struct company *company, struct command *command)
     keep(leader, bytes);
     add_to_log(company, bytes);
     company->totals->applied[event.kind]++;
+    company->totals->facts[LISTS] += event.mentions.len > 0;
     if (leader->unstored_count == 1 && draw_chance(&company->chance, 80))
         project(company, leader, SIZE_MAX);
 }
