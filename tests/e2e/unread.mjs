@@ -212,7 +212,7 @@ test('a node has the mentions as soon as it is ready, also without a checkpoint'
   assert.deepEqual((await unread(three, 'per'))[room], counts(2, 2, 0));
 });
 
-test('a restarted node agrees with the others about a renamed person, and about a former outsider', limit, async () => {
+test('a renamed person and a former outsider have their mentions on all nodes, also after a restart', limit, async () => {
   const room = await create('ola', 'names', ['lisa']), hidden = await create('ola', 'hidden', [], { private: true });
   await as('lisa', 'PATCH /api/me', { name: 'Elisabeth Berg' });
   await say('ola', room, '@Elisabeth Berg, hello');
@@ -221,7 +221,7 @@ test('a restarted node agrees with the others about a renamed person, and about 
   await as('lisa', 'PATCH /api/me', { name: 'Elisabeth Dahl' });
   await as('ola', `PUT /api/rooms/${hidden}/members/lisa`);
   await restart(three);
-  await expect('lisa', { [room]: (await unread(one, 'lisa'))[room], [hidden]: counts(0, 0, 1) });
+  await expect('lisa', { [room]: counts(1, 1, 0), [hidden]: counts(0, 0, 1) });
 });
 
 test('leaving a room ends following its threads', limit, async () => {
