@@ -141,7 +141,7 @@ paths:
         '409':
           description: |
             `id_used`: the id belongs to another command. `too_many_reactions`: the message has 20
-            kinds, or 500 people chose this one. `too_many_edits`: it was edited 1,000 times.
+            kinds, or 10,000 people chose this one (500 before data format 4). `too_many_edits`: it was edited 1,000 times.
             `too_many_pins`: the room has 50 pinned messages.
             `not_yet`: the cluster needs `livetea finish-upgrade` first. `archived`: the room is
             read-only. For a room's settings also `room_exists`, `too_many_names`, `no_default` and

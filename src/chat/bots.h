@@ -15,7 +15,7 @@
 #include "chat/ids.h"
 
 enum {
-    BOTS_MAX = 64,
+    BOTS_MAX = 64,     /* before data format 4 */
     BOT_NAME_MAX = 32, /* bytes */
     BOT_SIZE = BOT_NAME_MAX + SHA256_SIZE + 8,
     BOTS_SIZE_MIN = 16,

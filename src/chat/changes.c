@@ -134,18 +134,25 @@ const struct reaction *changes_find_reaction(const struct changes *changes, stru
     return alike;
 }
 
+static uint32_t people_max(uint32_t format)
+{
+    return format >= 4 ? REACTION_PEOPLE_MAX : REACTION_PEOPLE_MAX_V3;
+}
+
 /* The number of reactions that the message can take, counting this one. */
 static uint32_t reactions_left(const struct changes *changes, const struct command *command)
 {
     uint32_t kinds_left = REACTIONS_MAX - (uint32_t)changes->reactions_count;
-    for (size_t i = 0; i < changes->reactions_count; i++) {
-        const struct reaction *reaction = &changes->reactions[i];
-        if (!slice_equal(reaction->emoji, slice_skip(command->text, 1))) continue;
-        uint32_t people_left = REACTION_PEOPLE_MAX - reaction->people;
-        if (reaction_is_by(reaction, &command->sender_id)) people_left++;
-        return people_left < kinds_left + 1 ? people_left : kinds_left + 1;
-    }
-    return kinds_left;
+    struct slice emoji = slice_skip(command->text, 1);
+    const struct reaction *reaction = changes_find_reaction(changes, emoji);
+    if (reaction == NULL || (command->format < 3 && !slice_equal(reaction->emoji, emoji)))
+        return kinds_left;
+    /* The store may be in a newer format than the caller knows. */
+    uint32_t most = reaction->people > REACTION_PEOPLE_MAX_V3 ? REACTION_PEOPLE_MAX
+                                                              : people_max(command->format);
+    uint32_t people_left = most - reaction->people;
+    if (reaction_is_by(reaction, &command->sender_id)) people_left++;
+    return people_left < kinds_left + 1 ? people_left : kinds_left + 1;
 }
 
 bool changes_take(const struct changes *changes, struct command *command)
@@ -175,8 +182,9 @@ static void add_reaction(struct buf *out, const struct reaction *reaction, uint3
     bool leaves = left_out < reaction->people;
     wire_put_text(out, reaction->emoji);
     wire_put(out, reaction->people - (leaves ? 1u : 0u) + (sender_id == NULL ? 0u : 1u), 2);
-    for (uint32_t i = 0; i < reaction->people; i++)
-        if (i != left_out) buf_append(out, reaction->ids + (size_t)ID * i, ID);
+    struct slice ids = slice_make(reaction->ids, (size_t)ID * reaction->people);
+    buf_add(out, leaves ? slice_first(ids, (size_t)ID * left_out) : ids);
+    if (leaves) buf_add(out, slice_skip(ids, (size_t)ID * (left_out + 1)));
     if (sender_id != NULL) buf_append(out, sender_id->bytes, ID);
 }
 
@@ -208,7 +216,7 @@ static void add_reactions(struct buf *out, const struct changes *changes, const 
         if (event != NULL && slice_equal(reaction->emoji, emoji)) {
             bool has_it = reaction_is_by(reaction, &event->sender_id);
             is_known = true;
-            if (is_added && !has_it && reaction->people < REACTION_PEOPLE_MAX)
+            if (is_added && !has_it && reaction->people < people_max(event->version))
                 sender_id = &event->sender_id;
             if (!is_added) place = place_of(reaction, &event->sender_id);
             if (place < reaction->people && reaction->people == 1) continue; /* the last one */

@@ -16,10 +16,11 @@
 #include "chat/event.h"
 
 enum {
-    REACTIONS_MAX = 20,        /* kinds of emoji on a message */
-    REACTION_PEOPLE_MAX = 500, /* people for each */
-    EDITS_MAX = 1000,          /* of one message */
-    REPLIES_MAX = 1000         /* in one thread */
+    REACTIONS_MAX = 20,           /* kinds of emoji on a message */
+    REACTION_PEOPLE_MAX = 10000,  /* people for each */
+    REACTION_PEOPLE_MAX_V3 = 500, /* the same before data format 4 */
+    EDITS_MAX = 1000,             /* of one message */
+    REPLIES_MAX = 1000            /* in one thread */
 };
 
 struct reaction {
@@ -67,7 +68,7 @@ bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sen
  * variation selectors, which some keyboards add and others do not. */
 const struct reaction *changes_find_reaction(const struct changes *changes, struct slice emoji);
 
-/* Can the message take this edit or reaction? Sets command->changes_left. */
+/* Can the message take this edit or reaction, in command->format? Sets command->changes_left. */
 bool changes_take(const struct changes *changes, struct command *command);
 
 /* Does this event show that the message `about` was removed? An erased edit does, too: only a

@@ -70,7 +70,7 @@ struct command {
     bool retried;     /* it may be in the log already; then the rate limit has a reserve */
     struct salt salt; /* random, for its event (event.h); the leader sets it */
     /* The data format whose rules apply to it: the version of its batch. The leader sets it before
-     * it judges the command; 0 until then. */
+     * it judges the command. On the first node it is 0, or the format that this node knows. */
     uint32_t format;
     /* not in the log */
     bool id_is_text;  /* the id was made from a text, which others may use too: ids.h */

@@ -41,7 +41,7 @@ enum subject {
     X(SKIP_REACTION_WITHOUT_PERSON, OF_REACTIONS, "reaction_without_person", "by nobody known")    \
     X(SKIP_REACTION_REPEATED, OF_REACTIONS, "reaction_repeated", "the same emoji under two names") \
     X(SKIP_REACTION_OVER_LIMIT, OF_REACTIONS, "reaction_over_limit",                               \
-      "over 20 kinds or 500 people")                                                               \
+      "over 20 kinds or 10,000 people")                                                            \
     X(SKIP_FILE_NOT_IN_EXPORT, OF_FILES, "file_not_in_export", "see 'livetea fetch slack'")        \
     X(SKIP_FILE_WRONG_SIZE, OF_FILES, "file_wrong_size", "perhaps a sign-in page")                 \
     X(SKIP_FILE_WITHHELD, OF_FILES, "file_withheld", "deleted, or hidden by Slack")                \

@@ -281,7 +281,7 @@ static void a_message_says_how_many_changes_it_can_take(void **state)
     struct command heart = {
         .kind = EVENT_REACTION_CHANGED, .text = slice_of("+\u2764"), .sender_id = maja};
     struct command edit = {.kind = EVENT_MESSAGE_EDITED, .text = slice_of("x")};
-    char people[REACTION_PEOPLE_MAX * sizeof maja] = {0};
+    static char people[REACTION_PEOPLE_MAX * sizeof maja];
     struct changes changes = {.edits_count = EDITS_MAX - 1};
     (void)fixture;
     assert_true(changes_take(&changes, &heart) && heart.changes_left == REACTIONS_MAX);
@@ -292,14 +292,41 @@ static void a_message_says_how_many_changes_it_can_take(void **state)
     changes.reactions_count = REACTIONS_MAX;
     assert_false(changes_take(&changes, &heart));
     changes.reactions[3] = (struct reaction){
-        .emoji = slice_of("\u2764"), .people = REACTION_PEOPLE_MAX - 1, .ids = people};
+        .emoji = slice_of("\u2764"), .people = REACTION_PEOPLE_MAX_V3 - 1, .ids = people};
     assert_true(changes_take(&changes, &heart) && heart.changes_left == 1);
     changes.reactions[3].people++;
+    assert_false(changes_take(&changes, &heart));
+    heart.format = 4;
+    assert_true(changes_take(&changes, &heart));
+    changes.reactions[3].people = REACTION_PEOPLE_MAX;
+    assert_false(changes_take(&changes, &heart));
+    changes.reactions_count = 4;
+    heart.text = slice_of("+\u2764\ufe0f"); /* the same emoji, which must not be dropped later */
     assert_false(changes_take(&changes, &heart));
     memcpy(people, &maja, sizeof maja);
     assert_true(changes_take(&changes, &heart));
     heart.text = slice_of("-\u2764");
     assert_true(changes_take(&changes, &heart) && heart.changes_left == 0);
+}
+
+static void an_event_has_the_limit_of_its_own_format(void **state)
+{
+    (void)state;
+    struct event event = {.kind = EVENT_REACTION_CHANGED, .body = slice_of("+\u2764")};
+    struct shared *value = NULL;
+    struct changes changes;
+    uint32_t person = 0;
+    for (event.version = 3; event.version <= 4; event.version++) {
+        for (int i = 0; i < REACTION_PEOPLE_MAX_V3 + 10; i++, person++) {
+            memcpy(event.sender_id.bytes, &person, sizeof person);
+            struct shared *before = value;
+            value = changes_apply(shared_slice_or_empty(before), &event);
+            shared_unref(before);
+        }
+        assert_true(changes_read(&changes, shared_slice(value)));
+        assert_int_equal(changes.reactions[0].people, event.version == 3 ? 500 : 1010);
+    }
+    shared_unref(value);
 }
 
 static void invalid_changes_are_rejected(void **state)
@@ -1103,6 +1130,7 @@ int main(void)
         STORE_TEST(a_change_that_would_not_count_is_looked_at_again),
         STORE_TEST(a_message_says_how_many_changes_it_can_take),
         STORE_TEST(invalid_changes_are_rejected),
+        STORE_TEST(an_event_has_the_limit_of_its_own_format),
         STORE_TEST(a_room_keeps_its_description),
         STORE_TEST(removed_messages_do_not_count_however_old_they_are),
         STORE_TEST(a_list_of_rooms_shows_the_newest_text),

@@ -245,6 +245,7 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
     int rv = 0;
     if (newest_named(command) != 0 && !is_cut_kind(command->kind) && has_format(msg->thread, 2)) {
         if (newest_named(command) > meta->number && !msg->has_all) return ERR_BUSY;
+        command->format = msg->thread->report->cluster.format;
         rv =
             about_check(msg->thread->reader, &msg->principal, command, &msg->about_text, rejection);
         /* The reaction may be so new that the store does not have it yet. */
