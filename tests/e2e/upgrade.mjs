@@ -15,6 +15,7 @@ import { postJson } from '../lib/http.mjs';
 import { fixtures, fromRelease, historyOf, hooksOption, noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { askRoom, mustAskRoom, outputOf } from '../lib/requests.mjs';
+import { must as mustAsk, signIn } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -168,6 +169,18 @@ for (const format of ['format-3', 'format-4']) describe(`what ${format} can hold
       await hasAll(node, known('alone'), { hasTokens: command === 'restore' });
     });
   }
+});
+
+test('the stored mentions of format-4 still mean a person who has changed her name', limit, async t => {
+  const { cluster } = await fromRelease('format-4', 'team', { options: usual() });
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  fs.rmSync(path.join(node.dataDir, 'projections')); // so the node counts from the events
+  await node.start().ready();
+  const eve = await signIn(node, 'eve');
+  assert.deepEqual((await mustAsk(node, 'GET /api/rooms/news/messages', eve)).messages,
+    JSON.parse(fs.readFileSync(path.join(fixtures, 'format-4/team.json'), 'utf8')));
+  assert.deepEqual((await mustAsk(node, 'GET /api/me/unread', eve)).rooms, [{ room: 'news', messages: 2, mentions: 2, replies: 0 }]);
 });
 
 // ---- beside nodes of the previous release ----

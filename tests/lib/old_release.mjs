@@ -14,7 +14,7 @@ import zlib from 'node:zlib';
 import { Cluster, top } from './cluster.mjs';
 import { until } from './wait.mjs';
 
-const kinds = { alone: 1, three: 3 };
+const kinds = { alone: 1, three: 3, team: 1 };
 export const fixtures = path.join(top, 'tests/fixtures');
 
 /* Test files run at the same time, but only one cluster can have the addresses. Resolves to a
