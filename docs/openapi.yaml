@@ -201,6 +201,42 @@ paths:
       security: *person
       responses: *membership
 
+  /api/rooms/{room}/threads/{number}/following:
+    parameters: [*room, {$ref: '#/components/parameters/number'}]
+    get:
+      tags: [Rooms]
+      operationId: getFollowing
+      summary: Whether you follow a thread
+      description: The number of a reply can stand for its thread.
+      security: *person
+      responses: &following
+        '200':
+          description: The state. Nobody else can see it.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [room, thread, following]
+                properties:
+                  room: {type: string}
+                  thread: {type: integer, format: int64, minimum: 1}
+                  following: {type: boolean}
+        '409':
+          description: '`accounts_off` in an open cluster, `not_yet` before `finish-upgrade`'
+          content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      tags: [Rooms]
+      operationId: setFollowing
+      summary: Follow or leave a thread
+      security: *person
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [following], properties: {following: {type: boolean}}}
+      responses: *following
+
   /api/rooms/{room}/messages:
     parameters: [*room]
     get:
@@ -1824,7 +1860,8 @@ components:
             description_removed, account_created, token_set, account_deactivated, room_created,
             room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
             messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
-            message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended]
+            message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended,
+            thread_followed]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}

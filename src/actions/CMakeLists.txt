@@ -1,3 +1,3 @@
 livetea_layer(actions
-    SOURCES deleting.c entering.c managing.c notifications.c own.c room_actions.c task.c
+    SOURCES deleting.c entering.c following.c managing.c notifications.c own.c room_actions.c task.c
     BELOW config push store chat base)

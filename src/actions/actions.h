@@ -17,6 +17,9 @@ extern const struct action action_enable, action_add, action_set_role, action_de
     action_add_bot, action_remove_bot, action_remove_picture;
 /* The same two for bots, but also in an open cluster. */
 extern const struct action action_add_program, action_remove_program;
+/* following.c */
+extern const struct action action_follow, action_show_following;
+
 /* room_actions.c */
 extern const struct action action_create_room, action_open_direct, action_change_room,
     action_add_members, action_remove_member;

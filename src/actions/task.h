@@ -44,6 +44,7 @@ struct action {
     const char *target;
     bool needs_accounts; /* it is rejected in an open cluster */
     bool manages_rooms;  /* the API checks that, and its room, before anything else */
+    bool is_projected;   /* it ends only after the projections have its events */
     bool has_password;   /* the field "password" or "new_password" */
     void (*plan)(struct task *task);
 };
@@ -70,6 +71,7 @@ struct task_step {
     enum event_kind kind;
     struct account_body body; /* the task fills in a proof's number, and a new password's hash */
     struct slice room;        /* for a command in a room, whose body is body.text */
+    uint64_t about;           /* the message that it names, or 0 */
     struct slice files;       /* a list (chat/files.h) */
     bool is_optional;         /* the task goes on if the chat rejects it */
     bool may_be_done;         /* the task goes on if another command has done it first */
@@ -105,6 +107,7 @@ struct task {
     uint64_t proof;               /* number of the password, identity or link that was checked */
     struct tally tally;           /* of a deletion */
     struct slice summary;         /* of a deletion: what it does, in sentences */
+    struct event first;           /* of the thread that it is about; only the head, and its room */
     bool is_unconfirmed;          /* the deletion was only counted */
 
     /* ---- for plans ---- */

@@ -107,6 +107,10 @@
       action_add_members, reply_room)                                                             \
     X(ROUTE_REMOVE_FROM_ROOM, "/api/rooms/:room/members/:login", ROUTE_DELETES, FOR_API,          \
       action_remove_member, reply_room)                                                           \
+    X(ROUTE_FOLLOWING, "/api/rooms/:room/threads/:number/following", ROUTE_READS, FOR_API,        \
+      action_show_following, reply_following)                                                     \
+    X(ROUTE_FOLLOW, "/api/rooms/:room/threads/:number/following", ROUTE_PUTS, FOR_API,            \
+      action_follow, reply_following)                                                             \
     X(ROUTE_RETENTION, "/api/retention", ROUTE_READS, FOR_ACCOUNTS, action_show_retention,        \
       reply_retention)                                                                            \
     X(ROUTE_RETAIN, "/api/retention", ROUTE_WRITES, FOR_ACCOUNTS, action_retain, reply_deletion)  \

@@ -17,6 +17,7 @@
  *   members_added         IDS                                    0
  *   member_removed        one id                                 0
  *   room_marked           "+" or "-", and a mark (membership.h)  0
+ *   thread_followed       "yes" or "no"                          the thread's first message
  *   messages_expired      "SEQ SENT_MS" of that message          the newest one that expires
  *   room_retention_set    a retention time (deletions.h)         0
  *   room_deleted          empty                                  0
@@ -142,7 +143,9 @@ enum kind_flag {
       KIND_SECRET | KIND_ERASABLE)                                                                 \
     X(EVENT_PUSH_SUBSCRIBED, "push_subscribed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                \
       KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)
+    X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                       \
+    X(EVENT_THREAD_FOLLOWED, "thread_followed", 4, SUBJECT_MEMBERS, BY_MEMBER, check_yes_or_no,    \
+      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE)
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };

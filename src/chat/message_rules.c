@@ -23,6 +23,7 @@ bool message_is_removed(const struct chat *chat, const struct command *command)
     const struct chat_room *room = chat_find_room(chat, command->room);
     if (room != NULL && command->about_seq != 0 && command->about_seq <= room->gone_seq)
         return true;
+    if (command->kind == EVENT_THREAD_FOLLOWED) return false; /* its replies stay */
     HASH_FIND(hh, chat->removed, &command->about, sizeof command->about, removed);
     return removed != NULL && removed->number >= chat->window.first;
 }

@@ -72,11 +72,12 @@ struct overview {
     uint64_t number;    /* of the newest event applied here */
     uint64_t behind;    /* events that are missing while this node is catching up; else 0 */
     enum overview_door door;
-    bool has_threads;  /* and pins: the cluster has data format 3 */
-    bool has_accounts; /* then each reader has their own list of rooms: my_rooms.h */
-    uint64_t goal;     /* with OVERVIEW_GAP: number of the last event that is missing */
-    uint64_t counted;  /* while the projections are first built, their last event; else 0 */
-    bool is_disk_full; /* stores nothing new until there is room again */
+    bool has_following; /* the cluster's data format lets people follow and leave threads */
+    bool has_threads;   /* and pins: the cluster has data format 3 */
+    bool has_accounts;  /* then each reader has their own list of rooms: my_rooms.h */
+    uint64_t goal;      /* with OVERVIEW_GAP: number of the last event that is missing */
+    uint64_t counted;   /* while the projections are first built, their last event; else 0 */
+    bool is_disk_full;  /* stores nothing new until there is room again */
     enum health health;
     char summary[HEALTH_SUMMARY_MAX]; /* "All 3 nodes are up. Any one may fail." */
     char leader[NODE_NAME_MAX + 1];   /* or empty */

@@ -208,6 +208,7 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
                                 .is_thread = true,
                                 .title = "Thread",
                                 .thread = live->reader->thread,
+                                .author = found.messages[0].event.sender_id,
                                 .wanted = wanted,
                                 .first_unread = find_unread(live, &changes)};
         panel->focus = wanted != live->reader->thread ? wanted : panel->first_unread;

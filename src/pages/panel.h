@@ -23,6 +23,7 @@ struct panel {
     uint64_t first_unread;   /* the reply below the "New" line, or 0 */
     uint64_t focus;          /* the message to scroll to; 0 = the end */
     uint64_t earlier, later; /* the nearest replies that are not shown, or 0 */
+    struct sender_id author; /* of the first message */
     bool takes_replies;
 };
 

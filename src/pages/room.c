@@ -24,6 +24,7 @@
 #include "pages/room_shared.h"
 #include "pages/thread_marks.h"
 #include "pages/visitor.h"
+#include "projections/threads.h"
 
 enum {
     MOVED_SHOWN_MS = 8000,
@@ -290,6 +291,14 @@ static void thread_seen(struct live_event *event)
         panel_saw(model->panel, event->live, params_number(event->params, "number", 0));
 }
 
+static void follow(struct live_event *event)
+{
+    if (page_account(event->live) == NULL) return;
+    page_act(event, &(struct deed){.action = &action_follow,
+                                   .room = route_room(event->live->route),
+                                   .params = event->params});
+}
+
 static void load(struct live_event *event, struct page_place place)
 {
     struct chat_model *model = event->page;
@@ -367,6 +376,7 @@ static const struct page_event events[] = {
     {"read", .handle = mark_read},
     {"mark_unread", .handle = mark_unread},
     {"thread_seen", .handle = thread_seen, .fields = seen_fields},
+    {"follow", .handle = follow},
     {"set_name", .handle = visitor_set_name},
     {"join", .action = &action_add_members},
     {"notify", .handle = belonging_notify, .fields = notify_fields},
@@ -470,6 +480,7 @@ struct room_page { /* the template's fields, for a single rendering */
     struct visitor_view v;
     struct panel panel;
     struct slice earlier_replies, later_replies;
+    const char *following, *not_following; /* "true" and "false"; NULL without a Follow switch */
     bool may_reply;
     uint64_t line, missed, page_from, page_to;
     bool at_start, may_write;
@@ -573,6 +584,19 @@ static void fill_panel(struct room_page *view, const struct panel *panel, struct
     view->later_replies = reply_address(view, room, panel->later);
 }
 
+static void fill_following(struct room_page *view, const struct panel *panel,
+                           const struct live *live)
+{
+    const struct overview *overview = shared_of(live)->sidebar.overview;
+    if (!panel->is_thread || page_account(live) == NULL || !overview->has_following) return;
+    struct event first = {
+        .number = panel->thread, .sender_id = panel->author, .room = route_room(live->route)};
+    bool is_followed = threads_is_followed(page_host(live->host)->projections,
+                                           &live->session->principal.id, &first);
+    view->following = is_followed ? "true" : "false";
+    view->not_following = is_followed ? "false" : "true";
+}
+
 /* `shared` may be a page of older messages, of which only the room is used. */
 static void fill(struct room_page *view, const struct chat_model *model,
                  const struct room_shared *shared)
@@ -602,6 +626,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (!view->v.has_name) view->hint = view->v.name_hint;
     fill_steps(view, model->visitor.live);
     if (model->panel != NULL) fill_panel(view, model->panel, shared->room);
+    if (model->panel != NULL) fill_following(view, model->panel, model->visitor.live);
     fill_back(view, model->visitor.live->route);
     fill_strip(view, model);
 }

@@ -17,6 +17,7 @@ void projections_init(struct projections *projections)
                                         [TABLE_NAMES] = TREE_OF(name_row, hash),
                                         [TABLE_REPLIES] = TREE_OF(reply_row, number),
                                         [TABLE_FOLLOWERS] = TREE_OF(follower_row, thread),
+                                        [TABLE_CALLS] = TREE_OF(call_row, number),
                                         [TABLE_LEAVERS] = TREE_OF(leaver_row, room)}};
 }
 

@@ -26,7 +26,7 @@
 #include "chat/event.h"
 #include "projections/tree.h"
 
-enum { PROJECTIONS_VERSION = 1 };
+enum { PROJECTIONS_VERSION = 2 };
 
 /* Takes a struct room_id, room_key or sender_id. */
 static inline uint64_t short_id(const void *id)
@@ -87,9 +87,18 @@ struct reply_row { /* unless the reply is removed */
     uint64_t seq; /* if the room shows it, too; else 0 */
 };
 
+#define NOT_FOLLOWED (UINT64_MAX / 2) /* above any event's number */
+
 struct follower_row {
     uint64_t person, room, thread;
-    uint64_t since; /* the replies after this event concern the person */
+    uint64_t since; /* the replies after this event concern the person; or NOT_FOLLOWED */
+    uint64_t own;   /* the same without the person's calls */
+    uint64_t left;  /* the event by which the person last left the thread or its room, or 0 */
+};
+
+struct call_row { /* a mention by id in a thread, which makes the person follow */
+    uint64_t room, thread, person, number;
+    uint64_t since; /* of its mention_row */
 };
 
 struct leaver_row {
@@ -106,6 +115,7 @@ enum {
     TABLE_NAMES,
     TABLE_REPLIES,
     TABLE_FOLLOWERS,
+    TABLE_CALLS,
     TABLE_LEAVERS,
     PROJECTION_TABLES
 };
@@ -133,7 +143,7 @@ bool projections_may_notify(const struct projections *projections, const struct 
 enum projection_part {
     CHANGED_LINES,   /* the room has more or fewer messages that count */
     CHANGED_MENTION, /* `subject` is the target that has more or fewer mentions in the room */
-    CHANGED_THREAD,  /* `subject` is the thread that has more or fewer replies */
+    CHANGED_THREAD,  /* `subject` is the thread that has more or fewer replies or followers */
     CHANGED_ROOM     /* anything in the room may have changed */
 };
 

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/belonging.h"
+#include "pages/thread_marks.h"
 #include "site/form_page.h"
 
 enum { ROWS_MAX = 500 };
@@ -179,6 +180,11 @@ static bool on_success(struct form_page *page)
         return true;
     }
     const struct room_card *card = catalog_find(page->ctx->catalog, task->room);
+    if (task->action == &action_follow) {
+        thread_marks_add_address(&page->text, task->room, task->first.number);
+        form_page_redirect(page, form_page_keep(page));
+        return true;
+    }
     if (card != NULL && task_field(task, "then").len > 0) {
         form_page_redirect(page, card->path);
         return true;
@@ -189,9 +195,13 @@ static bool on_success(struct form_page *page)
 void handle_room_settings(struct request_context *ctx, const struct http_request *request)
 {
     static const struct form forms[] = {
-        {"change", &action_change_room, "Saved."},   {"add", &action_add_members, "Saved."},
-        {"remove", &action_remove_member, "Saved."}, {"retain", &action_retain_room, "Saved."},
-        {"delete", &action_delete_room, "Saved."},   {0},
+        {"change", &action_change_room, "Saved."},
+        {"add", &action_add_members, "Saved."},
+        {"remove", &action_remove_member, "Saved."},
+        {"retain", &action_retain_room, "Saved."},
+        {"delete", &action_delete_room, "Saved."},
+        {"follow", &action_follow, NULL},
+        {0},
     };
     if (accounts_enabled(ctx->accounts) && site_lacks_room(ctx, ctx->match.values[0])) return;
     struct form_page *page = form_page_new(ctx, request, show);

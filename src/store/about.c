@@ -13,6 +13,8 @@ static enum chat_rejection judge(const struct principal *principal, const struct
     struct changes changes;
     if (!slice_equal(message->room, command->room)) return CHAT_NO_MESSAGE;
     command->about_seq = message->seq;
+    if (command->kind == EVENT_THREAD_FOLLOWED)
+        return message->thread == 0 ? CHAT_ACCEPTED : CHAT_NO_MESSAGE;
     if (!changes_read(&changes, message->changes) || changes.is_removed) return CHAT_REMOVED;
     if (!may_change_message(principal, command, message)) return CHAT_NOT_YOURS;
     if (command->kind == EVENT_REACTION_REMOVED)

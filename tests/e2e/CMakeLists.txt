@@ -58,6 +58,7 @@ foreach(name checkers search hooks hidden_room names rooms_api api_changes comma
 endforeach()
 
 foreach(name admin api backfill bots checkpoints cluster_port conformance containers erased files_cli
+    following
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes office slack_omissions unread unwell ws_cases)

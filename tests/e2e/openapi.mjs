@@ -328,6 +328,8 @@ describe('a cluster answers as described', () => {
     const as = token => async (name, status, more) =>
       JSON.parse((await api.ask(one, name, status, { headers: token ? { authorization: `Bearer ${token}` } : {}, ...more })).text);
     const operator = as(team.token());
+    const closed = await operator('GET /api/rooms/{room}/threads/{number}/following', 409, { params: { room: 'lobby', number: 1 } });
+    assert.match(JSON.stringify(closed), /accounts_off/);
     const { id } = await until('accounts are enabled', () => operator('POST /api/accounts/enable', 201), 30_000, 100);
     await operator('POST /api/accounts', 201, { body: { login: 'kari', name: 'Kari', password } });
     const session = await as()('POST /api/sessions', 201, { body: { login: 'kari', password } }), kari = as(session.token);
@@ -369,6 +371,8 @@ describe('a cluster answers as described', () => {
     await kari(`PUT ${member}`, 200, { params: { ...params, login: 'ola' } });
     assert.deepEqual((await ola(`GET ${members}`, 200, { params })).members.map(({ login }) => login).sort(), ['alerts', 'kari', 'ola']);
     await ola(`DELETE ${member}`, 403, { params });
+    const { number } = await ola('POST /api/rooms/{room}/messages', 201, { params, body: { text: 'tea?' } });
+    await kari('PUT /api/rooms/{room}/threads/{number}/following', 200, { params: { ...params, number }, body: { following: true } });
     await kari('PATCH /api/rooms/{room}', 200, { params, body: { name: 'Old plans', starred: true, muted: true, hidden: true, notify: 'all', archived: true } });
     await kari(`DELETE ${member}`, 200, { params });
     await ola(`DELETE ${member}`, 409, { params: await kari('POST /api/direct', 200, { body: { with: ['ola'] } }) });

@@ -103,14 +103,26 @@ static enum oracle_state judge_mention(const struct question *q)
 
 /* ---- threads ---- */
 
+/* Has this message named the person since they last left the room, and before the reply? */
+static bool calls(const struct question *q, const struct oracle_message *message)
+{
+    for (size_t i = 0; i < message->meant_count && !message->is_removed; i++) {
+        const struct oracle_meant *meant = &message->meant[i];
+        if (meant->is_named && sender_id_equal(&meant->id, &q->person->id) && !is_own(q, message))
+            return meant->since > q->member->left && meant->since < q->message->number;
+    }
+    return false;
+}
+
 /* Did the person follow the reply's thread before it, and have they not left the room since? */
 static bool follows(const struct question *q)
 {
     const struct oracle_message *first = oracle_message(q->oracle, q->message->thread);
     if ((is_own(q, first) || q->member->is_partner) && first->number > q->member->left) return true;
-    for (const struct oracle_message *other = first; other < q->message; other++)
-        if (other->thread == first->number && is_own(q, other) && other->number > q->member->left)
-            return true;
+    for (const struct oracle_message *other = first; other < q->message; other++) {
+        if (other != first && other->thread != first->number) continue;
+        if ((is_own(q, other) && other->number > q->member->left) || calls(q, other)) return true;
+    }
     return false;
 }
 

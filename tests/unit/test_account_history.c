@@ -250,7 +250,8 @@ static void erased_bodies_change_no_account(void **state)
         check_copies(*state);
     }
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-        if (!is_conversation_kind(kind) && !is_deletion_kind(kind) && counts[kind] < SEEDS)
+        if (!is_conversation_kind(kind) && !is_deletion_kind(kind) && !kind_has(kind, KIND_ABOUT) &&
+            counts[kind] < SEEDS)
             fail_msg("only %u of %s", counts[kind], event_kinds[kind].type.at);
 }
 

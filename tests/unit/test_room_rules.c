@@ -49,7 +49,8 @@ static void outsiders_get_the_answer_for_a_missing_room(void **state)
         assert_false(may_read(fixture, person, missing));
         for (enum event_kind kind = 0; person != OLA && kind < EVENT_KINDS; kind++) {
             bool is_tried = kind == EVENT_MESSAGE_SENT || kind == EVENT_ROOM_DESCRIBED ||
-                            (is_management_kind(kind) && kind != EVENT_ROOM_CREATED);
+                            (is_management_kind(kind) && kind != EVENT_ROOM_CREATED &&
+                             !kind_has(kind, KIND_ABOUT));
             if (!is_tried) continue;
             EXPECT(CHAT_NO_ROOM, PRIVATE_KEY, person, kind, good_body(kind, person));
             EXPECT(CHAT_NO_ROOM, missing, person, kind, good_body(kind, person));

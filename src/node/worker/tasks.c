@@ -81,6 +81,14 @@ static void finish(void *owner)
     mem_free(run);
 }
 
+/* The commands are done even if the projections are late. */
+static void on_projected(void *owner, int status)
+{
+    struct run *run = owner;
+    if (status != 0 && run->task->steps_count == 0) task_reject(run->task, CHAT_BUSY);
+    finish(run);
+}
+
 /* ---- the commands ---- */
 
 static void take_result(struct run *run, enum event_kind kind, const struct outcome *outcome)
@@ -145,7 +153,10 @@ static void send_next(void *owner)
     struct run *run = owner;
     struct task *task = run->task;
     if (task->outcome.status != 0 || task->is_unconfirmed || run->steps_done == task->steps_count) {
-        finish(run);
+        if (task->outcome.status == 0 && task->action->is_projected)
+            web_thread_await_projections(run->thread, on_projected, run);
+        else
+            finish(run);
         return;
     }
     struct task_step *step = &task->steps[run->steps_done];
@@ -157,6 +168,7 @@ static void send_next(void *owner)
     account_body_add(&text, step->kind, &step->body);
     struct submission submission = {.command = {.kind = step->kind,
                                                 .room = step->room,
+                                                .about = step->about,
                                                 .text = step->body.text,
                                                 .files = step->files},
                                     .on_outcome = on_outcome,
