@@ -36,11 +36,6 @@ void projections_close(struct projections *projections)
     projections_init(projections);
 }
 
-const struct room_row *projections_room(const struct projections *projections, uint64_t room)
-{
-    return tree_find(&projections->tables[TABLE_ROOMS], &(struct room_row){.room = room});
-}
-
 bool projections_may_notify(const struct projections *projections, const struct event *event)
 {
     struct room_key key;
@@ -53,17 +48,6 @@ bool projections_may_notify(const struct projections *projections, const struct 
                              .number = is_message(event) ? event->number : event->about};
     return (room != NULL && room->is_direct && is_message(event)) ||
            tree_first(&projections->tables[TABLE_TARGETS], &any, 2) != NULL;
-}
-
-void projecting_note(const struct projecting *p, enum projection_part kind, uint64_t subject)
-{
-    struct projection_change change = {.room = p->room.room, .kind = kind, .subject = subject};
-    if (p->news == NULL) return;
-    struct buf *changes = &p->news->changes;
-    bool is_repeated =
-        changes->len >= sizeof change &&
-        memcmp(changes->at + changes->len - sizeof change, &change, sizeof change) == 0;
-    if (!is_repeated) buf_append(changes, &change, sizeof change);
 }
 
 void projections_apply(struct projections *projections, const struct fact *fact,

@@ -36,3 +36,8 @@ void project_room(struct projecting *p)
     p->room = *room;
     if (p->gone_seq != 0) projecting_note(p, CHANGED_ROOM, 0);
 }
+
+const struct room_row *projections_room(const struct projections *projections, uint64_t room)
+{
+    return tree_find(&projections->tables[TABLE_ROOMS], &(struct room_row){.room = room});
+}
