@@ -6,7 +6,7 @@
 #include "base/wire.h"
 #include "nodes.h"
 
-enum { PATIENCE_MS = 60000, ANYBODY = COMPUTERS_MAX };
+enum { PATIENCE_MS = 60000, ANY_NODE = COMPUTERS_MAX };
 
 /* ---- nodes ---- */
 
@@ -63,7 +63,7 @@ static void ask(unsigned at, struct change *change, enum change_kind kind, unsig
 {
     const struct computer *member = &cluster.computers[about];
     *change = (struct change){.request = {.kind = kind, .on_changed = on_changed}};
-    if (about != ANYBODY) {
+    if (about != ANY_NODE) {
         snprintf(change->request.name, sizeof change->request.name, "%s", member->name);
         snprintf(change->request.address, sizeof change->request.address, "%s", member->address);
     }
@@ -488,7 +488,7 @@ static void leadership_goes_where_it_is_asked_to(void **state)
     until_done(other, CHANGE_TRANSFER, to);
     assert_int_equal(leader(), to);
     refuses(to, CHANGE_TRANSFER, to, "leads_already");
-    until_done(to, CHANGE_TRANSFER, ANYBODY);
+    until_done(to, CHANGE_TRANSFER, ANY_NODE);
     assert_int_not_equal(leader(), to);
     refuses(to, CHANGE_TRANSFER, join(to, "tea-4"), "not_voter");
 }
