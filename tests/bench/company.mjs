@@ -51,11 +51,19 @@ async function timeToReady(node) {
 
 /* ---- people ---- */
 
-async function call(node, cookie, method, where, value = {}) {
-  const body = JSON.stringify(value), headers = { cookie, origin: node.url, 'content-type': 'application/json', 'content-length': body.length };
+async function call(node, token, method, where, value = {}) {
+  const body = JSON.stringify(value), headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json', 'content-length': body.length };
   const answer = await request(`${node.url}/api/${where}`, { method, body, headers, ms: 60_000 });
   if (answer.status >= 300) throw new Error(`${method} ${where}: ${answer.status} ${answer.text}`);
   return { ...JSON.parse(answer.text), status: answer.status };
+}
+
+/* Resolves to a person's cookie, and their token for the API. */
+async function enter(node, number) {
+  const cookie = await signIn(node, number), page = await Page.open(node.url, '/-/settings', { cookie });
+  const csrf = /name="_csrf_token" value="([^"]+)"/.exec(page.html)[1];
+  const { text } = await page.postForm('/-/settings', { _csrf_token: csrf, do: 'token' });
+  return { cookie, token: /lvt_[\w-]+/.exec(text)[0] };
 }
 
 async function openPage(node, cookie, where) {
@@ -121,8 +129,9 @@ async function sizes(node, cookies, as) {
   return { reply, change };
 }
 
-async function run(cluster, company, cookies, release) {
-  const [node] = cluster.nodes, as = (person, ...rest) => call(node, cookies[person], ...rest), { zipf } = randomFrom(4);
+async function run(cluster, company, people, release) {
+  const cookies = people.map(({ cookie }) => cookie);
+  const [node] = cluster.nodes, as = (person, ...rest) => call(node, people[person].token, ...rest), { zipf } = randomFrom(4);
   fs.rmSync(node.dataDir, { recursive: true, force: true });
   node.program = release.program;
   const empty = await timeToReady(node);
@@ -144,7 +153,7 @@ async function run(cluster, company, cookies, release) {
 
 /* ---- the data ---- */
 
-/* Leaves the data of both releases. Resolves to the cookies and the first build's figures. */
+/* Leaves the data of both releases. Resolves to the people and the first build's figures. */
 async function prepare(cluster, company, people, messages, [before, now]) {
   const [node] = cluster.nodes, at = name => path.join(cluster.dir, name), numbers = Array.from({ length: people }, (_, number) => number);
   const keep = async ({ kept }) => {
@@ -158,7 +167,7 @@ async function prepare(cluster, company, people, messages, [before, now]) {
   fs.mkdirSync(node.dir, { recursive: true });
   execFileSync(before.program, ['import', 'slack', at('export.zip'), '--people', at('people.tsv'), '--data-dir', node.dataDir, '--node-name', node.name], { stdio: 'pipe' });
   await Object.assign(node, { program: before.program }).start(fillOptions).ready(120_000);
-  const cookies = await forEachNumber(people, number => signIn(node, number));
+  const entered = await forEachNumber(people, number => enter(node, number));
   await keep(before);
   cluster.options.push(...teamOptions);
   const from = performance.now();
@@ -167,7 +176,7 @@ async function prepare(cluster, company, people, messages, [before, now]) {
   const build = performance.now() - from;
   await cluster.finishUpgrade();
   await keep(now);
-  return { cookies, build, checkpoint: fs.statSync(path.join(now.kept, 'projections')).size };
+  return { entered, build, checkpoint: fs.statSync(path.join(now.kept, 'projections')).size };
 }
 
 const rows = {
@@ -181,10 +190,10 @@ async function measureSize(people, messages, repeats) {
   const cluster = await Cluster.prepare({ nodes: 1, options: [...options] }), company = planCompany(people);
   const releases = [oldRelease('0.3.0'), program].map((one, i) => ({ program: one, kept: path.join(cluster.dir, `kept-${i}`), runs: [] }));
   try {
-    const { cookies, build, checkpoint } = await prepare(cluster, company, people, messages, releases);
+    const { entered, build, checkpoint } = await prepare(cluster, company, people, messages, releases);
     for (let round = 1; round <= repeats; round++) {
       say(`round ${round} of ${repeats}`);
-      for (const release of releases) release.runs.push(await run(cluster, company, cookies, release));
+      for (const release of releases) release.runs.push(await run(cluster, company, entered, release));
     }
     const line = (what, ...cells) => what.padEnd(46) + cells.map(cell => cell.padStart(12)).join('');
     const text = [line(`${people} people, ${messages} messages`, '0.3.0', 'now', 'ratio'), ...Object.entries(rows).map(([name, what]) => {

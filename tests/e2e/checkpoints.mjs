@@ -41,7 +41,7 @@ test('a node is not ready until its counts are right', limit, async t => {
   node.env = { TEA_TEST_PROJECT_UP_TO: '3' };
   node.start();
   await until('it says what it waits for', async () =>
-    /\[-]caught_up counting unread messages: at event 3 of/.test((await request(`${node.url}/readyz`).catch(() => ({}))).text));
+    /\[-]caught_up counting unread messages: at event 3 of/.test((await request(`${node.url}/readyz?verbose`).catch(() => ({}))).text));
   await node.kill();
   node.env = {};
   await node.start().ready();
@@ -87,7 +87,7 @@ test('a removed mention leaves the checkpoint of a running node', limit, async t
   await node.stop();
   assert.ok(fs.readFileSync(fileOf(node)).includes(bytesOf('whistleblower')));
   await node.start().ready();
-  assert.equal((await node.admin('DELETE', `/api/cluster/rooms/lobby/messages/${number}`)).status, 200);
+  assert.equal((await node.admin('DELETE', `rooms/lobby/messages/${number}`)).status, 200);
   await until('the name is gone', () => !fs.readFileSync(fileOf(node)).includes(bytesOf('whistleblower')));
 });
 
