@@ -75,7 +75,8 @@ set(parsers base/repair.c chat/accounts.c chat/room.c slack/blocks.c slack/colou
     slack/emoji.c slack/message.c slack/mrkdwn.c slack/rich_text.c slack/text.c base/buf.c base/clock.c base/err.c base/fold.c base/json.c
     base/mem.c base/text.c base/unseen.c chat/chat.c chat/search.c base/params.c chat/markup/blocks.c
     pages/table.c pages/lists.c pages/markup.c chat/markup/names.c pages/pages.c chat/markup/spans.c
-    chat/markup/url.c web/http.c api/slack_body.c chat/split.c chat/markup/people.c pages/sidebar.c base/crypto.c)
+    chat/markup/url.c web/http.c api/slack_body.c chat/split.c chat/markup/people.c
+    pages/sidebar.c base/crypto.c chat/account.c chat/mentions.c)
 list(TRANSFORM parsers PREPEND ${CMAKE_SOURCE_DIR}/src/)
 set(emoji_list ${CMAKE_BINARY_DIR}/src/tools/emoji_list.c)
 set_source_files_properties(${emoji_list} PROPERTIES GENERATED ON)
@@ -88,7 +89,7 @@ target_compile_definitions(costs PRIVATE _GNU_SOURCE)
 # -g0: valgrind 3.19 cannot read clang's debug information.
 target_compile_options(costs PRIVATE -O3 -g0 -ffunction-sections -fdata-sections -Wall -Wextra)
 target_link_options(costs PRIVATE -Wl,--gc-sections)
-target_link_libraries(costs PRIVATE PkgConfig::JANSSON PkgConfig::UTF8PROC)
+target_link_libraries(costs PRIVATE PkgConfig::CRYPTO PkgConfig::JANSSON PkgConfig::UTF8PROC)
 add_dependencies(costs livetea_pages livetea_emoji_list) # for the files that the build generates
 add_test(NAME fuzz.costs COMMAND costs)
 set_tests_properties(fuzz.costs PROPERTIES LABELS fuzz TIMEOUT 600 COST 50) # or it ends last, alone
