@@ -107,6 +107,12 @@ async function toggleMember(room, by, login) {
   if (!room.members.delete(login)) room.members.set(login, { since: last, joinedAt: room.messages.length });
 }
 
+async function choose(room, login, first, following) {
+  await as(login, `PUT /api/rooms/${room.key}/threads/${first.number}/following`, { following });
+  last = await level();
+  (first.choices ??= []).push({ login, following, number: last });
+}
+
 async function act() {
   const room = pick(rooms), login = pick([...room.members.keys()]), dice = draw(100);
   const message = pick([...room.messages.filter(other => !other.isRemoved).slice(-8), undefined]);
@@ -115,9 +121,11 @@ async function act() {
     await write(room, login, {});
   } else if (dice < 27) {
     await write(room, login, { quoted: message });
-  } else if (dice < 55) {
+  } else if (dice < 36) {
+    await choose(room, login, message.thread ?? message, draw(2) === 0);
+  } else if (dice < 60) {
     await write(room, login, { thread: message.thread ?? message });
-  } else if (dice < 70) {
+  } else if (dice < 72) {
     await read(pick(cluster.up), login, room.key, message.number, Boolean(message.thread));
   } else if (dice < 79) {
     await toggleMember(room, login, pick(Object.keys(people)));

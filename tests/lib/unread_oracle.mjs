@@ -4,7 +4,8 @@
 //   room      { key, isDirect, messages, members: Map(login => member), left: Map(login => event) }
 //   member    { since: event, joinedAt: seq, isMuted }
 //   message   { number, seq, sender, thread: message, inRoom, quoted: message, isRemoved,
-//               words: Map(word after an @ => the event since which the text has it) }
+//               words: Map(word after an @ => the event since which the text has it),
+//               choices: [{ login, following, number }] about its thread }
 import { roomKey, threadKey } from './read_positions.mjs';
 
 const isLine = message => !message.thread || message.inRoom;
@@ -18,9 +19,11 @@ function mentionedSince(room, message, login) {
 }
 
 function follows(room, reply, login) {
+  const choices = (reply.thread.choices ?? []).filter(choice => choice.login === login);
+  const left = Math.max(room.left.get(login) ?? 0, ...choices.filter(choice => !choice.following).map(choice => choice.number));
   const reasons = room.messages.filter(other => other === reply.thread || other.thread === reply.thread)
-    .filter(other => other.sender === login || (room.isDirect && other === reply.thread)).map(other => other.number);
-  return reasons.some(number => number > (room.left.get(login) ?? 0) && number < reply.number);
+    .map(other => (other.sender === login || (room.isDirect && other === reply.thread) ? other.number : !other.isRemoved && other.words.get(login)));
+  return [...reasons, ...choices.map(choice => choice.number)].some(number => number > left && number < reply.number);
 }
 
 function countRoom(room, login, markerAt) {

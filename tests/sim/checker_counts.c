@@ -50,6 +50,8 @@ bool counts_draw_marker(struct oracle_marker *marker, const struct oracle *oracl
     } else if (message->thread != 0) {
         marker->key = marker_of_thread(message->thread);
         marker->position = message->number + draw(chance, 2);
+        if (dice < 40 && oracle->has_accounts)
+            marker->key = marker_of_threads(message->thread, (unsigned)draw(chance, 3));
     }
     return oracle_is_reader(oracle, person);
 }

@@ -158,6 +158,14 @@ static void change_own(struct doing *doing)
     if (doing->command.kind == EVENT_MESSAGE_EDITED) write_text(doing);
 }
 
+static void follow(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message == NULL) return;
+    doing->command.about = message->thread != 0 ? message->thread : message->number;
+    buf_add(doing->text, slice_from(draw_chance(&doing->company->chance, 50) ? "yes" : "no"));
+}
+
 static void react(struct doing *doing)
 {
     const struct oracle_message *message = choose_message(doing);
@@ -239,6 +247,7 @@ static const struct {
              {20, EVENT_MESSAGE_EDITED, change_own},
              {12, EVENT_MESSAGE_REMOVED, change_own},
              {2, EVENT_REACTION_CHANGED, react},
+             {20, EVENT_THREAD_FOLLOWED, follow},
              {3, EVENT_MESSAGES_EXPIRED, expire},
              {1, EVENT_ROOM_DELETED, delete_room},
              {10, EVENT_ROOM_CREATED, create},

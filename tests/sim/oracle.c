@@ -12,6 +12,7 @@ void oracle_forget(struct oracle *oracle)
 {
     mem_free(oracle->people);
     mem_free(oracle->messages);
+    mem_free(oracle->choices);
     *oracle = (struct oracle){.markers = oracle->markers, .markers_count = oracle->markers_count};
 }
 
@@ -289,6 +290,13 @@ static void take_message(struct oracle *oracle, size_t room, const struct event 
     if (!oracle->has_accounts) set_lower(person_of(oracle, &event->sender_id)->name, event->sender);
 }
 
+static void take_choice(struct oracle *oracle, const struct event *event)
+{
+    oracle->choices = with_space(oracle->choices, oracle->choices_count, sizeof *oracle->choices);
+    oracle->choices[oracle->choices_count++] = (struct oracle_choice){
+        event->sender_id, event->number, event->about, slice_is(event->body, "yes")};
+}
+
 void oracle_take(struct oracle *oracle, const struct event *event)
 {
     assert(event->number == oracle->number + 1);
@@ -303,6 +311,7 @@ void oracle_take(struct oracle *oracle, const struct event *event)
     if (about != NULL && event->kind == EVENT_MESSAGE_REMOVED) about->is_removed = true;
     switch ((int)event->kind) {
     case EVENT_MESSAGE_SENT: take_message(oracle, room, event); break;
+    case EVENT_THREAD_FOLLOWED: take_choice(oracle, event); break;
     case EVENT_MESSAGES_EXPIRED: oracle->rooms[room].gone_number = event->about; break;
     case EVENT_ROOM_DELETED: delete_room(oracle, room, event->number); break;
     case EVENT_ROOM_CREATED:

@@ -57,6 +57,12 @@ struct oracle_message {
     struct oracle_meant meant[ORACLE_WORDS];
 };
 
+struct oracle_choice { /* somebody has followed or left a thread */
+    struct sender_id person;
+    uint64_t number, thread;
+    bool is_yes;
+};
+
 struct oracle_marker {
     struct sender_id person;
     struct room_key key;
@@ -69,8 +75,9 @@ struct oracle { /* begins as zeros */
     struct oracle_room rooms[ORACLE_ROOMS];
     struct oracle_person *people;
     struct oracle_message *messages; /* by rising number */
+    struct oracle_choice *choices;
     struct oracle_marker *markers;
-    size_t rooms_count, people_count, messages_count, markers_count;
+    size_t rooms_count, people_count, messages_count, choices_count, markers_count;
 };
 
 void oracle_close(struct oracle *oracle);

@@ -35,7 +35,10 @@ static bool has_passed_in_room(const struct question *q)
 
 static bool has_passed_in_thread(const struct question *q)
 {
-    return q->message->number < position_of(q, marker_of_thread(q->message->thread));
+    uint64_t number = q->message->number, thread = q->message->thread;
+    for (unsigned level = 0; level < THREAD_LEVELS; level++)
+        if (number < position_of(q, marker_of_threads(thread, level))) return true;
+    return number < position_of(q, marker_of_thread(thread));
 }
 
 static bool has_marked_unread(const struct question *q)
@@ -103,25 +106,41 @@ static enum oracle_state judge_mention(const struct question *q)
 
 /* ---- threads ---- */
 
-/* Has this message named the person since they last left the room, and before the reply? */
-static bool calls(const struct question *q, const struct oracle_message *message)
+/* The person's last choice of this kind about the thread before the event `before`, or 0. */
+static uint64_t last_choice(const struct question *q, bool is_yes, uint64_t before)
 {
-    for (size_t i = 0; i < message->meant_count && !message->is_removed; i++) {
-        const struct oracle_meant *meant = &message->meant[i];
-        if (meant->is_named && sender_id_equal(&meant->id, &q->person->id) && !is_own(q, message))
-            return meant->since > q->member->left && meant->since < q->message->number;
+    uint64_t last = 0;
+    for (size_t i = 0; i < q->oracle->choices_count; i++) {
+        const struct oracle_choice *choice = &q->oracle->choices[i];
+        if (choice->thread == q->message->thread && choice->is_yes == is_yes &&
+            choice->number < before && sender_id_equal(&choice->person, &q->person->id))
+            last = choice->number;
     }
-    return false;
+    return last;
 }
 
-/* Did the person follow the reply's thread before it, and have they not left the room since? */
-static bool follows(const struct question *q)
+/* The event since which a message has the person's id by name, or 0. */
+static uint64_t named_since(const struct question *q, const struct oracle_message *message)
+{
+    for (size_t i = 0; i < message->meant_count && !message->is_removed; i++)
+        if (message->meant[i].is_named && sender_id_equal(&message->meant[i].id, &q->person->id))
+            return message->meant[i].since;
+    return 0;
+}
+
+/* Is there a reason to follow before this event, and after the person last left thread or room? */
+static bool follows(const struct question *q, uint64_t before)
 {
     const struct oracle_message *first = oracle_message(q->oracle, q->message->thread);
-    if ((is_own(q, first) || q->member->is_partner) && first->number > q->member->left) return true;
-    for (const struct oracle_message *other = first; other < q->message; other++) {
+    const struct oracle_message *end = q->oracle->messages + q->oracle->messages_count;
+    uint64_t left = last_choice(q, false, UINT64_MAX);
+    if (q->member->left > left) left = q->member->left;
+    if (last_choice(q, true, before) > left) return true;
+    if (q->member->is_partner && first->number > left) return true;
+    for (const struct oracle_message *other = first; other < end; other++) {
         if (other != first && other->thread != first->number) continue;
-        if ((is_own(q, other) && other->number > q->member->left) || calls(q, other)) return true;
+        uint64_t since = is_own(q, other) ? other->number : named_since(q, other);
+        if (since > left && since < before) return true;
     }
     return false;
 }
@@ -129,8 +148,8 @@ static bool follows(const struct question *q)
 /* A reply that the room shows is read there, too, and does not count twice. */
 static enum oracle_state judge_reply(const struct question *q, enum oracle_state mention)
 {
-    if (q->message->thread <= q->room->gone_number || q->member->is_muted || !follows(q))
-        return ORACLE_NOTHING;
+    if (q->message->thread <= q->room->gone_number || q->member->is_muted) return ORACLE_NOTHING;
+    if (!follows(q, q->message->number)) return ORACLE_NOTHING;
     if (q->message->is_broadcast && (has_passed_in_room(q) || mention != ORACLE_NOTHING))
         return ORACLE_READ;
     return q->message->number < q->all || has_passed_in_thread(q) ? ORACLE_READ : ORACLE_UNREAD;

@@ -205,6 +205,7 @@ void replicas_submit(struct company *company, struct command *command)
     command->at_ms = (int64_t)company->commands * EVENT_GAP_MS;
     command->salt.is_set = true;
     command->format = leader->chat.format = company->format;
+    if (command_format(command) > company->format) return;
     if (!check_about(leader, command, &text) ||
         chat_judge(&leader->chat, command) != CHAT_ACCEPTED ||
         chat_apply(&leader->chat, command, leader->chat.number + 1, &event) != CHAT_APPLIED)
