@@ -72,7 +72,7 @@ struct overview {
     uint64_t number;    /* of the newest event applied here */
     uint64_t behind;    /* events that are missing while this node is catching up; else 0 */
     enum overview_door door;
-    bool has_following; /* the cluster's data format lets people follow and leave threads */
+    bool has_following; /* the data format has following, and the projections are built */
     bool has_threads;   /* and pins: the cluster has data format 3 */
     bool has_accounts;  /* then each reader has their own list of rooms: my_rooms.h */
     uint64_t goal;      /* with OVERVIEW_GAP: number of the last event that is missing */

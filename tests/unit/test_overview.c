@@ -179,6 +179,7 @@ static struct presence *presence;
 static bool hides_addresses;
 static struct slice shown[OVERVIEW_SHOWN_MAX];
 static size_t shown_count;
+static uint64_t counted;
 
 static const struct overview *make(void)
 {
@@ -189,6 +190,7 @@ static const struct overview *make(void)
                                    .presence = presence,
                                    .shown = shown,
                                    .shown_count = shown_count,
+                                   .counted = counted,
                                    .hides_addresses = hides_addresses,
                                    .self = "tea-1",
                                    .messages_per_second = none,
@@ -198,6 +200,19 @@ static const struct overview *make(void)
     shared_unref(bytes);
     bytes = overview_make(&input);
     return overview_of(bytes);
+}
+
+static void following_is_not_offered_during_the_first_build(void **state)
+{
+    (void)state;
+    uint32_t format = chat.format;
+    members("Lff");
+    chat.format = 4;
+    counted = 1;
+    assert_false(make()->has_following);
+    counted = 0;
+    assert_true(make()->has_following);
+    chat.format = format;
 }
 
 static void addresses_of_the_cluster_can_be_hidden(void **state)
@@ -349,6 +364,7 @@ int main(void)
         cmocka_unit_test(a_slow_disk_is_named_with_and_without_a_leader),
         cmocka_unit_test(a_forming_cluster_says_what_it_waits_for),
         cmocka_unit_test(a_node_that_is_not_a_member_says_only_that),
+        cmocka_unit_test(following_is_not_offered_during_the_first_build),
         cmocka_unit_test(addresses_of_the_cluster_can_be_hidden),
         PROMISE("P12", the_door_is_closed_while_events_are_missing),
         cmocka_unit_test(a_nodes_lag_is_measured_from_the_highest_known_number),
