@@ -18,6 +18,7 @@
  *   :for={tag <- m.tags}        the same inside another loop
  *   :key={...}                  on a private :for outside other loops: a diff has only the items
  *                               that have changed. Items are compared whole, so the key is not read
+ *   <each :for={...}>           only in a <style>: repeats its text, and has no tags of its own
  *   <%!-- ... --%>              a comment, not sent
  *   <%!-- include: side.heex --%>  inserts that file, which must close all elements it opens
  *   <%!-- csrf: @v.csrf --%>    names the token for the forms after it
@@ -335,6 +336,13 @@ static bool is_stream_container(struct place place)
     return true;
 }
 
+static void push_element(struct element made)
+{
+    if (c.elements_count == ELEMENTS_MAX) fail(made.place, "elements are nested too deep");
+    made.source = c.source;
+    c.elements[c.elements_count++] = made;
+}
+
 static void start_tag(void)
 {
     static const char *const voids[] = {"area",  "base", "br",   "col",    "embed", "hr",  "img",
@@ -369,16 +377,33 @@ static void start_tag(void)
         if (opens_block) pop_block();
         return;
     }
-    if (c.elements_count == ELEMENTS_MAX) fail(place, "elements are nested too deep");
     bool keeps_space = is_one_of(name, spacious) || (element() != NULL && element()->keeps_space);
     bool is_stream = is_stream_container(place);
-    c.elements[c.elements_count++] = (struct element){.name = name,
-                                                      .place = place,
-                                                      .source = c.source,
-                                                      .opens_block = opens_block,
-                                                      .keeps_space = keeps_space,
-                                                      .has_no_elements = is_one_of(name, texts),
-                                                      .is_stream = is_stream};
+    push_element((struct element){.name = name,
+                                  .place = place,
+                                  .opens_block = opens_block,
+                                  .keeps_space = keeps_space,
+                                  .has_no_elements = is_one_of(name, texts),
+                                  .is_stream = is_stream});
+}
+
+static void start_each(void)
+{
+    struct place place = c.source->place;
+    take(1);
+    struct slice name = take_while(is_tag_name);
+    read_attributes();
+    if (find_special(":for") == NULL || c.attributes_count > 1u + (find_special(":key") != NULL) ||
+        next() != '>')
+        fail(place, "expected <each :for={...}> or <each :for={...} :key={...}>");
+    take(1);
+    begin_block(name, place);
+    push_element((struct element){.name = name,
+                                  .place = place,
+                                  .opens_block = true,
+                                  .keeps_space = true,
+                                  .has_no_elements = true,
+                                  .has_no_tags = true});
 }
 
 static void end_tag(void)
@@ -390,16 +415,17 @@ static void end_tag(void)
     if (name.len == 0 || next() != '>') fail(place, "not an end tag");
     take(1);
     struct element *open = element();
-    unsigned outer = c.outer == NULL ? 0 : c.elements_outer;
-    if (open == NULL || c.elements_count <= outer)
+    if (open == NULL || c.elements_count <= c.source->elements_outer)
         fail(place, "</%.*s> closes nothing", (int)name.len, name.at);
     if (!slice_equal(open->name, name))
         fail(place, "</%.*s> before the end of <%.*s> from line %u", (int)name.len, name.at,
              (int)open->name.len, open->name.at, open->place.line);
     if (open->is_stream && !open->has_child) fail(place, "a stream needs an element with :for");
-    add_text(slice_of("</"));
-    add_text(name);
-    add_text(slice_of(">"));
+    if (!open->has_no_tags) {
+        add_text(slice_of("</"));
+        add_text(name);
+        add_text(slice_of(">"));
+    }
     c.elements_count--;
     if (open->opens_block) pop_block();
 }
@@ -408,7 +434,6 @@ static void end_tag(void)
 
 static void include(struct slice name, struct place place)
 {
-    if (c.outer != NULL) fail(place, "an include inside an included template");
     char path[PATH_MAX_BYTES];
     const char *slash = strrchr(c.source->path, '/');
     int folder = slash == NULL ? 0 : (int)(slash - c.source->path) + 1;
@@ -416,9 +441,9 @@ static void include(struct slice name, struct place place)
         snprintf(path, sizeof path, "%.*s%.*s", folder, c.source->path, (int)name.len, name.at);
     if (len < 0 || (size_t)len >= sizeof path) fail(place, "the path is too long");
     struct source *inner = open_source(path, place);
-    c.outer = c.source;
+    inner->outer = c.source;
+    inner->elements_outer = c.elements_count;
     c.source = inner;
-    c.elements_outer = c.elements_count;
 }
 
 static void comment(void)
@@ -480,13 +505,10 @@ static void brace(void)
 
 static void end_of_source(void)
 {
-    unsigned outer = c.outer == NULL ? 0 : c.elements_outer;
     struct element *open = element();
-    if (c.elements_count > outer)
+    if (c.elements_count > c.source->elements_outer)
         fail(open->place, "<%.*s> is not closed", (int)open->name.len, open->name.at);
-    if (c.outer == NULL) return;
-    c.source = c.outer;
-    c.outer = NULL;
+    if (c.source->outer != NULL) c.source = c.source->outer;
 }
 
 static bool is_plain(char byte)
@@ -498,7 +520,9 @@ static void content(void)
 {
     const struct element *inside = element();
     bool in_text = inside != NULL && inside->has_no_elements;
-    if (in_text && next() == '<' && !ahead("</") && !ahead("<%")) {
+    if (in_text && slice_is(inside->name, "style") && ahead("<each ")) {
+        start_each();
+    } else if (in_text && next() == '<' && !ahead("</") && !ahead("<%")) {
         add_text(take(1));
     } else if (ahead("<%")) {
         comment();
@@ -525,7 +549,7 @@ static void content(void)
 static void compile(void)
 {
     push_block(BLOCK_ROOT, SCOPE_NONE, c.source->place);
-    while (rest().len > 0 || c.outer != NULL) {
+    while (rest().len > 0 || c.source->outer != NULL) {
         if (rest().len == 0)
             end_of_source();
         else

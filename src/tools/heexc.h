@@ -35,6 +35,8 @@ struct source {
     char path[PATH_MAX_BYTES];
     struct slice text;
     struct place place;
+    struct source *outer;    /* the one that includes it, or NULL */
+    unsigned elements_outer; /* elements that were open when it began */
 };
 
 struct expression {
@@ -72,6 +74,7 @@ struct element {
     struct place place;
     struct source *source;
     bool opens_block, keeps_space, has_no_elements;
+    bool has_no_tags;          /* is an <each> */
     bool is_stream, has_child; /* is the container of a stream, and has its one child */
 };
 
@@ -92,9 +95,9 @@ struct compiler {
     unsigned fragments_count;
     struct source sources[SOURCES_MAX];
     unsigned sources_count;
-    struct source *source, *outer; /* the one being read, and the one that includes it */
+    struct source *source; /* the one being read */
     struct element elements[ELEMENTS_MAX];
-    unsigned elements_count, elements_outer; /* elements open when the include began */
+    unsigned elements_count;
     struct block blocks[BLOCKS_MAX];
     unsigned blocks_count;
     struct attribute attributes[ATTRIBUTES_MAX];

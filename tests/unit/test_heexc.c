@@ -161,6 +161,19 @@ static void holes_have_slots_by_scope(void **state)
     assert_non_null(strstr(made, "(void)shared_at;"));
 }
 
+static void a_loop_in_a_style_has_no_tags(void **state)
+{
+    (void)state;
+    expect_made("<style>a{}<each :for={one <- @rules} :key={one}>{one}</each></style>",
+                "render_keyed_list(r, page->rules_count");
+    assert_null(strstr(made, "each"));
+    expect_error("<style><each :if={@a}></each></style>", "page.heex:1:8: error: expected <each");
+    expect_error("<style><each :for={a <- @b} id=\"c\"></each></style>",
+                 "page.heex:1:8: error: expected <each");
+    expect_error("<script><each :for={a <- @b}>{@c}</each></script>",
+                 "page.heex:1:30: error: a <script> cannot contain");
+}
+
 static void an_include_is_inserted_and_listed_for_the_build(void **state)
 {
     char dependencies[512];
@@ -176,7 +189,10 @@ static void an_include_is_inserted_and_listed_for_the_build(void **state)
     expect_error("<nav><%!-- include: sidebar.heex --%>",
                  "sidebar.heex:1:1: error: </nav> closes nothing");
     write_file("sidebar.heex", "<%!-- include: sidebar.heex --%>");
-    expect_error("<%!-- include: sidebar.heex --%>", "sidebar.heex:1:1: error: an include inside");
+    expect_error("<%!-- include: sidebar.heex --%>", "sidebar.heex:1:1: error: too many includes");
+    write_file("sidebar.heex", "<li :for={one <- @rows}><%!-- include: row.heex --%></li>");
+    write_file("row.heex", "<b>{one.name}</b>");
+    expect_made("<ul><%!-- include: sidebar.heex --%></ul>", "page->rows[i0].name");
     expect_error("\n <%!-- include: no.heex --%>", "page.heex:2:2: error: cannot open no.heex");
 }
 
@@ -309,8 +325,8 @@ static int start(void **state)
 
 static int stop(void **state)
 {
-    static const char *const names[] = {"page.heex", "page.heex.h", "page.d", "sidebar.heex",
-                                        "said"};
+    static const char *const names[] = {"page.heex",    "page.heex.h", "page.d",
+                                        "sidebar.heex", "row.heex",    "said"};
     char path[128];
     (void)state;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
@@ -331,6 +347,7 @@ int main(void)
         cmocka_unit_test(elements_without_content_may_close_themselves),
         cmocka_unit_test(bytes_become_c_and_json),
         cmocka_unit_test(holes_have_slots_by_scope),
+        cmocka_unit_test(a_loop_in_a_style_has_no_tags),
         cmocka_unit_test(an_include_is_inserted_and_listed_for_the_build),
         cmocka_unit_test(unmatched_tags_are_reported_with_their_position),
         cmocka_unit_test(there_are_no_expressions),
