@@ -37,7 +37,6 @@ static void mount(struct live *live, struct topic *topic)
     live->topic = topic;
     topic->users++;
     live->page = mem_new(view->page_size);
-    live->hashes = mem_new_array(hashes_count(view), sizeof *live->hashes);
     if (view->mount != NULL) view->mount(live, live->page);
 }
 
@@ -48,11 +47,15 @@ static void unmount(struct live *live)
     if (view->unmount != NULL) view->unmount(live, live->page);
     live->topic->users--;
     mem_free(live->page);
+    live->page = NULL;
+}
+
+static void forget_sent(struct live *live)
+{
     mem_free(live->hashes);
     render_rows_free(live->rows);
-    live->rows = NULL;
-    live->page = NULL;
     live->hashes = NULL;
+    live->rows = NULL;
 }
 
 /* Unsubscribes the live, unmounts its page, and removes it from the host. */
@@ -78,6 +81,7 @@ void live_close(struct live *live)
     live->channel->live = NULL;
     channel_page_joined(live->channel);
     detach(live);
+    forget_sent(live);
     forget_wishes(live);
     live_waits_abandon(&live->waits);
     mem_free(live->route);
@@ -86,22 +90,26 @@ void live_close(struct live *live)
 
 /* ---- replies ---- */
 
-/* Adds the title to the object that is open in the scratch buffer, if it has changed or `always`.
- * Returns true if it did. */
-static bool add_title(struct live *live, bool always)
+/* Adds the title to the object that `r` has written, if it has changed or `always`. Returns true if
+ * it did. The output ends with an object in any case. */
+static bool add_title(struct live *live, const struct render *r, bool always)
 {
     const struct view *view = live->view;
-    struct buf *out = live->host->scratch;
     struct buf *title = live->host->words;
     uint64_t *slot = &live->hashes[hashes_count(view) - 1];
 
     buf_reset(title);
     view->title(title, live->page, live->topic->shared);
     uint64_t hash = hash_keyed(title->at, title->len) | 1;
-    if (!always && hash == *slot) return false;
+    bool is_added = always || hash != *slot;
     *slot = hash;
-    json_add_text(out, "t", buf_slice(title));
-    return true;
+    if (r->changed)
+        buf_truncate(r->out, r->out->len - 1);
+    else
+        buf_add_char(r->out, '{');
+    if (is_added) json_add_text(r->out, "t", buf_slice(title));
+    buf_add_char(r->out, '}');
+    return is_added;
 }
 
 void live_crash(struct live *live)
@@ -139,12 +147,7 @@ static void send_changes(struct live *live, const struct live_ref *ref)
     r.stream_at = live->stream_at;
     view->render(&r, live->page, has_stream ? live->stream_shared : live->topic->shared);
 
-    if (r.changed)
-        buf_truncate(out, out->len - 1);
-    else
-        buf_add_char(out, '{');
-    bool changed = add_title(live, false) || r.changed;
-    buf_add_char(out, '}');
+    bool changed = add_title(live, &r, false) || r.changed;
     if (out->overflowed) {
         crash(live);
     } else if (changed) {
@@ -236,12 +239,15 @@ static void send_spliced(struct live *live, size_t splice_at, const struct spans
     shared_unref(behind);
 }
 
-/* Answers a join or a patch with the whole tree. If that does not fit, sends nothing and returns
- * false. */
-static bool send_tree(struct live *live)
+/* Answers a join or a patch with the whole tree. If the client has another page of this view, it
+ * keeps the statics and the private holes that are the same. Sends nothing and returns false if the
+ * reply does not fit. */
+static bool send_page(struct live *live)
 {
     const struct view *view = live->view;
     struct topic *topic = live->topic;
+    enum render_mode mode = live->hashes == NULL ? RENDER_TREE : RENDER_DIFF;
+    if (mode == RENDER_TREE) live->hashes = mem_new_array(hashes_count(view), sizeof *live->hashes);
     encode_stream(topic, live->host->scratch);
     struct buf *out = channel_begin(live->channel, live_ref_text(&live->join_ref),
                                     live_ref_text(&live->ref), "phx_reply");
@@ -251,20 +257,20 @@ static bool send_tree(struct live *live)
     struct render r;
     struct spans spans;
     spans.count = 0;
-    render_init(&r, RENDER_TREE, RENDER_ALL, out);
+    render_init(&r, mode, RENDER_ALL, out);
     r.spans = wants_gzip(live) ? &spans : NULL;
     r.private_hashes = live->hashes;
     r.rows = &live->rows;
     /* If there are other readers, the topic's hashes describe the last broadcast. This reply may
      * contain newer values, so it must not change them. */
     r.shared_hashes = topic->readers == NULL ? topic->hashes : NULL;
+    if (r.shared_hashes != NULL) /* the client has none of them */
+        memset(r.shared_hashes, 0, view->template->shared_slots * sizeof *r.shared_hashes);
     r.stream_reset = live->is_patch;
     r.stream_json = topic->stream_json;
     view->render(&r, live->page, topic->shared);
 
-    buf_truncate(out, out->len - 1);
-    add_title(live, true);
-    buf_add_char(out, '}');
+    add_title(live, &r, true);
     if (!live->is_patch) {
         json_add_text(out, "liveview_version", slice_from(channel_client_version));
     }
@@ -303,7 +309,7 @@ static void render_first(struct live *live)
         live_close(live);
         return;
     }
-    if (!send_tree(live)) {
+    if (!send_page(live)) {
         log_error("page does not fit into an answer", "view=%s", live->view->name);
         live_rejected(live, "too large");
         return;
@@ -457,6 +463,7 @@ void live_patch(struct live *live, const struct live_ref *ref, const struct live
     forget_wishes(live);
     if (was_patching) reply_ok(live, &live->ref); /* the user left that page before it came */
 
+    if (target->view != live->view) forget_sent(live);
     live->ref = *ref;
     live->is_patch = true;
     set_target(live, target);

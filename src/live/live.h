@@ -115,7 +115,7 @@ struct live {
     struct topic *topic;           /* NULL until it is opened */
     struct live *next_reader, *prev_reader;
     void *page;       /* view->page_size bytes; NULL until it is opened */
-    uint64_t *hashes; /* view->template->private_slots of them, and one more for the title */
+    uint64_t *hashes; /* of the private slots and the title; NULL until the client has this view */
     struct render_rows *rows; /* the hashes of its keyed lists */
     void *host_data;          /* for the host */
     struct live_ref ref;      /* of the join or patch that is being answered */

@@ -484,7 +484,7 @@ void render_list_end(struct render *r)
 bool render_stream(struct render *r)
 {
     if (!render_hole(r, RENDER_STREAM, 0)) return false;
-    if (r->mode != RENDER_TREE || r->stream_json == NULL) return true;
+    if (r->stream_json == NULL) return true;
     start_node(r);
     r->splice_at = r->out->len;
     buf_add(r->out, r->stream_reset ? slice_of(",true]}") : slice_of("]}"));

@@ -5,7 +5,7 @@
  * output:
  *
  *   RENDER_HTML   the page for a GET: statics and escaped values in turn
- *   RENDER_TREE   the whole tree for a join or a patch: {"0":..,"s":[..]}
+ *   RENDER_TREE   the whole tree for a join, or for another view: {"0":..,"s":[..]}
  *   RENDER_DIFF   only what has changed since the last time, or nothing
  *
  * A hole is private (it reads the reader's own model), shared (it reads @shared, which is the same
@@ -89,7 +89,7 @@ struct render {
     int stream_at;              /* -1 appends the stream's items, 0 prepends them */
     bool stream_reset;          /* the client must empty the stream first */
     bool stream_updates;        /* pages that do not have an item of the stream must not add it */
-    struct shared *stream_json; /* TREE: the stream as render_init_stream made it, or NULL */
+    struct shared *stream_json; /* not HTML: the stream as render_init_stream made it, or NULL */
     size_t splice_at; /* offset in `out` for stream_json, which the caller adds; SIZE_MAX = none */
     bool changed;     /* something was written */
     /* HTML, TREE: gets the parts of the output that may be compressed, or is NULL. They are the

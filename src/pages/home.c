@@ -7,6 +7,7 @@
 #include "chat/room.h"
 #include "pages/markup.h"
 #include "pages/pages.h"
+#include "pages/paging.h"
 #include "pages/sidebar.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
@@ -23,7 +24,6 @@ struct home_room {
 };
 
 struct home_section {
-    struct my_section of;
     struct home_room *rooms;
     size_t rooms_count;
 };
@@ -169,8 +169,10 @@ static const struct page_event events[] = {
 
 struct home_page {
     struct visitor_view v;
-    struct home_section *sections; /* only with accounts */
-    size_t sections_count;
+    struct home_section starred, rooms, direct; /* only with accounts */
+    bool has_rooms;
+    const char *direct_title, *no_direct;
+    struct paging paging;
     struct slice room_hint, strip, strip_class;
 };
 
@@ -203,19 +205,31 @@ static struct home_room own_room(const struct my_room *from, const struct live *
     return room;
 }
 
+/* The pages after the first list only older conversations. */
+static struct home_section section_of(const struct my_section *from, const struct live *live,
+                                      struct arena *arena)
+{
+    struct home_section section = {
+        .rooms = arena_take(arena, (from->rooms_count + 1) * sizeof *section.rooms)};
+    for (size_t i = 0; i < from->rooms_count; i++) {
+        if (live->route->pages_before == 0 || from->rooms[i].is_older)
+            section.rooms[section.rooms_count++] = own_room(&from->rooms[i], live, arena);
+    }
+    return section;
+}
+
 static void fill_sections(struct home_page *view, const struct live *live)
 {
     struct my_rooms *mine = &view->v.mine;
-    view->sections = arena_take(&mine->arena, sizeof *view->sections * 3);
-    for (; view->sections_count < mine->sections_count; view->sections_count++) {
-        struct home_section *section = &view->sections[view->sections_count];
-        section->of = mine->sections[view->sections_count];
-        section->rooms_count = section->of.rooms_count;
-        section->rooms =
-            arena_take(&mine->arena, (section->rooms_count + 1) * sizeof *section->rooms);
-        for (size_t i = 0; i < section->rooms_count; i++)
-            section->rooms[i] = own_room(&section->of.rooms[i], live, &mine->arena);
-    }
+    bool is_first = live->route->pages_before == 0;
+    if (!mine->has_sections) return;
+    view->starred = section_of(&mine->starred, live, &mine->arena);
+    view->rooms = section_of(&mine->rooms, live, &mine->arena);
+    view->direct = section_of(&mine->direct, live, &mine->arena);
+    view->has_rooms = is_first;
+    view->direct_title = is_first ? "Direct messages" : "Older direct messages";
+    view->no_direct = is_first ? "None yet." : "There are no more conversations.";
+    view->paging = paging_links(live->route, "/", mine->has_next_page, &mine->arena);
 }
 
 static void home_view_render(struct render *r, const void *page, const void *at)

@@ -8,10 +8,12 @@
 #include "base/text.h"
 #include "chat/marker.h"
 #include "pages/pages.h"
+#include "pages/paging.h"
 #include "projections/lines.h"
 
 enum { SHOWN_MAX = 99, CSS_MAX = 768 * 1024, TITLE_SHOWN_MAX = 160 };
 enum { STARRED, ROOMS, DIRECT };
+enum { TAG_NEW = 1 }; /* in a listing: the reader has never opened the room */
 
 static unsigned flags_of(const struct membership *membership)
 {
@@ -37,19 +39,25 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     room->kind = "";
 }
 
-static void write_mark(char text[ROOM_MARK], uint64_t room)
+/* The highest bits of a room's short id, so tags have the order of a summary's rows. */
+static uint32_t tag_of(uint64_t room)
+{
+    return (uint32_t)(room >> 32) & ~(uint32_t)TAG_NEW;
+}
+
+static void write_mark(char text[ROOM_MARK], uint32_t tag)
 {
     static const char digits[] = "0123456789abcdef";
     text[0] = 'r';
     text[1] = '-';
-    for (size_t i = 2; i < ROOM_MARK; i++, room >>= 4)
-        text[i] = digits[room & 0xf];
+    for (size_t i = 2; i < ROOM_MARK; i++, tag >>= 4)
+        text[i] = digits[tag & 0xf];
 }
 
 static struct slice classes_of(const struct my_room *room, struct arena *arena)
 {
     char text[] = "r-00000000 muted";
-    write_mark(text, short_id(&room->card->id));
+    write_mark(text, tag_of(short_id(&room->card->id)));
     bool is_muted = (flags_of(room->membership) & MEMBERSHIP_MUTED) != 0;
     return arena_keep(arena, slice_make(text, is_muted ? sizeof text - 1 : ROOM_MARK));
 }
@@ -148,11 +156,17 @@ static void tell_apart(struct my_room *rooms, size_t count, const struct live *l
     }
 }
 
-/* Marks the read conversations after the newest ones as older, and keeps `older_max` of those.
- * Returns true if there are any. */
-static bool leave_out_older(struct gathering *all, const struct summary *summary, size_t older_max)
+static bool is_home(const struct page_route *route)
 {
-    size_t kept = 0, read = 0;
+    return route->room_len == 0 && route->page == PAGE_home;
+}
+
+/* Marks the read conversations after the newest ones as older. Keeps those that this page lists. */
+static void leave_out_older(struct my_rooms *mine, struct gathering *all,
+                            const struct summary *summary, const struct page_route *route)
+{
+    size_t kept = 0, read = 0, first = MY_CONVERSATIONS_MAX + paging_first(route, MY_OLDER_MAX);
+    size_t end = is_home(route) ? first + MY_OLDER_MAX : first;
     qsort(all->rooms, all->count, sizeof *all->rooms, by_activity);
     for (size_t i = 0; i < all->count; i++) {
         struct my_room room = all->rooms[i];
@@ -160,25 +174,19 @@ static bool leave_out_older(struct gathering *all, const struct summary *summary
         bool is_read = room.section == DIRECT && unread.mentions + unread.replies == 0;
         read += is_read;
         room.is_older = is_read && read > MY_CONVERSATIONS_MAX && room.current.len == 0;
-        if (!room.is_older || read <= MY_CONVERSATIONS_MAX + older_max) all->rooms[kept++] = room;
+        if (!room.is_older || (read > first && read <= end)) all->rooms[kept++] = room;
     }
     all->count = kept;
-    return read > MY_CONVERSATIONS_MAX;
+    mine->has_older = read > MY_CONVERSATIONS_MAX;
+    mine->has_next_page = read > end;
 }
 
 static void make_sections(struct my_rooms *mine, const struct live *live,
                           const struct my_summary *summary)
 {
-    static const struct my_section empty[] = {
-        {.title = "Starred"},
-        {.title = "Rooms",
-         .add_path = "/-/rooms",
-         .add_label = "Browse or create rooms",
-         .add_link = "patch"},
-        {.title = "Direct messages", .add_path = "/-/people", .add_label = "New direct message"}};
+    struct my_section *sections[] = {&mine->starred, &mine->rooms, &mine->direct};
     struct gathering all = gather_all(mine, live, summary->reader.account, &summary->counts);
-    bool is_home = live->route->room_len == 0 && live->route->page == PAGE_home;
-    mine->has_older = leave_out_older(&all, &summary->counts, is_home ? MY_OLDER_MAX : 0);
+    leave_out_older(mine, &all, &summary->counts, live->route);
     for (size_t i = 0; i < all.count; i++) {
         my_room_describe(&all.rooms[i], live, all.rooms[i].card, &mine->arena);
         all.rooms[i].classes = classes_of(&all.rooms[i], &mine->arena);
@@ -187,17 +195,15 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
     tell_apart(all.rooms, all.count, live, &mine->arena);
     struct my_room *listed = arena_take(&mine->arena, (all.count + 1) * sizeof *listed);
     for (size_t part = STARRED, next = 0; part <= DIRECT; part++) {
-        struct my_section section = empty[part];
-        section.rooms = all.rooms + next;
-        section.listed = listed;
+        struct my_section section = {.rooms = all.rooms + next, .listed = listed};
         for (; next < all.count && all.rooms[next].section == part; next++) {
             section.rooms_count++;
             if (!all.rooms[next].is_older) listed[section.listed_count++] = all.rooms[next];
         }
         listed += section.listed_count;
-        if (section.rooms_count > 0 || part != STARRED)
-            mine->sections[mine->sections_count++] = section;
+        *sections[part] = section;
     }
+    mine->has_starred = mine->starred.rooms_count > 0;
 }
 
 /* A room that was never opened stands out, but has no number. */
@@ -208,23 +214,30 @@ static bool is_new(const struct inbox_reader *reader, struct room_key room)
            lines_has(reader->projections, id, ANYBODY, lines_next(reader->projections, id, 1));
 }
 
+static int by_tag(const void *left, const void *right)
+{
+    uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
+    return (a > b) - (a < b);
+}
+
 static void remember_list(struct my_listing *listing, const struct my_rooms *mine,
                           const struct my_summary *summary)
 {
-    const struct my_room *rooms = mine->sections[0].listed; /* the sections share one array */
-    const struct my_section *last = &mine->sections[mine->sections_count - 1];
-    size_t count = (size_t)(last->listed - rooms) + last->listed_count, end = count;
-    mem_free(listing->rooms);
+    const struct my_room *rooms = mine->starred.listed; /* the sections share one array */
+    size_t count = (size_t)(mine->direct.listed - rooms) + mine->direct.listed_count;
+    mem_free(listing->tags);
     *listing = (struct my_listing){.version = summary->list_version,
-                                   .rooms = mem_new_array(count + 1, sizeof *listing->rooms),
+                                   .tags = mem_new_array(count + 1, sizeof *listing->tags),
                                    .count = count,
+                                   .has_starred = mine->has_starred,
                                    .has_older = mine->has_older};
     for (size_t i = 0; i < count; i++) {
         const struct membership *membership = rooms[i].membership;
         bool stands_out = membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0 &&
                           is_new(&summary->reader, room_key_of_id(&rooms[i].card->id));
-        listing->rooms[stands_out ? listing->new_count++ : --end] = short_id(&rooms[i].card->id);
+        listing->tags[i] = tag_of(short_id(&rooms[i].card->id)) | (stands_out ? TAG_NEW : 0u);
     }
+    qsort(listing->tags, count, sizeof *listing->tags, by_tag);
 }
 
 /* ---- the counts ---- */
@@ -255,25 +268,31 @@ static void add_rule(struct buf *css, struct slice mark, uint64_t unread, uint64
     buf_add_char(css, '}');
 }
 
-static void count_room(struct counting *counting, uint64_t room, struct slice mark,
+static void count_room(struct counting *counting, bool is_open, struct slice mark,
                        struct unread counts, bool stands_out)
 {
-    if (room == counting->open && reader_looks(counting->live)) return;
+    if (is_open && reader_looks(counting->live)) return;
     if (counts.mentions == 0 && counts.messages == 0 && !stands_out) return;
     add_rule(&counting->mine->css, mark, counts.messages, counts.mentions);
     uint64_t others = counts.messages > counts.mentions ? counts.messages - counts.mentions : 0;
     counting->unread += others;
-    if (room == counting->open) counting->open_only = others;
+    if (is_open) counting->open_only = others;
 }
 
 static void count_own_rooms(struct counting *counting, const struct my_listing *listing)
 {
+    const struct summary *counts = &counting->summary->counts;
     char mark[ROOM_MARK];
-    for (size_t i = 0; i < listing->count; i++) {
-        uint64_t room = listing->rooms[i];
-        write_mark(mark, room);
-        count_room(counting, room, slice_make(mark, sizeof mark),
-                   summary_of(&counting->summary->counts, room), i < listing->new_count);
+    for (size_t i = 0, row = 0; i < listing->count; i++) {
+        uint32_t tag = listing->tags[i] & ~(uint32_t)TAG_NEW;
+        bool stands_out = tag != listing->tags[i];
+        while (row < counts->count && tag_of(counts->rows[row].room) < tag)
+            row++;
+        bool has_row = row < counts->count && tag_of(counts->rows[row].room) == tag;
+        if (!has_row && !stands_out) continue;
+        write_mark(mark, tag);
+        count_room(counting, tag == tag_of(counting->open), slice_make(mark, sizeof mark),
+                   has_row ? counts->rows[row++].unread : (struct unread){0}, stands_out);
     }
 }
 
@@ -284,7 +303,7 @@ static void count_shared_rooms(struct counting *counting, const struct sidebar *
     for (size_t i = 0; i < sidebar->rooms_count; i++) {
         const struct sidebar_room *room = &sidebar->rooms[i];
         uint64_t id = short_id(&room->key);
-        count_room(counting, id, room->mark,
+        count_room(counting, id == counting->open, room->mark,
                    summary_recount(&counting->summary->counts, reader, id),
                    from != 0 && room->last_number >= from && is_new(reader, room->key));
     }
@@ -345,7 +364,18 @@ static void count_totals(struct counting *counting)
     reader_set_title_count(live, counting->unread + mentions + replies);
 }
 
-/* A page for a GET has no live summary. Pages without a room may show more of their rooms. */
+static void split_rules(struct my_rooms *mine)
+{
+    struct slice rest = buf_slice(&mine->css);
+    size_t count = 0;
+    for (size_t i = 0; i < rest.len; i++)
+        count += rest.at[i] == '}';
+    mine->rules = arena_take(&mine->arena, (count + 1) * sizeof *mine->rules);
+    for (size_t end; (end = slice_find(rest, '}')) < rest.len; rest = slice_skip(rest, end + 1))
+        mine->rules[mine->rules_count++].text = slice_first(rest, end + 1);
+}
+
+/* A page for a GET has no live summary. The home page shows more of each room than the sidebar. */
 void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct live *live,
                    const struct sidebar *sidebar)
 {
@@ -359,11 +389,15 @@ void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct liv
         summary = &loaded;
     }
     bool is_room = live->route->room_len > 0;
-    *mine = (struct my_rooms){.has_older = listing->has_older};
+    *mine = (struct my_rooms){.has_sections = summary->reader.account != NULL};
     buf_init(&mine->css, CSS_MAX);
-    if (is_room && listing->version != 0 && listing->version == summary->list_version) {
-        mine->sections_count = RENDER_UNCHANGED;
-    } else if (summary->reader.account != NULL) {
+    if (!is_home(live->route) && listing->version != 0 &&
+        listing->version == summary->list_version) {
+        mine->starred = mine->rooms = mine->direct =
+            (struct my_section){.listed_count = RENDER_UNCHANGED};
+        mine->has_starred = listing->has_starred;
+        mine->has_older = listing->has_older;
+    } else if (mine->has_sections) {
         make_sections(mine, live, summary);
         remember_list(listing, mine, summary);
     }
@@ -372,6 +406,7 @@ void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct liv
     count_shared_rooms(&counting, sidebar);
     count_own_rooms(&counting, listing);
     count_totals(&counting);
+    split_rules(mine);
     summary_close(&loaded.counts);
 }
 

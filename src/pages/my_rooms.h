@@ -4,7 +4,8 @@
  * (unread.h). In an open cluster the rooms are those of the shared sidebar.
  *
  * The order depends on names alone, and the counts are rules in the reader's private style. So a
- * message changes only that style, and a room's page makes the list only when it may have changed.
+ * message changes only a few rules, and a page makes the list only when it may have changed. Rules
+ * and rooms are keyed lists (live/render.h), so the browser gets only those that have changed.
  */
 #pragma once
 #include "pages/page.h"
@@ -13,7 +14,7 @@
 
 enum {
     MY_CONVERSATIONS_MAX = 30, /* the newest ones, beside those that are starred, unread or open */
-    MY_OLDER_MAX = 300         /* of the others, the home page lists the newest */
+    MY_OLDER_MAX = 300         /* of the others on each page of the home page, newest first */
 };
 
 struct my_room {
@@ -28,25 +29,27 @@ struct my_room {
 };
 
 struct my_section {
-    const char *title, *add_path, *add_label;
-    const char *add_link;        /* "patch" if that page is live, else NULL */
     const struct my_room *rooms; /* by name */
     size_t rooms_count;
     const struct my_room *listed; /* those of them that the sidebar has */
-    size_t listed_count;
+    size_t listed_count;          /* may be RENDER_UNCHANGED, except on the home page */
 };
 
 struct my_listing {   /* what a page remembers of the list that it has sent; begins as zeros */
     uint64_t version; /* see struct my_summary */
-    uint64_t *rooms;  /* first those that the reader has never opened; owned */
-    size_t count, new_count;
-    bool has_older;
+    uint32_t *tags;   /* of its rooms, in rising order: see tag_of; owned */
+    size_t count;
+    bool has_starred, has_older;
 };
 
 struct my_rooms {
-    struct my_section sections[3]; /* none in an open cluster */
-    size_t sections_count;         /* may be RENDER_UNCHANGED in a room */
-    bool has_older;                /* the sidebar leaves out some conversations */
+    struct my_section starred, rooms, direct;
+    bool has_sections; /* false in an open cluster */
+    bool has_starred;
+    bool has_older;     /* the sidebar leaves out some conversations */
+    bool has_next_page; /* of the home page, with still older conversations */
+    struct html *rules; /* for the private style; they point into `css` */
+    size_t rules_count;
     struct buf css;
     struct arena arena;
 };

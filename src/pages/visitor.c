@@ -2,9 +2,8 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/pages.h"
 
-enum { STYLE_MAX = 1024 * 1024 };
+enum { OWN_RULES_MAX = 1024 };
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar)
 {
@@ -13,6 +12,7 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
     token_add_csrf(&token, &page_host(live->host)->keys, live->session->csrf);
     visitor->csrf = mem_string(token.at, token.len);
     visitor->csrf_len = (uint16_t)token.len;
+    pages_style_nonce(visitor->style_nonce, live->session);
     name_ways(visitor->ways, session_name(live->session),
               slice_from(live->session->principal.login));
     if (sidebar->overview != NULL) reader_begin(live, sidebar->overview->number + 1);
@@ -22,7 +22,7 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
 
 void visitor_unmount(struct visitor *visitor)
 {
-    mem_free(visitor->listing->rooms);
+    mem_free(visitor->listing->tags);
     mem_free(visitor->listing);
     mem_free(visitor->csrf);
     mem_free(visitor->name);
@@ -42,24 +42,15 @@ void visitor_set_name(struct live_event *event)
     }
 }
 
-static void add_style(struct buf *out, const struct visitor *visitor, struct slice counts,
-                      struct slice more)
+static void add_own_rules(struct buf *out, const struct visitor *visitor)
 {
     static const struct slice own[] = {
         SLICE(" .who{color:var(--leaf)}"), SLICE(" .here>*{display:none}"),
         SLICE(" .here::before{content:\"you\"}"), SLICE(" .typing{display:none}"),
         SLICE(".re{--own:1;border-color:var(--leaf);background:var(--leaf-bg);color:var(--leaf)}")};
-    const struct live *live = visitor->live;
-    char nonce[PAGES_NONCE];
-    pages_style_nonce(nonce, live->session);
-    buf_add(out, slice_of("<style nonce=\""));
-    buf_add_html(out, slice_from(live->get != NULL && live->get->style_nonce != NULL
-                                     ? live->get->style_nonce
-                                     : nonce));
-    buf_add(out, slice_of("\">"));
     for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
         buf_add_char(out, '.');
-        side_add_mark(out, &live->session->principal.id);
+        side_add_mark(out, &visitor->live->session->principal.id);
         buf_add(out, own[i]);
     }
     for (size_t i = 0; i < NAME_WAYS; i++) {
@@ -68,9 +59,17 @@ static void add_style(struct buf *out, const struct visitor *visitor, struct sli
         name_add_class(out, visitor->ways[i]);
         buf_add(out, slice_of("{background:var(--leaf);color:var(--on-leaf)}"));
     }
-    buf_add(out, counts);
-    buf_add(out, more);
-    buf_add(out, slice_of("</style>"));
+}
+
+static void fill_style(struct visitor_view *view, const struct visitor *visitor, struct slice css)
+{
+    const struct live_get *get = visitor->live->get;
+    LOCAL_BUF(own, OWN_RULES_MAX);
+    add_own_rules(&own, visitor);
+    view->style_nonce = slice_from(get != NULL && get->style_nonce != NULL ? get->style_nonce
+                                                                           : visitor->style_nonce);
+    view->own_rules.text = arena_keep(&view->mine.arena, buf_slice(&own));
+    view->page_rules.text = arena_keep(&view->mine.arena, css);
 }
 
 void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
@@ -91,9 +90,7 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .is_admin = principal->is_admin,
     };
     my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar);
-    buf_init(&view->style_text, STYLE_MAX);
-    add_style(&view->style_text, visitor, buf_slice(&view->mine.css), css);
-    view->style.text = buf_slice(&view->style_text);
+    fill_style(view, visitor, css);
     if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
     if (visitor->name_state == NAME_INVALID)
         view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_INVALID));
@@ -104,7 +101,6 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
 void visitor_view_close(struct visitor_view *view)
 {
     my_rooms_close(&view->mine);
-    buf_close(&view->style_text);
 }
 
 void visitor_add_count(struct buf *title, const struct visitor *visitor)

@@ -8,6 +8,7 @@
 #include "chat/markup/names.h"
 #include "pages/my_rooms.h"
 #include "pages/page.h"
+#include "pages/pages.h"
 #include "pages/unread.h"
 
 enum name_state {
@@ -24,6 +25,7 @@ struct visitor {
     char *name;                 /* as entered in the form, or NULL */
     uint16_t csrf_len, name_len;
     enum name_state name_state;
+    char style_nonce[PAGES_NONCE];
     uint64_t ways[NAME_WAYS]; /* forms of the name in mentions: see name_ways */
 };
 
@@ -34,8 +36,8 @@ struct visitor_view {
     bool is_account, is_admin;
     bool is_visitor; /* has a name, but no account */
     struct my_rooms mine;
-    struct html style; /* the <style> element */
-    struct buf style_text;
+    struct slice style_nonce;
+    struct html own_rules, page_rules; /* of the style; mine.rules come between them */
 };
 
 /* The sidebar of a page whose shared model is a struct side_shared. */

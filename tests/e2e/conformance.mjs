@@ -72,7 +72,7 @@ const refusal = async promise => {
 
 /* Any reply may bring the reader's style and title, which count other tests' unread messages. */
 function assertEmpty({ status, response: { diff = {}, ...more } }) {
-  assert.deepEqual([status, more, Object.keys(diff).filter(key => !['0', 't'].includes(key))], ['ok', {}, []]);
+  assert.deepEqual([status, more, Object.keys(diff).filter(key => !['2', '3', 't'].includes(key))], ['ok', {}, []]);
 }
 
 describe('the page and the upgrade', () => {
@@ -612,7 +612,7 @@ describe('older messages and other rooms', () => {
     const reply = await view.patch(`/${other}`);
     assert.equal(reply.status, 'ok');
     const { diff } = reply.response;
-    assert.ok(Array.isArray(diff.s), 'a whole tree');
+    assert.equal(diff.s, undefined, 'rooms have the same statics');
     assert.match(diff.t, new RegExp(`#${other}`));
     assert.deepEqual(view.messages, []);
     const streamOf = node => node && typeof node === 'object' && (node.stream ?? Object.values(node).map(streamOf).find(Boolean));

@@ -73,6 +73,52 @@ test('a change in an open thread of 55 sends only its line', limit, async t => {
   view.socket.close();
 });
 
+/* Resolves to the bytes that a page gets until it shows the change. */
+async function bytesFor(t, view, what, change, isShown) {
+  let sent = '';
+  const add = frame => { if (frame) sent += frame.text; };
+  await view.push('nothing', {});
+  view.socket.listeners.add(add);
+  await change();
+  await until(`${what} is shown`, isShown);
+  view.socket.listeners.delete(add);
+  assert.deepEqual(view.problems, []);
+  t.diagnostic(`${what}: ${Buffer.byteLength(sent)} bytes`);
+  return Buffer.byteLength(sent);
+}
+
+test('a sidebar of 300 rooms gets only the rows and badges that change', limit, async t => {
+  const [token, other] = [await addPerson(cluster, 'ida'), await addPerson(cluster, 'jon')];
+  const nameOf = i => `team-${String(i).padStart(3, '0')}`;
+  await many(300, i => must(node, 'POST /api/rooms', other, { name: nameOf(i), members: ['ida'] }));
+  await many(50, i => post(nameOf(1), `The shipment number ${i} has left the warehouse, and arrives on Friday.`, {}, other));
+  await many(20, i => post(nameOf(10 * i + 5), 'news', {}, other));
+  await must(node, 'POST /api/rooms', other, { name: 'team-150b' });
+  await must(node, 'POST /api/rooms', other, { name: 'team-250b' });
+  const first = await post(nameOf(0), 'Where shall we have lunch?', {}, token);
+  const ida = await new Guest(node).signIn('ida'), view = await ida.view(`/${nameOf(2)}`);
+  const sideOf = html => /<nav class="side".*?<\/nav>/s.exec(html)[0];
+  const badges = count => view.html.split(`--n:"${count}"`).length - 1;
+  const limitBytes = async (max, ...what) => assert.ok(await bytesFor(t, view, ...what) <= max, `${what[0]}: at most ${max} bytes`);
+  const open = path => limitBytes(32_000, `a change to ${path}`, () => view.patch(path), () => true);
+  await until('the page has its badges', () => badges(1) === 20 && badges(50) === 1);
+
+  await limitBytes(250, 'a higher badge', () => post(nameOf(5), 'more', {}, other), () => badges(2) === 1);
+  await limitBytes(500, 'a new badge', () => post(nameOf(3), '@ida', {}, other), () => view.html.includes('.to-mentions{'));
+  await limitBytes(1000, 'a new row', () => must(node, 'PUT /api/rooms/team-250b/members/ida', other), () => view.html.includes('id="/team-250b"'));
+  await limitBytes(1000, 'a moved row', () => must(node, `PATCH /api/rooms/${nameOf(20)}`, other, { name: 'team-040b' }), () => view.html.includes('team-040b'));
+  await open(`/${nameOf(1)}`);
+  assert.equal(view.messages.length, 50);
+  await open('/team-150b');
+  await limitBytes(1000, 'a join', () => view.push('join', { members: 'ida' }), () => !view.html.includes('You have not joined'));
+  assert.equal(sideOf(view.html), sideOf((await ida.open('/team-150b')).html));
+
+  await open(`/${nameOf(0)}/thread/${first}`);
+  await limitBytes(1200, 'a reply that becomes unread', () => post(nameOf(0), 'At the harbour', { thread: first }, other),
+    () => view.html.includes('At the harbour') && view.html.includes('1 reply') && view.html.includes('.to-threads{'));
+  view.socket.close();
+});
+
 test('the stock client follows a thread that grows, loses a line and moves on', limit, async t => {
   const browser = await Browser.start();
   t.after(() => browser.stop());
@@ -133,6 +179,27 @@ test('mentions and threads have next pages, and older ones replace those that go
   for (const number of newest.slice(0, 15)) await must(node, `DELETE /api/rooms/busy/messages/${number}`, ola);
   await until('older ones fill the page', () => String(numbersIn(view.html, 'result-').slice(1)) === String(newest.slice(15, 114)));
   view.socket.close();
+});
+
+test('the home page leads to all older conversations', limit, async () => {
+  const token = await addPerson(cluster, 'vera'), others = Array.from({ length: 10 }, (_, i) => `p${i}`), rooms = [];
+  for (const login of others) await addPerson(cluster, login);
+  const groups = Array.from({ length: 1023 }, (_, set) => others.filter((login, i) => set + 1 >> i & 1)).filter(group => group.length <= 4);
+  for (const group of groups.slice(0, 335)) {
+    rooms.unshift((await must(node, 'POST /api/direct', token, { with: group })).room);
+    await post(rooms[0], 'hello', {}, token);
+  }
+  guest = await new Guest(node).signIn('vera');
+  const listed = (html, prefix) => [...html.matchAll(new RegExp(`<li id="${prefix}/(~[^"]*)"`, 'g'))].map(match => match[1]).sort();
+  await until('the pages have the conversations, newest first', async () => {
+    const pages = await walk('/', 'Next page');
+    assert.deepEqual(pages.map(html => listed(html, 'home')), [rooms.slice(0, 330).sort(), rooms.slice(330).sort()]);
+    for (const html of pages) assert.deepEqual(listed(html, ''), rooms.slice(0, 30).sort());
+    assert.deepEqual(pages.map(html => html.includes('id="home/lobby"')), [true, false]);
+    assert.equal(linkIn(pages[1], 'Previous page'), '/?page=1');
+    return true;
+  });
+  assert.match((await guest.open('/?page=9')).html, /There are no more conversations/);
 });
 
 test('the page of rooms has a next page, which keeps the words', limit, async () => {

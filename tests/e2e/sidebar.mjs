@@ -246,6 +246,44 @@ describe('with accounts', () => {
     }
   });
 
+  test('rows move and badges change in place, also across changes of rooms', limit, async () => {
+    tokens.uma = await addPerson(cluster, 'uma');
+    for (const name of ['bee', 'cat', 'dog']) await call('ola', 'POST /api/rooms', { name, members: ['uma'] });
+    const uma = await signIn('uma', cluster.nodes[0]), row = id => uma.page.locator(`[id="/${id}"]`);
+    const has = rows => shows(uma, `${rows} | Direct messages`);
+    await has('Mentions | Rooms | bee | cat | dog | lobby');
+    await row('dog').evaluate(element => { element.isKept = true; });
+    const from = uma.received.length;
+    for (const room of ['dog', 'bee', 'dog']) await say('ola', room, 'news');
+    await has('Mentions | Rooms | *bee 1 | cat | *dog 2 | lobby');
+    await call('ola', 'PATCH /api/rooms/bee', { name: 'wasp' });
+    await call('ola', 'POST /api/rooms', { name: 'ape', members: ['uma'] });
+    await say('ola', 'cat', '@uma look');
+    await has('*Mentions @1 | Rooms | ape | *cat @1 | *dog 2 | lobby | *wasp 1');
+    await call('uma', 'PATCH /api/rooms/wasp', { starred: true });
+    await enter(uma, 'cat');
+    await has('Mentions | Starred | *wasp 1 | Rooms | ape | cat | *dog 2 | lobby');
+    await uma.page.evaluate(() => ['/ape', '/wasp'].forEach(path => window.liveSocket.js().patch(path)));
+    await uma.sees('news');
+    await has('Mentions | Starred | wasp | Rooms | ape | cat | *dog 2 | lobby');
+    assert.deepEqual(await uma.page.locator('.side [aria-current] .name').allTextContents(), ['wasp']);
+    await call('uma', 'PATCH /api/rooms/wasp', { starred: false });
+    await call('uma', 'DELETE /api/rooms/ape/members/uma');
+    await has('Mentions | Rooms | cat | *dog 2 | lobby | wasp');
+    assert.equal(await row('dog').evaluate(element => element.isKept), true);
+    assert.doesNotMatch(JSON.stringify(uma.received.slice(from)), /\/dog/);
+
+    await uma.page.evaluate(() => ['/-/mentions', '/cat'].forEach(path => window.liveSocket.js().patch(path)));
+    await heading(uma, 'cat');
+    await uma.page.click('.side .brand');
+    await call('ola', 'POST /api/rooms', { name: 'cow', members: ['uma'] });
+    await say('ola', 'cow', 'moo');
+    await has('Mentions | Rooms | cat | *cow 1 | *dog 2 | lobby | wasp');
+    await uma.page.locator('[id="home/cow"]', { hasText: 'moo' }).waitFor();
+    assert.deepEqual(await uma.page.locator('#home .name bdi').allTextContents(), ['cat', 'cow', 'dog', 'lobby', 'wasp']);
+    await uma.context.close();
+  });
+
   test('of read conversations the newest 30 are listed, and the home page has the others', limit, async () => {
     tokens.vera = await addPerson(cluster, 'vera');
     const others = [];

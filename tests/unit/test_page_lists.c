@@ -122,6 +122,12 @@ static void look(uint64_t number, bool is_away)
     inform(PAGE_LOOKED, (struct page_info){.number = number, .is_away = is_away});
 }
 
+/* Has a diff emptied the page's own rules, which are the fourth hole of the style? */
+static bool has_lost_new_line(void)
+{
+    return sent_has("\"3\":\"\"");
+}
+
 static void the_new_line_is_above_the_first_unread_message(void **state)
 {
     (void)state;
@@ -134,7 +140,7 @@ static void the_new_line_is_above_the_first_unread_message(void **state)
     assert_true(sent_has("(2) #lobby"));
     look(1003, false);
     assert_true(sent_has("\"t\":\"#lobby\""));
-    assert_true(sent_has("#m-1002::before")); /* the line stays */
+    assert_false(has_lost_new_line() || sent_has("::before"));
     assert_int_equal(site.fake.positions[0].seq, 4);
 
     /* The line also stays on another node, which may not have the new read position yet. */
@@ -177,8 +183,7 @@ static void messages_that_arrive_unseen_get_the_new_line(void **state)
     assert_true(sent_has("#m-1003::before"));
     assert_true(sent_has("(1) #lobby"));
     inform(PAGE_SAID, (struct page_info){.command = &(struct command){.kind = EVENT_MESSAGE_SENT}});
-    assert_false(sent_has("::before{content:\\\"New\\\""));
-    assert_true(sent_has("<style"));
+    assert_true(has_lost_new_line());
 }
 
 /* Shows the lobby with `messages` messages, of which those from `first` to `last` were removed. */
@@ -212,8 +217,7 @@ static void removed_messages_are_not_unread(void **state)
     assert_true(sent_has("data-count=\\\"3\\\""));
     show_removed(4, 2, 4);
     assert_true(sent_has("\"t\":\"#lobby\""));
-    assert_true(sent_has("<style"));
-    assert_false(sent_has("::before{content:\\\"New\\\""));
+    assert_true(has_lost_new_line());
 }
 
 static void the_new_line_stays_if_its_message_is_removed_later(void **state)
@@ -224,11 +228,12 @@ static void the_new_line_stays_if_its_message_is_removed_later(void **state)
     fake_host_read(&site.fake, slice_of("lobby"), 2);
     show_lobby(3);
     join_as(&kari, "/lobby", ",\"say\":true");
-    look(1003, false);
     assert_true(sent_has("#m-1002::before"));
+    look(1003, false);
+    assert_false(has_lost_new_line());
     look(0, true); /* has read all, and looks elsewhere */
     show_removed(3, 2, 2);
-    assert_true(sent_has("#m-1002::before") || !sent_has("<style"));
+    assert_false(has_lost_new_line() || sent_has("::before"));
 }
 
 static void an_unchanged_overview_sends_nothing(void **state)

@@ -11,7 +11,7 @@ static void a_message_is_sent_to_all_as_one_item(void **state)
     assert_true(sent_has("<strong>hi</strong> &lt;b&gt;"));
     assert_true(sent_has("\\u003e") || sent_has(">Maja</span>"));
     assert_true(slice_starts(buf_slice(&sent), slice_of("[null,null,\"lv:lt\",\"diff\",")));
-    assert_false(sent_has("<style"));
+    assert_false(sent_has(" .who{"));
     say(&maja, "again", 2, 1);
     assert_true(sent_has("\"m-1002\""));
     assert_false(sent_has("m-1001"));
@@ -314,7 +314,7 @@ static void a_join_has_the_style_nonce_of_its_page(void **state)
     char nonce[PAGES_NONCE], style[PAGES_NONCE + 32];
     join();
     pages_style_nonce(nonce, &site.socket.session);
-    snprintf(style, sizeof style, "<style nonce=\\\"%s\\\">", nonce);
+    snprintf(style, sizeof style, " nonce=\\\"%s\\\"", nonce);
     assert_true(sent_has(style));
 }
 
