@@ -62,7 +62,7 @@ struct viewers {
 enum {
     LISTS_PER_TURN = 16,   /* views that get new lists in one turn of the loop */
     CHECKS_PER_TURN = 256, /* views that are checked for news, or for a notice, in one turn */
-    NOTICES_MAX = 1024,    /* events that wait; further ones raise the counts, but make no notice */
+    NOTICES_MAX = 1024,    /* events that wait; if more come, the oldest are sent at once */
     TYPING_EVERY_MS = 500  /* between two reports to the domain thread that a person is typing */
 };
 
@@ -579,7 +579,9 @@ void viewers_project(struct viewers *viewers, const struct projections_msg *msg)
 {
     summaries_project(&viewers->summaries, msg->changes);
     if (viewers->all == NULL) return;
-    for (size_t i = 0; i < msg->count && viewers->notices.len < NOTICES_MAX * sizeof(void *); i++) {
+    for (size_t i = 0; i < msg->count; i++) {
+        while (viewers->notices.len == NOTICES_MAX * sizeof(void *))
+            send_notices(viewers);
         struct shared *event = shared_ref(msg->events[i]);
         buf_append(&viewers->notices, (const void *)&event, sizeof(void *));
         uv_idle_start(&viewers->idle, on_idle);
