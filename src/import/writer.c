@@ -76,7 +76,7 @@ bool writer_member(struct import *import, const struct room *room, enum event_ki
 
 /* ---- bots ---- */
 
-/* Only BOTS_MAX can be active, so the one that has been silent longest gives way. */
+/* An import keeps at most BOTS_MAX active, so the one that has been silent longest gives way. */
 static size_t free_bot_place(struct import *import)
 {
     size_t oldest = 0;

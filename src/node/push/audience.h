@@ -1,8 +1,8 @@
 /* Decides who gets a push for a message, and composes it.
  *
  * A person gets one on each subscribed device if the message is among their mentions
- * (pages/inbox.h), or in a room that they follow. They get none if they have read it, may not read
- * it, have silenced the room or have quiet hours. While they use the chat somewhere, a mention
+ * (projections/inbox.h), or in a room that they follow. They get none if they have read it, may not
+ * read it, have silenced the room or have quiet hours. While they use the chat somewhere, a mention
  * waits. A followed room pushes at most once a minute.
  *
  * For the push thread.
