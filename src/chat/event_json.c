@@ -180,7 +180,8 @@ static bool take_version(const struct json *json, struct event *event)
     if (json_get(json, "v") == NULL) return event->thread == 0 && event->files.len == 0;
     if (!take_number(json, "v", &version) || version < 3 || version > UINT32_MAX) return false;
     event->version = (uint32_t)version;
-    return is_version_lawful(event);
+    bool has_salt = event->is_erased ? !event->is_plain : event->salt.is_set;
+    return has_salt && is_version_lawful(event);
 }
 
 /* Appends the list to `lists`, which has the event's files. */

@@ -297,6 +297,25 @@ static void a_removed_message_is_imported_without_its_text(void **state)
     }
 }
 
+/* The digest of version 1 does not cover a list, and such an event could not be read again. */
+static void a_line_without_a_salt_cannot_have_a_newer_version(void **state)
+{
+    struct digest digest = {{0}};
+    struct event message = {.number = 1,
+                            .index = 1,
+                            .seq = 1,
+                            .room = slice_of("lobby"),
+                            .sender = slice_of("Kari"),
+                            .body = slice_of("@ola"),
+                            .id = {{1}},
+                            .at_ms = 7};
+    LOCAL_BUF(line, TEXT_MAX);
+    add_line(&line, &message, &digest, false);
+    buf_truncate(&line, line.len - strlen("}\n"));
+    buf_add(&line, slice_of(",\"v\":4,\"mention_list\":\"01000300000000\"}\n"));
+    assert_refused(*state, buf_slice(&line), "line 1: \"v\" is missing or invalid");
+}
+
 static void an_unknown_type_is_from_a_newer_release(void **state)
 {
     struct trial *trial = *state;
@@ -317,6 +336,7 @@ int main(void)
         TRIAL(other_encodings_are_recognised),
         TRIAL(other_kinds_of_files_are_recognised),
         TRIAL(a_removed_message_is_imported_without_its_text),
+        TRIAL(a_line_without_a_salt_cannot_have_a_newer_version),
         TRIAL(an_unknown_type_is_from_a_newer_release),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
