@@ -92,11 +92,19 @@ void belonging_add_outsiders(struct belonging *belonging, struct live_event *eve
 struct misses {
     const struct accounts *accounts;
     const struct room_card *closed; /* the room, if people can be added to it and it is private */
+    const struct room_card *direct; /* the room, if it is a direct conversation */
     struct id_list outsiders;
     struct buf *names; /* that reach nobody */
     size_t names_count;
-    bool has_person, has_everybody; /* among those names */
+    bool has_person, has_everybody, has_outsider; /* among those names */
 };
+
+static void add_name(struct misses *misses, struct slice name)
+{
+    if (misses->names_count > UNREACHED_MAX) return;
+    if (misses->names_count++ > 0) buf_add(misses->names, slice_of(", "));
+    buf_add(misses->names, misses->names_count > UNREACHED_MAX ? slice_of("…") : name);
+}
 
 static void take_part(void *owner, const struct part *part)
 {
@@ -104,11 +112,15 @@ static void take_part(void *owner, const struct part *part)
     if (part->person != NULL && misses->closed != NULL && misses->outsiders.count < OUTSIDERS_MAX &&
         account_membership(part->person, &misses->closed->id) == NULL)
         id_list_put(&misses->outsiders, &part->person->id);
+    if (part->person != NULL && misses->direct != NULL &&
+        account_membership(part->person, &misses->direct->id) == NULL) {
+        add_name(misses, part->text);
+        misses->has_outsider = true;
+    }
     if (!part->is_unreached || misses->names_count > UNREACHED_MAX) return;
     const struct account *alike = accounts_find_name(misses->accounts, part_name(part));
     if (alike != NULL && alike->role == ROLE_BOT) return; /* a bot reads its name in the text */
-    if (misses->names_count++ > 0) buf_add(misses->names, slice_of(", "));
-    buf_add(misses->names, misses->names_count > UNREACHED_MAX ? slice_of("…") : part->text);
+    add_name(misses, part->text);
     *(name_is_everybody(part_name(part)) ? &misses->has_everybody : &misses->has_person) = true;
 }
 
@@ -118,6 +130,8 @@ static char *explain(const struct misses *misses, bool is_in_thread)
     buf_add(&hint, buf_slice(misses->names));
     markup_add(&hint, " reached nobody.");
     if (misses->has_person) markup_add(&hint, " Use a login, or a name that only one person has.");
+    if (misses->has_outsider)
+        markup_add(&hint, " Only the people in this conversation can read it.");
     if (misses->has_everybody)
         markup_add(&hint, is_in_thread ? " A reply reaches the room only if it is also sent there."
                                        : " No other member is active.");
@@ -136,7 +150,13 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
                               .mentions = command->mentions,
                               .number = UINT64_MAX,
                               .has_no_audience = command->thread != 0 && !command->is_broadcast};
-    if (room_is_private(card->key) && !card_is_direct(card)) misses.closed = card;
+    if (card_is_direct(card))
+        misses.direct = card;
+    else if (room_is_private(card->key))
+        misses.closed = card;
+    /* An edit names no thread, so its hint goes to the open one, which may cover the room. */
+    belonging->thread =
+        command->kind == EVENT_MESSAGE_EDITED ? live->reader->thread : command->thread;
     if (command_may_mention(command))
         wording_read(&wording, misses.accounts, NULL, take_part, &misses);
     mem_free(belonging->unreached);
@@ -269,5 +289,6 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
         add_outsiders(&text, belonging, live, card);
         view->outsiders = arena_move(arena, &text);
         view->unreached = arena_keep(arena, slice_from(belonging->unreached));
+        view->is_for_thread = belonging->thread != 0 && belonging->thread == live->reader->thread;
     }
 }

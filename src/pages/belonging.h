@@ -9,6 +9,7 @@ struct belonging {               /* part of the room page's model */
     struct sender_id *outsiders; /* whom the reader's last message mentions in vain, or NULL */
     size_t outsiders_count;
     char *unreached; /* the hint about its names that reach nobody, or NULL */
+    uint64_t thread; /* the thread in which the reader wrote that message, or 0 */
 };
 
 enum { NOTIFY_OPTIONS_MAX = 3 };
@@ -32,6 +33,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     struct notify_option options[NOTIFY_OPTIONS_MAX];
     size_t options_count; /* 0 unless the reader is a member */
     bool is_archived, may_join;
+    bool is_for_thread; /* `outsiders` and `unreached` belong above the thread's box */
 };
 
 void belonging_close(struct belonging *belonging);

@@ -314,6 +314,28 @@ describe('with accounts', () => {
     await vera.accessible();
     await vera.context.close();
   });
+
+  test('on a phone, the hints about the mentions in a reply are in its thread', limit, async t => {
+    tokens.wim = await addPerson(cluster, 'wim');
+    const { room } = await call('wim', 'POST /api/rooms', { name: 'Covered', private: true });
+    const wim = await signIn('wim', cluster.nodes[0]);
+    t.after(() => wim.context.close());
+    await wim.page.setViewportSize({ width: 390, height: 800 });
+    await wim.open(`${cluster.nodes[0].url}/${room}/thread/${await say('wim', room, 'tea?')}`);
+    await wim.page.fill('#reply', '@nobodyhere and @per, look');
+    await wim.page.keyboard.press('Enter');
+    for (const text of ['@nobodyhere reached nobody', 'Per B is not in this room']) await wim.page.getByText(text).waitFor();
+    assert.equal(await wim.hasFocus('#reply'), true);
+  });
+
+  test('a writer learns that a mention cannot reach somebody outside a direct conversation', limit, async t => {
+    tokens.xia = await addPerson(cluster, 'xia');
+    const { room } = await call('xia', 'POST /api/direct', { with: ['ola'] }), xia = await signIn('xia', cluster.nodes[0]);
+    t.after(() => xia.context.close());
+    await xia.open(`${cluster.nodes[0].url}/${room}`);
+    await xia.say('@ola, ask @per today', '@Ola H, ask @Per B today');
+    assert.equal(await xia.page.locator('.offer span').textContent(), '@Per B reached nobody. Only the people in this conversation can read it.');
+  });
 });
 
 describe('in an open cluster', () => {
