@@ -1,4 +1,5 @@
-/* Every typed text stays readable in order, and its writer cannot insert HTML. */
+/* Every typed text stays readable in order, and its writer cannot insert HTML. Its list of
+ * mentions is lawful, because no node could read a raft entry with another one. */
 #include "base/limits.h"
 #include "base/text.h"
 #include "fuzz.h"
@@ -6,6 +7,46 @@
 #include "shown.h"
 
 enum { HTML_MAX = 4 * 1024 * 1024 };
+
+static struct accounts *make_accounts(void)
+{
+    static const char *const names[] = {"", "Ana", "Dr. Ana", "李雷", "*@a`"};
+    struct accounts *accounts = NULL;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        struct shared *bytes = account_new(0, 1);
+        struct account *account = (void *)bytes->bytes;
+        account->id = (struct sender_id){{(uint8_t)i}};
+        account->role = i == 0 ? ROLE_OPERATOR : ROLE_MEMBER;
+        account->is_active = true;
+        snprintf(account->login, sizeof account->login, "p%zu", i);
+        snprintf(account->name, sizeof account->name, "%s", names[i]);
+        account->memberships_count = 1;
+        account->memberships[0] = (struct membership){.flags = 0};
+        room_id_of(&account->memberships[0].room, slice_of("ops"));
+        accounts_put(&accounts, bytes);
+    }
+    return accounts;
+}
+
+/* Sends the second half of the text, and then edits it to the whole. */
+static void check_mentions(struct slice text)
+{
+    static struct accounts *accounts;
+    const struct sender_id active = {{1}};
+    if (accounts == NULL) accounts = make_accounts();
+    if (text_code_points(text) > CHAT_TEXT_CODE_POINTS_MAX) return;
+    struct slice half = slice_skip(text, text_beginning(text, text.len / 2).len);
+    struct command command = {.room = slice_of("ops"), .text = half};
+    LOCAL_BUF(sent, MENTION_LIST_MAX);
+    LOCAL_BUF(edited, MENTION_LIST_MAX);
+    mentions_resolve(&sent, &command, accounts, slice_make(&active, sizeof active));
+    FUZZ_HOLDS(sent.len == 0 || mentions_are_lawful(buf_slice(&sent), EVENT_MESSAGE_SENT, half));
+    command.text = text;
+    mentions_find(&edited, &command, accounts,
+                  (struct wording){.text = half, .mentions = buf_slice(&sent)});
+    FUZZ_HOLDS(edited.len == 0 ||
+               mentions_are_lawful(buf_slice(&edited), EVENT_MESSAGE_EDITED, text));
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -30,5 +71,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     markup_preview(&out, &(struct wording){.text = text}, NULL);
     FUZZ_HOLDS(text_valid(buf_slice(&out)) && slice_find(buf_slice(&out), '\n') == out.len);
     buf_close(&out);
+    check_mentions(text);
     return 0;
 }

@@ -101,6 +101,25 @@ static void here_has_room_for_a_large_company_and_then_means_all(void **state)
     accounts_unref(accounts);
 }
 
+static void an_edit_keeps_the_people_of_here(void **state)
+{
+    (void)state;
+    struct accounts *accounts = NULL;
+    struct sender_id active = numbered(1);
+    struct command command = {.room = slice_of("tea"), .text = slice_of("@here, @here")};
+    put(&accounts, 1, "jm", "");
+    for (size_t people = 0; people <= 1; people++) {
+        LOCAL_BUF(before, MENTION_LIST_MAX);
+        LOCAL_BUF(after, MENTION_LIST_MAX);
+        mentions_resolve(&before, &command, accounts, slice_make(&active, people * sizeof active));
+        mentions_find(&after, &command, accounts,
+                      (struct wording){.text = command.text, .mentions = buf_slice(&before)});
+        assert_int_equal(mentions_lack_active(buf_slice(&after)), people == 0);
+        assert_int_equal(slice_equal(buf_slice(&after), buf_slice(&before)), people == 1);
+    }
+    accounts_unref(accounts);
+}
+
 static void a_list_must_fit_its_text(void **state)
 {
     (void)state;
@@ -127,6 +146,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_old_text_shows_only_mentions_that_reach_somebody),
         cmocka_unit_test(here_has_room_for_a_large_company_and_then_means_all),
+        cmocka_unit_test(an_edit_keeps_the_people_of_here),
         cmocka_unit_test(a_list_must_fit_its_text)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

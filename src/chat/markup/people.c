@@ -6,9 +6,10 @@
 enum {
     ID = sizeof(struct sender_id),
     /* A name takes two code points or more with its sign. */
-    NAMED_MAX = CHAT_TEXT_CODE_POINTS_MAX / 2 * MENTION_HEAD + MENTIONED_MAX * ID
+    NAMED_MAX = CHAT_TEXT_CODE_POINTS_MAX / 2 * MENTION_HEAD + MENTIONED_MAX * ID,
+    HERE_MAX = MENTION_LIST_MAX - NAMED_MAX /* bytes of the ids of @here */
 };
-static_assert(MENTION_LIST_MAX - NAMED_MAX >= PRESENCE_ENTRIES_MAX * ID,
+static_assert(HERE_MAX >= PRESENCE_ENTRIES_MAX * ID,
               "@here reaches all people of a full node, in any text");
 
 static const struct names logins = {.has_logins = true};
@@ -21,10 +22,8 @@ struct listing {
     const struct accounts *accounts;
     size_t looked_up;
     /* ---- for a new text ---- */
-    const struct sender_id *sender;
     struct room_id room;
-    struct slice active;
-    enum mention_kind here; /* what @here is, once has_here is set */
+    struct wording edited; /* the text that it replaces; else empty */
     bool has_here;
     /* ---- for an old text ---- */
     uint64_t number;
@@ -45,30 +44,19 @@ static size_t add(const struct listing *listing, struct slice name, struct menti
     return mention.len;
 }
 
-static void find_active(struct buf *ids, const struct listing *listing)
+/* The longest of these names that has reached somebody in the edited text. Else its length is 0. */
+static struct mention find_kept(const struct wording *edited, const struct name_end *ends,
+                                size_t count)
 {
-    for (struct slice rest = listing->active; rest.len > 0; rest = slice_skip(rest, ID)) {
-        const struct sender_id *id = (const void *)rest.at;
-        const struct membership *membership =
-            account_membership(accounts_find(listing->accounts, id), &listing->room);
-        if (membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0 &&
-            !sender_id_equal(id, listing->sender))
-            buf_append(ids, id, ID);
+    struct mention kept = {.len = 0}, one;
+    for (struct slice rest = edited->mentions; count > 0 && mentions_next(&rest, &one);) {
+        if (one.kind == MENTION_NOBODY || one.ids.len > HERE_MAX) continue;
+        uint64_t hash = name_hash(slice_first(slice_skip(edited->text, one.at), one.len));
+        for (size_t i = 0; i < count; i++)
+            if (ends[i].hash == hash && ends[i].len > kept.len)
+                kept = (struct mention){.len = ends[i].len, .kind = one.kind, .ids = one.ids};
     }
-}
-
-static size_t add_here(struct listing *listing, struct slice name)
-{
-    LOCAL_BUF(ids, MENTION_LIST_MAX - NAMED_MAX);
-    if (!listing->has_here) {
-        find_active(&ids, listing);
-        listing->here = ids.len > 0 ? MENTION_HERE : MENTION_NOBODY;
-        if (ids.overflowed) listing->here = MENTION_ALL;
-        listing->has_here = true;
-    }
-    struct mention mention = {.len = name.len, .kind = listing->here};
-    if (mention.kind == MENTION_HERE) mention.ids = buf_slice(&ids);
-    return add(listing, name, mention);
+    return kept;
 }
 
 static size_t add_new(void *owner, struct slice text)
@@ -77,14 +65,19 @@ static size_t add_new(void *owner, struct slice text)
     struct slice word = slice_first(text, names_person(&logins, text));
     struct name_end ends[NAME_CODE_POINTS_MAX];
     const struct account *person = NULL;
-    size_t len = 0;
-    if (listing->looked_up++ < MENTIONED_MAX)
-        len = accounts_find_called(listing->accounts, ends, names_ends(ends, text), &listing->room,
-                                   &person);
-    if (len > word.len || !name_is_everybody(word))
-        return add(listing, text, mention_of(person, len > 0 ? len : word.len));
-    if (strncasecmp(word.at, "here", word.len) == 0) return add_here(listing, word);
-    return add(listing, text, (struct mention){.len = word.len, .kind = MENTION_ALL});
+    size_t count = listing->looked_up++ < MENTIONED_MAX ? names_ends(ends, text) : 0, len = 0;
+    if (count > 0)
+        len = accounts_find_called(listing->accounts, ends, count, &listing->room, &person);
+    struct mention mention = mention_of(person, len > 0 ? len : word.len);
+    if (len <= word.len && name_is_everybody(word)) {
+        bool is_here = strncasecmp(word.at, "here", word.len) == 0;
+        mention = (struct mention){.len = word.len, .kind = is_here ? MENTION_HERE : MENTION_ALL};
+    }
+    struct mention kept = find_kept(&listing->edited, ends, count);
+    if (kept.len > 0 && kept.len >= len) mention = kept;
+    if (mention.kind == MENTION_HERE && listing->has_here) mention.ids.len = 0;
+    listing->has_here |= mention.kind == MENTION_HERE;
+    return add(listing, text, mention);
 }
 
 /* A name means the account that has it today, if the account had it before the text. */
@@ -125,17 +118,66 @@ bool command_may_mention(const struct command *command)
            names_has_sign(command->text);
 }
 
-void mentions_resolve(struct buf *list, const struct command *command,
-                      const struct accounts *accounts, struct slice active)
+void mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
+                   struct wording edited)
 {
-    struct listing listing = {.list = list,
-                              .text = command->text,
-                              .accounts = accounts,
-                              .sender = &command->sender_id,
-                              .active = active};
+    struct listing listing = {
+        .list = list, .text = command->text, .accounts = accounts, .edited = edited};
     room_id_of(&listing.room, command->room);
     make_list(&listing, add_new);
     assert(!list->overflowed);
+}
+
+/* ---- the people of @here ---- */
+
+bool mentions_lack_active(struct slice list)
+{
+    for (struct mention one; mentions_next(&list, &one);)
+        if (one.kind == MENTION_HERE) return one.ids.len == 0;
+    return false;
+}
+
+static void find_active(struct buf *ids, const struct command *command,
+                        const struct accounts *accounts, struct slice active)
+{
+    struct room_id room;
+    room_id_of(&room, command->room);
+    for (; active.len > 0; active = slice_skip(active, ID)) {
+        const struct sender_id *id = (const void *)active.at;
+        const struct membership *membership =
+            account_membership(accounts_find(accounts, id), &room);
+        if (membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0 &&
+            !sender_id_equal(id, &command->sender_id))
+            buf_append(ids, id, ID);
+    }
+}
+
+void mentions_add_active(struct buf *list, const struct command *command,
+                         const struct accounts *accounts, struct slice active)
+{
+    LOCAL_BUF(ids, HERE_MAX);
+    find_active(&ids, command, accounts, active);
+    enum mention_kind here = ids.len > 0 ? MENTION_HERE : MENTION_NOBODY;
+    if (ids.overflowed) here = MENTION_ALL;
+    struct slice people = here == MENTION_HERE ? buf_slice(&ids) : slice_of("");
+    struct slice rest = command->mentions;
+    for (struct mention one; mentions_next(&rest, &one); mentions_add(list, &one)) {
+        if (one.kind != MENTION_HERE) continue;
+        one.kind = here;
+        one.ids = people;
+        people.len = 0;
+    }
+    assert(!list->overflowed);
+}
+
+void mentions_resolve(struct buf *list, const struct command *command,
+                      const struct accounts *accounts, struct slice active)
+{
+    LOCAL_BUF(found, MENTION_LIST_MAX);
+    mentions_find(&found, command, accounts, (struct wording){.number = 0});
+    struct command listed = *command;
+    listed.mentions = buf_slice(&found);
+    mentions_add_active(list, &listed, accounts, active);
 }
 
 /* ---- showing a list ---- */

@@ -12,11 +12,23 @@
 /* Is it a message or an edit that may have mentions? */
 bool command_may_mention(const struct command *command);
 
-/* Fills an empty buffer of MENTION_LIST_MAX bytes with the list for such a command. `active` has
- * the people who are using the chat, struct sender_id each. If the list has no room for all active
- * members, @here becomes @all. */
+/* ---- each `list` is an empty buffer of MENTION_LIST_MAX bytes ---- */
+
+/* Makes the list for such a command. Each name costs a pass over all accounts. `edited` is the text
+ * that an edit replaces, or empty: a name that has reached people there keeps them. */
+void mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
+                   struct wording edited);
+/* Has a list from mentions_find an @here that needs mentions_add_active? */
+bool mentions_lack_active(struct slice list);
+/* Copies the command's list, and adds the active members to @here. `active` has the people who are
+ * using the chat, struct sender_id each. If the members do not fit, @here becomes @all. */
+void mentions_add_active(struct buf *list, const struct command *command,
+                         const struct accounts *accounts, struct slice active);
+/* Both steps for a new message. */
 void mentions_resolve(struct buf *list, const struct command *command,
                       const struct accounts *accounts, struct slice active);
+
+/* ---- showing ---- */
 
 /* Like parts_read, but a mention has its person's present name, and a name that reaches nobody is
  * plain text. In an open cluster it is parts_read. `names` may be NULL. */
