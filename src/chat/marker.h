@@ -36,6 +36,18 @@ static inline uint64_t marker_back_to(uint64_t position, uint64_t seq)
     return marker_at(position, seq) + (UINT64_C(1) << MARKER_SEQ_BITS);
 }
 
+/* Has its owner ever marked something as unread there? */
+static inline bool marker_has_gone_back(uint64_t position)
+{
+    return position != marker_seq(position);
+}
+
+/* A message that its sender has marked as unread counts for them, too. */
+static inline bool marker_is_back_at(uint64_t position, uint64_t seq)
+{
+    return marker_has_gone_back(position) && marker_seq(position) == seq;
+}
+
 static const struct room_key marker_of_all = {{0}};
 
 static inline struct room_key marker_of_edits(struct room_key room)

@@ -1,5 +1,6 @@
 #include "pages/missed.h"
 
+#include "chat/marker.h"
 #include "pages/unread.h"
 #include "projections/lines.h"
 
@@ -39,10 +40,24 @@ static uint64_t line_from(const struct room_shared *shared, uint64_t from, bool 
     return is_covered ? number : 0;
 }
 
+/* Has the reader marked this message of the open room as unread? */
+static bool is_marked(const struct live *live, uint64_t seq)
+{
+    struct room_key room;
+    room_key_of(&room, route_room(live->route));
+    return marker_is_back_at(reader_position(live, &room), seq);
+}
+
 /* The first message from this seq on that counts as unread. */
 static uint64_t next_line(const struct live *live, uint64_t seq)
 {
-    return lines_next(page_host(live->host)->projections, reader_room(live), seq);
+    const struct projections *projections = page_host(live->host)->projections;
+    uint64_t room = reader_room(live), person = short_id(&live->session->principal.id);
+    seq = lines_next(projections, room, seq);
+    if (!lines_has(projections, room, person, seq) || is_marked(live, seq)) return seq;
+    while (lines_has(projections, room, person, seq))
+        seq = lines_next(projections, room, seq + 1);
+    return seq;
 }
 
 /* The projections may be ahead of the page, or behind it. Then the page has the other lines. */
@@ -53,8 +68,11 @@ static uint64_t count_lines(const struct live *live, const struct room_shared *s
     uint64_t room = reader_room(live);
     const struct room_row *known = projections_room(projections, room);
     uint64_t unknown = known == NULL || known->seq < from ? from : known->seq + 1;
+    uint64_t person = short_id(&live->session->principal.id), end = shared->seq + 1;
     uint64_t count = lines_count(projections, room, ANYBODY, from) -
-                     lines_count(projections, room, ANYBODY, shared->seq + 1);
+                     lines_count(projections, room, ANYBODY, end);
+    count -= lines_count(projections, room, person, from + 1) -
+             lines_count(projections, room, person, end);
     if (shared->lines_count >= PAGE_MESSAGES && shared->lines[0].seq > unknown)
         count += shared->lines[0].seq - unknown;
     for (size_t i = 0; i < shared->lines_count; i++)

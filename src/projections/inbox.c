@@ -111,6 +111,15 @@ uint64_t first_unread(uint64_t position, const struct membership *membership)
     return marker_seq(position);
 }
 
+uint64_t inbox_count_lines(const struct inbox_reader *reader, const struct room_row *room,
+                           uint64_t position, uint64_t from)
+{
+    uint64_t count = lines_count(reader->projections, room->room, ANYBODY, from);
+    if (count == 0) return 0;
+    from += !room->is_direct && marker_is_back_at(position, from);
+    return count - lines_count(reader->projections, room->room, short_id(reader->id), from);
+}
+
 uint64_t inbox_range_position(const struct inbox_reader *reader, uint64_t thread)
 {
     uint64_t highest = 0;
@@ -132,9 +141,8 @@ static uint64_t thread_position(const struct inbox_reader *reader, uint64_t thre
 static bool is_mention_unread(const struct looking *looking, const struct mention_row *row)
 {
     bool is_new = row->since >= looking->all;
-    bool is_marked_unread = looking->position != marker_seq(looking->position);
     if (row->thread == 0 && row->seq >= marker_seq(looking->position))
-        return is_new || is_marked_unread;
+        return is_new || marker_has_gone_back(looking->position);
     if (!is_new) return false;
     if (row->thread != 0 &&
         row->number >= thread_position(looking->reader, row->thread, row->number))
@@ -251,7 +259,8 @@ static void give_followed(const struct looking *looking, const struct named *nam
 {
     struct reply_row key = {
         .room = followed->room, .thread = followed->thread, .number = followed->since + 1};
-    uint64_t wanted = wants_read(looking, looking->all) ? looking->reader->read_after : looking->all;
+    uint64_t wanted =
+        wants_read(looking, looking->all) ? looking->reader->read_after : looking->all;
     if (key.number < wanted) key.number = wanted;
     struct tree_range range = tree_range(&looking->tables[TABLE_REPLIES], &key, 2);
     uint64_t read = 0;     /* the thread's position */
@@ -326,7 +335,6 @@ static void count_item(void *owner, const struct inbox_item *item)
 
 struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
 {
-    const struct projections *projections = reader->projections;
     struct counting counting = {.first_seq = 0};
     struct looking looking;
     if (!look(&looking, reader, room)) return counting.unread;
@@ -335,11 +343,8 @@ struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
     if (from == 0) from = counting.first_seq;
     if (from == 0 || looking.is_muted || (reader->account != NULL && looking.membership == NULL))
         return counting.unread;
-    counting.unread.messages = lines_count(projections, room, ANYBODY, from);
-    if (looking.room->is_direct) {
-        counting.unread.messages -= lines_count(projections, room, looking.person, from);
-        counting.unread.mentions += counting.unread.messages;
-    }
+    counting.unread.messages = inbox_count_lines(reader, looking.room, looking.position, from);
+    if (looking.room->is_direct) counting.unread.mentions += counting.unread.messages;
     return counting.unread;
 }
 

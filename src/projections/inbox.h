@@ -2,7 +2,7 @@
  *
  * This is the read check of the projections. It is also the only place that says what is unread:
  *
- *   messages   the lines after the person's position, in a room that they are in and have not muted
+ *   messages   others' lines after their position, in a room that they are in and have not muted
  *   mentions   messages that name or quote them, @all in such a room, and each direct message. A
  *              mention is unread until their position has passed it, or they mark all as read. One
  *              that an edit has added is unread until they look into its room again
@@ -55,6 +55,9 @@ struct unread {
 /* The seq of the first unread message, or 0 if that is unknown. Messages from before somebody
  * joined a room count as read. `membership` may be NULL. */
 uint64_t first_unread(uint64_t position, const struct membership *membership);
+/* The number of unread lines in a room. `from` is the result of first_unread, and not 0. */
+uint64_t inbox_count_lines(const struct inbox_reader *reader, const struct room_row *room,
+                           uint64_t position, uint64_t from);
 /* The position that evicted markers have left for this thread (read_threads.h), or 0. */
 uint64_t inbox_range_position(const struct inbox_reader *reader, uint64_t thread);
 struct unread inbox_count(const struct inbox_reader *reader, uint64_t room);

@@ -2,11 +2,13 @@
  *
  * A reply that only a thread shows does not count, nor does a removed or deleted message. The
  * projections lag behind the newest events, so a seq after the room's end is not known yet.
+ *
+ * Each line is also among those of its sender, because it does not count for them.
  */
 #pragma once
 #include "projections/projections.h"
 
-/* The number of lines from this seq on. `sender` is ANYBODY, or a person in a direct room. */
+/* The number of lines from this seq on. `sender` may be ANYBODY. */
 uint64_t lines_count(const struct projections *projections, uint64_t room, uint64_t sender,
                      uint64_t seq);
 /* The first seq from this one on that counts, or that is not known yet. */

@@ -12,6 +12,7 @@ void projections_init(struct projections *projections)
         (struct projections){.tables = {[TABLE_ROOMS] = TREE_OF(room_row, room),
                                         [TABLE_PARTNERS] = TREE_OF(partner_row, person),
                                         [TABLE_LINES] = TREE_OF(lines_row, block),
+                                        [TABLE_OWN_LINES] = TREE_OF(own_row, order),
                                         [TABLE_MENTIONS] = TREE_OF(mention_row, number),
                                         [TABLE_TARGETS] = TREE_OF(target_row, target),
                                         [TABLE_NAMES] = TREE_OF(name_row, hash),

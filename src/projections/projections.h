@@ -3,7 +3,7 @@
  * Each projection is one file, with a pure function that applies an event to its tables:
  *
  *   rooms.c      what the others must know about a room
- *   lines.c      which messages count as unread
+ *   lines.c      which messages count as unread, and who wrote them
  *   mentions.c   whom each message mentions
  *   threads.c    the replies in each thread, and who follows it
  *
@@ -26,7 +26,7 @@
 #include "chat/event.h"
 #include "projections/tree.h"
 
-enum { PROJECTIONS_VERSION = 2 };
+enum { PROJECTIONS_VERSION = 3 };
 
 /* Takes a struct room_id, room_key or sender_id. */
 static inline uint64_t short_id(const void *id)
@@ -55,11 +55,18 @@ struct partner_row { /* a person in a direct conversation */
     uint64_t room, person;
 };
 
-enum { BLOCK_LINES = 64, ANYBODY = 0 };
+enum { BLOCK_LINES = 64, OWN_LINES = 16, ANYBODY = 0 };
 
-struct lines_row { /* `sender` is ANYBODY. Direct conversations have rows for each sender, too */
-    uint64_t room, sender, block;
+struct lines_row {
+    uint64_t room, block;
     uint64_t bits; /* bit 0 is the seq block * BLOCK_LINES; never 0 */
+};
+
+struct own_row { /* consecutive messages of one sender. `order` is ~seq of the first one */
+    uint64_t room, sender, order;
+    uint16_t after[OWN_LINES]; /* the seq of each one, less that of the first */
+    uint32_t count;
+    uint32_t bits; /* those that are lines */
 };
 
 enum { EVERYBODY = 1 }; /* the target of @all */
@@ -110,6 +117,7 @@ enum {
     TABLE_ROOMS,
     TABLE_PARTNERS,
     TABLE_LINES,
+    TABLE_OWN_LINES,
     TABLE_MENTIONS,
     TABLE_TARGETS,
     TABLE_NAMES,

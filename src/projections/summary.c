@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "chat/marker.h"
-#include "projections/lines.h"
 
 /* ---- rows ---- */
 
@@ -83,9 +82,9 @@ struct unread summary_recount(const struct summary *summary, const struct inbox_
     if (membership == NULL ? reader->account != NULL : (membership->flags & MEMBERSHIP_MUTED) != 0)
         return unread;
     struct room_key key = room_key_of_id(&row->id);
-    uint64_t from = first_unread(reader->position(reader, &key), membership);
+    uint64_t position = reader->position(reader, &key), from = first_unread(position, membership);
     if (row->is_direct || (from == 0 && unread.mentions > 0)) return inbox_count(reader, room);
-    unread.messages = from == 0 ? 0 : lines_count(reader->projections, room, ANYBODY, from);
+    unread.messages = from == 0 ? 0 : inbox_count_lines(reader, row, position, from);
     return unread;
 }
 

@@ -180,6 +180,22 @@ test('the route is for people, and includes a write that the node has acknowledg
     (await ask(one, 'GET /api/me/unread?room=tea', people.kari.token)).status], [403, 401, 400]);
 });
 
+test("a person's own messages do not count, and leave those of others unread", limit, async () => {
+  const room = await create('ola', 'own', ['kari']), thread = await say('ola', room, 'first');
+  await read(one, 'kari', room, thread);
+  await expect('kari', { [room]: counts(0, 0, 0) });
+  await say('ola', room, 'a reply', { thread });
+  await say('kari', room, 'from a script');
+  assert.equal((await unread(one, 'kari'))[room], undefined);
+  await say('ola', room, '@kari, look');
+  await repeat(20, i => say('kari', room, `report ${i}`));
+  await as('kari', `DELETE /api/rooms/${room}/messages/${await say('kari', room, 'oops')}`);
+  await say('ola', room, 'last');
+  await level();
+  await expect('kari', { [room]: counts(2, 1, 0) });
+  assert.match((await new Guest(one, { cookie: people.kari.cookie }).open(`/${room}`)).html, /\b2 new messages/);
+});
+
 test('an unread mention, direct message and reply wait while many later ones are read', limit, async () => {
   const quiet = await create('kari', 'quiet', ['ola']), busy = await create('kari', 'busy', ['ola']);
   const direct = (await as('ola', 'POST /api/direct', { with: ['kari'] })).room;

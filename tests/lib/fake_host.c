@@ -280,6 +280,7 @@ void fake_host_project(struct fake_host *fake, struct slice room, uint64_t count
     const struct lines_row of_room = {.room = short_id(&key)}, *row;
     while ((row = tree_first(lines, &of_room, 1)) != NULL)
         tree_drop(lines, row);
+    tree_close(&fake->projections.tables[TABLE_OWN_LINES]);
     for (uint64_t seq = 1; seq <= count; seq++) {
         struct event event = {.kind = EVENT_MESSAGE_SENT,
                               .number = fake->projections.number + 1,

@@ -33,7 +33,7 @@ function countRoom(room, login, markerAt) {
   for (const message of room.messages.filter(one => !one.isRemoved)) {
     const isOwn = message.sender === login, since = mentionedSince(room, message, login);
     const isAheadInRoom = message.seq >= position, isAheadInThread = message.thread && message.number >= markerAt(threadKey(message.thread.number));
-    const isUnread = isLine(message) && isAheadInRoom && member && !member.isMuted && message.seq > member.joinedAt && !(room.isDirect && isOwn);
+    const isUnread = isLine(message) && isAheadInRoom && member && !member.isMuted && message.seq > member.joinedAt && !isOwn;
     const isMention = since > 0 && ((isLine(message) ? isAheadInRoom : isAheadInThread) || (since > message.number && since >= edits));
     if (isUnread) counts.messages++;
     if (isMention || (isUnread && room.isDirect)) counts[isLine(message) ? 'mentions' : 'replies']++;

@@ -162,9 +162,10 @@ static bool is_unread(const struct question *q, bool is_after_mention)
 {
     const struct oracle_message *message = q->message;
     if ((message->thread != 0 && !message->is_broadcast) || has_passed_in_room(q)) return false;
+    bool is_marked = has_marked_unread(q) && message->seq == marker_seq(q->position);
+    if (is_own(q, message) && (q->room->is_direct || !is_marked)) return false;
     if (!q->person->has_account) return q->position != 0 || is_after_mention;
     if (q->member->since == 0 || q->member->is_muted) return false;
-    if (q->room->is_direct && is_own(q, message)) return false;
     return message->seq > q->member->joined_at || has_marked_unread(q);
 }
 
