@@ -62,6 +62,8 @@ export class Actions {
     const box = this.boxOf(line), number = Lines.number(line), mayWrite = !!box.area, isOwn = mayWrite && Lines.isOwn(line);
     const hasBox = box.lines === line.parentElement; // the room's box may be hidden behind the pins
     const hasThreads = mayWrite && Actions.haveThreads, isPinned = !!line.querySelector(".pinned");
+    // Only the replies of others count, and only in a thread that can be followed.
+    const mayWait = !isOwn && number !== box.thread && !!document.getElementById("follow-form");
     const link = `${location.origin}${Actions.room}${box.isThread ? "/thread" : ""}/${number}`;
     /** @type {[unknown, string, () => void][]} */
     const rows = [
@@ -69,7 +71,7 @@ export class Actions {
       [hasThreads && hasBox, "Quote", () => this.quote(line)],
       [hasThreads, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
       [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
-      [People.haveAccounts && hasBox && !box.isThread, "Mark unread", () => this.markUnread(line.id)],
+      [People.haveAccounts && hasBox && (!box.isThread || mayWait), "Mark unread", () => this.markUnread(line.id)],
       [true, "Copy text", () => this.copy(line, Lines.text(line), "Text copied.")],
       [true, "Copy link", () => this.copy(line, link, "Link copied.")],
       [isOwn || (mayWrite && document.querySelector("[data-admin]")), "Remove", () => this.remove(line)],

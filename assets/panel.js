@@ -17,6 +17,7 @@ export class Panel {
     this.shown = ""; // which panel, at which message
     this.told = 0;
     this.isAtEnd = false;
+    this.keepsUnread = false; // the reader has marked a reply of this thread as unread
     /** @type {number | undefined} */
     this.timer = undefined;
     /** @type {{id: string, top: number} | undefined} the lowest line in sight before a change */
@@ -62,7 +63,9 @@ export class Panel {
     const address = `${Actions.room}/thread/${thread}`;
     if (thread && !focus && !isNew && shown !== this.shown && location.pathname !== address) setTimeout(() => live.js().patch(address, { replace: true }));
     this.shown = shown;
-    if (isNew) this.begin();
+    if (!isNew) return;
+    this.keepsUnread = false;
+    this.begin();
   }
 
   get isAway() { return !this.attention.isActive; }

@@ -71,8 +71,13 @@ function closeRead(prefix, last) {
 
 /** @param {string} id */
 export function markUnread(id) {
-  reading.keepUnread();
-  push("mark_unread", { id }, () => {});
+  if (id.startsWith("t-")) {
+    panel.keepsUnread = true;
+    push("thread_unread", { number: id.slice(2) }, () => {});
+  } else {
+    reading.keepUnread();
+    push("mark_unread", { id }, () => {});
+  }
 }
 
 function showLog() {
@@ -116,9 +121,10 @@ hooks.afterFrame.push(() => {
   showLog();
 });
 
+/** @type {Panel} */
 const panel = new Panel(attention, number => {
-  push("thread_seen", { number: String(number) }, () => {});
-  closeRead("t", number);
+  push("thread_seen", { number: String(number), keeps_unread: String(panel.keepsUnread) }, () => {});
+  if (!panel.keepsUnread) closeRead("t", number);
 });
 hooks.start.push(() => panel.show());
 hooks.joined.push(() => {

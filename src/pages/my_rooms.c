@@ -443,5 +443,5 @@ void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
             row == NULL ? NULL : catalog_find_id(page_catalog(live->host), &row->id);
         if (card != NULL) mark_room(live, room_key_of_id(&card->id), card->messages);
     }
-    page_mark(live, &marker_of_all, (listed > projected ? listed : projected) + 1);
+    reader_mark_all_read(live, listed > projected ? listed : projected);
 }

@@ -119,8 +119,7 @@ static uint64_t first_waiting(const struct live *live)
 
 static uint64_t find_unread(const struct live *live, const struct changes *changes)
 {
-    struct room_key marker = marker_of_thread(live->reader->thread);
-    uint64_t position = reader_position(live, &marker);
+    uint64_t position = marker_seq(reader_thread_position(live, live->reader->thread));
     if (position == 0) return first_waiting(live);
     for (uint32_t i = changes_replies_before(changes, position); i < changes->replies_count; i++) {
         struct thread_reply reply = changes_reply(changes, i);
@@ -237,15 +236,33 @@ void panel_update(struct panel *panel, struct live *live)
         panel_close(panel);
 }
 
-void panel_saw(struct panel *panel, struct live *live, uint64_t number)
+/* Returns lines_count if the panel does not show this message. */
+static size_t line_place(const struct panel *panel, uint64_t number)
 {
     size_t place = 0;
     while (place < panel->lines_count && panel->lines[place].number != number)
         place++;
+    return place;
+}
+
+void panel_saw(struct panel *panel, struct live *live, uint64_t number, bool keeps_unread)
+{
+    size_t place = line_place(panel, number);
     if (!panel->is_thread || place == panel->lines_count) return;
-    reader_saw_thread(live, panel->thread, number);
+    if (!keeps_unread) reader_saw_thread(live, panel->thread, number);
     panel->looked = number;
     if (panel->later != 0 && place + CONTEXT >= panel->lines_count) panel_update(panel, live);
+}
+
+bool panel_mark_unread(struct panel *panel, struct live *live, uint64_t number)
+{
+    if (!panel->is_thread || number == panel->thread ||
+        line_place(panel, number) == panel->lines_count)
+        return false;
+    reader_mark_thread_unread(live, panel->thread, number);
+    panel->first_unread = number;
+    panel_update(panel, live);
+    return true;
 }
 
 void panel_wrote(struct panel *panel, struct live *live)

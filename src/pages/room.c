@@ -288,7 +288,39 @@ static void thread_seen(struct live_event *event)
 {
     struct chat_model *model = event->page;
     if (model->panel != NULL)
-        panel_saw(model->panel, event->live, params_number(event->params, "number", 0));
+        panel_saw(model->panel, event->live, params_number(event->params, "number", 0),
+                  params_flag(event->params, "keeps_unread"));
+}
+
+static bool can_follow(const struct live *live, const struct panel *panel)
+{
+    return panel != NULL && panel->is_thread && page_account(live) != NULL &&
+           shared_of(live)->sidebar.overview->has_following;
+}
+
+static bool is_following(const struct live *live, const struct panel *panel)
+{
+    struct event first = {
+        .number = panel->thread, .sender_id = panel->author, .room = route_room(live->route)};
+    return threads_is_followed(page_host(live->host)->projections, &live->session->principal.id,
+                               &first);
+}
+
+/* Only the replies of a followed thread count, so this follows it, too. */
+static void thread_unread(struct live_event *event)
+{
+    struct live *live = event->live;
+    struct panel *panel = ((struct chat_model *)event->page)->panel;
+    if (!can_follow(live, panel) ||
+        !panel_mark_unread(panel, live, params_number(event->params, "number", 0)) ||
+        is_following(live, panel))
+        return;
+    LOCAL_PARAMS(params);
+    params_set(&params, "following", slice_of("true"));
+    page_act(event, &(struct deed){.action = &action_follow,
+                                   .room = route_room(live->route),
+                                   .target = params_get(event->params, "number"),
+                                   .params = &params});
 }
 
 static void follow(struct live_event *event)
@@ -360,6 +392,7 @@ static void leave_outside(struct live_event *event)
 
 static const struct field seen_fields[] = {
     {"number", .type = FIELD_NUMBER, .is_required = true},
+    {"keeps_unread", .type = FIELD_FLAG},
     {0},
 };
 
@@ -376,6 +409,7 @@ static const struct page_event events[] = {
     {"read", .handle = mark_read},
     {"mark_unread", .handle = mark_unread},
     {"thread_seen", .handle = thread_seen, .fields = seen_fields},
+    {"thread_unread", .handle = thread_unread, .fields = seen_fields},
     {"follow", .handle = follow},
     {"set_name", .handle = visitor_set_name},
     {"join", .action = &action_add_members},
@@ -587,12 +621,8 @@ static void fill_panel(struct room_page *view, const struct panel *panel, struct
 static void fill_following(struct room_page *view, const struct panel *panel,
                            const struct live *live)
 {
-    const struct overview *overview = shared_of(live)->sidebar.overview;
-    if (!panel->is_thread || page_account(live) == NULL || !overview->has_following) return;
-    struct event first = {
-        .number = panel->thread, .sender_id = panel->author, .room = route_room(live->route)};
-    bool is_followed = threads_is_followed(page_host(live->host)->projections,
-                                           &live->session->principal.id, &first);
+    if (!can_follow(live, panel)) return;
+    bool is_followed = is_following(live, panel);
     view->following = is_followed ? "true" : "false";
     view->not_following = is_followed ? "false" : "true";
 }

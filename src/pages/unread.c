@@ -51,12 +51,40 @@ static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t s
     page_read(live, position);
 }
 
-void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number)
+static void mark_thread(struct live *live, uint64_t thread, uint64_t position)
 {
     struct room_key marker = marker_of_thread(thread);
-    if (reader_position(live, &marker) > number) return;
-    recent_remember(&live->reader->recent, &marker, number + 1);
-    page_mark(live, &marker, number + 1);
+    recent_remember(&live->reader->recent, &marker, position);
+    page_mark(live, &marker, position);
+}
+
+uint64_t reader_thread_position(const struct live *live, uint64_t thread)
+{
+    struct room_key marker = marker_of_thread(thread);
+    return reader_position(live, &marker);
+}
+
+void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number)
+{
+    uint64_t position = reader_thread_position(live, thread);
+    if (marker_seq(position) <= number) mark_thread(live, thread, marker_at(position, number + 1));
+}
+
+void reader_mark_thread_unread(struct live *live, uint64_t thread, uint64_t number)
+{
+    mark_thread(live, thread, marker_back_to(reader_thread_position(live, thread), number));
+}
+
+void reader_mark_all_read(struct live *live, uint64_t number)
+{
+    page_mark(live, &marker_of_all, number + 1);
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    inbox_list(&list, &reader, INBOX_REPLIES | INBOX_MUTED);
+    const struct inbox_item *items = (const void *)list.at;
+    for (size_t i = 0; i < list.len / sizeof *items; i++)
+        if (marker_has_gone_back(reader_thread_position(live, items[i].thread)))
+            reader_saw_thread(live, items[i].thread, number);
 }
 
 void reader_saw(struct live *live, uint64_t seq)

@@ -51,3 +51,8 @@ void reader_set_title_count(struct live *live, uint64_t count);
 
 /* The reader has seen a thread up to the message with this number. */
 void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number);
+/* Marks a thread as unread from this reply on. */
+void reader_mark_thread_unread(struct live *live, uint64_t thread, uint64_t number);
+uint64_t reader_thread_position(const struct live *live, uint64_t thread);
+/* Marks all mentions and replies as read up to the event with this number. */
+void reader_mark_all_read(struct live *live, uint64_t number);

@@ -130,12 +130,13 @@ uint64_t inbox_range_position(const struct inbox_reader *reader, uint64_t thread
     return highest;
 }
 
-/* The thread's position, as far as it matters for the replies up to `number`. */
-static uint64_t thread_position(const struct inbox_reader *reader, uint64_t thread, uint64_t number)
+/* The first unread reply of a thread whose marker is `own`, as far as it matters for the replies up
+ * to `number`. */
+static uint64_t thread_position(const struct inbox_reader *reader, uint64_t thread, uint64_t own,
+                                uint64_t number)
 {
-    uint64_t own = position_of(reader, marker_of_thread(thread));
     uint64_t range = own > number ? 0 : inbox_range_position(reader, thread);
-    return own > range ? own : range;
+    return own > range ? marker_seq(own) : range;
 }
 
 static bool is_mention_unread(const struct looking *looking, const struct mention_row *row)
@@ -143,11 +144,13 @@ static bool is_mention_unread(const struct looking *looking, const struct mentio
     bool is_new = row->since >= looking->all;
     if (row->thread == 0 && row->seq >= marker_seq(looking->position))
         return is_new || marker_has_gone_back(looking->position);
-    if (!is_new) return false;
-    if (row->thread != 0 &&
-        row->number >= thread_position(looking->reader, row->thread, row->number))
-        return true;
-    return row->since != row->number &&
+    if (row->thread != 0) {
+        uint64_t own = position_of(looking->reader, marker_of_thread(row->thread));
+        if ((is_new || marker_has_gone_back(own)) &&
+            row->number >= thread_position(looking->reader, row->thread, own, row->number))
+            return true;
+    }
+    return is_new && row->since != row->number &&
            row->since >= position_of(looking->reader, marker_of_edits(looking->key));
 }
 
@@ -203,11 +206,13 @@ static struct named find_named(struct buf *rows, const struct looking *looking)
     return named;
 }
 
-static bool is_named(const struct named *named, uint64_t thread, uint64_t number)
+/* Returns NULL if the message is not among them. */
+static const struct mention_row *named_in(const struct named *named, uint64_t thread,
+                                          uint64_t number)
 {
     struct mention_row key = {.thread = thread, .number = number};
-    return named->count > 0 &&
-           bsearch(&key, named->all, named->count, sizeof key, by_thread) != NULL;
+    if (named->count == 0) return NULL;
+    return bsearch(&key, named->all, named->count, sizeof key, by_thread);
 }
 
 static void give(const struct looking *looking, struct inbox_item item)
@@ -253,33 +258,48 @@ static void give_direct(const struct looking *looking)
 
 /* ---- replies ---- */
 
-/* One that the room shows is read there, too. If it is a mention, it does not count again. */
+/* A reply that the room shows does not count if it is an unread mention. It is also read in the
+ * room, unless its thread was marked as unread. */
+static bool is_left_to_room(const struct looking *looking, const struct named *named,
+                            const struct reply_row *row, bool is_marked)
+{
+    if (row->seq == 0) return false;
+    const struct mention_row *mention = named_in(named, 0, row->number);
+    if (is_direct_line(looking, row->seq)) return true;
+    if (is_marked) return mention != NULL && is_mention_unread(looking, mention);
+    return mention != NULL || row->seq < marker_seq(looking->position);
+}
+
 static void give_followed(const struct looking *looking, const struct named *named,
                           const struct follower_row *followed)
 {
+    if (followed->since == NOT_FOLLOWED) return;
     struct reply_row key = {
         .room = followed->room, .thread = followed->thread, .number = followed->since + 1};
+    uint64_t own = position_of(looking->reader, marker_of_thread(followed->thread));
+    bool is_marked = marker_has_gone_back(own);
     uint64_t wanted =
         wants_read(looking, looking->all) ? looking->reader->read_after : looking->all;
     if (key.number < wanted) key.number = wanted;
+    if (is_marked && key.number > marker_seq(own)) key.number = marker_seq(own);
     struct tree_range range = tree_range(&looking->tables[TABLE_REPLIES], &key, 2);
     uint64_t read = 0;     /* the thread's position */
     bool is_final = false; /* `read` holds for all later replies */
     for (const struct reply_row *row; (row = tree_next(&range)) != NULL;) {
-        if (row->sender == looking->person || is_named(named, row->thread, row->number)) continue;
+        if (row->sender == looking->person || named_in(named, row->thread, row->number) != NULL)
+            continue;
         if (row->number >= read && !is_final) {
-            read = thread_position(looking->reader, row->thread, row->number);
+            read = thread_position(looking->reader, row->thread, own, row->number);
             is_final = row->number >= read;
         }
-        bool is_in_room =
-            row->seq != 0 && (row->seq < marker_seq(looking->position) ||
-                              is_named(named, 0, row->number) || is_direct_line(looking, row->seq));
-        give(looking, (struct inbox_item){.number = row->number,
-                                          .seq = row->seq,
-                                          .thread = row->thread,
-                                          .since = row->number,
-                                          .is_unread = row->number >= looking->all &&
-                                                       row->number >= read && !is_in_room});
+        bool is_ahead = row->number >= read && (is_marked || row->number >= looking->all);
+        give(looking,
+             (struct inbox_item){.number = row->number,
+                                 .seq = row->seq,
+                                 .thread = row->thread,
+                                 .since = row->number,
+                                 .is_unread =
+                                     is_ahead && !is_left_to_room(looking, named, row, is_marked)});
     }
 }
 
@@ -353,8 +373,8 @@ static void add_rooms(struct buf *out, const struct tree *table, uint64_t whose)
     uint64_t key[TREE_KEYS_MAX] = {whose}; /* the room is second in both tables */
     for (const uint64_t *row; (row = tree_first(table, key, 1)) != NULL;) {
         buf_append(out, &row[1], sizeof *row);
+        if (row[1] == UINT64_MAX) break;
         key[1] = row[1] + 1;
-        if (key[1] == 0) break;
     }
 }
 

@@ -6,7 +6,8 @@
  *   mentions   messages that name or quote them, @all in such a room, and each direct message. A
  *              mention is unread until their position has passed it, or they mark all as read. One
  *              that an edit has added is unread until they look into its room again
- *   replies    in threads that they follow, or that name them; until they have seen them there
+ *   replies    in threads that they follow, or that name them; until they have seen them there. In
+ *              a thread that they have marked as unread, its own marker alone decides
  *
  * A name means the account that has it today, in messages since the account got it. So a mention
  * of an outsider in a private room appears when they join, on every node.

@@ -117,14 +117,15 @@ bool summary_follow(struct summary *summary, const struct inbox_reader *reader,
     return put(summary, change->room, summary_recount(summary, reader, change->room));
 }
 
-/* A marker that is not a room's can only make mentions and replies read. The exception is the first
- * marker_of_all in an open cluster, from which on they wait. */
+/* A marker that is not a room's can only make mentions and replies read. The exceptions are the
+ * first marker_of_all in an open cluster, and that of a thread which was marked as unread. */
 bool summary_follow_marker(struct summary *summary, const struct inbox_reader *reader,
                            const struct room_key *risen)
 {
     if (projections_room(reader->projections, short_id(risen)) != NULL)
         return count_row(summary, reader, short_id(risen));
-    if (reader->account == NULL && room_key_equal(risen, &marker_of_all)) {
+    if ((reader->account == NULL && room_key_equal(risen, &marker_of_all)) ||
+        marker_has_gone_back(reader->position(reader, risen))) {
         summary_close(summary);
         summary_load(summary, reader);
         return true;

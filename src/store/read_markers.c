@@ -272,7 +272,8 @@ static bool merge(struct read_markers *markers, char record[READ_RECORD_SIZE])
     size_t at = find(records, record, KEY_SIZE);
     struct room_key key = key_of(record);
     if (last_day_of(record) < markers->day) return false;
-    if (is_lasting(record) && !is_permanent(record) && !marker_is_of_thread(&key))
+    bool is_evictable = marker_is_of_thread(&key) && !marker_has_gone_back(seq_of(record));
+    if (is_lasting(record) && !is_permanent(record) && !is_evictable)
         set_values(record, seq_of(record), last_day_of(record) - LASTING_DAYS + PERMANENT_DAYS);
     if (is_at(records, at, record, KEY_SIZE)) {
         const char *old = records.at + at;

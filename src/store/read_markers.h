@@ -24,9 +24,10 @@
  *
  * An account's positions last, because without them old mentions would be unread again. Their last
  * day is millennia ahead, and they have higher limits. At those limits only markers of single
- * threads are evicted, and projections/read_threads.h replaces them. The others are permanent.
- * Their last day is later than any thread's, so nodes of release 0.3.0 evict the same markers.
- * Permanent markers may exceed the limits, up to READ_BUCKET_FULL.
+ * threads are evicted, and projections/read_threads.h replaces them. The others are permanent, as
+ * is that of a thread which was marked as unread. Their last day is later than any other's, so
+ * nodes of release 0.3.0 evict the same markers. Permanent markers may exceed the limits, up to
+ * READ_BUCKET_FULL.
  *
  * A person who logs in for the first time gets the positions of the visitor that their browser was
  * before (markers_ahead).

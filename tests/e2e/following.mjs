@@ -5,7 +5,7 @@ import { run } from '../lib/cluster.mjs';
 import { request } from '../lib/http.mjs';
 import { Page } from '../lib/phoenix.mjs';
 import { Guest, addPerson, ask, must, startTeam } from '../lib/team.mjs';
-import { deadline } from '../lib/wait.mjs';
+import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 let cluster, node, kari, ola, per;
@@ -82,6 +82,28 @@ test('a mention follows the thread for as long as it exists', limit, async () =>
   assert.deepEqual([await replies(kari), await replies(per)], [2, 0]);
   await must(node, `DELETE ${path}/messages/${call}`, ola);
   assert.deepEqual([await replies(kari), await follows(kari, thread)], [0, false]);
+});
+
+test('a reply can be marked as unread, which follows its thread and outlasts "Mark all as read" before it', limit, async () => {
+  const { say, follows, replies } = await roomOf('later');
+  const thread = await say(ola, 'tea?'), numbers = [];
+  for (const text of ['one', 'two', 'three']) numbers.push(await say(ola, text, thread));
+  const guest = await new Guest(node).signIn('kari'), list = await guest.view('/-/threads'), view = await guest.view(`/later/thread/${thread}`);
+  const has = count => until(`${count} replies are unread`, async () => await replies(kari) === count);
+  await list.push('read_all', {});
+  await view.push('thread_seen', { number: numbers[2] });
+  await view.push('thread_unread', { number: thread });
+  assert.equal(await follows(kari, thread), false);
+  await view.push('thread_unread', { number: numbers[1] });
+  await view.push('thread_seen', { number: numbers[2], keeps_unread: true });
+  await has(2);
+  assert.equal(await follows(kari, thread), true);
+  await until('the list has it', () => list.html.includes('2 new'));
+  await view.push('thread_seen', { number: numbers[1] });
+  await has(1);
+  await list.push('read_all', {});
+  await has(0);
+  await Promise.all([view.close(), list.close()]);
 });
 
 test('the switch works without JavaScript', limit, async () => {

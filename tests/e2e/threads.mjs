@@ -275,6 +275,23 @@ describe('with accounts', () => {
     await cluster?.down();
   }, limit);
 
+  test('"Mark unread" at a reply holds until its thread is opened again', limit, async () => {
+    const thread = await post('ola', 'other', 'Lunch?'), replies = [];
+    for (const text of ['Soup', 'Salad']) replies.push(await post('maja', 'other', text, { thread }));
+    await kari.open(`${node.url}/other/thread/${thread}`);
+    await act(kari, `#t-${replies[0]}`, 'More actions', 'Mark unread');
+    await equals('the threads', () => badge(kari, '.to-threads'), 2);
+    await post('maja', 'other', 'Pie', { thread });
+    await equals('the replies', () => beside(kari), ['Lunch?', 'Soup', 'Salad', 'Pie']);
+    await patch(kari, '/other');
+    await kari.page.locator('#panel').waitFor({ state: 'detached' });
+    await equals('the threads', () => badge(kari, '.to-threads'), 3);
+    await patch(kari, `/other/thread/${thread}`);
+    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await must(node, `PUT /api/rooms/other/threads/${thread}/following`, tokens.kari, { following: false });
+    kari.received.length = 0;
+  });
+
   test('those who took part are told, and only the thread in sight reads its replies', limit, async () => {
     const hers = await post('kari', 'ops', 'Deploy today?'), theirs = await post('ola', 'ops', 'Who has the key?');
     await kari.open(`${node.url}/ops`);

@@ -193,7 +193,7 @@ test("a person's own messages do not count, and leave those of others unread", l
   await say('ola', room, 'last');
   await level();
   await expect('kari', { [room]: counts(2, 1, 0) });
-  assert.match((await new Guest(one, { cookie: people.kari.cookie }).open(`/${room}`)).html, /\b2 new messages/);
+  assert.match((await new Guest(one, { cookie: people.kari.cookie }).open(`/${room}`)).html, /data-count="2"/);
 });
 
 test('an unread mention, direct message and reply wait while many later ones are read', limit, async () => {

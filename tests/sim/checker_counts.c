@@ -48,10 +48,13 @@ bool counts_draw_marker(struct oracle_marker *marker, const struct oracle *oracl
             dice < (oracle->has_accounts ? 14 : 24) ? marker_of_all : marker_of_edits(room);
         marker->position = draw_between(chance, 1, oracle->number + 1);
     } else if (message->thread != 0) {
-        marker->key = marker_of_thread(message->thread);
-        marker->position = message->number + draw(chance, 2);
-        if (dice < 40 && oracle->has_accounts)
-            marker->key = marker_of_threads(message->thread, (unsigned)draw(chance, 3));
+        bool is_range = dice < 40 && oracle->has_accounts;
+        marker->key = is_range ? marker_of_threads(message->thread, (unsigned)draw(chance, 3))
+                               : marker_of_thread(message->thread);
+        position = oracle_position(oracle, &person->id, marker->key);
+        marker->position = dice >= 85 && oracle->has_accounts
+                               ? marker_back_to(position, message->number)
+                               : marker_at(position, message->number + draw(chance, 2));
     }
     return oracle_is_reader(oracle, person);
 }

@@ -33,12 +33,17 @@ static bool has_passed_in_room(const struct question *q)
     return q->message->seq < marker_seq(q->position);
 }
 
+static bool has_marked_thread(const struct question *q)
+{
+    return position_of(q, marker_of_thread(q->message->thread)) >> MARKER_SEQ_BITS != 0;
+}
+
 static bool has_passed_in_thread(const struct question *q)
 {
     uint64_t number = q->message->number, thread = q->message->thread;
-    for (unsigned level = 0; level < THREAD_LEVELS; level++)
+    for (unsigned level = 0; level < THREAD_LEVELS && !has_marked_thread(q); level++)
         if (number < position_of(q, marker_of_threads(thread, level))) return true;
-    return number < position_of(q, marker_of_thread(thread));
+    return number < marker_seq(position_of(q, marker_of_thread(thread)));
 }
 
 static bool has_marked_unread(const struct question *q)
@@ -97,7 +102,8 @@ static enum oracle_state judge_mention(const struct question *q)
     uint64_t since = mentioned_since(q);
     if (since == 0) return ORACLE_NOTHING;
     bool is_ahead = is_in_room(q) ? !has_passed_in_room(q) : !has_passed_in_thread(q);
-    if (is_ahead && is_in_room(q) && has_marked_unread(q)) return ORACLE_UNREAD;
+    if (is_ahead && (is_in_room(q) ? has_marked_unread(q) : has_marked_thread(q)))
+        return ORACLE_UNREAD;
     if (since < q->all) return ORACLE_READ;
     bool is_new_edit =
         since != q->message->number && since >= position_of(q, marker_of_edits(q->room->marker));
@@ -149,6 +155,8 @@ static bool follows(const struct question *q, uint64_t before)
 static enum oracle_state judge_reply(const struct question *q, enum oracle_state mention)
 {
     if (q->message->thread <= q->room->gone_number || q->member->is_muted) return ORACLE_NOTHING;
+    if (has_marked_thread(q) && !has_passed_in_thread(q) && follows(q, UINT64_MAX))
+        return mention == ORACLE_UNREAD ? ORACLE_READ : ORACLE_UNREAD;
     if (!follows(q, q->message->number)) return ORACLE_NOTHING;
     if (q->message->is_broadcast && (has_passed_in_room(q) || mention != ORACLE_NOTHING))
         return ORACLE_READ;

@@ -117,6 +117,21 @@ static void the_order_of_gossip_does_not_matter(void **state)
     node_close(&node);
 }
 
+static void a_thread_that_is_marked_unread_stays_so(void **state)
+{
+    struct node node;
+    uint64_t unread = read_for_years(&node, 10);
+    struct room_key first = marker_of_thread(1);
+    (void)state;
+    assert_int_equal(unread_replies(&node, node.markers), unread);
+    node.markers->day = TODAY; /* so it would be the next to go */
+    markers_raise_lasting(node.markers, &ann, &first, marker_back_to(0, 2));
+    assert_int_equal(unread_replies(&node, node.markers), unread + 1);
+    markers_raise_lasting(node.markers, &ann, &first, marker_back_to(0, 3));
+    assert_int_equal(unread_replies(&node, node.markers), unread);
+    node_close(&node);
+}
+
 static void a_marker_waits_for_the_projections(void **state)
 {
     struct node node;
@@ -134,6 +149,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(evictions_change_no_count),
         cmocka_unit_test(the_order_of_gossip_does_not_matter),
+        cmocka_unit_test(a_thread_that_is_marked_unread_stays_so),
         cmocka_unit_test(a_marker_waits_for_the_projections),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
