@@ -180,6 +180,18 @@ static struct slice private_key(struct task *task, const struct room_id *id)
     return arena_keep(&task->texts, buf_slice(&key));
 }
 
+/* Somebody has reached a limit or was deactivated since the plan. Checking again names them. */
+static void report_lone_room(struct task *task)
+{
+    struct id_list people;
+    struct room_id id;
+    room_id_of(&id, task->room);
+    if (take_people(task, &people)) check_places(task, &people, &id, false);
+    struct errmsg cause = task->outcome.message;
+    errmsg_set(&task->outcome.message, "The room was created, but only you are in it. %s",
+               cause.text);
+}
+
 /* The others are added last, so that they never see a room without its title. */
 static void plan_create(struct task *task)
 {
@@ -192,6 +204,7 @@ static void plan_create(struct task *task)
         !check_places(task, &people, NULL, false))
         return;
     crypto_random(&id, sizeof id);
+    task->on_half_done = report_lone_room;
     task->room = is_private ? private_key(task, &id) : name;
     task_add_in(task, EVENT_ROOM_CREATED, task->room, slice_of(""));
     if (is_private) task_add_in(task, EVENT_ROOM_RENAMED, task->room, name);

@@ -56,7 +56,7 @@ struct deed { /* what a live page asks for; all is copied */
     const struct params *params; /* the fields, or NULL */
 };
 
-struct task_tables { /* valid during `plan` and `on_counted` */
+struct task_tables { /* valid during `plan` and its callbacks */
     const struct accounts *accounts;
     const struct catalog *catalog;
     struct directory directory;
@@ -116,6 +116,9 @@ struct task {
     struct arena texts;                                  /* freed with the task */
     /* If `plan` sets it, task->tally is counted, and this is called before any step is sent. */
     void (*on_counted)(struct task *task);
+    /* If `plan` sets it, it is called when a step after the first is rejected. It may reword the
+     * outcome. */
+    void (*on_half_done)(struct task *task);
 
     /* ---- the plan, made by the functions below ---- */
     struct task_step steps[TASK_STEPS_MAX];

@@ -85,7 +85,11 @@ static void finish(void *owner)
 static void on_projected(void *owner, int status)
 {
     struct run *run = owner;
-    if (status != 0 && run->task->steps_count == 0) task_reject(run->task, CHAT_BUSY);
+    if (status != 0 && run->task->steps_count == 0) {
+        task_reject(run->task, CHAT_BUSY);
+        errmsg_set(&run->task->outcome.message,
+                   "This node is still counting unread messages. Try again later.");
+    }
     finish(run);
 }
 
@@ -120,6 +124,15 @@ static void on_overtaken(void *owner, int status)
     send_next(run);
 }
 
+static void on_half_done(void *owner, int status)
+{
+    struct run *run = owner;
+    (void)status; /* older tables only explain less */
+    take_tables(run);
+    run->task->on_half_done(run->task);
+    send_next(run);
+}
+
 static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct run *run = owner;
@@ -144,6 +157,10 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     } else if (!step->is_optional) {
         task_reject(run->task, rejection);
         run->task->outcome.wait_ms = outcome->wait_ms;
+        if (run->steps_done > 1 && run->task->on_half_done != NULL) {
+            web_thread_barrier(run->thread, on_half_done, run);
+            return;
+        }
     }
     send_next(run);
 }
