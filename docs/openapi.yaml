@@ -47,7 +47,10 @@ paths:
       tags: [Chat]
       operationId: listRooms
       summary: The 200 rooms with the newest messages
-      description: With accounts, up to 1,000 rooms that the caller may read, including empty ones.
+      description: |
+        With accounts, all rooms that the caller may read, including empty ones, in pages of 1,000.
+        A room that gets a message between two requests moves to the first page.
+      parameters: [{name: after, in: query, description: '`next` of the last answer. Needs accounts', schema: {type: string}}]
       responses:
         '200':
           description: The rooms, the latest message first
@@ -1391,9 +1394,10 @@ paths:
       operationId: listInvitations
       summary: The invitations that still work
       security: *managers
+      parameters: [{name: before, in: query, description: '`next` of the last answer', schema: {type: integer}}]
       responses:
         '200':
-          description: Without their links
+          description: Up to 10,000, the newest first, without their links
           content: {application/json: {schema: {$ref: '#/components/schemas/Invitations'}}}
         default: {$ref: '#/components/responses/Error'}
     post:
@@ -1927,6 +1931,7 @@ components:
       required: [rooms, total]
       properties:
         total: {type: integer, format: int64, minimum: 0, description: How many rooms the caller may read}
+        next: {type: string, nullable: true, description: 'Only with accounts. `null` on the last page'}
         rooms:
           type: array
           items:
@@ -2065,8 +2070,10 @@ components:
       properties: {sessions: &credentials {type: array, items: {$ref: '#/components/schemas/Credential'}}}
     Invitations:
       type: object
-      required: [invitations]
-      properties: {invitations: *credentials}
+      required: [invitations, next]
+      properties:
+        invitations: *credentials
+        next: {type: integer, format: int64, nullable: true}
     Audit:
       type: object
       required: [entries, next]

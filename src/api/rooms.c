@@ -1,4 +1,6 @@
 /* The routes of rooms: /api/rooms, a room's messages and members, and /api/direct. */
+#include <inttypes.h>
+
 #include "actions/actions.h"
 #include "api/access.h"
 #include "api/accounts/lists.h"
@@ -9,7 +11,7 @@
 #include "base/json.h"
 #include "base/mem.h"
 
-enum { CARDS_MAX = 1000, MEMBERS_PAGE = 1000 };
+enum { CARDS_PAGE = 1000, MEMBERS_PAGE = 1000 };
 
 /* ---- the list of rooms ---- */
 
@@ -36,6 +38,7 @@ static size_t add_listed(struct buf *out, const struct overview *overview)
         json_add_u64(out, "here", room->here);
         buf_add_char(out, '}');
     }
+    buf_add_char(out, ']');
     return overview->rooms_total;
 }
 
@@ -77,23 +80,63 @@ static void add_card(struct buf *out, const struct request_context *ctx,
     buf_add_char(out, '}');
 }
 
-static size_t add_cards(struct buf *out, const struct request_context *ctx)
+/* A place in the order of list_rooms, written as "NUMBER-ID". It outlasts its room. */
+struct cursor {
+    uint64_t number;
+    struct room_id id;
+};
+
+static bool read_cursor(struct cursor *cursor, struct slice text)
+{
+    return slice_to_u64(slice_cut(&text, '-'), &cursor->number) &&
+           slice_to_bytes(text, &cursor->id, sizeof cursor->id);
+}
+
+static bool is_after(const struct room_card *card, const struct cursor *cursor)
+{
+    if (card->last_number != cursor->number) return card->last_number < cursor->number;
+    return id_compare(&card->id, &cursor->id) > 0;
+}
+
+static size_t add_cards(struct buf *out, const struct request_context *ctx,
+                        const struct cursor *after)
 {
     struct cards cards = list_rooms(ctx, slice_of(""));
-    for (size_t i = 0; i < cards.count && i < CARDS_MAX; i++)
-        add_card(out, ctx, cards.items[i]);
+    size_t place = 0;
+    while (place < cards.count && !is_after(cards.items[place], after))
+        place++;
+    for (size_t end = place + CARDS_PAGE; place < cards.count && place < end; place++)
+        add_card(out, ctx, cards.items[place]);
+    buf_add_char(out, ']');
+    if (place < cards.count) {
+        const struct room_card *last = cards.items[place - 1];
+        buf_printf(out, ",\"next\":\"%" PRIu64 "-", last->last_number);
+        buf_add_hex(out, &last->id, sizeof last->id);
+        buf_add_char(out, '"');
+    } else {
+        json_add_null(out, "next");
+    }
     mem_free(cards.items);
     return cards.count;
 }
 
 void handle_rooms(struct request_context *ctx, const struct http_request *request)
 {
-    if (input_query(ctx, request, NULL, QUERY_STRICT) == NULL || access_is_old(ctx)) return;
+    bool has_accounts = accounts_enabled(ctx->accounts);
+    struct cursor after = {.number = UINT64_MAX};
+    const struct params *query =
+        input_query(ctx, request, has_accounts ? list_fields : NULL, QUERY_STRICT);
+    if (query == NULL || access_is_old(ctx)) return;
+    struct slice text = params_get(query, "after"); /* empty for the first page */
+    if (text.len > 0 && !read_cursor(&after, text)) {
+        context_error(ctx, 400, "bad_parameter",
+                      "The parameter 'after' must be the 'next' of an earlier response.");
+        return;
+    }
     struct buf *body = context_begin_json(ctx);
     buf_add(body, slice_of("\"rooms\":["));
-    size_t total = accounts_enabled(ctx->accounts) ? add_cards(body, ctx)
-                                                   : add_listed(body, ctx->thread->overview);
-    buf_add_char(body, ']');
+    size_t total =
+        has_accounts ? add_cards(body, ctx, &after) : add_listed(body, ctx->thread->overview);
     json_add_u64(body, "total", total);
     context_end_json(ctx, 200);
 }

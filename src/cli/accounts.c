@@ -79,7 +79,7 @@ static const struct account_verb verbs[] = {
     {"list", "", "GET", "/api/accounts", "output", .list = "accounts", .cursor = "after",
      .columns = people},
     {"invitations", "", "GET", "/api/invitations", "output", .list = "invitations",
-     .columns = invitations},
+     .cursor = "before", .columns = invitations},
     {"log", "", "GET", "/api/audit", "output", .list = "entries", .cursor = "before",
      .columns = entries}};
 
@@ -132,6 +132,11 @@ static int list(const struct args *args, struct admin *admin, const struct accou
     buf_printf(&out, "{\"%s\":[", verb->list);
     int code = read_list(admin, verb, &out);
     buf_add(&out, slice_of("]}\n"));
+    if (code == CLI_DONE && out.overflowed) {
+        return cli_report(cli, "accounts", CLI_REJECTED,
+                          "the list is longer than %d MiB; read it in pages from %s", OUT_MAX >> 20,
+                          verb->path);
+    }
     bool is_table = !args_wants_json(args, !cli->is_terminal);
     if (is_table && json_parse(&parsed, buf_slice(&out), NULL) == 0) {
         buf_reset(&out);

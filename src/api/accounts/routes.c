@@ -128,22 +128,50 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
     context_end_json(ctx, 200);
 }
 
+/* Reads the parameter "before", which is 0 for the first page. Responds if it returns false. */
+static bool read_before(struct request_context *ctx, const struct http_request *request,
+                        uint64_t *before)
+{
+    static const struct field fields[] = {{.name = "before"}, {0}};
+    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
+    if (query == NULL) return false;
+    struct slice value = params_get(query, "before");
+    *before = 0;
+    if (value.len == 0 || slice_to_u64(value, before)) return true;
+    context_error(ctx, 400, "bad_parameter", "The parameter 'before' must be a number.");
+    return false;
+}
+
+/* Ends a list. `next` is 0 on the last page. */
+static void end_page(struct request_context *ctx, struct buf *body, uint64_t next)
+{
+    buf_add_char(body, ']');
+    if (next != 0)
+        json_add_u64(body, "next", next);
+    else
+        json_add_null(body, "next");
+    context_end_json(ctx, 200);
+}
+
 void handle_invitations(struct request_context *ctx, const struct http_request *request)
 {
-    if (!list_is_for_admin(ctx) || input_query(ctx, request, NULL, QUERY_STRICT) == NULL) return;
+    uint64_t before;
+    if (!list_is_for_admin(ctx) || !read_before(ctx, request, &before)) return;
     struct directory directory = web_thread_directory(ctx->thread);
     struct list list = list_invitations(&directory);
     struct buf *body = context_begin_json(ctx);
+    size_t i = 0;
+    while (before != 0 && i < list.count && list.items[i].invitation->number >= before)
+        i++;
     buf_add(body, slice_of("\"invitations\":["));
-    for (size_t i = 0; i < list.count && i < INVITATIONS_PAGE; i++) {
+    for (size_t end = i + INVITATIONS_PAGE; i < list.count && i < end; i++) {
         json_open(body, NULL);
         add_credential(body, list.items[i].invitation);
         json_add_text(body, "by", list_login(ctx->accounts, &list.items[i].account->id));
         buf_add_char(body, '}');
     }
-    buf_add_char(body, ']');
+    end_page(ctx, body, i < list.count ? list.items[i - 1].invitation->number : 0);
     mem_free(list.items);
-    context_end_json(ctx, 200);
 }
 
 void handle_team_bots(struct request_context *ctx, const struct http_request *request)
@@ -175,24 +203,12 @@ static void on_audit(void *owner, const struct audit *audit)
         json_add_text(body, "text", buf_slice(&text));
         buf_add_char(body, '}');
     }
-    buf_add_char(body, ']');
-    if (audit->next != 0)
-        json_add_u64(body, "next", audit->next);
-    else
-        json_add_null(body, "next");
-    context_end_json(ctx, 200);
+    end_page(ctx, body, audit->next);
 }
 
 void handle_audit(struct request_context *ctx, const struct http_request *request)
 {
-    static const struct field fields[] = {{.name = "before"}, {0}};
-    uint64_t before = 0;
-    if (!list_is_for_admin(ctx)) return;
-    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
-    if (query == NULL) return;
-    struct slice value = params_get(query, "before"); /* empty for the first page */
-    if (value.len > 0 && !slice_to_u64(value, &before))
-        context_error(ctx, 400, "bad_parameter", "The parameter 'before' must be a number.");
-    else
+    uint64_t before;
+    if (list_is_for_admin(ctx) && read_before(ctx, request, &before))
         list_audit(ctx, before, on_audit, ctx);
 }
