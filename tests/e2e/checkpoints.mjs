@@ -9,7 +9,7 @@ import { crc32c } from '../lib/crc32c.mjs';
 import { request } from '../lib/http.mjs';
 import { fill } from '../lib/long_history.mjs';
 import { Page } from '../lib/phoenix.mjs';
-import { addPerson, must, startTeam } from '../lib/team.mjs';
+import { addPerson, must, operate, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
@@ -89,6 +89,35 @@ test('a removed mention leaves the checkpoint of a running node', limit, async t
   await node.start().ready();
   assert.equal((await node.admin('DELETE', `rooms/lobby/messages/${number}`)).status, 200);
   await until('the name is gone', () => !fs.readFileSync(fileOf(node)).includes(bytesOf('whistleblower')));
+});
+
+test('a mentioned person leaves the checkpoint with the text: by removal, edit, expiry, purge and deleting the room', limit, async t => {
+  const cluster = await startTeam({ env: { TEA_TEST_WIPE_AFTER_MS: '100' } }), [node] = cluster.nodes;
+  t.after(() => cluster.down());
+  const ola = await addPerson(cluster, 'ola'), spammer = await addPerson(cluster, 'spammer'), cases = [];
+  const ways = {
+    removed: (room, number) => must(node, `DELETE ${room}/messages/${number}`, ola),
+    edited: (room, number) => must(node, `PATCH ${room}/messages/${number}`, ola, { text: 'nobody' }),
+    expired: room => operate(cluster, `POST ${room}/retention`, { keep: '1s', confirm: true }),
+    purged: () => operate(cluster, 'POST /api/senders/spammer/purge', { confirm: true }),
+    deleted: room => operate(cluster, `POST ${room}/delete`, { confirm: true }),
+  };
+  for (const [login, erase] of Object.entries(ways)) {
+    const outsider = await addPerson(cluster, login), id = Buffer.from((await must(node, 'GET /api/me', outsider)).id, 'hex').subarray(0, 8);
+    const room = `/api/rooms/${(await must(node, 'POST /api/rooms', ola, { name: 'classified', private: true, members: ['spammer'] })).room}`;
+    const { number } = await must(node, `POST ${room}/messages`, login === 'purged' ? spammer : ola, { text: `@${login} classified` });
+    await must(node, `POST ${room}/messages`, ola, { text: 'a reply makes them follow', thread: number });
+    assert.deepEqual((await must(node, 'GET /api/me/unread', outsider)).rooms, []);
+    cases.push({ login, erase: () => erase(room, number), isSaved: () => fs.readFileSync(fileOf(node)).includes(id) });
+  }
+  await node.stop();
+  assert.ok(!fs.readFileSync(fileOf(node)).includes('classified'));
+  await node.start().ready();
+  for (const { login, erase, isSaved } of cases) {
+    assert.ok(isSaved(), login);
+    await erase();
+    await until(`the ${login} mention is gone`, () => !isSaved(), 40_000);
+  }
 });
 
 test('the first build shows its progress, leaves the chat open, and survives a kill', limit, async t => {

@@ -216,7 +216,7 @@ test('a restarted node does not count replies and removed messages in a room tha
   const room = await create('ola', 'old', ['kari']), thread = await say('ola', room, 'first');
   await read(one, 'kari', room, thread);
   await expect('kari', { [room]: counts(0, 0, 0) });
-  await repeat(5, i => say('ola', room, `reply ${i}`, { thread }));
+  await repeat(300, i => say('ola', room, `reply ${i}`, { thread }));
   await as('ola', `DELETE /api/rooms/${room}/messages/${await say('ola', room, 'oops')}`);
   const { token } = await operate(cluster, 'POST /api/bots', { name: 'filler' });
   await repeat(201, i => must(one, `POST /api/rooms/other-${i}/messages`, token, { text: 'hello' }));

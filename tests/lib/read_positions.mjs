@@ -20,13 +20,17 @@ const sealed = bytes => {
   return bytes;
 };
 
-/* A position is { person: 32 hex digits, room, seq }. */
-function record({ person, room, seq }) {
+const today = () => Math.floor(Date.now() / 86_400_000);
+/* The last day of an account's position that was set this many days from today. */
+export const lastingDay = days => today() + days + 2 ** 24;
+
+/* A position is { person: 32 hex digits, room or key, seq }, and may have its last `day`. */
+function record({ person, room, key = roomKey(room), seq, day = today() + 100 }) {
   const bytes = Buffer.alloc(40);
   Buffer.from(person, 'hex').copy(bytes);
-  roomKey(room).copy(bytes, 16);
+  key.copy(bytes, 16);
   bytes.writeBigUInt64LE(BigInt(seq), 24);
-  bytes.writeUInt32LE(Math.floor(Date.now() / 86_400_000) + 100, 32);
+  bytes.writeUInt32LE(day, 32);
   return sealed(bytes);
 }
 
