@@ -130,9 +130,9 @@ static void crash(struct live *live)
 }
 
 /* Sends the page's changes: in the reply to `ref`, or as a message if `ref` is NULL or empty. */
-static void send_changes(struct live *live, const struct live_ref *ref)
+static void send_changes(struct live *live, const struct live_ref *ref,
+                         void (*render)(struct render *r, const void *page, const void *shared))
 {
-    const struct view *view = live->view;
     bool is_response = ref != NULL && ref->len > 0;
     struct slice ref_text = is_response ? live_ref_text(ref) : slice_of("");
     struct buf *out = channel_begin(live->channel, live_ref_text(&live->join_ref), ref_text,
@@ -145,7 +145,7 @@ static void send_changes(struct live *live, const struct live_ref *ref)
     r.private_hashes = live->hashes;
     r.rows = &live->rows;
     r.stream_at = live->stream_at;
-    view->render(&r, live->page, has_stream ? live->stream_shared : live->topic->shared);
+    render(&r, live->page, has_stream ? live->stream_shared : live->topic->shared);
 
     bool changed = add_title(live, &r, false) || r.changed;
     if (out->overflowed) {
@@ -199,7 +199,7 @@ static void respond(struct live *live, const struct live_ref *ref)
         return;
     }
     struct channel *channel = live->channel;
-    send_changes(live, ref);
+    send_changes(live, ref, live->view->render);
     if (channel->live == live) forget_wishes(live); /* else crash() has freed it */
 }
 
@@ -363,6 +363,12 @@ void live_send_away(struct live *live, struct slice to)
 void live_inform(struct live *live, int kind, const struct page_info *info)
 {
     if (live->state == LIVE_MOUNTED) live_update(live, NULL, kind, info);
+}
+
+void live_send_part(struct live *live,
+                    void (*render)(struct render *r, const void *page, const void *shared))
+{
+    send_changes(live, NULL, render);
 }
 
 /* The reader's memory follows the live's, in one allocation. */

@@ -157,6 +157,10 @@ void live_send_away(struct live *live, struct slice to);
 /* Passes news to handle_info, then sends a diff if anything private changed. Does nothing while the
  * live is OPENING. The live may be freed. */
 void live_inform(struct live *live, int kind, const struct page_info *info);
+/* Sends the changes of a MOUNTED page's first holes and of its title. `render` has a template with
+ * which the view's own begins. The live may be freed. */
+void live_send_part(struct live *live,
+                    void (*render)(struct render *r, const void *page, const void *shared));
 /* Renders the page for a GET. on_rendered follows at once, unless `mount` waits for a result. */
 void live_dead_render(struct live_get *get);
 

@@ -69,7 +69,8 @@ static void fill_style(struct visitor_view *view, const struct visitor *visitor,
     view->style_nonce = slice_from(get != NULL && get->style_nonce != NULL ? get->style_nonce
                                                                            : visitor->style_nonce);
     view->own_rules.text = arena_keep(&view->mine.arena, buf_slice(&own));
-    view->page_rules.text = arena_keep(&view->mine.arena, css);
+    view->page_rules[0].text = arena_keep(&view->mine.arena, css);
+    view->page_rules_count = css.len > 0;
 }
 
 void visitor_fill(struct visitor_view *view, const struct visitor *visitor,

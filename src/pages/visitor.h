@@ -37,7 +37,8 @@ struct visitor_view {
     bool is_visitor; /* has a name, but no account */
     struct my_rooms mine;
     struct slice style_nonce;
-    struct html own_rules, page_rules; /* of the style; mine.rules come between them */
+    struct html own_rules, page_rules[1]; /* of the style; mine.rules come between them */
+    size_t page_rules_count;              /* 0 or 1; a list, so that it can be RENDER_UNCHANGED */
 };
 
 /* The sidebar of a page whose shared model is a struct side_shared. */

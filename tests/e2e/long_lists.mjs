@@ -100,8 +100,9 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   const sideOf = html => /<nav class="side".*?<\/nav>/s.exec(html)[0];
   const badges = count => view.html.split(`--n:"${count}"`).length - 1;
   const limitBytes = async (max, ...what) => assert.ok(await bytesFor(t, view, ...what) <= max, `${what[0]}: at most ${max} bytes`);
-  const open = path => limitBytes(32_000, `a change to ${path}`, () => view.patch(path), () => true);
-  await until('the page has its badges', () => badges(1) === 20 && badges(50) === 1);
+  const isPresent = () => view.html.includes('here now: ida'); // comes a moment after the page
+  const open = path => limitBytes(32_000, `a change to ${path}`, () => view.patch(path), isPresent);
+  await until('the page has its badges', () => isPresent() && badges(1) === 20 && badges(50) === 1);
 
   await limitBytes(250, 'a higher badge', () => post(nameOf(5), 'more', {}, other), () => badges(2) === 1);
   await limitBytes(500, 'a new badge', () => post(nameOf(3), '@ida', {}, other), () => view.html.includes('.to-mentions{'));

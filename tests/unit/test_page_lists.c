@@ -1,5 +1,6 @@
 /* What pages show beside the messages: rooms, people, who types and what is unread. */
 #include "page_fixture.h"
+#include "pages/badges.h"
 
 static void unread_messages_elsewhere_are_counted_in_style_and_title(void **state)
 {
@@ -150,6 +151,26 @@ static void the_new_line_is_above_the_first_unread_message(void **state)
     assert_int_equal(site.fake.positions[0].seq, 4);
     join_as(&kari, "/lobby", ",\"say\":true");
     assert_false(sent_has("::before{content:\\\"New\\\""));
+}
+
+static void badges_alone_leave_the_rest_of_the_page(void **state)
+{
+    (void)state;
+    for (uint64_t seq = 1; seq <= 3; seq++)
+        say(&maja, "x", seq, 0);
+    fake_host_read(&site.fake, slice_of("lobby"), 2);
+    show_lobby(3);
+    join_as(&kari, "/lobby", ",\"say\":true");
+    assert_true(sent_has("#m-1002::before"));
+    fake_host_read(&site.fake, slice_of("lobby"), 3);
+    buf_reset(&sent);
+    assert_true(badges_send(site.socket.channel.live));
+    assert_true(sent_has("\"diff\",{\"2\":{\"k\":{\"0\":{\"0\":\".r-"));
+    assert_true(sent_has("--n:\\\"1\\\"}\"},\"kc\":1}},\"t\":\"(1) #lobby\"}]"));
+    inform(LIVE_WOKEN, (struct page_info){0}); /* the whole page has nothing more to send */
+    assert_int_equal(sent.len, 0);
+    patch("/");
+    assert_false(badges_send(site.socket.channel.live));
 }
 
 static void a_new_line_further_up_appears_with_its_message(void **state)
@@ -323,6 +344,7 @@ int main(void)
         PAGE_TEST(a_new_room_is_in_its_own_list),
         PAGE_TEST(a_message_does_not_move_a_room),
         PAGE_TEST(the_new_line_is_above_the_first_unread_message),
+        PAGE_TEST(badges_alone_leave_the_rest_of_the_page),
         PAGE_TEST(a_new_line_further_up_appears_with_its_message),
         PAGE_TEST(messages_that_arrive_unseen_get_the_new_line),
         PAGE_TEST(removed_messages_are_not_unread),

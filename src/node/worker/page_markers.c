@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
+#include "pages/badges.h"
 
 /* ---- what this thread's readers have seen ---- */
 
@@ -87,18 +88,25 @@ static void on_idle(uv_idle_t *idle)
     struct page_markers *markers = idle->data;
     for (int i = 0; i < MARKER_PAGES_PER_TURN && markers->due != NULL; i++) {
         struct live *live = markers->due->live; /* live_inform may free it */
+        bool is_only_counts = markers->due->is_only_counts;
         cancel_due(markers, markers->due);
-        live_inform(live, PAGE_LISTS, NULL);
+        if (!is_only_counts || !badges_send(live)) live_inform(live, PAGE_LISTS, NULL);
     }
     if (markers->due == NULL) uv_idle_stop(idle);
 }
 
-void page_markers_refresh(struct page_markers *markers, struct reading *reading)
+void page_markers_recount(struct page_markers *markers, struct reading *reading)
 {
     if (reading->is_due) return;
-    reading->is_due = true;
+    reading->is_due = reading->is_only_counts = true;
     DL_APPEND2(markers->due, reading, prev_due, next_due);
     uv_idle_start(&markers->idle, on_idle);
+}
+
+void page_markers_refresh(struct page_markers *markers, struct reading *reading)
+{
+    page_markers_recount(markers, reading);
+    reading->is_only_counts = false;
 }
 
 /* Both buckets are sorted by the key with which each record begins. */

@@ -19,9 +19,10 @@ enum { MARKER_PAGES_PER_TURN = 32 };
 struct reading { /* one page that is open or opening */
     struct live *live;
     struct room_key room;
-    uint64_t seen; /* the person has seen all messages of the room before this seq */
-    uint64_t told; /* the value of `seen` that the domain thread has */
-    bool is_due;   /* in markers->due: the page needs PAGE_LISTS */
+    uint64_t seen;       /* the person has seen all messages of the room before this seq */
+    uint64_t told;       /* the value of `seen` that the domain thread has */
+    bool is_due;         /* in markers->due: the page needs PAGE_LISTS */
+    bool is_only_counts; /* while it is due: new badges are enough */
     struct reading *next, *prev, *next_due, *prev_due;
 };
 
@@ -50,6 +51,8 @@ void page_markers_raise(const struct page_markers *markers, const struct session
                         const struct room_key *room, uint64_t position);
 /* Gives the page PAGE_LISTS in one of the next turns of the loop. */
 void page_markers_refresh(struct page_markers *markers, struct reading *reading);
+/* The same if only the reader's counts or list of rooms have changed. It costs less: badges.h. */
+void page_markers_recount(struct page_markers *markers, struct reading *reading);
 
 /* Gives `sender_id` the positions of `before`, where those are higher. Returns true if `sender_id`
  * has none yet and gets some: they arrive with the next MSG_MARKERS. */

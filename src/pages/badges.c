@@ -1,0 +1,32 @@
+#include "pages/badges.h"
+
+#include "pages/room_shared.h"
+#include "pages/visitor.h"
+
+struct style_page {
+    struct visitor_view v;
+};
+
+#include "style.heex.h"
+
+static void render_badges(struct render *r, const void *page, const void *shared)
+{
+    const struct room_shared *room = shared;
+    struct style_page view;
+    visitor_fill(&view.v, page, &room->sidebar, slice_of(""));
+    view.v.page_rules_count = RENDER_UNCHANGED;
+    style_render(r, &view, NULL);
+    visitor_view_close(&view.v);
+}
+
+bool badges_send(struct live *live)
+{
+    if (live->state != LIVE_MOUNTED || live->view != &room_view) return false;
+    const struct page_host *host = page_host(live->host);
+    const struct visitor *visitor = live->page;
+    const struct my_summary *summary =
+        host->summary == NULL ? NULL : host->summary(host->owner, live);
+    if (summary != NULL && summary->list_version != visitor->listing->version) return false;
+    live_send_part(live, render_badges);
+    return true;
+}
