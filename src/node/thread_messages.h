@@ -185,7 +185,6 @@ struct accounts_msg { /* MSG_ACCOUNTS */
     uint64_t number;           /* the newest event that this node has applied */
     uint64_t last_naming;      /* as in struct chat */
     struct catalog *catalog;   /* one reference */
-    bool has_new_rooms;        /* names or states have changed, not only counts */
 };
 
 struct projections_msg { /* MSG_PROJECTIONS */

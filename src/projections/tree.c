@@ -1,22 +1,74 @@
 #include "projections/tree.h"
 
 #include <assert.h>
+#include <pthread.h>
 #include <stdatomic.h>
+#include <sys/mman.h>
 
 #include "base/mem.h"
 
-enum { NODE_WORDS = 254 };
+enum { NODE_WORDS = 254, HUGE_PAGE = 2 * 1024 * 1024 };
 
 /* A leaf has rows. A branch has entries: a key, and a child with no row below that key. The first
  * child also takes all lower rows. No node is empty, but nodes are never merged. */
 struct tree_node {
     atomic_uint references;
     uint16_t count;
-    bool is_leaf;
-    uint64_t words[NODE_WORDS];
+    bool is_leaf, is_in_huge_page;
+    union {
+        uint64_t words[NODE_WORDS];
+        struct tree_node *next_spare;
+    };
 };
 
 static_assert(sizeof(struct tree_node *) <= sizeof(uint64_t), "an entry's last word is its child");
+
+/* ---- memory ---- */
+
+/* Page faults are most of the time that loading a large tree takes, so tree_append gets its nodes
+ * from huge pages. Those are never freed: any tree uses their nodes again. */
+static pthread_mutex_t spare_mutex = PTHREAD_MUTEX_INITIALIZER;
+static struct tree_node *spare;
+
+static void ensure_spare(void)
+{
+    pthread_mutex_lock(&spare_mutex);
+    if (spare == NULL) {
+        struct tree_node *nodes = mem_aligned(HUGE_PAGE, HUGE_PAGE);
+        (void)madvise(nodes, HUGE_PAGE, MADV_HUGEPAGE);
+        for (size_t i = HUGE_PAGE / sizeof *nodes; i-- > 0;) {
+            nodes[i].next_spare = spare;
+            spare = &nodes[i];
+        }
+    }
+    pthread_mutex_unlock(&spare_mutex);
+}
+
+static struct tree_node *node_new(bool is_leaf)
+{
+    pthread_mutex_lock(&spare_mutex);
+    struct tree_node *taken = spare;
+    if (taken != NULL) spare = taken->next_spare;
+    pthread_mutex_unlock(&spare_mutex);
+    struct tree_node *node = taken != NULL ? taken : mem_grow(NULL, sizeof *node);
+    atomic_init(&node->references, 1);
+    node->count = 0;
+    node->is_leaf = is_leaf;
+    node->is_in_huge_page = taken != NULL;
+    return node;
+}
+
+static void node_free(struct tree_node *node)
+{
+    if (!node->is_in_huge_page) {
+        mem_free(node);
+        return;
+    }
+    pthread_mutex_lock(&spare_mutex);
+    node->next_spare = spare;
+    spare = node;
+    pthread_mutex_unlock(&spare_mutex);
+}
 
 /* ---- nodes ---- */
 
@@ -43,22 +95,13 @@ static void set_child(const struct tree *tree, struct tree_node *node, size_t pl
     memcpy(item_at(tree, node, place) + tree->keys, (void *)&child, sizeof(void *));
 }
 
-static struct tree_node *node_new(bool is_leaf)
-{
-    struct tree_node *node = mem_grow(NULL, sizeof *node);
-    atomic_init(&node->references, 1);
-    node->count = 0;
-    node->is_leaf = is_leaf;
-    return node;
-}
-
 /* NOLINTNEXTLINE(misc-no-recursion): as deep as the tree */
 static void node_unref(const struct tree *tree, struct tree_node *node)
 {
     if (node == NULL || atomic_fetch_sub(&node->references, 1) > 1) return;
     for (size_t i = 0; !node->is_leaf && i < node->count; i++)
         node_unref(tree, child_at(tree, node, i));
-    mem_free(node);
+    node_free(node);
 }
 
 /* Returns the node, or a copy if another tree has it, too. Its parent must be this tree's own. */
@@ -263,6 +306,7 @@ bool tree_append(struct tree *tree, const uint64_t *rows, size_t count)
         if (compare(rows + (i - 1) * tree->words, rows + i * tree->words, tree->keys) >= 0)
             return false;
     while (count > 0) {
+        if (tree->count * tree->words * sizeof *rows > HUGE_PAGE) ensure_spare();
         struct tree_node *leaf = open_leaf(tree, rows);
         size_t taken = space_in(tree, leaf) < count ? space_in(tree, leaf) : count;
         memcpy(item_at(tree, leaf, leaf->count), rows, taken * tree->words * sizeof *rows);
@@ -282,7 +326,7 @@ static bool drop_below(const struct tree *tree, struct tree_node *node, const ui
     if (node->is_leaf || !drop_below(tree, own_child(tree, node, place), key))
         erase(tree, node, place);
     if (node->count > 0) return true;
-    mem_free(node);
+    node_free(node);
     return false;
 }
 

@@ -4,7 +4,7 @@
  * are counted: a change copies the nodes above its row if another tree has them, too. So one
  * thread can go on writing while others read earlier versions, without a lock.
  *
- * A pointer to a row is valid until that tree changes. Pure.
+ * A pointer to a row is valid until that tree changes. No I/O.
  */
 #pragma once
 #include "base/slice.h"

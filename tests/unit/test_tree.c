@@ -112,11 +112,34 @@ static void appended_rows_must_rise_and_can_be_changed(void **state)
     mem_free(to);
 }
 
+static void a_large_table_is_loaded_into_nodes_that_are_used_again(void **state)
+{
+    enum { ROWS = 80000 }; /* more than three huge pages */
+    struct tree tree = TREE_OF(row, item);
+    (void)state;
+    for (uint64_t round = 1; round <= 2; round++) {
+        for (uint64_t i = 0; i < ROWS; i++)
+            assert_true(tree_append(&tree, (void *)&(struct row){.item = i, .value = round}, 1));
+        struct tree copy = tree_copy(&tree);
+        for (uint64_t i = 0; i < ROWS; i++)
+            assert_true(i % 1000 == 0 || tree_drop(&tree, &(struct row){.item = i}));
+        struct tree_range range = tree_range(&copy, &(struct row){.item = 0}, 0);
+        for (uint64_t i = 0; i < ROWS; i++) {
+            const struct row *row = tree_next(&range);
+            assert_true(row->item == i && row->value == round);
+        }
+        assert_int_equal(tree.count, ROWS / 1000);
+        tree_close(&copy);
+        tree_close(&tree);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(copies_keep_their_rows_while_the_table_grows_and_shrinks),
         cmocka_unit_test(appended_rows_must_rise_and_can_be_changed),
+        cmocka_unit_test(a_large_table_is_loaded_into_nodes_that_are_used_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

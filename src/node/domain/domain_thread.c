@@ -228,7 +228,6 @@ static void send_tables(struct domain_thread *domain, bool is_after_events)
         *msg = (struct accounts_msg){.msg.kind = MSG_ACCOUNTS,
                                      .accounts = accounts_ref(accounts),
                                      .catalog = catalog_ref(catalog),
-                                     .has_new_rooms = is_after_events && catalog != domain->catalog,
                                      .last_naming = domain->chat.last_naming,
                                      .number = domain->chat.number};
         mailbox_send(domain->web[i], &msg->msg);
@@ -264,7 +263,7 @@ static void on_projections(void *owner, const struct projections_msg *news)
 
 static void follow_store(struct domain_thread *domain)
 {
-    follower_follow(&domain->projector.follower, domain->stats.durable);
+    projector_follow(&domain->projector, domain->stats.durable);
     follower_follow(&domain->bot_scan, domain->stats.durable);
 }
 
@@ -908,24 +907,25 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->disk = (struct disk_space){.dir = options->dir, .on_measured = on_disk_measured};
     domain->responses_last = &domain->responses;
     chat_init(&domain->chat, &limits);
+    uv_loop_init(&domain->loop);
+    projector_init(&domain->projector, &domain->loop, options->store, options->dir, on_projections,
+                   domain);
 
     int rv = event_store_restore(options->store, &domain->chat, errmsg);
-    if (rv != 0) goto fail;
+    if (rv != 0) return rv; /* the process ends; the pool may still use `domain` */
     event_store_meta(options->store, &domain->meta);
     domain->raft_durable = domain->meta.raft_durable;
     markers_keeper_open(&domain->markers, options->dir);
     domain->markers.chat = &domain->chat;
     domain->markers.projections = &domain->projector.shown;
 
-    uv_loop_init(&domain->loop);
+    uv_update_time(&domain->loop);
     uv_sem_init(&domain->quiet, 0);
     stats_init(&domain->stats, uv_now(&domain->loop), clock_wall_ms(), domain->chat.number);
     domain->stats.durable = domain->meta.number;
     domain->stats.history_bytes = event_store_disk_bytes(options->store);
     domain->cache = message_cache_new(&domain->loop, options->store, domain->meta.number,
                                       on_room_loaded, domain);
-    projector_init(&domain->projector, &domain->loop, options->store, options->dir, on_projections,
-                   domain);
     domain->bot_scan = (struct follower){.loop = &domain->loop,
                                          .store = options->store,
                                          .step = bot_scan_step,
@@ -938,11 +938,6 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     loop_delay_start(&domain->delay, &domain->loop, &domain->stats.domain_delay, on_delay, domain);
     *out = domain;
     return 0;
-
-fail:
-    chat_close(&domain->chat);
-    mem_free(domain);
-    return rv;
 }
 
 struct mailbox *domain_thread_mailbox(struct domain_thread *domain)

@@ -19,7 +19,8 @@ enum {
      * more. So the bytes written for each event stay the same while the file grows. */
     SAVE_EVENTS = 20 * 1000,
     SAVE_PART = 200,
-    SAVE_PAUSE = 10, /* times as long as the last one took */
+    SAVE_PAUSE = 10,                      /* times as long as the last one took */
+    SAVE_AT_END_BYTES = 32 * 1024 * 1024, /* a larger file costs more than the replay it saves */
     AFTER_FAILURE_MS = 60 * 1000,
     WAIT_EVENTS = 250 * 1000 /* a start waits for about a second of replay */
 };
@@ -39,18 +40,20 @@ static uint64_t last_to_project(void)
 }
 
 /* A file that is not used may have mentions that are removed by now. */
-static void load(struct projector *projector, struct event_reader *reader)
+static void check_loaded(struct projector *projector, struct event_reader *reader)
 {
     struct projections *projections = &projector->step.projections;
-    struct errmsg errmsg = {.text = "the checkpoint is of another history"};
-    int rv = checkpoint_load(projections, projector->path, &errmsg);
+    int rv = projector->loading.rv;
     if (rv == 0 && !replay_fits(projections, reader)) rv = ERR_DATA;
-    if (rv != 0 && rv != ERR_NOT_FOUND)
-        log_warn("unread counts are computed again", "reason=\"%s\"", errmsg.text);
+    if (rv != 0 && rv != ERR_NOT_FOUND) {
+        log_warn("unread counts are computed again", "reason=\"%s\"",
+                 rv == ERR_DATA ? "the checkpoint is of another history"
+                                : projector->loading.errmsg.text);
+    }
     if (rv != 0) projections_close(projections);
     checkpoint_clean(projector->path, rv == 0);
     projector->step.loaded = projections->number;
-    projector->step.is_loaded = true;
+    projector->step.is_checked = true;
 }
 
 static bool on_event(void *owner, const struct event *event, struct slice bytes)
@@ -67,7 +70,7 @@ static bool on_event(void *owner, const struct event *event, struct slice bytes)
 static uint64_t step(void *owner, struct event_reader *reader)
 {
     struct projector *projector = owner;
-    if (!projector->step.is_loaded) load(projector, reader);
+    if (!projector->step.is_checked) check_loaded(projector, reader);
     uint64_t number = projector->step.projections.number, last = last_to_project();
     if (number >= last) return number;
     (void)replay_events(&(struct replay){.projections = &projector->step.projections,
@@ -178,6 +181,27 @@ void projector_tick(struct projector *projector)
 
 /* ---- start and stop ---- */
 
+static void load(uv_work_t *work)
+{
+    struct projector *projector = work->data;
+    projector->loading.rv =
+        checkpoint_load(&projector->step.projections, projector->path, &projector->loading.errmsg);
+}
+
+static void on_loaded(uv_work_t *work, int status)
+{
+    struct projector *projector = work->data;
+    (void)status;
+    projector->loading.is_done = true;
+    follower_follow(&projector->follower, projector->loading.stored);
+}
+
+void projector_follow(struct projector *projector, uint64_t stored)
+{
+    projector->loading.stored = stored;
+    if (projector->loading.is_done) follower_follow(&projector->follower, stored);
+}
+
 void projector_init(struct projector *projector, uv_loop_t *loop, struct event_store *store,
                     const struct data_dir *dir,
                     void (*on_news)(void *owner, const struct projections_msg *msg), void *owner)
@@ -192,6 +216,7 @@ void projector_init(struct projector *projector, uv_loop_t *loop, struct event_s
                                     .known = meta.number,
                                     .on_news = on_news,
                                     .owner = owner,
+                                    .loading.work.data = projector,
                                     .saving.work.data = projector};
     data_dir_path(dir, CHECKPOINT_FILE, projector->path, sizeof projector->path);
     projections_init(&projector->shown);
@@ -200,11 +225,15 @@ void projector_init(struct projector *projector, uv_loop_t *loop, struct event_s
     projector->step.msg =
         mem_new(sizeof(struct projections_msg) + STEP_NOTICES * sizeof(struct shared *));
     projector->step.msg->msg.kind = MSG_PROJECTIONS;
+    int rv = uv_queue_work(loop, &projector->loading.work, load, on_loaded);
+    assert(rv == 0);
 }
 
 void projector_close(struct projector *projector)
 {
-    if (projector->shown.number > projector->saving.number) {
+    bool is_small = checkpoint_bytes(&projector->shown) <= SAVE_AT_END_BYTES;
+    if (projector->shown.number > projector->saving.number &&
+        (is_small || projector->saving.erased_ms != 0)) {
         begin_saving(projector);
         save(&projector->saving.work);
         on_saved(&projector->saving.work, 0);

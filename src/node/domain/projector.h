@@ -4,7 +4,8 @@
  * checkpoint it builds them from the first event. That can take minutes, so the node does not wait
  * for it, and checkpoints are saved on the way.
  *
- * A checkpoint is also due within wipe_after_ms of a removed mention, and at the end.
+ * A checkpoint is also due within wipe_after_ms of a removed mention. A small one is saved at
+ * the end, too.
  *
  * For the domain thread. The work runs on libuv's pool.
  */
@@ -23,12 +24,19 @@ struct projector {
     void (*on_news)(void *owner, const struct projections_msg *msg);
     void *owner;
     char path[512];
+    struct { /* of the checkpoint into `step`, which belongs to the pool meanwhile */
+        uv_work_t work;
+        struct errmsg errmsg;
+        int rv;
+        uint64_t stored; /* the store's last event */
+        bool is_done;
+    } loading;
     struct { /* belongs to the pool while a step runs */
         struct projections projections;
         struct projection_news news;
         struct projections_msg *msg;
         uint64_t loaded; /* the number of the checkpoint that the start has found */
-        bool is_loaded;
+        bool is_checked; /* against the store */
     } step;
     struct {
         uv_work_t work;
@@ -42,10 +50,13 @@ struct projector {
     } saving;
 };
 
-/* `on_news` gets a thread message after each step, and copies what it needs. */
+/* Begins to load the checkpoint. `on_news` gets a thread message after each step, and copies what
+ * it needs. */
 void projector_init(struct projector *projector, uv_loop_t *loop, struct event_store *store,
                     const struct data_dir *dir,
                     void (*on_news)(void *owner, const struct projections_msg *msg), void *owner);
+/* As follower_follow. */
+void projector_follow(struct projector *projector, uint64_t stored);
 /* Saves a checkpoint if one is due. Call it once a second. */
 void projector_tick(struct projector *projector);
 /* Call it after the loop has ended. */
