@@ -13,6 +13,7 @@ enum { INSERTS_MAX = 16 }; /* more new entries are sorted in instead */
 struct entry {
     struct room_id id; /* of the room's key, or of an alias */
     struct shared *card;
+    uint64_t version; /* of the catalog in which the card was new */
 };
 
 struct catalog {
@@ -51,7 +52,7 @@ static struct wording last_wording_of(const struct chat_room *room, struct event
     return wording;
 }
 
-static struct shared *card_new(const struct chat_room *room, uint64_t version)
+static struct shared *card_new(const struct chat_room *room)
 {
     struct event last = {.number = 0};
     LOCAL_BUF(files, FILE_SUMMARY_MAX);
@@ -67,8 +68,7 @@ static struct shared *card_new(const struct chat_room *room, uint64_t version)
                    wording.text.len + wording.mentions.len + files.len);
     struct room_card *card = (void *)bytes->bytes;
     char *at = bytes->bytes + sizeof *card;
-    *card = (struct room_card){.version = version,
-                               .messages = room->seq,
+    *card = (struct room_card){.messages = room->seq,
                                .last_number = room->last_number,
                                .last_at_ms = last.number != 0 ? last.at_ms : room->last_at_ms,
                                .last_sender_id = room->last_sender_id,
@@ -157,7 +157,7 @@ static void put(struct catalog *catalog, size_t sorted, const struct room_id *id
         entry = &catalog->entries[catalog->count++];
     else
         shared_unref(entry->card);
-    *entry = (struct entry){.id = *id, .card = shared_ref(card)};
+    *entry = (struct entry){.id = *id, .card = shared_ref(card), .version = catalog->version};
 }
 
 static void sort(struct catalog *catalog, size_t sorted)
@@ -200,7 +200,7 @@ void catalog_update(struct catalog **catalog, const struct chat_room *stale)
     table->version++;
     for (const struct chat_room *room = stale; room != NULL; room = room->next_stale) {
         if (room->is_deleted) continue;
-        struct shared *bytes = card_new(room, table->version);
+        struct shared *bytes = card_new(room);
         const struct room_card *card = card_of(bytes);
         put(table, sorted, &card->id, bytes);
         for (struct slice names = card->state.names;
@@ -229,16 +229,6 @@ uint64_t catalog_version(const struct catalog *catalog)
     return catalog == NULL ? 0 : catalog->version;
 }
 
-bool catalog_has_news(const struct catalog *catalog, const struct account *account,
-                      uint64_t version)
-{
-    for (size_t i = 0; i < account->memberships_count; i++) {
-        const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
-        if (card != NULL && card->version > version) return true;
-    }
-    return false;
-}
-
 const struct room_card *catalog_find(const struct catalog *catalog, struct slice name)
 {
     struct room_id id;
@@ -248,13 +238,20 @@ const struct room_card *catalog_find(const struct catalog *catalog, struct slice
     return card != NULL && room_is_private(card->key) == room_is_private(name) ? card : NULL;
 }
 
-const struct room_card *catalog_next(const struct catalog *catalog, size_t *place)
+const struct room_card *catalog_next_after(const struct catalog *catalog, size_t *place,
+                                           uint64_t version)
 {
     while (catalog != NULL && *place < catalog->count) {
         const struct entry *entry = &catalog->entries[(*place)++];
-        if (id_compare(&entry->id, &card_of(entry->card)->id) == 0) return card_of(entry->card);
+        if (entry->version > version && id_compare(&entry->id, &card_of(entry->card)->id) == 0)
+            return card_of(entry->card);
     }
     return NULL;
+}
+
+const struct room_card *catalog_next(const struct catalog *catalog, size_t *place)
+{
+    return catalog_next_after(catalog, place, 0);
 }
 
 const struct room_card *catalog_find_typed(const struct catalog *catalog,

@@ -15,7 +15,6 @@ enum { CARD_TEXT_MAX = 120 }; /* bytes */
 
 struct room_card { /* the slices point into the card's own memory */
     struct room_id id;
-    uint64_t version; /* of the catalog in which this card was new */
     struct slice key;
     struct slice name; /* see room_state_name */
     struct slice path; /* "/lobby" */
@@ -47,15 +46,15 @@ void catalog_update(struct catalog **catalog, const struct chat_room *stale);
 
 /* Rises with each update. */
 uint64_t catalog_version(const struct catalog *catalog);
-/* Has one of the account's rooms got a new card after that version? */
-bool catalog_has_news(const struct catalog *catalog, const struct account *account,
-                      uint64_t version);
 
 /* Finds a room by its key or one of its aliases. Both return NULL if there is no such room. */
 const struct room_card *catalog_find(const struct catalog *catalog, struct slice name);
 const struct room_card *catalog_find_id(const struct catalog *catalog, const struct room_id *id);
 /* Returns each room once, in no order, and then NULL. `place` is 0 before the first call. */
 const struct room_card *catalog_next(const struct catalog *catalog, size_t *place);
+/* The same for the rooms that have got a new card after that version. */
+const struct room_card *catalog_next_after(const struct catalog *catalog, size_t *place,
+                                           uint64_t version);
 /* Finds a public room, or else a private one of this account, by a name as somebody typed it.
  * Sets `is_ambiguous`, unless it is NULL, if several have the name. */
 const struct room_card *catalog_find_typed(const struct catalog *catalog,

@@ -172,8 +172,8 @@ bool summaries_take_catalog(struct summaries *summaries)
         catalog_version(after) > catalog_version(before) ? catalog_version(before) : 0;
     bool has_new_state = false;
     const struct room_card *card;
-    for (size_t place = 0; before != after && (card = catalog_next(after, &place)) != NULL;) {
-        if (card->version <= version) continue;
+    size_t place = 0;
+    while (before != after && (card = catalog_next_after(after, &place, version)) != NULL) {
         const struct room_card *old = catalog_find_id(before, &card->id);
         bool is_state = old == NULL || !has_same_state(old, card);
         if (!is_state && has_same_last(old, card)) continue;
