@@ -171,16 +171,17 @@ for (const format of ['format-3', 'format-4']) describe(`what ${format} can hold
   }
 });
 
-test('the stored mentions of format-4 still mean a person who has changed her name', limit, async t => {
+// The fixture's checkpoint may be of an earlier version.
+for (const has of ['with', 'without']) test(`format-4 keeps its mentions and followed threads, ${has} its checkpoint`, limit, async t => {
   const { cluster } = await fromRelease('format-4', 'team', { options: usual() });
   t.after(() => cluster.down());
   const [node] = cluster.nodes;
-  fs.rmSync(path.join(node.dataDir, 'projections')); // so the node counts from the events
+  if (has === 'without') fs.rmSync(path.join(node.dataDir, 'projections'));
   await node.start().ready();
   const eve = await signIn(node, 'eve');
   assert.deepEqual((await mustAsk(node, 'GET /api/rooms/news/messages', eve)).messages,
     JSON.parse(fs.readFileSync(path.join(fixtures, 'format-4/team.json'), 'utf8')));
-  assert.deepEqual((await mustAsk(node, 'GET /api/me/unread', eve)).rooms, [{ room: 'news', messages: 2, mentions: 2, replies: 0 }]);
+  assert.deepEqual((await mustAsk(node, 'GET /api/me/unread', eve)).rooms, [{ room: 'news', messages: 3, mentions: 2, replies: 2 }]);
 });
 
 // ---- beside nodes of the previous release ----
