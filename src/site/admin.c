@@ -163,6 +163,8 @@ static void fill_bots(struct form_page *page, struct admin_page *view)
     struct list list = list_bots(page->ctx->accounts);
     view->bot = form_page_typed(page, &action_add_bot, "name");
     view->bot_reads = form_page_typed(page, &action_add_bot, "read").len > 0;
+    if (list.count > ROWS_MAX)
+        view->rows = arena_take(&page->arena, list.count * sizeof *view->rows);
     for (; view->rows_count < list.count; view->rows_count++) {
         const struct account *bot = list.items[view->rows_count].account;
         struct slice when = form_page_when(page, bot->created_ms);

@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { assertError } from '../lib/http.mjs';
 import { lastingDay, roomKey, threadKey, writePositions } from '../lib/read_positions.mjs';
 import { outputOf } from '../lib/requests.mjs';
-import { addPerson, ask, must, operate, startTeam } from '../lib/team.mjs';
+import { Guest, addPerson, ask, must, operate, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
@@ -65,6 +65,9 @@ test('501 bots react with one emoji and reply, and the first writer of the threa
   assert.deepEqual((await unread(kari))[room], [1, 0, 999]);
   assert.deepEqual((await must(node, `GET ${address}/${first}`, kari)).reactions, [{ emoji: '👍', count: 501 }]);
   assert.equal(JSON.parse(await outputOf(cluster.cli(['bots', '-o', 'json']))).programs.length, 501);
+  await addPerson(cluster, 'boss', { role: 'admin' });
+  const { html } = await (await new Guest(node).signIn('boss')).open('/-/admin?show=bots');
+  assert.equal(new Set(html.match(/\bbot-\d+/g)).size, 501);
 });
 
 test('a room that loses the last place of an invited person says so, and names them', limit, async t => {
