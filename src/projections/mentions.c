@@ -111,7 +111,7 @@ static void drop(struct projecting *p, struct target_row row)
     struct mention_row key = key_of(&row);
     tree_drop(&p->tables[TABLE_MENTIONS], &key);
     tree_drop(&p->tables[TABLE_TARGETS], &row);
-    if (p->gone_seq == 0) projecting_note(p, CHANGED_MENTION, row.target);
+    if (p->gone_seq == 0) projecting_note(p, CHANGED_TARGET, row.target);
     if (p->news != NULL) p->news->has_erased = true;
 }
 
@@ -128,7 +128,7 @@ static void put(struct projecting *p, const struct event *message, uint64_t thre
     row->thread = thread;
     row->longer = to.longer;
     row->is_by_id = to.is_by_id;
-    projecting_note(p, CHANGED_MENTION, to.target);
+    projecting_note(p, CHANGED_TARGET, to.target);
 }
 
 /* Drops the targets of a message, except those in `kept`, which may be NULL. */

@@ -149,10 +149,10 @@ bool projections_may_notify(const struct projections *projections, const struct 
 /* ---- applying an event ---- */
 
 enum projection_part {
-    CHANGED_LINES,   /* the room has more or fewer messages that count */
-    CHANGED_MENTION, /* `subject` is the target that has more or fewer mentions in the room */
-    CHANGED_THREAD,  /* `subject` is the thread that has more or fewer replies or followers */
-    CHANGED_ROOM     /* anything in the room may have changed */
+    CHANGED_LINES,  /* the room has more or fewer messages that count */
+    CHANGED_TARGET, /* `subject`, a target, has more or fewer mentions or followed threads in it */
+    CHANGED_THREAD, /* `subject` is the thread that has more or fewer replies */
+    CHANGED_ROOM    /* anything in the room may have changed */
 };
 
 struct projection_change {

@@ -3,6 +3,27 @@
 #include "base/mem.h"
 #include "chat/marker.h"
 
+/* ---- the filter ---- */
+
+/* An id is a hash already. */
+static unsigned bit_of(uint64_t room, unsigned which)
+{
+    return (room >> (16 * which)) % SUMMARY_FILTER_BITS;
+}
+
+static void add_to_filter(struct summary *summary, uint64_t room)
+{
+    for (unsigned i = 0; i < 2; i++)
+        summary->filter[bit_of(room, i) / 64] |= UINT64_C(1) << bit_of(room, i) % 64;
+}
+
+bool summary_may_have(const struct summary *summary, uint64_t room)
+{
+    for (unsigned i = 0; i < 2; i++)
+        if ((summary->filter[bit_of(room, i) / 64] >> bit_of(room, i) % 64 & 1) == 0) return false;
+    return true;
+}
+
 /* ---- rows ---- */
 
 /* The place of the room's row, or of the next one. */
@@ -53,6 +74,7 @@ static bool put(struct summary *summary, uint64_t room, struct unread unread)
 
 static bool count_row(struct summary *summary, const struct inbox_reader *reader, uint64_t room)
 {
+    add_to_filter(summary, room);
     return put(summary, room, inbox_count(reader, room));
 }
 
@@ -93,6 +115,8 @@ struct unread summary_recount(const struct summary *summary, const struct inbox_
 bool summary_concerns(const struct summary *summary, const struct inbox_reader *reader,
                       const struct projection_change *change)
 {
+    bool is_for_known = change->kind == CHANGED_LINES || change->kind == CHANGED_THREAD;
+    if (is_for_known && !summary_may_have(summary, change->room)) return false;
     if (change->kind == CHANGED_LINES) {
         const struct room_row *row = projections_room(reader->projections, change->room);
         if (reader->account == NULL) return has_any(summary_of(summary, change->room));
@@ -104,7 +128,7 @@ bool summary_concerns(const struct summary *summary, const struct inbox_reader *
         return tree_find(&reader->projections->tables[TABLE_FOLLOWERS], &key) != NULL ||
                summary_of(summary, change->room).replies > 0;
     }
-    for (size_t i = 0; change->kind == CHANGED_MENTION && i < reader->targets_count; i++)
+    for (size_t i = 0; change->kind == CHANGED_TARGET && i < reader->targets_count; i++)
         if (reader->targets[i].target == change->subject) return true;
     return change->kind == CHANGED_ROOM;
 }
@@ -113,6 +137,7 @@ bool summary_follow(struct summary *summary, const struct inbox_reader *reader,
                     const struct projection_change *change)
 {
     if (!summary_concerns(summary, reader, change)) return false;
+    if (change->kind == CHANGED_ROOM && !summary_may_have(summary, change->room)) return false;
     if (change->kind != CHANGED_LINES) return count_row(summary, reader, change->room);
     return put(summary, change->room, summary_recount(summary, reader, change->room));
 }

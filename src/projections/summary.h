@@ -14,10 +14,13 @@ struct summary_row {
     struct unread unread;
 };
 
+enum { SUMMARY_FILTER_BITS = 512 };
+
 struct summary {
     struct summary_row *rows; /* by room; only those with something unread */
     size_t count;
     struct unread total;
+    uint64_t filter[SUMMARY_FILTER_BITS / 64]; /* a Bloom filter of their inbox_rooms */
 };
 
 void summary_load(struct summary *summary, const struct inbox_reader *reader);
@@ -27,6 +30,8 @@ struct unread summary_of(const struct summary *summary, uint64_t room);
 struct unread summary_recount(const struct summary *summary, const struct inbox_reader *reader,
                               uint64_t room);
 
+/* False if nothing in the room concerns the person. Most rooms do not, and this is fast. */
+bool summary_may_have(const struct summary *summary, uint64_t room);
 /* May the change affect this person's counts or items? */
 bool summary_concerns(const struct summary *summary, const struct inbox_reader *reader,
                       const struct projection_change *change);

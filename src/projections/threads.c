@@ -40,8 +40,7 @@ static void settle(struct projecting *p, struct follower_row row)
     uint64_t left_room = follower_of(p->tables, row.person, row.room, row.thread).left;
     bool is_kept = row.since != NOT_FOLLOWED || row.left != left_room;
     if (is_kept) *(struct follower_row *)tree_open(&p->tables[TABLE_FOLLOWERS], &row) = row;
-    if (row.since != before && is_kept) projecting_note(p, CHANGED_THREAD, row.thread);
-    if (row.since != before && !is_kept) projecting_note(p, CHANGED_ROOM, 0);
+    if (row.since != before) projecting_note(p, CHANGED_TARGET, row.person);
 }
 
 static void follow(struct projecting *p, uint64_t person, uint64_t thread, uint64_t since)
@@ -64,7 +63,7 @@ static void choose(struct projecting *p)
     row.own = NOT_FOLLOWED;
     row.left = event->number;
     settle(p, row);
-    projecting_note(p, CHANGED_THREAD, row.thread); /* a thread without replies had no row */
+    projecting_note(p, CHANGED_TARGET, person); /* a thread without replies had no row */
 }
 
 /* ---- calls ---- */
@@ -165,7 +164,7 @@ static void leave(struct projecting *p)
         tree_drop(&p->tables[TABLE_FOLLOWERS], row);
     struct leaver_row left = {.person = key.person, .room = key.room, .number = p->event->number};
     *(struct leaver_row *)tree_open(&p->tables[TABLE_LEAVERS], &left) = left;
-    projecting_note(p, CHANGED_ROOM, 0);
+    projecting_note(p, CHANGED_TARGET, key.person);
 }
 
 void project_threads(struct projecting *p)

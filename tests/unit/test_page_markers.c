@@ -213,7 +213,7 @@ static void a_change_informs_only_the_pages_that_show_it(void **state)
     project((struct projection_change){short_id(&tea), CHANGED_THREAD, 7}, 1);
     assert_int_equal(here->informed + elsewhere->informed + other->informed, 1);
     uint64_t target = short_id(&other->session.principal.id);
-    project((struct projection_change){short_id(&tea), CHANGED_MENTION, target}, 1);
+    project((struct projection_change){short_id(&tea), CHANGED_TARGET, target}, 1);
     assert_int_equal(other->informed, 1);
     assert_int_equal(elsewhere->informed, 0);
 

@@ -45,25 +45,36 @@ static const struct inbox_reader *reader_of(const struct summaries *summaries,
     return &person->mine.reader;
 }
 
-const struct inbox_reader *summaries_reader(struct summaries *summaries,
-                                            const struct watcher *watcher)
+/* The entries that the summary has not followed yet may add the room to it. */
+static bool may_have(const struct summaries *summaries, const struct person *person, uint64_t room)
 {
-    return reader_of(summaries, watcher->person);
+    const struct my_summary *mine = &person->mine;
+    if (!person->is_loaded || summaries->logged - person->followed > SUMMARIES_LOG ||
+        summary_may_have(&mine->counts, room))
+        return true;
+    for (uint64_t i = person->followed; i < summaries->logged; i++) {
+        const struct summaries_entry *entry = &summaries->log[i % SUMMARIES_LOG];
+        if (entry->change.room == room && entry->what == ENTRY_PROJECTED &&
+            summary_concerns(&mine->counts, &mine->reader, &entry->change))
+            return true;
+    }
+    return false;
+}
+
+bool summaries_is_for(struct summaries *summaries, const struct watcher *watcher, uint64_t room,
+                      const struct event *event)
+{
+    const struct inbox_reader *reader = reader_of(summaries, watcher->person);
+    return may_have(summaries, watcher->person, room) && inbox_concerns(reader, event);
 }
 
 /* ---- following ---- */
-
-static void refresh_all(const struct summaries *summaries, const struct person *person,
-                        const struct watcher *except)
-{
-    for (const struct watcher *at = person->watchers; at != NULL; at = at->next)
-        if (at != except) page_markers_refresh(summaries->markers, at->reading);
-}
 
 /* NULL if the person is not in the room. */
 static const struct membership *membership_of(const struct person *person, uint64_t room)
 {
     const struct inbox_reader *reader = &person->mine.reader;
+    if (!summary_may_have(&person->mine.counts, room)) return NULL;
     const struct room_row *row = projections_room(reader->projections, room);
     return row == NULL ? NULL : account_membership(reader->account, &row->id);
 }
@@ -99,7 +110,8 @@ static bool follow_entry(const struct summaries *summaries, struct person *perso
         mine->list_version += has_changed && comes_and_goes(membership_of(person, room));
     } else {
         const struct membership *membership = membership_of(person, room);
-        is_own = membership != NULL || summary_of(&mine->counts, room).mentions > 0;
+        is_own = membership != NULL || (summary_may_have(&mine->counts, room) &&
+                                        summary_of(&mine->counts, room).mentions > 0);
         has_changed = is_own && (entry->what == ENTRY_STATE || comes_and_goes(membership));
         mine->list_version += has_changed;
     }
@@ -127,7 +139,8 @@ const struct my_summary *summaries_follow(struct summaries *summaries,
     while (person->followed < summaries->logged)
         has_changed |=
             follow_entry(summaries, person, &summaries->log[person->followed++ % SUMMARIES_LOG]);
-    if (has_changed) refresh_all(summaries, person, is_rendered ? watcher : NULL);
+    for (const struct watcher *at = person->watchers; has_changed && at != NULL; at = at->next)
+        if (!is_rendered || at != watcher) page_markers_recount(summaries->markers, at->reading);
     return &person->mine;
 }
 
@@ -218,8 +231,9 @@ void summaries_mark(struct summaries *summaries, const struct watcher *watcher,
     uint64_t before = position_of(&person->mine.reader, marker);
     if (position <= before) return;
     recent_remember(&person->recent, marker, position);
-    if (follow_marker(summaries, person, marker, before == 0))
-        refresh_all(summaries, person, watcher);
+    if (!follow_marker(summaries, person, marker, before == 0)) return;
+    for (const struct watcher *at = person->watchers; at != NULL; at = at->next)
+        if (at != watcher) page_markers_refresh(summaries->markers, at->reading);
 }
 
 /* Pages also show positions, as the "New" line. The page that has reported one knows it already. */

@@ -38,9 +38,9 @@ void summaries_remove(struct summaries *summaries, struct watcher *watcher);
 /* Brings the person's summary up to date. `is_rendered`: this page is about to show it. */
 const struct my_summary *summaries_follow(struct summaries *summaries,
                                           const struct watcher *watcher, bool is_rendered);
-/* Valid for this turn of the loop. */
-const struct inbox_reader *summaries_reader(struct summaries *summaries,
-                                            const struct watcher *watcher);
+/* As inbox_concerns. `room` is the event's. */
+bool summaries_is_for(struct summaries *summaries, const struct watcher *watcher, uint64_t room,
+                      const struct event *event);
 
 /* ---- changes ---- */
 

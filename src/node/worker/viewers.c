@@ -245,7 +245,7 @@ static void end_notice(struct viewers *viewers)
     buf_truncate(&viewers->notices, rest);
 }
 
-/* Only the members of a private room are asked. A notice comes together with its counts. */
+/* A notice comes together with its counts. */
 static void send_notices(struct viewers *viewers)
 {
     struct shared **waiting = (void *)viewers->notices.at;
@@ -255,14 +255,12 @@ static void send_notices(struct viewers *viewers)
     int rv = event_decode(&event, shared_slice(waiting[0]), NULL);
     assert(rv == 0);
     room_id_of(&room, event.room);
-    bool is_private = room_is_private(event.room);
     if (viewers->to_notify == NULL) viewers->to_notify = viewers->all;
     for (int i = 0; i < CHECKS_PER_TURN && viewers->to_notify != NULL; i++) {
         struct viewer *viewer = viewers->to_notify;
         viewers->to_notify = viewer->next;
-        const struct inbox_reader *reader = summaries_reader(&viewers->summaries, &viewer->watcher);
-        if ((is_private && account_membership(reader->account, &room) == NULL) ||
-            viewer->live->session->principal.name_len == 0 || !inbox_concerns(reader, &event))
+        if (!summaries_is_for(&viewers->summaries, &viewer->watcher, short_id(&room), &event) ||
+            viewer->live->session->principal.name_len == 0)
             continue;
         notices_tell_mention(viewer->live, &event);
         summaries_follow(&viewers->summaries, &viewer->watcher, false);
