@@ -129,23 +129,35 @@ async function sizes(node, cookies, as) {
   return { reply, change };
 }
 
+/* Opens a page for everybody. Each room's first page comes first, because it also loads the room. */
+async function openPages(node, company, cookies) {
+  const { zipf } = randomFrom(4), joined = cookies.map(() => []), sockets = [];
+  for (const { name, members } of company.rooms) for (const person of members) joined[person].push(name);
+  const shown = joined.map(names => names[zipf(names.length)]);
+  const memoryOfEach = async areFirst => {
+    const people = [...shown.keys()].filter(person => (shown.indexOf(shown[person]) === person) === areFirst), before = memoryOf(node);
+    sockets.push(...await forEachNumber(people.length, i => openPage(node, cookies[people[i]], `/${shown[people[i]]}`)));
+    await calm(node);
+    return (memoryOf(node) - before) / people.length;
+  };
+  return { room: await memoryOfEach(true), page: await memoryOfEach(false), sockets };
+}
+
 async function run(cluster, company, people, release) {
   const cookies = people.map(({ cookie }) => cookie);
-  const [node] = cluster.nodes, as = (person, ...rest) => call(node, people[person].token, ...rest), { zipf } = randomFrom(4);
+  const [node] = cluster.nodes, as = (person, ...rest) => call(node, people[person].token, ...rest);
   fs.rmSync(node.dataDir, { recursive: true, force: true });
   node.program = release.program;
   const empty = await timeToReady(node);
   await node.kill();
   fs.rmSync(node.dataDir, { recursive: true });
   execFileSync('cp', ['-a', release.kept, node.dataDir]);
-  const ready = await timeToReady(node);
+  execFileSync('sync', ['-f', node.dataDir]); // or the node's first flush writes the copy
+  const ready = await timeToReady(node), { projected, events } = (await node.status()).chat;
+  if (projected < events) throw new Error('the node was ready before its counts');
   await calm(node);
-  const alone = memoryOf(node), shown = cookies.map(() => []);
-  for (const { name, members } of company.rooms) for (const person of members) shown[person].push(name);
-  const sockets = await forEachNumber(cookies.length, person => openPage(node, cookies[person], `/${shown[person][zipf(shown[person].length)]}`));
-  await calm(node);
-  const page = (memoryOf(node) - alone) / cookies.length;
-  const figures = { empty, ready, memory: alone / 1e6, page, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as) };
+  const memory = memoryOf(node) / 1e6, { sockets, ...opened } = await openPages(node, company, cookies);
+  const figures = { empty, ready, memory, ...opened, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as) };
   if (!sockets.every(socket => socket.isOpen)) throw new Error('the pages did not stay open');
   await node.kill();
   return figures;
@@ -182,8 +194,8 @@ async function prepare(cluster, company, people, messages, [before, now]) {
 const rows = {
   reaction: 'a reaction, ms of CPU', conversation: 'a new conversation, ms of CPU', message: 'a message to everybody, ms of CPU',
   traffic: `${RATE} everyday messages a second, % of a core`, idle: 'nothing happens, % of a core', reply: `a reply in an open thread of ${THREAD}, bytes`,
-  change: 'a change of room, bytes', page: 'memory of an idle page, bytes', memory: 'memory without pages, MB', ready: 'ready after a start, ms',
-  empty: 'the same for an empty node, ms',
+  change: 'a change of room, bytes', page: 'memory of an idle page, bytes', room: 'memory of an open room, bytes',
+  memory: 'memory without pages, MB', ready: 'ready after a start, ms', empty: 'the same for an empty node, ms',
 };
 
 async function measureSize(people, messages, repeats) {
