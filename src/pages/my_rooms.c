@@ -249,6 +249,8 @@ struct counting {
     uint64_t open;      /* the open room, or 0 */
     uint64_t unread;    /* messages that are not mentions, in rooms that are not muted */
     uint64_t open_only; /* those of them in the open room */
+    uint64_t watched;   /* see my_rooms_make */
+    uint64_t coming;    /* the replies after it */
 };
 
 static void add_count(struct buf *css, bool is_mention, uint64_t count)
@@ -328,6 +330,11 @@ static void see_item(void *owner, const struct inbox_item *item)
         room = marker_of_edits(room);
         page_mark(live, &room, item->since + 1);
     }
+    uint64_t watched = seeing->counting->watched;
+    if (watched != 0 && item->thread != 0 && is_in_sight && item->number > watched) {
+        seeing->counting->coming++;
+        return;
+    }
     if (item->thread != seeing->thread)
         buf_printf(&seeing->counting->mine->css, "#m-%" PRIu64 "{--replies-new:inline}",
                    item->thread);
@@ -354,7 +361,7 @@ static void count_totals(struct counting *counting)
     uint64_t elsewhere = total.mentions - here;
     uint64_t mentions = reader_looks(live) ? elsewhere : total.mentions;
     if (mentions > 0) add_rule(&mine->css, slice_of("to-mentions"), 0, mentions);
-    uint64_t replies = total.replies;
+    uint64_t replies = total.replies > counting->coming ? total.replies - counting->coming : 0;
     if (replies > 0) add_rule(&mine->css, slice_of("to-threads"), 0, replies);
     if (mentions + replies > 0) /* for setup_installed.js; pushes have the same number */
         buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", mentions + replies);
@@ -377,7 +384,7 @@ static void split_rules(struct my_rooms *mine)
 
 /* A page for a GET has no live summary. The home page shows more of each room than the sidebar. */
 void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct live *live,
-                   const struct sidebar *sidebar)
+                   const struct sidebar *sidebar, uint64_t watched)
 {
     const struct page_host *host = page_host(live->host);
     const struct my_summary *summary =
@@ -401,8 +408,11 @@ void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct liv
         make_sections(mine, live, summary);
         remember_list(listing, mine, summary);
     }
-    struct counting counting = {
-        .mine = mine, .live = live, .summary = summary, .open = is_room ? reader_room(live) : 0};
+    struct counting counting = {.mine = mine,
+                                .live = live,
+                                .summary = summary,
+                                .open = is_room ? reader_room(live) : 0,
+                                .watched = watched};
     count_shared_rooms(&counting, sidebar);
     count_own_rooms(&counting, listing);
     count_totals(&counting);

@@ -54,9 +54,10 @@ struct my_rooms {
     struct arena arena;
 };
 
-/* Also sets the count for the page's title. */
+/* Also sets the count for the page's title. `watched`: the last message of the open thread, if the
+ * reader has it in sight; else 0. They are about to see later replies, so those do not count. */
 void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct live *live,
-                   const struct sidebar *sidebar);
+                   const struct sidebar *sidebar, uint64_t watched);
 void my_rooms_close(struct my_rooms *mine);
 void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar);
 

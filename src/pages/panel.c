@@ -245,13 +245,15 @@ static size_t line_place(const struct panel *panel, uint64_t number)
     return place;
 }
 
-void panel_saw(struct panel *panel, struct live *live, uint64_t number, bool keeps_unread)
+bool panel_saw(struct panel *panel, struct live *live, uint64_t number, bool keeps_unread)
 {
     size_t place = line_place(panel, number);
-    if (!panel->is_thread || place == panel->lines_count) return;
+    if (!panel->is_thread || place == panel->lines_count) return false;
     if (!keeps_unread) reader_saw_thread(live, panel->thread, number);
     panel->looked = number;
-    if (panel->later != 0 && place + CONTEXT >= panel->lines_count) panel_update(panel, live);
+    if (panel->later == 0) return place + 1 == panel->lines_count;
+    if (place + CONTEXT >= panel->lines_count) panel_update(panel, live);
+    return false;
 }
 
 bool panel_mark_unread(struct panel *panel, struct live *live, uint64_t number)

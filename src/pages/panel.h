@@ -31,8 +31,9 @@ struct panel {
 void panel_update(struct panel *panel, struct live *live);
 void panel_close(struct panel *panel);
 
-/* This is the lowest message of the open thread that the reader has in sight. */
-void panel_saw(struct panel *panel, struct live *live, uint64_t number, bool keeps_unread);
+/* This is the lowest message of the open thread that the reader has in sight. Returns true if it
+ * is the thread's last one. */
+bool panel_saw(struct panel *panel, struct live *live, uint64_t number, bool keeps_unread);
 /* Moves the "New" line back to this reply. Returns false if the panel does not show it. */
 bool panel_mark_unread(struct panel *panel, struct live *live, uint64_t number);
 /* The reader has written in the open thread, and wants to see its end. */

@@ -287,9 +287,11 @@ static void mark_unread(struct live_event *event)
 static void thread_seen(struct live_event *event)
 {
     struct chat_model *model = event->page;
-    if (model->panel != NULL)
-        panel_saw(model->panel, event->live, params_number(event->params, "number", 0),
-                  params_flag(event->params, "keeps_unread"));
+    uint64_t number = params_number(event->params, "number", 0);
+    bool keeps_unread = params_flag(event->params, "keeps_unread");
+    bool is_at_end =
+        model->panel != NULL && panel_saw(model->panel, event->live, number, keeps_unread);
+    model->visitor.watched = is_at_end && !keeps_unread ? number : 0;
 }
 
 static bool can_follow(const struct live *live, const struct panel *panel)
@@ -310,7 +312,9 @@ static bool is_following(const struct live *live, const struct panel *panel)
 static void thread_unread(struct live_event *event)
 {
     struct live *live = event->live;
-    struct panel *panel = ((struct chat_model *)event->page)->panel;
+    struct chat_model *model = event->page;
+    struct panel *panel = model->panel;
+    model->visitor.watched = 0;
     if (!can_follow(live, panel) ||
         !panel_mark_unread(panel, live, params_number(event->params, "number", 0)) ||
         is_following(live, panel))
@@ -486,8 +490,14 @@ static void chat_handle_info(struct live *live, void *page, int kind, const stru
     case PAGE_SENT: on_sent(model, info); break;
     case PAGE_SAID: on_said(live, model, info->command); break;
     case PAGE_DONE: on_done(live, model, info); break;
-    case LIVE_PATCHED: update_panel(live, model); break;
-    case PAGE_LOOKED: missed_looked(&model->missed, live, shared_of(live), info); break;
+    case LIVE_PATCHED:
+        model->visitor.watched = 0;
+        update_panel(live, model);
+        break;
+    case PAGE_LOOKED:
+        if (info->is_away) model->visitor.watched = 0;
+        missed_looked(&model->missed, live, shared_of(live), info);
+        break;
     case PAGE_HISTORY: on_history(live, model, info); break;
     case LIVE_STREAM_RESET:
         model->at_start = is_at_start(shared_of(live));

@@ -90,7 +90,7 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .is_visitor = name.len > 0 && principal->kind != PRINCIPAL_ACCOUNT,
         .is_admin = principal->is_admin,
     };
-    my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar);
+    my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar, visitor->watched);
     fill_style(view, visitor, css);
     if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
     if (visitor->name_state == NAME_INVALID)

@@ -25,6 +25,7 @@ struct visitor {
     char *name;                 /* as entered in the form, or NULL */
     uint16_t csrf_len, name_len;
     enum name_state name_state;
+    uint64_t watched; /* see my_rooms_make; a room's page sets it */
     char style_nonce[PAGES_NONCE];
     uint64_t ways[NAME_WAYS]; /* forms of the name in mentions: see name_ways */
 };

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
+import { openPage } from '../lib/subscribers.mjs';
 import { addPerson, cookiesOf, Guest, must, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -96,7 +97,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   await must(node, 'POST /api/rooms', other, { name: 'team-150b' });
   await must(node, 'POST /api/rooms', other, { name: 'team-250b' });
   const first = await post(nameOf(0), 'Where shall we have lunch?', {}, token);
-  const ida = await new Guest(node).signIn('ida'), view = await ida.view(`/${nameOf(2)}`);
+  const ida = await new Guest(node).signIn('ida'), view = await openPage(ida, `/${nameOf(2)}`);
   const sideOf = html => /<nav class="side".*?<\/nav>/s.exec(html)[0];
   const badges = count => view.html.split(`--n:"${count}"`).length - 1;
   const limitBytes = async (max, ...what) => assert.ok(await bytesFor(t, view, ...what) <= max, `${what[0]}: at most ${max} bytes`);
@@ -117,6 +118,19 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   await open(`/${nameOf(0)}/thread/${first}`);
   await limitBytes(1200, 'a reply that becomes unread', () => post(nameOf(0), 'At the harbour', { thread: first }, other),
     () => view.html.includes('At the harbour') && view.html.includes('1 reply') && view.html.includes('.to-threads{'));
+
+  const seeLast = () => view.push('thread_seen', { number: String(numbersIn(view.html, 't-').at(-1)) });
+  const isCounted = () => view.html.includes('.to-threads{');
+  await seeLast();
+  assert.equal(isCounted(), false);
+  await limitBytes(1000, 'a reply while the reader watches', async () => {
+    await post(nameOf(0), 'At noon', { thread: first }, other);
+    await must(node, 'GET /api/me/unread', token); // waits until the reply is counted
+    await until('it is shown', () => view.html.includes('At noon') && view.html.includes('2 replies'));
+    await view.push('nothing', {});
+  }, () => !isCounted());
+  await view.look({ away: true });
+  await until('it counts for a reader who has left without seeing it', isCounted);
   view.socket.close();
 });
 
