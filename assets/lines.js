@@ -107,9 +107,9 @@ export class Lines {
     return mark && document.querySelector(`.people .${mark} .name, ${Lines.LISTS} .first.${mark} .who`)?.textContent;
   }
 
-  /** Marks the messages that mention the reader. Their private style has the classes of their name. */
+  /** Marks the messages that mention the reader. Their private style has the selectors for that. */
   static tint() {
-    const mine = [...document.querySelectorAll("#lt style")].flatMap(style => style.textContent?.match(/\.w-[0-9a-f]{4}\b/g) ?? []);
+    const mine = [...document.querySelectorAll("#lt style")].flatMap(style => style.textContent?.match(/\.w-[0-9a-f]{4}\b|:is\([^)]*\) \.to-here/g) ?? []);
     for (const mention of document.querySelectorAll(`${Lines.ALL}:not(.for-me) :is(${[".to-all", ...mine].join()})`)) Lines.of(mention)?.classList.add("for-me");
   }
 }

@@ -46,7 +46,7 @@ static void add_person(struct buf *out, const struct part *part)
         markup_add(out, "\" data-mark=\"");
         side_add_mark(out, &part->person->id);
     } else if (name_is_everybody(part_name(part))) {
-        markup_add(out, "to-all");
+        markup_add(out, part->is_here ? "to-here" : "to-all");
     } else {
         name_add_class(out, name_hash(part_name(part)));
     }

@@ -31,7 +31,8 @@ enum {
     QUIET_MS = 1000,
     SOON_MS = 20,            /* a wake may come this much too early */
     WAIT_MAX_MS = 10 * 1000, /* longer than any time that is set here */
-    STYLE_MORE_MAX = 512,
+    STYLE_MORE_MAX = 4096,
+    HERE_MAX = 64,                    /* the newest messages of a page whose @here is highlighted */
     AROUND_AHEAD = PAGE_MESSAGES - 15 /* the page around a message has 15 earlier ones */
 };
 
@@ -50,6 +51,7 @@ struct chat_model {
     char *draft;            /* the text of "send_message" until it is accepted, or NULL */
     struct room_shared *history; /* the page of older messages that is being sent */
     uint64_t page_from, page_to; /* numbers of the first and last message of the latest such page */
+    uint64_t oldest;             /* the page has no message before this number */
     uint32_t draft_len;
     uint16_t hint_len;
     uint16_t older_asked; /* requested pages of older messages that have not come yet */
@@ -147,6 +149,7 @@ static void chat_mount(struct live *live, void *page)
     visitor_mount(&model->visitor, live, &shared->sidebar);
     page_new_id(live, &model->id);
     model->at_start = is_at_start(shared);
+    model->oldest = shared->lines_count > 0 ? shared->lines[0].number : shared->newest;
     missed_begin(&model->missed, live, shared);
     update_panel(live, model);
     show_posted(model, page_hint(live));
@@ -459,6 +462,7 @@ static void on_history(struct live *live, struct chat_model *model, const struct
     if (info->messages_count == 0) return;
     model->page_from = info->messages[info->messages_count - 1].event.number;
     model->page_to = info->messages[0].event.number;
+    if (model->page_from < model->oldest) model->oldest = model->page_from;
 
     int64_t now = live_wall_ms(live);
     room_shared_free(model->history);
@@ -568,6 +572,24 @@ static void fill_strip(struct room_page *view, const struct chat_model *model)
     }
 }
 
+/* Highlights @here in the messages that have reached the reader. Rows for quotes do no harm. */
+static void add_here_rule(struct buf *css, const struct live *live, uint64_t oldest)
+{
+    struct mention_row key = {.target = short_id(&live->session->principal.id),
+                              .room = reader_room(live),
+                              .number = oldest};
+    struct tree_range rows =
+        tree_range(&page_host(live->host)->projections->tables[TABLE_MENTIONS], &key, 2);
+    uint64_t numbers[HERE_MAX];
+    size_t count = 0;
+    for (const struct mention_row *row; (row = tree_next(&rows)) != NULL;)
+        if (!row->is_by_id && row->thread == 0) numbers[count++ % HERE_MAX] = row->number;
+    for (size_t i = 0; i < count && i < HERE_MAX; i++)
+        buf_printf(css, "%s[id$=\"-%" PRIu64 "\"]", i == 0 ? ":is(" : ",", numbers[i]);
+    if (count > 0)
+        buf_add(css, slice_of(") .to-here{background:var(--leaf);color:var(--on-leaf)}"));
+}
+
 static void fill_visitor(struct room_page *view, const struct chat_model *model,
                          const struct sidebar *sidebar)
 {
@@ -584,6 +606,7 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
         buf_printf(&more, "#m-%" PRIu64 "{background:var(--leaf-bg);scroll-initial-target:nearest}",
                    place);
     }
+    add_here_rule(&more, model->visitor.live, model->oldest);
     if (model->panel != NULL) panel_add_style(&more, model->panel);
     visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
 }

@@ -284,6 +284,28 @@ describe('with accounts', () => {
     await uma.context.close();
   });
 
+  test('@here is highlighted only for those whom it has reached', limit, async () => {
+    for (const login of ['early', 'later']) tokens[login] = await addPerson(cluster, login);
+    await call('ola', 'POST /api/rooms', { name: 'kitchen', members: ['early', 'later'] });
+    const isHighlighted = (tab, number) => tab.page.locator(`#m-${number}`).evaluate(line =>
+      [line.matches('.for-me'), getComputedStyle(line.querySelector('.mention')).color !== getComputedStyle(document.querySelector('.brand svg')).color]);
+    const early = await signIn('early', cluster.nodes[0]);
+    await enter(early, 'kitchen');
+    const number = await until('her node has reported her', async () => {
+      const sent = await say('ola', 'kitchen', '@here cake');
+      await early.page.locator(`#m-${sent}`).waitFor();
+      return await early.page.locator(`#m-${sent} .mention`).count() > 0 && sent;
+    }, 20_000, 300);
+    await until('it is highlighted', async () => String(await isHighlighted(early, number)) === 'true,true');
+    await early.page.reload();
+    await early.connected();
+    assert.deepEqual(await isHighlighted(early, number), [true, true]);
+    const later = await signIn('later', cluster.nodes[0]);
+    await enter(later, 'kitchen');
+    assert.deepEqual(await isHighlighted(later, number), [false, false]);
+    await Promise.all([early, later].map(tab => tab.context.close()));
+  });
+
   test('of read conversations the newest 30 are listed, and the home page has the others', limit, async () => {
     tokens.vera = await addPerson(cluster, 'vera');
     const others = [];

@@ -23,6 +23,7 @@ static const char *const openers[] = {
     "li class=\"in3\"",
     "span class=\"mention w-*\"",
     "span class=\"mention to-all\"",
+    "span class=\"mention to-here\"",
     "a href=\"http://*\" rel=\"noopener nofollow ugc\" target=\"_blank\"",
     "a href=\"https://*\" rel=\"noopener nofollow ugc\" target=\"_blank\"",
     "a href=\"mailto:*\" rel=\"noopener nofollow ugc\" target=\"_blank\"",

@@ -221,6 +221,7 @@ static void show_mention(struct showing *showing, struct part part)
         part.kind = PART_TEXT;
         part.is_unreached = true;
     }
+    part.is_here = mention.kind == MENTION_HERE;
     showing->take(showing->owner, &part);
 }
 
