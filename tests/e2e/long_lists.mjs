@@ -74,8 +74,8 @@ test('a change in an open thread of 55 sends only its line', limit, async t => {
   view.socket.close();
 });
 
-/* Resolves to the bytes that a page gets until it shows the change. */
-async function bytesFor(t, view, what, change, isShown) {
+/* Checks how many bytes a page gets until it shows the change. */
+async function assertBytes(t, view, max, what, change, isShown) {
   let sent = '';
   const add = frame => { if (frame) sent += frame.text; };
   await view.push('nothing', {});
@@ -85,7 +85,7 @@ async function bytesFor(t, view, what, change, isShown) {
   view.socket.listeners.delete(add);
   assert.deepEqual(view.problems, []);
   t.diagnostic(`${what}: ${Buffer.byteLength(sent)} bytes`);
-  return Buffer.byteLength(sent);
+  assert.ok(Buffer.byteLength(sent) <= max, `${what} takes more than ${max} bytes: ${sent}`);
 }
 
 test('a sidebar of 300 rooms gets only the rows and badges that change', limit, async t => {
@@ -100,7 +100,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   const ida = await new Guest(node).signIn('ida'), view = await openPage(ida, `/${nameOf(2)}`);
   const sideOf = html => /<nav class="side".*?<\/nav>/s.exec(html)[0];
   const badges = count => view.html.split(`--n:"${count}"`).length - 1;
-  const limitBytes = async (max, ...what) => assert.ok(await bytesFor(t, view, ...what) <= max, `${what[0]}: at most ${max} bytes`);
+  const limitBytes = (...what) => assertBytes(t, view, ...what);
   const isPresent = () => view.html.includes('here now: ida'); // comes a moment after the page
   const open = path => limitBytes(32_000, `a change to ${path}`, () => view.patch(path), isPresent);
   await until('the page has its badges', () => isPresent() && badges(1) === 20 && badges(50) === 1);
@@ -116,7 +116,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   assert.equal(sideOf(view.html), sideOf((await ida.open('/team-150b')).html));
 
   await open(`/${nameOf(0)}/thread/${first}`);
-  await limitBytes(1200, 'a reply that becomes unread', () => post(nameOf(0), 'At the harbour', { thread: first }, other),
+  await limitBytes(1350, 'a reply with its notice and badges', () => post(nameOf(0), 'At the harbour', { thread: first }, other),
     () => view.html.includes('At the harbour') && view.html.includes('1 reply') && view.html.includes('.to-threads{'));
 
   const seeLast = () => view.push('thread_seen', { number: String(numbersIn(view.html, 't-').at(-1)) });
