@@ -70,6 +70,16 @@ test('a repeat is the same message, although its name means somebody else', limi
   assert.deepEqual(await reached(room, number), ['slee']);
 });
 
+test('an edit keeps the people whom its unchanged names have reached', limit, async () => {
+  const room = await create('Edited', 'slee'), number = await say(room, '@Sam, sing');
+  await must(a, `PUT /api/rooms/${room}/members/sfox`, tokens.kari);
+  for (const [text, ...logins] of [['@sam and @kari, sign', 'slee', 'kari'], ['@Sam Fox, sign', 'sfox']]) {
+    await change('PATCH', room, number, { text });
+    await until('the edit', async () => (await read(room, number)).text === text);
+    assert.deepEqual(await reached(room, number), logins);
+  }
+});
+
 test('@here reaches only the active members', limit, async () => {
   const room = await create('Here', 'ana', 'sato'), writer = await open('kari', `/${room}`);
   await writer.say('@here tea?');

@@ -327,20 +327,19 @@ static void on_response(struct command_request *request, const struct command_re
     domain->responses_last = (struct command_msg **)(void *)&msg->msg.next;
 }
 
-/* Only this thread knows who is active. A command that is sent again keeps its list. */
-static void resolve_mentions(const struct domain_thread *domain, struct command_msg *msg)
+/* Only this thread knows who is active. A command that is sent again keeps its people. */
+static void complete_mentions(const struct domain_thread *domain, struct command_msg *msg)
 {
     struct command *command = &msg->request.command;
-    const struct chat *chat = &domain->chat;
-    if (chat->format < 4 || !accounts_enabled(chat->accounts) || msg->mentions != NULL ||
-        !command_may_mention(command))
-        return;
+    if (!mentions_lack_active(command->mentions)) return;
     const struct presence *presence = node_presence(domain->node);
     struct sender_id *active = mem_new_array(presence_total(presence) + 1, sizeof *active);
     size_t count = presence_list_active(presence, active);
     LOCAL_BUF(list, MENTION_LIST_MAX);
-    mentions_resolve(&list, command, chat->accounts, slice_make(active, count * sizeof *active));
+    mentions_add_active(&list, command, domain->chat.accounts,
+                        slice_make(active, count * sizeof *active));
     mem_free(active);
+    shared_unref(msg->mentions);
     msg->mentions = shared_copy(buf_slice(&list));
     command->mentions = shared_slice(msg->mentions);
 }
@@ -353,7 +352,7 @@ static void take_command(struct domain_thread *domain, struct command_msg *msg)
         send_response(domain, msg); /* the web thread waits for all responses before it ends */
         return;
     }
-    resolve_mentions(domain, msg);
+    complete_mentions(domain, msg);
     msg->request.on_response = on_response;
     node_send(domain->node, &msg->request);
 }

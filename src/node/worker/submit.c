@@ -4,7 +4,9 @@
 #include "base/crypto.h"
 #include "base/ip.h"
 #include "base/mem.h"
+#include "chat/changes.h"
 #include "chat/file_tokens.h"
+#include "chat/markup/people.h"
 #include "cluster/replicate/forward.h"
 #include "node/worker/rooms.h"
 #include "store/about.h"
@@ -254,8 +256,6 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
             about_is_premature(msg->thread->reader, command, *rejection))
             return ERR_BUSY;
     }
-    /* The domain thread, which has added the mentions, learns of a new format first. */
-    if (command->mentions.len > 0) return rv;
     if (has_format(msg->thread, 2) && has_format(msg->thread, command_format(command))) return rv;
     if (command->kind == EVENT_ACCOUNTS_ENABLED && msg->applied == 0 &&
         clock_ms() + RETRY_MAX_MS < msg->deadline_ms + FORMAT_MAX_MS)
@@ -374,6 +374,28 @@ static void secure(struct command_msg *msg, void (*done)(void *, const struct fi
     web_thread_files(msg->thread, &request, done, msg);
 }
 
+/* This can take milliseconds, so it must not run on the domain thread, which has raft. A command
+ * that is sent again keeps its list. */
+static void find_mentions(const struct web_thread *thread, struct command_msg *msg)
+{
+    struct command *command = &msg->request.command;
+    struct wording edited = {.number = 0};
+    struct event message;
+    struct changes changes;
+    if (msg->mentions != NULL || !has_format(thread, 4) || !accounts_enabled(thread->accounts) ||
+        !command_may_mention(command))
+        return;
+    if (command->kind == EVENT_MESSAGE_EDITED && event_reader_begin(thread->reader, NULL) == 0 &&
+        event_reader_message(thread->reader, command->about, &message, NULL) == 0 &&
+        changes_read(&changes, message.changes))
+        edited = changes_wording(&changes, &message);
+    LOCAL_BUF(list, MENTION_LIST_MAX);
+    mentions_find(&list, command, thread->accounts, edited);
+    event_reader_end(thread->reader);
+    msg->mentions = shared_copy(buf_slice(&list));
+    command->mentions = shared_slice(msg->mentions);
+}
+
 static void send_checked(struct web_thread *thread, struct command_msg *msg)
 {
     int rv = look_in_store(thread, msg);
@@ -388,6 +410,7 @@ static void send_checked(struct web_thread *thread, struct command_msg *msg)
         web_thread_send_response(thread, &msg->msg);
         return;
     }
+    find_mentions(thread, msg);
     if (msg->request.command.files.len > 0) {
         secure(msg, on_secured);
         return;
