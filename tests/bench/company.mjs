@@ -129,7 +129,7 @@ async function sizes(node, cookies, as) {
   return { reply, change };
 }
 
-/* Opens a page for everybody. Each room's first page comes first, because it also loads the room. */
+/* Opens a page for everybody: first one for each room, because that also loads the room. */
 async function openPages(node, company, cookies) {
   const { zipf } = randomFrom(4), joined = cookies.map(() => []), sockets = [];
   for (const { name, members } of company.rooms) for (const person of members) joined[person].push(name);
