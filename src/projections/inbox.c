@@ -399,36 +399,54 @@ void inbox_rooms(struct buf *out, const struct inbox_reader *reader)
     buf_truncate(out, kept * sizeof *rooms);
 }
 
-static bool follows(const struct looking *looking, const struct event *reply)
+static bool follows(const struct inbox_reader *reader, uint64_t room, const struct event *reply)
 {
-    uint64_t room = looking->room->room;
-    struct follower_row key = {.person = looking->person, .room = room, .thread = reply->thread};
+    const struct tree *tables = reader->projections->tables;
+    struct follower_row key = {
+        .person = short_id(reader->id), .room = room, .thread = reply->thread};
     struct reply_row row = {.room = room, .thread = reply->thread, .number = reply->number};
-    const struct follower_row *followed = tree_find(&looking->tables[TABLE_FOLLOWERS], &key);
-    return followed != NULL && followed->since < reply->number && !looking->is_muted &&
-           tree_find(&looking->tables[TABLE_REPLIES], &row) != NULL;
+    const struct follower_row *followed = tree_find(&tables[TABLE_FOLLOWERS], &key);
+    struct looking looking;
+    return followed != NULL && followed->since < reply->number && look(&looking, reader, room) &&
+           !looking.is_muted && tree_find(&tables[TABLE_REPLIES], &row) != NULL;
+}
+
+/* Begins with the message's targets, which are the same rows for all readers. */
+static bool is_mentioned(const struct inbox_reader *reader, uint64_t room,
+                         const struct event *event)
+{
+    const struct tree *tables = reader->projections->tables;
+    struct target_row key = {.room = room,
+                             .number = is_message(event) ? event->number : event->about};
+    struct looking looking;
+    if (tree_first(&tables[TABLE_TARGETS], &key, 2) == NULL) return false;
+    for (size_t i = 0; i < reader->targets_count; i++) {
+        key.target = reader->targets[i].target;
+        if (tree_find(&tables[TABLE_TARGETS], &key) == NULL) continue;
+        const struct mention_row *row = tree_find(
+            &tables[TABLE_MENTIONS],
+            &(struct mention_row){.target = key.target, .room = room, .number = key.number});
+        if (row != NULL && (is_message(event) || row->since == event->number) &&
+            look(&looking, reader, room) && concerns(&looking, &reader->targets[i], row))
+            return true;
+    }
+    return false;
 }
 
 bool inbox_concerns(const struct inbox_reader *reader, const struct event *event)
 {
-    struct room_key room;
+    struct room_key key;
     struct looking looking;
-    room_key_of(&room, event->room);
-    if (sender_id_equal(&event->sender_id, reader->id) || !look(&looking, reader, short_id(&room)))
-        return false;
-    for (size_t i = 0; i < reader->targets_count; i++) {
-        struct mention_row key = {.target = reader->targets[i].target,
-                                  .room = short_id(&room),
-                                  .number = is_message(event) ? event->number : event->about};
-        const struct mention_row *row = tree_find(&looking.tables[TABLE_MENTIONS], &key);
-        if (row != NULL && (is_message(event) || row->since == event->number) &&
-            concerns(&looking, &reader->targets[i], row))
-            return true;
-    }
+    room_key_of(&key, event->room);
+    uint64_t room = short_id(&key);
+    if (sender_id_equal(&event->sender_id, reader->id)) return false;
+    if (is_mentioned(reader, room, event)) return true;
     if (!is_message(event)) return false;
-    if (event->thread != 0 && follows(&looking, event)) return true;
-    return looking.room->is_direct && is_addressed(&looking, event->number) &&
-           lines_has(reader->projections, short_id(&room), ANYBODY, event->seq);
+    if (event->thread != 0 && follows(reader, room, event)) return true;
+    const struct room_row *row = projections_room(reader->projections, room);
+    return row != NULL && row->is_direct && look(&looking, reader, room) &&
+           is_addressed(&looking, event->number) &&
+           lines_has(reader->projections, room, ANYBODY, event->seq);
 }
 
 static void append_item(void *items, const struct inbox_item *item)
