@@ -32,7 +32,7 @@ enum {
     READS_MAX = 256,                /* other reads per web thread, running or waiting */
     READS_RUNNING_MAX = 2,          /* other reads per web thread that run at the same time */
     READS_PER_IP_MAX = 32,          /* other reads per client address; more get "busy" */
-    POOL_OTHERS = 6,                /* threads of libuv's pool kept free of those other reads */
+    POOL_OTHERS = 8,                /* threads of libuv's pool kept free of those other reads */
     ROOMS_IDLE_MAX = 256,           /* rooms without readers that a web thread keeps */
     PAGE_MESSAGES = 50,             /* messages on one page of history */
     ZONE_TOPICS_MAX = 64,           /* time zones that one room is rendered for; see rooms.c */
