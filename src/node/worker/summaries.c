@@ -92,7 +92,8 @@ static bool shows(const struct reading *reading, const struct summaries_entry *e
     bool is_lines = entry->what == ENTRY_PROJECTED && entry->change.kind == CHANGED_LINES;
     if (route->room_len > 0)
         return short_id(&reading->room) == entry->change.room &&
-               (is_own || is_lines || entry->what != ENTRY_PROJECTED);
+               entry->what != ENTRY_LAST_MESSAGE &&
+               (is_own || is_lines || entry->what == ENTRY_STATE);
     if (entry->what == ENTRY_PROJECTED) return is_own && !is_lines;
     return route->page == PAGE_rooms || (route->page == PAGE_home && is_own);
 }
