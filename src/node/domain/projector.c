@@ -231,9 +231,9 @@ void projector_init(struct projector *projector, uv_loop_t *loop, struct event_s
 
 void projector_close(struct projector *projector)
 {
-    bool is_small = checkpoint_bytes(&projector->shown) <= SAVE_AT_END_BYTES;
-    if (projector->shown.number > projector->saving.number &&
-        (is_small || projector->saving.erased_ms != 0)) {
+    uint64_t number = projector->shown.number, unsaved = number - projector->saving.number;
+    bool is_due = projector->saving.erased_ms != 0 || unsaved >= events_between_saves(number);
+    if (unsaved > 0 && (is_due || checkpoint_bytes(&projector->shown) <= SAVE_AT_END_BYTES)) {
         begin_saving(projector);
         save(&projector->saving.work);
         on_saved(&projector->saving.work, 0);

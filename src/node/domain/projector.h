@@ -4,8 +4,8 @@
  * checkpoint it builds them from the first event. That can take minutes, so the node does not wait
  * for it, and checkpoints are saved on the way.
  *
- * A checkpoint is also due within wipe_after_ms of a removed mention. A small one is saved at
- * the end, too.
+ * A checkpoint is also due within wipe_after_ms of a removed mention. At the end, one is saved if
+ * it is due or small.
  *
  * For the domain thread. The work runs on libuv's pool.
  */
