@@ -88,7 +88,8 @@ struct gathering {
 static bool is_hidden(const struct projections *projections, const struct room_card *card,
                       const struct membership *membership)
 {
-    if ((flags_of(membership) & MEMBERSHIP_HIDDEN) == 0 || card->messages > membership->hidden_at)
+    if (membership == NULL || (membership->flags & MEMBERSHIP_HIDDEN) == 0 ||
+        card->messages > membership->hidden_at)
         return false;
     const struct room_row *room = projections_room(projections, short_id(&card->id));
     return room == NULL || room->seq <= membership->hidden_at;
@@ -404,7 +405,7 @@ void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct liv
             (struct my_section){.listed_count = RENDER_UNCHANGED};
         mine->has_starred = listing->has_starred;
         mine->has_older = listing->has_older;
-    } else if (mine->has_sections) {
+    } else if (summary->reader.account != NULL) {
         make_sections(mine, live, summary);
         remember_list(listing, mine, summary);
     }

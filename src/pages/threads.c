@@ -129,11 +129,12 @@ static void fill_rows(struct threads_page *view, struct live *live, uint64_t rea
     for (size_t i = first; i < count && i < end; i++)
         add_row(view, live, &all[i]);
     view->paging = paging_links(live->route, "/-/threads", count > end, &view->v.mine.arena);
-    if (view->rows_count == 0)
+    if (view->rows_count == 0) {
         view->note = first > 0
                          ? "There are no more threads."
                          : "Nothing yet. When somebody replies to your message, or in a thread "
                            "where you have written, it waits here.";
+    }
 }
 
 static void threads_view_render(struct render *r, const void *page, const void *shared)

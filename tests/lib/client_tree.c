@@ -100,6 +100,7 @@ static void set(struct client_node *node, const char *key, struct client_node *v
 
 static const char *merge(struct client_node *old, const struct json *diff);
 
+/* NOLINTNEXTLINE(misc-no-recursion): as deep as the tree */
 static struct client_node *node_copy(const struct client_node *node)
 {
     struct client_node *copy = mem_new(sizeof *copy);

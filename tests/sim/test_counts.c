@@ -104,6 +104,7 @@ static uint64_t running; /* the seed */
 
 static void on_crash(int number)
 {
+    /* NOLINTNEXTLINE(bugprone-signal-handler): only abort() raises the signal */
     dprintf(STDOUT_FILENO, "seed %" PRIu64 ": the process ends by signal %d\n", running, number);
     _exit(3);
 }

@@ -338,11 +338,10 @@ static void host_close(void *owner, struct live *live)
     page_markers_remove(&viewers->markers, &viewer->reading);
     rooms_leave(viewers->thread->rooms, &viewer->waiter);
     if (viewers->to_tell == viewer) viewers->to_tell = viewer->next;
-    if (viewers->to_notify == viewer) {
-        viewers->to_notify = viewer->next;
-        if (viewer->next == NULL) end_notice(viewers);
-    }
+    bool was_to_notify = viewers->to_notify == viewer;
+    if (was_to_notify) viewers->to_notify = viewer->next;
     DL_DELETE(viewers->all, viewer);
+    if (was_to_notify && viewers->to_notify == NULL) end_notice(viewers);
     HASH_DEL(viewers->by_id, viewer);
     room_access_unref(viewer->access);
     mem_free(viewer);
