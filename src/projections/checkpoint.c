@@ -91,8 +91,10 @@ int checkpoint_save(const char *path, const struct projections *projections, str
     snprintf(path_new, sizeof path_new, "%s.new", path);
     int fd = file_open_own(path_new, O_WRONLY | O_CREAT | O_TRUNC);
     bool is_saved = fd >= 0 && write_file(fd, projections) && rename(path_new, path) == 0;
-    if (!is_saved) errmsg_set(errmsg, "cannot write %s: %s", path_new, strerror(errno));
-    if (!is_saved) (void)unlink(path_new);
+    if (!is_saved) {
+        errmsg_set(errmsg, "cannot write %s: %s", path_new, strerror(errno));
+        (void)unlink(path_new);
+    }
     if (fd >= 0) close(fd);
     return is_saved ? 0 : ERR_IO;
 }
@@ -134,7 +136,7 @@ static int read_file(struct projections *projections, int fd)
 {
     struct head head;
     uint32_t checksum = 0;
-    uint64_t stored;
+    uint64_t stored = 0;
     int rv = read_exactly(fd, &head, sizeof head, &checksum);
     if (rv != 0) return rv;
     if (memcmp(head.magic, magic, sizeof magic) != 0 || head.version != PROJECTIONS_VERSION)

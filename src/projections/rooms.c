@@ -26,8 +26,8 @@ void project_room(struct projecting *p)
     const struct event *event = p->event;
     struct room_id id;
     room_id_of(&id, event->room);
-    struct room_row *room =
-        tree_open(&p->tables[TABLE_ROOMS], &(struct room_row){.room = short_id(&id)});
+    struct room_row key = {.room = short_id(&id)};
+    struct room_row *room = tree_open(&p->tables[TABLE_ROOMS], &key);
     room->id = id;
     room->is_private = room_is_private(event->room);
     if (is_message(event)) room->seq = event->seq;
