@@ -210,9 +210,7 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
 /* A room that was never opened stands out, but has no number. */
 static bool is_new(const struct inbox_reader *reader, struct room_key room)
 {
-    uint64_t id = short_id(&room);
-    return reader->position(reader, &room) == 0 &&
-           lines_has(reader->projections, id, ANYBODY, lines_next(reader->projections, id, 1));
+    return reader->position(reader, &room) == 0 && lines_any(reader->projections, short_id(&room));
 }
 
 static int by_tag(const void *left, const void *right)
@@ -306,9 +304,13 @@ static void count_shared_rooms(struct counting *counting, const struct sidebar *
     for (size_t i = 0; i < sidebar->rooms_count; i++) {
         const struct sidebar_room *room = &sidebar->rooms[i];
         uint64_t id = short_id(&room->key);
-        count_room(counting, id == counting->open, room->mark,
-                   summary_recount(&counting->summary->counts, reader, id),
-                   from != 0 && room->last_number >= from && is_new(reader, room->key));
+        bool is_opened = reader->position(reader, &room->key) != 0;
+        struct unread counts = summary_of(&counting->summary->counts, id);
+        if (is_opened || counts.mentions > 0 || reader->account != NULL)
+            counts = summary_recount(&counting->summary->counts, reader, id);
+        count_room(counting, id == counting->open, room->mark, counts,
+                   !is_opened && from != 0 && room->last_number >= from &&
+                       lines_any(reader->projections, id));
     }
 }
 

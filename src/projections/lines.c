@@ -159,6 +159,12 @@ uint64_t lines_next(const struct projections *projections, uint64_t room, uint64
     return known != NULL && known->seq >= seq ? known->seq + 1 : seq;
 }
 
+bool lines_any(const struct projections *projections, uint64_t room)
+{
+    struct tree_range range = lines_from(projections, room, 0);
+    return tree_next(&range) != NULL;
+}
+
 bool lines_has(const struct projections *projections, uint64_t room, uint64_t sender, uint64_t seq)
 {
     if (sender != ANYBODY) {

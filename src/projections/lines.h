@@ -14,3 +14,4 @@ uint64_t lines_count(const struct projections *projections, uint64_t room, uint6
 /* The first seq from this one on that counts, or that is not known yet. */
 uint64_t lines_next(const struct projections *projections, uint64_t room, uint64_t seq);
 bool lines_has(const struct projections *projections, uint64_t room, uint64_t sender, uint64_t seq);
+bool lines_any(const struct projections *projections, uint64_t room);
