@@ -15,8 +15,8 @@ const { Cluster, program } = await import('../lib/cluster.mjs');
 const { Page, Socket, topic } = await import('../lib/phoenix.mjs');
 
 const options = ['--http-max-per-address', '0', '--http-max-connections', '20000', '--http-threads', '1', '--chat-rate', '0'];
-const MESSAGES_EACH = 500, RATE = 14, TRAFFIC_S = 10, ACTS = 4, THREAD = 55;
-const SETTLE_MS = 2500; // lists and read markers follow within two seconds
+const MESSAGES_EACH = 500, RATE = 14, TRAFFIC_S = 21, ACTS = 4, THREAD = 55;
+const SETTLE_MS = 3500; // counts and read markers follow within three seconds
 
 /* ---- measuring ---- */
 

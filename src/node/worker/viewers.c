@@ -44,6 +44,7 @@ struct viewers {
     struct page_markers markers;
     struct viewer *to_tell; /* the next view that needs the newest lists; NULL = none */
     bool tells_again;       /* the lists have changed again: start over afterwards */
+    uint64_t counted_ms;    /* loop time of the last viewers_counts */
     uint64_t lists;         /* counts the calls of viewers_lists */
     uint64_t retractions;   /* their count in the last overview */
     uint64_t texts;         /* no text was edited or removed after this event */
@@ -62,8 +63,10 @@ struct viewers {
 enum {
     LISTS_PER_TURN = 16,   /* views that get new lists in one turn of the loop */
     CHECKS_PER_TURN = 256, /* views that are checked for news, or for a notice, in one turn */
-    NOTICES_MAX = 1024,    /* events that wait; if more come, the oldest are sent at once */
-    TYPING_EVERY_MS = 500  /* between two reports to the domain thread that a person is typing */
+    PAGES_PER_REST = 1000, /* for each such number of views, counts skip one report */
+    RESTS_MAX = 2,
+    NOTICES_MAX = 1024,   /* events that wait; if more come, the oldest are sent at once */
+    TYPING_EVERY_MS = 500 /* between two reports to the domain thread that a person is typing */
 };
 
 /* ---- presence ---- */
@@ -431,11 +434,20 @@ static void host_random(void *owner, void *out, size_t len)
 
 /* ---- for the thread ---- */
 
+bool viewers_are_resting(const struct viewers *viewers)
+{
+    size_t rests = viewers_count(viewers) / PAGES_PER_REST;
+    uint64_t rest_ms = (rests < RESTS_MAX ? rests : RESTS_MAX) * LISTS_EVERY_MS;
+    return rests > 0 && viewers->thread->overview->retractions.count == viewers->retractions &&
+           uv_now(&viewers->thread->loop) - viewers->counted_ms < rest_ms + LISTS_EVERY_MS / 2;
+}
+
 /* Only LISTS_PER_TURN views get the lists in one turn of the loop, so that thousands of readers do
  * not block it. New lists wait until every view has got the last ones. */
 void viewers_counts(struct viewers *viewers)
 {
     const struct overview *overview = viewers->thread->overview;
+    viewers->counted_ms = uv_now(&viewers->thread->loop);
     if (overview != NULL && overview->retractions.count != viewers->retractions) {
         viewers->retractions = overview->retractions.count;
         viewers->texts = overview->number;

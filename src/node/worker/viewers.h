@@ -34,7 +34,10 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed);
 void viewers_project(struct viewers *viewers, const struct projections_msg *msg);
 /* Lets all summaries follow their changes (summaries.h). Only pages with news are rendered. */
 void viewers_counts(struct viewers *viewers);
-/* The same, but all pages are rendered. */
+/* Should the next viewers_counts wait? With many pages, counts go out less often than each second.
+ * Mentions, direct messages and replies do not wait for it. */
+bool viewers_are_resting(const struct viewers *viewers);
+/* As viewers_counts, but all pages are rendered. */
 void viewers_lists(struct viewers *viewers);
 /* Call it when the thread has another catalog. */
 void viewers_catalog(struct viewers *viewers);

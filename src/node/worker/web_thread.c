@@ -36,6 +36,7 @@ static void send_lists(struct web_thread *thread)
     bool goes_on = rooms_is_listing(thread->rooms);
     if (goes_on) uv_timer_start(&thread->lists, on_lists, LISTS_PAUSE_MS, 0);
     if (!is_end || !thread->has_news) return;
+    if (!thread->has_new_health && viewers_are_resting(thread->viewers)) return;
     if (thread->has_new_health)
         viewers_lists(thread->viewers);
     else
