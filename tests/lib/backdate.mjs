@@ -9,11 +9,16 @@ const u64 = value => hex(value.toString(16).padStart(16, '0')).reverse();
 const sized = text => Buffer.concat([u64(Buffer.byteLength(text)), Buffer.from(text)]);
 const hash = (...parts) => createHash('sha256').update(Buffer.concat(parts.map(part => Buffer.from(part)))).digest().subarray(0, 16);
 
+function bodyHash({ salt, text, mention_list: list }) {
+  const mentions = hex(list);
+  return hash(hex(salt), text, ...list ? [hex('fe'), u64(mentions.length).subarray(0, 2), mentions] : []);
+}
+
 /* As in src/chat/event.h, for events from version 2 on, without files or threads. */
 function digestOf(event, previous) {
   const about = event.about ?? event.reply_to;
   return hash(event.v ? `livetea event ${event.v}\n` : 'livetea event\n', hex(previous), u64(event.number), sized(event.room), u64(event.seq),
-    hex(event.sender_id), sized(event.sender), event.hash ? hex(event.hash) : hash(hex(event.salt), event.text), event.type ?? 'message_sent',
+    hex(event.sender_id), sized(event.sender), event.hash ? hex(event.hash) : bodyHash(event), event.type ?? 'message_sent',
     u64(Date.parse(event.at)), hex(event.id), about ? u64(about) : '', hex(event.account)).toString('hex');
 }
 
