@@ -1,6 +1,7 @@
 // Sets up the stock LiveView client, and moves the page to another node when its own is gone.
 // docs/liveview.md explains the parameters and the topic "say".
 import { Box } from "./box.js";
+import { nodes, serving, setServing } from "./connection.js";
 import { FileUrls } from "./file_urls.js";
 import { Outbox } from "./outbox.js";
 import { connectNextTo, heartbeatMs, overrideClients, setHeartbeatMs } from "./overrides.js";
@@ -12,12 +13,8 @@ import { Wake } from "./wake.js";
 /** @param {string} name */
 const meta = name => document.querySelector(`meta[name=${name}]`)?.getAttribute("content") ?? "";
 export const csrf = meta("csrf-token");
-export const nodes = meta("nodes").split(" ").filter(Boolean); // empty behind a proxy
-if (nodes.length && !nodes.includes(location.origin)) nodes.unshift(location.origin);
+export { nodes, serving };
 const wait = [10, 50, 100, 150, 200, 250, 500, 1000, 2000];
-let at = nodes.indexOf(location.origin);
-/** Returns the origin of the node that serves the page now. */
-export const serving = () => nodes[at] ?? location.origin;
 let wasOpen = false;
 // Only the page's first connection asks for a compressed join: later ones come in storms.
 let gzip = meta("join-encoding") === "gzip" && "DecompressionStream" in window;
@@ -143,8 +140,8 @@ export const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
     // Only a proxy has a login. A failover needs a few tries.
     if (wasOpen ? !nodes.length && tries > 4 : tries === 1) explain().catch(() => {});
     if (nodes.length) {
-      at = (at + 1) % nodes.length;
-      connectNextTo(live.socket, nodes[at]);
+      setServing(nodes[(nodes.indexOf(serving()) + 1) % nodes.length]);
+      connectNextTo(live.socket, serving());
     }
     return (wait[tries - 1] || 5000) * (0.5 + Math.random());
   },

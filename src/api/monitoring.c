@@ -1,4 +1,5 @@
 /* GET /livez, /readyz, /status and /metrics. */
+#include "api/access.h"
 #include "api/input.h"
 #include "api/metrics.h"
 #include "api/status.h"
@@ -34,6 +35,10 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
         ready = false;
         buf_add(&lines, slice_of("[-]not_draining draining\n"));
     }
+    /* A page of another node looks for one to move to. */
+    if (!params_has(query, "verbose") &&
+        access_allows(ctx->api, request, http_header_get(request, "Origin")))
+        buf_add(&ctx->headers, slice_of("Access-Control-Allow-Origin: *\r\n"));
     if (!params_has(query, "verbose")) buf_reset(&lines);
     buf_add(&lines, ready ? slice_of("ready\n") : slice_of("not ready\n"));
     context_respond_with(ctx, ready ? 200 : 503, text_type, buf_slice(&lines));
