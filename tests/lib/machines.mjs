@@ -50,7 +50,8 @@ export function apart(url) {
   }
   const dir = fs.mkdtempSync(path.join(process.env.LIVETEA_TEST_DIR ?? os.tmpdir(), 'livetea-machines-'));
   const { status } = spawnSync('setpriv', ['--pdeathsig', 'KILL', 'unshare', '--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc',
-    process.execPath, ...process.execArgv, fileURLToPath(url)], { stdio: 'inherit', env: { ...process.env, LIVETEA_MACHINES: dir } });
+    process.execPath, ...process.execArgv, fileURLToPath(url), ...process.argv.slice(2)],
+  { stdio: 'inherit', env: { ...process.env, LIVETEA_MACHINES: dir } });
   fs.rmdirSync(dir);
   process.exit(status ?? 1);
 }
