@@ -20,6 +20,9 @@
  *   - A rejection may arrive late, after the follower has acknowledged the entry. The leader then
  *     stops sending it entries. The guard turns such a rejection into a sign of life, and logs an
  *     error if the follower keeps rejecting, because then it has lost entries.
+ *   - A leader that hands over sends TimeoutNow at its successor's next acknowledgement, even if
+ *     entries are still missing there. The successor ignores it, and the handover times out. The
+ *     guard makes raft send it again after each acknowledgement.
  *   - A snapshot for a follower may be replaced by a newer one while it is being read. raft sends
  *     the new index with the old term, which the follower rejects for ever. The guard corrects it.
  *   - A candidate that is two terms behind never learns the others' term. If it has the longest log
@@ -281,6 +284,7 @@ void guard_take_response(struct guard *guard, struct raft_message *message)
     raft_index match;
     if (raft->state != RAFT_LEADER || result->term != raft->current_term) return;
     if (raft_match_index(raft, message->server_id, &match) != 0) return;
+    if (message->server_id == raft_transferee(raft)) raft->leader_state.transferring = false;
     struct guard_follower *follower = guard_follower_of(guard, message->server_id);
     if (result->rejected == 0 && follower != NULL) follower->rejected_at = 0;
     if (result->rejected == 0 || result->rejected > match) return;
