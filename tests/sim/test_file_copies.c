@@ -347,13 +347,16 @@ static void two_nodes_mend_each_other(void **state)
     }
 }
 
-static void a_piece_that_is_damaged_everywhere_is_not_served(void **state)
+static void a_piece_that_is_damaged_everywhere_counts_as_lost(void **state)
 {
     struct known_file *file = send_to_all(SMALL);
     for (unsigned place = 0; place < 3; place++)
         damage(place, file, 0);
     file->is_acknowledged = false; /* or the checker would complain */
     assert_int_equal(read_piece(0, file, 0), ERR_NOT_FOUND);
+    WAIT_FOR(at(0)->files_status.lost == 1 && nodes_status(1).members[0].files_lost == 1);
+    remove_message(0, file);
+    WAIT_FOR(at(0)->files_status.lost == 0);
 }
 
 static void the_audit_finds_damage_that_nobody_reads(void **state)
@@ -593,7 +596,7 @@ int main(void)
         TEST(an_acknowledged_file_survives_a_power_loss_of_all),
         TEST(a_damaged_upload_can_be_repeated),
         TEST(two_nodes_mend_each_other),
-        TEST(a_piece_that_is_damaged_everywhere_is_not_served),
+        TEST(a_piece_that_is_damaged_everywhere_counts_as_lost),
         TEST(the_audit_finds_damage_that_nobody_reads),
         TEST(a_new_member_serves_at_once_and_fills_up),
         TEST(a_node_that_has_just_started_waits_for_the_others),

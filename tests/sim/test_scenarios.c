@@ -235,10 +235,10 @@ static void a_snapshot_has_the_members_of_its_index(void **state)
 
 /* ---- an entry that comes again ---- */
 
-/* A has an entry that only B has besides, and is still writing it. C, elected by D and E, puts
- * another in its place at A, and ends. Then B, elected by D and E, sends the first one again. All
- * this takes less time than TCP needs to give up a connection. */
-static struct checker_report an_entry_again(void)
+/* A has an entry that only B has besides, and needs `write_ms` to write it. C, elected by D and E,
+ * puts another in its place at A, and ends. Then B, elected by D and E, sends the first one again.
+ * All this takes less time than TCP needs to give up a connection. */
+static struct checker_report an_entry_again(unsigned write_ms)
 {
     begin(5, MANY);
     write_some(b, 1, 3);
@@ -248,7 +248,7 @@ static struct checker_report an_entry_again(void)
         network_cut(&cluster.network, a, i, true);
         cut_both_ways(b, i, true);
     }
-    cluster.computers[a].disk.latency_ms = 20 * 1000;
+    cluster.computers[a].disk.latency_ms = write_ms;
     users_send(users, 2, 1, a);
     simulation_run(&cluster, 40);
     cluster.computers[a].disk.latency_ms = 1;
@@ -267,15 +267,20 @@ static struct checker_report an_entry_again(void)
     assert_int_equal(run_until_leads(c), b);
     WAIT_FOR(guard_term_at(nodes_raft(a), index) == term);
     users_send(users, 3, 1, b);
-    simulation_run(&cluster, 5000);
+    simulation_run(&cluster, 2 * LOG_STILL_MAX_MS); /* A's links to D and E still work one way */
+    assert_true(cluster.computers[a].process.is_running);
+    assert_int_equal(nodes_raft(a)->last_stored, last_of(b));
     return finish();
 }
 
 static void an_entry_that_was_cut_may_come_again(void **state)
 {
-    struct checker_report report = an_entry_again();
-    assert_string_equal(checker_name(report.first), "none");
-    assert_int_equal(report.length, 5);
+    const unsigned writes_ms[] = {1, 20 * 1000};
+    for (size_t i = 0; i < sizeof writes_ms / sizeof *writes_ms; i++) {
+        struct checker_report report = an_entry_again(writes_ms[i]);
+        assert_string_equal(checker_name(report.first), "none");
+        assert_int_equal(report.length, 5);
+    }
 }
 
 /* ---- a log that stands still ---- */
