@@ -197,6 +197,7 @@ static void tick_running(struct node *node, uint64_t now_ms)
     node_wipe_tick(node, now_ms);
     node_files_tick(node, now_ms);
     node_problems_tick(node, now_ms);
+    node_reach_tick(node, now_ms);
     mesh_keep(node->raft_links, may_link_raft);
     node_heartbeats_tick(node, now_ms);
 }
@@ -205,13 +206,15 @@ static void close_parts(struct node *node);
 
 static void maybe_handed_over(struct node *node, uint64_t now_ms)
 {
-    /* raft reports the end of the handover when it hears the new leader. If all nodes stop at once
-     * there is none, so wait for one election timeout at most. */
+    /* raft reports the end of the handover when it gives up, or hears the new leader. If all nodes
+     * stop at once there is none, so a node that no longer leads waits for one election timeout. */
     const struct leadership *leadership = &node->leadership;
+    node_hand_over_last(node);
     uint64_t since_ms = node->stopped_ms;
     if (leadership->handed_over_ms > since_ms) since_ms = leadership->handed_over_ms;
     bool is_busy = leadership->handover == HANDING_OVER_LAST;
-    if (is_busy && now_ms - since_ms < node->options.election_timeout_ms) return;
+    if (is_busy && (node_leads(node) || now_ms - since_ms < node->options.election_timeout_ms))
+        return;
     bool is_over = now_ms - since_ms >= HAND_OVER_MS;
     if (!is_over && forward_waiting(node->forward) > 0) return;
     node_enter(node, NODE_CLOSING);
@@ -249,12 +252,14 @@ static void start_handles(struct node *node)
 {
     uv_loop_t *loop = node->options.loop;
     uv_timer_init(loop, &node->tick);
+    uv_timer_init(loop, &node->hurry);
     uv_prepare_init(loop, &node->prepare);
     uv_check_init(loop, &node->check);
     node->tick.data = node;
+    node->hurry.data = node;
     node->prepare.data = node;
     node->check.data = node;
-    node->handles_open = 3;
+    node->handles_open = 4;
     uv_timer_start(&node->tick, on_tick, TICK_MS, TICK_MS);
     /* Start these before raft starts its own. libuv calls the newest first, and ours need the
      * results of raft's. */
@@ -378,6 +383,7 @@ static void on_transport_closed(void *owner)
 {
     struct node *node = owner;
     uv_close((uv_handle_t *)&node->tick, on_handle_closed);
+    uv_close((uv_handle_t *)&node->hurry, on_handle_closed);
     uv_close((uv_handle_t *)&node->prepare, on_handle_closed);
     uv_close((uv_handle_t *)&node->check, on_handle_closed);
 }

@@ -3,10 +3,10 @@
  * A comment at each part names the file that changes it. Other files only read it, or call that
  * file's functions. Each file calls only files after it in this list:
  *
- *   node, node_status, node_raft, node_admit, node_change_request, node_change, node_join,
- *   node_beats, node_form, node_old_copy, node_rivals, node_members, node_gap, node_disk,
- *   node_wipe, node_commands, node_problems, node_leader, node_append, node_clocks, node_programs,
- *   node_raft_io, node_reads, node_files, node_state
+ *   node, status, node_raft, node_admit, node_change_request, node_change, node_join,
+ *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap, node_disk,
+ *   node_wipe, node_commands, node_reach, node_problems, node_leader, node_append, node_clocks,
+ *   node_bots, node_raft_io, node_files, node_state
  *
  * A node goes through these phases:
  *
@@ -29,6 +29,7 @@
 #include "cluster/gossip/node_heartbeats.h"
 #include "cluster/health/node_disk.h"
 #include "cluster/health/node_problems.h"
+#include "cluster/health/node_reach.h"
 #include "cluster/health/node_rivals.h"
 #include "cluster/members/node_bootstrap.h"
 #include "cluster/members/node_change_request.h"
@@ -87,6 +88,7 @@ struct node {
     struct rivals rivals;                       /* node_rivals.c */
     struct log_wipe log_wipe;                   /* node_wipe.c */
     struct problems problems;                   /* node_problems.c */
+    struct reach reach;                         /* node_reach.c */
     struct clocks clocks;                       /* node_clocks.c */
     struct own_status own;                      /* node_heartbeats.c */
     struct node_files files;                    /* node_files.c */
@@ -96,6 +98,7 @@ struct node {
 
     /* The loop and the end: node.c */
     uv_timer_t tick;
+    uv_timer_t hurry; /* runs during a fast election: node_raft_io.c */
     uv_prepare_t prepare;
     uv_check_t check;
     unsigned handles_open;

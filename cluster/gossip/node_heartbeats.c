@@ -140,7 +140,7 @@ static void find_silent_nodes(struct node *node, uint64_t now_ms)
         struct mesh_peer_status link = {.is_up = false};
         if (!neighbour->is_known && now_ms - neighbour->heard_ms < UNHEARD_MS) continue;
         if (neighbour->is_away || !mesh_peer_status(node->links, neighbour->id, &link)) continue;
-        bool is_gone = link.is_rejected && !link.is_up && !link.is_heard;
+        bool is_gone = mesh_peer_is_gone(node->links, neighbour->id);
         if (!neighbour_silent(neighbour, is_gone, now_ms)) continue;
         neighbour->is_away = true;
         log_warn("node away", "peer=%s silent_ms=%" PRIu64, neighbour->name,

@@ -141,6 +141,11 @@ static bool hears_now(const struct node *node, uint64_t listener_id, uint64_t sp
     return other == NULL || !neighbour_is_up(other) || names(&other->last, listener_id);
 }
 
+bool node_are_in_touch(const struct node *node, uint64_t one_id, uint64_t other_id)
+{
+    return hears_now(node, one_id, other_id) && hears_now(node, other_id, one_id);
+}
+
 static bool hears_all(const struct node *node, uint64_t listener_id)
 {
     if (listener_id != node->id && !hears_now(node, listener_id, node->id)) return false;

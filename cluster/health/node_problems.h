@@ -58,5 +58,7 @@ bool node_runs(const struct node *node, uint64_t id);
 /* Returns false if the listener has not heard the running speaker for DEAF_MS. This node knows at
  * once whom it does not hear. */
 bool node_hears(const struct node *node, uint64_t listener_id, uint64_t speaker_id);
+/* Do these two nodes hear each other, according to the last status heartbeats? */
+bool node_are_in_touch(const struct node *node, uint64_t one_id, uint64_t other_id);
 /* Has its log not grown for STUCK_MS, although it should have? */
 bool node_is_stuck(const struct node *node, uint64_t id);

@@ -5,12 +5,13 @@
 
 #include <utlist.h>
 
+#include "base/clock.h"
 #include "base/crypto.h"
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"
 
-enum { RETRY_MIN_MS = 100, RETRY_MAX_MS = 1000 };
+enum { RETRY_FIRST_MS = 1, RETRY_MIN_MS = 100, RETRY_MAX_MS = 1000 };
 
 struct mesh_peer { /* and our link to it */
     struct mesh *mesh;
@@ -22,6 +23,7 @@ struct mesh_peer { /* and our link to it */
     struct link *in;  /* its newest link to us */
     uv_timer_t retry;
     unsigned wait_ms;
+    uint64_t up_ms; /* clock_ms when `out` came up */
     bool is_rejected;
     int error; /* of the last dial */
     uint64_t messages_in, messages_out;
@@ -78,6 +80,8 @@ static void close_out(void *owner)
     if (peer->out == NULL) return;
     link_close(peer->out);
     peer->out = NULL;
+    /* A refused connection shows that the peer's process has ended, so find out at once. */
+    if (clock_ms() - peer->up_ms >= RETRY_MIN_MS) peer->wait_ms = RETRY_FIRST_MS;
     dial_later(peer);
     tell_link(peer->mesh, peer->id);
 }
@@ -106,6 +110,7 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     }
     struct link_reader reader = {.owner = peer, .on_bytes = on_out_bytes, .on_end = close_out};
     peer->out = link;
+    peer->up_ms = clock_ms();
     peer->wait_ms = RETRY_MIN_MS;
     if (link_read(link, &reader, 1) != 0) {
         close_out(peer);
@@ -215,6 +220,12 @@ bool mesh_peer_status(const struct mesh *mesh, uint64_t id, struct mesh_peer_sta
                                         .messages_in = peer->messages_in,
                                         .messages_out = peer->messages_out};
     return true;
+}
+
+bool mesh_peer_is_gone(const struct mesh *mesh, uint64_t id)
+{
+    const struct mesh_peer *peer = find(mesh, id);
+    return peer != NULL && peer->is_rejected && peer->in == NULL;
 }
 
 struct mesh *mesh_new(uv_loop_t *loop, struct transport *transport,

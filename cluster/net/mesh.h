@@ -2,8 +2,8 @@
  *
  * Each node dials every other node and sends only on the link that it dialed. So two nodes have
  * two one-way links of each kind, and a response comes on the answerer's own link. A broken link is
- * dialed again after 100 ms, growing to 1 s, with jitter. A message is lost if there is no link;
- * its sender must send it again.
+ * dialed again at once, or after 100 ms if it did not last that long. The backoff grows to 1 s,
+ * with jitter. A message is lost if there is no link; its sender must send it again.
  *
  * If a node opens a second link to us, the first one is closed: it may be half-open.
  */
@@ -57,6 +57,9 @@ struct mesh_peer_status {
 
 /* Returns false for an unknown peer. */
 bool mesh_peer_status(const struct mesh *mesh, uint64_t id, struct mesh_peer_status *status);
+
+/* Has the peer's process ended? Then it has no link to us, and its machine refuses connections. */
+bool mesh_peer_is_gone(const struct mesh *mesh, uint64_t id);
 
 /* Closes all links; frees the mesh, then calls on_stopped. */
 void mesh_stop(struct mesh *mesh, void (*on_stopped)(void *owner), void *owner);

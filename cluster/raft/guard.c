@@ -102,7 +102,7 @@ static void vote_without_a_vote(struct guard *guard, struct raft_message *messag
 static void on_recv(struct raft_io *io, struct raft_message *message)
 {
     struct guard *guard = guard_of(io);
-    if (!guard_lets_in(guard, message)) return;
+    if (!guard_lets_in(guard, message) || guard_drops_pre_vote(guard, message)) return;
     unsigned short state = guard->raft->state;
     guard->is_round_heard = true;
     if (message->type == RAFT_APPEND_ENTRIES_RESULT) guard_take_response(guard, message);
@@ -119,12 +119,24 @@ static void on_recv(struct raft_io *io, struct raft_message *message)
     after_step(guard, state);
 }
 
+static void tick_raft(struct guard *guard)
+{
+    unsigned short state = guard->raft->state;
+    guard->tick(guard->raft->io);
+    after_step(guard, state);
+}
+
+bool guard_hurry(struct guard *guard)
+{
+    if (!guard_wants_pre_votes(guard)) return false;
+    if (guard_expire_timer(guard)) tick_raft(guard);
+    return true;
+}
+
 static void on_tick(struct raft_io *io)
 {
     struct guard *guard = guard_of(io);
-    unsigned short state = guard->raft->state;
-    guard->tick(io);
-    after_step(guard, state);
+    tick_raft(guard);
     if (guard->raft->legacy.closing) return;
     guard_keep_pipeline(guard);
     guard_put_delayed(guard);

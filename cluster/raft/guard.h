@@ -1,8 +1,9 @@
-/* The guard sits between libraft and its disk and network. It does three jobs:
+/* The guard sits between libraft and its disk and network. It does four jobs:
  *
  *   - It works around bugs of libraft 0.22.1. The top of guard.c, guard_messages.c and guard_disk.c
  *     lists them. Where it cannot help, it ends the process.
  *   - It decides when this node may lead, and when it takes new entries: see below.
+ *   - It begins an election as soon as the leader is known to be dead. See guard_election.c.
  *   - It tells followers at once that an entry is committed. raft would wait for its next
  *     heartbeat. So other nodes show a message after 0.5 ms instead of 78. See guard_prompt.c.
  *
@@ -14,6 +15,8 @@
  *   - capacity_threshold, heartbeat_timeout, legacy.snapshot_threshold and this node's role in the
  *     list of members, each for one call of raft;
  *   - election_timeout, if an election needs many rounds;
+ *   - a follower's current_leader and randomized_election_timeout, if the leader is dead;
+ *   - a leader's `transferring`, so that it repeats TimeoutNow;
  *   - current_term and voted_for, when the only voter becomes leader without an election;
  *   - messages from other nodes, before raft sees them.
  *
@@ -87,6 +90,17 @@ struct guard_write { /* entries that are being written */
     struct guard_write *next, *prev;
 };
 
+struct guard_fast_election {
+    raft_term term;   /* the term whose leader is dead */
+    raft_time until;  /* when raft's own timers take over */
+    raft_time ask_at; /* when to ask for pre-votes next */
+    struct guard_rank {
+        raft_term last_term;
+        raft_index last_index;
+        raft_id id;
+    } best; /* the best candidate that outranks this node; id 0: none has asked */
+};
+
 /* Times of type raft_time are in ms, by raft_io's clock. */
 struct guard {
     struct raft *raft;
@@ -130,6 +144,8 @@ struct guard {
     bool needs_no_response;    /* the message that raft is taking */
     raft_time waited_at; /* when entries last had to wait for a write of ours; 0: accepted since */
 
+    struct guard_fast_election fast; /* private: guard_election.c */
+
     /* Private: the disk (guard_disk.c) */
     struct guard_write *writing;
     raft_index append_at;     /* index of the next append's first entry */
@@ -156,6 +172,11 @@ struct guard {
 /* Call it after raft_init and before raft_start; with raft_uv also before raft_uv_set_tracer. The
  * guard takes over raft->data. `raft->io->send` must copy the message, and return 0. */
 void guard_install(struct guard *guard, struct raft *raft, const struct guard_handler *handler);
+
+/* The process of this node has ended. If it was our leader, begins a fast election and returns
+ * true. Then call guard_hurry every few ms, until it returns false. */
+bool guard_forget_leader(struct guard *guard, raft_id id);
+bool guard_hurry(struct guard *guard);
 
 /* Should another node lead instead? */
 static inline bool guard_is_unfit(const struct guard *guard)

@@ -1,6 +1,7 @@
 /* Private to the guard (guard.h), and shared by its files:
  *
  *   guard.c           installs the guard, and follows each step of raft; bugs in elections
+ *   guard_election.c  the fast election after a leader's death
  *   guard_messages.c  bugs in messages
  *   guard_disk.c      bugs on disk
  *   guard_prompt.c    heartbeats of the guard's own, and the entry that begins a term
@@ -34,6 +35,14 @@ static inline raft_index usable_commit(const struct raft_append_entries *message
     raft_index last = last_in(message);
     return message->leader_commit < last ? message->leader_commit : last;
 }
+
+/* guard_election.c */
+/* Is this node a candidate in a fast election? */
+bool guard_wants_pre_votes(const struct guard *guard);
+/* If it is time to ask for pre-votes, makes raft do so at its next tick, and returns true. */
+bool guard_expire_timer(struct guard *guard);
+/* Is it a pre-vote for another node than the best candidate? */
+bool guard_drops_pre_vote(struct guard *guard, const struct raft_message *message);
 
 /* guard_messages.c */
 /* Returns false if it dropped and freed the message. */

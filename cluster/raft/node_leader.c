@@ -8,6 +8,8 @@
 #include "base/log.h"
 #include "cluster/node_state.h"
 
+enum { LAST_TRIES_MAX = 3 }; /* handovers that a leader tries before it stops */
+
 /* ---- who leads ---- */
 
 static void announce(struct node *node)
@@ -58,13 +60,29 @@ static bool says_unfit(const struct neighbour *neighbour)
     return (neighbour->last.flags & (HEARTBEAT_CATCHING_UP | HEARTBEAT_DISK_FULL)) != 0;
 }
 
+bool node_may_succeed(const struct node *node, const struct neighbour *other)
+{
+    return neighbour_is_up(other) && !says_unfit(other) && node_votes(node, other->id);
+}
+
+/* A voter that has just frozen does not count as away yet, but others were heard after it. */
+static uint64_t voter_heard_last(const struct node *node)
+{
+    const struct neighbour *best = NULL;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (node_may_succeed(node, other) && (best == NULL || other->heard_ms > best->heard_ms))
+            best = other;
+    }
+    return best == NULL ? 0 : best->id;
+}
+
 uint64_t node_healthy_voter(const struct node *node)
 {
     const struct neighbour *best = NULL;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        bool is_healthy = neighbour_is_up(other) && !says_unfit(other);
-        if (!is_healthy || !node_votes(node, other->id)) continue;
+        if (!node_may_succeed(node, other)) continue;
         bool is_better = best == NULL || other->last.applied_index > best->last.applied_index;
         if (is_better) best = other;
     }
@@ -132,9 +150,14 @@ void node_give_away(struct node *node, uint64_t to, const char *reason)
 
 void node_hand_over_last(struct node *node)
 {
-    if (!node_leads(node)) return;
-    bool is_begun = node->leadership.handover == HANDING_OVER || node_hand_over(node, 0, NULL) == 0;
-    if (is_begun) move(&node->leadership, HANDING_OVER_LAST);
+    struct leadership *leadership = &node->leadership;
+    if (!node_leads(node) || leadership->handover == HANDING_OVER_LAST) return;
+    bool is_first = leadership->last_tries == 0;
+    uint64_t to = is_first ? 0 : voter_heard_last(node);
+    if (!is_first && (to == 0 || leadership->last_tries == LAST_TRIES_MAX)) return;
+    leadership->last_tries++;
+    bool is_begun = leadership->handover == HANDING_OVER || node_hand_over(node, to, NULL) == 0;
+    if (is_begun) move(leadership, HANDING_OVER_LAST);
 }
 
 void node_transfer(struct node *node)

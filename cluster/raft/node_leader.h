@@ -8,6 +8,7 @@
 #pragma once
 #include <raft.h>
 
+struct neighbour;
 struct node;
 
 enum handover { NO_HANDOVER, HANDING_OVER, HANDING_OVER_LAST };
@@ -18,6 +19,7 @@ struct leadership {                 /* only node_leader.c changes it */
     uint64_t elected, elected_term; /* the last leader that was reported */
     uint64_t changes;               /* leaders reported since the process started */
     enum handover handover;
+    unsigned last_tries;     /* handovers that were tried because this node stops */
     uint64_t handed_over_ms; /* when the last handover ended */
     void (*on_handed_over)(struct node *node, uint64_t leader);
     struct raft_transfer transfer;
@@ -31,6 +33,8 @@ void node_lose_leadership(struct node *node);
 /* Is there a leader, and a link to it? */
 bool node_has_leader(const struct node *node);
 
+/* Is this node a healthy voter, which could take leadership over? */
+bool node_may_succeed(const struct node *node, const struct neighbour *other);
 /* Returns the healthy voter that has applied most entries, or 0 if there is none. */
 uint64_t node_healthy_voter(const struct node *node);
 
@@ -41,5 +45,6 @@ int node_hand_over(struct node *node, uint64_t to,
                    void (*on_handed_over)(struct node *node, uint64_t leader));
 /* The same, and logs the reason. Does nothing if nobody can take it. */
 void node_give_away(struct node *node, uint64_t to, const char *reason);
-/* Hands leadership over because this node stops. */
+/* Hands leadership over because this node stops. Call it at each tick: if the other node does not
+ * take over, it tries the next one. */
 void node_hand_over_last(struct node *node);

@@ -6,6 +6,8 @@
 #include "cluster/node_state.h"
 #include "cluster/raft/raft_codec.h"
 
+enum { HURRY_EVERY_MS = 2 };
+
 /* ---- a transport that connects to nobody ---- */
 
 static int do_init(struct raft_uv_transport *transport, raft_id id, const char *address)
@@ -109,6 +111,22 @@ static ssize_t on_bytes(void *owner, uint64_t from, const char *self, struct sli
     return taken;
 }
 
+/* ---- a leader whose process has ended ---- */
+
+static void on_hurry(uv_timer_t *timer)
+{
+    struct node *node = timer->data;
+    if (node->phase != NODE_RUNNING || !guard_hurry(&node->guard)) uv_timer_stop(timer);
+}
+
+static void on_link(void *owner, uint64_t peer)
+{
+    struct node *node = owner;
+    if (node->phase != NODE_RUNNING || !mesh_peer_is_gone(node->raft_links, peer)) return;
+    if (guard_forget_leader(&node->guard, peer))
+        uv_timer_start(&node->hurry, on_hurry, 0, HURRY_EVERY_MS);
+}
+
 void node_raft_io_open(struct node *node)
 {
     buf_init(&node->messages.head, RAFT_CODEC_HEAD_MAX);
@@ -118,5 +136,6 @@ void node_raft_io_open(struct node *node)
                                                        .message_max = RAFT_MESSAGE_MAX,
                                                        .waiting_max = RAFT_OUT_MAX,
                                                        .drops_when_full = true,
-                                                       .on_bytes = on_bytes});
+                                                       .on_bytes = on_bytes,
+                                                       .on_link = on_link});
 }

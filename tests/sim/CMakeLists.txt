@@ -46,7 +46,7 @@ foreach(function
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
 endforeach()
 foreach(name simulation mutations scenarios marker_sync members nodes unfit first_start troubles
-        copies leading messages disk_errors rivals upgrade file_copies)
+        copies leading failover messages disk_errors rivals upgrade file_copies)
     livetea_sim_test(${name})
     target_link_libraries(test_${name} PRIVATE livetea_simulation)
 endforeach()

@@ -219,6 +219,7 @@ static void replace_messages(unsigned restarts, bool is_off)
     start(3);
     write_some(5);
     WAIT_FOR(nodes_are_ready());
+    raft_term known = nodes_raft(2)->current_term;
     simulation_isolate(&cluster, 2, true);
     stop(is_off ? 3 : 2);
     for (unsigned i = 0; i < 2; i++)
@@ -228,6 +229,10 @@ static void replace_messages(unsigned restarts, bool is_off)
         stop(2);
     }
     start(2);
+    while (nodes_raft(0)->current_term < known) { /* or the third node would expose the copies */
+        stop(2);
+        start(2);
+    }
     write_some(40);
     simulation_isolate(&cluster, 2, false);
 }

@@ -152,7 +152,7 @@ static bool has_begun_a_term(unsigned place)
 /* The network fails between the pre-vote and the vote, so the candidate begins term after term. */
 static void an_outage_during_an_election_does_not_slow_down_the_next(void **state)
 {
-    nodes_stop(nodes_leader()->place);
+    computer_kill(nodes_leader(), true);
     unsigned one = nodes_follower(), other = 0;
     while (other == one || !cluster.computers[other].process.is_running)
         other++;
