@@ -11,7 +11,7 @@ import { faultsOf, isPinned, limitProgram, loadCore, loadProgram, measure, media
 
 export const levels = [1, 64, 1024];
 const places = ['/usr/bin', '/usr/sbin', '/usr/local/bin'];
-const find = program => places.map(place => path.join(place, program)).find(file => fs.existsSync(file));
+export const find = program => places.map(place => path.join(place, program)).find(file => fs.existsSync(file));
 
 /* Starts three servers with `argsOf(server, all)`, waits for `ready(all)`, and calls `use`. Always
  * stops them and deletes their data. */
@@ -72,6 +72,22 @@ const jetstream = (port, subject, body) => new Promise((resolve, reject) => {
 
 const loopback = port => `http://127.0.0.1:${port}`;
 
+export const etcdArgs = ({ name, dir, client, cluster }, all) => ['--name', name, '--data-dir', dir,
+  '--listen-client-urls', loopback(client), '--advertise-client-urls', loopback(client),
+  '--listen-peer-urls', loopback(cluster), '--initial-advertise-peer-urls', loopback(cluster),
+  '--initial-cluster', all.map(one => `${one.name}=${loopback(one.cluster)}`).join()];
+
+export async function isEtcdReady(all) {
+  const said = await Promise.all(all.map(({ client }) => json(`${loopback(client)}/health`)));
+  return said.every(({ value }) => value.health === 'true');
+}
+
+export async function etcdLeader(all) {
+  const said = await Promise.all(all.map(async ({ client }) =>
+    JSON.parse((await postJson(`${loopback(client)}/v3/maintenance/status`, {})).text)));
+  return all.find((_, i) => said[i].leader === said[i].header.member_id);
+}
+
 const runJetstream = (how, connections) => withServers(find('nats-server'),
   ({ name, dir, client, cluster }, all) => ['--name', name, '--jetstream', '--store_dir', dir,
     '--addr', '127.0.0.1', '--port', String(client), '--cluster_name', 'bench',
@@ -107,15 +123,8 @@ const stores = {
   '0.2.0': { run: how => runLiveTea(how, oldRelease('0.2.0')) },
   etcd: {
     program: 'etcd', package: 'etcd-server',
-    run: how => withServers(find('etcd'), ({ name, dir, client, cluster }, all) => ['--name', name, '--data-dir', dir,
-      '--listen-client-urls', loopback(client), '--advertise-client-urls', loopback(client),
-      '--listen-peer-urls', loopback(cluster), '--initial-advertise-peer-urls', loopback(cluster),
-      '--initial-cluster', all.map(one => `${one.name}=${loopback(one.cluster)}`).join()],
-    async all => (await Promise.all(all.map(({ client }) => json(`${loopback(client)}/health`)))).every(({ value }) => value.health === 'true'),
-    async all => {
-      const said = await Promise.all(all.map(({ client }) => postJson(`${loopback(client)}/v3/maintenance/status`, {})));
-      const isLeader = ({ text }) => JSON.parse(text).leader === JSON.parse(text).header.member_id;
-      const targets = all.filter((_, i) => how.spread || isLeader(said[i]));
+    run: how => withServers(find('etcd'), etcdArgs, isEtcdReady, async all => {
+      const targets = how.spread ? all : [await etcdLeader(all)];
       const run = await load('etcd', targets.map(({ client }) => loopback(client)), all, how);
       const keys = text => Buffer.from(text).toString('base64');
       const { text } = await postJson(`${loopback(all[0].client)}/v3/kv/range`, { key: keys('lobby/'), range_end: keys('lobby0'), count_only: true });

@@ -154,7 +154,7 @@ const benches = {
                values: { rate: run.deliveries_per_s / 5 }, limits: {} };
     }) },
   F9: {
-    name: 'failover', what: 'kill -9 of the leader, 30 writers',
+    name: 'kill', what: 'kill -9 of the leader, 30 writers',
     figures: { usual: { says: 'longest silence, ms: the usual', goal: 800 },
                worst: { says: 'and the worst', goal: 1200, isWorst: true },
                writer: { says: 'longest wait of one writer, ms', goal: 1300, isWorst: true },

@@ -12,13 +12,15 @@
 //   one.silence();                               // all packets of the machine are dropped
 //   one.cutOff();  one.cutFrom(two);             // only those between it and both peers, or one
 //   await network.heal();                        // undoes all that, and waits until all are ready
+//   await network.slowDown({ ms: 40, loss: 0.02 });        // each way, until the network's end
 //   await network.nodeOf(kari);                  // the node that serves the page, or undefined
 //   await network.down();                        // also closes the browser
 //
 // `node.site` is the URL for people and their programs, and faults affect it. Behind Caddy it is
 // one name with three addresses. `node.url` is a second address that only the test uses, so
-// `status` and `post` work during any fault of the network. Up to four networks can run at once.
+// `status` and `post` work during any fault of the network. Up to 15 networks can run at once.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { secure, selfSigned } from './authority.mjs';
@@ -28,17 +30,20 @@ import { lab, problem as noMachines } from './machines.mjs';
 import { NameServer } from './name_server.mjs';
 import { Page } from './phoenix.mjs';
 import { cookiesOf, enable } from './team.mjs';
-import { until } from './wait.mjs';
+import { deadline, until, within } from './wait.mjs';
 
 export { apart } from './machines.mjs';
 
-const call = (name, args, input) => execFileSync(name, args, { input, encoding: 'utf8', stdio: 'pipe' });
+const BROWSERS = '10.0.0.1'; // also the name server
+const call = (name, args, input) =>
+  execFileSync(name, args, { input, encoding: 'utf8', stdio: 'pipe' });
 const ip = words => call('ip', words.split(' '));
 
 /* Why there can be no such network here, or null. */
 export function problem() {
   if (lab) return null;
-  const missing = ['iptables-restore', 'caddy', 'certutil'].find(tool => spawnSync(tool, ['--version']).error);
+  const missing = ['iptables-restore', 'caddy', 'certutil']
+    .find(tool => spawnSync(tool, ['--version']).error);
   return missing ? `${missing} is not installed` : noMachines();
 }
 
@@ -46,13 +51,15 @@ export function problem() {
 let shared, networks = 0;
 async function share() {
   ip('address add 10.0.1.1/24 dev switch');
-  const own = selfSigned('chat', ['*.example.com', ...[1, 2, 3, 4].map(n => `*.chat${n}.example.com`)]);
+  const machines = Array.from({ length: 15 }, (_, i) => `*.chat${i + 1}.example.com`);
+  const own = selfSigned('chat', ['*.example.com', ...machines]);
   process.env.HOME = path.join(lab, 'home');
   const store = `${process.env.HOME}/.pki/nssdb`;
   fs.mkdirSync(store, { recursive: true });
   call('certutil', ['-d', `sql:${store}`, '-N', '--empty-password']);
   call('certutil', ['-d', `sql:${store}`, '-A', '-t', 'CP,,', '-n', 'chat', '-i', own.certificate]);
-  return { own, internal: selfSigned('internal', ['livetea.internal']), names: await NameServer.serve('10.0.0.1') };
+  const internal = selfSigned('internal', ['livetea.internal']);
+  return { own, internal, names: await NameServer.serve(BROWSERS) };
 }
 
 class Machine extends Node {
@@ -70,7 +77,8 @@ class Machine extends Node {
     call('unshare', [`--net=${this.space}`, 'true']);
     ip(`link add ${card} type veth peer name eth0 netns ${this.space}`);
     ip(`link set ${card} master switch up`);
-    this.run(['ip', '-batch', '-'], `address add ${this.host}/24 dev eth0\naddress add 10.0.1.${last}/24 dev eth0\nlink set eth0 up\nlink set lo up\n`);
+    this.run(['ip', '-batch', '-'], `address add ${this.host}/24 dev eth0
+      address add 10.0.1.${last}/24 dev eth0\nlink set eth0 up\nlink set lo up\n`);
   }
 
   get address() { return `${this.host}:7000`; }
@@ -83,19 +91,25 @@ class Machine extends Node {
 
   options(more = []) {
     const { cluster } = this;
-    return ['--node-name', this.name, '--node-data-dir', this.dataDir, '--node-secret-file', cluster.secretFile,
-      '--http-listen', '0.0.0.0:4000', '--http-public-url', this.site, '--http-inside', 'open',
+    return ['--node-name', this.name, '--node-data-dir', this.dataDir,
+      '--node-secret-file', cluster.secretFile, '--http-listen', '0.0.0.0:4000',
+      '--http-public-url', this.site, '--http-inside', 'open',
       '--accounts-plain-http=true', ...(cluster.hasCaddy ? ['--http-behind-proxy=true'] : []),
       '--cluster-listen', this.address, '--cluster-peers', cluster.peers, '--log-format', 'text',
-      ...(typeof cluster.options === 'function' ? cluster.options(this) : cluster.options), ...more];
+      ...(typeof cluster.options === 'function' ? cluster.options(this) : cluster.options),
+      ...more];
   }
 
   #filter(rules) {
     this.#rules = rules;
-    this.run(['iptables-restore', '-w'], `*filter\n${rules.map(rule => `-A ${rule} -j DROP\n`).join('')}COMMIT\n`);
+    this.run(['iptables-restore', '-w'],
+      `*filter\n${rules.map(rule => `-A ${rule} -j DROP\n`).join('')}COMMIT\n`);
   }
 
-  #drop(hosts) { this.#filter([...this.#rules, ...hosts.flatMap(host => [`INPUT -s ${host}`, `OUTPUT -d ${host}`])]); }
+  #drop(hosts) {
+    const rules = hosts.flatMap(host => [`INPUT -s ${host}`, `OUTPUT -d ${host}`]);
+    this.#filter([...this.#rules, ...rules]);
+  }
 
   freeze() { this.pause(); }
   silence() { this.#drop(['10.0.0.0/24']); }
@@ -135,6 +149,7 @@ class Machine extends Node {
 
 export class Network extends Cluster {
   #browsers = {};
+  #delays = [];
 
   /* `options` are further options of `serve`, or a function that returns them for a node. `program`
    * is another release, and `template` the text of its site. `variables` returns further variables
@@ -163,23 +178,45 @@ export class Network extends Cluster {
   /* Resolves to the network's browser of this kind, chromium or firefox. */
   browser(kind = process.env.LIVETEA_BROWSER || 'chromium') { return this.#browsers[kind] ??= Browser.start({ kind }); }
 
-  /* Opens `where` in a new tab on this machine, as the person `name`. Other options are those of
-   * Browser.tab. Pass a `browser` to use another than the network's. */
-  async visit(node, where, { name, kind, browser, ...options } = {}) {
+  /* Resolves to the cookies of a new session of this person. */
+  async signIn(name, node = this.up[0]) {
+    if (this.hasAccounts) return cookiesOf(this, name, node.url);
+    return (await Page.open(node.url)).takeName(name);
+  }
+
+  /* Opens `where` in a new tab on this machine, as the person `name` or with `cookies`, within `ms`.
+   * Other options are those of Browser.tab. Pass a `browser` to use another than the network's. */
+  async visit(node, where, { name, cookies, kind, browser, ms = 15_000, ...options } = {}) {
     browser ??= await this.browser(kind);
     const tab = await browser.tab({ ignoreHTTPSErrors: browser.kind === 'firefox', ...options });
     tab.expected.push(/WebSocket|wss?:|Failed to load resource|Cross-Origin Request Blocked/);
-    if (name !== undefined) {
-      const cookies = this.hasAccounts ? await cookiesOf(this, name, node.url) : await (await Page.open(node.url)).takeName(name);
+    if (name !== undefined) cookies = await this.signIn(name, node);
+    if (cookies) {
       await tab.context.addCookies(cookies.split('; ').map(one => /^([^=]+)=(.*)$/.exec(one))
-        .map(([, key, value]) => ({ url: node.site, name: key, value, httpOnly: true, secure: this.hasCaddy, sameSite: 'Lax' })));
+        .map(([, key, value]) => ({ url: node.site, name: key, value, httpOnly: true,
+          secure: this.hasCaddy, sameSite: 'Lax' })));
     }
     this.prefer(node);
-    return tab.open(node.site + where);
+    await tab.page.goto(node.site + where, { timeout: deadline(ms) });
+    await tab.connected(ms);
+    return tab;
+  }
+
+  /* Delays each packet by `ms`, and drops the share `loss`: between browsers and machines, and also
+   * among the machines unless `isOnlyPages`. Call it once. */
+  async slowDown({ ms, loss = 0, isOnlyPages = false }) {
+    const hosts = nodes => nodes.map(node => node.host);
+    const delay = ['python3', path.join(top, 'tests/lib/delay.py'), String(ms), String(loss)];
+    const commands = [[...delay, BROWSERS, ...hosts(this.nodes)], ...this.nodes.map(node =>
+      node.inside([...delay, node.host, BROWSERS, ...hosts(isOnlyPages ? [] : node.peers)]))];
+    this.#delays = commands.map(([first, ...words]) =>
+      spawn(first, words, { stdio: ['ignore', 'pipe', 'inherit'] }));
+    await within('delay', Promise.all(this.#delays.map(child => once(child.stdout, 'data'))));
   }
 
   async nodeOf(tab) {
-    const name = await tab.page.evaluate(() => document.querySelector('#lt.phx-connected .health b')?.textContent);
+    const name = await tab.page.evaluate(() =>
+      document.querySelector('#lt.phx-connected .health b')?.textContent);
     return this.nodes.find(node => node.name === name);
   }
 
@@ -194,6 +231,7 @@ export class Network extends Cluster {
       for (const browser of Object.values(this.#browsers)) await (await browser).stop();
     } finally {
       for (const node of this.nodes) node.caddy?.kill('SIGKILL');
+      for (const child of this.#delays) child.kill('SIGKILL');
       await super.down(how);
     }
   }
