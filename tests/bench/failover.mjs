@@ -26,7 +26,7 @@ const HEARTBEAT_MS = 4000; // of a page
 const WRITE_EVERY_MS = 10;
 const pageFaults = { silent: 'silence', frozen: 'freeze', 'cut-off': 'cutOff' };
 const choices = { faults: ['killed', ...Object.keys(pageFaults)], browsers: ['chromium', 'firefox'],
-  routes: ['direct', 'caddy'] };
+  routes: ['direct', 'caddy', 'names'] };
 const rows = [], wrong = [];
 
 function refuse(text, code) {
@@ -34,11 +34,12 @@ function refuse(text, code) {
   process.exit(code);
 }
 
-async function startBoth(hasCaddy) {
+/* The route `names` is Caddy with a name for each machine, which 0.3.0 does not have. */
+async function startBoth(route) {
   const template = execFileSync('git', ['-C', top, 'show', '87dbc591:deploy/setup.caddy.in'],
     { encoding: 'utf8' });
-  const how = { hasAccounts: true, hasCaddy };
-  return { now: await Network.start(how),
+  const how = { hasAccounts: true, hasCaddy: route !== 'direct' };
+  return { now: await Network.start({ ...how, hasMachineNames: route === 'names' }),
     '0.3.0': await Network.start({ ...how, program: oldRelease('0.3.0'), template }) };
 }
 
@@ -98,7 +99,7 @@ async function killsOf(network) {
 }
 
 async function killed() {
-  const networks = await startBoth(false), start = server => {
+  const networks = await startBoth('direct'), start = server => {
     server.child = spawn(find('etcd'), etcdArgs(server, servers), { stdio: 'ignore' });
   };
   const servers = [1, 2, 3].map(n => ({ name: `etcd-${n}`, client: 2370 + n, cluster: 2380 + n,
@@ -165,7 +166,7 @@ async function pagesOf(network, browser) {
 }
 
 async function pageRows(kind, route, faults) {
-  const networks = await startBoth(route === 'caddy'), browser = await Browser.start({ kind });
+  const networks = await startBoth(route), browser = await Browser.start({ kind });
   const pages = await mapValues(networks, network => pagesOf(network, browser));
   for (const fault of faults) {
     await measure(`${fault}, ${kind}, ${route}`,

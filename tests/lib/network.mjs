@@ -95,6 +95,7 @@ class Machine extends Node {
       '--node-secret-file', cluster.secretFile, '--http-listen', '0.0.0.0:4000',
       '--http-public-url', this.site, '--http-inside', 'open',
       '--accounts-plain-http=true', ...(cluster.hasCaddy ? ['--http-behind-proxy=true'] : []),
+      ...(cluster.hasMachineNames ? ['--caddy-machine-names=true'] : []),
       '--cluster-listen', this.address, '--cluster-peers', cluster.peers, '--log-format', 'text',
       ...(typeof cluster.options === 'function' ? cluster.options(this) : cluster.options),
       ...more];
@@ -123,11 +124,12 @@ class Machine extends Node {
   }
 
   /* Fills in the site as src/setup/caddy.c does, and starts Caddy with it. */
-  async startCaddy(template, variables, { own, internal }) {
+  async startCaddy(template, { own, internal }) {
     const { nodes, name } = this.cluster, after = [...nodes, ...nodes].slice(this.number, this.number + nodes.length - 1);
     const ring = port => [...after.map(node => node.host), '127.0.0.1'].map(host => `${host}:${port}`).join(' ');
     const values = { NAME: name, SELF: this.name, NODE: '127.0.0.1:4000', TRUSTED: '', USER_HEADER: 'X-Remote-User', TAG: 'test',
-      RING_80: ring(80), RING_443: ring(443), ACME_URL: '', CERTIFICATE: 'own', ...variables(this) };
+      RING_80: ring(80), RING_443: ring(443), ACME_URL: '', CERTIFICATE: 'own',
+      NAMES: this.cluster.hasMachineNames ? 'machines' : 'one' };
     const site = template.replace(/%(\w+)%/g, (_, key) => {
       if (!(key in values)) throw new Error(`the site has the unknown variable ${key}`);
       return values[key];
@@ -152,12 +154,14 @@ export class Network extends Cluster {
   #delays = [];
 
   /* `options` are further options of `serve`, or a function that returns them for a node. `program`
-   * is another release, and `template` the text of its site. `variables` returns further variables
-   * of the site for a node. Each machine also has the name tea-N.`network.name`. */
-  static async start({ hasAccounts = false, hasCaddy = false, options = [], env, program, variables = () => ({}),
+   * is another release, and `template` the text of its site. With `hasMachineNames`, pages behind
+   * Caddy also use the name of each machine: tea-N.`network.name`. */
+  static async start({ hasAccounts = false, hasCaddy = false, hasMachineNames = false,
+    options = [], env, program,
     template = fs.readFileSync(path.join(top, 'deploy/setup.caddy.in'), 'utf8') } = {}) {
     const { names, ...certificates } = await (shared ??= share());
-    const network = Object.assign(new Network(), await Cluster.prepare({ options, env }), { hasCaddy, names, number: ++networks });
+    const network = Object.assign(new Network(), await Cluster.prepare({ options, env }),
+      { hasCaddy, hasMachineNames, names, number: ++networks });
     network.name = `chat${network.number}.example.com`;
     network.nodes = [1, 2, 3].map(number => Object.assign(new Machine(network, number), { program }));
     network.peers = network.members();
@@ -168,7 +172,7 @@ export class Network extends Cluster {
     }
     await network.ready();
     if (hasAccounts) network.link = await enable(network);
-    if (hasCaddy) await Promise.all(network.nodes.map(node => node.startCaddy(template, variables, certificates)));
+    if (hasCaddy) await Promise.all(network.nodes.map(node => node.startCaddy(template, certificates)));
     return network;
   }
 
@@ -184,8 +188,8 @@ export class Network extends Cluster {
     return (await Page.open(node.url)).takeName(name);
   }
 
-  /* Opens `where` in a new tab on this machine, as the person `name` or with `cookies`, within `ms`.
-   * Other options are those of Browser.tab. Pass a `browser` to use another than the network's. */
+  /* Opens `where` in a new tab on this machine, as the person `name` or with `cookies`. Waits up
+   * to `ms`. Uses the network's browser, or `browser`. Other options are those of Browser.tab. */
   async visit(node, where, { name, cookies, kind, browser, ms = 15_000, ...options } = {}) {
     browser ??= await this.browser(kind);
     const tab = await browser.tab({ ignoreHTTPSErrors: browser.kind === 'firefox', ...options });
