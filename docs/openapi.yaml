@@ -2113,6 +2113,12 @@ components:
                 `electing`: there is no leader yet. `no_majority`: nothing can be sent.
             sentence: {type: string, description: 'The health in words, with the reason'}
             leader: &text_or_null {type: string, nullable: true}
+            unreached_leader:
+              type: string
+              nullable: true
+              description: |
+                The leader that other nodes follow while this node cannot reach it. Then `leader` is
+                `null`, and messages can be sent only through other nodes.
             term: *count
             voters: *count
             voters_up: *count
@@ -2237,7 +2243,13 @@ components:
               away_seconds: *count
               applied_index: *count_or_null
               number: {type: integer, nullable: true, description: Of its last event}
-              behind: {type: integer, nullable: true, description: How many events it lacks}
+              behind: {type: integer, nullable: true, description: How many events it lacks; 0 while it keeps up}
+              term: *count_or_null
+              voted_for: {type: string, nullable: true, description: 'In that term; `null` also if it runs release 0.3.0'}
+              last_index: {type: integer, nullable: true, description: The end of its log}
+              commit_index: *count_or_null
+              commit_p99_us: {type: integer, nullable: true, description: Of the commands sent to it in its last second; 0 without any}
+              hears: {type: array, items: *text, description: The members whose heartbeats arrive there; empty if it is away}
               rtt_ms: &number_or_null {type: number, nullable: true}
               browsers: *count_or_null
               disk_bytes: *count_or_null
@@ -2312,6 +2324,19 @@ components:
               event: {type: string, example: elected}
               term: *count
               took_ms: {type: integer, nullable: true, description: From the old leader's silence to the election}
+              failover:
+                type: object
+                nullable: true
+                description: |
+                  Of `elected`: how the term began, as its leader measured it. Times count from the old
+                  leader's last message. `null` until that leader has reported, or if it runs release 0.3.0.
+                required: [old_leader, handed_over, noticed_ms, elected_ms, first_write_ms]
+                properties:
+                  old_leader: *text_or_null
+                  handed_over: {type: boolean, description: The old leader gave leadership away}
+                  noticed_ms: {type: integer, nullable: true, description: Until the new leader gave the old one up}
+                  elected_ms: {type: integer, nullable: true, description: Until it had the votes}
+                  first_write_ms: {type: integer, nullable: true, description: Until a quorum had stored its first entry}
         hooks:
           type: array
           description: '*Private.* The outgoing webhooks (hooks.md)'
