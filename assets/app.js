@@ -1,10 +1,11 @@
-// Sets up the stock LiveView client, and moves the page to another node when its own is gone.
+// Sets up the stock LiveView client. mover.js takes it to another node when its own fails.
 // docs/liveview.md explains the parameters and the topic "say".
 import { Box } from "./box.js";
-import { nodes, serving, setServing } from "./connection.js";
+import { nodes, pageAt, serving } from "./connection.js";
 import { FileUrls } from "./file_urls.js";
+import { Mover } from "./mover.js";
 import { Outbox } from "./outbox.js";
-import { connectNextTo, heartbeatMs, overrideClients, setHeartbeatMs } from "./overrides.js";
+import { heartbeatMs, overrideClients, setHeartbeatMs } from "./overrides.js";
 import { PushDevice } from "./push_device.js";
 import { Store } from "./store.js";
 import { Wake } from "./wake.js";
@@ -14,7 +15,6 @@ import { Wake } from "./wake.js";
 const meta = name => document.querySelector(`meta[name=${name}]`)?.getAttribute("content") ?? "";
 export const csrf = meta("csrf-token");
 export { nodes, serving };
-const wait = [10, 50, 100, 150, 200, 250, 500, 1000, 2000];
 let wasOpen = false;
 // Only the page's first connection asks for a compressed join: later ones come in storms.
 let gzip = meta("join-encoding") === "gzip" && "DecompressionStream" in window;
@@ -55,9 +55,9 @@ async function explain() {
   }
 }
 
-// Interval of heartbeats. A connection counts as dead after two of them, 8 s. On a slow network
-// they are longer.
-const PATIENCE_MS = 4000;
+// Interval of heartbeats. If no other node is ready, a connection counts as dead after two of them.
+// On a slow network they are longer.
+const PATIENCE_MS = Mover.HEARTBEAT_MS;
 
 /** @param {number} ms */
 const bePatient = ms => setHeartbeatMs(live.socket, Math.min(Math.max(ms, PATIENCE_MS), 30_000));
@@ -73,6 +73,13 @@ class Line extends WebSocket {
       bePatient(2 * ms);
       this.close();
     }, ms);
+    mover.expect();
+  }
+
+  /** @param {string} frame */
+  send(frame) {
+    super.send(frame);
+    mover.expect();
   }
 }
 
@@ -135,17 +142,14 @@ export const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
     gzip,
     ...Object.assign({}, ...hooks.params.map(hook => hook())),
   }),
-  // The random factor keeps all pages from coming back at the same time.
-  reconnectAfterMs: (/** @type {number} */ tries) => {
+  reconnectAfterMs: () => {
     // Only a proxy has a login. A failover needs a few tries.
-    if (wasOpen ? !nodes.length && tries > 4 : tries === 1) explain().catch(() => {});
-    if (nodes.length) {
-      setServing(nodes[(nodes.indexOf(serving()) + 1) % nodes.length]);
-      connectNextTo(live.socket, serving());
-    }
-    return (wait[tries - 1] || 5000) * (0.5 + Math.random());
+    if (wasOpen ? !nodes.length && mover.failures >= 4 : !mover.failures) explain().catch(() => {});
+    return mover.failed();
   },
 });
+/** @type {Mover} */
+const mover = new Mover(live.socket);
 overrideClients(live);
 live.socket.onClose(() => { gzip = false; });
 
@@ -189,8 +193,10 @@ export const ask = (message, ms) => new Promise(resolve => {
   say.push("say", message, ms).receive("ok", resolve).receive("error", () => resolve({ wait: 1000 })).receive("timeout", lose);
 });
 
+say.on("stranded", ({ stranded }) => mover.strand(stranded));
 say.onError(() => {
   outbox.ask = null;
+  outbox.hurry();
   lose();
 });
 
@@ -211,10 +217,10 @@ export function postSession(form, node, fields = {}) {
 // node that serves the page now, because the one that the page was loaded from may be gone.
 document.addEventListener("submit", event => {
   const form = /** @type {HTMLFormElement} */ (event.target);
-  if (serving() === location.origin || form.getAttribute("action") !== "/session") return;
+  if (pageAt() === location.origin || form.getAttribute("action") !== "/session") return;
   event.preventDefault();
   event.stopPropagation();
-  postSession(form, serving());
+  postSession(form, pageAt());
 }, true);
 
 addEventListener("pagehide", () => run(hooks.pageHide));

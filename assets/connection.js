@@ -7,23 +7,43 @@ export const nodes = (document.querySelector("meta[name=nodes]")?.getAttribute("
   .split(" ").filter(Boolean);
 if (nodes.length && !nodes.includes(location.origin)) nodes.unshift(location.origin);
 
+/** Can the browser open pages at the other nodes? Behind a proxy, a machine's own name serves only
+ * the socket and files. */
+export const hasPages = !document.querySelector("meta[name=machine-names]");
+
+/** Gets the event "move" when the page leaves a node. Requests to that node may never end. */
+export const moves = new EventTarget();
+
 let current = location.origin;
 
 /** Returns the origin of the node that serves the page now. */
 export const serving = () => current;
 
+/** Returns the origin for links and forms. */
+export const pageAt = () => (hasPages ? current : location.origin);
+
 /** Sets the node for the next connection, and for files. @param {string} origin */
-export function setServing(origin) { current = origin; }
+export function setServing(origin) {
+  current = origin;
+  moves.dispatchEvent(new Event("move"));
+}
 
 /** Resolves to the first of `origins` that reports that it is ready, or to "" if none does within
- * `ms`. @param {string[]} origins @param {number} ms @returns {Promise<string>} */
-export async function findReady(origins, ms) {
+ * `ms`. @param {string[]} origins @param {number} ms
+ * @param {boolean} [orRunning]  if none is ready, accept one that runs
+ * @returns {Promise<string>} */
+export async function findReady(origins, ms, orRunning) {
   const stop = new AbortController(), timer = setTimeout(() => stop.abort(), ms);
+  let running = "";
   const found = await Promise.any(origins.map(async origin => {
-    const { ok } = await fetch(`${origin}/readyz`,
-      { signal: stop.signal, credentials: "omit", cache: "no-store" });
-    return ok ? origin : Promise.reject(new Error("not ready"));
-  })).catch(() => "");
+    const response = await fetch(`${origin}/readyz`,
+      { signal: stop.signal, credentials: "omit", cache: "no-store", redirect: "manual" });
+    const text = await response.text();
+    if (text === "ready\n") return origin;
+    // A proxy that hides this route, or wants a login for it, says nothing against its nodes.
+    if (orRunning && (text === "not ready\n" || response.status < 500)) running ||= origin;
+    throw new Error(text);
+  })).catch(() => running);
   clearTimeout(timer);
   stop.abort();
   return found;

@@ -54,6 +54,8 @@ export class Outbox {
     /** @type {((message: Message, ms: number) => Promise<Answer | null>) | null} null = offline */
     this.ask = null;
     this.isSending = false;
+    /** Ends the wait that a node has asked for. Call it when the connection to that node ends. */
+    this.hurry = () => {};
     /** @type {number | undefined} */
     this.later = undefined;
     addEventListener("storage", ({ key, newValue }) => {
@@ -193,6 +195,14 @@ export class Outbox {
     this.keep({ ...message, files: undefined, round, refused: round % Outbox.ROUNDS ? undefined : sentence });
   }
 
+  /** @param {number} ms @returns {Promise<void>} */
+  pause(ms) {
+    return new Promise(done => {
+      this.hurry = done;
+      setTimeout(done, ms);
+    });
+  }
+
   async send() {
     const next = () => this.messages.find(({ refused, parts, files }) => !refused && (files || !parts));
     clearTimeout(this.later);
@@ -207,7 +217,7 @@ export class Outbox {
       if (answer?.number) this.accept(message, answer.number);
       // The user may have removed the message in another tab meanwhile.
       if (answer?.refused && stored) this[answer.code === "upload_gone" ? "uploadAgain" : "refuse"](stored, answer.refused);
-      if (answer?.wait) await new Promise(done => { setTimeout(done, answer.wait); });
+      if (answer?.wait) await this.pause(answer.wait);
     }
     this.isSending = false;
     if (next()) this.later = setTimeout(() => this.send(), Outbox.LEASE_MS);

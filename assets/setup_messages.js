@@ -3,6 +3,7 @@ import { Actions } from "./actions.js";
 import { fileUrls, live, outbox, person, say, store } from "./app.js";
 import { Box } from "./box.js";
 import { Chosen } from "./chosen.js";
+import { moves } from "./connection.js";
 import { LineKeys } from "./line_keys.js";
 import { MessageBar } from "./message_bar.js";
 import { Reactions } from "./reactions.js";
@@ -11,6 +12,7 @@ import { Uploads } from "./uploads.js";
 
 export const uploads = new Uploads(outbox, person, {
   base: () => fileUrls.base(),
+  moves,
   isOnline: () => outbox.ask,
   ask: file => new Promise(resolve => {
     if (!outbox.ask) return resolve({ wait: 250 });

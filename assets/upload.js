@@ -10,6 +10,7 @@
  * @property {(file: {name: string, size: number}) =>
  *   Promise<{ticket?: string, refused?: string, wait?: number}>} ask  requests a ticket
  * @property {() => string} [base]  the URL of the node to use
+ * @property {EventTarget} [moves]  gets "move" when the page leaves that node
  * @property {(trouble: string) => void} [report]  called after each request; "" = it succeeded
  * @property {() => unknown} [isOnline]  the chat itself can be reached
  * @property {AbortSignal} [signal]
@@ -81,7 +82,8 @@ export class Upload {
   /** fetch reports no progress, so it could not tell a slow request from a stalled one.
    * @param {number} offset @param {Blob | ArrayBuffer} piece @returns {Promise<XMLHttpRequest>} */
   put(offset, piece) {
-    const { base, signal } = this.world, request = new XMLHttpRequest(), abort = () => request.abort();
+    const { base, moves, signal } = this.world;
+    const request = new XMLHttpRequest(), abort = () => request.abort();
     let timer = 0;
     const watch = () => {
       clearTimeout(timer);
@@ -92,6 +94,7 @@ export class Upload {
     };
     signal?.throwIfAborted();
     signal?.addEventListener("abort", abort);
+    moves?.addEventListener("move", abort);
     request.open("PUT", `${base?.() ?? ""}/api/uploads/${this.state.ticket}?offset=${offset}`);
     request.responseType = "json";
     request.upload.onprogress = watch;
@@ -101,6 +104,7 @@ export class Upload {
       request.onloadend = () => {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
+        moves?.removeEventListener("move", abort);
         resolve(request);
       };
     });

@@ -624,6 +624,7 @@ paths:
           content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Event'}}}
         '400': {$ref: '#/components/responses/NotUnderstood'}
         '401': {$ref: '#/components/responses/NotAdministrator'}
+        '503': {$ref: '#/components/responses/NotNow'}
         default: {$ref: '#/components/responses/Error'}
 
   /livez:
@@ -647,6 +648,8 @@ paths:
         - `disk`: its disk has room.
         - `not_draining`: it is not stopping.
         - `joined`: it is a member of a cluster.
+
+        Without `verbose`, the cluster's own pages may read the response from another origin.
       parameters:
         - name: verbose
           in: query
@@ -1613,6 +1616,7 @@ components:
       in: query
       description: |
         If there are no messages yet, how long to wait for one: at most 30s. Needs `after`.
+        A node that stays not ready ends the wait early, with 503 `no_leader` or `catching_up`.
       schema: {type: string, pattern: '^[0-9]+(s|ms)?$'}
       example: 30s
 

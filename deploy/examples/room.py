@@ -9,6 +9,7 @@ LIVETEA_NODE is the URL of a node or proxy. Programs with a token leave the send
 """
 import getpass
 import http.client
+import itertools
 import json
 import os
 import sys
@@ -26,12 +27,13 @@ def ask(room, query="", message=None):
     url = f"{NODE}/api/rooms/{urllib.parse.quote(room, safe='')}/messages{query}"
     body = None if message is None else json.dumps(message).encode()
     request = urllib.request.Request(url, body, {"Content-Type": "application/json"})
-    for pause in (1, 2, 4, 8, 16, None):
+    # A message gives up in the end. A reader waits for as long as the cluster is away.
+    for pause in itertools.chain((1, 2, 4), (8, 16, None) if message else itertools.repeat(4)):
         try:
             with urllib.request.urlopen(request, timeout=60) as answer:
                 return json.load(answer)
         except urllib.error.HTTPError as error:
-            if pause is None or error.code not in (429, 503, 504):
+            if pause is None or error.code not in (429, 502, 503, 504):
                 sys.exit(error.read().decode())
         except (OSError, http.client.HTTPException) as error:
             if pause is None:

@@ -33,11 +33,20 @@ if [ "$1" = send ]; then
     exit
 fi
 
+page=$(mktemp)
+trap 'rm -f "$page"' EXIT
+trap 'exit 130' INT TERM
 last=0
 query=limit=10
 while :; do
-    page=$(ask --fail "$messages?$query")
-    printf '%s' "$page" | jq -r '.messages[] | "\(.at) \(.sender): \(.text)"'
-    last=$(printf '%s' "$page" | jq --argjson last "$last" '.messages[-1].number // $last')
+    # A reader waits for as long as the cluster is away.
+    status=$(curl -sS -o "$page" -w '%{http_code}' --max-time 60 "$messages?$query") || status=000
+    case $status in
+    200) ;;
+    000 | 429 | 502 | 503 | 504) sleep 2 && continue ;;
+    *) cat "$page" >&2 && exit 22 ;;
+    esac
+    jq -r '.messages[] | "\(.at) \(.sender): \(.text)"' "$page"
+    last=$(jq --argjson last "$last" '.messages[-1].number // $last' "$page")
     query="after=$last&wait=30s"
 done

@@ -15,7 +15,7 @@ enum {
 struct history { /* a request for /api/events */
     struct request_context *ctx;
     struct api_query query;
-    uint64_t deadline_ms;
+    uint64_t begun_ms;
     struct buf body;
     uint64_t seen;  /* number of the last event that was read */
     uint32_t count; /* lines in `body` */
@@ -92,7 +92,8 @@ static void start_read(struct history *history)
 static uint32_t step_ms(const struct history *history)
 {
     const struct request_context *ctx = history->ctx;
-    return context_is_revoked(ctx) ? 0 : history_step_ms(ctx->thread, history->deadline_ms);
+    if (context_is_revoked(ctx)) return 0;
+    return history_step_ms(ctx->thread, history->begun_ms, history->query.wait_ms);
 }
 
 static void wait_for_history(void *owner)
@@ -126,6 +127,8 @@ static void on_history_read(void *owner)
         start_read(history);
     else if (goes_on && history->count == 0 && step_ms(history) > 0)
         wait_for_history(history);
+    else if (history->count == 0)
+        respond(history, history_nothing(ctx->thread, history->query.wait_ms));
     else
         respond(history, (struct outcome){0});
 }
@@ -142,8 +145,8 @@ void handle_events(struct request_context *ctx, const struct http_request *reque
     }
     if (query.after == UINT64_MAX) query.after--; /* so that the next number does not wrap */
     struct history *history = mem_new(sizeof *history);
-    *history = (struct history){
-        .ctx = ctx, .query = query, .seen = query.after, .deadline_ms = clock_ms() + query.wait_ms};
+    *history =
+        (struct history){.ctx = ctx, .query = query, .seen = query.after, .begun_ms = clock_ms()};
     buf_init(&history->body, 2 * (size_t)EVENTS_BYTES_MAX);
     wait_for_history(history);
 }

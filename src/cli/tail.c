@@ -11,6 +11,9 @@
 #include "client/client.h"
 
 enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_MS = 1000, LINES_DEFAULT = 50 };
+/* Only a poll that does not end shows that a node is silent. With other nodes to try, polls are
+ * short. */
+enum { SHORT_WAIT_S = 2 };
 
 static const struct option_spec tail_options[] = {
     NODE_OPTION_ROW,
@@ -41,8 +44,9 @@ struct reading {
     uint64_t after;  /* number of the last message that was printed */
     uint64_t thread; /* --thread; 0 = not given */
     bool follow, all, is_json, is_quiet, is_pinned;
-    bool changes;   /* --changes */
-    bool has_marks; /* show which messages were edited, removed, pinned or in a thread */
+    bool is_unserved; /* the last request got 503, after the client had tried all nodes */
+    bool changes;     /* --changes */
+    bool has_marks;   /* show which messages were edited, removed, pinned or in a thread */
 };
 
 static void copy_text(struct buf *out, const struct json *message, const char *key)
@@ -194,9 +198,10 @@ static int ask_messages(struct client *client, struct reading *reading, enum par
                    (unsigned long long)reading->after);
     }
     bool waits = part == PART_WAIT || part == PART_CHANGES;
-    if (waits) buf_printf(&path, "&wait=%ds", (int)WAIT_S);
+    unsigned wait_s = client->nodes_count > 1 ? SHORT_WAIT_S : WAIT_S;
+    if (waits) buf_printf(&path, "&wait=%us", wait_s);
     return bearer_get(&reading->bearer, client, buf_slice(&path),
-                      ASK_MS + (waits ? WAIT_S * 1000 : 0), response, errmsg);
+                      ASK_MS + (waits ? wait_s * 1000 : 0), response, errmsg);
 }
 
 static int show_part(const struct cli *cli, struct client *client, struct reading *reading,
@@ -239,10 +244,12 @@ static int show_part(const struct cli *cli, struct client *client, struct readin
 {
     LOCAL_RESPONSE(response);
     struct errmsg errmsg;
-    if (ask_messages(client, reading, part, &response, &errmsg) != 0)
-        return -cli_report(cli, "tail", CLI_UNREACHABLE, "%s", errmsg.text);
+    bool was_unserved = reading->is_unserved;
+    int rv = ask_messages(client, reading, part, &response, &errmsg);
+    reading->is_unserved = rv == 0 && response.status == 503;
+    if (rv != 0) return -cli_report(cli, "tail", CLI_UNREACHABLE, "%s", errmsg.text);
     if (response.status != 200) {
-        cli_tell_response(cli, "tail", &response);
+        if (!was_unserved || !reading->is_unserved) cli_tell_response(cli, "tail", &response);
         bool is_late = response.status == 429 || response.status == 408; /* `follow` tries again */
         bool passes = response.status >= 500 || (reading->follow && is_late);
         return passes ? -CLI_UNREACHABLE : -CLI_REJECTED;
@@ -265,10 +272,12 @@ static int follow(const struct cli *cli, struct client *client, struct reading *
 {
     for (;;) {
         if (fflush(cli->out) != 0) return CLI_DONE;
+        size_t node = client->preferred;
         int count = show_part(cli, client, reading, reading->changes ? PART_CHANGES : PART_WAIT);
         if (count == -CLI_REJECTED) return CLI_REJECTED;
         if (count >= 0) continue;
-        client->preferred = (client->preferred + 1) % client->nodes_count;
+        client->preferred =
+            reading->is_unserved ? node : (client->preferred + 1) % client->nodes_count;
         admin_rest(AGAIN_MS);
     }
 }

@@ -127,7 +127,8 @@ struct config {
         char oidc_scopes[URL_MAX + 1];        /* separated by blanks */
         char oidc_allow[CONFIG_LIST_MAX + 1]; /* separated by blanks */
     } accounts;
-    struct { /* only for `livetea setup` */
+    struct {                /* the site that `livetea setup` writes */
+        bool machine_names; /* it also serves each node as NODE.NAME */
         char acme_url[URL_MAX + 1];
         char certificate_file[CONFIG_FILE_PATH_MAX + 1], key_file[CONFIG_FILE_PATH_MAX + 1];
     } caddy;

@@ -469,6 +469,10 @@ const struct setting settings[] = {
              "Caddy gets a copy whenever the file changes."},
     {"caddy", "key_file", "FILE", TEXT_AT(caddy.key_file), .is_shared = true, .derived = "none",
      .help = "The private key for certificate_file."},
+    {"caddy", "machine_names", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
+     .place = offsetof(struct config, caddy.machine_names), .is_shared = true,
+     .help = "With behind_proxy: each node also has its own DNS name, such as "
+             "tea-1.chat.example.com. Open pages move there when their machine fails."},
     {"log", "level", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
      .help = "Read again at SIGHUP."},

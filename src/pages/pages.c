@@ -50,6 +50,8 @@ static void add_head(struct buf *out, const struct frame *frame, struct spans *s
     spans_add(spans, from, out->len);
     if (frame->csrf.len > 0) add_meta(out, "csrf-token", frame->csrf);
     if (frame->session.len > 0) add_meta(out, "nodes", frame->nodes);
+    if (frame->is_behind_proxy && frame->nodes.len > 0)
+        add_meta(out, "machine-names", slice_of("true"));
     markup_add(out, "<title data-suffix=\" - ");
     buf_add_html(out, frame->ui_title);
     markup_add(out, "\">");

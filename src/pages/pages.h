@@ -27,9 +27,10 @@ struct frame {
     struct slice title;         /* without suffix */
     struct slice ui_title;      /* the setting [ui] title, "Live Tea" */
     struct slice csrf, session; /* tokens; a page without a session is not live */
-    struct slice nodes;     /* the nodes' public URLs, separated by blanks; none behind a proxy */
-    bool is_about_accounts; /* the page needs account.css and account.js */
-    struct slice content;   /* the HTML inside the root element */
+    struct slice nodes;         /* the nodes' public URLs, separated by blanks */
+    bool is_behind_proxy;       /* then `nodes` has only machine names, which serve no pages */
+    bool is_about_accounts;     /* the page needs account.css and account.js */
+    struct slice content;       /* the HTML inside the root element */
     /* The parts of `content` that may be compressed. NULL = neither the page nor its join is. */
     const struct spans *content_spans;
     /* Appends "/assets/app.js?v=HASH" for "app.js" (web/assets.h). NULL = no hash. */

@@ -37,6 +37,14 @@ void say_forget(struct channel *channel, uint32_t id)
     channel_push(channel, "forget", one_number(&notice, "id", id));
 }
 
+void say_stranded(struct page_socket *socket, bool is_stranded)
+{
+    if (!socket->channel.has_second || socket->knows_stranded == is_stranded) return;
+    socket->knows_stranded = is_stranded;
+    channel_push(&socket->channel, "stranded",
+                 slice_from(is_stranded ? "{\"stranded\":true}" : "{\"stranded\":false}"));
+}
+
 static void answer_number(struct live_event *event, const char *name, uint64_t number)
 {
     LOCAL_BUF(response, REPLY_MAX);

@@ -12,6 +12,7 @@ struct page_socket {
     struct session session;    /* from the last join */
     struct followed *followed; /* pages/say.h; NULL = no rooms */
     struct kept_rooms *kept;   /* pages/kept.h; NULL = none */
+    bool knows_stranded;       /* the last value that say_stranded has sent */
     /* ---- for the host ---- */
     struct page_socket *next, *prev;
     struct sender_id proxy_user; /* whom a proxy named when the WebSocket was opened */

@@ -119,6 +119,8 @@ static void add_variable(struct buf *out, const struct setup *setup, struct slic
     if (slice_is(name, "RING_80")) add_ring(out, setup, 80);
     if (slice_is(name, "RING_443")) add_ring(out, setup, 443);
     if (slice_is(name, "ACME_URL")) buf_add(out, slice_from(config->caddy.acme_url));
+    if (slice_is(name, "NAMES"))
+        buf_add(out, slice_from(config->caddy.machine_names ? "machines" : "one"));
     if (slice_is(name, "CERTIFICATE"))
         buf_add(out, slice_from(config->caddy.certificate_file[0] == '\0' ? "acme" : "own"));
 }
@@ -167,10 +169,14 @@ bool caddy_load_own(const struct setup *setup, struct buf *certificate, struct b
     if (file_load(file, certificate, errmsg) != 0 ||
         file_load(setup->config.caddy.key_file, key, errmsg) != 0)
         return false;
-    const char *problem =
-        certificates_problem(buf_slice(certificate), buf_slice(key), setup_name(setup));
-    if (problem != NULL)
-        errmsg_set(errmsg, "%s does not suit %s: %s", file, setup_name(setup), problem);
+    char machine[MACHINE_HOST_SIZE];
+    const char *name = setup_name(setup);
+    const char *problem = certificates_problem(buf_slice(certificate), buf_slice(key), name);
+    if (problem == NULL && setup->config.caddy.machine_names) {
+        name = setup_machine_name(machine, setup);
+        problem = certificates_problem(buf_slice(certificate), buf_slice(key), name);
+    }
+    if (problem != NULL) errmsg_set(errmsg, "%s does not suit %s: %s", file, name, problem);
     return problem == NULL;
 }
 

@@ -241,6 +241,25 @@ bool await_certificate(const struct setup *setup)
                why.text, setup_name(setup));
 }
 
+/* Only warns, because pages then use the shared name. */
+static void check_machine_name(const struct setup *setup)
+{
+    struct host_addresses found;
+    struct errmsg why = {"it has no address"};
+    char name[MACHINE_HOST_SIZE], url[2 * MACHINE_HOST_SIZE];
+    snprintf(url, sizeof url, "https://%s/readyz", setup_machine_name(name, setup));
+    bool has_address = addresses_find(&found, slice_from(name)) == NULL;
+    for (uint64_t until_ms = clock_ms() + OTHERS_MS; has_address && clock_ms() < until_ms;
+         admin_rest(POLL_MS)) {
+        LOCAL_BUF(body, BODY_MAX);
+        if (fetch(setup, url, NULL, &body, &why) == 200) return;
+    }
+    setup_note(setup,
+               "Pages cannot move to %s yet: %s. Give that name this machine's public address in "
+               "your DNS, and run setup again.",
+               name, why.text);
+}
+
 bool check_public_address(const struct setup *setup)
 {
     struct host_addresses found;
@@ -256,6 +275,7 @@ bool check_public_address(const struct setup *setup)
             setup_note(setup, "The chat does not open at %s, an address of its name: %s.",
                        found.all[i].text, why.text);
     }
+    if (setup->config.caddy.machine_names) check_machine_name(setup);
     if (!is_listed && setup->members_count > 1) {
         setup_note(setup,
                    "Give %s this machine's public address too, if it does not have it yet. "

@@ -81,6 +81,17 @@ static bool want_certificate(struct setup *setup)
            settings_file_want(setup, "caddy.key_file", "");
 }
 
+/* The file omits the default, because earlier releases reject settings that they do not know. */
+static bool want_names(struct setup *setup)
+{
+    static const char name[] = "caddy.machine_names";
+    if (args_has(setup->args, "machine-names")) return settings_file_want(setup, name, "true");
+    if (!args_has(setup->args, "one-name")) return true;
+    bool is_set = settings_file_want(setup, name, "false");
+    setup->config.origins[settings_named(slice_from(name))].source = CONFIG_DEFAULT;
+    return is_set;
+}
+
 bool plan_chat(struct setup *setup)
 {
     struct host_addresses found;
@@ -106,7 +117,7 @@ bool plan_chat(struct setup *setup)
     if (!dial_error_is_loopback(setup->config.http.listen))
         (void)settings_file_want(setup, "http.listen", "127.0.0.1:4000");
     (void)settings_file_want(setup, "http.behind_proxy", "true");
-    if (!want_certificate(setup)) return false;
+    if (!want_certificate(setup) || !want_names(setup)) return false;
     if (addresses_are_local(&found) && strcmp(setup->config.caddy.acme_url, LETS_ENCRYPT) == 0) {
         setup_note(setup,
                    "%s has only a loopback address here, probably from /etc/hosts. Let's Encrypt "
@@ -189,6 +200,6 @@ bool plan_join(struct setup *setup)
         return setup_fail(setup, "%s.", errmsg.text);
     if (!want_node(setup, own) || !check_node_ports(setup)) return false;
     if (!join_was_used(SETUP_FOLDER, setup->token_text) && !use_token(setup)) return false;
-    return want_certificate(setup) && (!setup_has_caddy(setup) || check_caddy(setup)) &&
-           settings_file_write(setup);
+    return want_certificate(setup) && want_names(setup) &&
+           (!setup_has_caddy(setup) || check_caddy(setup)) && settings_file_write(setup);
 }

@@ -42,6 +42,15 @@ const char *setup_name(const struct setup *setup)
     return setup->config.http.public_url + strlen("https://");
 }
 
+const char *setup_machine_name(char out[MACHINE_HOST_SIZE], const struct setup *setup)
+{
+    const char *node = setup->config.node.name;
+    char host[NODE_NAME_MAX + 1];
+    if (node[0] == '\0' && config_host_name(host)) node = host; /* before the settings are loaded */
+    snprintf(out, MACHINE_HOST_SIZE, "%s.%s", node, setup_name(setup));
+    return out;
+}
+
 bool settings_file_want(struct setup *setup, const char *name, const char *value)
 {
     int place = settings_named(slice_from(name));

@@ -22,6 +22,8 @@ static const struct option_spec setup_options[] = {
     {.name = "acme",
      .argument = "URL",
      .help = "The ACME directory to use. Default: Let's Encrypt."},
+    {.name = "machine-names", .help = "Also serve this machine as NODE.NAME, for faster failover."},
+    {.name = "one-name", .help = "Turn --machine-names off again."},
     {.name = "node-name", .argument = "NAME", .help = "This node's name. Default: the host name."},
     {.name = "advertise",
      .argument = "HOST[:PORT]",
@@ -71,6 +73,8 @@ static int check_arguments(struct setup *setup, const struct args *args)
         return args_error(args, "--certificate and --key need each other");
     if (args_has(args, "certificate") && args_has(args, "acme"))
         return args_error(args, "give either --certificate or --acme");
+    if (args_has(args, "machine-names") && args_has(args, "one-name"))
+        return args_error(args, "give either --machine-names or --one-name");
     if (join == NULL) return 0;
     struct slice token = slice_trim(slice_from(join)); /* copied with blanks */
     const char *problem = join_token_read(&setup->token, token);

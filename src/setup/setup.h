@@ -21,6 +21,7 @@
 #define SETUP_MEMBERS_FILE SETUP_FOLDER "/members.env"
 
 enum { SETUP_FILE_MAX = 1024 * 1024, SITE_TAG_SIZE = 32, SITE_TAG_CLUSTER_LEN = 16 };
+enum { MACHINE_HOST_SIZE = NODE_NAME_MAX + URL_MAX + 2 };
 
 struct setup {
     const struct cli *cli;
@@ -88,6 +89,8 @@ bool setup_put(struct setup *setup, const char *path, struct slice text, enum fi
 bool settings_file_read(struct setup *setup);
 /* The name that people type. */
 const char *setup_name(const struct setup *setup);
+/* This machine's name for caddy.machine_names: "tea-1.chat.example.com". Returns `out`. */
+const char *setup_machine_name(char out[MACHINE_HOST_SIZE], const struct setup *setup);
 /* `name` is "section.key". */
 bool settings_file_want(struct setup *setup, const char *name, const char *value);
 /* Writes the file. If it is the operator's, fails unless it has all wanted values. */
@@ -106,7 +109,7 @@ bool check_https_here(const struct setup *setup, struct errmsg *why);
 /* Waits until the other machines pass ACME challenges on to this one. Only warns if they do not. */
 void await_other_sites(const struct setup *setup);
 bool await_certificate(const struct setup *setup);
-/* Opens the chat at each address of its name. */
+/* Opens the chat at each address of its name, and at this machine's name if it has one. */
 bool check_public_address(const struct setup *setup);
 
 /* ---- caddy.c ---- */

@@ -114,15 +114,33 @@ static void add_node(struct buf *nodes, const char *url)
     buf_add(nodes, slice_from(url));
 }
 
+/* Adds "https://tea-1.chat.example.com" for each member. */
+static void add_machine_names(struct buf *nodes, const struct cluster_status *cluster,
+                              const char *public_url)
+{
+    struct slice rest = slice_from(public_url), scheme = slice_cut(&rest, '/');
+    slice_cut(&rest, '/');
+    struct slice host = slice_cut(&rest, '/');
+    for (size_t i = 0; i < cluster->members_count; i++)
+        buf_printf(nodes, "%s%.*s//%s.%.*s", i == 0 ? "" : " ", (int)scheme.len, scheme.at,
+                   cluster->members[i].name, (int)host.len, host.at);
+}
+
 /* The URLs that a page can use if its node goes away. A browser that opened the page by this node's
  * IP address may be unable to resolve the members' names, so it also gets their IP addresses. */
 static struct slice nodes_of(struct site *site, bool by_address)
 {
     const struct report *report = site->thread->report;
+    const struct config *config = site->thread->config;
     char url[URL_MAX + 1];
     buf_reset(&site->nodes);
-    if (site->thread->config->http.behind_proxy || report == NULL) return (struct slice){NULL, 0};
+    if (report == NULL) return (struct slice){NULL, 0};
     const struct cluster_status *cluster = &report->cluster;
+    if (config->http.behind_proxy) {
+        if (config->caddy.machine_names)
+            add_machine_names(&site->nodes, cluster, config->http.public_url);
+        return buf_slice(&site->nodes);
+    }
     for (size_t i = 0; by_address && i < cluster->members_count; i++) {
         const struct member_status *member = &cluster->members[i];
         bool has_other = origin_by_address(url, member->http, member->address);
@@ -176,6 +194,7 @@ static struct frame frame_of(struct site *site, struct slice title, struct slice
     return (struct frame){.title = title,
                           .ui_title = slice_from(site->thread->config->ui.title),
                           .nodes = nodes,
+                          .is_behind_proxy = site->thread->config->http.behind_proxy,
                           .add_asset = assets_add_url,
                           .content = buf_slice(&site->html)};
 }
@@ -502,6 +521,14 @@ static bool may_compress(const struct config *config, const struct http_request 
     struct slice from = http_header_get(request, "Sec-Fetch-Site");
     if (!assets_accepts_gzip(request)) return false;
     if (from.len == 0) return !config_is_secure(config) && !config->http.behind_proxy;
+    /* These two hide who started the visit: a service worker's own request (assets/sw.js), and
+     * the page that takes drafts from another node (forms.c). */
+    struct slice mode = http_header_get(request, "Sec-Fetch-Mode");
+    struct slice before = http_header_get(request, "Referer"), arrival = slice_of("/session");
+    if (mode.len > 0 && !slice_is(mode, "navigate")) return false;
+    if (before.len >= arrival.len &&
+        slice_equal(slice_skip(before, before.len - arrival.len), arrival))
+        return false;
     return slice_is(from, "none") || slice_is(from, "same-origin");
 }
 

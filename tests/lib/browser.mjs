@@ -56,13 +56,15 @@ function probe() {
       if (window.frameSeen) {
         const key = `${this.url} ${record.begun} ${Math.random()}`;
         this.addEventListener('message', ({ data }) => window.frameSeen('received', typeof data === 'string' ? data : [...new Uint8Array(data)], key));
-        this.send = data => {
-          window.frameSeen('sent', data, key);
-          super.send(data);
-        };
+        this.onSend = data => window.frameSeen('sent', data, key);
       }
       this.addEventListener('open', () => { record.opened = Date.now(); });
       this.addEventListener('close', event => { record.closed = Date.now(); record.code = event.code; });
+    }
+
+    send(data) {
+      this.onSend?.(data);
+      super.send(data);
     }
   };
   document.addEventListener('DOMContentLoaded', () => {
@@ -144,6 +146,8 @@ export class Tab {
     this.received = [];
     this.loads = 0;
     page.on('console', message => {
+      // A page that looks for another node also asks those that are down or not ready.
+      if (/\/readyz\b/.test(`${message.location().url} ${message.text()}`)) return;
       if (['warning', 'error', 'assert'].includes(message.type())) this.heard.push(`${message.type()}: ${message.text()}`);
     });
     page.on('pageerror', error => this.heard.push(`exception: ${error.stack ?? error}`));

@@ -30,11 +30,25 @@ struct later *history_await(struct web_thread *thread, uint64_t number, uint32_t
     return background_await(thread->background, number, most_ms, run, owner);
 }
 
-uint32_t history_step_ms(const struct web_thread *thread, uint64_t deadline_ms)
+uint32_t history_step_ms(const struct web_thread *thread, uint64_t begun_ms, uint32_t wait_ms)
 {
-    uint64_t now_ms = clock_ms();
-    if (thread->is_draining || now_ms >= deadline_ms) return 0;
-    return deadline_ms - now_ms < STEP_MS ? (uint32_t)(deadline_ms - now_ms) : STEP_MS;
+    uint64_t spent_ms = clock_ms() - begun_ms;
+    /* A stranded node still waits for one step, so that a client without backoff does not spin. */
+    if (thread->is_stranded && wait_ms > STEP_MS) wait_ms = STEP_MS;
+    if (thread->is_draining || spent_ms >= wait_ms) return 0;
+    return wait_ms - spent_ms < STEP_MS ? (uint32_t)(wait_ms - spent_ms) : STEP_MS;
+}
+
+struct outcome history_nothing(const struct web_thread *thread, uint32_t wait_ms)
+{
+    if (wait_ms == 0 || !thread->is_stranded) return (struct outcome){0};
+    if (thread->report->cluster.leader[0] == '\0')
+        return outcome_failed(503, "no_leader",
+                              "This node has no leader, so it gets no new messages. Try another "
+                              "node, or try again in a moment.");
+    return outcome_failed(503, "catching_up",
+                          "This node is not ready, and may lack new messages. Try another node, or "
+                          "try again in a moment.");
 }
 
 static bool keep_event(void *owner, const struct event *event, struct slice bytes)
@@ -162,10 +176,10 @@ struct reading {
     struct room_waiter waiter; /* must be first */
     struct request request;
     struct history_query query;
-    struct later *later;  /* the timer that it waits for, or NULL */
-    uint64_t deadline_ms; /* of a long poll */
-    bool is_polling;      /* `later` is a step of the long poll */
-    bool has_news;        /* the room has got events since the present look began */
+    struct later *later; /* the timer that it waits for, or NULL */
+    uint64_t begun_ms;   /* of a long poll */
+    bool is_polling;     /* `later` is a step of the long poll */
+    bool has_news;       /* the room has got events since the present look began */
     /* A look goes through the range once, and shrinks it with each message that it passes. */
     uint64_t after, before;
     bool is_upwards;
@@ -323,9 +337,10 @@ static void poll_on(void *owner)
 {
     struct reading *reading = owner;
     struct web_thread *thread = reading->request.thread;
-    uint32_t ms = history_step_ms(thread, reading->deadline_ms);
+    uint32_t ms = history_step_ms(thread, reading->begun_ms, reading->query.wait_ms);
     reading->later = NULL;
     if (ms == 0 || !is_wanted(&reading->request) || !may_read(reading)) {
+        reading->request.result.outcome = history_nothing(thread, reading->query.wait_ms);
         finish(reading);
     } else if (reading->has_news) {
         look(reading);
@@ -483,7 +498,7 @@ static void open_room(void *owner)
 {
     struct reading *reading = owner;
     struct web_thread *thread = reading->request.thread;
-    reading->deadline_ms = clock_ms() + reading->query.wait_ms;
+    reading->begun_ms = clock_ms();
     /* Set the time limit first: rooms_open may finish the read before it returns. */
     reading->later = background_later(thread->background, OPEN_MAX_MS, on_open_too_long, reading);
     rooms_open(thread->rooms, &reading->waiter, reading->query.room);

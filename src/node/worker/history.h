@@ -90,8 +90,12 @@ uint64_t history_stored(const struct web_thread *thread);
  * the timer, for background_cancel. */
 struct later *history_await(struct web_thread *thread, uint64_t number, uint32_t most_ms,
                             void (*run)(void *owner), void *owner);
-/* How long a long poll may wait before it checks its client again; 0 = it must end. */
-uint32_t history_step_ms(const struct web_thread *thread, uint64_t deadline_ms);
+/* How long a long poll may wait before it checks its client again; 0 = it must end. It began at
+ * `begun_ms` of clock_ms, and may last `wait_ms`. */
+uint32_t history_step_ms(const struct web_thread *thread, uint64_t begun_ms, uint32_t wait_ms);
+/* The outcome of a read that has found nothing. A long poll at a stranded node fails, because the
+ * cluster may have messages that this node does not get. */
+struct outcome history_nothing(const struct web_thread *thread, uint32_t wait_ms);
 /* Finds a stored event of any kind that the principal may read. The caller drops it. */
 bool history_event(const struct web_thread *thread, const struct principal *principal,
                    uint64_t number, struct message *event);

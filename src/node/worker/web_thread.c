@@ -59,6 +59,35 @@ static void check_kept_rooms(const struct web_thread *thread, const struct retra
         kept_check(socket, new, before, say_forget);
 }
 
+static void set_stranded(struct web_thread *thread, bool is_stranded)
+{
+    struct page_socket *socket, *next;
+    if (!is_stranded && !thread->is_stranded) return;
+    thread->is_stranded = is_stranded;
+    DL_FOREACH_SAFE(thread->sockets, socket, next)
+        say_stranded(socket, is_stranded);
+}
+
+static void on_unready(uv_timer_t *timer)
+{
+    set_stranded(timer->data, true);
+}
+
+/* Each report also reaches the pages that have joined since the last one. A draining node sends its
+ * pages away itself, a few at a time. */
+static void follow_readiness(struct web_thread *thread)
+{
+    uint64_t patience_ms = 2 * (uint64_t)thread->config->cluster.election_timeout_ms;
+    if (thread->report->ready || thread->report->draining) {
+        uv_timer_stop(&thread->unready);
+        set_stranded(thread, false);
+    } else if (thread->is_stranded) {
+        set_stranded(thread, true);
+    } else if (!uv_is_active((uv_handle_t *)&thread->unready)) {
+        uv_timer_start(&thread->unready, on_unready, patience_ms, 0);
+    }
+}
+
 static void take_report(struct web_thread *thread, struct report *report)
 {
     struct report *before = thread->report;
@@ -73,6 +102,7 @@ static void take_report(struct web_thread *thread, struct report *report)
     if (report->events > thread->applied) thread->applied = report->events;
     rooms_overview(thread->rooms, report->overview);
     send_lists(thread);
+    follow_readiness(thread);
     report_unref(before);
     if (thread->sweeper != NULL) sweeper_look(thread->sweeper);
 }
@@ -177,6 +207,7 @@ static void close_if_done(struct web_thread *thread)
     uv_close((uv_handle_t *)&thread->turn_end, NULL);
     uv_close((uv_handle_t *)&thread->second, NULL);
     uv_close((uv_handle_t *)&thread->lists, NULL);
+    uv_close((uv_handle_t *)&thread->unready, NULL);
     loop_delay_stop(&thread->delay);
     mailbox_close(&thread->mailbox);
 }
@@ -333,7 +364,9 @@ static void start_timers(struct web_thread *thread)
     uv_check_init(&thread->loop, &thread->turn_end);
     uv_timer_init(&thread->loop, &thread->second);
     uv_timer_init(&thread->loop, &thread->lists);
+    uv_timer_init(&thread->loop, &thread->unready);
     thread->turn_end.data = thread->second.data = thread->lists.data = thread;
+    thread->unready.data = thread;
     uv_check_start(&thread->turn_end, on_turn_end);
     uv_timer_start(&thread->second, on_second, LISTS_EVERY_MS, LISTS_EVERY_MS);
     loop_delay_start(&thread->delay, &thread->loop, &thread->counters.loop_delay, NULL, NULL);

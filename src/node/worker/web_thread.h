@@ -68,6 +68,9 @@ struct web_thread {
     bool is_renewing;               /* a session's renewal waits for its response */
     uint64_t applied; /* number of the newest event applied on this node, as far as known here */
     bool is_draining;
+    /* The node has not been ready (readiness.h) for two election timeouts. Pages and long polls
+     * should look for another one. An ordinary election ends sooner. */
+    bool is_stranded;
     size_t hooks_held; /* bytes of text that incoming webhooks are sending: api/slack_webhook.c */
 
     /* ---- private to web_thread.c ---- */
@@ -85,6 +88,7 @@ struct web_thread {
     uv_check_t turn_end;
     uv_timer_t second;
     unsigned seconds;
+    uv_timer_t unready;  /* runs from the loss of readiness until is_stranded is set */
     uv_timer_t lists;    /* while rooms are getting new lists */
     bool has_news;       /* viewers_counts is due when all rooms have their lists */
     bool has_new_health; /* viewers_lists is due instead */
