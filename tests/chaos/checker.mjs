@@ -6,7 +6,8 @@
 //
 //   {t, op: 'send', type: 'invoke'|'ok'|'info'|'fail', id, c, seq, sub, n, try, number?, late?}
 //        one attempt to send a command: started; accepted, with its number if the page shows it;
-//        unknown; rejected. c: the client's name. seq: counts its commands. sub: its page.
+//        unknown; rejected. c: the client's name. seq: counts its commands. sub: its page,
+//        whose first letter is its kind.
 //        late: no answer in time. Programs add kind, by, about and emoji (programs.mjs), and the
 //        reason of a rejection as `hint`
 //   {t, op: 'mount', sub, epoch, n, room, log: [[number, id]...], behind}
@@ -250,7 +251,9 @@ function checkTimes(history, commands, limit, fail) {
     if (majority === false ? type !== 'stop' : type !== 'start') continue;
     const { first, bySub } = firstAfter(commands, t);
     const worst = Math.max(...[...subs].map(sub => bySub.get(sub) ?? Infinity));
-    recoveries.push({ f, first, worst, leader, majority: majority !== false });
+    const slowest = {};
+    for (const sub of subs) slowest[sub[0]] = Math.max(slowest[sub[0]] ?? 0, bySub.get(sub) ?? Infinity);
+    recoveries.push({ f, first, worst, slowest, leader, majority: majority !== false });
     if (first > limit) fail('NO_RECOVERY', `${f} at ${Math.round(t)}: nothing new was accepted for ${Math.round(first)} ms`);
   }
   if (healed) {

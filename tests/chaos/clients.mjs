@@ -4,8 +4,9 @@
 // A client writes like the real page: GET, WebSocket, join, the topic "say". Each command has a
 // unique text, so every page shows whose message it is. A client sends the next command when the
 // last one was accepted or rejected. If the result is unknown, it repeats the command with the same
-// id at the next node, at most TRIES_MAX times. Then it continues as a new client without any
-// memory of the old one.
+// id, at most TRIES_MAX times. Then it continues as a new client without any memory of the old one.
+// It leaves its node only if the connection closes or a heartbeat gets no reply, so it knows less
+// than the real page, which pages.mjs runs.
 import { randomUUID } from 'node:crypto';
 import { Page, Socket, View } from '../lib/phoenix.mjs';
 import { pause, slow, within } from '../lib/wait.mjs';
@@ -209,12 +210,20 @@ export class Client extends Watcher {
         return 'fail';
       }
       wasUnknown = true;
+      if (await this.stays(answer)) continue;
       this.leave();
       await this.backOff();
     }
     this.lives++;
     this.count = 0;
     return 'info';
+  }
+
+  /* Resolves to true if the next attempt goes to the same node. */
+  async stays({ wait }) {
+    if (!this.isConnected) return false;
+    if (wait) return pause(wait).then(() => true);
+    return within('heartbeat', this.socket.heartbeat(), 1000).then(() => true, () => false);
   }
 
   /* Returns what the record of the command has besides. A page only sends messages. */
@@ -226,7 +235,7 @@ export class Client extends Watcher {
     try {
       const { number, refused, wait } = await view.send(id, { id: command, ms });
       if (number) return { type: 'ok', number };
-      return refused ? { type: 'fail', hint: refused } : { type: 'info', hint: `wait ${wait} ms` };
+      return refused ? { type: 'fail', hint: refused } : { type: 'info', hint: 'wait', wait };
     } catch (error) {
       const isLate = view.socket.isOpen && !node.isTroubled && node.troubledAt < begun;
       return { type: 'info', hint: error.message, ...(isLate ? { late: true } : {}) };

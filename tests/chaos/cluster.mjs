@@ -92,7 +92,7 @@ export class Machine extends Node {
   }
 
   command() {
-    return this.space ? ['nsenter', `--net=/run/netns/${this.space}`, '--', program] : [program];
+    return [...(this.space ? ['nsenter', `--net=/run/netns/${this.space}`, '--'] : []), ...super.command()];
   }
 
   /* Connects the node to both bridges. */

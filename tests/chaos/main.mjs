@@ -20,6 +20,7 @@ import { stateOf } from './changes.mjs';
 import { Client, History, Watcher } from './clients.mjs';
 import { printSeed, report } from './report.mjs';
 import { ChaosCluster } from './cluster.mjs';
+import { Pages, pageRooms } from './pages.mjs';
 import { Program } from './programs.mjs';
 import { Uploader, filesAtTheEnd } from './uploaders.mjs';
 
@@ -28,6 +29,7 @@ const UPLOAD_EVERY_MS = 500; // for each node
 const CALM_MS = 3000;
 const CLIENTS_A_NODE = 2;
 const MEMORY_EVERY_MS = 60_000;
+const OLD_FORMAT = 3; // of release 0.3.0
 const rooms = ['tea', 'coffee'];
 process.setMaxListeners(32); // each disk has a listener for the exit
 
@@ -38,7 +40,7 @@ function usage(text) {
 
 function argumentsOf(argv) {
   const options = { seconds: 60, rounds: null, seeds: [1, 1], nodes: 3, faults: null, keep: null, report: null, expect: null,
-    isStrict: false, isLoopback: false, isShort: false, hasLimits: false };
+    isStrict: false, isLoopback: false, isShort: false, isMixed: false, hasLimits: false };
   const number = (text, from, to) => {
     if (!/^\d+$/.test(text ?? '') || Number(text) < from || Number(text) > to) usage(`'${text}' is not a number from ${from} to ${to}`);
     return Number(text);
@@ -55,6 +57,7 @@ function argumentsOf(argv) {
       case '--faults': options.faults = (argv[++i] ?? '').split(',').filter(Boolean); break;
       case '--rounds': options.rounds = number(argv[++i], 1, 10_000); break;
       case '--short': options.isShort = true; break;
+      case '--mixed': options.isMixed = true; break;
       case '--limits': options.hasLimits = true; break;
       case '--strict': options.isStrict = true; break;
       case '--loopback': options.isLoopback = true; break;
@@ -94,7 +97,7 @@ function shuffled(list, random) {
 /* Resolves to what the node shows of each message now: {number: state}. */
 async function statesOf(node) {
   const states = {};
-  for (const room of rooms) {
+  for (const room of [...rooms, ...(node.cluster.isApart ? pageRooms : [])]) {
     for (let after = 0; ;) {
       const { value } = await json(`${node.url}/api/rooms/${room}/messages?after=${after}&limit=500`);
       if (value.messages.length === 0) break;
@@ -116,7 +119,7 @@ async function settleIn(cluster, history, random, onProblem) {
   }
   cluster.nodes.forEach((_, i) => watchers.push(
     new Watcher({ history, cluster, sub: `s${i}`, at: i, room: rooms[i % 2], localAddress: address(count + i), random, onProblem })));
-  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === NEWEST_FORMAT);
+  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === (cluster.isMixed ? OLD_FORMAT : NEWEST_FORMAT));
   for (let i = 0; i < cluster.nodes.length; i++) {
     const by = `robot-${i}`;
     const { value } = await change(cluster, 'POST', 'programs', { name: by });
@@ -135,14 +138,21 @@ async function runSeed(seed, options, isApart) {
   const say = text => process.env.LIVETEA_VERBOSE === '1' && console.log(`  ${new Date().toISOString().slice(11, 23)} ${text}`);
   const onExit = () => release(cluster);
   process.once('exit', onExit);
-  let keep = options.keep !== null, watch;
+  let keep = options.keep !== null, watch, pages;
   const memory = [];
   try {
+    // The seed decides whether the old release has the minority or the majority.
+    cluster.isMixed = options.isMixed;
+    const old = options.isMixed ? Math.floor(options.nodes / 2) + seed % 2 : 0;
+    for (const node of cluster.nodes.slice(0, old)) node.program = process.env.LIVETEA_OLD_BIN;
     for (const node of cluster.nodes) node.start();
     await cluster.ready();
     await cluster.leader();
     const { clients, watchers } = await settleIn(cluster, history, random, text => problems.push(text));
-    const working = [...clients.map(client => client.write()), ...watchers.map(watcher => watcher.watch())];
+    // A browser runs only where it has no way out.
+    if (isApart) pages = await Pages.open({ cluster, history, random: randomOf(~seed), onProblem: text => problems.push(text) });
+    const writers = [...clients, ...pages?.people ?? []];
+    const working = [...writers.map(client => client.write()), ...watchers.map(watcher => watcher.watch())];
     await pause(CALM_MS);
 
     const begin = performance.now();
@@ -168,9 +178,9 @@ async function runSeed(seed, options, isApart) {
     history.add({ op: 'healed' });
     const healedAt = performance.now();
     await pause(2000);
-    for (const client of clients) client.finish();
-    await within('end of all clients', Promise.all(working.slice(0, clients.length)), 30_000).catch(error => problems.push(`${error.message}; ${clients.map(client => `${client.sub}: ${client.isConnected ? 'connected' : client.lastFailure}`).join(', ')}`));
-    for (const client of clients) client.giveUp();
+    for (const client of writers) client.finish();
+    await within('end of all clients', Promise.all(working.slice(0, writers.length)), 30_000).catch(error => problems.push(`${error.message}; ${clients.map(client => `${client.sub}: ${client.isConnected ? 'connected' : client.lastFailure}`).join(', ')}`));
+    for (const client of writers) client.giveUp();
     await cluster.settle().catch(error => problems.push(error.message));
     const levelMs = performance.now() - healedAt;
     const histories = [];
@@ -186,6 +196,8 @@ async function runSeed(seed, options, isApart) {
     const lastOf = room => (histories[0] ?? []).findLast(event => event.room === room && !event.type)?.number ?? 0;
     await until(`all pages show number ${last}`, () => watchers.every(one => one.isConnected) &&
       [...clients, ...watchers].every(one => one instanceof Program || one.seen >= lastOf(one.room)), 15_000).catch(() => {});
+    problems.push(...await pages?.problemsAtTheEnd(histories.find(Boolean) ?? []) ?? []);
+    await pages?.close();
     look();
     const seconds = memory.at(-1).s;
     const seen = history.records.slice();
@@ -209,9 +221,10 @@ async function runSeed(seed, options, isApart) {
     if (back) problems.push(`number ${back.number} is older than the one before it: ${back.at}`);
     keep ||= problems.length > 0 || result.errors.length > 0;
     if (keep) for (const node of cluster.nodes) node.said = await node.status().catch(error => error.message);
-    return { seed, nodes: options.nodes, seconds, ...result, problems, memory, levelMs };
+    return { seed, nodes: options.nodes, seconds, ...result, problems, memory, levelMs, pages: pages?.figures };
   } finally {
     clearInterval(watch);
+    await pages?.close();
     if (keep) keepAll(cluster, history, seed, options.keep);
     await cluster.close();
     process.off('exit', onExit);
@@ -253,7 +266,7 @@ for (let seed = options.seeds[0]; seed <= options.seeds[1]; seed++) {
   printSeed(result);
   results.push(result);
 }
-const about = { nodes: options.nodes, seeds: options.seeds, faults: able, left, commandsPerSecond: RATE, cpus: os.availableParallelism(), isApart: !problem, isShort: options.isShort };
+const about = { nodes: options.nodes, seeds: options.seeds, faults: able, left, commandsPerSecond: RATE, cpus: os.availableParallelism(), isApart: !problem, isShort: options.isShort, isMixed: options.isMixed };
 const { errors, failed, p10 } = report(results, { about, file: options.report });
 if (options.expect !== null) {
   const found = errors[options.expect] ?? 0;

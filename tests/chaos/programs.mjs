@@ -28,6 +28,7 @@ export class Program extends Client {
   get isConnected() { return true; }
   async connect() { return true; }
   leave() {}
+  async stays() { return false; } // like `livetea send` with several nodes
 
   choose() {
     let dice = this.random() * 100;

@@ -6,6 +6,8 @@ import { faults } from './faults.mjs';
 /* P10, on a LAN with an election timeout of 300 ms: the time from the leader's end to the next
  * acknowledgement. */
 const p10 = { medianMs: 800, worstMs: 1200, clientMs: 5000 };
+/* The kinds of clients, by the first letter of their `sub`. */
+const kinds = { r: 'pages', a: 'sockets', p: 'programs', f: 'uploaders' };
 const counted = ['commands', 'acked', 'unknown', 'unknownPresent', 'refused', 'retried', 'files', 'lost', 'twice', 'gaps', 'reorders', 'mounts', 'views'];
 
 const ms = value => (value === null ? '-' : Number.isFinite(value) ? `${Math.round(value)}` : 'never');
@@ -20,11 +22,12 @@ const mib = kib => Math.round(kib / 102.4) / 10;
 const countsLine = sums => `${sums.commands} commands, ${sums.acked} acked (with ${sums.files} files), ${sums.unknown} unknown (${sums.unknownPresent} of them executed), ` +
   `${sums.refused} rejected, ${sums.lost} lost, ${sums.twice} twice, ${sums.gaps} gaps, ${sums.reorders} reorders`;
 
-export function printSeed({ seed, nodes, counts, stats, problems, levelMs }) {
+export function printSeed({ seed, nodes, counts, stats, problems, levelMs, pages }) {
   const wrong = Object.entries(counts).map(([name, n]) => `${name} ${n}`);
   const struck = Object.values(stats.faults).reduce((sum, n) => sum + n, 0);
   console.log(`seed ${seed}, ${nodes} nodes: ${wrong.length || problems.length ? `FAILED ${wrong.join(', ')}${problems.length ? ` and ${problems.length} problems` : ''}` : 'passed'}; ${struck} faults; ` +
     `${countsLine(stats)}; ack p50 ${ms(stats.p50)} p99 ${ms(stats.p99)} max ${ms(stats.max)} ms; level ${ms(levelMs)} ms after the last`);
+  if (pages) console.log(`  ${pages.count} real pages sent ${pages.sent} messages; their badges end with ${pages.mentions} mentions`);
 }
 
 /* fault -> how often it happened, and how soon the cluster and the slowest client had a new message
@@ -40,7 +43,9 @@ function recoveryOf(results) {
       const place = buckets.findIndex(limit => first <= limit);
       histogram[place < 0 ? buckets.length : place]++;
     }
-    table[name] = { times: some.length, afterItsEnd: !some[0].majority, histogram, cluster: spread(some.map(one => one.first)), worstClient: spread(some.map(one => one.worst)) };
+    table[name] = { times: some.length, afterItsEnd: !some[0].majority, histogram, cluster: spread(some.map(one => one.first)), worstClient: spread(some.map(one => one.worst)),
+      slowest: Object.fromEntries(Object.entries(kinds).map(([letter, kind]) =>
+        [kind, spread(some.map(one => one.slowest[letter]).filter(value => value !== undefined))])) };
   }
   return table;
 }
@@ -82,11 +87,12 @@ function summary(results, about) {
 
 function printRecovery(recovery) {
   console.log('\ntime until a command sent after the start of a fault was acknowledged (* after its end, if no majority was left), in ms:');
-  console.log('histogram and p50, p99, max of the cluster, then of the slowest client');
+  console.log('histogram and p50, p99, max of the cluster; then p50 and max of the slowest client of each kind');
   const quantiles = ({ p50, p99, max }) => [p50, p99, max].map(value => ms(value).padStart(7)).join('');
-  console.log(`  ${'fault'.padEnd(18)}times${buckets.map(limit => `<=${limit}`.padStart(8)).join('')}${'more'.padStart(6)}  |${['p50', 'p99', 'max'].map(text => text.padStart(7)).join('')}  |${['p50', 'p99', 'max'].map(text => text.padStart(7)).join('')}`);
-  for (const [name, { times, afterItsEnd, histogram, cluster, worstClient }] of Object.entries(recovery)) {
-    console.log(`  ${`${name}${afterItsEnd ? ' *' : ''}`.padEnd(18)}${String(times).padStart(5)}${histogram.map((n, i) => String(n || '.').padStart(i < buckets.length ? 8 : 6)).join('')}  |${quantiles(cluster)}  |${quantiles(worstClient)}`);
+  const each = slowest => Object.values(slowest).map(({ p50, max }) => `  |${ms(p50).padStart(7)}${ms(max).padStart(7)}`).join('');
+  console.log(`  ${'fault'.padEnd(18)}times${buckets.map(limit => `<=${limit}`.padStart(8)).join('')}${'more'.padStart(6)}  |${['p50', 'p99', 'max'].map(text => text.padStart(7)).join('')}${Object.values(kinds).map(kind => `  |${kind.padStart(14)}`).join('')}`);
+  for (const [name, { times, afterItsEnd, histogram, cluster, slowest }] of Object.entries(recovery)) {
+    console.log(`  ${`${name}${afterItsEnd ? ' *' : ''}`.padEnd(18)}${String(times).padStart(5)}${histogram.map((n, i) => String(n || '.').padStart(i < buckets.length ? 8 : 6)).join('')}  |${quantiles(cluster)}${each(slowest)}`);
   }
 }
 
@@ -104,7 +110,7 @@ function printMemory(memory) {
 export function report(results, { about, file }) {
   const all = summary(results, about);
   console.log(`\nall seeds: ${all.faults} faults; ${countsLine(all.totals)}`);
-  console.log(`retried ${all.totals.retried}; ack p50 ${ms(all.ackMs.p50)} p99 ${ms(all.ackMs.p99)} max ${ms(all.ackMs.max)} ms; pages: ${all.totals.mounts} mounts, ` +
+  console.log(`retried ${all.totals.retried}; ack p50 ${ms(all.ackMs.p50)} p99 ${ms(all.ackMs.p99)} max ${ms(all.ackMs.max)} ms; sockets: ${all.totals.mounts} mounts, ` +
     `${all.totals.views} messages shown; longest silence ${ms(all.longestSilenceMs)} ms`);
   printRecovery(all.recovery);
   const { kills, medianMs, worstMs, worstClientMs, isKept } = all.p10;
