@@ -42,6 +42,7 @@ static void end_turn(struct node *node)
     if (!node->raft_is_open || node->phase == NODE_CLOSING) return;
     uint64_t now_ms = clock_ms();
     bool has_leader = can_follow(node);
+    node_failover_step(node);
     forward_flush(node->forward, has_leader, now_ms);
     barrier_flush(node->barrier, has_leader, now_ms);
     /* raft does not pass its own entries, such as barriers, to the FSM. */

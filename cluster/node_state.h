@@ -28,6 +28,7 @@
 #include "cluster/gossip/node_clocks.h"
 #include "cluster/gossip/node_heartbeats.h"
 #include "cluster/health/node_disk.h"
+#include "cluster/health/node_failover.h"
 #include "cluster/health/node_problems.h"
 #include "cluster/health/node_reach.h"
 #include "cluster/health/node_rivals.h"
@@ -82,6 +83,7 @@ struct node {
     struct changes *changes;                    /* node_change.c */
     struct change_requests requests;            /* node_change_request.c */
     struct leadership leadership;               /* node_leader.c */
+    struct failover_timer failover;             /* node_failover.c */
     struct fitness fitness;                     /* node_disk.c */
     struct gap gap;                             /* node_gap.c */
     struct history history;                     /* node_rollback.c */

@@ -30,6 +30,10 @@ static struct member_status show_heartbeat(const struct node *node, uint64_t id,
                                    .known = true,
                                    .state = state_of(heartbeat->state, heartbeat->flags),
                                    .number = heartbeat->number,
+                                   .term = heartbeat->term,
+                                   .last_index = heartbeat->log_end.index,
+                                   .commit_index = heartbeat->commit_index,
+                                   .commit_p99_us = heartbeat->commit_p99_us,
                                    .applied_index = heartbeat->applied_index,
                                    .browsers = heartbeat->browsers,
                                    .disk_bytes = heartbeat->disk_bytes,
@@ -50,6 +54,8 @@ static struct member_status show_heartbeat(const struct node *node, uint64_t id,
                                    .has_rival = (heartbeat->flags & HEARTBEAT_HAS_RIVAL) != 0,
                                    .is_copy = (heartbeat->flags & HEARTBEAT_COPIED) != 0,
                                    .rtt_ms = NAN};
+    snprintf(member.voted_for, sizeof member.voted_for, "%s",
+             node_name_of(node, heartbeat->voted_for));
     snprintf(member.http, sizeof member.http, "%s", heartbeat->http);
     snprintf(member.version, sizeof member.version, "%s", heartbeat->version);
     return member;
@@ -65,6 +71,16 @@ static struct member_status show_self(const struct node *node)
     return member;
 }
 
+/* raft knows more of the leader than its last status heartbeat does. */
+static void show_as_leader(const struct node *node, struct member_status *member)
+{
+    member->state = MEMBER_LEADER;
+    member->term = node->leadership.term;
+    memcpy(member->voted_for, member->name, sizeof member->voted_for);
+    if (member->commit_index < node->raft.commit_index)
+        member->commit_index = node->raft.commit_index;
+}
+
 static struct member_status show_neighbour(const struct node *node,
                                            const struct neighbour *neighbour)
 {
@@ -78,18 +94,35 @@ static struct member_status show_neighbour(const struct node *node,
     member.messages_in = link.messages_in;
     member.messages_out = link.messages_out;
     member.has_clock = node_clock_ahead(node, neighbour->id, &member.clock_ahead_ms);
-    /* raft knows of a new leader before its next status heartbeat arrives. */
+    snprintf(member.name, sizeof member.name, "%s", neighbour->name);
+    snprintf(member.address, sizeof member.address, "%s", neighbour->address);
+    member.keeps_up =
+        neighbour->keeps_up && neighbour_is_up(neighbour) && member.state != MEMBER_CATCHING_UP;
     if (member.state == MEMBER_LEADER) member.state = MEMBER_FOLLOWER;
-    if (neighbour->id == node->leadership.leader) member.state = MEMBER_LEADER;
+    if (neighbour->id == node->leadership.leader) show_as_leader(node, &member);
+    if (member.last_index < member.commit_index) member.last_index = member.commit_index;
     if (!neighbour_is_up(neighbour)) {
         member.state = MEMBER_AWAY;
         member.is_disk_full = member.is_files_full = member.is_copy = false;
         member.is_map_low = member.is_map_full = member.is_disk_slow = member.has_rival = false;
         member.is_elsewhere = node_is_elsewhere(node, neighbour->id);
     }
-    snprintf(member.name, sizeof member.name, "%s", neighbour->name);
-    snprintf(member.address, sizeof member.address, "%s", neighbour->address);
     return member;
+}
+
+static void show_failover(const struct node *node, struct cluster_status *status)
+{
+    const struct neighbour *leader = heartbeats_know(&node->heartbeats, node->leadership.leader);
+    if (node_leads(node)) {
+        status->failover = node_own_heartbeat(node).failover;
+    } else if (leader != NULL && leader->last.failover.term == status->term) {
+        status->failover = leader->last.failover;
+        status->failover.age_ms += clock_ms() - leader->heard_ms;
+    }
+    snprintf(status->old_leader, sizeof status->old_leader, "%s",
+             node_name_of(node, status->failover.old_leader));
+    snprintf(status->unreached_leader, sizeof status->unreached_leader, "%s",
+             node_name_of(node, node_unreached_leader(node)));
 }
 
 static void show_raft(const struct node *node, struct cluster_status *status)
@@ -170,15 +203,21 @@ static uint64_t id_of(const struct node *node, const struct member_status *membe
 static void show_troubles(const struct node *node, struct cluster_status *status)
 {
     uint64_t ids[MEMBERS_MAX];
+    struct heartbeat own = node_own_heartbeat(node);
     for (size_t i = 0; i < status->members_count; i++)
         ids[i] = id_of(node, &status->members[i]);
     for (size_t i = 0; i < status->members_count; i++) {
         struct member_status *member = &status->members[i];
+        const struct neighbour *other = heartbeats_know(&node->heartbeats, ids[i]);
+        const struct heartbeat *reported = other == NULL ? &own : &other->last;
+        if (member->state == MEMBER_AWAY) reported = NULL;
         member->is_silent = member->state == MEMBER_AWAY && node_runs(node, ids[i]);
         member->is_still = node_is_stuck(node, ids[i]);
         for (size_t k = 0; k < status->members_count; k++) {
             bool is_missed = k != i && node_runs(node, ids[k]) && !node_hears(node, ids[i], ids[k]);
             if (is_missed) member->unheard |= (uint32_t)1 << k;
+            if (reported != NULL && heartbeat_hears(reported, ids[k]))
+                member->hears |= (uint32_t)1 << k;
         }
     }
 }
@@ -207,6 +246,7 @@ void node_status(const struct node *node, struct cluster_status *status)
     show_format(node, status);
     if (node->raft_is_open) {
         show_raft(node, status);
+        show_failover(node, status);
         node_gap_status(node, status);
         node_rivals_status(node, status);
     }

@@ -20,25 +20,30 @@ enum member_state {
  *
  * field, name in /status, name on the page ("" = not shown), unit, is it shown for a member that is
  * away? */
-#define MEMBER_FIGURES(X)                                          \
-    X(applied_index, "applied_index", "", FIGURE_COUNT, true)      \
-    X(number, "number", "Applied", FIGURE_COUNT, true)             \
-    X(behind, "behind", "Behind by", FIGURE_COUNT, true)           \
-    X(browsers, "browsers", "Browsers", FIGURE_COUNT, false)       \
-    X(disk_bytes, "disk_bytes", "Disk", FIGURE_BYTES, true)        \
-    X(files_bytes, "files_bytes", "Files", FIGURE_BYTES, true)     \
-    X(files_lost, "files_lost", "", FIGURE_COUNT, true)            \
-    X(files_mended, "files_mended", "", FIGURE_COUNT, false)       \
-    X(backup_lacks, "backup_lacks_bytes", "", FIGURE_BYTES, false) \
-    X(pushes_sent, "pushes_sent", "", FIGURE_COUNT, false)         \
-    X(pushes_failed, "pushes_failed", "", FIGURE_COUNT, false)     \
+#define MEMBER_FIGURES(X)                                            \
+    X(term, "term", "Term", FIGURE_COUNT, true)                      \
+    X(last_index, "last_index", "Log ends at", FIGURE_COUNT, true)   \
+    X(commit_index, "commit_index", "Committed", FIGURE_COUNT, true) \
+    X(applied_index, "applied_index", "", FIGURE_COUNT, true)        \
+    X(number, "number", "Last event", FIGURE_COUNT, true)            \
+    X(behind, "behind", "Behind by", FIGURE_COUNT, true)             \
+    X(browsers, "browsers", "Browsers", FIGURE_COUNT, false)         \
+    X(disk_bytes, "disk_bytes", "Disk", FIGURE_BYTES, true)          \
+    X(files_bytes, "files_bytes", "Files", FIGURE_BYTES, true)       \
+    X(files_lost, "files_lost", "", FIGURE_COUNT, true)              \
+    X(files_mended, "files_mended", "", FIGURE_COUNT, false)         \
+    X(backup_lacks, "backup_lacks_bytes", "", FIGURE_BYTES, false)   \
+    X(pushes_sent, "pushes_sent", "", FIGURE_COUNT, false)           \
+    X(pushes_failed, "pushes_failed", "", FIGURE_COUNT, false)       \
+    X(commit_p99_us, "commit_p99_us", "", FIGURE_COUNT, false)       \
     X(uptime_ms, "uptime_seconds", "Up", FIGURE_DURATION, false)
 
 enum figure_unit { FIGURE_COUNT, FIGURE_BYTES, FIGURE_DURATION /* ms; seconds in /status */ };
 
 struct member_status {
     char name[NODE_NAME_MAX + 1], address[ADDRESS_MAX + 1], http[URL_MAX + 1], version[16];
-    bool is_voter; /* false: a stand-by */
+    char voted_for[NODE_NAME_MAX + 1]; /* in its term; empty: nobody, or unknown */
+    bool is_voter;                     /* false: a stand-by */
     bool is_self;
     enum member_state state;
     bool known;       /* it has reported its status; if not, the numbers below are 0 */
@@ -61,8 +66,24 @@ struct member_status {
     bool is_copy;           /* its directory may be an old copy, so it does not vote yet */
     bool is_silent;         /* away for this node, but other nodes hear it */
     uint32_t unheard;       /* bit i: it does not hear members[i], which is running */
+    uint32_t hears;         /* bit i: it heard members[i] at its last report; 0 if it is away */
+    bool keeps_up;          /* its last report lacked only events that were still on their way */
     bool has_clock;         /* clock_ahead_ms is known */
     int64_t clock_ahead_ms; /* its wall clock minus ours */
+};
+
+#define SPAN_UNKNOWN UINT32_MAX
+
+/* How a leader's term began, as that leader measured it (health/node_failover.h). The three spans
+ * count from the old leader's last message, and each may be SPAN_UNKNOWN. */
+struct failover {
+    uint64_t term;       /* 0: nothing is known */
+    uint64_t old_leader; /* raft id; 0: unknown */
+    bool is_handover;    /* the old leader gave leadership away */
+    uint32_t noticed_ms; /* until the new leader gave the old one up */
+    uint32_t elected_ms; /* until it had the votes */
+    uint32_t written_ms; /* until a quorum had stored its first entry */
+    uint64_t age_ms;     /* since the election */
 };
 
 struct cluster_status {
@@ -94,6 +115,10 @@ struct cluster_status {
     size_t rivals_count;
     bool is_changing;               /* a change of the members is under way */
     char leader[NODE_NAME_MAX + 1]; /* empty: none known */
+    /* The leader that other nodes follow while this node has none; empty: none. */
+    char unreached_leader[NODE_NAME_MAX + 1];
+    struct failover failover;           /* of the present leader */
+    char old_leader[NODE_NAME_MAX + 1]; /* the name of failover.old_leader; empty: unknown */
     char voted_for[NODE_NAME_MAX + 1];
     bool is_leader;
     bool is_ready; /* leads and accepts commands, or follows and is up to date */
@@ -138,5 +163,7 @@ struct cluster_event { /* a line of "What happened" */
     enum cluster_event_kind kind;
     char node[NODE_NAME_MAX + 1];
     uint64_t term;
-    uint64_t took_ms; /* of an election: since the old leader fell silent; 0: unknown */
+    uint64_t took_ms;         /* of an election: since the old leader fell silent; 0: unknown */
+    struct failover failover; /* of an election, once its winner has reported it */
+    char old_leader[NODE_NAME_MAX + 1]; /* the name of failover.old_leader; empty: unknown */
 };

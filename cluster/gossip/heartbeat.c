@@ -100,6 +100,34 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_u64(out, mine->log_end.term);
     wire_put_u64(out, mine->log_end.index);
     wire_put_u64(out, mine->backup_lacks);
+    wire_put_u64(out, mine->commit_index);
+    wire_put_u64(out, mine->voted_for);
+    wire_put_u32(out, mine->contact_ms);
+    wire_put_u32(out, mine->commit_p99_us);
+    wire_put_u64(out, mine->failover.term);
+    wire_put_u64(out, mine->failover.old_leader);
+    wire_put_u8(out, mine->failover.is_handover);
+    wire_put_u32(out, mine->failover.noticed_ms);
+    wire_put_u32(out, mine->failover.elected_ms);
+    wire_put_u32(out, mine->failover.written_ms);
+    wire_put_u64(out, mine->failover.age_ms);
+}
+
+/* The fields that release 0.3.0 does not send. */
+static void take_newest_fields(struct wire *wire, struct heartbeat *heartbeat)
+{
+    heartbeat->backup_lacks = wire_get_u64(wire);
+    heartbeat->commit_index = wire_get_u64(wire);
+    heartbeat->voted_for = wire_get_u64(wire);
+    heartbeat->contact_ms = wire_get_u32(wire);
+    heartbeat->commit_p99_us = wire_get_u32(wire);
+    heartbeat->failover.term = wire_get_u64(wire);
+    heartbeat->failover.old_leader = wire_get_u64(wire);
+    heartbeat->failover.is_handover = wire_get_u8(wire) != 0;
+    heartbeat->failover.noticed_ms = wire_get_u32(wire);
+    heartbeat->failover.elected_ms = wire_get_u32(wire);
+    heartbeat->failover.written_ms = wire_get_u32(wire);
+    heartbeat->failover.age_ms = wire_get_u64(wire);
 }
 
 /* The fields that release 0.2.0 does not send. */
@@ -116,7 +144,6 @@ static void take_newer_fields(struct wire *wire, struct heartbeat *heartbeat)
     heartbeat->pushes_failed = wire_get_u64(wire);
     heartbeat->log_end.term = wire_get_u64(wire);
     heartbeat->log_end.index = wire_get_u64(wire);
-    if (wire->rest.len > 0) heartbeat->backup_lacks = wire_get_u64(wire);
 }
 
 static void take_text(char *out, size_t size, struct slice text)
@@ -129,7 +156,7 @@ static void take_text(char *out, size_t size, struct slice text)
 int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
 {
     struct wire wire = wire_of(body);
-    struct heartbeat heartbeat = {.number = wire_get_u64(&wire)};
+    struct heartbeat heartbeat = {.number = wire_get_u64(&wire), .contact_ms = SPAN_UNKNOWN};
     heartbeat.applied_index = wire_get_u64(&wire);
     heartbeat.term = wire_get_u64(&wire);
     heartbeat.leader = wire_get_u64(&wire);
@@ -146,6 +173,7 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
     heartbeat.format = wire_get_u8(&wire);
     wire_copy(&wire, &heartbeat.digest, sizeof heartbeat.digest);
     heartbeat.stored_index = wire_get_u64(&wire);
+    heartbeat.commit_index = heartbeat.stored_index; /* earlier releases send no better figure */
     struct progress_mark recalled = {.term = wire_get_u64(&wire)};
     recalled.stored = wire_get_u64(&wire);
     heartbeat.wall_ms = (int64_t)wire_get_u64(&wire);
@@ -155,6 +183,7 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
     for (size_t i = 0; !wire.failed && i < heartbeat.hears_count; i++)
         heartbeat.hears[i] = wire_get_u64(&wire);
     if (wire.rest.len > 0) take_newer_fields(&wire, &heartbeat);
+    if (wire.rest.len > 0) take_newest_fields(&wire, &heartbeat);
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
     take_text(heartbeat.version, sizeof heartbeat.version, version);
     take_text(heartbeat.http, sizeof heartbeat.http, http);
@@ -170,6 +199,13 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
         from->rtt_ms = (double)(now_ns - echo_ns - held_ns) / 1e6;
     }
     return 0;
+}
+
+bool heartbeat_hears(const struct heartbeat *heartbeat, uint64_t id)
+{
+    for (size_t i = 0; i < heartbeat->hears_count; i++)
+        if (heartbeat->hears[i] == id) return true;
+    return false;
 }
 
 bool neighbour_silent(const struct neighbour *neighbour, bool is_gone, uint64_t now_ms)

@@ -16,6 +16,9 @@
  *          | hears u8, then a raft id u64 each | last backup ms u64 | files: lacks from u64,
  *          newest u64, bytes u64, lost u64, mended u64, is full u8 | pushes: sent u64, failed u64
  *          | end of the log: term u64, index u64 | bytes lacking for the next backup u64
+ *          | commit index u64 | voted for u64 | leader contact ms u32 | commit p99 us u32
+ *          | failover: term u64, old leader u64, is handover u8, noticed ms u32, elected ms u32,
+ *          written ms u32, age ms u64
  *
  * Release 0.2.0 ends before the last backup, and 0.3.0 after the end of the log. New fields go to
  * the end.
@@ -70,6 +73,11 @@ struct heartbeat { /* a node's status */
     uint64_t pushes_sent, pushes_failed; /* since its process started */
     struct log_end log_end;              /* zeros from release 0.2.0 */
     uint64_t backup_lacks;               /* bytes that its disk lacks for the next backup */
+    uint64_t commit_index;
+    uint64_t voted_for;       /* raft id; 0: nobody, or unknown */
+    uint32_t contact_ms;      /* since it heard a leader; may be SPAN_UNKNOWN */
+    uint32_t commit_p99_us;   /* of the commands sent to it in its last second; 0: none */
+    struct failover failover; /* zeros unless it leads */
 };
 
 struct neighbour { /* what we know of another node */
@@ -78,6 +86,7 @@ struct neighbour { /* what we know of another node */
     char address[ADDRESS_MAX + 1]; /* host:port */
     bool is_known; /* we have had a status heartbeat from it since this process started */
     bool is_away;
+    bool keeps_up;     /* as in struct member_status */
     uint64_t heard_ms; /* clock_ms of its last heartbeat, or of when we began to wait for one */
     struct heartbeat last;
     double rtt_ms;                 /* NaN = not measured */
@@ -125,6 +134,9 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
                       const struct progress_mark *reached, uint64_t now_ns);
 /* Returns 0, or ERR_FORMAT without changing anything. */
 int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns);
+
+/* Did the sender hear this node? */
+bool heartbeat_hears(const struct heartbeat *heartbeat, uint64_t id);
 
 /* Does it count as away? `is_gone` means that there is no link from it, and that it rejects
  * connections. */

@@ -32,6 +32,11 @@ void node_set_backup_lacks(struct node *node, uint64_t bytes)
     node->own.backup_lacks = bytes;
 }
 
+void node_set_commit_p99(struct node *node, uint32_t us)
+{
+    node->own.commit_p99_us = us;
+}
+
 void node_note_backup(struct node *node, int64_t at_ms)
 {
     /* The first time is kept in any case, because the clock may not be set yet after a boot. */
@@ -53,6 +58,8 @@ struct heartbeat node_own_heartbeat(const struct node *node)
                                   .wall_ms = clock_wall_ms(),
                                   .files = node->files.own,
                                   .backup_lacks = node->own.backup_lacks,
+                                  .contact_ms = SPAN_UNKNOWN,
+                                  .commit_p99_us = node->own.commit_p99_us,
                                   .pushes_sent = node->own.pushes_sent,
                                   .pushes_failed = node->own.pushes_failed,
                                   .last_backup_at_ms = node_last_backup(node)};
@@ -65,7 +72,10 @@ struct heartbeat node_own_heartbeat(const struct node *node)
         heartbeat.log_end = node_log_end(node);
         heartbeat.applied_index = fsm_decided(&node->fsm);
         heartbeat.term = raft_current_term(&node->raft);
+        heartbeat.commit_index = raft_commit_index(&node->raft);
+        heartbeat.voted_for = raft_voted_for(&node->raft);
         heartbeat.leader = node->leadership.leader;
+        node_failover_report(node, &heartbeat);
         heartbeat.state = (uint8_t)node->raft.state;
         if (node->guard.has_gap) heartbeat.flags |= HEARTBEAT_CATCHING_UP;
         if (node->guard.is_disk_full) heartbeat.flags |= HEARTBEAT_DISK_FULL;
@@ -113,8 +123,12 @@ int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
     struct neighbour *neighbour = heartbeats_find(&node->heartbeats, frame->peer);
     if (neighbour == NULL) return 0;
     uint8_t before = neighbour->last.flags;
+    struct failover known = neighbour->last.failover;
     int rv = heartbeat_decode(neighbour, frame->body, clock_ns());
     if (rv != 0) return rv;
+    const struct failover *told = &neighbour->last.failover;
+    bool has_news = told->term != known.term || told->written_ms != known.written_ms;
+    neighbour->keeps_up = neighbour->last.number >= node->own.due_number;
     node_history_heard(node, neighbour);
     node_note_backup(node, neighbour->last.last_backup_at_ms);
     bool is_back = neighbour->is_away;
@@ -128,7 +142,7 @@ int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
         bool is_behind = (neighbour->last.flags & HEARTBEAT_CATCHING_UP) != 0;
         node_event(node, is_behind ? CLUSTER_CATCHING_UP : CLUSTER_CAUGHT_UP, neighbour->name, 0);
     }
-    if (is_back || is_other) node_changed(node);
+    if (is_back || is_other || has_news) node_changed(node);
     return 0;
 }
 
@@ -158,8 +172,14 @@ void node_heartbeats_tick(struct node *node, uint64_t now_ms)
     find_silent_nodes(node, now_ms);
     if (!is_due(&node->own.sent_ms, now_ms, HEARTBEAT_EVERY_MS)) return;
     struct heartbeat mine = node_own_heartbeat(node);
-    for (size_t i = 0; i < node->heartbeats.count; i++)
-        send_heartbeat(node, &mine, &node->heartbeats.neighbours[i]);
+    node->own.due_number = node->own.newest_number;
+    node->own.newest_number = mine.number;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (other->last.number > node->own.newest_number)
+            node->own.newest_number = other->last.number;
+        send_heartbeat(node, &mine, other);
+    }
 }
 
 void node_set_browsers(struct node *node, uint64_t browsers, uint64_t disk_bytes)

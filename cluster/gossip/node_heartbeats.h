@@ -10,6 +10,9 @@ struct own_status {   /* only node_heartbeats.c changes it */
     uint64_t sent_ms; /* when the last status heartbeat was sent */
     uint64_t browsers, disk_bytes, pushes_sent, pushes_failed;
     uint64_t backup_lacks;
+    uint32_t commit_p99_us; /* as in struct heartbeat */
+    uint64_t newest_number; /* the newest event of any node at sent_ms */
+    uint64_t due_number;    /* the same one heartbeat earlier: every node should have it by now */
     int64_t last_backup_at_ms; /* may be in the future: read it with node_last_backup */
 };
 
@@ -19,6 +22,9 @@ void node_heartbeats_tick(struct node *node, uint64_t now_ms);
  * one. */
 void node_greet(struct node *node, uint64_t peer);
 int node_on_heartbeat(struct node *node, const struct rpc_frame *frame);
+
+/* Sets this node's figure of the last second, for the status of all nodes. */
+void node_set_commit_p99(struct node *node, uint32_t us);
 
 /* A good backup was made at this time. Each node keeps the latest one, and sends it to the others
  * in its status heartbeats. */

@@ -105,13 +105,6 @@ bool node_is_elsewhere(const struct node *node, uint64_t id)
 
 /* ---- deaf ---- */
 
-static bool names(const struct heartbeat *heartbeat, uint64_t id)
-{
-    for (size_t i = 0; i < heartbeat->hears_count; i++)
-        if (heartbeat->hears[i] == id) return true;
-    return false;
-}
-
 bool node_runs(const struct node *node, uint64_t id)
 {
     struct mesh_peer_status link;
@@ -123,7 +116,7 @@ bool node_runs(const struct node *node, uint64_t id)
     if (node->problems.looked_ms - other->heard_ms < SILENT_MS) return false;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *third = &node->heartbeats.neighbours[i];
-        if (neighbour_is_up(third) && names(&third->last, id)) return true;
+        if (neighbour_is_up(third) && heartbeat_hears(&third->last, id)) return true;
     }
     return mesh_peer_status(node->links, id, &link) && link.is_up && !link.is_heard;
 }
@@ -135,10 +128,10 @@ static bool hears_now(const struct node *node, uint64_t listener_id, uint64_t sp
                            *other = heartbeats_know(&node->heartbeats, speaker_id);
     if (listener_id == node->id) return other == NULL || neighbour_is_up(other);
     if (listener == NULL) return true;
-    if (neighbour_is_up(listener)) return names(&listener->last, speaker_id);
+    if (neighbour_is_up(listener)) return heartbeat_hears(&listener->last, speaker_id);
     /* Without status heartbeats from the listener, assume that the link works in both directions
      * or in none. */
-    return other == NULL || !neighbour_is_up(other) || names(&other->last, listener_id);
+    return other == NULL || !neighbour_is_up(other) || heartbeat_hears(&other->last, listener_id);
 }
 
 bool node_are_in_touch(const struct node *node, uint64_t one_id, uint64_t other_id)

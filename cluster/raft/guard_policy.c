@@ -115,7 +115,9 @@ void guard_after_step(struct guard *guard)
     update_readiness(guard);
     if (raft->state == RAFT_LEADER) guard_note_leader(guard, raft->id, raft->current_term);
     raft_leader(raft, &leader, &address);
-    if (has_silent_leader(guard)) leader = 0;
+    /* A follower that votes in a handover enters the new term, but raft keeps its old leader. */
+    bool is_of_term = guard->heard_from == leader && guard->heard_term == raft->current_term;
+    if (has_silent_leader(guard) || !is_of_term) leader = 0;
     back_off(guard, leader);
     struct guard_picture now = {.state = raft->state,
                                 .term = raft->current_term,

@@ -14,6 +14,7 @@
 static const char *const health_words[] = {[HEALTH_OK] = "ok",
                                            [HEALTH_DEGRADED] = "degraded",
                                            [HEALTH_ELECTING] = "electing",
+                                           [HEALTH_CUT_OFF] = "degraded", /* as the others report */
                                            [HEALTH_NO_MAJORITY] = "no_majority"};
 static const char *const state_words[] = {[MEMBER_AWAY] = "away",
                                           [MEMBER_FOLLOWER] = "follower",
@@ -101,6 +102,7 @@ static void add_cluster(struct buf *out, const struct report *report,
     json_add_text(out, "health", slice_from(health_words[overview->health]));
     add_summary(out, report, view);
     add_word_or_null(out, "leader", cluster->leader);
+    add_word_or_null(out, "unreached_leader", cluster->unreached_leader);
     json_add_u64(out, "term", cluster->term);
     json_add_u64(out, "voters", cluster->voters);
     json_add_u64(out, "voters_up", cluster->voters_up);
@@ -229,6 +231,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
                     (unit) == FIGURE_DURATION ? member->field / 1000 : member->field);
     MEMBER_FIGURES(ADD_FIGURE)
 #undef ADD_FIGURE
+    add_word_or_null(out, "voted_for", member->voted_for);
     json_add_double(out, "rtt_ms", is_up && !member->is_self ? member->rtt_ms : (double)NAN, 3);
     add_word_or_null(out, "version", view->is_trusted ? member->version : NULL);
     json_add_bool(out, "disk_full", member->is_disk_full);
@@ -245,14 +248,14 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
         json_add_null(out, "clock_ahead_ms");
 }
 
-/* Lists the running nodes whose messages do not reach this member. */
-static void add_unreached_by(struct buf *out, const struct cluster_status *cluster,
-                             uint32_t unheard)
+/* Lists the members whose bits are in `set`. */
+static void add_names(struct buf *out, const char *key, const struct cluster_status *cluster,
+                      uint32_t set)
 {
-    json_add_key(out, "unreached_by");
+    json_add_key(out, key);
     buf_add_char(out, '[');
     for (size_t i = 0; i < cluster->members_count; i++)
-        if ((unheard >> i & 1) != 0) json_add_text(out, NULL, slice_from(cluster->members[i].name));
+        if ((set >> i & 1) != 0) json_add_text(out, NULL, slice_from(cluster->members[i].name));
     buf_add_char(out, ']');
 }
 
@@ -263,7 +266,8 @@ static void add_members(struct buf *out, const struct cluster_status *cluster,
     buf_add_char(out, '[');
     for (size_t i = 0; i < cluster->members_count; i++) {
         add_member(out, cluster, &cluster->members[i], view);
-        add_unreached_by(out, cluster, cluster->members[i].unheard);
+        add_names(out, "unreached_by", cluster, cluster->members[i].unheard);
+        add_names(out, "hears", cluster, cluster->members[i].hears);
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
@@ -305,6 +309,23 @@ static void add_figures(struct buf *out, const struct report *report)
     buf_add_char(out, '}');
 }
 
+static void add_failover(struct buf *out, const struct cluster_event *event)
+{
+    const struct failover *failover = &event->failover;
+    if (failover->term == 0) {
+        json_add_null(out, "failover");
+        return;
+    }
+    json_open(out, "failover");
+    add_word_or_null(out, "old_leader", event->old_leader);
+    json_add_bool(out, "handed_over", failover->is_handover);
+    add_u64_or_null(out, "noticed_ms", failover->noticed_ms != SPAN_UNKNOWN, failover->noticed_ms);
+    add_u64_or_null(out, "elected_ms", failover->elected_ms != SPAN_UNKNOWN, failover->elected_ms);
+    add_u64_or_null(out, "first_write_ms", failover->written_ms != SPAN_UNKNOWN,
+                    failover->written_ms);
+    buf_add_char(out, '}');
+}
+
 static void add_happened(struct buf *out, const struct report *report)
 {
     static const char *const words[] = {[CLUSTER_ELECTED] = "elected",
@@ -332,6 +353,7 @@ static void add_happened(struct buf *out, const struct report *report)
         if (event->kind == CLUSTER_ELECTED) {
             json_add_u64(out, "term", event->term);
             add_u64_or_null(out, "took_ms", event->took_ms != 0, event->took_ms);
+            add_failover(out, event);
         }
         buf_add_char(out, '}');
     }

@@ -14,6 +14,7 @@ enum health health_of(const struct cluster_status *cluster)
 {
     struct quorum quorum = quorum_of(cluster);
     if (cluster->voters_up * 2 <= cluster->voters || !quorum.goes_on) return HEALTH_NO_MAJORITY;
+    if (cluster->unreached_leader[0] != '\0') return HEALTH_CUT_OFF;
     if (cluster->leader[0] == '\0') return HEALTH_ELECTING;
     bool is_well = cluster->voters_up == cluster->voters && quorum.may_fail == quorum.designed;
     return is_well && !quorum.has_warning ? HEALTH_OK : HEALTH_DEGRADED;
@@ -143,6 +144,13 @@ static void add_forming(char out[HEALTH_SUMMARY_MAX], const struct cluster_statu
         add(out, ": %s", cluster->waiting_reason);
 }
 
+static const char *own_name(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].is_self) return cluster->members[i].name;
+    return "This node";
+}
+
 void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster,
                     bool is_trusted)
 {
@@ -163,6 +171,9 @@ void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *c
             "node to the new cluster with an empty directory. To keep this cluster instead, stop "
             "the new one and restart this node.",
             cluster->superseded_by);
+    } else if (cluster->unreached_leader[0] != '\0') {
+        add(out, "%s cannot reach the leader, %s. Nothing can be sent here, but other nodes go on.",
+            own_name(cluster), cluster->unreached_leader);
     } else if (is_alone && cluster->members[0].is_map_full) {
         add(out, "This is the only node, and it has reached store.map_size. Nothing can be sent "
                  "until you raise it and restart the node.");
@@ -185,6 +196,7 @@ void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *c
                 voters_word(cluster));
             if (quorum_of(cluster).has_warning) add_causes(out, cluster);
             return;
+        case HEALTH_CUT_OFF:
         case HEALTH_NO_MAJORITY:
         default: add_why_stuck(out, cluster); return;
         }

@@ -5,6 +5,7 @@
 
 /* HEALTH_OK: all voters are up, and as many may fail as in a healthy cluster of this size.
  *            No member needs the operator.
+ * HEALTH_CUT_OFF: other nodes follow a leader that this node cannot reach.
  * HEALTH_NO_MAJORITY: no messages can be sent. See cluster/health/quorum.h. */
 enum health health_of(const struct cluster_status *cluster);
 /* Describes the cluster: "All 3 nodes are up. Any one may fail." Counts only voters. With

@@ -1,6 +1,9 @@
-/* The cluster page: a card for each node, curves, and recent events. */
+/* The cluster page: a drawing of the nodes and their links, the last failover, a card for each
+ * node, charts, and recent events. */
 #include <inttypes.h>
 #include <math.h>
+#include <stdarg.h>
+#include <stdio.h>
 
 #include "base/mem.h"
 #include "pages/pages.h"
@@ -13,7 +16,15 @@ enum {
     TILES = 4,
     CURVE_WIDTH = 200,
     CURVE_HEIGHT = 40,
-    CURVE_TOP = 4, /* space above the highest value */
+    RATE_FRESH_S = 3, /* an older rate is not shown as the present one */
+    MAP_X = 190,      /* the centre of the drawing; cluster.heex has its size and that of a node */
+    MAP_Y = 140,
+    MAP_RADIUS_X = 132,
+    MAP_RADIUS_Y = 108,
+    MAP_FULL_SIZE = 5, /* more nodes are drawn smaller */
+    MAP_NAME_MAX = 13, /* characters that fit */
+    LINKS_MAX = MEMBERS_MAX * (MEMBERS_MAX - 1) / 2,
+    STEPS = 3,
     EVENT_OLD_MS = 12 * 3600 * 1000
 };
 
@@ -24,22 +35,34 @@ struct cluster_figure {
 };
 
 #define COUNT_FIGURE(field, json, label, unit, is_lasting) +1
-enum { FIGURES_MAX = 1 MEMBER_FIGURES(COUNT_FIGURE) }; /* and the round trip */
+enum { FIGURES_MAX = 3 MEMBER_FIGURES(COUNT_FIGURE) }; /* and vote, links, round trip */
 #undef COUNT_FIGURE
 
 struct cluster_node {
     struct slice name, address, role, classes, dot, heading;
     struct cluster_figure *figures;
     size_t figures_count;
+    int x, y; /* in the drawing */
+    struct slice transform, shape, short_name, short_role, log;
+};
+
+struct cluster_link {
+    int x1, y1, x2, y2;
+    const char *classes;
+};
+
+struct cluster_step { /* of a failover */
+    struct slice label, value;
+    struct slice x, width; /* of its bar */
 };
 
 struct cluster_tile {
     struct slice label, value;
-    struct html curve; /* content of the svg element */
+    struct slice path, top, description; /* `top` is the end of the vertical axis */
 };
 
 struct cluster_happening {
-    struct slice time, node, summary;
+    struct slice time, node, summary, steps;
 };
 
 struct cluster_shared {
@@ -49,7 +72,12 @@ struct cluster_shared {
     bool has_status;
     struct cluster_node *nodes; /* in sidebar.arena, as `events` is */
     struct cluster_happening *events;
-    size_t nodes_count, events_count;
+    struct cluster_link links[LINKS_MAX];
+    size_t nodes_count, events_count, links_count;
+    struct cluster_happening failover; /* the last one that has steps */
+    struct cluster_step steps[STEPS];
+    size_t steps_count;
+    struct slice stopped, axis_middle, axis_end;
     struct cluster_tile tiles[TILES];
     size_t tiles_count;
 };
@@ -76,6 +104,25 @@ static void cluster_shared_free(void *shared_at)
     mem_free(shared);
 }
 
+/* Returns a text that lives until the next overview. */
+__attribute__((format(printf, 2, 3))) static struct slice text_of(struct cluster_shared *shared,
+                                                                  const char *format, ...)
+{
+    char text[OVERVIEW_EVENT_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    return arena_keep(&shared->sidebar.arena, slice_from(text));
+}
+
+/* Returns the end of an axis: the first of 1, 2, 4, 6, 8, 10, 20, ... that is at least `value`. */
+static double axis_end(double value)
+{
+    double unit = pow(10, floor(log10(fmax(value, 1))));
+    return value <= unit ? unit : 2 * unit * ceil(value / (2 * unit));
+}
+
 /* ---- nodes ---- */
 
 /* Adds "catching up, 83 %". Never shows 100, because then the node has caught up. */
@@ -93,19 +140,33 @@ static bool is_unreached(const struct member_status *node)
     return node->state != MEMBER_AWAY && node->unheard != 0;
 }
 
+static const char *short_role_of(const struct overview *overview, const struct member_status *node)
+{
+    if (strcmp(node->name, overview->unreached_leader) == 0) return "leader";
+    if (node->state == MEMBER_LEADER) return "leader";
+    if (node->state == MEMBER_AWAY) return node->is_silent ? "out of reach" : "away";
+    if (node->state == MEMBER_CATCHING_UP) return "catching up";
+    /* raft makes a node a candidate even if nobody hears it, or all others have a leader. */
+    bool is_alone = node->hears == 0 && overview->nodes_count > 1;
+    bool has_none = node->is_self && overview->leader[0] == '\0';
+    if (has_none && (is_alone || overview->unreached_leader[0] != '\0')) return "no leader";
+    if (node->state == MEMBER_CANDIDATE) return "candidate";
+    return node->is_voter ? "follower" : "stand-by";
+}
+
 static struct slice role_of(struct cluster_shared *shared, const struct member_status *node,
                             struct buf *scratch)
 {
-    switch (node->state) {
-    case MEMBER_LEADER: buf_add(scratch, slice_of("leader")); break;
-    case MEMBER_CATCHING_UP: add_progress(node, scratch); break;
-    case MEMBER_AWAY:
-        buf_add(scratch, slice_of("away for "));
+    const struct overview *overview = shared->sidebar.overview;
+    if (node->state == MEMBER_CATCHING_UP)
+        add_progress(node, scratch);
+    else
+        buf_add(scratch, slice_from(short_role_of(overview, node)));
+    if (strcmp(node->name, overview->unreached_leader) == 0) {
+        buf_add(scratch, slice_of(", out of reach"));
+    } else if (node->state == MEMBER_AWAY) {
+        buf_add(scratch, slice_of(" for "));
         when_add_duration(scratch, node->away_ms);
-        break;
-    case MEMBER_FOLLOWER:
-    case MEMBER_CANDIDATE:
-    default: buf_add(scratch, node->is_voter ? slice_of("follower") : slice_of("stand-by")); break;
     }
     if (node->is_disk_full)
         buf_add(scratch, slice_of(", disk full"));
@@ -142,6 +203,16 @@ static void add_value(struct buf *out, uint64_t value, enum figure_unit unit)
     }
 }
 
+/* Says in words what the drawing shows as links. */
+static void add_heard(struct buf *out, const struct overview *overview, uint32_t hears)
+{
+    if (hears == 0 && overview->nodes_count > 1) buf_add(out, slice_of("nobody"));
+    for (size_t i = 0; i < overview->nodes_count; i++) {
+        if ((hears >> i & 1) != 0)
+            buf_printf(out, "%s%s", out->len == 0 ? "" : ", ", overview->nodes[i].name);
+    }
+}
+
 static void make_node(struct cluster_shared *shared, struct cluster_node *card,
                       const struct member_status *node, struct buf *scratch)
 {
@@ -155,8 +226,11 @@ static void make_node(struct cluster_shared *shared, struct cluster_node *card,
                    : is_away                    ? slice_of("card down")
                                                 : slice_of("card"),
         .figures = arena_take(&shared->sidebar.arena, FIGURES_MAX * sizeof *card->figures)};
-    buf_printf(scratch, "n-%s", node->name);
-    card->heading = arena_move(&shared->sidebar.arena, scratch);
+    card->heading = text_of(shared, "n-%s", node->name);
+    if (!is_away) add_heard(scratch, shared->sidebar.overview, node->hears);
+    add_figure(shared, card, "Hears", scratch);
+    buf_add(scratch, slice_from(node->voted_for));
+    add_figure(shared, card, "Voted for", scratch);
 #define ADD_FIGURE(field, json, label, unit, is_lasting)                              \
     if (known && ((is_lasting) || !is_away)) add_value(scratch, node->field, (unit)); \
     add_figure(shared, card, (label), scratch);                                       \
@@ -168,64 +242,131 @@ static void make_node(struct cluster_shared *shared, struct cluster_node *card,
     add_figure(shared, card, "Round trip", scratch);
 }
 
+/* ---- the drawing ---- */
+
+/* Puts the nodes on an ellipse, clockwise from the top. */
+static void place_node(struct cluster_shared *shared, size_t place)
+{
+    const struct overview *overview = shared->sidebar.overview;
+    const struct member_status *node = &overview->nodes[place];
+    struct cluster_node *card = &shared->nodes[place];
+    double count = (double)overview->nodes_count, angle = 2 * M_PI * (double)place / count;
+    double lowest = -cos(2 * M_PI * floor(count / 2) / count); /* an odd count ends higher */
+    card->x = MAP_X + (int)lround(MAP_RADIUS_X * sin(angle));
+    card->y = MAP_Y + (int)lround(MAP_RADIUS_Y * ((1 - lowest) / 2 - cos(angle)));
+    card->transform = text_of(shared, "translate(%d %d) scale(%.2f)", card->x, card->y,
+                              fmin(1, MAP_FULL_SIZE / count));
+    card->shape = node->state == MEMBER_LEADER ? slice_of("leader")
+                  : node->state == MEMBER_AWAY ? slice_of("down")
+                                               : slice_of("");
+    card->short_name = card->name;
+    if (card->name.len > MAP_NAME_MAX) /* names tend to differ at their end */
+        card->short_name = text_of(shared, "…%s", node->name + card->name.len - MAP_NAME_MAX + 1);
+    const char *role = short_role_of(overview, node);
+    card->short_role = slice_from(role);
+    if (!node->known) return;
+    card->short_role = text_of(shared, "%s, term %" PRIu64, role, node->term);
+    card->log = text_of(shared, "log %" PRIu64 " / %" PRIu64, node->commit_index, node->last_index);
+}
+
+/* Only the ends that this node hears can report on a link. */
+static const char *link_classes(const struct overview *overview, size_t a, size_t b)
+{
+    const struct member_status *one = &overview->nodes[a], *other = &overview->nodes[b];
+    bool one_is_up = one->state != MEMBER_AWAY, other_is_up = other->state != MEMBER_AWAY;
+    if (!one_is_up && !other_is_up) return "wire unknown";
+    if ((one_is_up && (one->hears >> b & 1) == 0) || (other_is_up && (other->hears >> a & 1) == 0))
+        return "wire broken";
+    return one->state == MEMBER_LEADER || other->state == MEMBER_LEADER ? "wire leads" : "wire";
+}
+
+static void make_drawing(struct cluster_shared *shared)
+{
+    shared->links_count = 0;
+    for (size_t a = 0; a < shared->nodes_count; a++) {
+        place_node(shared, a);
+        for (size_t b = 0; b < a; b++) {
+            const struct cluster_node *one = &shared->nodes[a], *other = &shared->nodes[b];
+            shared->links[shared->links_count++] = (struct cluster_link){
+                one->x, one->y, other->x, other->y, link_classes(shared->sidebar.overview, a, b)};
+        }
+    }
+}
+
 /* ---- tiles ---- */
 
-/* Adds the curve's points. A second without a value repeats the previous one. */
-static void add_points(struct buf *out, const float values[OVERVIEW_SPARK])
+/* A second without a value leaves a gap, and a single value is a dot. */
+static void add_path(struct buf *out, const float values[OVERVIEW_SPARK], double top)
 {
-    float highest = 0;
-    float last = 0;
     for (size_t i = 0; i < OVERVIEW_SPARK; i++) {
-        if (!isnan(values[i]) && values[i] > highest) highest = values[i];
-    }
-    for (size_t i = 0; i < OVERVIEW_SPARK; i++) {
-        if (!isnan(values[i])) last = values[i];
-        float share = highest > 0 ? last / highest : 0;
-        buf_printf(out, "%s%.1f,%.1f", i == 0 ? "" : " ",
+        if (isnan(values[i])) continue;
+        bool is_first = i == 0 || isnan(values[i - 1]);
+        buf_printf(out, "%c%.0f %.1f%s", is_first ? 'M' : 'L',
                    (double)(i * CURVE_WIDTH) / (OVERVIEW_SPARK - 1),
-                   CURVE_HEIGHT - 1 - (double)share * (CURVE_HEIGHT - 1 - CURVE_TOP));
+                   CURVE_HEIGHT * (1 - (double)values[i] / top), is_first ? "h0" : "");
     }
 }
 
-static void make_curve(struct cluster_shared *shared, struct cluster_tile *tile,
-                       const float values[OVERVIEW_SPARK], struct buf *scratch)
-{
-    buf_printf(scratch, "<polyline points=\"0,%d ", CURVE_HEIGHT);
-    add_points(scratch, values);
-    buf_printf(scratch,
-               " %d,%d\" fill=\"currentColor\" fill-opacity=\".12\"></polyline><polyline points=\"",
-               CURVE_WIDTH, CURVE_HEIGHT);
-    add_points(scratch, values);
-    buf_add(scratch, slice_of("\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.75\" "
-                              "vector-effect=\"non-scaling-stroke\"></polyline>"));
-    tile->curve.text = arena_move(&shared->sidebar.arena, scratch);
-}
+struct tile_form {
+    const char *label, *unit;
+    int decimals;
+    size_t fresh_s; /* the newest value is shown in large if it is at most this old */
+};
 
-/* Returns the newest value, or NAN if there is none in the curve. */
-static double newest_of(const float values[OVERVIEW_SPARK])
-{
-    for (size_t i = OVERVIEW_SPARK; i > 0; i--) {
-        if (!isnan(values[i - 1])) return (double)values[i - 1];
-    }
-    return NAN;
-}
-
-static void make_tile(struct cluster_shared *shared, const char *label, const char *format,
+static void make_tile(struct cluster_shared *shared, struct tile_form form,
                       const float values[OVERVIEW_SPARK], struct buf *scratch)
 {
     struct cluster_tile *tile = &shared->tiles[shared->tiles_count++];
-    double newest = newest_of(values);
-    *tile = (struct cluster_tile){.label = slice_from(label), .value = slice_of("-")};
-    if (isnan(newest)) return;
-    if (format == NULL)
-        when_add_number(scratch, newest > 0 ? (uint64_t)llround(newest) : 0);
-    else
-        buf_printf(scratch, "%.1f%s", newest, format);
-    tile->value = arena_move(&shared->sidebar.arena, scratch);
-    make_curve(shared, tile, values, scratch);
+    double highest = NAN, newest = NAN;
+    for (size_t i = 0; i < OVERVIEW_SPARK; i++) {
+        highest = fmax(highest, (double)values[i]);
+        if (!isnan(values[i]) && OVERVIEW_SPARK - i <= form.fresh_s) newest = (double)values[i];
+    }
+    double top = axis_end(fmax(highest, 0));
+    add_path(scratch, values, top);
+    *tile = (struct cluster_tile){.label = slice_from(form.label),
+                                  .value = slice_of("-"),
+                                  .path = arena_move(&shared->sidebar.arena, scratch),
+                                  .top = text_of(shared, "%.0f%s", top, form.unit),
+                                  .description = slice_of("No values in the last minute")};
+    if (!isnan(newest)) tile->value = text_of(shared, "%.*f%s", form.decimals, newest, form.unit);
+    if (isnan(highest)) return;
+    tile->description =
+        text_of(shared, "Highest in the last minute: %.*f%s", form.decimals, highest, form.unit);
 }
 
 /* ---- events ---- */
+
+/* Describes the known steps of a failover in the row. The newest failover also gets bars. */
+static void make_steps(struct cluster_shared *shared, struct cluster_happening *row,
+                       const struct failover *failover, struct buf *scratch)
+{
+    static const char *const labels[STEPS] = {"Noticed", "Elected", "First write"};
+    const uint32_t ends[STEPS] = {failover->noticed_ms, failover->elected_ms, failover->written_ms};
+    if (failover->term == 0 || failover->elected_ms == SPAN_UNKNOWN) return;
+    bool is_over = failover->written_ms != SPAN_UNKNOWN, is_newest = shared->steps_count == 0;
+    double begin = 0, total = axis_end(is_over ? failover->written_ms : failover->elected_ms);
+    for (size_t i = 0; i < STEPS; i++) {
+        if (ends[i] == SPAN_UNKNOWN) continue;
+        struct slice value = text_of(shared, "%" PRIu32 " ms", ends[i]);
+        buf_printf(scratch, " %s after %" PRIu32 " ms.", labels[i], ends[i]);
+        if (!is_newest) continue;
+        shared->steps[shared->steps_count++] = (struct cluster_step){
+            .label = slice_from(labels[i]),
+            .value = value,
+            .x = text_of(shared, "%.1f%%", 100 * begin / total),
+            .width = text_of(shared, "%.1f%%", fmax(0.5, 100 * (ends[i] - begin) / total))};
+        begin = ends[i];
+    }
+    row->steps = arena_move(&shared->sidebar.arena, scratch);
+    if (!is_newest) return;
+    shared->failover = *row;
+    shared->axis_middle = text_of(shared, "%.10g", total / 2);
+    shared->axis_end = text_of(shared, "%.0f ms", total);
+    shared->stopped =
+        is_over ? text_of(shared, "Writes stopped for %" PRIu32 " ms", failover->written_ms)
+                : slice_of("No write yet");
+}
 
 static void make_event(struct cluster_shared *shared, struct cluster_happening *row,
                        const struct overview_event *event, struct buf *scratch)
@@ -245,6 +386,7 @@ static void make_event(struct cluster_shared *shared, struct cluster_happening *
         .node = slice_from(event->node),
         .summary = slice_from(event->summary),
     };
+    make_steps(shared, row, &event->failover, scratch);
 }
 
 static bool cluster_shared_lists(void *shared_at, struct lists *lists)
@@ -259,13 +401,19 @@ static bool cluster_shared_lists(void *shared_at, struct lists *lists)
     shared->nodes = arena_take(&shared->sidebar.arena, (MEMBERS_MAX + 1) * sizeof *shared->nodes);
     for (size_t i = 0; i < shared->nodes_count; i++)
         make_node(shared, &shared->nodes[i], &overview->nodes[i], &scratch);
+    make_drawing(shared);
 
+    static const struct tile_form rate = {"Messages per second", "", 1, RATE_FRESH_S},
+                                  commit = {"Send to committed, p99", " ms", 1, OVERVIEW_SPARK},
+                                  browsers = {"Browsers on this node", "", 0, OVERVIEW_SPARK},
+                                  disk = {"Log write on this node, p99", " ms", 1, OVERVIEW_SPARK};
     shared->tiles_count = 0;
-    make_tile(shared, "Messages per second", "", overview->messages_per_second, &scratch);
-    make_tile(shared, "Send to committed, p99", " ms", overview->commit_p99_ms, &scratch);
-    make_tile(shared, "Browsers connected", NULL, overview->browsers, &scratch);
-    make_tile(shared, "Log write to disk, p99", " ms", overview->fsync_p99_ms, &scratch);
+    make_tile(shared, rate, overview->messages_per_second, &scratch);
+    make_tile(shared, commit, overview->commit_p99_ms, &scratch);
+    make_tile(shared, browsers, overview->browsers, &scratch);
+    make_tile(shared, disk, overview->fsync_p99_ms, &scratch);
 
+    shared->steps_count = 0;
     shared->events_count = overview->events_count;
     shared->events =
         arena_take(&shared->sidebar.arena, (CLUSTER_EVENTS_MAX + 1) * sizeof *shared->events);

@@ -132,9 +132,9 @@ void side_add_elsewhere(struct buf *out, const struct overview *overview, struct
 static void make_reading_only(struct lists *lists, struct buf *scratch)
 {
     const struct overview *overview = lists->overview;
-    if (overview->health != HEALTH_NO_MAJORITY) return;
+    if (overview->health < HEALTH_CUT_OFF) return;
     uint32_t needed = overview->voters / 2 + 1;
-    if (overview->voters_up >= needed) { /* the reason is another one */
+    if (overview->voters_up >= needed || overview->unreached_leader[0] != '\0') { /* other reason */
         buf_add(scratch, slice_from(overview->summary));
         lists->reading_only = arena_move(&lists->arena, scratch);
         return;
@@ -167,7 +167,7 @@ static void make_lagging(struct lists *lists, struct buf *scratch)
         buf_add(scratch, slice_of(" of "));
         when_add_count(scratch, overview->goal);
         buf_add(scratch, slice_of(" messages. New messages appear when it has them."));
-    } else if (behind > 0) {
+    } else if (behind > 0 && overview->leader[0] != '\0') {
         buf_add(scratch, slice_of("This node is catching up: "));
         when_add_count(scratch, behind);
         buf_add(scratch, behind == 1 ? slice_of(" message to go.") : slice_of(" messages to go."));
@@ -185,6 +185,7 @@ static void make_nodes(struct lists *lists, struct buf *scratch)
     const struct overview *overview = lists->overview;
     switch (overview->health) {
     case HEALTH_OK: lists->dot = slice_of("dot"); break;
+    case HEALTH_CUT_OFF:
     case HEALTH_NO_MAJORITY: lists->dot = slice_of("dot down"); break;
     case HEALTH_DEGRADED:
     case HEALTH_ELECTING:
@@ -193,7 +194,9 @@ static void make_nodes(struct lists *lists, struct buf *scratch)
     buf_printf(scratch, "%" PRIu32 " of %" PRIu32 " %s", overview->voters_up, overview->voters,
                overview->voters == 1 ? "node" : "nodes");
     lists->nodes_up = arena_move(&lists->arena, scratch);
-    if (overview->leader[0] == '\0')
+    if (overview->unreached_leader[0] != '\0')
+        buf_add(scratch, slice_of("leader out of reach"));
+    else if (overview->leader[0] == '\0')
         buf_add(scratch, slice_of("no leader"));
     else
         buf_printf(scratch, "leader is %s", overview->leader);

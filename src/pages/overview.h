@@ -55,6 +55,7 @@ struct overview_event {
     int64_t at_ms;
     char node[NODE_NAME_MAX + 1];
     char summary[OVERVIEW_EVENT_MAX];
+    struct failover failover; /* as in struct cluster_event */
 };
 
 /* Does this node open new pages? Pages that are open already stay, and show a strip. */
@@ -64,7 +65,7 @@ enum overview_door {
     OVERVIEW_JOINING /* no: it is waiting to join the cluster, and has no history yet */
 };
 
-enum health { HEALTH_OK, HEALTH_DEGRADED, HEALTH_ELECTING, HEALTH_NO_MAJORITY };
+enum health { HEALTH_OK, HEALTH_DEGRADED, HEALTH_ELECTING, HEALTH_CUT_OFF, HEALTH_NO_MAJORITY };
 
 struct overview {
     uint64_t version;   /* increases with each overview of this process */
@@ -79,8 +80,9 @@ struct overview {
     uint64_t counted;   /* while the projections are first built, their last event; else 0 */
     bool is_disk_full;  /* stores nothing new until there is room again */
     enum health health;
-    char summary[HEALTH_SUMMARY_MAX]; /* "All 3 nodes are up. Any one may fail." */
-    char leader[NODE_NAME_MAX + 1];   /* or empty */
+    char summary[HEALTH_SUMMARY_MAX];         /* "All 3 nodes are up. Any one may fail." */
+    char leader[NODE_NAME_MAX + 1];           /* or empty */
+    char unreached_leader[NODE_NAME_MAX + 1]; /* as in struct cluster_status */
     char self[NODE_NAME_MAX + 1];
     struct deletions deletions;
     struct retractions retractions; /* includes private rooms */

@@ -293,22 +293,72 @@ static void the_last_message_has_a_preview(void **state)
 
 /* ---- rates ---- */
 
-static void fetched_events_do_not_count_as_new_messages(void **state)
+static struct stats stats;
+
+/* Lets a second pass, in which the leader tea-1 reports this event and uptime. Returns the rate. */
+static double tick(uint64_t number, uint64_t uptime_ms)
 {
-    static struct stats stats;
     static struct report report;
+    cluster.members[0].number = number;
+    cluster.members[0].uptime_ms = uptime_ms;
+    report.cluster = cluster;
+    stats_tick(&stats, &report);
+    return (double)stats.messages_per_second[OVERVIEW_SPARK - 1];
+}
+
+static void old_events_do_not_count_as_new_messages(void **state)
+{
     (void)state;
     members("Lff");
-    stats_init(&stats, 0, 0, 100);
-    stats_tick(&stats, &report, 107);
-    assert_int_equal(stats.messages_per_second[OVERVIEW_SPARK - 1], 7);
-    report.cluster.backfilled_in = 300000;
-    stats_tick(&stats, &report, 300110);
-    assert_int_equal(stats.messages_per_second[OVERVIEW_SPARK - 1], 3);
-    /* backfilled_in may be ahead of the events, so the rate must not become negative */
-    report.cluster.backfilled_in = 300200;
-    stats_tick(&stats, &report, 300150);
-    assert_int_equal(stats.messages_per_second[OVERVIEW_SPARK - 1], 0);
+    cluster.members[0].term = 2;
+    stats_init(&stats, 0, 0);
+    assert_true(isnan(tick(300000, 5000))); /* this node has just started, far behind */
+    assert_int_equal(tick(300009, 6000), 9);
+    assert_true(isnan(tick(300009, 6000)));   /* it is cut off */
+    assert_int_equal(tick(300549, 66000), 9); /* it is back after a minute */
+    assert_int_equal(stats_rate(&stats), 9);
+    cluster.members[0].term = 3; /* the leader was restarted */
+    assert_true(isnan(tick(900000, 67000)));
+}
+
+static void commit_times_are_those_of_the_slowest_node(void **state)
+{
+    (void)state;
+    members("Lffa");
+    cluster.members[1].commit_p99_us = 2000;
+    cluster.members[2].commit_p99_us = 7000;
+    cluster.members[3].commit_p99_us = 90000;
+    stats_init(&stats, 0, 0);
+    tick(1, 1000);
+    assert_int_equal(stats.commit_p99_ms[OVERVIEW_SPARK - 1], 7);
+}
+
+static void an_election_that_is_learnt_late_gets_its_own_time(void **state)
+{
+    (void)state;
+    members("Lff");
+    stats_init(&stats, 0, 0);
+    stats_event(&stats, &(struct cluster_event){.kind = CLUSTER_BACK, .at_ms = 59000});
+    stats_event(&stats, &(struct cluster_event){
+                            .kind = CLUSTER_ELECTED, .at_ms = 60000, .term = 3, .took_ms = 50000});
+    cluster.failover = (struct failover){.term = 3, .elected_ms = 61, .age_ms = 50000};
+    stats_failover(&stats, &cluster, 60200);
+    assert_int_equal(stats.events[0].kind, CLUSTER_BACK);
+    assert_int_equal(stats.events[1].at_ms, 10200);
+    assert_int_equal(stats.events[1].took_ms, 61);
+}
+
+static void a_node_that_cannot_reach_the_leader_says_so(void **state)
+{
+    (void)state;
+    members("aff");
+    cluster.members[2].is_self = true;
+    strcpy(cluster.unreached_leader, "tea-1");
+    health_summary(summary, &cluster, true);
+    assert_string_equal(
+        summary,
+        "tea-3 cannot reach the leader, tea-1. Nothing can be sent here, but other nodes go on.");
+    assert_int_equal(health_of(&cluster), HEALTH_CUT_OFF);
 }
 
 static void people_come(struct slice room, uint32_t count)
@@ -369,7 +419,10 @@ int main(void)
         PROMISE("P12", the_door_is_closed_while_events_are_missing),
         cmocka_unit_test(a_nodes_lag_is_measured_from_the_highest_known_number),
         cmocka_unit_test(the_last_message_has_a_preview),
-        cmocka_unit_test(fetched_events_do_not_count_as_new_messages),
+        cmocka_unit_test(old_events_do_not_count_as_new_messages),
+        cmocka_unit_test(commit_times_are_those_of_the_slowest_node),
+        cmocka_unit_test(an_election_that_is_learnt_late_gets_its_own_time),
+        cmocka_unit_test(a_node_that_cannot_reach_the_leader_says_so),
         cmocka_unit_test(people_and_rooms_beyond_the_lists_are_counted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

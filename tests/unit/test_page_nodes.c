@@ -142,9 +142,45 @@ static void the_cluster_page_shows_each_node(void **state)
     assert_true(sent_has("All 3 nodes are up. Any one may fail."));
     assert_true(sent_has("follower, serves you"));
     assert_true(sent_has("card leader"));
-    assert_true(sent_has("<polyline"));
+    assert_true(sent_has("Highest in the last minute"));
     assert_true(sent_has("\"t\":\"Cluster\""));
     assert_true(sent_has("href=\\\"/status?pretty\\\""));
+}
+
+static void a_node_that_cannot_reach_the_leader_is_not_catching_up(void **state)
+{
+    (void)state;
+    struct shared *bytes;
+    struct overview *overview = new_overview(&bytes);
+    overview->health = HEALTH_CUT_OFF;
+    overview->behind = 3;
+    overview->leader[0] = '\0';
+    strcpy(overview->unreached_leader, "tea-3");
+    overview->nodes[1].state = MEMBER_CANDIDATE;
+    overview->nodes[2].state = MEMBER_AWAY;
+    show_overview(bytes);
+    join_as(&kari, "/cluster", "");
+    assert_true(sent_has("leader, out of reach"));
+    assert_true(sent_has("no leader, serves you"));
+    assert_true(sent_has("Reading only."));
+    assert_false(sent_has("catching up"));
+}
+
+static void the_cluster_page_shows_a_candidate_and_its_votes(void **state)
+{
+    (void)state;
+    struct shared *bytes;
+    struct overview *overview = new_overview(&bytes);
+    overview->nodes[0].state = MEMBER_CANDIDATE;
+    overview->nodes[0].term = 7;
+    overview->nodes[0].commit_index = 40;
+    overview->nodes[0].last_index = 42;
+    strcpy(overview->nodes[2].voted_for, "tea-1");
+    show_overview(bytes);
+    join_as(&kari, "/cluster", "");
+    assert_true(sent_has("candidate, term 7"));
+    assert_true(sent_has("log 40 / 42"));
+    assert_true(sent_has("Voted for\",\"1\":\"tea-1"));
 }
 
 /* The first link leads past the list of rooms to the only heading. */
@@ -226,6 +262,8 @@ int main(void)
         PAGE_TEST(a_page_says_that_the_disk_is_full),
         PAGE_TEST(the_cluster_page_shows_each_node),
         PAGE_TEST(the_cluster_page_has_one_heading),
+        PAGE_TEST(a_node_that_cannot_reach_the_leader_is_not_catching_up),
+        PAGE_TEST(the_cluster_page_shows_a_candidate_and_its_votes),
         PAGE_TEST(pages_have_no_links_that_need_an_administrator),
         PAGE_TEST(the_cluster_page_shows_stand_bys_and_nodes_that_catch_up),
         PAGE_TEST(an_unavailable_page_links_to_nodes_that_serve_it),

@@ -767,7 +767,10 @@ static void a_beat_says_what_it_was_given(void **state)
                              .last_backup_at_ms = 1600000000000,
                              .files = {.lacks_from = 3, .is_full = true},
                              .pushes_failed = 6,
-                             .log_end = {.term = 3, .index = 12}};
+                             .log_end = {.term = 3, .index = 12},
+                             .commit_index = 10,
+                             .contact_ms = 30,
+                             .failover = {.term = 3, .written_ms = 64, .age_ms = 9}};
     const struct progress_mark reached = {.term = 4, .stored = 11};
     struct buf buf;
     buf_init(&buf, 4096);
@@ -794,12 +797,15 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.files.lacks_from == 3 && there->last.files.is_full);
     assert_int_equal(there->last.pushes_failed, 6);
     assert_true(there->last.log_end.term == 3 && there->last.log_end.index == 12);
-    size_t by_0_3 = buf.len - 8, by_0_2 = by_0_3 - 81; /* the lengths in earlier releases */
+    assert_true(there->last.commit_index == 10 && there->last.contact_ms == 30);
+    assert_true(there->last.failover.written_ms == 64 && there->last.failover.age_ms == 9);
+    size_t by_0_3 = buf.len - 69, by_0_2 = by_0_3 - 81; /* the lengths in earlier releases */
     for (size_t len = buf.len - 1; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
                          len == by_0_2 || len == by_0_3 ? 0 : ERR_FORMAT);
     }
     assert_int_equal(there->last.last_backup_at_ms, 0);
+    assert_true(there->last.commit_index == 8 && there->last.contact_ms == SPAN_UNKNOWN);
     mine.version[0] = '\xff'; /* no text: it would stand in /status */
     buf_reset(&buf);
     heartbeat_encode(&buf, &mine, there, &reached, 7000000);

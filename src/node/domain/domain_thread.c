@@ -920,7 +920,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
 
     uv_update_time(&domain->loop);
     uv_sem_init(&domain->quiet, 0);
-    stats_init(&domain->stats, uv_now(&domain->loop), clock_wall_ms(), domain->chat.number);
+    stats_init(&domain->stats, uv_now(&domain->loop), clock_wall_ms());
     domain->stats.durable = domain->meta.number;
     domain->stats.history_bytes = event_store_disk_bytes(options->store);
     domain->cache = message_cache_new(&domain->loop, options->store, domain->meta.number,

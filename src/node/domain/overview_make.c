@@ -56,9 +56,9 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
 static const char *const event_summaries[] = {
     [CLUSTER_AWAY] = "Stopped answering",
     [CLUSTER_BACK] = "Answers again",
-    [CLUSTER_LOST_LEADER] = "No longer leads",
+    [CLUSTER_LOST_LEADER] = "This node has lost it as its leader",
     [CLUSTER_FORMED] = "The cluster was formed",
-    [CLUSTER_TRANSFERRED] = "Handed leadership over",
+    [CLUSTER_TRANSFERRED] = "Took over from this node",
     [CLUSTER_CATCHING_UP] = "Is fetching messages that it missed",
     [CLUSTER_CAUGHT_UP] = "Has all messages again",
     [CLUSTER_ADDED] = "Was added as a stand-by",
@@ -68,21 +68,35 @@ static const char *const event_summaries[] = {
     [CLUSTER_DISK_FREE] = "Has free disk space again",
     [CLUSTER_OTHER_HISTORY] = "Its history differs from this node's"};
 
-static void fill_event(struct overview_event *out, const struct cluster_event *event)
+/* Adds " tea-1 went silent.", or nothing if the cause is unknown. */
+static void add_cause(struct buf *out, const struct cluster_event *event)
 {
-    char took[64] = "";
-    *out = (struct overview_event){.at_ms = event->at_ms};
+    const char *old = event->old_leader[0] == '\0' ? "The old leader" : event->old_leader;
+    if (event->failover.is_handover)
+        buf_printf(out, " %s handed over.", old);
+    else if (strcmp(event->old_leader, event->node) == 0)
+        buf_add(out, slice_of(" It had lost its quorum."));
+    else if (event->failover.elected_ms != SPAN_UNKNOWN)
+        buf_printf(out, " %s went silent.", old);
+}
+
+static void fill_event(struct overview_event *out, const struct cluster_event *event,
+                       const char *self)
+{
+    LOCAL_BUF(summary, OVERVIEW_EVENT_MAX);
+    *out = (struct overview_event){.at_ms = event->at_ms, .failover = event->failover};
     memcpy(out->node, event->node, sizeof out->node);
-    if (event->kind != CLUSTER_ELECTED) {
-        snprintf(out->summary, sizeof out->summary, "%s", event_summaries[event->kind]);
-        return;
+    if (event->kind == CLUSTER_LOST_LEADER && strcmp(event->node, self) == 0) {
+        buf_add(&summary, slice_of("No longer leads"));
+    } else if (event->kind != CLUSTER_ELECTED) {
+        buf_add(&summary, slice_from(event_summaries[event->kind]));
+    } else if (event->failover.term == 0) { /* the election may be long ago */
+        buf_printf(&summary, "Is the leader for term %" PRIu64, event->term);
+    } else {
+        buf_printf(&summary, "Elected leader for term %" PRIu64 ".", event->term);
+        add_cause(&summary, event);
     }
-    if (event->took_ms > 0) {
-        snprintf(took, sizeof took, ", %.1f s after the old one went silent",
-                 (double)event->took_ms / 1000);
-    }
-    snprintf(out->summary, sizeof out->summary, "Elected leader for term %" PRIu64 "%s",
-             event->term, took);
+    snprintf(out->summary, sizeof out->summary, "%.*s", (int)summary.len, summary.at);
 }
 
 /* Counts the people that the overview would list with at most `room_max` of each room. */
@@ -163,6 +177,8 @@ struct shared *overview_make(const struct overview_input *input)
     health_summary(overview->summary, cluster, !input->hides_addresses);
     if (input->stuck_webhooks > 0) add_stuck_webhooks(overview, input->stuck_webhooks);
     memcpy(overview->leader, cluster->leader, sizeof overview->leader);
+    memcpy(overview->unreached_leader, cluster->unreached_leader,
+           sizeof overview->unreached_leader);
     snprintf(overview->self, sizeof overview->self, "%s", input->self);
     overview->voters = (uint32_t)cluster->voters;
     overview->voters_up = (uint32_t)cluster->voters_up;
@@ -184,7 +200,7 @@ struct shared *overview_make(const struct overview_input *input)
     for (size_t i = 0; input->hides_addresses && i < overview->nodes_count; i++)
         overview->nodes[i].address[0] = '\0';
     for (size_t i = 0; i < input->events_count && i < CLUSTER_EVENTS_MAX; i++)
-        fill_event(&overview->events[overview->events_count++], &input->events[i]);
+        fill_event(&overview->events[overview->events_count++], &input->events[i], input->self);
     fill_people(overview, input, room_max, people);
 
     memcpy(overview->messages_per_second, input->messages_per_second,

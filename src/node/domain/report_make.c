@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "cluster/gossip/node_heartbeats.h"
 #include "node/domain/overview_make.h"
 #include "node/readiness.h"
 
@@ -20,12 +21,7 @@ static void fill_quantiles(const struct report_input *input, struct report *repo
     report->fsync_p50_ms = histogram_quantile_ms(&fsync, 0.5);
     report->fsync_p99_ms = histogram_quantile_ms(&fsync, 0.99);
     report->push_p99_ms = histogram_quantile_ms(&push, 0.99);
-
-    uint64_t seconds = (stats->seconds < 60 ? stats->seconds : 50 + stats->seconds % 10);
-    uint64_t live = stats_live(&report->cluster, input->chat->number);
-    uint64_t then = stats->events_then[oldest];
-    uint64_t events = live > then ? live - then : 0;
-    report->messages_per_second = seconds == 0 ? 0 : (double)events / (double)seconds;
+    report->messages_per_second = stats_rate(stats);
 }
 
 static size_t count_stuck_webhooks(const struct report *report)
@@ -78,8 +74,10 @@ void report_complete(struct report *report)
         }
         if (member->number > newest) newest = member->number;
     }
-    for (size_t i = 0; i < cluster->members_count; i++)
-        cluster->members[i].behind = newest - cluster->members[i].number;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        struct member_status *member = &cluster->members[i];
+        member->behind = member->keeps_up ? 0 : newest - member->number;
+    }
 }
 
 /* A ready node has right counts. Later they lag by a moment, which does not make it unready. */
@@ -103,7 +101,9 @@ struct report *report_make(const struct report_input *input)
 
     node_status(input->node, &report->cluster);
     stats_web(stats, &report->web);
-    if (input->is_second) stats_tick(input->stats, report, input->chat->number);
+    if (input->is_second) stats_tick(input->stats, report);
+    node_set_commit_p99(input->node, stats->commit_p99_us);
+    stats_failover(input->stats, &report->cluster, input->wall_ms);
     report->domain_delay = stats->domain_delay;
     report->store_fsync = stats->store_fsync;
     report->name = config->node.name;

@@ -21,7 +21,8 @@ struct report_input {
 };
 
 /* Completes the members' figures: this node's are newer than those it last sent to the others, and
- * `behind` compares each member with the highest number that any has reported. */
+ * `behind` compares each member with the highest number that any has reported. A member whose
+ * report is merely older is not behind. */
 void report_complete(struct report *report);
 
 /* Returns one reference. The configuration's strings must outlive the report. */

@@ -4,12 +4,11 @@
 
 #include "base/mem.h"
 
-void stats_init(struct stats *stats, uint64_t now_ms, int64_t wall_ms, uint64_t events)
+enum { SAME_MOMENT_MS = 100 }; /* events that are closer keep the order in which they came */
+
+void stats_init(struct stats *stats, uint64_t now_ms, int64_t wall_ms)
 {
-    *stats =
-        (struct stats){.started_ms = now_ms, .started_at_ms = wall_ms, .events_second = events};
-    for (size_t i = 0; i < STATS_MINUTE; i++)
-        stats->events_then[i] = events;
+    *stats = (struct stats){.started_ms = now_ms, .started_at_ms = wall_ms};
     for (size_t i = 0; i < OVERVIEW_SPARK; i++) {
         stats->messages_per_second[i] = NAN;
         stats->commit_p99_ms[i] = NAN;
@@ -25,6 +24,25 @@ void stats_event(struct stats *stats, const struct cluster_event *event)
     memmove(stats->events + 1, stats->events, kept * sizeof *stats->events);
     stats->events[0] = *event;
     stats->events_count = kept + 1;
+}
+
+void stats_failover(struct stats *stats, const struct cluster_status *cluster, int64_t wall_ms)
+{
+    const struct failover *failover = &cluster->failover;
+    struct cluster_event *event = stats->events, *end = event + stats->events_count;
+    while (event < end && (event->kind != CLUSTER_ELECTED || event->term != failover->term))
+        event++;
+    if (event == end || failover->term == 0) return;
+    struct cluster_event whole = *event;
+    if (whole.failover.term == 0 && wall_ms > 0 && failover->age_ms < (uint64_t)wall_ms)
+        whole.at_ms = wall_ms - (int64_t)failover->age_ms;
+    whole.failover = *failover;
+    whole.took_ms = failover->elected_ms == SPAN_UNKNOWN ? 0 : failover->elected_ms;
+    memcpy(whole.old_leader, cluster->old_leader, sizeof whole.old_leader);
+    /* A node that was away learns of the election late, after other events. */
+    for (; event + 1 < end && event[1].at_ms > whole.at_ms + SAME_MOMENT_MS; event++)
+        event[0] = event[1];
+    *event = whole;
 }
 
 static void add_http_counts(struct web_counters *sum, const struct web_counters *from)
@@ -102,33 +120,62 @@ static void mark(struct minute *minute, const struct histogram *now)
     minute->then[0] = *now;
 }
 
-uint64_t stats_live(const struct cluster_status *cluster, uint64_t number)
+double stats_rate(const struct stats *stats)
 {
-    return number > cluster->backfilled_in ? number - cluster->backfilled_in : 0;
+    double sum = 0, seconds = 0;
+    for (size_t i = 0; i < OVERVIEW_SPARK; i++) {
+        if (isnan(stats->messages_per_second[i])) continue;
+        sum += (double)stats->messages_per_second[i];
+        seconds++;
+    }
+    return seconds > 0 ? sum / seconds : 0;
 }
 
-void stats_tick(struct stats *stats, const struct report *report, uint64_t number)
+/* Uses the leader's count and clock, because a node that catches up applies old events at once. */
+static double measure_rate(struct stats *stats, const struct cluster_status *cluster)
+{
+    struct leader_count then = stats->counted, now = {.term = 0};
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (member->state == MEMBER_LEADER)
+            now = (struct leader_count){member->term, member->number, member->uptime_ms};
+    }
+    stats->counted = now;
+    bool is_later = now.uptime_ms > then.uptime_ms && now.number >= then.number;
+    if (now.term == 0 || now.term != then.term || !is_later) return NAN;
+    return 1000 * (double)(now.number - then.number) / (double)(now.uptime_ms - then.uptime_ms);
+}
+
+/* Returns the highest p99 of all nodes in ms, or NAN if nobody has sent a command. */
+static double slowest_commit(const struct stats *stats, const struct cluster_status *cluster)
+{
+    uint64_t us = stats->commit_p99_us;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (!member->is_self && member->state != MEMBER_AWAY && member->commit_p99_us > us)
+            us = member->commit_p99_us;
+    }
+    return us == 0 ? (double)NAN : (double)us / 1000;
+}
+
+void stats_tick(struct stats *stats, const struct report *report)
 {
     const struct cluster_status *cluster = &report->cluster;
     const struct web_counters *web = &report->web;
-    uint64_t events = stats_live(cluster, number);
 
     struct histogram commit = histogram_since(&web->command_duration, &stats->commit_second);
     struct histogram fsync = histogram_since(&cluster->fsync, &stats->fsync_second);
-    shift(stats->messages_per_second,
-          events > stats->events_second ? (double)(events - stats->events_second) : 0);
-    shift(stats->commit_p99_ms, histogram_quantile_ms(&commit, 0.99));
+    double commit_ms = histogram_quantile_ms(&commit, 0.99);
+    stats->commit_p99_us = isnan(commit_ms) ? 0 : (uint32_t)(1000 * commit_ms);
+    shift(stats->messages_per_second, measure_rate(stats, cluster));
+    shift(stats->commit_p99_ms, slowest_commit(stats, cluster));
     shift(stats->fsync_p99_ms, histogram_quantile_ms(&fsync, 0.99));
     shift(stats->browsers, (double)web->conn.websockets);
     stats->commit_second = web->command_duration;
     stats->fsync_second = cluster->fsync;
-    stats->events_second = events;
 
     if (++stats->seconds % 10 != 0) return;
     mark(&stats->commit, &web->command_duration);
     mark(&stats->fsync, &cluster->fsync);
     mark(&stats->push, &web->push);
-    memmove(stats->events_then + 1, stats->events_then,
-            (STATS_MINUTE - 1) * sizeof *stats->events_then);
-    stats->events_then[0] = events;
 }

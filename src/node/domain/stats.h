@@ -12,13 +12,17 @@ struct minute { /* copies of a histogram from the last minute, newest first */
     struct histogram then[STATS_MINUTE];
 };
 
+struct leader_count { /* what a leader reported at one moment; term 0: there was no leader */
+    uint64_t term, number, uptime_ms;
+};
+
 struct stats {
     struct web_counters threads[STATS_THREADS_MAX];
     struct histogram store_fsync, domain_delay;
     struct minute commit, fsync, push;            /* see struct report */
     struct histogram commit_second, fsync_second; /* copies from a second ago */
-    uint64_t events_second;                       /* the number of events a second ago */
-    uint64_t events_then[STATS_MINUTE];           /* the same for the last minute, newest first */
+    struct leader_count counted;                  /* at the last tick */
+    uint32_t commit_p99_us; /* of this node's commands in the last second; 0: none */
     unsigned seconds;
     float messages_per_second[OVERVIEW_SPARK], commit_p99_ms[OVERVIEW_SPARK],
         browsers[OVERVIEW_SPARK], fsync_p99_ms[OVERVIEW_SPARK];
@@ -32,15 +36,16 @@ struct stats {
     bool draining;
 };
 
-void stats_init(struct stats *stats, uint64_t now_ms, int64_t wall_ms, uint64_t events);
+void stats_init(struct stats *stats, uint64_t now_ms, int64_t wall_ms);
 void stats_event(struct stats *stats, const struct cluster_event *event);
+/* Completes the event of the present leader's election with what that leader has measured. */
+void stats_failover(struct stats *stats, const struct cluster_status *cluster, int64_t wall_ms);
 /* Adds up the counters of all web threads. */
 void stats_web(const struct stats *stats, struct web_counters *sum);
 /* The number of open WebSockets. Much cheaper than stats_web, which adds up histograms. */
 uint64_t stats_browsers(const struct stats *stats);
-/* Counts the first `number` events, without those that this node fetched to close a gap. The rate
- * of messages uses this, because old events do not show how busy the chat is. */
-uint64_t stats_live(const struct cluster_status *cluster, uint64_t number);
+/* The cluster's messages per second, on average over the last minute. */
+double stats_rate(const struct stats *stats);
 /* Moves the sparklines on. Call it once a second. `report` has the new state of the cluster and of
- * the web threads, and `number` is that of the last event. */
-void stats_tick(struct stats *stats, const struct report *report, uint64_t number);
+ * the web threads. */
+void stats_tick(struct stats *stats, const struct report *report);

@@ -57,7 +57,7 @@ static struct outcome explain_rejection(const struct command_msg *msg)
                    (int)DESCRIPTION_CODE_POINTS_MAX);
     else if (outcome.rejection == CHAT_TEXT_TOO_LONG)
         chat_explain_length(&outcome.message, command->text, msg->thread->config->chat.message_max);
-    else if (outcome.status == 503 && overview != NULL && overview->health == HEALTH_NO_MAJORITY)
+    else if (outcome.status == 503 && overview != NULL && overview->health >= HEALTH_CUT_OFF)
         errmsg_set(&outcome.message, "%s", overview->summary);
     return outcome;
 }
