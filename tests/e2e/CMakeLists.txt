@@ -81,6 +81,7 @@ foreach(name uploads old_pages login oidc installed access by_hand guide account
 endforeach()
 
 livetea_e2e(cluster_page browser)
+livetea_e2e(demo nodes)
 livetea_e2e(heartbeat long)
 
 # These install the Debian package, which is made once for all.

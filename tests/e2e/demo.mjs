@@ -1,0 +1,106 @@
+// scripts/demo shows each kind of failure, and says what it did to writes.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import fs from 'node:fs';
+import net from 'node:net';
+import os from 'node:os';
+import path from 'node:path';
+import { after, afterEach, before, test } from 'node:test';
+import { freePorts, program, top } from '../lib/cluster.mjs';
+import { json, postJson } from '../lib/http.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(60_000) };
+const stopped = /^Writes stopped for \d+ ms\. tea-(\d) was elected for term \d+ \(.*elected after/m;
+let env;
+
+const run = (...args) => new Promise(resolve => {
+  execFile(path.join(top, 'scripts/demo'), args.map(String), { env },
+    (error, out, err) => resolve({ code: error?.code ?? 0, out, err }));
+});
+
+async function demo(...args) {
+  const { code, out, err } = await run(...args);
+  assert.equal(code, 0, out + err);
+  return out;
+}
+
+const url = n => `http://127.0.0.1:${env.DEMO_HTTP_BASE + n}`;
+const status = async n => (await json(`${url(n)}/status`)).value;
+const others = n => [1, 2, 3].filter(one => one !== n);
+const writes = n => until(`tea-${n} accepts a message`, async () =>
+  (await postJson(`${url(n)}/api/rooms/lobby/messages`, { sender: `at ${n}`, text: 'hi' })).status === 201);
+const leader = () => until('all nodes are well and agree', async () => {
+  const all = (await Promise.all([1, 2, 3].map(status))).map(one => one.cluster);
+  const agree = all.every(one => one.health === 'ok' && one.leader === all[0].leader);
+  return agree && Number(all[0].leader.slice('tea-'.length));
+}, 20_000);
+
+before(async () => {
+  const ports = await until('six ports in a row are free', async () => {
+    const some = await freePorts(6);
+    return some[5] === some[0] + 5 && some;
+  });
+  env = { PATH: process.env.PATH, DEMO_BIN: program, DEMO_HTTP_BASE: ports[0] - 1,
+    DEMO_CLUSTER_BASE: ports[3] - 1,
+    DEMO_RUN: fs.mkdtempSync(path.join(process.env.LIVETEA_TEST_DIR ?? os.tmpdir(), 'livetea-')) };
+  await demo('up');
+}, limit);
+afterEach(() => demo('heal'), limit);
+after(() => demo('down', '--wipe'), limit);
+
+test('kill: the port of the dead node refuses connections', limit, async () => {
+  const old = await leader(), said = await demo('kill', 'leader');
+  assert.match(said, new RegExp(`^tea-${old} is dead. Bring it back: scripts/demo start ${old}\n`));
+  assert.match(said, stopped);
+  await writes(Number(stopped.exec(said)[1]));
+  const ended = await new Promise(resolve => {
+    const socket = net.connect(env.DEMO_CLUSTER_BASE + old, '127.0.0.1');
+    socket.on('error', ({ code }) => resolve(code)).on('connect', () => resolve(socket.destroy()));
+  });
+  assert.equal(ended, 'ECONNREFUSED');
+});
+
+test('freeze: without a quorum writes stop until heal', limit, async () => {
+  await leader();
+  const said = await demo('freeze', 'leader');
+  assert.match(said, stopped);
+  assert.match(await demo('pause', stopped.exec(said)[1]), /^Writes have stopped: no node/m);
+  assert.match(await demo('heal'), /^Writes (stopped for \d+ ms|go on)/m);
+  await writes(await leader());
+});
+
+test('cut: the leader loses all links, and catches up after heal', limit, async () => {
+  const old = await leader(), said = await demo('cut', 'leader');
+  assert.match(said, stopped);
+  await writes(others(old)[0]);
+  await until('it is alone', async () => (await status(old)).cluster.health === 'no_majority');
+  assert.equal((await run('status')).out.match(/^Cut: /gm).length, 2);
+  await demo('heal');
+  await writes(old);
+});
+
+test('cut: a follower loses all links, and writes go on', limit, async () => {
+  const old = await leader(), [follower] = others(old);
+  assert.match(await demo('cut', follower), /^Writes did not stop/m);
+  await writes(old);
+});
+
+test('cut: with one link missing, the node that reaches both takes over', limit, async () => {
+  const old = await leader(), [apart, between] = others(old);
+  assert.match(await demo('cut', 'leader', apart), new RegExp(`ms. tea-${between} took over`));
+  await writes(apart);
+  const { members } = await status(between);
+  assert.deepEqual(members[apart - 1].hears, [`tea-${between}`]);
+});
+
+test('wrong arguments cut nothing', limit, async () => {
+  for (const [args, code, words] of [[['cut'], 2, /which node/], [['cut', 1, 1], 1, /from itself/],
+    [['cut', 1, 4], 1, /no tea-4/], [['cut', 1, 2, 3], 2, /unknown argument/],
+    [['freeze', 'x'], 2, /which node/], [['heal', 1], 2, /unknown argument/]]) {
+    const ended = await run(...args);
+    assert.equal(ended.code, code, args.join(' '));
+    assert.match(ended.err, words);
+  }
+  assert.doesNotMatch((await run('status')).out, /^Cut: /m);
+});
