@@ -73,3 +73,16 @@ document.addEventListener("submit", event => {
   else form.ariaBusy = "true";
   setTimeout(() => { form.ariaBusy = null; }, 5000);
 });
+
+// The service worker reports a form that has reached no node.
+/** @type {HTMLFormElement | undefined} */
+let posted;
+const failure = Object.assign(document.createElement("p"), { className: "said bad", role: "alert",
+  textContent: "The server did not respond. Try again in a moment." });
+addEventListener("submit", event => { posted = /** @type {HTMLFormElement} */ (event.target); });
+new BroadcastChannel("livetea-form").onmessage = () => {
+  if (!posted) return;
+  posted.ariaBusy = null;
+  posted.after(failure);
+  failure.scrollIntoView({ block: "nearest" });
+};

@@ -1,7 +1,7 @@
 // Sets up the stock LiveView client. mover.js takes it to another node when its own fails.
 // docs/liveview.md explains the parameters and the topic "say".
 import { Box } from "./box.js";
-import { nodes, pageAt, serving } from "./connection.js";
+import { nodes, serving } from "./connection.js";
 import { FileUrls } from "./file_urls.js";
 import { Mover } from "./mover.js";
 import { Outbox } from "./outbox.js";
@@ -14,7 +14,6 @@ import { Wake } from "./wake.js";
 /** @param {string} name */
 const meta = name => document.querySelector(`meta[name=${name}]`)?.getAttribute("content") ?? "";
 export const csrf = meta("csrf-token");
-export { nodes, serving };
 let wasOpen = false;
 // Only the page's first connection asks for a compressed join: later ones come in storms.
 let gzip = meta("join-encoding") === "gzip" && "DecompressionStream" in window;
@@ -199,29 +198,6 @@ say.onError(() => {
   outbox.hurry();
   lose();
 });
-
-/** Posts a form to /session on another node. The browser may have no cookie for that host, so the
- * form gets the page's token. @param {HTMLFormElement} form @param {string} node
- * @param {Record<string, string>} [fields] */
-export function postSession(form, node, fields = {}) {
-  for (const [name, value] of Object.entries({ ...fields, session: token() })) {
-    form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
-  }
-  // The page's referrer policy would hide its origin, and without an origin the node refuses the
-  // request.
-  document.head.append(Object.assign(document.createElement("meta"), { name: "referrer", content: "origin" }));
-  Object.assign(form, { action: `${node}/session`, method: "post" }).submit();
-}
-
-// The form for the name is posted over HTTP, because the response sets a cookie. Post it to the
-// node that serves the page now, because the one that the page was loaded from may be gone.
-document.addEventListener("submit", event => {
-  const form = /** @type {HTMLFormElement} */ (event.target);
-  if (pageAt() === location.origin || form.getAttribute("action") !== "/session") return;
-  event.preventDefault();
-  event.stopPropagation();
-  postSession(form, pageAt());
-}, true);
 
 addEventListener("pagehide", () => run(hooks.pageHide));
 

@@ -23,6 +23,7 @@ export class Kept {
    * @param {Log} world.log
    * @param {() => number} world.unread  the open room's first unread message may have this number
    * @param {(take: (id: number) => void) => void} world.request  asks to keep the open room
+   * @param {() => void} world.goHome    opens the list of rooms
    */
   constructor(world) {
     this.world = world;
@@ -77,7 +78,8 @@ export class Kept {
     // A link to the stylesheet would load it later, and show the copy without it first.
     if (!root.adoptedStyleSheets.length) root.adoptedStyleSheets = [Kept.sheet(document.querySelector("link[rel=stylesheet]"))];
     root.adoptedStyleSheets = [root.adoptedStyleSheets[0], Kept.sheet(document.querySelector("#lt style"))];
-    root.replaceChildren(Options.make("div", { className: "scripted copied", inert: true }, main));
+    root.replaceChildren(Options.make("div", { className: "scripted copied", inert: true }, main),
+      Options.make("div", { className: "way-home", onclick: this.world.goHome }));
     if (!cover.isConnected) document.body.append(cover);
     this.block(true);
   }
@@ -90,7 +92,10 @@ export class Kept {
     this.cover.classList.toggle("late", !this.cover.isConnected || this.cover.matches(".late"));
     const box = make("div", { className: "composer" }, make("ul", { id: "chosen", className: "chosen" }),
       make("div", { className: "box" }, make("textarea", { id: "compose", rows: 1, placeholder: `Message to ${name}` })));
-    this.open(make("main", { className: "main empty-room" }, make("header", { className: "head" }, make("h1", {}, name)),
+    const back = make("span", { className: "back tool" },
+      make("span", { className: "icon i-chevron-left" }));
+    this.open(make("main", { className: "main empty-room" },
+      make("header", { className: "head" }, back, make("h1", {}, name)),
       make("ol", { id: "outgoing" }), ...hasBox ? [box] : []));
   }
 

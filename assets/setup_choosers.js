@@ -1,5 +1,5 @@
 // Lists to choose from, and keys for the whole page.
-import { hooks, live, outbox, person, push, say, store } from "./app.js";
+import { hooks, outbox, person, push, say, store } from "./app.js";
 import { Completion } from "./completion.js";
 import { Directory } from "./directory.js";
 import { Emoji } from "./emoji.js";
@@ -7,6 +7,7 @@ import { Finder } from "./finder.js";
 import { Options } from "./options.js";
 import { People } from "./people.js";
 import { early } from "./setup_leaving.js";
+import { links } from "./setup_links.js";
 import { Shortcuts } from "./shortcuts.js";
 
 /** Resolves to the reply, or to {} without a connection.
@@ -18,14 +19,14 @@ const request = (event, payload) => new Promise(resolve => {
 /** The form for a new room is not live. A link to it reaches the node that serves this page.
  * @param {string} href */
 const go = href => {
-  if (!href.startsWith("/-/rooms")) return live.js().patch(href);
+  if (!href.startsWith("/-/rooms")) return links.open(href);
   const link = document.body.appendChild(Options.make("a", { href }));
   link.click();
   link.remove();
 };
 const directory = new Directory(request), { options } = new Completion(directory);
 new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
-new People(who => push("direct", who, () => {}));
+new People(who => links.run(() => push("direct", who, () => {})));
 Emoji.world = { store, person, request };
 
 hooks.beforeUpdate.push((from, to) => { if (from === options.field) options.describe(to); });

@@ -1,7 +1,13 @@
 // Makes the page behave like an app, above all on a phone's home screen.
 import { hooks, live } from "./app.js";
 import { Back } from "./back.js";
+import { install } from "./installed.js";
 import { historyPosition } from "./overrides.js";
+
+// The worker's download must not delay the room.
+const INSTALL_MS = 1000;
+let installing = 0;
+hooks.joined.push(() => { installing ||= setTimeout(install, INSTALL_MS); });
 
 new Back(() => historyPosition(live));
 if (matchMedia("(display-mode: standalone)").matches) {

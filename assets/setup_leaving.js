@@ -1,7 +1,8 @@
 // Going to another page: the copy that covers the room, and keys that are typed meanwhile.
-import { hooks, outbox, say } from "./app.js";
+import { hooks, live, outbox, say } from "./app.js";
 import { Early } from "./early.js";
 import { Kept } from "./kept.js";
+import { links } from "./setup_links.js";
 import { box, boxes } from "./setup_messages.js";
 import { isLeaving, isLive, log, missed, reading } from "./setup_reading.js";
 import { Unsent } from "./unsent.js";
@@ -11,6 +12,7 @@ const kept = new Kept({
   log,
   unread: () => Math.max(missed.line || Infinity, reading.keepsUnread ? 0 : reading.toldLowest + 1),
   request: take => { if (outbox.ask) say.push("keep", {}, Kept.WAIT_MS).receive("ok", ({ id }) => id && take(id)); },
+  goHome: () => links.open("/"),
 });
 
 /** Call this before the client requests a page. @param {string} href @param {Place} [place] */
@@ -34,13 +36,16 @@ function blockBoxes() {
  * @param {boolean} [isUrgent]  show the cover without its delay */
 function showEarly(isUrgent) {
   const { room, path, isThread, isEmpty, typed } = early;
-  if (!early.isWaiting) return kept.room ? blockBoxes() : kept.hide();
+  document.body.classList.toggle("opening", !!path);
+  // On a phone no keys wait, so the cover has only the room's name.
+  const isNamed = early.isWaiting || (room && room !== log.room && !kept.room);
+  if (!isNamed) return kept.room ? blockBoxes() : kept.hide();
   if (kept.room && kept.room !== room) kept.hide(); // the finder has chosen another room
   const isStaying = path && room === (log.room ?? "");
   if (isStaying && (isEmpty || !room)) return;
   const name = document.getElementById(room)?.querySelector(".name")?.textContent || early.name ||
     (/^\/[^~]/.test(room) ? decodeURI(room.slice(1)) : "Opening…");
-  kept.showEmpty(isThread ? `Thread in ${name}` : name, !!room || !path);
+  kept.showEmpty(isThread ? `Thread in ${name}` : name, early.isWaiting && (!!room || !path));
   document.getElementById(room)?.classList.add("next");
   if (isUrgent || !isEmpty) kept.cover.classList.remove("late");
   const draft = isThread ? { text: "", files: [] } : box.draftIn(room);
@@ -49,7 +54,7 @@ function showEarly(isUrgent) {
   kept.write([...unsent.map(({ text, parts }) => ({ text, files: parts?.filter(part => !part.isPreview) ?? [] })), ...typed]);
 }
 
-/** Without a connection the page would not learn of removals. @param {number} [id]  only this copy */
+/** @param {number} [id]  only this copy */
 function dropCopies(id) {
   const wasCopy = !!kept.room;
   kept.forget(id);
@@ -59,7 +64,31 @@ function dropCopies(id) {
 addEventListener("phx:page-loading-start", event => {
   const { kind, to } = /** @type {CustomEvent} */ (event).detail;
   if (kind === "patch") navigate(to);
-  else dropCopies();
+  else if (live.isConnected()) dropCopies();
+});
+
+// Without a connection, another room covers the page as on a slow link. Otherwise the page stays.
+let wasJoined = false;
+hooks.joined.push(() => { wasJoined = true; });
+links.onWish = () => {
+  const { wish } = links, path = wish?.path ?? "", [, name] = path.split(/[/?#]/);
+  early.loading = null;
+  early.turnTo(path.split(/[?#]/)[0]);
+  if (early.room && `/${name}` !== log.room) {
+    navigate(path);
+    early.hold();
+  } else {
+    early.drop();
+    kept.hide();
+  }
+  // A page that has never had a connection may be behind a proxy that refuses WebSockets.
+  if (path && !wasJoined) fetch("/assets/robots.txt", { cache: "no-store" }).then(({ ok }) => {
+    if (ok && links.wish === wish) location.assign(path);
+  }, () => {});
+};
+// The user has stayed, and writes. The page must not change in the middle of that.
+addEventListener("input", ({ target }) => {
+  if (links.wish && boxes.some(({ area }) => area === target)) links.open(location.pathname);
 });
 // The client reports no loading for Back and Forward.
 addEventListener("phx:navigate", event => {
@@ -75,12 +104,15 @@ hooks.pageHide.push(() => {
 });
 // A copy may still cover a room that has opened. It must not hide what the reader writes there.
 for (const type of ["input", "paste", "drop"]) addEventListener(type, () => { if (!early.isWaiting && !isLeaving()) kept.hide(); });
-say.onError(() => dropCopies());
+// Copies stay readable without a connection, as the open room does. A new connection would not
+// report removals in them.
+say.onError(() => { if (live.isConnected()) dropCopies(); });
+live.socket.onOpen(() => dropCopies());
 say.on("forget", ({ id }) => dropCopies(id));
 hooks.beforePatch.push(() => kept.save());
 hooks.afterPatch.push(() => {
   blockBoxes();
-  if (early.isWaiting && isLeaving()) showEarly(); // a join has shown the room that is being left
+  if (early.path && isLeaving()) showEarly(); // a join has shown the room that is being left
 });
 hooks.placed.push(() => {
   if (early.isWaiting) return;

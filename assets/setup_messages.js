@@ -1,12 +1,13 @@
 // Writing messages, and the actions on them.
 import { Actions } from "./actions.js";
-import { fileUrls, live, outbox, person, say, store } from "./app.js";
+import { fileUrls, outbox, person, say, store } from "./app.js";
 import { Box } from "./box.js";
 import { Chosen } from "./chosen.js";
 import { moves } from "./connection.js";
 import { LineKeys } from "./line_keys.js";
 import { MessageBar } from "./message_bar.js";
 import { Reactions } from "./reactions.js";
+import { links } from "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
 import { Uploads } from "./uploads.js";
 
@@ -31,7 +32,7 @@ const askAbout = (event, number) => new Promise(resolve => {
   say.push(event, { room: Actions.room, number }).receive("ok", resolve).receive("timeout", () => resolve({}));
 });
 const reactions = new Reactions(async number => (await askAbout("reactors", number)).reactions ?? []);
-export const actions = new Actions({ boxes, reactions, markUnread, open: path => live.js().patch(path),
+export const actions = new Actions({ boxes, reactions, markUnread, open: path => links.open(path),
   source: async number => (await askAbout("source", number)).text });
 export const messageBar = new MessageBar(actions);
 new LineKeys(actions, messageBar);

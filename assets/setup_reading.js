@@ -1,8 +1,7 @@
 // Scrolling, and what the reader has seen.
-import { csrf, device, hooks, live, nodes, outbox, postSession, push, run, say, serving } from "./app.js";
+import { device, hooks, live, outbox, push, run, say } from "./app.js";
 import { Attention } from "./attention.js";
 import { Days } from "./days.js";
-import { Links } from "./links.js";
 import { Log } from "./log.js";
 import { Missed } from "./missed.js";
 import { hasPendingLink } from "./overrides.js";
@@ -10,9 +9,10 @@ import { Panel } from "./panel.js";
 import { Places } from "./places.js";
 import { Reading } from "./reading.js";
 import { Scrolls } from "./scrolls.js";
+import { links } from "./setup_links.js";
 
 /** After Back, the address is already the next page's while the last one is still shown. */
-export const isLeaving = () => hasPendingLink(live);
+export const isLeaving = () => hasPendingLink(live) || !!links.wish;
 export const isLive = () => !!document.querySelector("#lt.phx-connected") && !isLeaving();
 
 /** @type {Log} */
@@ -49,19 +49,7 @@ export const reading = new Reading({
 });
 const scrolls = new Scrolls(isLeaving);
 const days = new Days();
-const links = new Links({ nodes: nodes.length ? nodes : [location.origin], serving, open: path => {
-  if (live.isConnected()) live.js().patch(path);
-  return live.isConnected() || places.lead(path);
-} });
-
-// A link to a node with another host name takes the account's session along.
-document.addEventListener("click", event => {
-  const link = links.link(event), isSignedIn = document.querySelector("[href$='/-/settings']");
-  if (!link || link.hostname === location.hostname || !isSignedIn || event.defaultPrevented || event.ctrlKey || event.metaKey) return;
-  event.preventDefault();
-  postSession(document.body.appendChild(document.createElement("form")), link.origin,
-    { _csrf_token: csrf, back: link.pathname + link.search + link.hash });
-});
+links.lead = path => places.lead(path);
 
 /** Closes the notifications of loaded messages up to this one.
  * @param {"m" | "t"} prefix  of their ids: in the room, or in the thread @param {number} last */

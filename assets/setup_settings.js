@@ -1,10 +1,20 @@
-// Notifications on the pages about accounts. src/site/settings.heex has the text of each state.
+// The service worker and notifications on the pages about accounts. src/site/settings.heex has the
+// text of each state.
+import { install } from "./installed.js";
 import { PushDevice } from "./push_device.js";
 import { Store } from "./store.js";
 
 const csrf = document.querySelector(".forms [name=_csrf_token]")?.getAttribute("value");
 const person = `livetea ${csrf?.slice(0, 22)}`; // as in app.js
-const device = new PushDevice(new Store("localStorage"), person);
+const store = new Store("localStorage"), device = new PushDevice(store, person);
+install();
+// Every session ends on the page for signing in, so the number on the app's icon ends there, too.
+if (location.pathname === "/-/sign-in") navigator.setAppBadge?.(0).catch(() => {});
+// Drafts wait for their author's next session, but the offline page must not show them to others.
+const here = document.querySelector("[name=_csrf_token]")?.getAttribute("value")?.slice(0, 22);
+for (const key of here ? store.keys("livetea ") : []) {
+  if (key.endsWith(" offline") && key !== `livetea ${here} offline`) store.removeItem(key);
+}
 const renewed = csrf ? device.renew().catch(() => {}) : Promise.resolve();
 
 // The server ends the subscription with the session, but only if the cluster is up. This listener

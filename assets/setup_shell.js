@@ -2,6 +2,7 @@
 import { hooks, live, outbox, person, say, store } from "./app.js";
 import { Describe } from "./describe.js";
 import { Notices } from "./notices.js";
+import { links } from "./setup_links.js";
 import { actions, box } from "./setup_messages.js";
 
 const describe = new Describe({ box, outbox });
@@ -9,7 +10,7 @@ outbox.onRefused = (message, sentence) => {
   if (message.kind === "room_described") describe.ask(message.text, sentence);
   else actions.refused(message, sentence);
 };
-export const notices = new Notices({ store, person, open: path => live.js().patch(path), onFollow: rooms => { if (outbox.ask) say.push("follow", { rooms }); } });
+export const notices = new Notices({ store, person, open: path => links.open(path), onFollow: rooms => { if (outbox.ask) say.push("follow", { rooms }); } });
 say.on("notice", notice => notices.tell(notice));
 
 // A search is an address, so Back and a reload return to its results. It also runs after each pause

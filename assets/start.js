@@ -3,9 +3,9 @@
 // The modules below add listeners and hooks, which run in this order. So each of them imports only
 // earlier ones. All other modules do nothing when they are loaded.
 import "./copy.js";
-import "./installed.js";
 import "./times.js";
 import { ask, hooks, live, outbox, run, say, wake } from "./app.js";
+import "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
 import "./setup_messages.js";
 import "./setup_shell.js";

@@ -1,7 +1,9 @@
-// The service worker: shows pushes (src/node/push/payload.h), and opens their messages.
+// The service worker: shows pushes (src/node/push/payload.h), opens their messages, and shows the
+// offline page when a page cannot be loaded (docs/decisions/0033).
 //
-// It has no fetch handler and no cache, because stored pages would have stale tokens and an old
-// client. It is a bundle of its own.
+// It has no cache. The offline page is part of this bundle, so both are updated together.
+import script from "offline-script";
+import style from "offline-style";
 
 /** TypeScript knows only the types of pages here.
  * @type {Record<string, any> &
@@ -14,8 +16,97 @@ const NOT_CHAT = /^\/(api\/|assets\/|-\/(settings|admin|sign-in|join|reset|peopl
 /** Tags since this worker started. A new leader repeats the last pushes within seconds. */
 const shownTags = new Set();
 
-worker.addEventListener("install", () => worker.skipWaiting());
+worker.addEventListener("install", event => {
+  worker.skipWaiting();
+  // Where the browser can do so, other requests than those for pages do not start the worker.
+  const condition = { not: { requestMode: "navigate" } };
+  event.addRoutes?.({ condition, source: "network" }).catch(() => {});
+});
 worker.addEventListener("activate", event => event.waitUntil(worker.clients.claim()));
+
+// ---- pages ----
+
+const PAGE_MS = 4000;  // without a response in this time, the offline page looks for a node
+const SLOW_MS = 25_000; // the same after that page has found that its own node responds
+/** The chat's pages. Files, the API, and the ways back from a login go past the worker. */
+const PAGE = /^\/(-\/(?!oidc).*|[^/]*(\/(pins|(thread\/)?\d+))?)$/;
+const NO_PAGE = /^\/(api|assets|favicon\.ico|livez|metrics|readyz|robots\.txt|status)(\/|$)/;
+/** Chromium tells the node which site has started a navigation that a worker passes on. Firefox
+ * claims that it was ours. So other browsers use a mode that the node does not trust (S-68). */
+const KEEPS_SITE = "userAgentData" in navigator;
+
+/** What the next request for a URL needs. @type {Map<string, "patience" | "browser">} */
+const next = new Map();
+/** @param {string} url */
+const keyOf = url => url.split("#")[0];
+
+/** @param {boolean} isAgain  the page has just failed to leave */
+function offlinePage(isAgain) {
+  const nonce = crypto.randomUUID();
+  return new Response(`<!DOCTYPE html><html lang="en"><meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1, viewport-fit=cover">
+<title>No connection</title><link rel="icon" href="data:,"><style nonce="${nonce}">${style}</style>
+<body${isAgain ? " data-again=1" : ""}><main id="offline"><h1>No connection</h1>
+<p class="strip on warn" role="status"><span class="spin"></span>The chat opens as soon as it can be
+reached. What you write is kept, and messages are sent then.</p></main>
+<script nonce="${nonce}">${script}</script>`, { headers: {
+    "content-type": "text/html; charset=utf-8",
+    "cache-control": "no-store",
+    "cross-origin-opener-policy": "same-origin",
+    "referrer-policy": "same-origin",
+    // The worker does not know the nodes.
+    "content-security-policy": `default-src 'none'; script-src 'nonce-${nonce}'; ` +
+      `style-src 'nonce-${nonce}'; img-src data:; connect-src http: https:; ` +
+      "form-action http: https:; base-uri 'none'; frame-ancestors 'none'",
+  } });
+}
+
+/** Resolves to the response, or to null if no node has got the request.
+ * @param {Request} request @param {RequestInit} [options] */
+async function passOn(request, options) {
+  const response = await fetch(request, options).catch(() => null);
+  // A node's own 503 is a page that says why.
+  const isNode = response?.headers.get("content-security-policy")?.includes("manifest-src");
+  if (!response || (response.status >= 502 && !isNode)) return null;
+  if (response.status !== 401 || !response.headers.has("www-authenticate")) return response;
+  // Not every browser asks for a proxy's password in a worker's request.
+  next.set(keyOf(request.url), "browser");
+  return Response.redirect(request.url, 307);
+}
+
+/** @param {Request} request @param {boolean} isAgain  the offline page reloads itself */
+async function loadPage(request, isAgain) {
+  // Another site may have opened the offline page, so its reload must not count as ours either.
+  /** @type {RequestInit} */
+  const options = KEEPS_SITE && !isAgain ? {} : { mode: "same-origin" };
+  const late = new Promise(done => { setTimeout(done, isAgain ? SLOW_MS : PAGE_MS); });
+  return await Promise.race([passOn(request, options), late]) ?? offlinePage(isAgain);
+}
+
+/** After a 204 the form stays, with what was typed (account.js). @param {Request} request */
+async function postForm(request) {
+  const response = await passOn(request);
+  if (!response) new BroadcastChannel("livetea-form").postMessage(null);
+  return response ?? new Response(null, { status: 204 });
+}
+
+worker.addEventListener("fetch", event => {
+  const { request } = event, { pathname, searchParams } = new URL(request.url);
+  if (request.destination !== "document" || searchParams.has("code")) return;
+  if (!PAGE.test(pathname) || NO_PAGE.test(pathname)) return;
+  const need = next.get(keyOf(request.url));
+  next.delete(keyOf(request.url));
+  if (need === "browser") return;
+  if (request.method === "GET") event.respondWith(loadPage(request, need === "patience"));
+  // The node must see the true origin of every other form.
+  else if (request.referrer.startsWith(`${worker.origin}/-/`)) event.respondWith(postForm(request));
+});
+worker.addEventListener("message", ({ data, ports }) => {
+  next.set(keyOf(data), "patience");
+  ports[0].postMessage(true);
+});
+
+// ---- pushes ----
 
 /** @param {{json: () => any} | null} data */
 function readPayload(data) {

@@ -20,6 +20,24 @@ static enum chat_rejection take_name(struct request_context *ctx, struct slice n
     return CHAT_ACCEPTED;
 }
 
+/* Ends a form for /session. If it has brought drafts from another node, a page stores them in the
+ * browser and then opens `path` (assets/carry.js). */
+static void go_back(struct request_context *ctx, const struct params *params, struct slice path)
+{
+    struct buf *html = &ctx->api->site->html;
+    if (!params_has(params, "drafts")) {
+        site_redirect(ctx, path);
+        return;
+    }
+    buf_reset(html);
+    buf_add(html, slice_of("<main class=\"page\"><a id=\"arrival\" href=\""));
+    buf_add_html(html, path);
+    buf_add(html, slice_of("\" data-drafts=\""));
+    buf_add_html(html, params_get(params, "drafts"));
+    buf_add(html, slice_of("\">Opening the chat…</a></main>"));
+    site_respond_forms(ctx, 200, "One moment");
+}
+
 /* Gives the browser a name or, with "forget", removes its cookie. */
 static void post_session(struct request_context *ctx, const struct params *params,
                          struct cookie *cookie)
@@ -41,7 +59,7 @@ static void post_session(struct request_context *ctx, const struct params *param
     buf_reset(&path);
     buf_add(&path, back);
     if (rejection != CHAT_ACCEPTED) buf_printf(&path, "?e=%s", chat_rejection_code(rejection));
-    site_redirect(ctx, buf_slice(&path));
+    go_back(ctx, params, buf_slice(&path));
 }
 
 /* Appends the room's path, or the home page's if the room is empty. */
@@ -140,7 +158,7 @@ static void post_handover(struct request_context *ctx, const struct params *para
                           const struct cookie *cookie)
 {
     if (cookie->session.number != 0) site_add_cookie(ctx, cookie);
-    site_redirect(ctx, site_own_path(params_get(params, "back")));
+    go_back(ctx, params, site_own_path(params_get(params, "back")));
 }
 
 /* Uses the session token of a page that moved here from a node with another host name, so that its
@@ -189,10 +207,19 @@ void handle_form(struct request_context *ctx, const struct http_request *request
     params_read_form(&params, request->body);
     if (ctx->route == ROUTE_SESSION) read_session(ctx, request, &params, &cookie);
 
+    /* Drafts include messages that the next page sends, so they must come from a page of ours. The
+     * offline page has no token, and its form changes no session. */
+    bool has_drafts = ctx->route == ROUTE_SESSION && params_has(&params, "drafts");
+    bool is_tokenless = has_drafts && !params_has(&params, "_csrf_token");
+    bool is_ours =
+        is_own_origin(ctx, request) && (!has_drafts || http_header_get(request, "Origin").len > 0);
+
     if (params.is_broken) {
         context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!is_own_origin(ctx, request) || !site_has_csrf(ctx, &params, &cookie.session)) {
+    } else if (!is_ours || (!is_tokenless && !site_has_csrf(ctx, &params, &cookie.session))) {
         reject_stale_form(ctx, request);
+    } else if (is_tokenless) {
+        go_back(ctx, &params, site_own_path(params_get(&params, "back")));
     } else if (ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts)) {
         post_handover(ctx, &params, &cookie);
     } else if (ctx->route == ROUTE_SESSION && cookie.session.principal.kind == PRINCIPAL_PERSON) {

@@ -2,19 +2,23 @@
 set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
 set(BUILT ${CMAKE_CURRENT_BINARY_DIR})
 
-# livetea_bundle(NAME module): joins it and its imports into NAME (docs/decisions/0028).
+# livetea_bundle(NAME module [text...]): joins it and its imports into NAME (docs/decisions/0028).
+# The module can import the built file TEXT.txt as the string "TEXT".
 file(GLOB MODULES CONFIGURE_DEPENDS ${ASSETS}/*.js)
 function(livetea_bundle name module)
+    list(TRANSFORM ARGN REPLACE "(.+)" "${BUILT}/\\1.txt" OUTPUT_VARIABLE texts)
+    list(TRANSFORM ARGN REPLACE "(.+)" "--alias:\\1=${BUILT}/\\1.txt" OUTPUT_VARIABLE aliases)
     add_custom_command(
         OUTPUT ${BUILT}/${name}
         COMMAND ${ESBUILD} ${ASSETS}/${module} --bundle --format=iife --minify --charset=utf8
-            --log-level=warning --outfile=${BUILT}/${name}
-        DEPENDS ${MODULES}
+            --log-level=warning --outfile=${BUILT}/${name} ${aliases}
+        DEPENDS ${MODULES} ${texts}
         COMMENT "Bundling ${name}" VERBATIM)
 endfunction()
 livetea_bundle(app.js start.js)
 livetea_bundle(account.js start_account.js)
-livetea_bundle(sw.js sw.js)
+livetea_bundle(offline-script.txt offline.js)
+livetea_bundle(sw.js sw.js offline-script offline-style)
 
 # livetea_minify(NAME source...): joins styles into the file NAME, without comments and blanks.
 function(livetea_minify name)
@@ -38,6 +42,7 @@ add_custom_command(
     COMMENT "Collecting the icons" VERBATIM)
 livetea_minify(livetea.css ${ASSETS}/livetea.css ${STYLES} ${ICONS_CSS})
 livetea_minify(account.css ${ASSETS}/account.css)
+livetea_minify(offline-style.txt ${ASSETS}/livetea.css ${ASSETS}/offline.css)
 
 set(ASSET_FILES
     phoenix.min.js=${phoenix_js}

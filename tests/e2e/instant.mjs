@@ -228,7 +228,7 @@ describe('an open cluster', () => {
     await isIn(tab, '/tea');
   });
 
-  test('a lost connection takes all copies away', limit, async () => {
+  test('a new connection takes all copies away', limit, async () => {
     await go(tab, '/lobby', '/tea');
     await tab.backSince(await tab.cut());
     assert.equal((await peek(tab, '/lobby')).isCopy, false);
