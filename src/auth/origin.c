@@ -128,6 +128,7 @@ void origins_keep(struct origins *origins, const char *http, const char *address
 {
     char by_address[URL_MAX + 1];
     keep(origins, http);
+    if (http[0] == '\0') http = origins->public_url;
     if (origin_by_address(by_address, http, address)) keep(origins, by_address);
 }
 

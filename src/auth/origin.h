@@ -63,7 +63,8 @@ bool origin_host_is_address(struct slice host, const struct sockaddr *address);
  * False for loopback addresses, and for https, since the certificate would not match. */
 bool origin_by_address(char out[URL_MAX + 1], const char *http, const char *address);
 
-/* Adds a member's URL and its URL by address. Both may be empty. */
+/* Adds a member's URL and its URL by address. `http` is empty for a member that has been away since
+ * this node started. Its pages need this node all the more, so it is taken to have our port. */
 void origins_keep(struct origins *origins, const char *http, const char *address);
 
 /* Is `host`, from a Host header, a name or address of this node? True for

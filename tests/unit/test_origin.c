@@ -71,6 +71,17 @@ static void members_are_remembered_until_many_others_follow(void **state)
     assert_true(allows(origins, "http://one-more.example:4000", ""));
 }
 
+static void a_member_that_was_never_heard_has_our_port(void **state)
+{
+    struct origins *origins = own();
+    (void)state;
+    origins->public_url = "http://10.0.0.11:4000";
+    origins_keep(origins, "", "10.0.0.12:7000");
+    assert_true(allows(origins, "http://10.0.0.12:4000", ""));
+    assert_false(allows(origins, "http://10.0.0.12:4001", ""));
+    assert_false(allows(origins, "http://10.0.0.13:4000", ""));
+}
+
 static bool is_address(const char *host, const char *name)
 {
     struct sockaddr_storage address;
@@ -235,6 +246,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_origin_is_scheme_host_and_port),
         cmocka_unit_test(members_are_remembered_until_many_others_follow),
+        cmocka_unit_test(a_member_that_was_never_heard_has_our_port),
         cmocka_unit_test(a_page_was_opened_by_the_address_of_this_node),
         cmocka_unit_test(a_member_has_a_url_by_address),
         cmocka_unit_test(names_of_this_node),
