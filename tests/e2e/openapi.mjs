@@ -303,6 +303,7 @@ describe('a cluster answers as described', () => {
     await api.ask(node, `POST ${messages}`, 504, { body: { ...message, id: 'lost' } });
     await Promise.all([
       api.ask(node, `POST ${messages}`, 503, { body: { ...message, id: 'never sent' } }),
+      api.ask(node, 'GET /api/events', 503, { query: 'after=999999&wait=30s' }),
       api.ask(node, 'GET /api/cluster/backup', 503, { headers: admin }),
       api.ask(node, 'POST /api/cluster/transfer', 503, { headers: admin, body: {} }),
       api.ask(node, 'POST /api/cluster/programs', 503, { headers: admin, body: { name: 'late' } })]);

@@ -118,6 +118,24 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.match(await tea.must(`curl -sI https://${chat}/-/sign-in`), /^strict-transport-security: max-age=31536000\r$/mi);
   });
 
+  test('--machine-names serves this machine under its own name, until --one-name', limit, async () => {
+    const machine = `tea-1.${chat}`, ready = `curl -sf https://${machine}/readyz`;
+    await assertFails(`${chat} --machine-names --one-name`, /either --machine-names or/, { code: 2 });
+    await tea.must(`openssl req -x509 -newkey rsa -nodes -subj /CN=x -keyout one.key -out one.pem \
+      -addext subjectAltName=DNS:${chat}`);
+    await assertFails(`${chat} --machine-names --certificate one.pem --key one.key`,
+      /does not suit tea-1\.chat\.example\.com/);
+    assert.match(await tea.must(`livetea setup ${chat} --machine-names`),
+      /Pages cannot move to tea-1\.chat\.example\.com yet: it has no address/);
+    names.set(machine, ['10.0.0.11']);
+    assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /cannot move/);
+    assert.equal(await tea.must(ready), 'ready\n');
+    assert.ok((await tea.must(`curl -si https://${chat}/-/sign-in`)).includes(`wss://${machine}`));
+    await tea.must(`livetea setup ${chat} --one-name`);
+    assert.notEqual((await tea.run(ready)).code, 0);
+    assert.doesNotMatch(await tea.must('cat /etc/livetea/livetea.conf'), /machine_names/);
+  });
+
   test('systemd is told to restart Caddy, also if only the package was upgraded', limit, async () => {
     const dropIns = '/etc/systemd/system/caddy.service.d';
     assert.match(await tea.must(`cat ${dropIns}/livetea.conf`), /^Restart=on-failure$/m);

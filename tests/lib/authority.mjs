@@ -29,7 +29,7 @@ export const secure = (url, { address, body, ms = 5000, ...options } = {}) => ne
     const serial = response.socket.getPeerCertificate().serialNumber;
     let text = '';
     response.setEncoding('utf8').on('data', more => { text += more; }).on('error', reject)
-      .on('end', () => resolve({ status: response.statusCode, text, serial }));
+      .on('end', () => resolve({ status: response.statusCode, headers: response.headers, text, serial }));
   }).on('error', reject).end(body);
 });
 

@@ -265,8 +265,10 @@ export class Node {
     for (;;) {
       if (upTo !== null && after >= upTo) return;
       const answer = await request(`${base}/api/events?after=${after}&limit=${limit}&wait=${wait}ms&kinds=all`, { ms: 30_000, headers });
-      if (answer.status !== 200) throw new Error(`/api/events: ${answer.status} ${answer.text}`);
-      const some = answer.text.split('\n').filter(Boolean).map(line => JSON.parse(line));
+      // A node that is not ready ends an empty wait with 503.
+      const isEmpty = answer.status === 503 && /"(no_leader|catching_up)"/.test(answer.text);
+      if (answer.status !== 200 && !isEmpty) throw new Error(`/api/events: ${answer.status} ${answer.text}`);
+      const some = isEmpty ? [] : answer.text.split('\n').filter(Boolean).map(line => JSON.parse(line));
       if (some.length > 0) {
         yield some;
         after = some.at(-1).number;
