@@ -28,6 +28,8 @@
  *   - A candidate that is two terms behind never learns the others' term. If it has the longest log
  *     and no majority is possible without it, nobody can be elected. The guard corrects the term in
  *     rejections.
+ *   - The response to a pre-vote has the term that was only proposed. A node that is a follower
+ *     again may enter that term, which deposes a healthy leader. The guard drops the response.
  */
 #include <string.h>
 
@@ -248,6 +250,8 @@ static bool lets_in(struct guard *guard, struct raft_message *message)
         guard->dropped++;
         return false;
     }
+    if (message->type == RAFT_REQUEST_VOTE_RESULT && message->request_vote_result.pre_vote)
+        return raft->state == RAFT_CANDIDATE;
     return true;
 }
 

@@ -166,6 +166,26 @@ static void a_follower_that_is_wrong_deposes_nobody(void **state)
     assert_ptr_equal(nodes_leader(), at(old));
 }
 
+static void forget_the_leader(void *node_as_argument)
+{
+    struct node *node = node_as_argument;
+    (void)guard_forget_leader(&node->guard, at(old)->node->id);
+}
+
+/* The responses have the term that it proposed, and arrive when it is a follower again. */
+static void late_pre_votes_begin_no_term(void **state)
+{
+    begin(3);
+    cluster.network.lines[other][one].latency_ms = 3 * HEARTBEAT_MS;
+    computer_run(at(one), suspect_the_leader, at(one)->node);
+    for (unsigned ms = 0; ms < ELECTION_MS / 2; ms++) {
+        simulation_run(&cluster, 1);
+        computer_run(at(one), forget_the_leader, at(one)->node);
+    }
+    simulation_run(&cluster, 3 * ELECTION_MS);
+    assert_int_equal(nodes_raft(old)->current_term, term);
+}
+
 /* ---- broken links ---- */
 
 static void the_node_that_reaches_all_takes_over_and_stays(void **state)
@@ -253,6 +273,7 @@ int main(void)
         TEST(silence_gets_the_whole_timeout),
         TEST(links_that_are_reset_cause_no_election),
         TEST(a_follower_that_is_wrong_deposes_nobody),
+        TEST(late_pre_votes_begin_no_term),
         TEST(the_node_that_reaches_all_takes_over_and_stays),
         TEST(a_node_that_nobody_reaches_causes_no_handover),
         TEST(leadership_does_not_go_round_a_ring),
