@@ -133,6 +133,14 @@ function pageTests(way, kind) {
     await tab.say('again');
   });
 
+  if (!hasCaddy) return;
+  test('a probe ends its connection, so browsers are kept from HTTP/3', limit, async () => {
+    const [node] = world.network.nodes;
+    const { headers } = await secure(`${node.site}/readyz`,
+      { address: node.host, rejectUnauthorized: false, headers: { connection: 'keep-alive' } });
+    assert.deepEqual([headers.connection, headers['alt-svc']], ['close', 'clear']);
+  });
+
   if (!hasMachineNames) return;
   test("a machine's name serves no pages, and nothing for administrators", limit, async () => {
     const { name, nodes: [node] } = world.network;
