@@ -195,7 +195,6 @@ static void reject_stale_form(struct request_context *ctx, const struct http_req
 void handle_form(struct request_context *ctx, const struct http_request *request)
 {
     struct cookie cookie = ctx->caller.cookie;
-    if (site_is_closed(ctx, request)) return;
     struct slice type = http_header_get(request, "Content-Type");
     struct slice media = slice_trim(slice_cut(&type, ';'));
     if (!slice_is(media, "application/x-www-form-urlencoded")) {
@@ -205,21 +204,22 @@ void handle_form(struct request_context *ctx, const struct http_request *request
     }
     LOCAL_PARAMS(params);
     params_read_form(&params, request->body);
-    if (ctx->route == ROUTE_SESSION) read_session(ctx, request, &params, &cookie);
+    bool is_open = site_is_open(ctx);
+    if (is_open && ctx->route == ROUTE_SESSION) read_session(ctx, request, &params, &cookie);
 
-    /* Drafts include messages that the next page sends, so they must come from a page of ours. The
-     * offline page has no token, and its form changes no session. */
+    /* Drafts include messages that the next page sends, so they must come from a page of ours. That
+     * page deletes its own copy, so they are taken even if the rest of the form is not. */
     bool has_drafts = ctx->route == ROUTE_SESSION && params_has(&params, "drafts");
-    bool is_tokenless = has_drafts && !params_has(&params, "_csrf_token");
     bool is_ours =
         is_own_origin(ctx, request) && (!has_drafts || http_header_get(request, "Origin").len > 0);
+    bool is_valid = is_ours && is_open && site_has_csrf(ctx, &params, &cookie.session);
 
     if (params.is_broken) {
         context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!is_ours || (!is_tokenless && !site_has_csrf(ctx, &params, &cookie.session))) {
-        reject_stale_form(ctx, request);
-    } else if (is_tokenless) {
+    } else if (!is_valid && is_ours && has_drafts) {
         go_back(ctx, &params, site_own_path(params_get(&params, "back")));
+    } else if (!is_valid) {
+        if (!site_is_closed(ctx, request)) reject_stale_form(ctx, request);
     } else if (ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts)) {
         post_handover(ctx, &params, &cookie);
     } else if (ctx->route == ROUTE_SESSION && cookie.session.principal.kind == PRINCIPAL_PERSON) {

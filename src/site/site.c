@@ -239,6 +239,11 @@ void site_respond_behind(struct request_context *ctx, const struct http_request 
             "This node cannot reach the others, and may not know your session or this room yet."));
 }
 
+bool site_is_open(const struct request_context *ctx)
+{
+    return ctx->thread->overview != NULL && ctx->thread->overview->door == OVERVIEW_OPEN;
+}
+
 bool site_is_closed(struct request_context *ctx, const struct http_request *request)
 {
     const struct overview *overview = ctx->thread->overview;

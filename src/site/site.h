@@ -26,6 +26,8 @@ void site_send_to_sign_in(struct request_context *ctx, const struct http_request
 /* Responds with 503, because this node cannot tell whether the browser's session is valid. */
 void site_respond_behind(struct request_context *ctx, const struct http_request *request);
 
+/* Is this node ready for new visitors? */
+bool site_is_open(const struct request_context *ctx);
 /* Responds and returns true if this node is not ready for new visitors. */
 bool site_is_closed(struct request_context *ctx, const struct http_request *request);
 /* The time zone for pages that are not live: that of the reader, which our script has put into a

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
-import { json, post, postJson, request } from '../lib/http.mjs';
+import { json, post, postForm, postJson, request } from '../lib/http.mjs';
 import { Page, Refused, Socket, visit } from '../lib/phoenix.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -231,6 +231,8 @@ describe('a node that asks to join', () => {
     const page = await request(`${four.url}/lobby`);
     assert.equal(page.status, 503);
     assert.match(page.text, /This node is not a member of the cluster yet\./);
+    const arrival = await postForm(`${four.url}/session`, { drafts: 'half' }, { origin: four.url });
+    assert.match(arrival.text, /data-drafts="half"/, 'the page that brought them deletes its own');
     assert.equal(await upgrade(four, csrf), 503);
     assert.equal((await json(`${four.url}/api/rooms`)).value.error, 'joining');
     assert.equal(JSON.parse((await sayOnce(four, 'lobby', 'to nobody')).text).error, 'joining');
