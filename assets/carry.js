@@ -44,7 +44,7 @@ export function pack(store, label, isSure) {
     // A message also stays here until a node confirms it. The cluster takes its id only once.
     const message = isMessage && JSON.parse(stored);
     if (message && !message.refused) {
-      store.setItem(key, JSON.stringify({ ...message, isTried: true }));
+      store.setItem(key, JSON.stringify({ ...message, isTried: true, isCarried: true }));
     } else if (isSure && !message.parts) {
       addEventListener("pagehide", () => store.getItem(key) === stored && store.removeItem(key));
     }

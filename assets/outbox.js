@@ -18,6 +18,7 @@
  * @property {boolean} [in_room] a message in a thread also appears in the room
  * @property {number} [panel]   a change was made in this thread; only the page uses it
  * @property {boolean} [isTried] it was sent at least once, so the server may have it
+ * @property {boolean} [isCarried] a copy has gone to another node's origin (carry.js)
  * @property {string} [edit]    its new text, sent as an edit once its number is known
  * @property {string} [refused] the reason, if the server refused it for good
  * @property {Part[]} [parts]   its files and their previews
@@ -90,7 +91,10 @@ export class Outbox {
   }
 
   /** The payload for the server. @param {Message} message @returns {Message} */
-  static payload(message) { return { ...message, edit: undefined, isTried: undefined, parts: undefined, round: undefined }; }
+  static payload(message) {
+    const own = { edit: undefined, isTried: undefined, isCarried: undefined };
+    return { ...message, ...own, parts: undefined, round: undefined };
+  }
 
   /** @param {Message} message */
   drop(message) {
@@ -215,8 +219,11 @@ export class Outbox {
       const answer = await asked, stored = this.find(message.id);
       patience = answer ? Outbox.PATIENCE_MS : 2 * patience; // the network may be slow
       if (answer?.number) this.accept(message, answer.number);
+      // Its copy was sent from another host, where a visitor has another id.
+      if (answer?.code === "id_used" && message.isCarried) this.drop(message);
       // The user may have removed the message in another tab meanwhile.
-      if (answer?.refused && stored) this[answer.code === "upload_gone" ? "uploadAgain" : "refuse"](stored, answer.refused);
+      else if (answer?.refused && stored)
+        this[answer.code === "upload_gone" ? "uploadAgain" : "refuse"](stored, answer.refused);
       if (answer?.wait) await this.pause(answer.wait);
     }
     this.isSending = false;

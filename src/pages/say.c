@@ -80,8 +80,9 @@ static void handle_info(struct live_event *event, int kind, const struct page_in
         bool is_too_fast = outcome->rejection == CHAT_TOO_FAST;
         answer_number(event, "wait", is_too_fast ? outcome->wait_ms : SAY_AGAIN_MS);
     } else if (outcome->status != 0) {
+        bool has_code = is_about_files(kind, info) || outcome->rejection == CHAT_ID_USED;
         answer_text(event, "refused", slice_from(outcome->message.text),
-                    is_about_files(kind, info) ? outcome->code : NULL);
+                    has_code ? outcome->code : NULL);
     } else if (kind == PAGE_TICKET) {
         answer_text(event, "ticket", info->ticket, NULL);
     } else if (outcome->number == 0) {

@@ -123,6 +123,11 @@ describe('without accounts', () => {
     await tab.page.getByRole('button', { name: 'Continue' }).click();
     await tab.sees('from a visitor');
     await hasDraft(tab, 'half');
+    // The first host still has the message, and there the visitor has another id.
+    mend(one);
+    await tab.open(`${one.link.url}/lobby`);
+    await until('it is not shown as failed', async () => !(await stored(tab)).includes(' message '));
+    assert.equal(await copiesOf('from a visitor'), 1);
   });
 
   test('a visitor with another name gets none of them', limit, async () => {
@@ -417,6 +422,13 @@ for (const kind of ['chromium', 'firefox']) describe(`the offline page in ${kind
     const { status, text, headers } = await postForm(`${two.url}/session`, fields, { origin: one.link.url });
     assert.deepEqual([status, headers['set-cookie']], [200, undefined]);
     assert.match(text, /id="arrival" href="\/" data-drafts="&quot;&gt;&lt;script&gt;"/);
+  });
+
+  test('drafts arrive with an invalid token too, but the session does not', limit, async () => {
+    const fields = { drafts: 'half', _csrf_token: 'stale', session: 'expired' };
+    const { status, text, headers } = await postForm(`${two.url}/session`, fields, { origin: one.link.url });
+    assert.deepEqual([status, headers['set-cookie']], [200, undefined]);
+    assert.match(text, /data-drafts="half"/);
   });
 
   test('the page after the drafts have arrived is not compressed (S-68)', limit, async () => {
