@@ -81,9 +81,24 @@ static bool responds(const struct setup *setup, const char *path, const char *ad
     return fetch(setup, url, address, &body, why) == 200 && slice_is(buf_slice(&body), expected);
 }
 
-bool check_https_here(const struct setup *setup, struct errmsg *why)
+static bool check_https_here(const struct setup *setup, struct errmsg *why)
 {
     return responds(setup, "/readyz", "127.0.0.1", "ready\n", why);
+}
+
+/* Does this machine's own name lead to a ready node? `address` may be NULL. */
+static bool serves_machine(const struct setup *setup, const char *address, struct errmsg *why)
+{
+    char name[MACHINE_HOST_SIZE], url[2 * MACHINE_HOST_SIZE];
+    LOCAL_BUF(body, BODY_MAX);
+    snprintf(url, sizeof url, "https://%s/readyz", setup_machine_name(name, setup));
+    return fetch(setup, url, address, &body, why) == 200;
+}
+
+bool check_all_names_here(const struct setup *setup)
+{
+    return check_https_here(setup, NULL) &&
+           (!setup->config.caddy.machine_names || serves_machine(setup, "127.0.0.1", NULL));
 }
 
 enum site { SITE_SILENT, SITE_OTHER, SITE_OTHER_CHAT, SITE_OUTDATED, SITE_OURS };
@@ -246,14 +261,11 @@ static void check_machine_name(const struct setup *setup)
 {
     struct host_addresses found;
     struct errmsg why = {"it has no address"};
-    char name[MACHINE_HOST_SIZE], url[2 * MACHINE_HOST_SIZE];
-    snprintf(url, sizeof url, "https://%s/readyz", setup_machine_name(name, setup));
-    bool has_address = addresses_find(&found, slice_from(name)) == NULL;
+    char name[MACHINE_HOST_SIZE];
+    bool has_address = addresses_find(&found, slice_from(setup_machine_name(name, setup))) == NULL;
     for (uint64_t until_ms = clock_ms() + OTHERS_MS; has_address && clock_ms() < until_ms;
-         admin_rest(POLL_MS)) {
-        LOCAL_BUF(body, BODY_MAX);
-        if (fetch(setup, url, NULL, &body, &why) == 200) return;
-    }
+         admin_rest(POLL_MS))
+        if (serves_machine(setup, NULL, &why)) return;
     setup_note(setup,
                "Pages cannot move to %s yet: %s. Give that name this machine's public address in "
                "your DNS, and run setup again.",

@@ -170,7 +170,7 @@ static bool start_caddy(struct setup *setup)
         (void)setup_run("systemctl stop livetea-caddy", NULL); /* it writes the same files */
         await_other_sites(setup);
     }
-    if (caddy_apply(setup, check_https_here(setup, NULL) ? CADDY_SET_UP : CADDY_RETRY))
+    if (caddy_apply(setup, check_all_names_here(setup) ? CADDY_SET_UP : CADDY_RETRY))
         return setup_systemctl(setup, "enable --now caddy livetea-caddy") &&
                put_caddy_restart(setup);
     if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)

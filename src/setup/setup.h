@@ -104,8 +104,8 @@ bool check_node_ports(const struct setup *setup);
 bool check_caddy(const struct setup *setup);
 /* Fails if a chat has this name already. */
 bool check_no_chat(const struct setup *setup);
-/* Does this machine's Caddy have a certificate, and reach a ready node? Prints nothing. */
-bool check_https_here(const struct setup *setup, struct errmsg *why);
+/* Does this machine's Caddy have its certificates, and reach a ready node? Prints nothing. */
+bool check_all_names_here(const struct setup *setup);
 /* Waits until the other machines pass ACME challenges on to this one. Only warns if they do not. */
 void await_other_sites(const struct setup *setup);
 bool await_certificate(const struct setup *setup);
