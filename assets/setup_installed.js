@@ -4,10 +4,12 @@ import { Back } from "./back.js";
 import { install } from "./installed.js";
 import { historyPosition } from "./overrides.js";
 
-// The worker's download must not delay the room.
+// The worker's download must not delay the room. If it fails, the next join tries again.
 const INSTALL_MS = 1000;
 let installing = 0;
-hooks.joined.push(() => { installing ||= setTimeout(install, INSTALL_MS); });
+hooks.joined.push(() => {
+  installing ||= setTimeout(async () => { if (!await install()) installing = 0; }, INSTALL_MS);
+});
 
 new Back(() => historyPosition(live));
 if (matchMedia("(display-mode: standalone)").matches) {

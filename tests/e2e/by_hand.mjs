@@ -125,6 +125,7 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     assert.equal(serving.length, 1);
     const [gone] = serving, [other] = guide.machines.filter(machine => machine !== gone);
     const since = Date.now();
+    kari.expected.push(/ERR_ADDRESS_UNREACHABLE/);
     gone.unplug();
     await kari.expectsLoss().backSince(since, 60_000);
     await kari.say(`${gone.name} is away`);
