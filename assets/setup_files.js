@@ -1,9 +1,27 @@
 // The files that messages show, and account pictures.
 import { fileUrls, hooks, say } from "./app.js";
 import { FileUrls } from "./file_urls.js";
-import { Viewer } from "./viewer.js";
+import { whenLoaded } from "./rare.js";
 
-const viewer = new Viewer(fileUrls);
+/** @type {import("./rare_viewer.js").Viewer | undefined} */
+let viewer;
+
+// A click opens a picture. A GIF with a still plays in its place after the first click.
+document.body.addEventListener("click", event => {
+  const shot = /** @type {any} */ (event.target).closest(".shot");
+  if (!shot || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  if (shot.matches(".gif")) {
+    shot.firstChild.src = fileUrls.of(shot.href);
+    return shot.classList.remove("gif");
+  }
+  whenLoaded("viewer", (/** @type {typeof import("./rare_viewer.js")} */ { Viewer }) => {
+    // While the script loaded, a new connection may have replaced the line.
+    const shots = /** @type {any[]} */ ([shot, ...document.querySelectorAll(".shot")]);
+    const shown = shots.find(one => one.isConnected && one.pathname === shot.pathname);
+    if (shown) (viewer ??= new Viewer(fileUrls)).open(shown);
+  });
+});
 
 let renewing = 0;
 /** Requests a token for files while another node serves the page. @param {() => void} then */
@@ -30,5 +48,5 @@ hooks.beforeUpdate.push((from, to) => {
 });
 hooks.afterPatch.push(() => {
   fileUrls.pointAll();
-  viewer.check();
+  viewer?.check();
 });

@@ -3,3 +3,9 @@ declare module "offline-*" {
     const text: string;
     export default text;
 }
+
+// JSON with the hash of each rarely used script.
+declare module "rare-hashes" {
+    const text: string;
+    export default text;
+}

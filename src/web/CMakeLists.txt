@@ -3,7 +3,8 @@ set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
 set(BUILT ${CMAKE_CURRENT_BINARY_DIR})
 
 # livetea_bundle(NAME module [text...]): joins it and its imports into NAME (docs/decisions/0028).
-# The module can import the built file TEXT.txt as the string "TEXT".
+# The module can import the built file TEXT.txt as the string "TEXT". The caller's variable
+# `flags` has further options.
 file(GLOB MODULES CONFIGURE_DEPENDS ${ASSETS}/*.js)
 function(livetea_bundle name module)
     list(TRANSFORM ARGN REPLACE "(.+)" "${BUILT}/\\1.txt" OUTPUT_VARIABLE texts)
@@ -11,11 +12,28 @@ function(livetea_bundle name module)
     add_custom_command(
         OUTPUT ${BUILT}/${name}
         COMMAND ${ESBUILD} ${ASSETS}/${module} --bundle --format=iife --minify --charset=utf8
-            --log-level=warning --outfile=${BUILT}/${name} ${aliases}
+            --log-level=warning --outfile=${BUILT}/${name} ${aliases} ${flags}
         DEPENDS ${MODULES} ${texts}
         COMMENT "Bundling ${name}" VERBATIM)
 endfunction()
-livetea_bundle(app.js start.js)
+
+# Each rare_NAME.js is a bundle of its own, which assets/rare.js loads when it is needed.
+file(GLOB RARE CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/rare_*.js)
+foreach(module ${RARE})
+    string(REGEX REPLACE "^rare_(.*)[.]js$" "--global-name=liveteaRare.\\1" flags ${module})
+    livetea_bundle(${module} ${module})
+endforeach()
+unset(flags)
+list(TRANSFORM RARE PREPEND ${BUILT}/ OUTPUT_VARIABLE RARE_BUILT)
+list(TRANSFORM RARE REPLACE "(.+)" "\\1=${BUILT}/\\1" OUTPUT_VARIABLE RARE_FILES)
+add_custom_command(
+    OUTPUT ${BUILT}/rare-hashes.txt
+    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${BUILT}/rare-hashes.txt "-DFILES=${RARE_BUILT}"
+        -P ${CMAKE_SOURCE_DIR}/cmake/Hashes.cmake
+    DEPENDS ${RARE_BUILT} ${CMAKE_SOURCE_DIR}/cmake/Hashes.cmake
+    COMMENT "Hashing the rarely used scripts" VERBATIM)
+
+livetea_bundle(app.js start.js rare-hashes)
 livetea_bundle(account.js start_account.js)
 livetea_bundle(offline-script.txt offline.js)
 livetea_bundle(sw.js sw.js offline-script offline-style)
@@ -48,6 +66,7 @@ set(ASSET_FILES
     phoenix.min.js=${phoenix_js}
     phoenix_live_view.min.js=${phoenix_live_view_js}
     app.js=${BUILT}/app.js
+    ${RARE_FILES}
     livetea.css=${BUILT}/livetea.css
     account.css=${BUILT}/account.css
     account.js=${BUILT}/account.js

@@ -1,5 +1,5 @@
 // Shows a picture at full size. Arrow keys, buttons and swipes lead to the other pictures in its
-// list of messages. A click zooms. A GIF with a still plays in its place after the first click.
+// list of messages. A click zooms.
 import { Ask } from "./ask.js";
 import { FileUrls } from "./file_urls.js";
 import { Options } from "./options.js";
@@ -10,14 +10,6 @@ export class Viewer {
     this.urls = urls;
     /** Closes the dialog if its message was removed. */
     this.check = () => {};
-    document.body.addEventListener("click", event => {
-      const shot = /** @type {any} */ (event.target).closest(".shot");
-      if (!shot || event.ctrlKey || event.metaKey || event.shiftKey) return;
-      event.preventDefault();
-      if (shot.matches(".gif")) shot.firstChild.src = urls.of(shot.href);
-      else this.open(shot);
-      shot.classList.remove("gif");
-    });
   }
 
   /** @param {any} first  the link around a picture */

@@ -1,0 +1,62 @@
+// Loads rarely used scripts when they are needed (docs/decisions/0028).
+//
+// The build makes each module rare_NAME.js a bundle of its own, with its own copy of its imports.
+// So such a module imports only helpers without state, and gets all else as arguments. During an
+// upgrade it may come from another release: its exports must keep their names and parameters.
+import hashes from "rare-hashes";
+import { moves, nodes, serving } from "./connection.js";
+
+const NEXT_MS = 2000; // without a response in this time, the next node is tried as well
+
+/** @type {Record<string, string>} */
+const versions = JSON.parse(hashes);
+/** @type {Record<string, Promise<any>>} */
+const loading = {};
+/** @type {object | null} identifies the last call of `whenLoaded`, while it waits */
+let wish = null;
+
+/** @param {string} name */
+const exportsOf = name => /** @type {any} */ (window).liveteaRare?.[name];
+
+/** Resolves to the exports of rare_NAME.js. It never rejects: without a connection it waits.
+ * @param {string} name @returns {Promise<any>} */
+export function rare(name) {
+  return loading[name] ??= new Promise(resolve => {
+    let tries = 0, timer = 0;
+    const next = () => {
+      clearTimeout(timer);
+      if (exportsOf(name)) return;
+      // The serving node may run a release without this file. The own origin may be in the cache.
+      const origins = [...new Set([serving(), location.origin, ...nodes])];
+      const script = document.createElement("script"), place = tries++ % origins.length;
+      script.src = `${origins[place]}/assets/rare_${name}.js?v=${versions[name]}`;
+      script.onload = script.onerror = () => {
+        script.remove();
+        if (exportsOf(name)) resolve(exportsOf(name));
+        else if (place + 1 < origins.length && place + 1 === tries % origins.length) next();
+      };
+      document.head.append(script);
+      timer = setTimeout(next, NEXT_MS * Math.min(Math.ceil(tries / origins.length), 5));
+    };
+    moves.addEventListener("move", () => {
+      tries = 0;
+      next();
+    });
+    next();
+  });
+}
+
+/** For a click or a key: calls `then` with the exports, at once if they are loaded. While it waits,
+ * the pointer shows it, and a later call replaces this one. So two clicks open one dialog.
+ * @param {string} name @param {(exports: any) => unknown} then */
+export async function whenLoaded(name, then) {
+  const mine = wish = {}, { classList } = document.documentElement;
+  classList.add("waits");
+  const exports = exportsOf(name) ?? await rare(name);
+  if (wish !== mine) return;
+  classList.remove("waits");
+  then(exports);
+}
+
+// The page's policy cannot allow scripts from a node with an IPv6 address or "_" in its name.
+if (nodes.some(node => /[[_]/.test(node))) Object.keys(versions).forEach(rare);
