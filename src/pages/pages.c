@@ -166,8 +166,8 @@ static void add_nodes(struct buf *out, struct slice nodes, const char *plain, co
     }
 }
 
-/* After a page has moved to another node, its forms are posted there. */
-static void add_forms(struct buf *out, struct slice nodes)
+/* Allows `path` at each node whose address the policy can contain, and nothing at the others. */
+static void add_exact_nodes(struct buf *out, struct slice nodes, const char *path)
 {
     while (nodes.len > 0) {
         struct slice url = slice_cut(&nodes, ' ');
@@ -176,12 +176,16 @@ static void add_forms(struct buf *out, struct slice nodes)
         if (!is_host_source(slice_skip(url, is_tls ? 8 : 7))) continue;
         buf_add_char(out, ' ');
         buf_add(out, url);
+        markup_add(out, path);
     }
 }
 
 void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool forms_leave)
 {
-    markup_add(out, "default-src 'none'; script-src 'self'; style-src 'self'");
+    /* A page that has moved to another node loads rarely used scripts there (assets/rare.js). */
+    markup_add(out, "default-src 'none'; script-src 'self'");
+    add_exact_nodes(out, nodes, "/assets/");
+    markup_add(out, "; style-src 'self'");
     if (nonce != NULL) {
         markup_add(out, " 'nonce-");
         markup_add(out, nonce);
@@ -196,7 +200,7 @@ void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool form
     add_nodes(out, nodes, " ws:", " wss:");
     add_nodes(out, nodes, " http:", " https:");
     markup_add(out, "; manifest-src 'self'; font-src 'none'; base-uri 'none'; form-action 'self'");
-    add_forms(out, nodes);
+    add_exact_nodes(out, nodes, ""); /* it also posts its forms there */
     if (forms_leave) markup_add(out, " https: http:");
     markup_add(out, "; frame-ancestors 'none'");
 }

@@ -94,11 +94,12 @@ describe('pages without JavaScript', () => {
       }
       assert.ok(!/Secure/.test(cookie));
       const csp = answer.headers['content-security-policy'];
-      for (const part of ["default-src 'none'", "script-src 'self'", "base-uri 'none'", "frame-ancestors 'none'",
+      for (const part of ["default-src 'none'", "base-uri 'none'", "frame-ancestors 'none'",
         "font-src 'none'"]) {
         assert.ok(csp.split('; ').includes(part), `${part} in ${csp}`);
       }
       const nonce = /style-src 'self' 'nonce-([^']+)'/.exec(csp)[1];
+      assert.match(csp, /script-src 'self'( https?:\/\/[\w.:-]+\/assets\/)*;/);
       assert.match(csp, /img-src 'self' data: blob:( https?:\/\/[\w.:-]+)*;/);
       assert.match(csp, /connect-src 'self'/);
       assert.match(csp, /form-action 'self'( https?:\/\/[\w.:-]+)*;/);

@@ -121,7 +121,8 @@ static void the_policy_allows_the_nodes_sockets_and_nothing_else(void **state)
     buf_init(&out, 4 * 1024);
     pages_csp(&out, slice_of("http://a:1 https://b ftp://c http://x;script-src"), "N", false);
     assert_string_equal(text_of(&out),
-                        "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-N'; "
+                        "default-src 'none'; script-src 'self' http://a:1/assets/ "
+                        "https://b/assets/; style-src 'self' 'nonce-N'; "
                         "img-src 'self' data: blob: http://a:1 https://b; "
                         "media-src 'self' blob: http://a:1 https://b; "
                         "connect-src 'self' ws://a:1 wss://b http://a:1 https://b; "
