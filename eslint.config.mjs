@@ -1,7 +1,9 @@
-// Rules for our JavaScript. `scripts/check.sh --form` checks them.
+// Rules for our JavaScript and styles. `scripts/check.sh --form` checks them.
 import { execFileSync } from 'node:child_process';
+import css from '@eslint/css';
 import js from '@eslint/js';
 import globals from 'globals';
+import browsers from './scripts/browser-rules.mjs';
 
 // Files of the first release are older than these rules, so they are not checked.
 const released = execFileSync('git', ['ls-tree', '-r', '--name-only', '0628ad4'], { encoding: 'utf8' })
@@ -21,9 +23,9 @@ const rules = {
 
 export default [
   { ignores: ['build/', 'results/', ...released] },
-  js.configs.recommended,
   {
-    rules: { ...rules, quotes: ['error', 'single', { avoidEscape: true }] },
+    files: ['**/*.{js,mjs}'],
+    rules: { ...js.configs.recommended.rules, ...rules, quotes: ['error', 'single', { avoidEscape: true }] },
     // Tests pass functions to pages, so they use browser globals, too.
     languageOptions: { globals: { ...globals.node, ...globals.browser } },
   },
@@ -31,5 +33,17 @@ export default [
     files: ['assets/*.js'],
     // tsc checks names.
     rules: { quotes: ['error', 'double', { avoidEscape: true }], 'no-undef': 'off' },
+  },
+  {
+    files: ['assets/*.js'],
+    plugins: { browsers },
+    languageOptions: { ecmaVersion: 2022 },
+    rules: { 'browsers/scripts': 'error' },
+  },
+  {
+    files: ['assets/**/*.css'],
+    plugins: { browsers, css },
+    language: 'css/css',
+    rules: { 'browsers/styles': 'error' },
   },
 ];

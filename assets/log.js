@@ -66,7 +66,10 @@ export class Log {
   get lines() { return [...this.list?.children ?? []]; }
   get top() { return this.log?.getBoundingClientRect().top ?? 0; }
   /** On a phone, a panel may cover the log. */
-  get isShown() { return !!this.log?.checkVisibility({ visibilityProperty: true }); }
+  get isShown() {
+    const { log } = this;
+    return !!log?.getClientRects().length && getComputedStyle(log).visibility === "visible";
+  }
   /** Nodes of release 0.2.0 do not name the room in the log. */
   get shownRoom() { return this.log && (this.log.dataset.room ?? document.querySelector(".head h1")?.textContent); }
 

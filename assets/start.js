@@ -2,6 +2,7 @@
 //
 // The modules below add listeners and hooks, which run in this order. So each of them imports only
 // earlier ones. All other modules do nothing when they are loaded.
+import { keepOpen } from "./old_browsers.js";
 import "./copy.js";
 import "./times.js";
 import { ask, hooks, live, outbox, run, say, wake } from "./app.js";
@@ -25,6 +26,7 @@ import { Upload } from "./upload.js";
 import { Wake } from "./wake.js";
 
 document.documentElement.classList.add("scripted");
+hooks.beforeUpdate.push(keepOpen);
 run(hooks.start);
 live.connect();
 say.join().receive("ok", () => {
