@@ -92,15 +92,20 @@ export class Unsent {
       box.outbox.withdraw(message);
       box.area?.focus();
     };
-    /** Puts the message back into the box. @param {File[]} [files] */
-    const takeBack = files => {
+    /** Puts the message back into the box.
+     * @param {File[]} [files] @param {boolean} [isFile]  its text becomes a file */
+    const takeBack = (files = [], isFile = false) => {
       const { kind = "message_sent", about, text, edit } = message;
+      if (isFile) files.push(new File([text], "message.txt", { type: "text/plain" }));
+      if (isFile && files.length + box.chosen.all.length > Chosen.MAX) {
+        return box.chosen.tell(`A message can have ${Chosen.MAX} files.`);
+      }
       withdraw();
       if (about) box.answer({ kind, number: about, name: "a message", text: "" });
       else if (box.isEditing) box.cancel();
       if (box.inRoom) box.inRoom.checked = !!message.in_room;
-      box.text = [edit ?? text, box.text].filter(Boolean).join("\n");
-      if (files) box.chosen.add(files);
+      if (!isFile) box.text = [edit ?? text, box.text].filter(Boolean).join("\n");
+      if (files.length) box.chosen.add(files);
     };
     if (parts && !refused) return void Ask.button(state, "Cancel", () => takeBack());
     if (parts) {
@@ -109,10 +114,14 @@ export class Unsent {
         box.area?.focus();
       });
     }
-    Ask.button(state, "Edit", async () => {
+    const edit = async (/** @type {boolean} */ isFile) => {
       const { place } = box, files = parts && await box.uploads.files(message);
-      if (place === box.place && (!parts || box.outbox.find(id))) takeBack(files);
-    });
+      if (place === box.place && (!parts || box.outbox.find(id))) takeBack(files, isFile);
+    };
+    if (isNew && refused?.startsWith("That message is too long")) {
+      Ask.button(state, "Attach as a file", () => edit(true));
+    }
+    Ask.button(state, "Edit", () => edit(false));
     Ask.button(state, "Discard", withdraw);
   }
 }
