@@ -62,6 +62,8 @@ livetea_minify(livetea.css ${ASSETS}/livetea.css ${STYLES} ${ICONS_CSS})
 livetea_minify(account.css ${ASSETS}/account.css)
 livetea_minify(offline-style.txt ${ASSETS}/livetea.css ${ASSETS}/offline.css)
 
+file(GLOB FAVICONS CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/favicon*.svg)
+list(TRANSFORM FAVICONS REPLACE "(.+)" "\\1=${ASSETS}/\\1")
 set(ASSET_FILES
     phoenix.min.js=${phoenix_js}
     phoenix_live_view.min.js=${phoenix_live_view_js}
@@ -71,7 +73,7 @@ set(ASSET_FILES
     account.css=${BUILT}/account.css
     account.js=${BUILT}/account.js
     sw.js=${BUILT}/sw.js
-    favicon.svg=${ASSETS}/favicon.svg
+    ${FAVICONS}
     robots.txt=${ASSETS}/robots.txt)
 macro(livetea_png name pixels shape)
     set(png ${CMAKE_CURRENT_BINARY_DIR}/${name}-${pixels}.png)
