@@ -212,6 +212,10 @@ static void show_troubles(const struct node *node, struct cluster_status *status
         const struct heartbeat *reported = other == NULL ? &own : &other->last;
         if (member->state == MEMBER_AWAY) reported = NULL;
         member->is_silent = member->state == MEMBER_AWAY && node_runs(node, ids[i]);
+        if (member->is_silent) { /* it goes on, so its last report is no longer true */
+            member->known = false;
+            member->voted_for[0] = '\0';
+        }
         member->is_still = node_is_stuck(node, ids[i]);
         for (size_t k = 0; k < status->members_count; k++) {
             bool is_missed = k != i && node_runs(node, ids[k]) && !node_hears(node, ids[i], ids[k]);

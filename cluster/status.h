@@ -46,7 +46,7 @@ struct member_status {
     bool is_voter;                     /* false: a stand-by */
     bool is_self;
     enum member_state state;
-    bool known;       /* it has reported its status; if not, the numbers below are 0 */
+    bool known;       /* it has reported the numbers below, and is not silent */
     uint64_t away_ms; /* since we last heard it */
 #define MEMBER_FIGURE_FIELD(field, json, label, unit, is_lasting) uint64_t field;
     MEMBER_FIGURES(MEMBER_FIGURE_FIELD)

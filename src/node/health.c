@@ -38,6 +38,21 @@ static const char *voters_word(const struct cluster_status *cluster)
     return cluster->members_count > cluster->voters ? "voters" : "nodes";
 }
 
+static const char *own_name(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].is_self) return cluster->members[i].name;
+    return "This node";
+}
+
+/* Does a voter run that only other nodes hear? */
+static bool has_silent_voter(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].is_voter && cluster->members[i].is_silent) return true;
+    return false;
+}
+
 static void add_how_many_are_up(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster)
 {
     size_t all = cluster->voters, up = cluster->voters_up;
@@ -52,11 +67,15 @@ static void add_how_many_are_up(char out[HEALTH_SUMMARY_MAX], const struct clust
             : may_fail == 2 ? "two"
                             : "three");
         if (all == 2) add(out, " Two voters are no safer than one: add a third.");
-    } else if (may_fail == 0) {
-        add(out, "%zu of %zu %s are up. No other may fail.", up, all, voters_word(cluster));
     } else {
-        add(out, "%zu of %zu %s are up. %s more may fail.", up, all, voters_word(cluster),
-            may_fail < 4 ? small_numbers[may_fail] : "Some");
+        if (has_silent_voter(cluster))
+            add(out, "%s reaches %zu of %zu %s.", own_name(cluster), up, all, voters_word(cluster));
+        else
+            add(out, "%zu of %zu %s are up.", up, all, voters_word(cluster));
+        if (may_fail == 0)
+            add(out, " No other may fail.");
+        else
+            add(out, " %s more may fail.", may_fail < 4 ? small_numbers[may_fail] : "Some");
     }
 }
 
@@ -142,13 +161,6 @@ static void add_forming(char out[HEALTH_SUMMARY_MAX], const struct cluster_statu
         add(out, ".");
     else
         add(out, ": %s", cluster->waiting_reason);
-}
-
-static const char *own_name(const struct cluster_status *cluster)
-{
-    for (size_t i = 0; i < cluster->members_count; i++)
-        if (cluster->members[i].is_self) return cluster->members[i].name;
-    return "This node";
 }
 
 void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster,

@@ -93,6 +93,16 @@ static void a_node_names_the_leader_that_it_cannot_reach(void **state)
     assert_in_range(nodes_status(apart).failover.elected_ms, 1, 10000);
 }
 
+static void a_node_out_of_reach_shows_no_old_figures(void **state)
+{
+    unsigned leader = place_of_leader(), watcher = (leader + 1) % 3, other = (leader + 2) % 3;
+    cut(watcher, other, true);
+    WAIT_FOR(nodes_status(watcher).members[other].is_silent);
+    assert_false(nodes_status(watcher).members[other].known);
+    cut(watcher, other, false);
+    WAIT_FOR(nodes_status(watcher).members[other].known);
+}
+
 static void a_dead_leader_is_not_out_of_reach(void **state)
 {
     unsigned old = place_of_leader();
@@ -123,6 +133,7 @@ int main(void)
         THREE(a_handover_has_one_leader_for_each_term),
         THREE(all_nodes_report_the_same_failover),
         cmocka_unit_test_teardown(a_node_names_the_leader_that_it_cannot_reach, nodes_end),
+        THREE(a_node_out_of_reach_shows_no_old_figures),
         THREE(a_dead_leader_is_not_out_of_reach),
         THREE(only_a_node_that_lacks_older_events_is_behind),
     };

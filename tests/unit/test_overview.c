@@ -95,6 +95,13 @@ static void the_sentence_says_why_running_nodes_cannot_help(void **state)
                         "All 3 nodes are up. None may fail. tea-3 cannot be reached by tea-2.");
     assert_int_equal(health_of(&cluster), HEALTH_DEGRADED);
 
+    members("Lfa");
+    cluster.members[1].is_self = cluster.members[2].is_silent = true;
+    cluster.members[1].unheard = 4;
+    health_summary(summary, &cluster, true);
+    assert_string_equal(summary, "tea-2 reaches 2 of 3 nodes. No other may fail. tea-2 cannot be "
+                                 "reached by tea-3.");
+
     members("L");
     cluster.members[0].is_disk_full = true;
     health_summary(summary, &cluster, true);
