@@ -153,7 +153,7 @@ static void add_commands(struct writer *out, const struct report *report)
         add_value(out, report->cluster.results[i], "command=\"send_message\",result=\"%s\"",
                   results[i]);
     add_head(out, "livetea_command_duration_seconds", "histogram",
-             "Time from receiving a command to answering it.");
+             "Time from receiving a command to answering it, unless it is rejected.");
     add_histogram(out, "command=\"send_message\"", &report->web.command_duration,
                   (struct span){250, 10000000});
     add_head(out, "livetea_events_total", "counter", "Events of the history applied here.");

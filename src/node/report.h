@@ -38,7 +38,7 @@ struct web_counters { /* of one web thread; in a report, the sum of all */
     size_t rejections_used;
     struct bot_rejections rejections[BOTS_MAX];
     struct histogram http_duration[HTTP_ROUTES_MAX];
-    struct histogram command_duration; /* from taking a command to answering it */
+    struct histogram command_duration; /* from taking a command to answering it, unless rejected */
     struct histogram push;       /* from applying an event until its last local frame is queued */
     struct histogram loop_delay; /* how late a timer of 100 ms fires */
 };

@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { request } from '../lib/http.mjs';
 import { transferTo } from '../lib/members.mjs';
+import { askOnce } from '../lib/team.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -110,4 +112,28 @@ test('a failover is drawn and timed, also by the node that missed it', limit, as
   assert.ok(Math.abs(Date.parse(late.at) - Date.parse(at)) <= 1000, `${late.at}, ${at}`);
   await until('it has measured a rate', async () => (await old.status()).node.uptime_seconds >= 4);
   assert.equal((await old.status()).chat.messages_per_second, 0);
+});
+
+test('a long role leaves the name of its node on one line', limit, async () => {
+  const [node] = cluster.nodes, tab = await browser.visit(node.url, '/-/cluster');
+  const [short, long] = await card(tab, node).evaluate(one =>
+    ['leader', 'follower, not every node reaches it, serves you'].map(role => {
+      one.querySelector('.role').textContent = role;
+      return one.querySelector('h2').offsetHeight;
+    }));
+  assert.equal(long, short);
+  await tab.page.close();
+});
+
+test('rejected messages do not count as fast commits', limit, async () => {
+  const [node, ...others] = cluster.nodes;
+  for (const other of others) await other.kill();
+  await until('the node has no leader', async () => !(await node.status()).cluster.leader);
+  const count = async () => /^livetea_command_duration_seconds_count\S* (\d+)/m
+    .exec((await request(`${node.url}/metrics`)).text)[1];
+  const before = await count();
+  const message = { sender: 'Kari', text: 'in vain' };
+  assert.equal((await askOnce(node, 'POST /api/rooms/lobby/messages', null, message)).status, 503);
+  await pause(2000); // a report is made each second
+  assert.equal(await count(), before);
 });

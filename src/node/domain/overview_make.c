@@ -56,7 +56,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
 static const char *const event_summaries[] = {
     [CLUSTER_AWAY] = "Stopped answering",
     [CLUSTER_BACK] = "Answers again",
-    [CLUSTER_LOST_LEADER] = "This node has lost it as its leader",
+    [CLUSTER_LOST_LEADER] = "Is no longer this node's leader",
     [CLUSTER_FORMED] = "The cluster was formed",
     [CLUSTER_TRANSFERRED] = "Took over from this node",
     [CLUSTER_CATCHING_UP] = "Is fetching messages that it missed",

@@ -118,7 +118,8 @@ static void join_and_finish(struct command_msg *msg)
 
 static void deliver(struct web_thread *thread, struct command_msg *msg)
 {
-    histogram_add(&thread->counters.command_duration, (clock_ns() - msg->started_ns) / 1000);
+    if (msg->response.kind != RESPONSE_REJECTED)
+        histogram_add(&thread->counters.command_duration, (clock_ns() - msg->started_ns) / 1000);
     if (wants_to_join(msg))
         join_and_finish(msg);
     else
