@@ -173,6 +173,8 @@ for (const key of store.keys("livetea ")) {
 
 const token = () => document.getElementById("lt")?.dataset.phxSession ?? "";
 export const say = live.getSocket().channel("say", () => ({ session: token() }));
+// These hooks may add messages, so they must run before the outbox gives up its turn to send.
+addEventListener("pagehide", () => run(hooks.pageHide));
 export const outbox = new Outbox(store, person);
 export const fileUrls = new FileUrls(serving);
 export const device = new PushDevice(store, person);
@@ -198,8 +200,6 @@ say.onError(() => {
   outbox.hurry();
   lose();
 });
-
-addEventListener("pagehide", () => run(hooks.pageHide));
 
 // Warn before drafts and messages are lost that the browser could not store.
 addEventListener("beforeunload", event => {

@@ -32,7 +32,10 @@ export class Links {
     addEventListener("phx:before-navigate", event => {
       if (world.isJoined()) return;
       event.preventDefault();
-      this.open(Links.path(new URL(/** @type {CustomEvent} */ (event).detail.href)));
+      const { href, pop, direction } = /** @type {CustomEvent} */ (event).detail;
+      const path = Links.path(new URL(href));
+      if (pop) this.wait({ path, act: () => history.go(direction === "forward" ? 1 : -1) });
+      else this.open(path);
     });
     addEventListener("popstate", () => this.show());
   }

@@ -2,7 +2,8 @@
 import { hooks, live, outbox, say } from "./app.js";
 import { Early } from "./early.js";
 import { Kept } from "./kept.js";
-import { links } from "./setup_links.js";
+import { Lines } from "./lines.js";
+import { links, remember } from "./setup_links.js";
 import { box, boxes } from "./setup_messages.js";
 import { isLeaving, isLive, log, missed, reading } from "./setup_reading.js";
 import { Unsent } from "./unsent.js";
@@ -52,6 +53,9 @@ function showEarly(isUrgent) {
   typed[0] = { text: draft.text + typed[0].text, files: [...draft.files, ...typed[0].files] };
   const unsent = outbox.messages.filter(one => one.room === room && !one.thread && !isThread && Unsent.isNew(one));
   kept.write([...unsent.map(({ text, parts }) => ({ text, files: parts?.filter(part => !part.isPreview) ?? [] })), ...typed]);
+  const last = kept.root.querySelector("#messages > li:last-child");
+  const first = kept.root.querySelector("#outgoing > li");
+  if (first && last && !Lines.isOwn(last)) Unsent.addHead(first);
 }
 
 /** @param {number} [id]  only this copy */
@@ -77,6 +81,7 @@ links.onWish = () => {
   if (early.room && `/${name}` !== log.room) {
     navigate(path);
     early.hold();
+    remember();
   } else {
     early.drop();
     kept.hide();

@@ -71,8 +71,9 @@ hooks.start.unshift(() => {
   outbox.read();
 });
 
-/** Keeps the names of the open room, and of those with drafts or unsent messages. */
-function remember() {
+/** Keeps the names of the open room, of one that waits for a connection, and of those with drafts
+ * or unsent messages. */
+export function remember() {
   const key = `${person} offline`, form = document.querySelector("#compose-form");
   /** @type {Known} */
   const known = { rooms: {}, ...JSON.parse(store.getItem(key) ?? "{}"), name: visitorName() };
@@ -80,7 +81,10 @@ function remember() {
   const drafts = store.keys(`${person} draft `).map(one => one.split(/[ #]/)[3]);
   if (form) known.room = form.getAttribute("action") ?? "";
   if (form) known.rooms[known.room] = title?.textContent?.replace(/^# /, "") ?? "";
-  const wanted = [known.room, ...drafts, ...outbox.messages.map(({ room }) => room)];
+  const next = `/${links.wish?.path.split("/")[1]}`;
+  const nextName = document.getElementById(next)?.querySelector(".name")?.textContent;
+  if (nextName) known.rooms[next] = nextName;
+  const wanted = [known.room, next, ...drafts, ...outbox.messages.map(({ room }) => room)];
   for (const room in known.rooms) if (!wanted.includes(room)) delete known.rooms[room];
   store.setItem(key, JSON.stringify(known));
 }

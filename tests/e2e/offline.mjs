@@ -197,7 +197,7 @@ describe('clicks', () => {
     await page.locator('.foot .me').click();
     await tab.assertSamePage();
     mend(one);
-    await reaches(tab, `${plainUrl}/-/settings`);
+    await page.waitForURL('**/-/settings'); // the first node has two names, and either may win
   });
 
   test('a visited room is shown without a connection, and takes messages', limit, async () => {
@@ -208,9 +208,43 @@ describe('clicks', () => {
     await page.locator('.side a[href="/design"]').click();
     assert.match(await coverText(tab), /A new logo/);
     await page.keyboard.type('typed on the copy\n');
+    assert.match(await coverText(tab), /A new logo.*(Kari|You)typed on the copy/s);
     mend(one);
     await tab.sees('typed on the copy');
     assert.deepEqual([await copiesOf('typed on the copy', 'design'), await copiesOf('typed on the copy')], [1, 0]);
+  });
+
+  test('Back without a connection adds no entry to the history', limit, async () => {
+    const tab = await visit('/lobby', { base: plainUrl }), { page } = tab;
+    for (const path of ['/design', '/ops']) {
+      await page.locator(`.side a[href="${path}"]`).click();
+      await reaches(tab, plainUrl + path);
+    }
+    await lose(tab);
+    await page.evaluate(() => history.back());
+    await page.locator('[data-wish]').waitFor();
+    await reaches(tab, `${plainUrl}/ops`);
+    mend(one);
+    await tab.sees('A new logo');
+    await page.locator('.cover').waitFor({ state: 'detached' });
+    await page.evaluate(() => history.back());
+    await reaches(tab, `${plainUrl}/lobby`);
+  });
+
+  test('a message for a room that waits outlasts a reload, and is not held up', limit, async () => {
+    const { room } = await must(two, 'POST /api/rooms', await tokenOf(cluster, 'Ola'),
+      { name: 'Plans', private: true, members: ['kari'] });
+    await cluster.level();
+    const tab = await visit('/lobby'), { page } = tab;
+    await lose(tab);
+    await page.locator(`.side a[href="/${room}"]`).click();
+    await page.keyboard.type('for the plans\n');
+    await reload(tab);
+    await isOffline(tab);
+    assert.doesNotMatch(await stored(tab), / sender/, 'the old page keeps its turn to send');
+    assert.deepEqual(await page.locator('h2').allInnerTexts(), ['lobby', 'Plans']);
+    mend(one);
+    await until('it is sent', () => copiesOf('for the plans', room));
   });
 
   test('writing on cancels a click that waits', limit, async () => {
