@@ -83,7 +83,8 @@ describe('from a private room', () => {
       await tab.page.locator('.strip.lost').waitFor();
       await type('after\nand');
       await pictures('lost');
-      await shows({ title: design, lines: [], unsent: ['before', 'after'], typed: 'and' });
+      await shows({ title: design, unsent: ['before', 'after'], typed: 'and' });
+      assert.match((await inSight(tab)).lines.join(), /^\d+ first$/);
       assert.equal(await tab.page.locator('.rooms .next').getAttribute('id'), `/${design}`);
       await tab.page.evaluate(() => window.reconnect());
       await isIn(design);
