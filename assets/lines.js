@@ -50,7 +50,8 @@ export class Lines {
   }
 
   /** Parts of a message that are not its text. */
-  static OTHER = ".day, .ava, .meta, .m > time, .sr, .edited, .reactions, .more, .pinned, .thread, .files, pre > :is(em, button)";
+  static OTHER = ".day, .ava, .meta, .m > time, .sr, .edited, .reactions, .more, " +
+    ".pinned, .thread, .files, .linked, pre > :is(em, button)";
   /** Parts that begin and end a line. */
   static BLOCKS = ".body, .clip, .quote, blockquote, pre, ul, ol, li";
 
@@ -76,6 +77,8 @@ export class Lines {
       const depth = Number(/^in(\d)/.exec(element.className)?.[1] ?? 0);
       return "  ".repeat(depth) + (element.matches("ul > li") ? "- " : "") + text;
     }
+    const host = element.matches("a") && element.querySelector(".host")?.textContent;
+    if (host) return `[${text.slice(0, -host.length).trimEnd()}](${element.getAttribute("href")})`;
     if (element.matches(".quote > b")) return `${text}:`;
     return element.matches(".quote, blockquote") ? text.replace(/^/gm, "> ") : text;
   }

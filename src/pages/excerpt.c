@@ -39,7 +39,7 @@ static unsigned style_of(enum part_kind kind)
     if (kind == PART_ITALICS) return 1u << ITALICS;
     if (kind == PART_STRUCK) return 1u << STRUCK;
     if (kind == PART_CODE || kind == PART_CODE_LINES) return 1u << CODE;
-    if (kind == PART_ADDRESS) return 1u << LINK;
+    if (kind == PART_ADDRESS || kind == PART_LINK) return 1u << LINK;
     return kind == PART_PERSON ? 1u << PERSON : 0;
 }
 
@@ -57,6 +57,11 @@ static void take_part(void *owner, const struct part *part)
     if (part->kind >= PART_CODE_LINES) visible->needs_break = visible->text.len > 0;
     if (part->kind >= PART_STRONG)
         visible->style = part->is_end ? visible->style & ~style : visible->style | style;
+    if (part->kind == PART_LINK && part->is_end) {
+        add_styled(visible, slice_of(" ("), visible->style);
+        add_styled(visible, part->text, visible->style);
+        add_styled(visible, slice_of(")"), visible->style);
+    }
     if (part->text.len == 0 || (part->kind >= PART_STRONG && part->kind != PART_ITEM)) return;
     if (visible->needs_break) add_styled(visible, slice_of("\n"), 0);
     visible->needs_break = false;

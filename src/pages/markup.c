@@ -28,14 +28,27 @@ static const struct {
             [PART_NUMBERS] = {"<ol dir=\"auto\">", "</ol>"},
             [PART_ITEM] = {"<li>", "</li>"}};
 
-static void add_address(struct buf *out, const struct part *part)
+static void begin_link(struct buf *out, const struct part *part)
 {
     markup_add(out, "<a href=\"");
     buf_add(out, part->scheme);
     buf_add_html(out, part->text);
     markup_add(out, "\" rel=\"noopener nofollow ugc\" target=\"_blank\">");
+}
+
+static void add_address(struct buf *out, const struct part *part)
+{
+    begin_link(out, part);
     buf_add_html(out, part->text);
     markup_add(out, "</a>");
+}
+
+/* The host has its own direction, so that a label cannot reverse it. */
+static void end_label(struct buf *out, struct slice host)
+{
+    markup_add(out, " <bdi class=\"host\" dir=\"ltr\">(");
+    buf_add_html(out, host);
+    markup_add(out, ")</bdi></a>");
 }
 
 static void add_person(struct buf *out, const struct part *part)
@@ -83,6 +96,10 @@ static void add_html(void *owner, const struct part *part)
         buf_add_html(out, part->text);
     else if (part->kind == PART_ADDRESS)
         add_address(out, part);
+    else if (part->kind == PART_LINK && part->is_end)
+        end_label(out, part->text);
+    else if (part->kind == PART_LINK)
+        begin_link(out, part);
     else if (part->kind == PART_PERSON)
         add_person(out, part);
     else if (part->kind == PART_ROOM)
@@ -145,7 +162,9 @@ static void add_preview(void *owner, const struct part *part)
     struct buf *out = owner;
     if (part->kind >= PART_CODE_LINES) add_plain(out, slice_of(" "));
     if (part->kind == PART_QUOTE && !part->is_end) add_plain(out, slice_of("> "));
-    if (part->kind != PART_CODE_LINES) add_plain(out, part->text);
+    if (part->kind == PART_LINK && part->is_end)
+        buf_printf(out, " (%.*s)", (int)part->text.len, part->text.at);
+    if (part->kind != PART_CODE_LINES && part->kind != PART_LINK) add_plain(out, part->text);
 }
 
 void markup_preview(struct buf *out, const struct wording *wording, const struct accounts *accounts)

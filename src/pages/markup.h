@@ -1,7 +1,8 @@
 /* Turns the text of messages into HTML and previews.
  *
  * docs/markup.md has the rules. All typed text stays visible, in its order, except marks that
- * format something. The stored messages do not change, and programs get them as they were typed.
+ * format something. A link with a label shows only the host of its address. The stored messages do
+ * not change, and programs get them as they were typed.
  *
  * All functions are pure. `names`: the names known in the room, or NULL.
  */

@@ -31,7 +31,7 @@ async function show(room, texts) {
 
 test('text that only looks like markup is shown as typed', limit, async () => {
   const texts = ['[ana]: tomorrow', 'handlers[name](args)', '2*3*4 = 24', '__init__.py', '2~3 pm, 5~6 pm', '\\\\server\\share', '¯\\_(ツ)_/¯',
-    '3. a\n1. b\n2. c', '1986. What a year', '-', '#', '>', '# Title', '[text](https://tea.example/)', 'a  b\n\n\n  c', '| a | b |\n|---|---|', '*.c, *.h'];
+    '3. a\n1. b\n2. c', '1986. What a year', '-', '#', '>', '# Title', '[text](javascript:tea)', 'a  b\n\n\n  c', '| a | b |\n|---|---|', '*.c, *.h'];
   const tab = await show('typed', texts);
   assert.deepEqual(await tab.texts(), texts);
   const bodies = tab.page.locator('#messages .body');

@@ -127,7 +127,7 @@ static void find_mentions(struct slice input)
 #define MARKUP                                                                                     \
     "a", " ", "\n", "*", " *a", "_", "~~", "`", " `", "```", BACKTICKS, "> ", ">\n", "- a\n", "1", \
         "@", "@ ", "@a", "a@a.", "#", "# ", "#\u044f ", "#\u00b2 ", "http://", "www.a", "(", ".",  \
-        "\"", "\u200b", "\u0344", "\u8336", "\U0001f375"
+        "[", "[a](http://a)", "]](http://a)", "\"", "\u200b", "\u0344", "\u8336", "\U0001f375"
 
 /* ---- forms and URLs ---- */
 

@@ -1,5 +1,6 @@
 #include "shown.h"
 
+#include "base/buf.h"
 #include "base/text.h"
 
 enum { OPEN_MAX = 64 };
@@ -21,6 +22,7 @@ static const char *const openers[] = {
     "li class=\"in1\"",
     "li class=\"in2\"",
     "li class=\"in3\"",
+    "bdi class=\"host\" dir=\"ltr\"",
     "span class=\"mention w-*\"",
     "span class=\"mention to-all\"",
     "span class=\"mention to-here\"",
@@ -65,6 +67,8 @@ static const char *check_tags(struct slice html)
         while (i < sizeof openers / sizeof openers[0] && !fits(tag, openers[i]))
             i++;
         if (i == sizeof openers / sizeof openers[0]) return "a tag that is not allowed";
+        for (size_t n = 0; n < depth && slice_starts(tag, slice_of("a ")); n++)
+            if (slice_is(open[n], "a")) return "a link inside a link";
         if (depth == OPEN_MAX) return "tags are nested too deep";
         open[depth++] = slice_first(tag, slice_find(tag, ' '));
     }
@@ -117,8 +121,50 @@ static const char *check_text(struct slice html, struct slice typed)
     return shown == 0 && html.len == 0 ? NULL : "text is shown that was not typed";
 }
 
+/* ---- labels ---- */
+
+/* Returns the text before `mark`, and removes both. Without a mark it takes all. */
+static struct slice cut_at(struct slice *text, const char *mark)
+{
+    size_t len = 0;
+    while (len < text->len && !slice_starts(slice_skip(*text, len), slice_from(mark)))
+        len++;
+    struct slice before = slice_first(*text, len);
+    *text = slice_skip(*text, len + strlen(mark));
+    return before;
+}
+
+static bool is_host_of(struct slice host, struct slice address)
+{
+    bool is_mail = lower(address.at[0]) == 'm';
+    cut_at(&address, is_mail ? ":" : "://");
+    if (host.len == 0 || !slice_starts(address, host)) return false;
+    return address.len == host.len || strchr("/?#", address.at[host.len]) != NULL;
+}
+
+/* Copies the HTML, and writes each link with a label as it is typed. */
+static const char *restore_links(struct buf *out, struct slice html)
+{
+    for (buf_add(out, cut_at(&html, "<a href=\"")); html.len > 0;
+         buf_add(out, cut_at(&html, "<a href=\""))) {
+        struct slice address = slice_cut(&html, '"');
+        slice_cut(&html, '>');
+        struct slice rest = cut_at(&html, "</a>");
+        struct slice label = cut_at(&rest, " <bdi class=\"host\" dir=\"ltr\">(");
+        if (rest.len == 0) {
+            buf_add(out, label);
+            continue;
+        }
+        if (!is_host_of(cut_at(&rest, ")</bdi>"), address)) return "a link shows another host";
+        buf_printf(out, "[%.*s](%.*s)", (int)label.len, label.at, (int)address.len, address.at);
+    }
+    return NULL;
+}
+
 const char *shown_problem(struct slice html, struct slice typed)
 {
+    LOCAL_BUF(restored, html.len + 1);
     const char *problem = check_tags(html);
-    return problem != NULL ? problem : check_text(html, typed);
+    if (problem == NULL) problem = restore_links(&restored, html);
+    return problem != NULL ? problem : check_text(buf_slice(&restored), typed);
 }

@@ -254,10 +254,47 @@ static void addresses_are_links(void **state)
         {"_https://tea.example/x_ **http://a/b** ~~http://a/b~~",
          "<em>" LINK("https://tea.example/x") "</em> <strong>" LINK(
              "http://a/b") "</strong> <del>" LINK("http://a/b") "</del>"},
-        {"[text](https://tea.example/a)", "[text](" LINK("https://tea.example/a") ")"},
         {"https://ja.example/wiki/日本", LINK("https://ja.example/wiki/日本")},
     };
     CHECK(examples);
+}
+
+#define LABEL(href, label, host) \
+    LINK_TO(href, label " <bdi class=\"host\" dir=\"ltr\">(" host ")</bdi>")
+
+static void a_label_always_shows_its_host(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {"[plan](https://tea.example/long)",
+         LABEL("https://tea.example/long", "plan", "tea.example")},
+        {"[x] [a [1]](http://a:81?/b)[c](http://d#/e).",
+         "[x] " LABEL("http://a:81?/b", "a [1]", "a:81") LABEL("http://d#/e", "c", "d") "."},
+        {"[bank.example](http://a/Tea_(b)!)", LABEL("http://a/Tea_(b)!", "bank.example", "a")},
+        {"[Kari](mailto:k@a.example?subject=b)",
+         LABEL("mailto:k@a.example?subject=b", "Kari", "k@a.example")},
+        {"~~[**a** `]` #ops <](http://b)~~",
+         "<del>" LABEL("http://b", "<strong>a</strong> <code>]</code> #ops &lt;", "b") "</del>"},
+        /* These stay as they are typed. */
+        {"[https://bank.example](http://a)",
+         "[" LINK("https://bank.example") "](" LINK("http://a") ")"},
+        {"[a](https://bank.example@b/)", "[a](https://bank.example@b/)"},
+        {"[a](javascript:b) [c](/d) [e](//f)", "[a](javascript:b) [c](/d) [e](//f)"},
+        {"[](http://a) b](http://c)", "[](" LINK("http://a") ") b](" LINK("http://c") ")"},
+        {"[a](http://b c)", "[a](" LINK("http://b") " c)"},
+        {"*a [b* c](http://d)", "<em>a [b</em> c](" LINK("http://d") ")"},
+        {"[a *b](http://c) d*", "[a <em>b](" LINK("http://c") ") d</em>"},
+        {"`[a](http://b)`", "<code>[a](http://b)</code>"},
+    };
+    CHECK(examples);
+
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
+    buf_printf(&text, "[a%400s](http://b/c)", "");
+    assert_non_null(strstr(html_of(buf_slice(&text)), "](" LINK("http://b/c") ")"));
+    buf_close(&html);
+    buf_reset(&text);
+    markup_preview(&text, &(struct wording){.text = slice_of("a [b](http://c/d)!")}, NULL);
+    assert_true(slice_is(buf_slice(&text), "a b (c)!"));
 }
 
 static void punctuation_around_an_address_is_not_part_of_it(void **state)
@@ -513,6 +550,7 @@ static uint32_t next_random(uint32_t *state)
 
 /* Characters that are special here, in Markdown or in HTML, and some of all scripts. */
 static const char *const pieces[] = {
+    "[",           "](http://a/b)",
     "<",           ">",
     "\"",          "'",
     "&",           "*",
@@ -709,6 +747,7 @@ int main(void)
         cmocka_unit_test(a_quote_covers_its_own_lines),
         cmocka_unit_test(lists_keep_their_typed_marks),
         cmocka_unit_test(addresses_are_links),
+        cmocka_unit_test(a_label_always_shows_its_host),
         cmocka_unit_test(punctuation_around_an_address_is_not_part_of_it),
         cmocka_unit_test(only_harmless_schemes_become_links),
         cmocka_unit_test(no_text_becomes_a_tag),

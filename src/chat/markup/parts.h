@@ -1,9 +1,9 @@
 /* Splits a message into parts: plain text, formatted text, links and mentions.
  *
  * docs/markup.md has the rules. blocks.c finds quotes, lists and code over several lines. spans.c
- * finds the parts of a line. url.c and names.c find the ends of addresses and names. The
- * caller gets the parts one after another. Their texts together are the message, without the marks
- * that format something.
+ * finds the parts of a line. url.c and names.c find the ends of addresses and names, and links.c
+ * the labels of addresses. The caller gets the parts one after another. Their texts together are
+ * the message, without the marks that format something.
  *
  * Pure, and linear in the length of the text.
  */
@@ -21,6 +21,7 @@ enum part_kind {
     PART_ITALICS,
     PART_STRUCK,
     PART_CODE,
+    PART_LINK, /* contains a label; `text`: the address at the beginning, its host at the end */
     PART_CODE_LINES, /* `text`: the language after the backticks, or empty */
     PART_QUOTE,
     PART_DASHES,  /* a list whose items begin with "-" */
@@ -59,3 +60,8 @@ void parts_read(struct slice text, const struct names *names, part_taker *take, 
 
 /* Does the same for a text without quotes, lists and line breaks. */
 void spans_read(struct slice line, const struct names *names, part_taker *take, void *owner);
+
+/* ---- for spans.c ---- */
+
+/* Passes on the parts of a line, with a PART_LINK around each label. Changes `parts`. */
+void links_read(struct part *parts, size_t count, part_taker *take, void *owner);

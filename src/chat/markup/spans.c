@@ -347,6 +347,5 @@ void spans_read(struct slice line, const struct names *names, part_taker *take, 
         }
     }
     settle(&s, line.len);
-    for (size_t i = 0; i < s.count; i++)
-        take(owner, &s.parts[i]);
+    links_read(parts, s.count, take, owner);
 }
