@@ -1,11 +1,13 @@
 // A message box: the room's, or that of the open thread. It keeps drafts, replies and edits.
 import { Ask } from "./ask.js";
 import { Chosen } from "./chosen.js";
+import { commandIn, commandWarning } from "./commands.js";
 import { Format } from "./format.js";
 import { Lines } from "./lines.js";
 import { Unsent } from "./unsent.js";
 /** @import { Typed } from "./early.js" */
 /** @import { Outbox } from "./outbox.js" */
+/** @import { Paste } from "./paste.js" */
 /** @import { Store } from "./store.js" */
 /** @import { Uploads } from "./uploads.js" */
 
@@ -30,9 +32,10 @@ export class Box {
    * @param {() => void} world.onTyping   called at most once every TYPING_MS
    * @param {Outbox} world.outbox
    * @param {Uploads} world.uploads
+   * @param {Paste} world.paste
    * @param {(sentence: string) => void} world.tell
    */
-  constructor(kind, { store, person, onTyping, outbox, uploads, tell }) {
+  constructor(kind, { store, person, onTyping, outbox, uploads, paste, tell }) {
     this.isThread = kind === "thread";
     this.parts = Box.PARTS[kind];
     this.store = store;
@@ -40,6 +43,8 @@ export class Box {
     this.onTyping = onTyping;
     this.outbox = outbox;
     this.uploads = uploads;
+    this.paste = paste;
+    this.tell = tell;
     this.chosen = new Chosen(this, tell);
     this.unsent = new Unsent(this);
     /** @type {HTMLTextAreaElement | null} null if the page has no such box */
@@ -264,9 +269,16 @@ export class Box {
     if (/^Page(Up|Down)$/.test(key)) this.page(event);
     Format.onKey(event, this.area);
     if (key !== "Enter" || event.shiftKey || Box.isTouched()) return;
+    if (!Format.sends(event, this.area)) return this.explainCode(this.area);
     event.preventDefault();
     event.stopPropagation();
-    this.send();
+    this.submit();
+  }
+
+  /** Says once for each block why Enter did not send. @param {HTMLTextAreaElement} area */
+  explainCode({ value, selectionStart }) {
+    if (!value.slice(0, selectionStart).split("\n").pop()?.includes("```")) return;
+    this.tell("Three more backticks end the code. Ctrl+Enter sends.");
   }
 
   /** Turns a page of the log, unless the box itself has more than one. @param {KeyboardEvent} event */
@@ -282,7 +294,20 @@ export class Box {
     if (!this.area || event.target !== this.area.form) return;
     event.preventDefault();
     event.stopPropagation();
-    this.send();
+    this.submit();
+  }
+
+  /** Sends the text, once what was pasted has its marks. Asks first if it is a command. */
+  async submit() {
+    const { place } = this;
+    if (this.paste.pending) await this.paste.pending;
+    const { text } = this, command = !this.isEditing && place === this.place && commandIn(text);
+    if (command) {
+      const answer = await Ask.show({ title: "Send this as a message?", quote: text,
+        text: commandWarning(command), yes: "Send" });
+      if (answer === null || text !== this.text) return;
+    }
+    if (place === this.place) this.send();
   }
 
   send() {
@@ -328,7 +353,8 @@ export class Box {
   /** Adds what came before the box was there. @param {Typed[]} typed */
   type(typed) {
     for (const [i, { text, files }] of typed.entries()) {
-      if (i) this.send();
+      if (i && commandIn(this.text)) this.text += "\n"; // it stays a draft
+      else if (i) this.send();
       this.text += text;
       if (files.length) this.chosen.add(files);
     }

@@ -3,6 +3,7 @@
 import { Box } from "./box.js";
 import { Chosen } from "./chosen.js";
 import { Finder } from "./finder.js";
+import { Format } from "./format.js";
 import { Options } from "./options.js";
 
 /** @typedef {{text: string, files: File[]}} Typed  in a list, Enter has ended all but the last */
@@ -30,7 +31,7 @@ export class Early {
     this.files = [];
     const field = this.field = Options.make("textarea", { className: "sr", ariaLabel: "Message", tabIndex: -1 });
     field.onkeydown = event => {
-      if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
+      if (!Format.sends(event, field) || event.isComposing) return;
       event.preventDefault();
       this.ended.push({ text: field.value, files: this.files.splice(0) });
       field.value = "";

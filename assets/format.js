@@ -27,6 +27,17 @@ export class Format {
     }
   }
 
+  /** Is the cursor in a block of code? @param {HTMLTextAreaElement} area */
+  static isInCode({ value, selectionStart }) {
+    return value.slice(0, selectionStart).split(/`{3,}/).length % 2 === 0;
+  }
+
+  /** Does this key send the text? In a block of code, Enter begins a line, and Ctrl+Enter sends.
+   * @param {KeyboardEvent} event @param {HTMLTextAreaElement} area */
+  static sends({ key, shiftKey, ctrlKey, metaKey }, area) {
+    return key === "Enter" && !shiftKey && (ctrlKey || metaKey || !Format.isInCode(area));
+  }
+
   /** Replaces a range with three texts, and selects the second.
    * @param {HTMLTextAreaElement} area @param {number} start @param {number} end
    * @param {string} open @param {string} text @param {string} close */

@@ -2,7 +2,9 @@
 // messages, takes new ones, and leaves for the first node that it finds. The build puts this bundle
 // into sw.js.
 import { pack, post } from "./carry.js";
+import { commandIn, commandWarning } from "./commands.js";
 import { findReady } from "./connection.js";
+import { Format } from "./format.js";
 import { Outbox } from "./outbox.js";
 import { Store } from "./store.js";
 
@@ -52,7 +54,7 @@ function addPlace(place) {
   area.onkeydown = event => {
     const isComposing = event.isComposing || event.keyCode === 229;
     const hasKeys = !matchMedia("(hover: none)").matches;
-    if (event.key !== "Enter" || event.shiftKey || isComposing || !hasKeys) return;
+    if (!Format.sends(event, area) || isComposing || !hasKeys) return;
     event.preventDefault();
     form.requestSubmit();
   };
@@ -62,7 +64,8 @@ function addPlace(place) {
     const about = JSON.parse(store.getItem(aboutKey) ?? "null");
     const reply = about && about.kind !== "message_edited" ? about : null;
     area.focus();
-    if (!text) return;
+    const command = commandIn(text);
+    if (!text || (command && !confirm(`${commandWarning(command)} Send it?`))) return;
     store.removeItem(key);
     if (reply) store.removeItem(aboutKey);
     outbox.add(room, text, { kind: reply?.kind, about: reply?.number, thread });

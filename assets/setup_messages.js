@@ -6,6 +6,7 @@ import { Chosen } from "./chosen.js";
 import { moves } from "./connection.js";
 import { LineKeys } from "./line_keys.js";
 import { MessageBar } from "./message_bar.js";
+import { Paste } from "./paste.js";
 import { Reactions } from "./reactions.js";
 import { links } from "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
@@ -22,7 +23,8 @@ export const uploads = new Uploads(outbox, person, {
 });
 /** @param {string} sentence */
 const tell = sentence => { actions.tell(sentence); };
-const boxWorld = { store, person, outbox, uploads, tell, onTyping: () => { if (outbox.ask) say.push("typing", {}); } };
+const boxWorld = { store, person, outbox, uploads, tell, paste: new Paste(tell),
+  onTyping: () => { if (outbox.ask) say.push("typing", {}); } };
 export const box = new Box("room", boxWorld), replyBox = new Box("thread", boxWorld), boxes = [box, replyBox];
 
 /** Resolves to the server's reply about a message, or to {} without one.

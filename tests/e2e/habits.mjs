@@ -146,7 +146,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) describe(kind
       await tab.page.keyboard.press('Control+c');
       await tab.box.fill('');
       await tab.box.click();
-      await tab.page.keyboard.press('Control+v');
+      await tab.page.keyboard.press('Control+Shift+v'); // as plain text
       const text = await tab.text;
       await tab.box.fill('');
       return text;

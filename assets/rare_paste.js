@@ -1,0 +1,328 @@
+// Turns formatted text and spreadsheet cells from the clipboard into the marks of docs/markup.md.
+// The HTML is parsed in a document of its own, which runs no scripts and loads nothing.
+
+/**
+ * @typedef {object} Look
+ * @property {string} [href]
+ * @property {boolean} [isStruck]
+ * @property {boolean} [isBold]
+ * @property {boolean} [isItalic]
+ * @property {boolean} [isCode]
+ * @property {boolean} [keepsSpace]  white space counts
+ *
+ * @typedef {Look & {text: string}} Run  a piece of a line
+ */
+
+const HTML_MAX = 2_000_000; // characters
+const TABLE_MAX = 200_000;  // characters with their padding
+const DEPTH_MAX = 200;      // nested elements
+const FENCE = "```";
+const BLOCKS = "p, div, li, ul, ol, dl, dt, dd, tr, table, pre, blockquote, section, article, " +
+  "header, footer, figure, hr, h1, h2, h3, h4, h5, h6";
+const DENSE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}]/u;
+const WIDE = /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]/;
+
+// ---- tables ----
+
+/** Columns in a monospaced font. @param {string} text */
+const widthOf = text => [...text.replace(/[\p{Mn}\p{Me}\p{Cf}]/gu, "")].reduce((sum, sign) =>
+  sum + (sign.length > 1 || WIDE.test(sign) || /\p{Emoji_Presentation}/u.test(sign) ? 2 : 1), 0);
+
+/** The chat has no way to escape backticks. @param {string} code */
+const fenced = code => code.includes(FENCE) ? code : `${FENCE}\n${code}\n${FENCE}`;
+
+/** A block of code with aligned columns. Columns of numbers are aligned on the right.
+ * @param {(string | undefined)[][]} rows */
+function aligned(rows) {
+  const count = rows.reduce((most, row) => Math.max(most, row.length), 0);
+  if (count * rows.length > TABLE_MAX) throw new RangeError("too many cells");
+  const columns = Array.from({ length: count }, (_, i) => rows.map(row => row[i] ?? ""));
+  const widths = columns.map(cells => cells.reduce((most, one) => Math.max(most, widthOf(one)), 0));
+  if (rows.length * widths.reduce((sum, one) => sum + one, 0) > TABLE_MAX) {
+    throw new RangeError("too wide");
+  }
+  const padded = columns.map((cells, i) => {
+    const body = cells.slice(1).filter(Boolean);
+    const isRight = body.length && body.every(cell => /^[^\p{L}]+$/u.test(cell));
+    return cells.map(cell => {
+      const gap = " ".repeat(widths[i] - widthOf(cell));
+      return isRight ? gap + cell : cell + gap;
+    });
+  });
+  return fenced(rows.map((_, i) => padded.map(cells => cells[i]).join("  ").trimEnd()).join("\n"));
+}
+
+/** Reads lines with the same number of tabs, unless the tabs only indent them.
+ * @param {string} text */
+function fromTabs(text) {
+  const rows = text.replace(/\r?\n$/, "").split(/\r?\n/).map(line => line.split("\t"));
+  const isTable = rows.length > 1 && rows[0].length > 1 && rows.some(([first]) => first) &&
+    rows.every(row => row.length === rows[0].length) &&
+    rows.some(row => row.filter(Boolean).length > 1);
+  return isTable ? aligned(rows.map(row => row.map(cell => cell.trim()))) : undefined;
+}
+
+// ---- a line ----
+
+/** Returns the address in a form that the chat reads to its end, or undefined.
+ * @param {string | null} href */
+function addressOf(href) {
+  try {
+    const url = new URL(href ?? "");
+    if (!/^(https?|mailto):$/.test(url.protocol)) return undefined;
+    const start = url.host ? url.href.indexOf("/", url.protocol.length + 2) : 0;
+    return url.href.slice(0, start) + url.href.slice(start).replace(/[ "<>\\^`|()[\]{}]|[*~_]$/g,
+      sign => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+  } catch {
+    return undefined; // a relative address means nothing here
+  }
+}
+
+/** @type {[keyof Look, string][]} from the outermost mark to the innermost */
+const MARKS = [["isStruck", "~~"], ["href", ""], ["isBold", "**"],
+  ["isItalic", "*"], ["isCode", "`"]];
+
+/** @param {Run[]} runs */
+const plainOf = runs => runs.map(({ text }) => text).join("");
+
+/** Writes runs with their marks.
+ * @param {Run[]} runs @param {typeof MARKS} marks
+ * @param {string} [before] @param {string} [after]  the characters around them
+ * @returns {string} */
+function marked(runs, marks, before = "", after = "") {
+  if (!marks.length) return plainOf(runs);
+  const [[key, mark], ...inner] = marks;
+  let line = "";
+  for (let from = 0, to = 0; from < runs.length; from = to) {
+    const value = runs[from][key];
+    while (to < runs.length && (runs[to][key] || false) === (value || false)) to++;
+    const group = runs.slice(from, to), plain = plainOf(group), words = plain.trim();
+    const left = runs[from - 1]?.text.slice(-1) ?? before, right = runs[to]?.text[0] ?? after;
+    const isLink = typeof value === "string";
+    const text = isLink ? marked(group, inner) : marked(group, inner, left, right);
+    const core = text.trim(), start = text.slice(0, text.length - text.trimStart().length);
+    const end = text.slice(start.length + core.length);
+    // Marks count only at the edges of words. Those of struck text must be visible anyway.
+    const isInWord = [start ? "" : left, end ? "" : right]
+      .some(sign => /[\p{L}\p{N}]/u.test(sign) && !DENSE.test(sign));
+    const isEmphasis = mark[0] === "*", hasWord = /^[\p{L}\p{N}"“([$€£@#]/u.test(words);
+    if (!value || !core || (isInWord && mark && key !== "isStruck") || (isEmphasis && !hasWord)) {
+      line += text;
+    } else if (isLink) {
+      if (value === `mailto:${words}`) line += text;
+      else line += start + (addressOf(words) === value ? value : `[${core}](${value})`) + end;
+    } else {
+      const both = key === "isCode" && core.includes("`") ? "``" : mark;
+      line += start + both + core + both + end;
+    }
+  }
+  return line;
+}
+
+// ---- a document ----
+
+/** Collects the lines of a document, or of one table cell. */
+class Writer {
+  /** @param {Map<string, string>} classes  CSS by class name @param {boolean} [isCell] */
+  constructor(classes, isCell = false) {
+    this.classes = classes;
+    this.isCell = isCell;
+    /** @type {string[]} */
+    this.lines = [];
+    /** @type {Run[]} the line that is not finished */
+    this.runs = [];
+    /** @type {string | undefined} the mark of the list item that begins with the next line */
+    this.item = undefined;
+    this.indent = ""; // before further lines of that item
+    this.isQuote = false;
+    this.hasMarks = false; // the result says more than the plain text
+  }
+
+  get text() { return this.lines.join("\n").replace(/^\n+/, "").trimEnd(); }
+
+  /** @param {string} line */
+  push(line) { this.lines.push(this.isQuote ? `> ${line}` : line); }
+
+  /** Ends the line. @param {boolean} [isBreak]  also if it is empty */
+  endLine(isBreak) {
+    const { runs } = this, line = marked(runs, this.isCell ? MARKS.slice(0, 2) : MARKS).trimEnd();
+    this.runs = [];
+    if (!line) return void (isBreak && this.addGap());
+    this.hasMarks ||= !!this.indent || this.isQuote || line !== plainOf(runs).trimEnd();
+    this.push((this.item ?? this.indent) + line);
+    this.item = undefined;
+  }
+
+  addGap() { if (!this.indent && /[^> ]/.test(this.lines.at(-1) ?? "")) this.push(""); }
+
+  /** @param {string} block */
+  addBlock(block) {
+    this.hasMarks = true;
+    for (const line of block.split("\n")) this.push(line);
+  }
+
+  /** @param {string} text @param {Look} look */
+  addText(text, look) {
+    const lines = look.keepsSpace ? text.split("\n") : [text.replace(/[ \t\r\n]+/g, " ")];
+    for (const [i, line] of lines.entries()) {
+      if (i) this.endLine(true);
+      const isAfterBlank = (this.runs.at(-1)?.text ?? " ").endsWith(" ");
+      const rest = isAfterBlank && !look.keepsSpace ? line.replace(/^ /, "") : line;
+      if (rest) this.runs.push({ ...look, text: rest.replaceAll("\u00a0", " ") });
+    }
+  }
+
+  /** Returns the last value of a CSS property of the element itself. @param {Element} element */
+  styleOf(element) {
+    const css = [...[...element.classList].map(name => this.classes.get(name)),
+      element.getAttribute("data-css")].join(";").toLowerCase();
+    const all = new Map(css.split(";").map(rule => {
+      const [name, value = ""] = rule.split(":", 2);
+      return [name.trim(), value.trim()];
+    }));
+    return (/** @type {string} */ name) => all.get(name) ?? "";
+  }
+
+  /** @param {Element} element @param {(name: string) => string} style @param {Look} outer */
+  static lookOf(element, style, outer) {
+    const weight = style("font-weight"), slant = style("font-style"), space = style("white-space");
+    return {
+      href: (element.matches("a") && addressOf(element.getAttribute("href"))) || outer.href,
+      isStruck: outer.isStruck || element.matches("s, del, strike") ||
+        (style("text-decoration") + style("text-decoration-line")).includes("line-through"),
+      // Google Docs wraps everything in a <b> that is not bold.
+      isBold: weight ? /bold|[6-9]00/.test(weight)
+        : outer.isBold || element.matches("b, strong, h1, h2, h3, h4, h5, h6"),
+      isItalic: slant ? slant === "italic" : outer.isItalic || element.matches("i, em"),
+      isCode: outer.isCode || element.matches("code, kbd, samp, tt"),
+      keepsSpace: space ? space.startsWith("pre") : outer.keepsSpace,
+    };
+  }
+
+  /** @param {Node} parent @param {Look} look @param {number} depth */
+  addChildren(parent, look, depth) {
+    if (depth > DEPTH_MAX) throw new RangeError("nested too deep");
+    const list = { next: parent instanceof HTMLOListElement ? parent.start : undefined };
+    for (const node of parent.childNodes) {
+      if (node instanceof Text) this.addText(node.data, look);
+      else if (node instanceof Element) this.addElement(node, look, depth + 1, list);
+    }
+  }
+
+  /** @param {Element} element @param {Look} outer @param {number} depth
+   * @param {{next?: number}} list  the number of its parent's next item */
+  addElement(element, outer, depth, list) {
+    const style = this.styleOf(element), look = Writer.lookOf(element, style, outer);
+    const isHidden = style("display") === "none" || style("mso-list") === "ignore" ||
+      element.matches("script, title, svg, button, [hidden], a > .host");
+    if (isHidden) return;
+    if (element.matches("br")) return this.endLine(true);
+    if (element.matches("[type=checkbox]")) {
+      return this.addText(element.hasAttribute("checked") ? "☑ " : "☐ ", {});
+    }
+    const alt = element.getAttribute("alt") ?? "";
+    if (/^\p{Extended_Pictographic}/u.test(alt)) return this.addText(alt, look);
+    if (element.matches("td, th")) this.addText(" ", {});
+    if (!element.matches(BLOCKS)) return this.addChildren(element, look, depth);
+    this.endLine();
+    const { indent, isQuote } = this;
+    // Office programs make a paragraph of each line.
+    const hasGap = element.matches("p:not([class^=Mso]), h1, h2, h3") &&
+      !/^0[a-z.0]*( |$)/.test(style("margin-top") || style("margin"));
+    if (hasGap) this.addGap();
+    if (!this.isCell && this.addLiteral(element, look, depth)) return;
+    this.beginItem(element, style("mso-list"), list);
+    this.isQuote ||= element.matches("blockquote");
+    this.addChildren(element, look, depth);
+    this.endLine();
+    if (this.isQuote !== isQuote && this.lines.at(-1) === "> ") this.lines.pop();
+    if (this.indent !== indent) this.item = undefined;
+    Object.assign(this, { indent, isQuote });
+    if (hasGap) this.addGap();
+  }
+
+  /** @param {Element} element @param {string} office  Word's style for a paragraph in a list
+   * @param {{next?: number}} list */
+  beginItem(element, office, list) {
+    const level = Number(/level(\d)/.exec(office)?.[1] ?? 0);
+    // Google Docs puts an inner list beside its item. The chat's own lists are flat.
+    if (element.matches(":is(ul, ol) > :is(ul, ol)")) this.indent += "  ";
+    if (!level && !element.matches("li")) return;
+    const isWord = !element.matches("li");
+    const deeper = isWord ? level - 1 : Number(/^in(\d)$/.exec(element.className)?.[1] ?? 0);
+    const typed = /^\s*(\d+)[.)]\s/.exec(element.textContent ?? "")?.[1];
+    let mark = "- ";
+    if (isWord && typed) mark = `${typed}. `;
+    // The items of the chat's own lists contain their numbers.
+    else if (list.next !== undefined) mark = typed ? "" : `${list.next++}. `;
+    this.indent = (this.indent + "  ".repeat(deeper)).slice(0, 6);
+    this.item = this.indent + mark;
+    this.indent += "  ";
+  }
+
+  /** Adds code or a table with data. Returns false for any other element.
+   * @param {Element} element @param {Look} look @param {number} depth */
+  addLiteral(element, look, depth) {
+    if (element.matches("pre")) {
+      for (const one of element.querySelectorAll("br")) one.replaceWith("\n");
+      const code = element.textContent?.trimEnd();
+      if (code) this.addBlock(fenced(code));
+      return true;
+    }
+    // Mails use tables for their layout.
+    if (!(element instanceof HTMLTableElement) || element.matches("[role=presentation]") ||
+      element.querySelector("table")) return false;
+    if (![...element.rows].some(row => row.cells.length > 1)) return false;
+    /** @type {string[][]} */
+    const rows = [...element.rows].map(() => []);
+    let spanned = 0;
+    for (const [y, row] of [...element.rows].entries()) {
+      const rowLook = Writer.lookOf(row, this.styleOf(row), look);
+      let x = 0;
+      for (const cell of row.cells) {
+        const writer = new Writer(this.classes, true), height = cell.rowSpan || rows.length;
+        writer.addChildren(cell, Writer.lookOf(cell, this.styleOf(cell), rowLook), depth);
+        writer.endLine();
+        while (rows[y][x] !== undefined) x++;
+        for (const covered of rows.slice(y, y + height)) {
+          if ((spanned += cell.colSpan) > TABLE_MAX) throw new RangeError("too many cells");
+          for (let i = 0; i < cell.colSpan; i++) covered[x + i] = "";
+        }
+        rows[y][x] = writer.text.replace(/\s+/g, " ").trim();
+      }
+    }
+    this.addBlock(aligned(rows));
+    return true;
+  }
+}
+
+/** @param {string} html */
+function fromHtml(html) {
+  /** @type {Map<string, string>} */
+  const classes = new Map();
+  // The page's policy forbids styles, also in a parsed document. So they are read as text.
+  const bare = html.split(/<style\b/i).map((part, i) => {
+    const end = i ? part.search(/<\/style>|$/i) : 0;
+    for (const rule of part.slice(0, end).split("}")) {
+      const [selector, css] = rule.split("{"), name = selector.trim().split(".").pop();
+      if (css && name && css.length < 1000) classes.set(name, css);
+    }
+    return part.slice(end);
+  }).join("").replace(/<[a-z][^<>]*>/gi, tag =>
+    /^<(base|link|meta)\b/i.test(tag) ? "" : tag.replace(/\sstyle=/i, " data-css="));
+  const { body } = new DOMParser().parseFromString(bare, "text/html");
+  const writer = new Writer(classes), [first] = body.children;
+  // Editors colour their code, and make some of it bold.
+  if (body.children.length === 1 && first.matches("div") &&
+    writer.styleOf(first)("white-space") === "pre") return "";
+  writer.addChildren(body, {}, 0);
+  writer.endLine();
+  return writer.hasMarks ? writer.text : undefined;
+}
+
+/** Returns the text with marks, or undefined if the plain text says as much.
+ * Throws a RangeError if it is too large. @param {string} html @param {string} plain */
+export function convert(html, plain) {
+  if (html.length > HTML_MAX) throw new RangeError("too long");
+  return ((html ? fromHtml(html) : undefined) ?? fromTabs(plain)) || undefined;
+}
