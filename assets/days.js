@@ -1,6 +1,7 @@
 // Updates the names of days in the log, because "Today" is another day after midnight. The server
 // puts a day only above its first message. If that is not loaded, this script adds the day above
 // the oldest message on the page. A day's name stays at the top until the next day pushes it out.
+import { dayName } from "./times.js";
 
 export class Days {
   constructor() {
@@ -45,19 +46,11 @@ export class Days {
 
   /** @param {Element} day @param {HTMLTimeElement} time */
   static write(day, time) {
-    const name = Days.name(new Date(time.dateTime));
-    if (day.textContent !== name) day.textContent = name;
+    const name = dayName(new Date(time.dateTime));
+    if (day.textContent === name) return;
+    day.setAttribute("aria-live", "off");
+    day.textContent = name;
   }
 
-  /** Returns the same name as when_add_day on the server. @param {Date} date */
-  static name(date) {
-    const now = new Date();
-    const ago = Math.round((new Date(now).setHours(0, 0, 0, 0) - new Date(date).setHours(0, 0, 0, 0)) / 86_400_000);
-    const part = (/** @type {Intl.DateTimeFormatOptions} */ options) => date.toLocaleDateString("en", options);
-    const year = Math.abs(ago) < Days.WITHOUT_YEAR ? "" : ` ${date.getFullYear()}`;
-    return ["Today", "Yesterday"][ago] ?? `${part({ weekday: "long" })} ${date.getDate()} ${part({ month: "long" })}${year}`;
-  }
-
-  static WITHOUT_YEAR = 300;
   static EVERY_MS = 60_000;
 }

@@ -1,8 +1,12 @@
 // All readers get the same HTML of a message. What needs a script, or differs between readers, is
 // added here.
-import { hooks, outbox } from "./app.js";
+import { hooks, outbox, run, say } from "./app.js";
+import { nodes } from "./connection.js";
 import { Lines } from "./lines.js";
+import { rare } from "./rare.js";
+import "./setup_announce.js";
 import { actions, boxes, messageBar, replyBox, uploads } from "./setup_messages.js";
+import { showTimes } from "./times.js";
 
 const showMessages = () => {
   for (const one of boxes) one.settle();
@@ -18,3 +22,37 @@ hooks.beforeUpdate.push((from, to) => {
   if (from === document.activeElement && from.matches(Lines.ALL)) to.setAttribute("tabindex", "-1");
   if (from === replyBox.inRoom) /** @type {HTMLInputElement} */ (to).checked = replyBox.inRoom.checked;
 });
+
+// A line that is updated must not change its time and back, which a screen reader would announce.
+hooks.beforeUpdate.push((from, to) => { if (from.matches(Lines.ALL)) showTimes(to); });
+hooks.afterPatch.unshift(() => showTimes());
+
+// ---- links to messages ----
+
+const MESSAGE = /^\/[^/]+(\/thread)?\/\d{1,15}$/, origins = [location.origin, ...nodes];
+const messageLinks = () => /** @type {HTMLAnchorElement[]} */ (
+  [...document.querySelectorAll(`${Lines.LISTS} .body a[rel~=ugc]`)])
+  .filter(({ origin, pathname }) => origins.includes(origin) && MESSAGE.test(pathname));
+
+/** @param {number[]} numbers @returns {Promise<any>} */
+const requestQuotes = numbers => new Promise(resolve => {
+  if (!outbox.ask) return resolve(undefined);
+  say.push("quotes", { numbers }).receive("ok", ({ quotes }) => resolve(quotes))
+    .receive("error", () => resolve(undefined)).receive("timeout", () => resolve(undefined));
+});
+const redraw = () => run([...hooks.beforePatch, ...hooks.afterPatch, ...hooks.afterFrame]);
+
+/** @type {import("./rare_quotes.js").Quotes | undefined} */
+let quotes;
+/** @type {Promise<void> | undefined} */
+let loading;
+// First, so that the log keeps the reader's place with the quotes in it.
+hooks.afterPatch.unshift(() => {
+  if (loading || !messageLinks().length) return quotes?.show();
+  loading = rare("quotes").then((/** @type {typeof import("./rare_quotes.js")} */ { Quotes }) => {
+    quotes = new Quotes({ links: messageLinks, request: requestQuotes, redraw });
+    quotes.show();
+  });
+});
+hooks.joined.push(() => quotes?.recheck());
+say.on("removed", ({ number }) => quotes?.forget(number));

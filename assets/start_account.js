@@ -3,3 +3,4 @@
 import "./account.js";
 import "./arrival.js";
 import "./setup_settings.js";
+import "./times.js";

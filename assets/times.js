@@ -1,6 +1,67 @@
-// Shows a message's full date in the reader's language while the mouse is over its time.
+// Shows times and dates as the reader's locale writes them. The server's own English forms serve
+// browsers without scripts (src/pages/when.h), because all readers in a time zone share its HTML.
+
+/** @param {Intl.DateTimeFormatOptions} options  It makes the formatter at its first use. */
+const formatter = options => {
+  /** @type {Intl.DateTimeFormat | undefined} */
+  let made;
+  return () => made ??= new Intl.DateTimeFormat(undefined, options);
+};
+/** @param {Intl.DateTimeFormatOptions} options */
+const dated = options => [formatter(options), formatter({ ...options, year: "numeric" })];
+
+const clock = formatter({ timeStyle: "short" }), seconds = formatter({ timeStyle: "medium" });
+const weekday = formatter({ weekday: "short" });
+const shortDates = dated({ day: "numeric", month: "short" });
+const longDates = dated({ weekday: "long", day: "numeric", month: "long" });
+const WITHOUT_YEAR = 300; // days
+
+/** @param {Date} date */
+const daysAgo = date =>
+  Math.round((new Date().setHours(0, 0, 0, 0) - new Date(date).setHours(0, 0, 0, 0)) / 86_400_000);
+/** @param {typeof longDates} forms @param {Date} date */
+const dateIn = (forms, date) => forms[+(Math.abs(daysAgo(date)) >= WITHOUT_YEAR)]().format(date);
+
+/** @param {Date} date */
+export const dayName = date => ["Today", "Yesterday"][daysAgo(date)] ?? dateIn(longDates, date);
+
+/** @type {Record<string, (date: Date) => string>} by `data-as`: enum when_style, and two more */
+const styles = {
+  clock: date => clock().format(date),
+  // The margin has no room for "PM", which the first message of a run shows.
+  margin: date => clock().formatToParts(date).filter(({ type }) => type !== "dayPeriod")
+    .map(({ value }) => value).join("").trim(),
+  seconds: date => seconds().format(date),
+  short(date) {
+    const ago = daysAgo(date);
+    return ago < 0 || ago >= 7 ? dateIn(shortDates, date) : (ago ? weekday : clock)().format(date);
+  },
+  recent: date => (daysAgo(date) ? `${styles.short(date)}, ` : "") + styles.clock(date),
+  full: date => `${dayName(date)}, ${styles.clock(date)}`,
+};
+
+/** @type {WeakMap<Element, string>} what each element had when it was last written */
+const written = new WeakMap();
+
+/** Call this after each change of the page. @param {ParentNode} [root] */
+export function showTimes(root = document) {
+  for (const time of root.querySelectorAll("time")) {
+    const { dateTime, dataset, textContent } = time;
+    if (written.get(time) === dateTime + textContent || time.matches(".edited")) continue;
+    // A message's time has no `data-as`, to save bytes. Beside the room no line names its day.
+    const usual = time.matches(".m > *") ? "margin" : time.closest("[id^=t-]") ? "recent" : "clock";
+    const date = new Date(dateTime), text = +date && styles[dataset.as ?? usual]?.(date);
+    if (text && text !== textContent) time.textContent = text;
+    written.set(time, dateTime + time.textContent);
+  }
+}
+
+// The full date appears while the mouse is over a time.
 document.addEventListener("pointerover", ({ target }) => {
   if (!(target instanceof HTMLTimeElement)) return;
-  const date = new Date(target.dateTime).toLocaleString(undefined, { dateStyle: "full", timeStyle: "short" });
-  target.title = target.matches(".edited") ? date : `${date}\nClick for a link to this message`;
+  const date = new Date(target.dateTime)
+    .toLocaleString(undefined, { dateStyle: "full", timeStyle: "short" });
+  const isLink = target.matches(".m time:not(.edited)");
+  target.title = isLink ? `${date}\nClick for a link to this message` : date;
 });
+showTimes();

@@ -62,7 +62,8 @@ struct cluster_tile {
 };
 
 struct cluster_happening {
-    struct slice time, node, summary, steps;
+    struct html time;
+    struct slice node, summary, steps;
 };
 
 struct cluster_shared {
@@ -372,17 +373,10 @@ static void make_event(struct cluster_shared *shared, struct cluster_happening *
                        const struct overview_event *event, struct buf *scratch)
 {
     int64_t now = shared->sidebar.overview->made_at_ms;
-    if (now - event->at_ms > EVENT_OLD_MS) {
-        when_add_short(scratch, event->at_ms, now, shared->zone);
-        if (when_day(now, shared->zone) != when_day(event->at_ms, shared->zone)) {
-            buf_add_char(scratch, ' ');
-            when_add_time(scratch, event->at_ms, shared->zone);
-        }
-    } else {
-        when_add_seconds(scratch, event->at_ms, shared->zone);
-    }
+    enum when_style style = now - event->at_ms > EVENT_OLD_MS ? WHEN_RECENT : WHEN_SECONDS;
+    when_add_html(scratch, style, event->at_ms, now, shared->zone);
     *row = (struct cluster_happening){
-        .time = arena_move(&shared->sidebar.arena, scratch),
+        .time.text = arena_move(&shared->sidebar.arena, scratch),
         .node = slice_from(event->node),
         .summary = slice_from(event->summary),
     };

@@ -1,10 +1,15 @@
 #include "pages/result.h"
 
+#include "base/json.h"
+#include "base/text.h"
 #include "chat/changes.h"
+#include "chat/file_names.h"
 #include "pages/additions.h"
 #include "pages/attachments.h"
 #include "pages/bot_marks.h"
 #include "pages/excerpt.h"
+#include "pages/markup.h"
+#include "pages/sidebar.h"
 #include "pages/when.h"
 
 enum { SCRATCH_MAX = 40 * 1024 }; /* an excerpt whose style changes with each byte, and files */
@@ -35,8 +40,8 @@ static void describe(struct result *result, struct live *live, const struct even
     result->key = arena_keep(arena, message->room);
     result_add_room(&text, live, message->room);
     result->room = arena_move(arena, &text);
-    when_add_short(&text, message->at_ms, live_wall_ms(live), live->zone);
-    result->when = arena_move(arena, &text);
+    when_add_html(&text, WHEN_SHORT, message->at_ms, live_wall_ms(live), live->zone);
+    result->when.text = arena_move(arena, &text);
 }
 
 bool result_make(struct result *result, struct live *live, uint64_t number,
@@ -57,4 +62,54 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
     }
     message_drop(&message);
     return is_there;
+}
+
+/* ---- quotes of linked messages ---- */
+
+enum { QUOTES_MAX = 20, QUOTED_MAX = 300 /* bytes of a text */ };
+
+static void add_quote(struct buf *out, const struct live *live, const struct event *message)
+{
+    const struct accounts *accounts = page_accounts(live->host);
+    struct changes changes;
+    if (message->is_erased || !changes_read(&changes, message->changes) || changes.is_removed)
+        return;
+    struct wording wording = changes_wording(&changes, message);
+    LOCAL_BUF(text, HTTP_LINE_MAX);
+    json_open(out, NULL);
+    json_add_u64(out, "number", message->number);
+    json_add_text(out, "sender", accounts_author(accounts, message).name);
+    side_add_path(&text, message->room);
+    json_add_text(out, "path", buf_slice(&text));
+    buf_reset(&text);
+    result_add_room(&text, live, message->room);
+    json_add_text(out, "title", buf_slice(&text));
+    buf_reset(&text);
+    markup_preview(&text, &wording, accounts);
+    if (text.len == 0) file_names_add_summary(&text, message->files);
+    if (text.len > QUOTED_MAX) {
+        text.len = text_beginning(buf_slice(&text), QUOTED_MAX).len;
+        markup_add(&text, "…");
+    }
+    json_add_text(out, "text", buf_slice(&text));
+    buf_add_char(out, '}');
+}
+
+void result_on_quotes(struct live_event *event)
+{
+    const struct json *numbers = json_get(event->payload, "numbers");
+    if (event->live == NULL) return;
+    LOCAL_BUF(response, RESPONSE_MAX);
+    markup_add(&response, "{\"quotes\":[");
+    for (size_t i = 0; i < json_count(numbers) && i < QUOTES_MAX; i++) {
+        struct message message;
+        int64_t number;
+        if (!json_to_i64(json_at(numbers, i), &number) || number <= 0 ||
+            !page_message(event->live, (uint64_t)number, &message))
+            continue;
+        add_quote(&response, event->live, &message.event);
+        message_drop(&message);
+    }
+    markup_add(&response, "]}");
+    live_answer(event, buf_slice(&response));
 }

@@ -9,9 +9,9 @@
 #include "pages/page.h"
 
 struct result { /* the texts are in the arena */
-    struct slice id, path, sender, when;
+    struct slice id, path, sender;
     struct slice key, room; /* of its room: the key, and the title for this reader */
-    struct html text;
+    struct html text, when;
     const char *classes;
     bool is_unread, is_bot;
 };
@@ -21,3 +21,7 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
                  const struct search *search, struct arena *arena);
 /* Adds the title of a room that the reader may read, and otherwise only its key. */
 void result_add_room(struct buf *out, const struct live *live, struct slice key);
+
+/* The event "quotes" of the topic "say": {"numbers":[48214]}. Replies with the beginnings of those
+ * messages that the reader may read. A missing, a removed and a private message look the same. */
+void result_on_quotes(struct live_event *event);

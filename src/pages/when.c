@@ -69,6 +69,27 @@ void when_add_short(struct buf *out, int64_t ms, int64_t now_ms, struct zone zon
     }
 }
 
+void when_add_html(struct buf *out, enum when_style style, int64_t ms, int64_t now_ms,
+                   struct zone zone)
+{
+    static const char *const names[] = {"short", "recent", "full", "seconds"};
+    bool is_today = when_day(ms, zone) == when_day(now_ms, zone);
+    buf_printf(out, "<time data-as=%s datetime=", names[style]);
+    clock_add_rfc3339(out, ms, 0);
+    buf_add_char(out, '>');
+    if (style == WHEN_SECONDS)
+        when_add_seconds(out, ms, zone);
+    else if (style == WHEN_FULL)
+        when_add_day(out, ms, now_ms, zone);
+    else
+        when_add_short(out, ms, now_ms, zone);
+    if (style == WHEN_FULL || (style == WHEN_RECENT && !is_today)) {
+        buf_add(out, slice_of(", "));
+        when_add_time(out, ms, zone);
+    }
+    buf_add(out, slice_of("</time>"));
+}
+
 void when_add_duration(struct buf *out, uint64_t ms)
 {
     uint64_t seconds = ms / 1000;

@@ -19,6 +19,17 @@ void when_add_day(struct buf *out, int64_t ms, int64_t now_ms, struct zone zone)
 /* For lists: "08:47" today, "Sat" within a week, "3 Nov", "3 Nov 2025". */
 void when_add_short(struct buf *out, int64_t ms, int64_t now_ms, struct zone zone);
 
+enum when_style {
+    WHEN_SHORT,  /* when_add_short */
+    WHEN_RECENT, /* "08:47" today, else "Sat, 08:47" or "3 Nov, 08:47" */
+    WHEN_FULL,   /* "Saturday 21 November, 08:47" */
+    WHEN_SECONDS /* when_add_seconds */
+};
+
+/* Appends a <time> element, which assets/times.js rewrites for the reader's locale. */
+void when_add_html(struct buf *out, enum when_style style, int64_t ms, int64_t now_ms,
+                   struct zone zone);
+
 /* "6 d 4 h", "3 h 20 min", "11 min", "41 s" */
 void when_add_duration(struct buf *out, uint64_t ms);
 

@@ -51,12 +51,13 @@ after(async () => {
 
 /* Returns the day lines and times of the log in order. */
 const times = tab => tab.page.locator('#messages :is(.day, time)').allInnerTexts();
+const locale = 'en-GB';
 
 test('the time of a message follows summer or winter time of its date', limit, async () => {
   const seen = {};
   for (const timezoneId of ['Europe/Oslo', 'America/New_York', 'Asia/Calcutta']) {
-    const tab = await browser.visit(node.url, '/tea', { timezoneId });
-    seen[timezoneId] = (await times(tab)).map(text => text.trim());
+    const tab = await browser.visit(node.url, '/tea', { timezoneId, locale });
+    seen[timezoneId] = (await times(tab)).map(text => text.trim().replace(',', ''));
     await tab.page.close();
   }
   assert.deepEqual(seen, {
@@ -68,7 +69,7 @@ test('the time of a message follows summer or winter time of its date', limit, a
 
 test('the search shows and takes dates in the reader\'s time zone', limit, async () => {
   for (const [timezoneId, date, day] of [['Europe/Oslo', '2 Jul 2021', '2021-07-02'], ['America/New_York', '1 Jul 2021', '2021-07-01']]) {
-    const tab = await browser.visit(node.url, '/tea', { timezoneId });
+    const tab = await browser.visit(node.url, '/tea', { timezoneId, locale });
     await tab.page.locator('.seek').click();
     await tab.page.getByRole('searchbox').fill(`since:${day} until:${day}`);
     await tab.page.keyboard.press('Enter');
@@ -161,9 +162,10 @@ test('a node without tzdata says so once, and uses the present offset', limit, a
   try {
     await other.nodes[0].post('tea', 'now');
     const tab = await browser.visit(other.nodes[0].url, '/tea', { timezoneId: 'Asia/Kolkata' });
-    const [shown, right] = await tab.page.locator('#messages time').evaluate(time => [time.textContent,
-      new Date(time.dateTime).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' })]);
-    assert.equal(shown, right);
+    const right = await tab.page.locator('#messages time').evaluate(time =>
+      new Date(time.dateTime).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' }));
+    // The page's script rewrites times, so read what the node sent.
+    assert.ok(JSON.stringify(tab.received).includes(`>${right}</time>`));
     await tab.page.close();
     assert.equal(other.nodes[0].log().match(/no time zones/g).length, 1);
   } finally {

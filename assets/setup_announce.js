@@ -1,0 +1,79 @@
+// For screen readers: names the page that has opened, and the senders of messages elsewhere.
+import { hooks, say } from "./app.js";
+import { Ask } from "./ask.js";
+
+const QUIET_MS = 1000; // browsers report changes to screen readers with a delay
+const KEPT_MS = 10_000;
+
+const region = Object.assign(Ask.add(document.body, "div", "", "sr"), { id: "announced" });
+region.setAttribute("aria-live", "polite");
+
+/** @param {string} sentence */
+function announce(sentence) {
+  const line = Ask.add(region, "p", sentence);
+  setTimeout(() => line.remove(), KEPT_MS);
+}
+
+const room = () => document.getElementById("log")?.dataset.room;
+const thread = () => document.getElementById("panel")?.dataset.thread;
+const heading = () => /** @type {HTMLElement | null} */ (document.querySelector("main h1"));
+
+// ---- old messages ----
+
+// The client keeps the live regions from one room or thread to the next, and fills them again.
+const logs = [
+  { parts: "#above, #messages", place: room },
+  { parts: "#replies", place: () => `${room()} ${thread()}` },
+].map(log => ({ ...log, shown: /** @type {string | undefined} */ (""), timer: 0 }));
+
+function keepQuiet() {
+  for (const log of logs) {
+    const parts = () => document.querySelectorAll(log.parts);
+    if (log.place() !== log.shown) {
+      log.shown = log.place();
+      clearTimeout(log.timer);
+      log.timer = setTimeout(() => {
+        log.timer = 0;
+        for (const part of parts()) part.removeAttribute("aria-live");
+      }, QUIET_MS);
+    }
+    if (log.timer) for (const part of parts()) part.setAttribute("aria-live", "off");
+  }
+}
+hooks.start.push(keepQuiet);
+hooks.afterPatch.push(keepQuiet);
+
+// ---- another page ----
+
+const page = () => room() ?? heading()?.textContent;
+let named = page();
+
+/** A heading that gets the focus is read anyway. */
+function namePage() {
+  const title = heading();
+  if (!title || named === page()) return;
+  named = page();
+  if (document.activeElement === document.body) {
+    title.tabIndex = -1;
+    title.focus({ preventScroll: true });
+  }
+  if (document.activeElement !== title) announce(document.title.replace(/^\(\S+\) /, ""));
+}
+// Later, because a message box or a field takes the focus first, and the title changes last.
+hooks.placed.push(() => { if (named !== page()) setTimeout(namePage); });
+hooks.beforeUpdate.push((from, to) => {
+  if (from === document.activeElement && from.matches("h1")) to.setAttribute("tabindex", "-1");
+});
+
+// ---- messages elsewhere ----
+
+const told = new Set(); // message numbers; the server repeats unread ones on a new connection
+say.on("notice", ({ number, room: path, sender, title = `#${decodeURI(path.slice(1))}` }) => {
+  if (told.has(number)) return;
+  told.add(number);
+  // The logs announce their own lines, which may come after the notice.
+  setTimeout(() => {
+    if (document.querySelector(`#m-${number}, #t-${number}`)) return;
+    announce(`Message from ${sender}${title && ` in ${title}`}`);
+  }, path === room() ? QUIET_MS : 0);
+});
