@@ -9,6 +9,7 @@
 #include "pages/directory.h"
 #include "pages/kept.h"
 #include "pages/reactors.h"
+#include "pages/result.h"
 
 enum { REPLY_MAX = 2048 };
 
@@ -250,6 +251,7 @@ static void on_find(struct live_event *event)
                                     .catalog = page_catalog(host),
                                     .reader = user_of(event->channel),
                                     .typed = json_slice(json_get(event->payload, "text"))};
+    query.wants_outsiders = json_to_bool(json_get(event->payload, "outsiders"), false);
     if (event->live != NULL) room_id_of(&query.room, route_room(event->live->route));
     LOCAL_BUF(response, RESPONSE_MAX);
     buf_add_char(&response, '{');
