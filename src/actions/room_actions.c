@@ -1,6 +1,7 @@
 /* The actions on rooms and direct conversations. room_rules.c decides who may do what. */
 #include "actions/actions.h"
 #include "base/text.h"
+#include "chat/markup/name_hash.h"
 #include "chat/room_rules.h"
 
 enum { LOGIN_SHOWN_MAX = 64 };
@@ -13,17 +14,24 @@ static bool fail_as_no_login(struct task *task, struct slice typed, const struct
     struct errmsg message;
     struct slice shown = text_valid(typed) ? text_beginning(typed, LOGIN_SHOWN_MAX) : slice_of("");
     const struct account *named = accounts_find_namesake(task->tables.accounts, shown, except);
-    if (named != NULL)
+    const struct account *twin =
+        named == NULL ? NULL : accounts_find_namesake(task->tables.accounts, shown, named);
+    if (twin != NULL)
+        errmsg_set(&message, "'%.*s' may be @%s or @%s. Type the login of the person you mean.",
+                   (int)shown.len, shown.at, named->login, twin->login);
+    else if (named != NULL)
         errmsg_set(&message, "'%.*s' is the name of @%s. Type the login of the person you mean.",
                    (int)shown.len, shown.at, named->login);
     else
-        errmsg_set(&message, "Nobody has the login '%.*s'.%s", (int)shown.len, shown.at,
+        errmsg_set(&message, "Nobody has the login %s'%.*s'.%s",
+                   params_has(&task->params, "people") ? "or the whole name " : "", (int)shown.len,
+                   shown.at,
                    slice_find(shown, ' ') < shown.len ? " Put commas between logins." : "");
     return task_fail(task, 404, chat_rejection_code(CHAT_NO_ACCOUNT), "members", message.text);
 }
 
 /* Finds a person by login, or a bot by name. "Sam" is not the login sam if it is another person's
- * name. A name never chooses anybody, because everybody can take any name. */
+ * name. */
 static const struct account *find_member(struct task *task, struct slice typed)
 {
     const struct accounts *accounts = task->tables.accounts;
@@ -39,24 +47,43 @@ static const struct account *find_member(struct task *task, struct slice typed)
     return NULL;
 }
 
-static bool take_member(struct task *task, struct id_list *people, struct slice typed,
-                        size_t *count)
+/* Finds the person with this whole name. Everybody can take any name, so it chooses nobody if
+ * another account's name or login looks like it. */
+static const struct account *find_by_name(const struct accounts *accounts, struct slice typed)
+{
+    if (typed.len > NAME_MAX_BYTES || typed.at[0] == '@' || !text_valid(typed)) return NULL;
+    const struct account *named = accounts_find_namesake(accounts, typed, NULL);
+    bool is_only = named != NULL && name_hash(account_name(named)) == name_hash(typed) &&
+                   accounts_find_namesake(accounts, typed, named) == NULL &&
+                   accounts_find_name(accounts, typed) == NULL;
+    return is_only ? named : NULL;
+}
+
+struct choosing {
+    struct id_list *people;
+    size_t count; /* of the entries read, including repeated ones */
+    bool takes_names;
+};
+
+static bool take_member(struct task *task, struct choosing *choosing, struct slice typed)
 {
     struct errmsg message;
     if (typed.len == 0) return true;
-    if (++*count > ID_LIST_MAX)
+    if (++choosing->count > ID_LIST_MAX)
         return task_fail(task, 422, "too_many_members", "members",
                          "Add at most 400 people at a time.");
-    const struct account *account = find_member(task, typed);
+    const struct account *account =
+        choosing->takes_names ? find_by_name(task->tables.accounts, typed) : NULL;
+    if (account == NULL) account = find_member(task, typed);
     if (account == NULL) return false;
-    if (account->is_active) return id_list_put(people, &account->id);
+    if (account->is_active) return id_list_put(choosing->people, &account->id);
     errmsg_set(&message, "The account '%s' is deactivated.", account->login);
     return task_fail(task, 422, "inactive_account", "members", message.text);
 }
 
-/* Takes logins with commas between them. A blank separates only before "@", because the words of
+/* Takes people with commas between them. A blank separates only before "@", because the words of
  * one person's name may be the logins of others. So may the parts of "Lee, Sam". */
-static bool take_line(struct task *task, struct id_list *people, struct slice line, size_t *count)
+static bool take_line(struct task *task, struct choosing *choosing, struct slice line)
 {
     struct slice previous = {NULL, 0};
     while (line.len > 0) {
@@ -74,32 +101,33 @@ static bool take_line(struct task *task, struct id_list *people, struct slice li
                 accounts_find_namesake(task->tables.accounts, pair, NULL) != NULL)
                 return fail_as_no_login(task, pair, NULL);
         }
-        if (!take_member(task, people, typed, count)) return false;
+        if (!take_member(task, choosing, typed)) return false;
         previous = typed;
     }
     return true;
 }
 
-static bool take_lines(struct task *task, struct id_list *people, const char *field, size_t *count)
+static bool take_lines(struct task *task, struct choosing *choosing, const char *field)
 {
     for (struct slice rest = task_field(task, field); rest.len > 0;)
-        if (!take_line(task, people, slice_cut(&rest, '\n'), count)) return false;
+        if (!take_line(task, choosing, slice_cut(&rest, '\n'))) return false;
     return true;
 }
 
-/* The logins are in the fields "with" and "members", or the names of check boxes: "@kari". */
+/* The logins are in the fields "with" and "members", or the names of check boxes: "@kari". The
+ * field "people" of forms also takes whole names. */
 static bool take_people(struct task *task, struct id_list *people)
 {
-    size_t count = 0;
+    struct choosing choosing = {.people = people};
     people->count = 0;
-    if (!take_lines(task, people, "with", &count) || !take_lines(task, people, "members", &count))
+    if (!take_lines(task, &choosing, "with") || !take_lines(task, &choosing, "members"))
         return false;
     for (size_t i = 0; i < task->params.count; i++) {
         struct slice name = task->params.fields[i].name;
-        if (slice_starts(name, slice_of("@")) && !take_member(task, people, name, &count))
-            return false;
+        if (slice_starts(name, slice_of("@")) && !take_member(task, &choosing, name)) return false;
     }
-    return true;
+    choosing.takes_names = true;
+    return take_lines(task, &choosing, "people");
 }
 
 /* Fails the task and names the account if it cannot be in one more room. The chat checks this, too,
@@ -296,7 +324,7 @@ static void plan_add_members(struct task *task)
     if (people.count > 0)
         add_people(task, EVENT_MEMBERS_ADDED, task->room, &people);
     else
-        task_fail(task, 422, "invalid_people", "members", "Type the login of somebody to add.");
+        task_fail(task, 422, "invalid_people", "members", "Choose somebody to add.");
 }
 
 static void plan_remove_member(struct task *task)
