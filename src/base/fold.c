@@ -21,6 +21,7 @@ enum {
         UTF8PROC_STABLE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_IGNORE | UTF8PROC_LUMP,
     POINTS = 0x20000, /* in the table: all scripts of today, and emoji */
     PARTS_MAX = 32,   /* code points that one decomposes into; Unicode's longest has 18 */
+    TATWEEL = 0x640,  /* the line that stretches an Arabic word */
     CLASSES = 256     /* Unicode's combining classes; 0 = the code point is never reordered */
 };
 
@@ -139,14 +140,22 @@ static bool joins(uint32_t point)
     return is_korean || (kind >= UTF8PROC_CATEGORY_MN && kind <= UTF8PROC_CATEGORY_ME);
 }
 
-/* Unicode does not see these as a letter with a mark, but people without that key do. */
+/* Unicode does not see these as a letter with a mark, but people without that key do. Arabic and
+ * Persian keyboards also have different forms of some letters. assets/options.js has this list. */
 static uint32_t bare_letter(uint32_t point)
 {
     switch (point) {
-    case 0xf8: return 'o';  /* ø */
-    case 0x111: return 'd'; /* đ */
-    case 0x131: return 'i'; /* ı */
-    case 0x142: return 'l'; /* ł */
+    case 0xf0:                /* ð */
+    case 0x111: return 'd';   /* đ */
+    case 0xf8: return 'o';    /* ø */
+    case 0x127: return 'h';   /* ħ */
+    case 0x131: return 'i';   /* ı */
+    case 0x142: return 'l';   /* ł */
+    case 0x629: return 0x647; /* teh marbuta: heh */
+    case 0x649:               /* alef maksura */
+    case 0x6cc: return 0x64a; /* Farsi yeh: yeh */
+    case 0x671: return 0x627; /* alef wasla: alef */
+    case 0x6a9: return 0x643; /* keheh: kaf */
     default: return point;
     }
 }
@@ -159,7 +168,7 @@ static uint32_t look_up(enum fold fold, struct slice text)
     struct slice rest = buf_slice(&folded);
     bool is_gone = rest.len == 0;
     uint32_t point = is_gone ? 0 : take_point(&rest), result = BECOMES + point;
-    if (is_gone)
+    if (is_gone || (fold == FOLD_BARE && point == TATWEEL))
         result = NOTHING;
     else if (fold == FOLD && joins(point))
         result = DEPENDS;

@@ -5,7 +5,9 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "chat/changes.h"
 #include "chat/chat.h"
+#include "chat/markup/parts.h"
 #include "chat/room.h"
 
 enum { DAY_MS = 24 * 60 * 60 * 1000 };
@@ -20,44 +22,6 @@ static struct slice keep(struct search *search, struct slice text)
     if (text.len > 0) memcpy(at, text.at, text.len);
     search->used += text.len;
     return slice_make(at, text.len);
-}
-
-/* Is this a vowel point or a stretched line of Arabic or Hebrew? People write them or leave them
- * out. */
-static bool is_optional(uint32_t point)
-{
-    bool is_hebrew = point >= 0x0591 && point <= 0x05C7 && text_kind(point) == TEXT_LETTER;
-    return is_hebrew || (point >= 0x0610 && point <= 0x061A) || point == 0x0640 ||
-           (point >= 0x064B && point <= 0x065F) || point == 0x0670;
-}
-
-/* In UTF-8, Arabic and Hebrew letters have two bytes and begin with one of these. */
-static bool may_be_optional(char first)
-{
-    return (unsigned char)(first - 0xD6) < 4;
-}
-
-static bool has_optional(struct slice text)
-{
-    bool has = false;
-    for (size_t i = 0; i < text.len; i++)
-        has |= may_be_optional(text.at[i]);
-    return has;
-}
-
-static void drop_optional(struct buf *out, size_t from)
-{
-    char *at = out->at;
-    size_t kept = from;
-    if (!has_optional(slice_skip(buf_slice(out), from))) return;
-    for (size_t i = from, len = out->len; i < len; i++) {
-        if (may_be_optional(at[i]) && i + 1 < len &&
-            is_optional((uint32_t)(at[i] & 0x1F) << 6 | (uint32_t)(at[i + 1] & 0x3F)))
-            i++;
-        else
-            at[kept++] = at[i];
-    }
-    buf_truncate(out, kept);
 }
 
 /* Drops all signs that may format a text, and turns each run of white space into one blank. The
@@ -80,18 +44,35 @@ static void drop_formatting(struct buf *out, size_t from)
 void search_fold(struct buf *out, const struct search_word *word, struct slice text)
 {
     size_t from = out->len;
-    if (word->is_bare) {
+    if (word->is_bare)
         text_fold_bare(out, text);
-    } else {
+    else
         text_fold(out, text);
-        drop_optional(out, from);
-    }
     if (word->is_phrase) drop_formatting(out, from);
+}
+
+/* Does the word find texts with any marks on its letters? An alphabet's word does if it has none.
+ * Hebrew and Arabic words always do, because people write their marks or leave them out. In later
+ * scripts of Unicode, such as Devanagari and kana, a mark makes another word. */
+static bool ignores_marks(struct slice word)
+{
+    enum { HEBREW_FIRST = 0x590, ARABIC_LAST = 0x6ff };
+    LOCAL_BUF(folded, SEARCH_FOLD_FACTOR * SEARCH_BYTES_MAX);
+    LOCAL_BUF(bare, SEARCH_FOLD_FACTOR * SEARCH_BYTES_MAX);
+    text_fold(&folded, word);
+    text_fold_bare(&bare, word);
+    bool is_plain = slice_equal(buf_slice(&folded), buf_slice(&bare));
+    for (struct slice rest = buf_slice(&folded); rest.len > 0;) {
+        uint32_t point = text_next(&rest);
+        if (point >= HEBREW_FIRST && point <= ARABIC_LAST) return true;
+        if (point > ARABIC_LAST) is_plain = false;
+    }
+    return is_plain;
 }
 
 static struct search_word keep_folded(struct search *search, struct slice text, bool is_phrase)
 {
-    struct search_word word = {.is_bare = text_is_ascii(text), .is_phrase = is_phrase};
+    struct search_word word = {.is_bare = ignores_marks(text), .is_phrase = is_phrase};
     LOCAL_BUF(folded, SEARCH_FOLD_FACTOR * SEARCH_BYTES_MAX);
     search_fold(&folded, &word, text);
     if (is_phrase && slice_trim(buf_slice(&folded)).len == 0) { /* it has only such signs */
@@ -188,6 +169,10 @@ static const char *set_day(struct search *search, enum filter filter, struct sli
 static const char *set_room(struct search *search, struct slice value)
 {
     LOCAL_BUF(room, ROOM_MAX);
+    if (names_sign(value) > 0) { /* matches no room, until search_set_reader finds the person */
+        search->room = keep(search, value);
+        return value.len > names_sign(value) ? NULL : "Write a login after in:@, as in in:@kari.";
+    }
     if (slice_starts(value, slice_of("#"))) value = slice_skip(value, 1);
     bool is_room = text_room(&room, value) || room_key_add(&room, value);
     search->room = keep(search, buf_slice(&room));
@@ -199,9 +184,17 @@ static const char *set_filter(struct search *search, enum filter filter, struct 
     if (filter == FILTER_IN) return set_room(search, value);
     if (filter != FILTER_FROM) return set_day(search, filter, value);
     search->is_from_me = value.len == 2 && strncasecmp(value.at, "me", 2) == 0;
-    if (slice_starts(value, slice_of("@"))) value = slice_skip(value, 1);
-    search->from = keep_folded(search, value, false);
+    search->from = keep_folded(search, slice_skip(value, names_sign(value)), false);
     return NULL;
+}
+
+/* Takes "has:link" or "has:file". Other words that begin with "has:" stay words. */
+static bool take_content(struct search *search, struct slice word)
+{
+    if (word.len != strlen("has:link")) return false;
+    if (strncasecmp(word.at, "has:link", word.len) == 0) return search->needs_link = true;
+    if (strncasecmp(word.at, "has:file", word.len) == 0) return search->needs_file = true;
+    return false;
 }
 
 int search_parse(struct search *search, struct slice text, struct errmsg *errmsg)
@@ -222,6 +215,7 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
             wrong = set_filter(search, filter, word);
             continue;
         }
+        if (!is_phrase && take_content(search, word)) continue;
         struct search_word folded = keep_folded(search, word, is_phrase);
         if (folded.text.len == 0) continue;
         if (search->words_count == SEARCH_WORDS_MAX) {
@@ -232,18 +226,38 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
     }
     bool is_empty = search->words_count == 0 && search->from.text.len == 0 &&
                     search->room.len == 0 && search->since_ms == INT64_MIN &&
-                    search->until_ms == INT64_MAX;
+                    search->until_ms == INT64_MAX && !search->needs_link && !search->needs_file;
     if (wrong == NULL && is_empty) wrong = "Write a word to search for.";
     if (wrong == NULL) return 0;
     errmsg_set(errmsg, "%s", wrong);
     return ERR_FORMAT;
 }
 
+/* Finds the reader's direct conversation with the person who has this login, or whom a mention of
+ * this name would mean. */
+static const struct room_card *find_direct(const struct catalog *catalog,
+                                           const struct accounts *accounts,
+                                           const struct sender_id *reader, struct slice name)
+{
+    const struct account *person = accounts_find_login(accounts, name);
+    struct name_end whole = {.hash = name_hash(name), .len = name.len};
+    struct id_list people = {.count = 0};
+    struct room_id id = {0};
+    if (person == NULL) accounts_find_called(accounts, &whole, 1, &id, &person);
+    if (person == NULL) return NULL;
+    id_list_put(&people, reader);
+    id_list_put(&people, &person->id);
+    room_id_of_direct(&id, people.ids, people.count);
+    return catalog_find_id(catalog, &id);
+}
+
 void search_set_reader(struct search *search, const struct sender_id *reader,
                        const struct accounts *accounts, const struct catalog *catalog)
 {
+    size_t sign = names_sign(search->room);
     const struct room_card *card =
-        catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
+        sign > 0 ? find_direct(catalog, accounts, reader, slice_skip(search->room, sign))
+                 : catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
     if (card != NULL) search->room = card->key;
     search->accounts = accounts;
     search->me = *reader;
@@ -329,11 +343,28 @@ static bool is_by(struct author author, const struct search_word *from, struct b
     return false;
 }
 
+static void note_link(void *owner, const struct part *part)
+{
+    bool *has_link = owner;
+    if (part->kind == PART_ADDRESS || part->kind == PART_LINK) *has_link = true;
+}
+
+static bool has_link(const struct event *message)
+{
+    struct changes changes;
+    bool has = false;
+    if (changes_read(&changes, message->changes))
+        parts_read(changes_text(&changes, message), NULL, note_link, &has);
+    return has;
+}
+
 bool search_allows(const struct search *search, const struct event *event, struct buf *scratch)
 {
     if (search->room.len > 0 && !slice_equal(event->room, search->room)) return false;
     int64_t wall_ms = zone_wall_ms(search->zone, event->at_ms);
     if (wall_ms < search->since_ms || wall_ms >= search->until_ms) return false;
+    if (search->needs_file && event->files.len == 0) return false;
+    if (search->needs_link && !has_link(event)) return false;
     if (search->is_from_me) return sender_id_equal(&event->sender_id, &search->me);
     return search->from.text.len == 0 ||
            is_by(accounts_author(search->accounts, event), &search->from, scratch);

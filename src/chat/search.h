@@ -6,14 +6,16 @@
  *   from:"Ola Nord"   the same for several words
  *   from:me           by the person who searches
  *   in:lobby          in this room
+ *   in:@kari          in the direct conversation with this person: a login, or a unique name
+ *   has:link          with a link, has:file with a file
  *   since:2026-12-01  on this day or later, until:2026-12-24 on this day or earlier
  *   after:2026-12-01  later than this day, before:2026-12-24 earlier than this day
  *
  * The names of a message's files count as part of its text.
  *
- * Case does not matter. A word in ASCII also finds accented letters: "cafe" finds "café", but not
- * the other way round. A word may be any part of a text, so scripts without blanks between words
- * can be searched, too.
+ * Case does not matter. A word without accents also finds accented letters: "cafe" finds "café",
+ * but not the other way round. In Arabic and Hebrew, marks never matter. A word may be any part of
+ * a text, so scripts without blanks between words can be searched, too.
  */
 #pragma once
 #include "base/buf.h"
@@ -29,7 +31,7 @@ enum { SEARCH_FOLD_FACTOR = 18 }; /* text_fold may turn one code point into 18 *
 
 struct search_word {
     struct slice text; /* folded */
-    bool is_bare;      /* written in ASCII: text_fold_bare */
+    bool is_bare;      /* marks do not matter: text_fold_bare */
     bool is_phrase;    /* written in quotes: formatting does not count */
 };
 
@@ -38,6 +40,7 @@ struct search {
     size_t words_count;
     struct search_word from; /* its text may be empty, like the room */
     bool is_from_me;
+    bool needs_link, needs_file;
     bool may_lack_day;   /* a word begins with "before:" or "after:" */
     struct sender_id me; /* the person who searches */
     struct slice room;
@@ -59,7 +62,7 @@ void search_set_reader(struct search *search, const struct sender_id *reader,
 void search_fold(struct buf *out, const struct search_word *word, struct slice text);
 /* Does the text have all the words? Uses `scratch`. */
 bool search_has_words(const struct search *search, struct slice text, struct buf *scratch);
-/* Is the message from the sender, the room and the days? Uses `scratch`. */
+/* Does the message pass the filters, such as from: and in:? Uses `scratch`. */
 bool search_allows(const struct search *search, const struct event *event, struct buf *scratch);
 /* The first place with the first word in the text of a message that was found. May be empty. */
 struct slice search_first(const struct search *search, struct slice text);

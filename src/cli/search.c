@@ -136,8 +136,9 @@ const struct cli_command search_command = {
     .name = "search",
     .arguments = "WORD... [--lines N] [-o text|json]",
     .summary = "finds messages in all rooms, the newest first",
-    .help = "Words: tea kettle, \"exact words\", from:Kari, in:lobby, since:2026-12-01,\n"
-            "until:2026-12-24. Exit: 0 done, 1 refused, 4 no node could be reached.",
+    .help = "Words: tea kettle, \"exact words\", from:Kari, in:lobby, has:link, has:file,\n"
+            "since:2026-12-01, until:2026-12-24.\n"
+            "Exit: 0 done, 1 refused, 4 no node could be reached.",
     .options = search_options,
     .options_count = sizeof search_options / sizeof *search_options,
     .words_max = SIZE_MAX,

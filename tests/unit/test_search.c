@@ -118,6 +118,22 @@ static void words_are_found_in_every_script(void **state)
     }
 }
 
+static void marks_are_optional_in_alphabets_but_not_in_kana(void **state)
+{
+    struct fixture *fixture = *state;
+    say(fixture, "tea", "أحمد وأميرة");    /* 1 */
+    say(fixture, "tea", "احمد");           /* 2 */
+    say(fixture, "tea", "Γιώργος и Пётр"); /* 3 */
+    say(fixture, "tea", "がき 한국");      /* 4 */
+    say(fixture, "tea", "שָׁלוֹם, علی");      /* 5: with a Persian yeh */
+    append(fixture, 1, 5);
+    static const char *const cases[][2] = {
+        {"احمد", "2 1"}, {"أحمد", "2 1"}, {"اميره", "1"}, {"اميرة", "1"}, {"γιωργος", "3"},
+        {"петр", "3"},   {"かき", ""},    {"하", ""},     {"שלום", "5"},  {"علي", "5"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+        assert_string_equal(find(fixture, cases[i][0], 100, 0, NULL), cases[i][1]);
+}
+
 static void a_name_is_found_by_each_of_its_words(void **state)
 {
     (void)state;
@@ -302,6 +318,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(words_are_found_in_every_script),
+        STORE_TEST(marks_are_optional_in_alphabets_but_not_in_kana),
         STORE_TEST(a_name_is_found_by_each_of_its_words),
         STORE_TEST(days_are_those_of_the_reader),
         STORE_TEST(the_place_of_a_word_is_known_in_every_script),
