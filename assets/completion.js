@@ -34,6 +34,24 @@ export class Completion {
     });
   }
 
+  /** The words that mention many people, and whom they reach. */
+  static GROUPS = {
+    here: "members who are active now",
+    all: "everybody in this room",
+    channel: "the same as @all",
+    everyone: "the same as @all",
+  };
+
+  /** The word that a text ends with, if it can be completed. A colon after a letter, a digit or a
+   * colon is part of a time or an address. One letter after it is a smiley such as :D or :-D. A
+   * name may go on with a surname. @param {string} text */
+  static lastWord(text) {
+    const name = /(?<!\w)(?:@[^\s@#]+ [\p{Lu}\p{Lo}]|[@#])[^\s@#]*$/u;
+    const emoji = /(?<![\p{L}\p{N}:]):(?!-\D)[\w+-]{2,}$/u;
+    text = text.replaceAll("＠", "@").replaceAll("＃", "#");
+    return (name.exec(text) ?? emoji.exec(text))?.[0] ?? "";
+  }
+
   /** Unlike setRangeText, this can be undone with Ctrl+Z.
    * @param {HTMLTextAreaElement} area @param {number} start @param {number} end
    * @param {string} text */
@@ -53,9 +71,7 @@ export class Completion {
     if (!(target instanceof HTMLTextAreaElement && target.closest(".box"))) return;
     this.options.field = this.area = target;
     const before = this.before = this.typed, isText = !Completion.isLiteral(before);
-    // A colon after a letter, a digit or a colon is part of a time or an address. One letter after
-    // it is a smiley such as :D or :-D. A name may go on with a surname.
-    const word = isText && /(?:(?<!\w)(?:@[^\s@#]+ \p{Lu}|[@#])[^\s@#]*|(?<![\p{L}\p{N}:]):(?!-\D)[\w+-]{2,})$/u.exec(before.replaceAll("＠", "@"))?.[0] || "";
+    const word = isText ? Completion.lastWord(before) : "";
     const name = isText && !isComposing && data?.endsWith(":") && /(?<![\p{L}\p{N}:]):([\w+-]+):$/u.exec(before)?.[1];
     if (!word) this.dismissed = "";
     this.word = this.dismissed === before.slice(0, before.length - word.length + 1) ? "" : word;
@@ -92,14 +108,24 @@ export class Completion {
   list() {
     const { word, directory } = this, wanted = Options.fold(word.slice(1));
     if (word[0] === ":") return Emoji.find(word.slice(1), 1.5);
-    // A private room cannot be linked, and other readers must not learn its title.
-    /** @type {Choice[]} */
-    const all = word[0] === "#" ? directory.rooms.filter(({ path }) => path[1] !== "~").map(({ name }) => ({ value: `#${name}`, icon: "i-hash", label: name })) : [
-      ...directory.people.map(({ name, login }) => ({ value: `@${login ?? name}`, icon: "i-user", label: name, detail: login && `@${login}` })),
-      { value: "@all", icon: "i-at-sign", label: "all", detail: "everybody in this room" }];
-    // "#1" is a number far more often than the start of a room's second word.
-    return Options.best(all, ({ value, label }) => value.toLowerCase() === word.toLowerCase() ? 5 :
-      Math.max(Options.rank(label, wanted), Options.rank(value.slice(1), wanted)), /^#\d|^.[-_.]/.test(word) ? 4 : 2);
+    /** @param {Choice} choice */
+    const rank = ({ value, label }) => value.toLowerCase() === word.toLowerCase() ? 5 :
+      Math.max(Options.rank(label, wanted), Options.rank(value.slice(1), wanted));
+    if (word[0] === "#") {
+      // A private room cannot be linked, and other readers must not learn its title.
+      const rooms = directory.rooms.filter(({ path }) => path[1] !== "~")
+        .map(({ name }) => ({ value: `#${name}`, icon: "i-hash", label: name }));
+      // "#1" is a number far more often than the start of a room's second word.
+      return Options.best(rooms, rank, /^#[\d_.-]/.test(word) ? 4 : 2);
+    }
+    const { GROUPS } = Completion, icon = "i-at-sign";
+    const groups = Object.entries(GROUPS).slice(0, wanted ? 4 : 2)
+      .filter(([label]) => label.startsWith(wanted)).map(([label, whom]) => ({
+        value: `@${label}`, icon, label, detail: People.haveAccounts ? whom : GROUPS.all }));
+    // Enter must not notify a whole room by accident: "@ch" offers Chen before @channel.
+    return Options.best([...groups, ...directory.people.map(Options.person)],
+      choice => choice.icon === icon && rank(choice) < 5 ? 1.5 : rank(choice),
+      /^@[-_.]/.test(word) ? 4 : /^@\d/.test(word) ? 2 : 1);
   }
 
   show(isLate = false) {
@@ -152,7 +178,9 @@ export class Completion {
     if (key === "Enter" && !shiftKey) {
       // A name that is complete needs no second Enter, and a lone "#" is just a character.
       if (chosen && (chosen.value === word || (word === "#" && !options.isMoved))) return false;
-      if (!chosen && this.waiting && event.isTrusted && !Box.isTouched()) return this.hasEnter = true;
+      // The server's answer may have a better match.
+      const mayChange = this.waiting && (!chosen || (word[0] === "@" && !options.isMoved));
+      if (mayChange && event.isTrusted && !Box.isTouched()) return this.hasEnter = true;
     }
     if (!chosen) return false;
     if (key === "Escape") {

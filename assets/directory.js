@@ -1,7 +1,13 @@
 // The rooms and people that lists can offer: those on the page, and those from the server.
 import { People } from "./people.js";
 
-/** @typedef {{name: string, path: string, login?: string}} Entry */
+/**
+ * @typedef {object} Entry
+ * @property {string} name
+ * @property {string} path
+ * @property {string} [login]
+ * @property {string} [face]  HTML
+ */
 
 export class Directory {
   /** @param {(event: string, payload: object) => Promise<any>} request */
@@ -30,7 +36,14 @@ export class Directory {
    * @returns {Entry[]} */
   get people() {
     if (People.haveAccounts) return this.found.people ?? [];
-    return [...document.querySelectorAll(".people .name, .m .who:not(#outgoing *)")].reverse().map(({ textContent }) => ({ name: textContent ?? "", path: "" }));
+    const here = [...document.querySelectorAll(".people .name")].map(who => who.textContent);
+    const names = document.querySelectorAll(".people .name, .m .who:not(#outgoing *)");
+    return [...names].reverse().map(who => {
+      const name = who.textContent ?? "", picture = who.closest(".m")?.querySelector(".ava");
+      const kind = here.includes(name) ? "face online" : "face";
+      const face = picture ? `<span class="${kind}">${picture.outerHTML}</span>` : "";
+      return { name, path: "", face };
+    });
   }
 
   /** Asks the server for more. @param {string} text */

@@ -8,7 +8,7 @@ import { Shortcuts } from "./shortcuts.js";
 /** @import { Early } from "./early.js" */
 /** @import { Choice } from "./options.js" */
 
-/** @typedef {Choice & {login?: string, act?: () => void}} Destination  its value is a path */
+/** @typedef {Choice & {act?: () => void}} Destination  its value is a path */
 
 export class Finder {
   /**
@@ -54,7 +54,7 @@ export class Finder {
     this.refusal.textContent = refusal;
   }
 
-  get typed() { return this.field.value.trim().replace(/^[#@]/, ""); }
+  get typed() { return this.field.value.trim().replace(/^[#@＃＠]/, ""); }
 
   find() {
     this.refusal.textContent = "";
@@ -68,19 +68,23 @@ export class Finder {
 
   /** @returns {Destination[]} */
   list() {
-    const { typed, directory } = this, text = this.field.value.trim(), wanted = Options.fold(typed);
+    const { typed, directory } = this, wanted = Options.fold(typed);
+    const text = this.field.value.trim().replace(/^[＃＠]/, sign => sign.normalize("NFKC"));
     const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@")).map(({ name, path, isDirect, isUnread, isOpen }) => ({
       value: path, label: name, icon: isDirect ? "i-user" : path[1] === "~" ? "i-lock" : "i-hash", detail: isUnread && !isOpen ? "unread" : "", isOpen }));
-    const people = text[0] === "#" ? [] : directory.people.filter(({ login }) => login).map(({ name, path, login }) => ({
-      value: path, label: name, icon: "i-user", detail: `@${login}`, login }));
+    const people = text[0] === "#" ? [] : directory.people.filter(({ login }) => login)
+      .map(one => ({ ...Options.person(one), value: one.path }));
+    // A conversation in the sidebar gets its person's face.
+    const listed = rooms.map(room => ({ ...people.find(p => p.value === room.value), ...room }));
     /** @param {Destination & {isOpen?: boolean}} choice */
     const rank = ({ label, login, detail, isOpen }) => {
       if (!wanted) return isOpen ? 1 : detail === "unread" ? 3 : 2;
       return Math.max(Options.rank(label, wanted), login ? Options.rank(login, wanted) : 0);
     };
     /** @type {Destination[]} */
-    const list = Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);
-    for (const link of wanted ? document.querySelectorAll(".side :is(.to-mentions, .to-threads)") : []) {
+    const list = Options.best([...listed, ...people], rank).slice(0, wanted ? 12 : 8);
+    const links = document.querySelectorAll(".side :is(.to-mentions, .to-threads, .to-invite)");
+    for (const link of wanted ? links : []) {
       const label = link.querySelector(".name")?.textContent ?? "";
       if (Options.rank(label, wanted) > 2) list.push({ value: link.getAttribute("href") ?? "", icon: "i-arrow-right", label });
     }

@@ -1,5 +1,5 @@
 // A list of options that belongs to a text field. The field keeps the focus, and its arrow keys
-// move through the list. Completion, the finder and the emoji chooser use it.
+// move through the list. Completion, the finder, the picker and the emoji chooser use it.
 
 /**
  * @typedef {object} Choice
@@ -7,6 +7,8 @@
  * @property {string} label
  * @property {string} [sign]    a character or an emoji before the label
  * @property {string} [icon]    or the class of an icon
+ * @property {string} [face]    or a person's picture, as HTML from the server
+ * @property {string} [login]
  * @property {string} [detail]
  * @property {string} [group]   a heading above the option
  */
@@ -42,8 +44,32 @@ export class Options {
     return element;
   }
 
+  /** Letters that have no mark to drop, and how people type them (src/base/fold.c).
+   * @type {Record<string, string>} */
+  static BARE = {
+    "ß": "ss", "ð": "d", "đ": "d", "ø": "o", "ħ": "h", "ı": "i", "ł": "l", "ς": "σ",
+    "’": "'", "\u0629": "\u0647", "\u0649": "\u064a", "\u06cc": "\u064a", "\u0671": "\u0627",
+    "\u06a9": "\u0643", "\u0640": "",
+  };
+
   /** Drops case and accents, and treats all separators as blanks. @param {string} text */
-  static fold(text) { return text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().replace(/[-_.]/g, " "); }
+  static fold(text) {
+    return text.normalize("NFKD").replace(/[\p{M}\p{Cf}]/gu, "").toLowerCase()
+      .replace(/[^ -~]/g, one => Options.BARE[one] ?? one).replace(/[-_.]/g, " ");
+  }
+
+  /** A person in any list. The value mentions them.
+   * @param {import("./directory.js").Entry} entry @returns {Choice} */
+  static person({ name, login, face }) {
+    const value = `@${login ?? name}`, detail = login && value;
+    return { value, icon: "i-user", label: name, detail, login, face };
+  }
+
+  /** Makes what comes before a choice's label. @param {Choice} choice */
+  static sign({ sign = "", icon, face }) {
+    if (face) return Options.make("span", { className: "with-face", innerHTML: face });
+    return Options.make("i", { className: icon ? `icon ${icon}` : "", ariaHidden: "true" }, sign);
+  }
 
   /** 4 if the name is the wanted one, 3 if it begins with it, 2 if one of its words does, 1 if it
    * contains it, else 0. @param {string} name @param {string} wanted  folded */
@@ -69,8 +95,13 @@ export class Options {
     const { make } = Options, kept = isLate && this.isMoved && this.chosen?.value;
     this.isMoved &&= isLate;
     this.choices = choices;
-    this.rows = choices.map(({ sign = "", icon, label, detail }, i) => make("li", { id: `${this.list.id}-${i}`, role: "option" },
-      make("i", { className: icon ? `icon ${icon}` : "", ariaHidden: "true" }, sign), make("bdi", {}, label), ...detail ? [make("small", {}, detail)] : []));
+    this.rows = choices.map((choice, i) => {
+      const row = make("li", { id: `${this.list.id}-${i}`, role: "option" },
+        Options.sign(choice), make("bdi", {}, choice.label));
+      if (choice.detail) row.append(make("small", { dir: "auto" }, choice.detail));
+      if (row.querySelector(".online")) row.append(make("span", { className: "sr" }, "online"));
+      return row;
+    });
     this.list.replaceChildren(...choices.flatMap(({ group }, i) => group ? [make("li", { ariaHidden: "true" }, group), this.rows[i]] : this.rows[i]));
     this.list.scrollTop = 0;
     this.select(Math.max(0, choices.findIndex(({ value }) => value === kept)));

@@ -6,6 +6,7 @@ import { Emoji } from "./emoji.js";
 import { Finder } from "./finder.js";
 import { Options } from "./options.js";
 import { People } from "./people.js";
+import { rare } from "./rare.js";
 import { early } from "./setup_leaving.js";
 import { links } from "./setup_links.js";
 import { Shortcuts } from "./shortcuts.js";
@@ -28,5 +29,19 @@ const directory = new Directory(request), { options } = new Completion(directory
 new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
 new People(who => links.run(() => push("direct", who, () => {})));
 Emoji.world = { store, person, request };
+
+// A field for people gets its picker when the user first enters it.
+/** @type {EventTarget | null} */
+let clicked = null;
+/** @param {EventTarget | null} field */
+async function pickIn(field) {
+  if (!(field instanceof HTMLInputElement && field.matches("[data-people]"))) return;
+  /** @type {typeof import("./rare_picker.js")} */
+  const { upgrade } = await rare("picker");
+  upgrade(field, { request, afterPatch: hooks.afterPatch }, clicked === field);
+}
+addEventListener("click", ({ target }) => { clicked = target; }, true);
+addEventListener("focusin", ({ target }) => pickIn(target));
+hooks.start.push(() => pickIn(document.activeElement));
 
 hooks.beforeUpdate.push((from, to) => { if (from === options.field) options.describe(to); });

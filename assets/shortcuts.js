@@ -1,6 +1,7 @@
 // Keys that work on every page, and the dialog that lists all keys.
 import { Chooser } from "./chooser.js";
 import { Directory } from "./directory.js";
+import { latinKey } from "./keys.js";
 import { Options } from "./options.js";
 /** @import { Finder } from "./finder.js" */
 
@@ -8,10 +9,11 @@ export class Shortcuts {
   /** @param {{finder: Finder, go: (path: string) => void}} world */
   constructor({ finder, go }) {
     addEventListener("keydown", event => {
-      const { key, altKey, shiftKey } = event, hasControl = Shortcuts.isApple ? event.metaKey : event.ctrlKey;
+      const { altKey, shiftKey } = event, key = latinKey(event);
+      const hasControl = Shortcuts.isApple ? event.metaKey : event.ctrlKey;
       const step = altKey && !hasControl && { ArrowDown: 1, ArrowUp: -1 }[key];
       // Some keyboards need Shift for "/".
-      if (!step && !(hasControl && !altKey && (key === "/" || (/^k$/i.test(key) && !shiftKey)))) return;
+      if (!step && !(hasControl && !altKey && (key === "/" || (key === "k" && !shiftKey)))) return;
       const dialog = /** @type {HTMLDialogElement | null} */ (document.querySelector("dialog:modal"));
       if (step && dialog) return;
       event.preventDefault();

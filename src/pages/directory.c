@@ -144,13 +144,33 @@ void directory_add_direct(struct buf *key, const struct account *one, const stru
 }
 
 static unsigned rank_person(struct ranking *ranking, const struct account *account,
-                            const struct room_id *room)
+                            const struct directory_query *query)
 {
+    if (!account_is_person(account) || !account->is_active) return 0;
     enum rank by_login = rank_of(ranking, slice_from(account->login));
     enum rank by_name = rank_of(ranking, account_name(account));
     enum rank rank = by_login > by_name ? by_login : by_name;
     if (rank == RANK_NONE) return 0;
-    return 2 * (unsigned)rank + (account_membership(account, room) != NULL ? 1U : 0U);
+    if (account_membership(account, &query->room) == NULL) return 2 * (unsigned)rank;
+    return query->wants_outsiders ? 0 : 2 * (unsigned)rank + 1;
+}
+
+static void rank_people(struct ranking *ranking, const struct directory_query *query)
+{
+    ranking_init(ranking, query->typed);
+    for (size_t i = 0; i < accounts_count(query->accounts); i++) {
+        const struct account *account = accounts_at(query->accounts, i);
+        offer(ranking, (struct found){account, rank_person(ranking, account, query),
+                                      slice_from(account->login)});
+    }
+}
+
+bool directory_has_person(const struct accounts *accounts, struct slice typed)
+{
+    struct ranking ranking;
+    rank_people(&ranking, &(struct directory_query){.accounts = accounts, .typed = typed});
+    ranking_close(&ranking);
+    return ranking.count > 0;
 }
 
 static void add_person(struct buf *out, const struct account *account, const struct account *reader)
@@ -166,13 +186,7 @@ static void add_person(struct buf *out, const struct account *account, const str
 void directory_add_people(struct buf *out, const struct directory_query *query)
 {
     struct ranking ranking;
-    ranking_init(&ranking, query->typed);
-    for (size_t i = 0; i < accounts_count(query->accounts); i++) {
-        const struct account *account = accounts_at(query->accounts, i);
-        if (!account_is_person(account) || !account->is_active) continue;
-        offer(&ranking, (struct found){account, rank_person(&ranking, account, &query->room),
-                                       slice_from(account->login)});
-    }
+    rank_people(&ranking, query);
     json_add_key(out, "people");
     buf_add_char(out, '[');
     for (size_t i = 0; i < ranking.count; i++)

@@ -11,8 +11,9 @@ struct directory_query {
     const struct accounts *accounts;
     const struct catalog *catalog;
     const struct account *reader;
-    struct slice typed;  /* case and accents are ignored; empty matches all */
-    struct room_id room; /* its members come first */
+    struct slice typed;   /* case and accents are ignored; empty matches all */
+    struct room_id room;  /* its members come first */
+    bool wants_outsiders; /* its members are left out instead */
 };
 
 /* Adds the member "rooms":[{"name","path"}], best first. A private room is listed only for its
@@ -23,6 +24,9 @@ void directory_add_open_rooms(struct buf *out, const struct page_host *host, str
 /* Adds "people":[{"login","name","path"}], best first. The path is that of the reader's direct
  * conversation with the person, which may not exist yet. */
 void directory_add_people(struct buf *out, const struct directory_query *query);
+
+/* Would directory_add_people find anybody? */
+bool directory_has_person(const struct accounts *accounts, struct slice typed);
 
 /* Appends the key of the direct conversation between two accounts. */
 void directory_add_direct(struct buf *key, const struct account *one, const struct account *other);

@@ -243,7 +243,7 @@ static void on_reactors(struct live_event *event)
     live_answer(event, buf_slice(&response));
 }
 
-/* {"text":"ka"} */
+/* {"text":"ka","outsiders":false} */
 static void on_find(struct live_event *event)
 {
     const struct live_host *host = event->channel->host;
@@ -319,6 +319,7 @@ static const struct page_event events[] = {
     {"direct", .handle = on_direct},
     {"file_token", .handle = on_file_token, .even_if_too_fast = true},
     {"source", .handle = on_source},
+    {"quotes", .handle = result_on_quotes},
     {"reactors", .handle = on_reactors, .even_if_too_fast = true},
     {"find", .handle = on_find},
     {"emoji", .handle = on_emoji, .even_if_too_fast = true},

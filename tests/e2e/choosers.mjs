@@ -134,7 +134,7 @@ describe('in an open cluster', () => {
 
   test('a list completes people by any part of their names', limit, async () => {
     await tab.type('thanks @');
-    await offers('#complete', 'Marta Ruiz', 'Mark Chen', 'Maria Berg', 'Tomás Silva', 'Kari', 'all');
+    await offers('#complete', 'Marta Ruiz', 'Mark Chen', 'Maria Berg', 'Tomás Silva', 'Kari', 'here', 'all');
     await looksRight('people');
     await type('Mar');
     await offers('#complete', 'Marta Ruiz', 'Mark Chen', 'Maria Berg');

@@ -1,0 +1,135 @@
+// Choosing people: in the field for people, in mentions, in the finder and in searches.
+// LIVETEA_PICTURES names a folder for screenshots.
+import assert from 'node:assert/strict';
+import { after, afterEach, before, test } from 'node:test';
+import { Browser } from '../lib/browser.mjs';
+import { addPerson, ask, Guest, must, operate, password, startTeam, tokenOf } from '../lib/team.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(120_000) };
+const names = { sam: 'Samuel', lee: 'Leonie', slee: 'Sam Lee', pn: 'Priya Nair', lh: 'Luis Heredia', mc: 'Mark Chen', sato: '佐藤健太',
+  sk: 'Søren Kjær', aw: 'Anna Weiß', ah: 'أحمد علی', gp: 'Γιώργος', jo1: 'Jo Berg', jo2: 'Jo Berg', tag: '<b>Tag</b>' };
+let cluster, node, browser, kari, sam, tab;
+
+const press = async (...keys) => { for (const key of keys) await tab.page.keyboard.press(key); };
+const type = text => tab.page.keyboard.type(text);
+const becomes = (read, wanted) => until(`it is ${JSON.stringify(wanted)}`, async () => {
+  assert.deepEqual(await read(), wanted);
+  return true;
+});
+const offers = (list, ...labels) => becomes(() => tab.page.locator(`${list} [role=option] bdi`).allTextContents(), labels);
+const create = async (name, ...members) => (await must(node, 'POST /api/rooms', kari, { name, private: true, members })).room;
+const membersOf = async room => (await must(node, `GET /api/rooms/${room}/members`, kari)).members.map(one => one.login).sort();
+const say = async (room, text, by = kari) => (await must(node, `POST /api/rooms/${room}/messages`, by, { text })).number;
+const open = async (path, options) => { tab = await browser.visit(node.url, path, { name: 'Kari', team: cluster, ...options }); };
+
+/* Checks the page on a desktop and a phone, in both colour schemes. */
+async function looksRight(name) {
+  for (const [width, colorScheme] of [[390, 'dark'], [390, 'light'], [1440, 'dark'], [1440, 'light']]) {
+    await tab.page.setViewportSize({ width, height: 800 });
+    await tab.page.emulateMedia({ colorScheme });
+    await tab.drawn();
+    if (process.env.LIVETEA_PICTURES) await tab.page.screenshot({ path: `${process.env.LIVETEA_PICTURES}/${name}-${width}-${colorScheme}.png` });
+    if ((width === 390) === (colorScheme === 'dark')) await tab.accessible(`${name}, ${width}, ${colorScheme}`);
+  }
+}
+
+before(async () => {
+  cluster = await startTeam({ options: ['--chat-rate', '0'] });
+  [node] = cluster.nodes;
+  kari = await tokenOf(cluster, 'Kari');
+  sam = await addPerson(cluster, 'sam', { name: names.sam });
+  for (const [login, name] of Object.entries(names).slice(1)) await operate(cluster, 'POST /api/accounts', { login, name, password });
+  browser = await Browser.start();
+}, limit);
+afterEach(() => tab?.context.close(), limit);
+after(async () => {
+  try {
+    await browser?.stop();
+  } finally {
+    await cluster?.down();
+  }
+}, limit);
+
+test('without JavaScript, a whole name chooses its person, and nobody if it is in doubt', limit, async () => {
+  const room = await create('Plain'), guest = await new Guest(node).signIn('kari');
+  for (const [login, name] of [['twin', 'Ola'], ['ola', 'O. Nord']]) await operate(cluster, 'POST /api/accounts', { login, name, password });
+  await guest.open(`/-/rooms/${room}`);
+  for (const [people, error] of [['Jo Berg', /may be @jo\d or @jo\d/], ['Priya Nair, Ola', /name of @twin/], ['Priya', /login or the whole name/],
+    ['lee sam', /Put commas/], ['x'.repeat(3000), /Nobody has/], [' , ', /Choose somebody/]]) {
+    await guest.post({ do: 'add', people });
+    assert.match(guest.error, error);
+  }
+  assert.deepEqual(await membersOf(room), ['kari']);
+  await guest.post({ do: 'add', people: 'Sam Lee, priya nair,佐藤健太, @jo2' });
+  assert.deepEqual(await membersOf(room), ['jo2', 'kari', 'pn', 'sato', 'slee']);
+});
+
+test('a search takes has:link, has:file and in:@person', limit, async () => {
+  const found = async (q, by = kari) => (await must(node, `GET /api/search?q=${encodeURIComponent(q)}`, by)).results.map(one => one.number);
+  const { room } = await must(node, 'POST /api/direct', kari, { with: ['sam'] }), other = await create('Links');
+  const plain = await say(room, 'oolong, and has:more `https://example.com`'), link = await say(room, 'oolong at https://example.com/a', sam);
+  const gained = await say(other, 'oolong'), lost = await say(other, 'www.example.com');
+  await must(node, `PATCH /api/rooms/${other}/messages/${gained}`, kari, { text: 'oolong [shop](https://example.com/)' });
+  await must(node, `PATCH /api/rooms/${other}/messages/${lost}`, kari, { text: 'gone' });
+  const { upload } = await (await fetch(`${node.url}/api/uploads?name=a.txt`, { method: 'POST', body: 'tea', headers: { authorization: `Bearer ${kari}` } })).json();
+  const file = (await must(node, `POST /api/rooms/${other}/messages`, kari, { text: 'a list', files: [upload] })).number;
+  await becomes(() => found('has:file'), [file]);
+  for (const [q, ...numbers] of [['has:link', gained, link], ['oolong Has:Link from:sam', link], ['has:more', plain], ['"has:link"'],
+    ['in:@sam', link, plain], ['oolong in:＠Samuel has:link', link], ['in:@lee'], ['in:@nobody']])
+    assert.deepEqual(await found(q), numbers, q);
+  assert.deepEqual([await found('in:@kari', sam), await found('in:@sam', sam), await found('has:link', sam)], [[link, plain], [], [link]]);
+  assert.equal((await ask(node, 'GET /api/search?q=in:@', kari)).status, 400);
+});
+
+test('mentions and the finder find any part of a name, with or without accents', limit, async () => {
+  await open(`/${await create('Scripts')}`);
+  const examples = [['@健太', 'sato'], ['@soren', 'sk'], ['@weiss', 'aw'], ['@WEIß', 'aw'], ['@احمد', 'ah'], ['@أحمد علي', 'ah'],
+    ['@γιωργος', 'gp'], ['@eredi', 'lh'], ['＠priya', 'pn'], ['@<b>', 'tag']];
+  for (const [typed, login] of examples) {
+    await tab.box.fill(typed);
+    await offers('#complete', names[login]);
+    await press('Enter');
+    assert.equal(await tab.text, `@${login} `);
+  }
+  await press('Control+k');
+  for (const [typed, login] of examples) {
+    await tab.page.getByRole('combobox').fill(typed);
+    await offers('#found', names[login], `Search messages for “${typed.replace('＠', '@')}”`);
+  }
+});
+
+test('all four words for a whole room are offered, and Enter takes none of them by accident', limit, async () => {
+  await open(`/${await create('Lunch', 'lh')}`);
+  await tab.type('lunch @here');
+  await offers('#complete', 'here', 'Luis Heredia');
+  await press('Enter');
+  await tab.sees('lunch @here');
+  await type('@e');
+  await tab.page.getByRole('option', { name: 'Sam Lee' }).waitFor();
+  await looksRight('mention');
+  for (const [typed, ...labels] of [['@al', 'all'], ['@ch', 'Mark Chen', 'channel'], ['@every', 'everyone']]) {
+    await tab.box.fill(typed);
+    await offers('#complete', ...labels);
+  }
+  await tab.box.fill('@lh');
+  await offers('#complete', 'Luis Heredia');
+  await tab.slow(300);
+  await tab.box.fill('');
+  await type('@ch\n');
+  await becomes(() => tab.text, '@mc ');
+});
+
+test('shortcuts work on a layout without Latin letters', limit, async () => {
+  await open('/lobby');
+  const send = (key, code) => tab.box.dispatchEvent('keydown', { key, code, ctrlKey: true });
+  await send('t', 'KeyK'); // Dvorak
+  await send('-', 'Slash'); // German
+  assert.equal(await tab.page.locator('dialog.chooser').count(), 0);
+  for (const [key, code, name] of [['ن', 'KeyK', 'Find'], ['ظ', 'Slash', 'Keyboard shortcuts']]) {
+    await send(key, code);
+    await tab.page.getByRole('dialog', { name }).waitFor();
+    await press('Escape');
+    await tab.page.locator('dialog.chooser').waitFor({ state: 'detached' });
+  }
+});
