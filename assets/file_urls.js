@@ -1,6 +1,6 @@
 // Keeps files and account pictures loading. When the page has moved to another node, their URLs
 // lead there, with a token, because the browser may have no cookie for that host. A picture or
-// video that fails twice becomes a download.
+// player that fails twice becomes a download.
 import { Options } from "./options.js";
 
 export class FileUrls {
@@ -29,7 +29,7 @@ export class FileUrls {
     for (const name of ["href", "src", "poster"]) {
       const url = element.getAttribute(name);
       if (!url || url === this.of(url)) continue;
-      if (name === "src" && element instanceof HTMLVideoElement) this.load(element);
+      if (name === "src" && element instanceof HTMLMediaElement) this.load(element);
       else element.setAttribute(name, this.of(url));
     }
   }
@@ -40,13 +40,15 @@ export class FileUrls {
   }
 
   /** @returns {NodeListOf<any>} */
-  static all() { return document.querySelectorAll(":is(.files, .ava, .viewer) :is(a, img, video)"); }
+  static all() {
+    return document.querySelectorAll(":is(.files, .ava, .viewer) :is(a, img, video, audio)");
+  }
 
   /** After connecting, failed files get another chance: their node may have been down. */
   revive() {
     this.retried = new WeakSet();
     for (const card of document.querySelectorAll(".files .file")) {
-      const before = this.failed.get(card), media = before?.querySelector("img, video");
+      const before = this.failed.get(card), media = before?.querySelector("img, video, audio");
       if (!before || !media) continue;
       card.replaceWith(before);
       this.load(media);
@@ -65,7 +67,7 @@ export class FileUrls {
 
   /** @param {any} media */
   onError(media) {
-    if (!media.matches?.(":is(.files, .ava, .viewer) :is(img, video)")) return;
+    if (!media.matches?.(":is(.files, .ava, .viewer) :is(img, video, audio)")) return;
     if (!this.retried.has(media)) {
       this.retried.add(media);
       // A long video may outlive several tokens, so progress earns it another retry.

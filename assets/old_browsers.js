@@ -36,7 +36,8 @@ if (!Object.hasOwn(prototype, "popover")) {
   prototype.togglePopover = function (force) {
     const wasOpen = this.classList.contains(OPEN), isOpen = Boolean(force ?? !wasOpen);
     if (isOpen === wasOpen) return isOpen;
-    const state = { newState: isOpen ? "open" : "closed" }, hadFocus = this.matches(":focus-within");
+    const state = { newState: isOpen ? "open" : "closed" };
+    const hadFocus = this.matches(":focus-within");
     this.dispatchEvent(Object.assign(new Event("beforetoggle"), state));
     this.classList.toggle(OPEN, isOpen);
     this.dispatchEvent(Object.assign(new Event("toggle"), state));

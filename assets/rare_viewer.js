@@ -1,5 +1,5 @@
 // Shows a picture at full size. Arrow keys, buttons and swipes lead to the other pictures in its
-// list of messages. A click zooms.
+// list of messages. A click zooms. A long screenshot opens zoomed to the width of the window.
 import { Ask } from "./ask.js";
 import { FileUrls } from "./file_urls.js";
 import { Options } from "./options.js";
@@ -26,7 +26,7 @@ export class Viewer {
       const { alt } = shot.firstChild, at = all.indexOf(shot), href = this.urls.of(shot.href, true);
       title.replaceChildren(make("bdi", {}, alt), make("small", {}, ` ${at + 1} of ${all.length}`));
       save.href = href;
-      zoom(false);
+      zoom(stage.classList.toggle("long", shot.matches(".long")));
       back.ariaDisabled = String(!at);
       on.ariaDisabled = String(at + 1 === all.length);
       // The card shows if the picture fails, and FileUrls removes it.

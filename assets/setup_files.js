@@ -1,5 +1,6 @@
 // The files that messages show, and account pictures.
 import { fileUrls, hooks, say } from "./app.js";
+import { Ask } from "./ask.js";
 import { FileUrls } from "./file_urls.js";
 import { whenLoaded } from "./rare.js";
 
@@ -23,6 +24,28 @@ document.body.addEventListener("click", event => {
   });
 });
 
+// Only iOS has `standalone`. It opens the links of another node in a sheet that can be closed.
+document.body.addEventListener("click", event => {
+  const link = /** @type {any} */ (event.target).closest("a.file, .viewer a");
+  if (!Object(navigator).standalone || !("share" in navigator)) return;
+  if (link?.origin !== location.origin) return;
+  event.preventDefault();
+  whenLoaded("share", (/** @type {typeof import("./rare_share.js")} */ { share }) => share(link));
+});
+
+/** A browser plays the sound of a video whose codec it lacks, and reports no error.
+ * @param {any} video */
+function checkPicture(video) {
+  if (video.localName !== "video" || !video.readyState) return;
+  const figure = video.closest(".files figure");
+  figure?.querySelector("p")?.remove();
+  if (!figure?.classList.toggle("no-picture", !video.videoWidth)) return;
+  Ask.add(figure, "p",
+    "This browser plays only the sound. Download the file to see any picture.");
+}
+for (const type of ["loadedmetadata", "resize"])
+  document.addEventListener(type, ({ target }) => checkPicture(target), true);
+
 let renewing = 0;
 /** Requests a token for files while another node serves the page. @param {() => void} then */
 function renewFileToken(then) {
@@ -39,6 +62,7 @@ function renewFileToken(then) {
 hooks.start.push(() => {
   // These failed before the script ran.
   for (const one of FileUrls.all()) if (one.error || (one.complete && one.currentSrc && !one.naturalWidth)) fileUrls.onError(one);
+  FileUrls.all().forEach(checkPicture);
 });
 hooks.joined.push(() => renewFileToken(() => fileUrls.revive()));
 hooks.beforeUpdate.push((from, to) => {

@@ -86,7 +86,9 @@ export class Uploads {
       parts.push({ name: Outbox.clean(file.name), size: file.size, thumb }, ...preview ? [{ name: "preview", size: preview.size, isPreview: true }] : []);
       blobs.push(file, ...preview ? [preview] : []);
     }
-    const isWanted = () => outbox.find(id), warned = unseen.find(choice => choice.made?.warning);
+    const isWanted = () => outbox.find(id);
+    const warned = choices.find(one =>
+      one.made?.warning && (one.made.mustAsk || unseen.includes(one)));
     if (!isWanted()) return;
     held.set(id, blobs);
     outbox.update(id, { parts, ...warned && { refused: `${warned.file.name}: ${warned.made?.warning}` } });

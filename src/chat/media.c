@@ -1,5 +1,7 @@
 #include "chat/media.h"
 
+#include "base/ascii.h"
+
 /* Bytes beyond the end count as 0, so no reader below needs its own check. */
 static uint32_t number_at(struct slice bytes, size_t at, size_t len, bool is_big)
 {
@@ -93,7 +95,8 @@ static void read_webp(struct file_info *file, struct slice chunk)
 /* HEIC, AVIF and audio files have the same boxes, but other brands. */
 static bool is_mp4(struct slice bytes)
 {
-    static const char *const brands[] = {"iso", "mp41", "mp42", "avc1", "dash", "M4V", "MSNV"};
+    static const char *const brands[] = {"iso",  "mp41", "mp42", "avc1",
+                                         "dash", "M4V",  "MSNV", "XAVC"};
     for (size_t i = 0; i < sizeof brands / sizeof *brands; i++)
         if (has(bytes, 4, "ftyp") && has(bytes, 8, brands[i])) return true;
     return false;
@@ -168,4 +171,37 @@ void media_describe(struct file_info *file, struct slice start)
     } else if (has(start, 0, "\x1a\x45\xdf\xa3")) {
         read_webm(file, start);
     }
+}
+
+/* ---- how browsers get a file ---- */
+
+static const struct {
+    const char *ending;
+    struct media_view view;
+} endings[] = {
+    {".aac", {MEDIA_AUDIO, "audio/aac"}},     {".flac", {MEDIA_AUDIO, "audio/flac"}},
+    {".m4a", {MEDIA_AUDIO, "audio/mp4"}},     {".mp3", {MEDIA_AUDIO, "audio/mpeg"}},
+    {".oga", {MEDIA_AUDIO, "audio/ogg"}},     {".ogg", {MEDIA_AUDIO, "audio/ogg"}},
+    {".opus", {MEDIA_AUDIO, "audio/ogg"}},    {".wav", {MEDIA_AUDIO, "audio/wav"}},
+    {".weba", {MEDIA_AUDIO, "audio/webm"}},   {".m4v", {MEDIA_VIDEO, "video/mp4"}},
+    {".mp4", {MEDIA_VIDEO, "video/mp4"}},     {".avif", {MEDIA_PICTURE, "image/avif"}},
+    {".pdf", {MEDIA_PDF, "application/pdf"}},
+};
+
+struct media_view media_view_of(const struct file_info *file)
+{
+    struct media_view view = {MEDIA_DOWNLOAD, file_media_types[file->type]};
+    if (file_is_picture(file)) view.kind = MEDIA_PICTURE;
+    if (file_is_video(file)) view.kind = MEDIA_VIDEO;
+    if (view.kind == MEDIA_PICTURE || file->width != 0) return view;
+    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
+        size_t len = strlen(endings[i].ending);
+        if (file->name.len < len ||
+            !ascii_is(slice_skip(file->name, file->name.len - len), endings[i].ending))
+            continue;
+        /* Voice recorders use the containers of videos. */
+        if (view.kind == MEDIA_DOWNLOAD || endings[i].view.kind == MEDIA_AUDIO)
+            return endings[i].view;
+    }
+    return view;
 }

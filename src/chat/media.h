@@ -5,3 +5,14 @@
 
 /* Sets `type`, `width` and `height`. The two are 0 if `start` does not have them. */
 void media_describe(struct file_info *file, struct slice start);
+
+enum media_kind { MEDIA_DOWNLOAD, MEDIA_PICTURE, MEDIA_VIDEO, MEDIA_AUDIO, MEDIA_PDF };
+
+struct media_view {
+    enum media_kind kind;
+    const char *type; /* for Content-Type */
+};
+
+/* Returns how browsers get a file. If its first bytes showed neither a picture nor a video with a
+ * size, the end of its name decides. No name gives a type in which a page's scripts could run. */
+struct media_view media_view_of(const struct file_info *file);

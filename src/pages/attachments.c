@@ -2,7 +2,7 @@
 
 #include "base/limits.h"
 #include "base/text.h"
-#include "chat/files.h"
+#include "chat/media.h"
 #include "pages/excerpt.h"
 #include "pages/markup.h"
 
@@ -27,7 +27,7 @@ struct box { /* in CSS pixels */
 static const struct box ALONE = {420, 300}, IN_ROW = {300, 160}, IN_LIST = {120, 64};
 static const uint32_t SIDE_MIN = 48; /* so that a finger can hit it */
 
-enum shape { PICTURE, VIDEO, CARD, SHAPES }; /* in the order in which they are shown */
+enum shape { PICTURE, VIDEO, AUDIO, CARD, SHAPES }; /* in the order in which they are shown */
 
 struct attachment {
     struct file_info file;
@@ -58,8 +58,10 @@ static size_t read_list(struct attachment all[FILES_MAX], struct slice list)
         }
     }
     for (size_t i = 0; i < count; i++) {
-        if (file_is_video(&all[i].file)) all[i].shape = VIDEO;
-        if (file_is_picture(&all[i].file) && is_light(&all[i].still)) all[i].shape = PICTURE;
+        enum media_kind kind = media_view_of(&all[i].file).kind;
+        if (kind == MEDIA_VIDEO) all[i].shape = VIDEO;
+        if (kind == MEDIA_AUDIO) all[i].shape = AUDIO;
+        if (kind == MEDIA_PICTURE && is_light(&all[i].still)) all[i].shape = PICTURE;
     }
     return count;
 }
@@ -133,15 +135,16 @@ static void add_size(struct buf *out, uint64_t bytes)
 
 /* ---- shapes ---- */
 
-/* A picture that is too large for the room opens in a tab of its own. */
+/* A PDF, or a picture that is too large for the room, opens in a tab of its own. */
 static void add_card(struct buf *out, const struct event *message, const struct attachment *one)
 {
-    bool is_picture = file_is_picture(&one->file);
-    markup_add(out,
-               is_picture ? "<a class=file target=_blank" : "<a class=file target=_blank download");
-    add_url(out, "href", message, one->place, is_picture ? "" : "?download=1");
+    enum media_kind kind = media_view_of(&one->file).kind;
+    bool opens = kind == MEDIA_PICTURE || kind == MEDIA_PDF;
+    const char *icon = kind == MEDIA_PDF ? "i-file-text" : "i-image";
+    markup_add(out, opens ? "<a class=file target=_blank" : "<a class=file target=_blank download");
+    add_url(out, "href", message, one->place, opens ? "" : "?download=1");
     buf_printf(out, "><span class=\"icon %s\" aria-hidden=true></span><bdi>",
-               is_picture ? "i-image" : "i-download");
+               opens ? icon : "i-download");
     add_name(out, one->file.name);
     markup_add(out, "</bdi> <small>");
     add_size(out, one->file.size);
@@ -153,8 +156,15 @@ static void add_picture(struct buf *out, const struct event *message, const stru
                         struct box box)
 {
     bool is_paused = one->file.type == FILE_GIF && one->still.is_preview;
-    box = fit(&one->still, box);
-    markup_add(out, is_paused ? "<a class=\"shot gif\"" : "<a class=shot");
+    /* The room shows only the top of a long screenshot. */
+    bool is_long = one->still.height > 3 * one->still.width && one->still.height > box.height;
+    struct file_info shown = one->still;
+    if (is_long) shown.height = shown.width * 3 / 2;
+    box = fit(&shown, box);
+    if (is_paused || is_long)
+        buf_printf(out, "<a class=\"shot%s%s\"", is_paused ? " gif" : "", is_long ? " long" : "");
+    else
+        markup_add(out, "<a class=shot");
     add_url(out, "href", message, one->place, "");
     markup_add(out, " target=_blank data-size=\"");
     add_size(out, one->file.size);
@@ -178,6 +188,15 @@ static void add_video(struct buf *out, const struct event *message, const struct
     markup_add(out, "</figcaption></figure>");
 }
 
+static void add_audio(struct buf *out, const struct event *message, const struct attachment *one)
+{
+    markup_add(out, "<figure><audio controls preload=metadata");
+    add_url(out, "src", message, one->place, "");
+    markup_add(out, "></audio><figcaption>");
+    add_card(out, message, one);
+    markup_add(out, "</figcaption></figure>");
+}
+
 size_t attachments_add(struct buf *out, const struct event *message, bool is_in_room)
 {
     struct attachment all[FILES_MAX];
@@ -195,6 +214,7 @@ size_t attachments_add(struct buf *out, const struct event *message, bool is_in_
             if (one->shape != shape) continue;
             if (shape == PICTURE) add_picture(out, message, one, pictures > 1 ? IN_ROW : ALONE);
             if (shape == VIDEO) add_video(out, message, one);
+            if (shape == AUDIO) add_audio(out, message, one);
             if (shape == CARD) add_card(out, message, one);
         }
     }

@@ -5,20 +5,11 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { request } from './http.mjs';
-import { exif, place, png, sample, withExif } from './file_sender.mjs';
+import { exif, place, png, sample, webpWithExif, withExif } from './file_sender.mjs';
 import { until } from './wait.mjs';
 
 const photo = async (kari, width, height, orientation) => sample('photo.jpg', withExif(await kari.paint(width, height), orientation), 'image/jpeg');
 const loaded = picture => until('the picture is loaded', () => picture.evaluate(one => one.complete && one.naturalWidth));
-
-/* Chromium and Firefox write the extended format or the simple one, so this makes it anew. */
-function webpWithExif(webp, width, height) {
-  const chunk = (name, data) => Buffer.concat([Buffer.from(name), Buffer.from(Uint32Array.of(data.length).buffer), data]);
-  const head = Buffer.alloc(10).fill(8, 0, 1);
-  head.writeUIntLE(width - 1, 4, 3);
-  head.writeUIntLE(height - 1, 7, 3);
-  return chunk('RIFF', Buffer.concat([Buffer.from('WEBP'), chunk('VP8X', head), webp.subarray(webp.indexOf('VP8 ')), chunk('EXIF', exif(1))]));
-}
 
 async function film(page) {
   const bytes = await page.evaluate(async () => {
@@ -71,8 +62,8 @@ export const cases = {
     assert.deepEqual(await kari.download((await kari.send()).files[0]), original.buffer);
   },
 
-  async 'case 3: a canvas that returns noise is detected, and the original is offered'(kari) {
-    const original = await photo(kari, 1600, 800, 1);
+  async 'case 3: a canvas that returns noise is detected, and the photo keeps its pixels'(kari) {
+    const plain = await kari.paint(1600, 800);
     await kari.page.evaluate(() => {
       const { prototype } = CanvasRenderingContext2D, { getImageData } = prototype;
       prototype.getImageData = function (...area) {
@@ -81,10 +72,9 @@ export const cases = {
         return pixels;
       };
     });
-    await kari.drop(original);
-    await kari.chosen.getByText('This browser can only send the original. May contain your location.').waitFor();
+    await kari.drop(sample('photo.jpg', withExif(plain, 1), 'image/jpeg'));
     const { files: [file] } = await kari.send();
-    assert.deepEqual(await kari.download(file), original.buffer);
+    assert.deepEqual(await kari.download(file), plain);
     assert.equal(file.preview, undefined);
   },
 

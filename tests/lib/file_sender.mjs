@@ -31,6 +31,24 @@ export function withExif(jpeg, orientation) {
   return Buffer.concat([jpeg.subarray(0, 2), Buffer.from([0xff, 0xe1]), u32(body.length + 2).subarray(2), body, jpeg.subarray(2)]);
 }
 
+/* Chromium and Firefox write the extended format or the simple one, so this makes it anew. */
+export function webpWithExif(webp, width, height, orientation = 1) {
+  const chunk = (name, data) => Buffer.concat([Buffer.from(name), Buffer.from(Uint32Array.of(data.length).buffer), data]);
+  const head = Buffer.alloc(10).fill(8, 0, 1);
+  head.writeUIntLE(width - 1, 4, 3);
+  head.writeUIntLE(height - 1, 7, 3);
+  return chunk('RIFF', Buffer.concat([Buffer.from('WEBP'), chunk('VP8X', head), webp.subarray(webp.indexOf('VP8 ')),
+    chunk('EXIF', exif(orientation))]));
+}
+
+/* Half a second of a tone, as a WAV file. */
+export function tone() {
+  const little = number => u32(number).reverse();
+  const samples = Buffer.from(Array.from({ length: 4000 }, (_, i) => 128 + 40 * Math.sin(i / 3)));
+  return Buffer.concat([Buffer.from('RIFF'), little(36 + samples.length), Buffer.from('WAVEfmt '),
+    ...[16, 0x10001, 8000, 8000, 0x80001].map(little), Buffer.from('data'), little(samples.length), samples]);
+}
+
 /* A PNG with stripes of one pixel. `more` has further chunks by name. */
 export function png(width, height, more = {}) {
   const chunk = ([name, data]) => {

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "chat/media.h"
 #include "node/worker/web_thread.h"
 #include "web/range.h"
 #include "web/stream.h"
@@ -52,14 +53,22 @@ static void add_disposition(struct buf *out, struct slice name, bool is_inline)
     buf_add(out, slice_of("\r\n"));
 }
 
-static void add_policies(struct buf *out, const struct request_context *ctx,
-                         const struct file_info *file)
+static const char *const policies[] = {
+    [MEDIA_DOWNLOAD] = "sandbox",
+    [MEDIA_PICTURE] = "sandbox",
+    /* A browser that opens these by themselves requests them again, and needs its cookie. */
+    [MEDIA_VIDEO] = "media-src 'self'; sandbox allow-same-origin",
+    [MEDIA_AUDIO] = "media-src 'self'; sandbox allow-same-origin",
+    /* Safari's viewer is a plug-in, which a sandbox would forbid. */
+    [MEDIA_PDF] = "object-src 'self'; frame-ancestors 'none'",
+};
+
+static void add_policies(struct buf *out, const struct request_context *ctx, enum media_kind kind)
 {
-    /* A browser that opens a video by itself requests it again, and needs its cookie for that. */
     buf_printf(out,
                "Content-Security-Policy: default-src 'none'; style-src 'unsafe-inline'; %s\r\n"
                "X-Content-Type-Options: nosniff\r\nReferrer-Policy: no-referrer\r\n",
-               file_is_video(file) ? "media-src 'self'; sandbox allow-same-origin" : "sandbox");
+               policies[kind]);
     /* Another member may be another site. Only its pages have a reader's token. */
     buf_printf(out, "Cross-Origin-Resource-Policy: %s\r\n",
                ctx->caller.has_reader_token ? "cross-origin" : "same-site");
@@ -241,14 +250,15 @@ void download_start(struct request_context *ctx, const struct http_request *requ
     }
     buf_printf(headers, "ETag: %s\r\n", etag);
     if (ctx->route == ROUTE_ANY_FILE) auth_add_nonce(&ctx->api->auth, headers);
-    add_policies(headers, ctx, file);
+    struct media_view view = {MEDIA_DOWNLOAD, file_media_types[file->type]};
+    if (!wants_attachment(request)) view = media_view_of(file);
+    add_policies(headers, ctx, view.kind);
     add_disposition(headers, file->is_preview ? slice_of("preview") : file->name,
-                    file->type != FILE_OTHER && !wants_attachment(request));
+                    view.kind != MEDIA_DOWNLOAD);
     if (range.status == 206)
         buf_printf(headers, "Content-Range: bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64 "\r\n",
                    range.from, range.to - 1, file->size);
-    struct http_response head = {.status = range.status,
-                                 .type = slice_from(file_media_types[file->type])};
+    struct http_response head = {.status = range.status, .type = slice_from(view.type)};
     if (range.from == range.to || ctx->method == HTTP_METHOD_HEAD) {
         head.head_length = range.to - range.from;
         context_respond(ctx, &head);
