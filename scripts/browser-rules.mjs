@@ -11,7 +11,7 @@ const BROWSER = 'safari_ios', VERSION = 16.4;
 /* What the oldest browser lacks, and why we may use it. */
 const allowed = {
   'assets/old_browsers.js replaces it': ['popover', 'showPopover', 'hidePopover', 'togglePopover',
-    'beforetoggle', ':popover-open', 'newState'],
+    'beforetoggle', 'newState'],
   'assets/box.js replaces it': ['field-sizing'],
   'only a mouse needs it': ['cursor', 'resize', 'movementX', 'movementY', 'auxclick', 'wheel',
     'contextmenu'],
@@ -40,6 +40,9 @@ for (const owner of Object.values(owners)) {
   }
 }
 
+/* Safari 16 rejects a whole selector with this, unless it is inside :is(). */
+const BARE_POPOVER = /(?<!:is\():popover-open/;
+
 /* Wraps the report of one rule. */
 const rule = visitors => ({
   create: context => visitors(context, (node, name, isMissing) => {
@@ -66,6 +69,8 @@ const scripts = rule((context, check) => ({
   },
   'ForOfStatement > ArrayExpression > Literal': node =>
     check(node, node.value, members.get(`${node.value}_event`)),
+  'Literal, TemplateElement': node =>
+    check(node, ':popover-open', BARE_POPOVER.test(context.sourceCode.getText(node))),
   'Literal[regex.flags=/v/]': node => check(node, 'the flag v', true),
   'Program:exit'(program) {
     const scope = context.sourceCode.getScope(program);
@@ -92,8 +97,11 @@ const styles = rule((context, check) => {
     Rule(node) { if (depth++) use(node, 'nesting', selectors.nesting); },
     'Rule:exit'() { depth--; },
     Feature: node => use(node, node.name, atRules.media[node.name]),
-    'PseudoClassSelector, PseudoElementSelector': node =>
-      use(node, `:${node.name}`, selectors[node.name]),
+    'PseudoClassSelector, PseudoElementSelector': node => {
+      const isFallback = node.name === 'popover-open' &&
+        !BARE_POPOVER.test(context.sourceCode.getText(node, ':is('.length));
+      if (!isFallback) use(node, `:${node.name}`, selectors[node.name]);
+    },
     Declaration(node) {
       property = node.property;
       const hasPrefixed = context.sourceCode.getParent(node).children

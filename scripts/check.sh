@@ -4,7 +4,7 @@
 #
 #   scripts/check.sh            all checks, the build, clang-tidy on changed lines, the quick tests
 #   scripts/check.sh --form     checks that need no build: format, includes, words, names, scripts,
-#                               JavaScript, spelling, the systemd unit, cppcheck
+#                               JavaScript and styles, spelling, the systemd unit, cppcheck
 #   scripts/check.sh --ci       the same, the build, and clang-tidy on changed lines
 #   scripts/check.sh --tidy     only clang-tidy, on all of src and cluster; takes some minutes
 #   scripts/check.sh --valgrind the unit tests of a release build under memcheck; takes some minutes
