@@ -3,6 +3,7 @@ import { Ask } from "./ask.js";
 import { Chosen } from "./chosen.js";
 import { commandIn, commandWarning } from "./commands.js";
 import { Format } from "./format.js";
+import { latinKey } from "./keys.js";
 import { Lines } from "./lines.js";
 import { Unsent } from "./unsent.js";
 /** @import { Typed } from "./early.js" */
@@ -255,7 +256,8 @@ export class Box {
     const { target, key } = event;
     if (!(target instanceof Element) || target.closest("input:not([name=in_room]), textarea, dialog")) return false;
     const hasModifier = (event.ctrlKey || event.metaKey || event.altKey) && !event.getModifierState("AltGraph");
-    return hasModifier ? key === "v" && !event.altKey : key.length === 1 && key !== " ";
+    if (hasModifier) return latinKey(event) === "v" && !event.altKey;
+    return key.length === 1 && key !== " ";
   }
 
   /** @param {KeyboardEvent} event */

@@ -1,4 +1,5 @@
 // Keys that put the marks of docs/markup.md around the selected text, or take them away again.
+import { latinKey } from "./keys.js";
 
 export class Format {
   /** @type {Record<string, string>} with Ctrl, or Cmd on Apple's devices; capitals also need Shift */
@@ -6,7 +7,7 @@ export class Format {
 
   /** @param {KeyboardEvent} event @param {HTMLTextAreaElement} area */
   static onKey(event, area) {
-    const mark = Format.MARKS[event.shiftKey ? event.key.toUpperCase() : event.key.toLowerCase()];
+    const mark = Format.MARKS[event.shiftKey ? latinKey(event).toUpperCase() : latinKey(event)];
     if (!mark || event.altKey || !(/Mac|iP/.test(navigator.platform) ? event.metaKey : event.ctrlKey)) return;
     event.preventDefault();
     const { value } = area;
