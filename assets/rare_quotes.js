@@ -28,6 +28,8 @@ export class Quotes {
     this.known = new Map();
     /** @type {Set<number>} numbers that were requested since the last recheck */
     this.asked = new Set();
+    /** @type {Set<number>} a reply that was under way may still have their text */
+    this.removed = new Set();
     this.isAsking = false;
     setInterval(() => this.recheck(), Quotes.RECHECK_MS);
   }
@@ -81,7 +83,7 @@ export class Quotes {
     this.isAsking = false;
     if (quotes) for (const number of numbers) this.known.delete(number);
     for (const quote of quotes ?? []) {
-      if (this.asked.has(quote.number)) this.known.set(quote.number, quote);
+      if (!this.removed.has(quote.number)) this.known.set(quote.number, quote);
     }
     this.world.redraw();
   }
@@ -94,7 +96,7 @@ export class Quotes {
 
   /** Drops the quote of a removed message. @param {number} number */
   forget(number) {
-    this.asked.delete(number);
+    this.removed.add(number);
     if (this.known.delete(number)) this.world.redraw();
   }
 }
