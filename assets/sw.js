@@ -29,7 +29,7 @@ worker.addEventListener("activate", event => event.waitUntil(worker.clients.clai
 const PAGE_MS = 4000;  // without a response in this time, the offline page looks for a node
 const SLOW_MS = 25_000; // the same after that page has found that its own node responds
 /** The chat's pages. Files, the API, and the ways back from a login go past the worker. */
-const PAGE = /^\/(-\/(?!oidc).*|[^/]*(\/(pins|(thread\/)?\d+))?)$/;
+const PAGE = /^\/(-\/(?!oidc).*|[^/]*(\/(pins|members|(thread\/)?\d+))?)$/;
 const NO_PAGE = /^\/(api|assets|favicon\.ico|livez|metrics|readyz|robots\.txt|status)(\/|$)/;
 /** Chromium tells the node which site has started a navigation that a worker passes on. Firefox
  * claims that it was ours. So other browsers use a mode that the node does not trust (S-68). */
@@ -119,8 +119,9 @@ function readPayload(data) {
 
 /** Every push must show a notification: Safari ends the subscription after silent ones.
  * @param {any} payload */
-async function showPush({ notification, app_badge: count }) {
-  const { title, body, tag, navigate, timestamp } = notification ?? {};
+async function showPush({ notification, app_badge: count, conversation }) {
+  const { title, body, navigate, timestamp } = notification ?? {};
+  const tag = conversation ? `${notification?.tag} ${conversation}` : notification?.tag;
   const isRepeated = shownTags.has(tag);
   if (tag) shownTags.add(tag);
   // Not `silent: false`, which would override the device's own setting.
@@ -129,6 +130,17 @@ async function showPush({ notification, app_badge: count }) {
   if (Number.isInteger(count)) await worker.navigator.setAppBadge?.(count).catch(() => {});
   // Safari does not replace a notification that has the same tag.
   if (tag) for (const older of (await worker.registration.getNotifications({ tag })).slice(0, -1)) older.close();
+  if (conversation) await keepNewest(conversation);
+}
+
+/** Closes a conversation's notifications, except that of its newest message.
+ * @param {string} conversation */
+async function keepNewest(conversation) {
+  /** @type {Notification[]} */
+  const all = await worker.registration.getNotifications();
+  const own = all.filter(one => one.tag.split(" ")[2] === conversation);
+  const numberOf = (/** @type {Notification} */ one) => Number(one.tag.split(" ")[1]);
+  for (const older of own.sort((a, b) => numberOf(a) - numberOf(b)).slice(0, -1)) older.close();
 }
 worker.addEventListener("push", event => event.waitUntil(showPush(readPayload(event.data))));
 

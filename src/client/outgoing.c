@@ -7,12 +7,16 @@
 #include "base/mem.h"
 #include "client/easy.h"
 
+enum { REASON_MAX = 1024 }; /* bytes */
+
 struct transfer {
     CURL *easy;
     struct curl_slist *headers, *connect_to;
     bool has_headers; /* all headers of the final response have arrived */
     bool is_barred;   /* the host has an address that is not public */
     char error[CURL_ERROR_SIZE];
+    const char *reason_header; /* borrowed */
+    struct buf reason;
     void (*on_response)(void *owner, const struct outgoing_response *response);
     void *owner;
     struct transfer *next, *prev;
@@ -38,6 +42,7 @@ int outgoing_new(struct outgoing **out, struct errmsg *errmsg)
 
 static void transfer_free(struct transfer *transfer)
 {
+    buf_close(&transfer->reason);
     curl_easy_cleanup(transfer->easy);
     curl_slist_free_all(transfer->headers);
     curl_slist_free_all(transfer->connect_to);
@@ -68,10 +73,10 @@ static size_t on_header(const char *line, size_t size, size_t count, void *owner
     return size * count;
 }
 
-static size_t discard_body(const char *bytes, size_t size, size_t count, void *owner)
+static size_t on_body(const char *bytes, size_t size, size_t count, void *owner)
 {
-    (void)bytes;
-    (void)owner;
+    struct buf *reason = &((struct transfer *)owner)->reason;
+    buf_add(reason, slice_first(slice_make(bytes, size * count), reason->max - reason->len));
     return size * count;
 }
 
@@ -92,12 +97,15 @@ static struct transfer *transfer_new(const struct outgoing_post *post)
     CURL *easy = easy_new(post->url, transfer->error);
     *transfer = (struct transfer){.easy = easy,
                                   .headers = easy_set_headers(easy, post->headers),
+                                  .reason_header = post->reason_header,
+                                  .reason.max = post->reason_header == NULL ? 0 : REASON_MAX,
                                   .on_response = post->on_response,
                                   .owner = post->owner};
     curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)post->body.len);
     curl_easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, post->body.len > 0 ? post->body.at : "");
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)post->timeout_ms);
-    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard_body);
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
+    curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
@@ -187,7 +195,13 @@ void outgoing_fetch(const struct outgoing_post *request, struct outgoing_respons
 static void finish(struct outgoing *outgoing, struct transfer *transfer, CURLcode result)
 {
     struct outgoing_response response = {.status = easy_status(transfer->easy),
-                                         .retry_after_s = retry_after_s_of(transfer)};
+                                         .retry_after_s = retry_after_s_of(transfer),
+                                         .reason = buf_slice(&transfer->reason)};
+    struct curl_header *header;
+    if (transfer->reason_header != NULL &&
+        curl_easy_header(transfer->easy, transfer->reason_header, 0, CURLH_HEADER, -1, &header) ==
+            CURLHE_OK)
+        response.reason = slice_from(header->value);
     if (response.status == 0) explain(&response.error, transfer, result);
     transfer->on_response(transfer->owner, &response);
     transfer_end(outgoing, transfer);
@@ -206,11 +220,12 @@ void outgoing_run(struct outgoing *outgoing, int wait_ms)
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &private);
         finish(outgoing, (void *)private, message->data.result);
     }
-    /* Never wait for a body. Only a failure waits for its headers, which may have Retry-After. */
+    /* Only a failure waits: for its headers, which may have Retry-After, and for its reason. */
     for (struct transfer *transfer = outgoing->transfers, *next; transfer != NULL;
          transfer = next) {
         next = transfer->next;
-        if (transfer->has_headers || easy_status(transfer->easy) / 100 == 2)
+        bool has_reason = transfer->reason.len == transfer->reason.max;
+        if ((transfer->has_headers && has_reason) || easy_status(transfer->easy) / 100 == 2)
             finish(outgoing, transfer, CURLE_OK);
     }
 }

@@ -1,7 +1,7 @@
 /* HTTP requests that a node sends to other servers, several in parallel.
  *
- * A request ends with its status, without waiting for the body. If the whole response has arrived
- * by then, the connection is kept for the next request.
+ * A request ends with its status, without waiting for the body, unless it has failed and
+ * `reason_header` is set. If the whole response has arrived, the connection is kept.
  * Uses libcurl, with the rules for redirects, proxies and certificates in easy.h.
  *
  * For one thread, except outgoing_wake and outgoing_fetch.
@@ -15,6 +15,7 @@ struct outgoing_response {
     uint64_t retry_after_s; /* from the header Retry-After; 0 = it is missing or in the past */
     struct errmsg error;    /* the cause, if no response arrived */
     bool is_late;           /* timeout_ms has passed; only outgoing_fetch sets this */
+    struct slice reason;    /* untrusted; see reason_header. Valid during on_response */
 };
 
 struct outgoing_post {
@@ -25,6 +26,8 @@ struct outgoing_post {
     const char *address; /* host to connect to in place of the URL's; NULL = that one */
     bool is_public_only; /* never connect to an address for which ip_is_public is false */
     const char *ca_file; /* certificates to trust besides the system's; may be NULL */
+    /* If set, a failure's `reason` is this header, or else the beginning of its body. */
+    const char *reason_header;
     void (*on_response)(void *owner, const struct outgoing_response *response);
     void *owner;
 };

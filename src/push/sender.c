@@ -1,13 +1,16 @@
 #include "push/sender.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include <utlist.h>
 
 #include "base/clock.h"
 #include "base/crypto.h"
+#include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "client/outgoing.h"
 #include "push/crypto.h"
 
@@ -24,10 +27,11 @@ enum {
     TOKEN_VALID_S = 12 * 3600,
     TOKEN_REUSED_S = 6 * 3600, /* Apple asks for at most one new token an hour */
     TOKENS_KEPT = 32,
-    PAUSES_KEPT = 256
+    PAUSES_KEPT = 256,
+    ATTEMPTS_MAX = 15, /* the last one begins within PUSH_AGE_MAX_MS, even after timeouts */
+    REASON_MAX = 120,  /* bytes */
+    REASON_WORD_MAX = 30
 };
-
-static const uint32_t backoff_ms[] = {2000, 15000, 60000};
 
 struct job {
     struct push push;
@@ -104,22 +108,49 @@ static void rest(struct job *job, uint64_t wait_ms)
     DL_APPEND(job->sender->resting, job);
 }
 
+uint32_t sender_backoff_ms(size_t attempts)
+{
+    static const uint32_t first_s[] = {2, 15, 60, 60, 120};
+    if (attempts >= ATTEMPTS_MAX) return 0;
+    return 1000 * (attempts <= sizeof first_s / sizeof *first_s ? first_s[attempts - 1] : 300);
+}
+
 static void retry(struct job *job, uint64_t after_s, const char *problem)
 {
     struct sender *sender = job->sender;
-    size_t attempts = job->push.attempts;
+    uint32_t backoff_ms = sender_backoff_ms(job->push.attempts);
     if (after_s > 0 && after_s <= PUSH_AGE_MAX_MS / 1000)
         sender->pauses[sender->pauses_made++ % PAUSES_KEPT] =
             (struct pause){job->push.session, clock_ms() + after_s * 1000};
-    if (job->push.test != NULL || attempts > sizeof backoff_ms / sizeof *backoff_ms ||
-        after_s > PUSH_AGE_MAX_MS / 1000) {
+    if (job->push.test != NULL || backoff_ms == 0 || after_s > PUSH_AGE_MAX_MS / 1000) {
         fail(job, problem);
         return;
     }
     note_problem(job, problem);
     sender->status.services[job->service].retried++;
-    rest(job,
-         after_s * 1000 > backoff_ms[attempts - 1] ? after_s * 1000 : backoff_ms[attempts - 1]);
+    rest(job, after_s * 1000 > backoff_ms ? after_s * 1000 : backoff_ms);
+}
+
+/* Apple and Mozilla explain in JSON, Google in plain text, Microsoft in a header. Leaves out words
+ * that could be part of an endpoint or a token, and what could forge a line of the log. */
+static void add_reason(struct buf *out, struct slice text)
+{
+    struct json *json = NULL;
+    if (json_parse(&json, text, NULL) == 0)
+        text = json_slice(json_get(json, json_get(json, "reason") != NULL ? "reason" : "message"));
+    if (slice_find(text, '<') < text.len) text.len = 0; /* a proxy's error page */
+    for (size_t from = 0, to = 0; from < text.len; to++) {
+        if (to < text.len && (unsigned char)text.at[to] > ' ') continue;
+        struct slice word = slice_make(text.at + from, to - from);
+        from = to + 1;
+        bool is_plain = word.len > 0 && word.len <= REASON_WORD_MAX;
+        for (size_t i = 0; is_plain && i < word.len; i++)
+            is_plain = text_is_alnum(word.at[i]) || strchr(".,:'()_-", word.at[i]) != NULL;
+        if (is_plain) buf_printf(out, "%s%.*s", out->len == 0 ? " (" : " ", (int)word.len, word.at);
+        if (out->len > REASON_MAX) break;
+    }
+    if (out->len > 0) buf_add_char(out, ')');
+    json_free(json);
 }
 
 static void on_response(void *owner, const struct outgoing_response *response)
@@ -130,8 +161,11 @@ static void on_response(void *owner, const struct outgoing_response *response)
     int status = response->status;
     DL_DELETE(queue->in_flight, job);
     queue->in_flight_count--;
+    LOCAL_BUF(reason, 2 * REASON_MAX);
+    if (status / 100 != 2) add_reason(&reason, response->reason);
+    buf_add_char(&reason, '\0');
     if (status != 0)
-        errmsg_set(&problem, "the push service answered %d%s", status,
+        errmsg_set(&problem, "the push service answered %d%s%s", status, reason.at,
                    status == 401 || status == 403 ? ": check push.contact and this node's clock"
                                                   : "");
     if (status / 100 == 2)
@@ -203,6 +237,7 @@ static void post(struct sender *sender, struct job *job, uint64_t now_ms)
                "Content-Type: application/octet-stream\nContent-Encoding: aes128gcm\nTTL: 86400\n"
                "Urgency: %s\nAuthorization: %.*s\n",
                job->push.is_mention ? "high" : "normal", (int)token->header.len, token->header.at);
+    if (job->push.topic != 0) buf_printf(&headers, "Topic: %016" PRIx64 "\n", job->push.topic);
     job->push.attempts++;
     DL_APPEND(queue->in_flight, job);
     queue->in_flight_count++;
@@ -213,6 +248,7 @@ static void post(struct sender *sender, struct job *job, uint64_t now_ms)
                                           .body = buf_slice(&body),
                                           .timeout_ms = sender->timeout_ms,
                                           .is_public_only = service.is_public_only,
+                                          .reason_header = "X-WNS-Error-Description",
                                           .on_response = on_response,
                                           .owner = job});
 }

@@ -6,7 +6,7 @@
  *
  *   2xx                    sent
  *   404, 410               the subscription is gone
- *   429, 5xx, no answer    up to three more attempts; all pushes to the device wait for
+ *   429, 5xx, no answer    more attempts, for most of an hour; all pushes to the device wait for
  *                          Retry-After. Microsoft says 406 instead of 429
  *   others                 failed
  *
@@ -29,6 +29,7 @@ struct push { /* of one message to one device */
     uint64_t subscription; /* the session's, when the push was last composed */
     uint64_t number;       /* of the message; 0 for a test */
     struct room_id room;
+    uint64_t topic;   /* a later push with this topic replaces it; 0 = none does */
     bool is_mention;  /* otherwise the person follows the room */
     uint8_t attempts; /* so far */
     void *test;       /* the owner's, or NULL. A test goes first, and has only one attempt */
@@ -70,6 +71,9 @@ struct push_status {
     size_t count;
     struct push_figures services[PUSH_SERVICES_MAX];
 };
+
+/* The wait after this many failed attempts, from 1 on. 0 = the push is given up. */
+uint32_t sender_backoff_ms(size_t attempts);
 
 struct sender;
 

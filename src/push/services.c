@@ -1,7 +1,10 @@
 #include "push/services.h"
 
+#include <arpa/inet.h>
+#include <stdio.h>
 #include <strings.h>
 
+#include "base/ip.h"
 #include "base/limits.h"
 
 static bool has_only(struct slice text, const char *others)
@@ -78,6 +81,21 @@ const char *push_hosts_problem(struct slice hosts)
     return NULL;
 }
 
+static bool is_local(struct slice host)
+{
+    static const char *const ends[] = {".localhost", ".local", ".invalid", ".internal",
+                                       ".home.arpa"};
+    struct sockaddr_in address = {.sin_family = AF_INET};
+    char text[INET_ADDRSTRLEN + 1];
+    if (ends_with(host, slice_of("."))) host.len--;
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
+        if (ends_with(host, slice_from(ends[i]))) return true;
+    snprintf(text, sizeof text, "%.*s", (int)host.len, host.at);
+    if (inet_pton(AF_INET, text, &address.sin_addr) == 1)
+        return !ip_is_public((const struct sockaddr *)&address);
+    return slice_find(host, '.') == host.len || slice_starts(host, slice_of("127."));
+}
+
 /* Apple's service refuses a contact that nobody could reach. */
 const char *push_contact_problem(struct slice contact)
 {
@@ -89,8 +107,7 @@ const char *push_contact_problem(struct slice contact)
     if (!(is_mail || slice_starts(contact, slice_of("https://"))) || host.len == 0 ||
         slice_find(contact, ' ') < contact.len)
         return "must be like mailto:admin@example.com or https://example.com";
-    bool is_local = slice_find(host, '.') == host.len || slice_starts(host, slice_of("127.")) ||
-                    ends_with(host, slice_of(".localhost")) || ends_with(host, slice_of(".local"));
-    return is_local ? "must have a public domain name, or Apple's push service refuses all pushes"
-                    : NULL;
+    return is_local(host)
+               ? "must have a public domain name, or Apple's push service refuses all pushes"
+               : NULL;
 }

@@ -163,8 +163,10 @@ describe('pushes', { concurrency: true }, () => {
     const mine = await write(room, '@ada @all a note', {}, token), others = await write(room, 'not her thread');
     await write(room, 'a reply', { thread: others });
     await write(direct, 'her own', {}, token);
+    const files = (await must(node, 'POST /api/direct', author, { with: ['ada', 'witness'] })).room;
+    await choose(witness, files, { notify: 'nothing' });
     const pushes = await assertPushed(ada.device, [await write(room, '@all tea'), await write(direct, 'hello'),
-      await write(room, 'an answer', { thread: mine }), (await sendFiles(node, direct, { 'menu.txt': 'tea' }, { token: author })).number]);
+      await write(room, 'an answer', { thread: mine }), (await sendFiles(node, files, { 'menu.txt': 'tea' }, { token: author })).number]);
     const shown = pushes.map(({ payload }) => payload.notification);
     assert.deepEqual(shown.slice(0, 3).map(({ title, body }) => [title, body]),
       [['Kari in Plans', '@all tea'], ['Kari', 'hello'], ['Kari in Plans', 'an answer']]);
@@ -186,6 +188,36 @@ describe('pushes', { concurrency: true }, () => {
     assert.deepEqual(pushes.map(push => push.headers.urgency), ['normal', 'high', 'normal']);
     await write(bo.room, 'three');
     await assertPushed(bo.device, numbers);
+  });
+
+  test('a burst in a direct conversation or a thread pushes its newest message, under one topic', limit, async () => {
+    const uma = await person('uma'), { room: direct } = await must(node, 'POST /api/direct', author, { with: ['uma'] });
+    const thread = await write(uma.room, 'her thread', {}, uma.token), topics = [];
+    const bursts = [await Promise.all(Array.from({ length: 20 }, (_, i) => write(direct, `line ${i}`))),
+      await Promise.all(Array.from({ length: 20 }, (_, i) => write(uma.room, `reply ${i}`, { thread })))];
+    for (const numbers of bursts) {
+      const { headers, payload } = await pushOf(uma.device, Math.max(...numbers), 40_000);
+      const all = uma.device.pushes.filter(push => numbers.includes(numberOf(push)));
+      assert.ok(all.length <= 3, `${all.length} pushes`);
+      assert.ok(all.every(push => push.headers.topic === headers.topic && push.payload.conversation === payload.conversation));
+      topics.push(headers.topic, payload.conversation);
+    }
+    assert.equal(new Set(topics.filter(Boolean)).size, 4);
+  });
+
+  test('a refusal has the reason that the service gives, but no endpoint and no error page', limit, async () => {
+    const cases = [[{ body: '{"reason":"BadWebPushTopic"}' }, ' (BadWebPushTopic)'],
+      [{ body: '{"code":400,"message":"Missing TTL value"}' }, ' (Missing TTL value)'],
+      [{ headers: { 'X-WNS-Error-Description': 'Channel is invalid.' } }, ' (Channel is invalid.)'],
+      [{ body: 'no such\r\n"device" at ENDPOINT \x1b[2J\n' }, ' (no such at)'],
+      [{ body: '<html> Bad request </html>' }, ''], [{ body: `long${' a'.repeat(50_000)}` }, ` (long${' a'.repeat(58)})`]];
+    for (const [place, [answer, reason]] of cases.entries()) {
+      const token = await addPerson(cluster, `refused${place}`), device = await addDevice(token);
+      device.answer({ status: 400, ...answer, body: answer.body?.replace('ENDPOINT', device.subscription.endpoint) });
+      const { message } = await assertRefused('POST /api/me/push/test', token, undefined, 424, 'push_failed');
+      assert.equal(/answered 400( \(.*\))?/.exec(message)[1] ?? '', reason);
+    }
+    await until('the log has the reason', () => /push failed.*answered 400 \(BadWebPushTopic\)/.test(node.log()));
   });
 
   test('the longest names, texts and addresses fit into 2 KiB', limit, async () => {

@@ -179,6 +179,14 @@ test('pushes show while a page has the focus, and close when their message is re
   await equals('none is left', shown, []);
 });
 
+test('a conversation has one notification, that of its newest message', limit, async () => {
+  await settings();
+  for (const [number, conversation] of [[901, 'a-0'], [903, 'a-0'], [902, 'a-0'], [904, 'b-0']])
+    await push({ conversation, notification: { title: 'ola', body: String(number), tag: `livetea ${number}` } });
+  assert.deepEqual(await shown(), ['ola: 903', 'ola: 904']);
+  await worker.evaluate(async () => { for (const one of await self.registration.getNotifications()) one.close(); });
+});
+
 test('an unreadable push shows, too, and a click never leaves the chat\'s origin', limit, async () => {
   await settings();
   await push('{"notifi');

@@ -83,7 +83,7 @@ class Device {
     };
   }
 
-  /** Sets the answers to the next requests: a status, { status, headers } or 'hang'. Then 201. */
+  /** Sets the answers to the next requests: a status, { status, headers, body } or 'hang'. Then 201. */
   answer(...answers) {
     this.#answers = answers;
   }
@@ -181,11 +181,11 @@ export class PushService {
       response.writeHead(error.status ?? 400).end();
       return;
     }
-    const { status, headers } = this.hangs ? { status: 'hang' } : device.nextAnswer();
+    const { status, headers, body: reason = '' } = this.hangs ? { status: 'hang' } : device.nextAnswer();
     push.status = status;
     device.requests.push(push);
     if (status === 'hang') return;
     if (status < 300) device.pushes.push(push);
-    response.writeHead(status, { 'Content-Length': 0, ...headers }).end();
+    response.writeHead(status, { 'Content-Length': Buffer.byteLength(reason), ...headers }).end(reason);
   }
 }

@@ -9,6 +9,7 @@
 #include "account_fixture.h"
 #include "base/crypto.h"
 #include "push/crypto.h"
+#include "push/sender.h"
 #include "push/services.h"
 
 static void decode(uint8_t *out, size_t size, const char *base64url)
@@ -111,10 +112,13 @@ static void only_listed_services_are_found(void **state)
 
 static void settings_are_checked(void **state)
 {
-    static const char *const contacts[] = {"admin@example.com",      "mailto:admin",
-                                           "mailto:admin@localhost", "mailto:",
-                                           "http://example.com",     "https://localhost:4000",
-                                           "https://tea.localhost/", "https://127.0.0.1"};
+    static const char *const contacts[] = {"admin@example.com",          "mailto:admin",
+                                           "mailto:admin@localhost",     "mailto:",
+                                           "http://example.com",         "https://localhost:4000",
+                                           "https://tea.localhost/",     "https://127.0.0.1",
+                                           "mailto:a@tea.invalid",       "https://tea.Internal.",
+                                           "https://tea.home.arpa",      "https://10.0.0.5",
+                                           "https://192.168.1.2:8443/x", "https://[fd00::1]"};
     static const char *const hosts[] = {"*",
                                         "*.",
                                         "Example.com",
@@ -129,6 +133,20 @@ static void settings_are_checked(void **state)
     assert_null(push_contact_problem(slice_of("mailto:admin@example.com")));
     assert_null(push_contact_problem(slice_of("https://chat.example.com:8443")));
     assert_null(push_hosts_problem(slice_of("*.example.com example.org https://[::1]:8443")));
+}
+
+static void attempts_go_on_for_most_of_the_hour(void **state)
+{
+    enum { TIMEOUT_MS = 10 * 1000 };
+    uint64_t total_ms = 0;
+    size_t attempts = 1;
+    (void)state;
+    for (; sender_backoff_ms(attempts) > 0; attempts++) {
+        assert_in_range(sender_backoff_ms(attempts), 2000, 5 * 60 * 1000);
+        total_ms += sender_backoff_ms(attempts);
+    }
+    /* A later attempt would be dropped as too old, and not count as failed. */
+    assert_in_range(total_ms, 45 * 60 * 1000, PUSH_AGE_MAX_MS - attempts * TIMEOUT_MS);
 }
 
 static bool is_quiet(const struct zones *zones, const char *text, int64_t day, int hour, int minute)
@@ -209,6 +227,7 @@ int main(void)
         cmocka_unit_test(only_numbers_below_the_order_are_private_keys),
         cmocka_unit_test(only_listed_services_are_found),
         cmocka_unit_test(settings_are_checked),
+        cmocka_unit_test(attempts_go_on_for_most_of_the_hour),
         cmocka_unit_test(quiet_hours_follow_the_local_clock),
         STORE_TEST(a_subscription_belongs_to_one_session),
         STORE_TEST(the_first_key_stays),

@@ -10,7 +10,7 @@
 #include "projections/summary.h"
 #include "store/read_all.h"
 
-enum { FOLLOWED_EVERY_MS = 60 * 1000 };
+enum { FOLLOWED_EVERY_MS = 60 * 1000, TOPIC_EVERY_MS = 10 * 1000 };
 
 struct follower {
     struct room_id room; /* first, for id_compare */
@@ -108,9 +108,32 @@ static struct sender_id payer_of(const struct push *push)
     return payer;
 }
 
+/* A mention in a room stands alone. Topics differ between devices, so that a push service cannot
+ * tell who shares a conversation. */
+static uint64_t topic_of(const struct audience *audience, const struct push *push,
+                         const struct event *message)
+{
+    const struct room_card *card = catalog_find_id(audience->view->catalog, &push->room);
+    if (push->is_mention && message->thread == 0 && (card == NULL || !card_is_direct(card)))
+        return 0;
+    uint64_t parts[] = {push->session, hash_keyed(&push->room, sizeof push->room), message->thread};
+    return hash_keyed(parts, sizeof parts);
+}
+
+static void queue(struct audience *audience, const struct push *push, size_t service,
+                  struct sender *sender)
+{
+    struct topic_state *state = &audience->topics[push->topic % AUDIENCE_TOPICS];
+    if (push->topic != 0 && push->is_mention) {
+        if (state->topic != push->topic) *state = (struct topic_state){.topic = push->topic};
+        state->newest = push->number;
+    }
+    sender_add(sender, service, push);
+}
+
 /* A browser that has signed in twice has the same endpoint in two sessions. */
 static void add_devices(struct audience *audience, const struct account *account, struct push push,
-                        struct sender *sender)
+                        const struct event *message, struct sender *sender)
 {
     uint64_t endpoints[SESSIONS_MAX]; /* their hashes */
     size_t count = 0;
@@ -124,6 +147,7 @@ static void add_devices(struct audience *audience, const struct account *account
             !read_subscription(audience, session->subscription, &to) ||
             !push_service_find(&service, slice_from(audience->hosts), to.endpoint))
             continue;
+        push.topic = topic_of(audience, &push, message);
         struct sender_id payer = payer_of(&push);
         size_t first = 0;
         endpoints[count] = hash_keyed(to.endpoint.at, to.endpoint.len);
@@ -131,7 +155,7 @@ static void add_devices(struct audience *audience, const struct account *account
             first++;
         if (first == count++ && (push.is_mention || rate_wait(&audience->followed_rate, &payer,
                                                               clock_ms(), false) == 0))
-            sender_add(sender, service.place, &push);
+            queue(audience, &push, service.place, sender);
     }
 }
 
@@ -159,7 +183,8 @@ void audience_add(struct audience *audience, const struct event *message, struct
     for (size_t i = 0; mentions && i < audience->people.len / sizeof *people; i++) {
         struct inbox_reader *reader = &people[i].reader;
         reader->projections = &audience->view->projections;
-        if (inbox_concerns(reader, message)) add_devices(audience, reader->account, push, sender);
+        if (inbox_concerns(reader, message))
+            add_devices(audience, reader->account, push, message, sender);
     }
     if (is_only_in_thread(message)) return;
     push.is_mention = false;
@@ -169,7 +194,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
         struct inbox_reader reader = reader_of(audience, account);
         if (!sender_id_equal(&account->id, &message->sender_id) &&
             !(mentions && inbox_concerns(&reader, message)))
-            add_devices(audience, account, push, sender);
+            add_devices(audience, account, push, message, sender);
     }
 }
 
@@ -234,29 +259,46 @@ static bool is_wanted(const struct recipient *recipient, const struct push *push
            event->seq >= marker_seq(position_of(reader, &room));
 }
 
+/* Within a transaction. Returns false if the message is gone, or the recipient may not read it. */
+static bool read_message(const struct recipient *recipient, uint64_t number, struct event *event,
+                         struct changes *changes)
+{
+    const struct audience *audience = recipient->audience;
+    struct principal principal = principal_of(recipient->account);
+    struct room_access *room = room_access_new(audience->view->accounts, audience->view->catalog,
+                                               &principal, recipient->card->key);
+    bool is_there =
+        room != NULL && event_reader_one(audience->reader, room, number, event, NULL) == 0 &&
+        changes_read(changes, event->changes) && !changes->is_removed && !event->is_erased;
+    room_access_unref(room);
+    return is_there;
+}
+
 /* Within a transaction. */
 static enum push_plan compose_message(const struct recipient *recipient, const struct push *push,
                                       struct push_message *message)
 {
     struct audience *audience = recipient->audience;
     const struct push_view *view = audience->view;
-    struct principal principal = principal_of(recipient->account);
+    struct topic_state *state = &audience->topics[push->topic % AUDIENCE_TOPICS];
+    bool is_merged = push->topic != 0 && state->topic == push->topic;
     struct sender_id payer = payer_of(push);
     struct event event;
     struct changes changes;
-    struct room_access *room =
-        room_access_new(view->accounts, view->catalog, &principal, recipient->card->key);
-    bool is_there =
-        room != NULL && event_reader_one(audience->reader, room, push->number, &event, NULL) == 0 &&
-        changes_read(&changes, event.changes) && !changes.is_removed && !event.is_erased;
-    room_access_unref(room);
-    if (!is_there) return PUSH_NEVER;
+    if (is_merged && state->newest > push->number &&
+        read_message(recipient, state->newest, &event, &changes))
+        return PUSH_NEVER;
+    if (!read_message(recipient, push->number, &event, &changes)) return PUSH_NEVER;
     struct inbox_reader reader = reader_of(audience, recipient->account);
     if (!is_wanted(recipient, push, &event, &reader)) return PUSH_NEVER;
     if (is_active(recipient)) return push->is_mention ? PUSH_LATER : PUSH_NEVER;
     if (!push->is_mention && push->attempts == 0 &&
         rate_take(&audience->followed_rate, &payer, clock_ms()) > 0)
         return PUSH_NEVER;
+    if (is_merged && push->attempts == 0) {
+        if (clock_ms() < state->next_ms) return PUSH_LATER;
+        state->next_ms = clock_ms() + TOPIC_EVERY_MS;
+    }
     struct summary summary;
     summary_load(&summary, &reader);
     payload_add(&message->payload,
@@ -265,6 +307,7 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
                                   .card = recipient->card,
                                   .accounts = view->accounts,
                                   .to = recipient->account,
+                                  .is_merged = push->topic != 0,
                                   .origin = message->to.origin,
                                   .badge = summary.total.mentions + summary.total.replies});
     summary_close(&summary);

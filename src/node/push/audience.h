@@ -3,7 +3,8 @@
  * A person gets one on each subscribed device if the message is among their mentions
  * (projections/inbox.h), or in a room that they follow. They get none if they have read it, may not
  * read it, have silenced the room or have quiet hours. While they use the chat somewhere, a mention
- * waits. A followed room pushes at most once a minute.
+ * waits. A followed room pushes at most once a minute. A direct conversation or a thread pushes
+ * at most every ten seconds, and only its newest message.
  *
  * For the push thread.
  */
@@ -11,6 +12,14 @@
 #include "chat/rate.h"
 #include "node/thread_messages.h"
 #include "push/sender.h"
+
+enum { AUDIENCE_TOPICS = 4096 };
+
+struct topic_state { /* of one conversation on one device */
+    uint64_t topic;
+    uint64_t newest;  /* number of the newest message whose push was queued */
+    uint64_t next_ms; /* no push begins before this time */
+};
 
 struct audience {
     /* ---- the thread keeps these up to date ---- */
@@ -27,7 +36,8 @@ struct audience {
     uint64_t oldest;         /* number of the oldest subscription; UINT64_MAX if there is none */
 
     struct rate followed_rate;
-    struct buf subscription; /* the body of the last one that was read */
+    struct topic_state topics[AUDIENCE_TOPICS]; /* by hash; a collision costs one more push */
+    struct buf subscription;                    /* the body of the last one that was read */
 };
 
 void audience_init(struct audience *audience);

@@ -50,8 +50,13 @@ void payload_add(struct buf *out, const struct payload *payload)
 {
     uint64_t number = payload->message->number;
     LOCAL_BUF(text, PREVIEW_MAX + FILE_SUMMARY_MAX);
-    buf_printf(out, "{\"web_push\":8030,\"app_badge\":%" PRIu64 ",\"notification\":{",
-               payload->badge);
+    buf_printf(out, "{\"web_push\":8030,\"app_badge\":%" PRIu64, payload->badge);
+    if (payload->is_merged) {
+        buf_add(out, slice_of(",\"conversation\":\""));
+        buf_add_hex(out, &payload->card->id, 8);
+        buf_printf(out, "-%" PRIu64 "\"", payload->message->thread);
+    }
+    buf_add(out, slice_of(",\"notification\":{"));
     add_title(&text, payload);
     add_cut(out, "title", buf_slice(&text), TITLE_MAX);
     buf_printf(out, ",\"tag\":\"livetea %" PRIu64 "\",\"navigate\":\"", number);

@@ -4,6 +4,8 @@
  *   {"web_push":8030,"app_badge":2,"notification":{"title":"Kari in #lobby","tag":"livetea 48214",
  *    "navigate":"https://tea.example/lobby/48214","timestamp":1790000000000,"app_badge":"2",
  *    "body":"Lunch?"}}
+ *
+ * With a member "conversation", its notification replaces earlier ones that have the same.
  */
 #pragma once
 #include "chat/accounts.h"
@@ -15,6 +17,7 @@ struct payload {
     const struct room_card *card;
     const struct accounts *accounts;
     const struct account *to;
+    bool is_merged;      /* by its room and thread */
     struct slice origin; /* at which the device opens the chat */
     uint64_t badge;      /* the person's unread mentions and replies */
 };
