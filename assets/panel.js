@@ -82,6 +82,7 @@ export class Panel {
 
   look() {
     const line = this.thread && !this.isAway && this.lowest, number = line ? Lines.number(line) : 0;
-    if (number && number !== this.told && live.isConnected()) this.tell(this.told = number);
+    if (!number || number === this.told || this.attention.holds(number)) return;
+    if (live.isConnected()) this.tell(this.told = number);
   }
 }

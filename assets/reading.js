@@ -89,6 +89,7 @@ export class Reading {
     if (!state.number) this.lowest = Math.max(this.lowest, this.inSight);
     clearTimeout(this.timer);
     if (!this.world.isLive()) return;
+    if (state.number && this.world.attention.holds(state.number)) return this.flush();
     if (this.due && !state.number) this.send(this.due);
     const isNews = JSON.stringify(state) !== this.told;
     if (isNews && !state.number) {

@@ -1,8 +1,9 @@
-// Web Push on chat pages: the subscription, this device's part of the bell's menu, and clicks on
-// notifications (sw.js).
-import { device, hooks, live, say } from "./app.js";
+// Web Push on chat pages: the subscription, the offer, this device's part of the bell, the tab's
+// icon, and clicks on notifications (sw.js).
+import { device, hooks, live, person, say, store } from "./app.js";
 import { PushDevice } from "./push_device.js";
-import { isLive } from "./setup_reading.js";
+import { rare } from "./rare.js";
+import { isLive, reading } from "./setup_reading.js";
 import { notices } from "./setup_shell.js";
 
 // A tab may stay open for days, while the push service forgets the subscription.
@@ -10,13 +11,56 @@ notices.isSilent = pushed => {
   if (device.isOn && !pushed) device.renew().catch(() => {});
   return device.isOn && pushed;
 };
-hooks.start.push(() => { device.renew().catch(() => {}); }); // the next page tries again
+// After a failure, the next page tries again.
+hooks.start.push(() => { device.renew().catch(() => {}).then(showBell); });
+say.on("notice", notice => { if (notice.has_device) reading.world.attention.notice(); });
 say.on("removed", ({ number }) => device.close(one => one === number));
+
+/** Crosses the bell out if this device gets no notifications, and offers them once. */
+function showBell() {
+  const permission = window.Notification?.permission, key = `${person} offered`;
+  const isOff = permission !== "granted" || !(device.isOn || notices.isPossible);
+  const place = document.getElementById("offer");
+  document.documentElement.classList.toggle("unnotified", isOff);
+  const isUnasked = (permission ?? "default") === "default" && !store.getItem(key);
+  isOffering = !!place && isSecureContext && isUnasked;
+  if (!isOffering) place?.replaceChildren();
+  else showOffer();
+}
+
+let isOffering = false;
+function showOffer() {
+  if (!isOffering) return;
+  rare("offer").then((/** @type {typeof import("./rare_offer.js")} */ offer) => offer.show({
+    isWanted: () => isOffering,
+    hasNotices: notices.isPossible,
+    hasPushes: async () => (await PushDevice.ask("GET").catch(() => null))?.enabled,
+    turnOn: () => device.turnOn(),
+    end: () => {
+      store.setItem(`${person} offered`, "yes");
+      showBell();
+    },
+  }));
+}
+hooks.afterPatch.push(showOffer); // another page may have replaced its place
+addEventListener("focus", showBell); // the user may have changed the permission
+
+// The tab's icon has a dot while the title counts unread messages.
+const icon = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=icon]"));
+const plainIcon = icon.href;
+const showIcon = () => {
+  const isUnread = /^\(\d+\+?\) /.test(document.title);
+  const href = isUnread ? `${location.origin}/assets/favicon-unread.svg` : plainIcon;
+  if (icon.href !== href) icon.href = href;
+};
+new MutationObserver(showIcon).observe(document.head, { childList: true, subtree: true });
+showIcon();
 
 /** Says in the bell's menu what this device gets. @param {string} [problem] */
 async function showDevice(problem) {
   const place = document.getElementById("bell-device"), note = place?.querySelector("p"), button = place?.querySelector("button");
   if (!note || !button) return;
+  showBell();
   const permission = window.Notification?.permission, isOn = device.isOn && permission === "granted";
   const hasNotices = notices.isPossible && permission === "granted";
   note.textContent = problem ?? (isOn ? "Notifications are on for this device."

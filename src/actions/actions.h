@@ -14,7 +14,7 @@ extern const struct action action_set_notifications, action_prepare_push, action
 /* managing.c: for administrators */
 extern const struct action action_enable, action_add, action_set_role, action_deactivate,
     action_activate, action_erase, action_make_reset_link, action_invite, action_revoke,
-    action_add_bot, action_remove_bot, action_remove_picture;
+    action_add_bot, action_remove_bot, action_remove_picture, action_name_team, action_invite_team;
 /* The same two for bots, but also in an open cluster. */
 extern const struct action action_add_program, action_remove_program;
 /* following.c */

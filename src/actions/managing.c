@@ -1,11 +1,13 @@
 /* The actions of administrators on accounts, invitations and bots. */
 #include "actions/actions.h"
+#include "base/text.h"
 #include "chat/account_rules.h"
 
 enum {
     DAY_S = 24 * 3600,
     INVITATION_DEFAULT_S = 7 * DAY_S,
     INVITATION_MAX_S = 90 * DAY_S,
+    TEAM_LINK_USES = 100, /* the templates with its button name this number */
     RESET_LINK_S = DAY_S,
     CLAIM_DEFAULT_S = 14 * DAY_S
 };
@@ -52,36 +54,33 @@ static void plan_revoke(struct task *task)
     task_reject(task, CHAT_NO_CREDENTIAL);
 }
 
+/* ---- the team ---- */
+
+/* An empty name brings the setting ui.title back. */
+static void plan_name_team(struct task *task)
+{
+    struct slice typed = slice_trim(task_field(task, "team"));
+    LOCAL_BUF(name, NAME_MAX_BYTES);
+    if (typed.len > 0 && !text_name(&name, typed))
+        task_fail(task, 422, "invalid_name", "team", "A team's name has at most 40 characters.");
+    else if (!slice_equal(buf_slice(&name), accounts_team(task->tables.accounts, "")))
+        task_add(task, EVENT_TEAM_NAMED)->body.text = arena_keep(&task->texts, buf_slice(&name));
+}
+
+static void plan_invite_team(struct task *task)
+{
+    if (slice_trim(task_field(task, "team")).len > 0) plan_name_team(task);
+    add_invitation(task, ROLE_MEMBER, TEAM_LINK_USES, INVITATION_DEFAULT_S);
+}
+
 /* ---- switching accounts on ---- */
 
-static bool on_event(void *owner, const struct event *event, struct slice bytes)
-{
-    (void)bytes;
-    *(bool *)owner = is_message(event);
-    return !is_message(event);
-}
-
-/* In an open cluster, only events about bots can come before the first message. */
-static bool has_rooms(const struct task *task)
-{
-    struct event_reader *reader = task->tables.reader;
-    bool has_message = false;
-    struct feed feed = {.next = 1, .limit = 10000, .on_event = on_event, .owner = &has_message};
-    if (event_reader_begin(reader, NULL) != 0) return true;
-    (void)event_reader_feed(reader, &task->actor, &feed);
-    event_reader_end(reader);
-    return has_message;
-}
-
-/* Newcomers join the lobby. If the cluster has rooms but no lobby, that is created empty. */
+/* Newcomers join the lobby. It is created if the cluster has none. */
 static void add_lobby(struct task *task)
 {
     struct slice lobby = slice_of("lobby");
     task_add_in(task, EVENT_ROOM_CREATED, lobby, slice_of(""))->may_be_done = true;
     task_add_in(task, EVENT_ROOM_DEFAULT_SET, lobby, slice_of("yes"));
-    if (!has_rooms(task))
-        task_add_in(task, EVENT_MESSAGE_SENT, lobby,
-                    slice_of("Welcome! This room is for everybody in the team."));
 }
 
 /* Can be repeated, and makes a new link each time. */
@@ -247,6 +246,14 @@ const struct action action_invite = {
                      {COUNT_FIELD("expires_in", INVITATION_MAX_S)}),
     .needs_accounts = true,
     .plan = plan_invite};
+const struct action action_name_team = {.access = ACTION_ADMIN,
+                                        .fields = FIELDS({.name = "team"}),
+                                        .needs_accounts = true,
+                                        .plan = plan_name_team};
+const struct action action_invite_team = {.access = ACTION_ADMIN,
+                                          .fields = FIELDS({.name = "team"}),
+                                          .needs_accounts = true,
+                                          .plan = plan_invite_team};
 const struct action action_revoke = {.access = ACTION_ADMIN, .target = "id", .plan = plan_revoke};
 const struct action action_remove_picture = {.access = ACTION_ADMIN,
                                              .fields = FIELDS({.name = "login"}),

@@ -23,6 +23,7 @@
  *   push_key_made         the cluster's private VAPID key in hex; the operator's account has it
  *   push_subscribed       the number of a session, and "SUBSCRIPTION"; it replaces that session's
  *   push_ended            the number of the push_subscribed
+ *   team_named            the team's name, or empty for none; the operator's account has it
  *
  * DIGEST is the SHA-256 of a token's secret, and CLUSTER the start of the cluster's id; both in
  * hex. PROOF is the number of the password, identity or reset link that the node has checked.
@@ -110,6 +111,7 @@ struct account {
     struct notify_choices choices;
     bool has_push_key; /* only the operator */
     uint8_t push_key[PUSH_PRIVATE_SIZE];
+    char team[NAME_MAX_BYTES + 1]; /* only the operator: the team's name, or empty */
 
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
     size_t memberships_count;

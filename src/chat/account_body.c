@@ -109,6 +109,7 @@ bool account_body_read(struct account_body *body, enum event_kind kind, struct s
     case EVENT_ACCOUNT_CREATED: return read_created(body, text);
     case EVENT_LOGIN_SET: return take_line(body, text, LOGIN_MAX) && login_is_valid(text);
     case EVENT_NAME_SET: return take_line(body, text, NAME_MAX_BYTES) && !text_blank(text);
+    case EVENT_TEAM_NAMED: return text.len == 0 || take_line(body, text, NAME_MAX_BYTES);
     case EVENT_ROLE_SET: return role_read(&body->role, text);
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED:
@@ -165,6 +166,7 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
     case EVENT_LOGIN_SET:
     case EVENT_NOTIFICATIONS_SET:
     case EVENT_PUSH_KEY_MADE:
+    case EVENT_TEAM_NAMED:
     case EVENT_NAME_SET: buf_add(out, body->text); break;
     case EVENT_ROLE_SET: buf_add(out, slice_from(role_names[body->role])); break;
     case EVENT_PASSWORD_SET:

@@ -6,6 +6,7 @@
 #include "chat/account.h"
 
 enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
+enum { HAS_PUSH_KEY = 1, HAS_TEAM = 2 /* since data format 4 */ };
 
 struct codec {
     struct buf *out; /* NULL: it reads from `in` */
@@ -95,8 +96,11 @@ static void walk_account(struct codec *codec, struct account *account)
     account->reset_ms = moment(codec, account->reset_ms);
     bytes(codec, &account->reset_by, sizeof account->reset_by);
     walk_choices(codec, &account->choices);
-    account->has_push_key = choice(codec, account->has_push_key, 2);
+    unsigned parts = account->team[0] != '\0' ? HAS_TEAM : 0;
+    parts = choice(codec, parts | (account->has_push_key ? HAS_PUSH_KEY : 0), 2 * HAS_TEAM);
+    account->has_push_key = (parts & HAS_PUSH_KEY) != 0;
     if (account->has_push_key) bytes(codec, account->push_key, sizeof account->push_key);
+    if ((parts & HAS_TEAM) != 0) bytes(codec, account->team, NAME_MAX_BYTES);
     account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 

@@ -178,6 +178,7 @@ static enum chat_rejection judge_subject(const struct judging *judging)
     if (kind == EVENT_ACCOUNT_CREATED)
         return judging->body.role == ROLE_BOT ? judge_new_bot(judging) : judge_new_person(judging);
     if (account == NULL) return CHAT_NO_BOT; /* people are looked up before their commands */
+    if (kind == EVENT_TEAM_NAMED) return unless(account->role == ROLE_OPERATOR, CHAT_FORBIDDEN);
     if (account->role == ROLE_BOT) return judge_bot(judging);
     if (kind == EVENT_INVITATION_MADE) return judge_invitation(judging);
     if (kind == EVENT_PUSH_KEY_MADE) return judge_push_key(judging);
@@ -204,6 +205,14 @@ enum chat_rejection accounts_judge(const struct accounts *accounts, const struct
 }
 
 /* ---- names ---- */
+
+struct slice accounts_team(const struct accounts *accounts, const char *fallback)
+{
+    struct sender_id id;
+    sender_id_of_api(&id, slice_of(OPERATOR_NAME));
+    const struct account *account = accounts_find(accounts, &id);
+    return slice_from(account != NULL && account->team[0] != '\0' ? account->team : fallback);
+}
 
 /* These words mention everybody in other chats. */
 static bool is_reserved(struct slice login)

@@ -19,3 +19,5 @@ enum chat_rejection accounts_judge_name(const struct accounts *accounts, const s
 
 /* Is it the operator, or an active administrator? */
 bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *id);
+/* The name that an administrator has given the team, or else `fallback`. */
+struct slice accounts_team(const struct accounts *accounts, const char *fallback);

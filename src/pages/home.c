@@ -174,6 +174,7 @@ struct home_page {
     const char *direct_title, *no_direct;
     struct paging paging;
     struct slice room_hint, strip, strip_class;
+    struct slice nodes_up, dot, leader; /* empty for members while all is well */
 };
 
 #include "home.heex.h"
@@ -244,6 +245,13 @@ static void home_view_render(struct render *r, const void *page, const void *at)
     struct home_page view = {.strip_class = slice_of("strip")};
     visitor_fill(&view.v, &model->visitor, &shared->all, slice_of(""));
     fill_sections(&view, model->visitor.live);
+    const struct sidebar *side = &shared->sidebar;
+    bool is_well = side->overview != NULL && side->overview->health == HEALTH_OK;
+    if (!view.v.is_account || view.v.is_admin || !is_well) {
+        view.nodes_up = side->nodes_up;
+        view.dot = side->dot;
+        view.leader = side->leader;
+    }
     if (model->room_state == ROOM_INVALID) {
         view.room_hint = slice_from(chat_rejection_message((enum chat_rejection)model->rejection));
     }

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/account_rules.h"
 
 enum { OWN_RULES_MAX = 1024 };
 
@@ -73,6 +74,49 @@ static void fill_style(struct visitor_view *view, const struct visitor *visitor,
     view->page_rules_count = css.len > 0;
 }
 
+static bool is_alone(const struct accounts *accounts, const struct account *reader)
+{
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *other = accounts_at(accounts, i);
+        if (other != reader && account_is_person(other) && !account_is_unfinished(other))
+            return false;
+    }
+    return true;
+}
+
+/* Suggests the public rooms with the most messages, until the reader has joined one. */
+static void suggest_rooms(struct visitor_view *view, const struct catalog *catalog,
+                          const struct account *reader)
+{
+    const struct room_card *card, *best[SUGGESTED_MAX + 1] = {NULL};
+    for (size_t place = 0; (card = catalog_next(catalog, &place)) != NULL;) {
+        if (room_is_private(card->key) || card->state.is_default || card->state.is_archived)
+            continue;
+        if (account_membership(reader, &card->id) != NULL) return;
+        size_t i = SUGGESTED_MAX;
+        for (; i > 0 && (best[i - 1] == NULL || best[i - 1]->messages < card->messages); i--)
+            best[i] = best[i - 1];
+        best[i] = card;
+    }
+    for (size_t i = 0; i < SUGGESTED_MAX && best[i] != NULL; i++)
+        view->suggested[view->suggested_count++] =
+            (struct suggested_room){best[i]->name, best[i]->path};
+}
+
+static void fill_welcome(struct visitor_view *view, const struct live *live)
+{
+    const struct accounts *accounts = page_accounts(live->host);
+    const struct account *reader = page_account(live);
+    if (reader == NULL) return;
+    view->team = accounts_team(accounts, "");
+    const struct room_card *card = catalog_find(page_catalog(live->host), route_room(live->route));
+    if (card == NULL || !card->state.is_default) return;
+    view->is_founder = view->is_admin && is_alone(accounts, reader);
+    bool has_joined = reader->invitation != 0 || reader->is_admitted;
+    if (has_joined && live_wall_ms(live) - reader->created_ms < DAY_IN_MS)
+        suggest_rooms(view, page_catalog(live->host), reader);
+}
+
 void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
                   const struct sidebar *sidebar, struct slice css)
 {
@@ -92,6 +136,7 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
     };
     my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar, visitor->watched);
     fill_style(view, visitor, css);
+    fill_welcome(view, visitor->live);
     if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
     if (visitor->name_state == NAME_INVALID)
         view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_INVALID));

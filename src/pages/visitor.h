@@ -30,12 +30,20 @@ struct visitor {
     uint64_t ways[NAME_WAYS]; /* forms of the name in mentions: see name_ways */
 };
 
+enum { SUGGESTED_MAX = 3 };
+
 /* The fields that templates use. */
 struct visitor_view {
     struct slice csrf, name, name_given, name_hint, trigger;
     bool has_name, may_rename, is_login; /* a login has a fixed name */
     bool is_account, is_admin;
-    bool is_visitor; /* has a name, but no account */
+    bool is_visitor;   /* has a name, but no account */
+    struct slice team; /* its name; empty if it has none */
+    bool is_founder;   /* the only person of the chat, in a room for newcomers */
+    struct suggested_room {
+        struct slice name, path;
+    } suggested[SUGGESTED_MAX]; /* for a newcomer in such a room */
+    size_t suggested_count;
     struct my_rooms mine;
     struct slice style_nonce;
     struct html own_rules, page_rules[1]; /* of the style; mine.rules come between them */

@@ -36,7 +36,7 @@ struct admin_page {
     struct admin_row *rows;
     struct form_choice *keeps;
     size_t tabs_count, periods_count, rows_count, keeps_count, purges;
-    struct slice words, uses, bot, sender, older, backup;
+    struct slice words, uses, bot, sender, older, backup, team;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
     bool is_backup_old;
@@ -148,6 +148,9 @@ static void fill_invitations(struct form_page *page, struct admin_page *view)
         *one = periods[view->periods_count];
         one->is_chosen = slice_is(period.len > 0 ? period : slice_of("604800"), one->value);
     }
+    view->team = form_page_typed(page, &action_name_team, "team");
+    if (view->team.len == 0) view->team = form_page_typed(page, &action_invite_team, "team");
+    if (view->team.len == 0) view->team = accounts_team(directory.accounts, "");
     view->uses = form_page_typed(page, &action_invite, "uses");
     if (view->uses.len == 0) view->uses = slice_of("1");
     view->invites_admins = slice_is(form_page_typed(page, &action_invite, "role"), "admin");
@@ -284,7 +287,8 @@ static bool on_success(struct form_page *page)
         task_add_link(&page->text, task);
         page->view.secret = form_page_keep(page);
         buf_printf(&page->text, "Send this link to %s",
-                   task->action == &action_invite ? "those whom you invite" : task->login);
+                   task->credential.kind == CREDENTIAL_INVITATION ? "those whom you invite"
+                                                                  : task->login);
     }
     page->view.secret_label = form_page_keep(page);
     return false;
@@ -294,6 +298,8 @@ void handle_admin(struct request_context *ctx, const struct http_request *reques
 {
     static const struct form forms[] = {
         {"invite", &action_invite, NULL},
+        {"invite-team", &action_invite_team, NULL},
+        {"name-team", &action_name_team, "The team's name is saved."},
         {"revoke", &action_revoke, "The invitation is revoked."},
         {"role", &action_set_role, "The role is changed."},
         {"deactivate", &action_deactivate, "The person is deactivated and signed out."},

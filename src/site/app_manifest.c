@@ -1,6 +1,7 @@
 /* The web app manifest, with which browsers install the chat. It is not a built-in file, because it
- * has the setting ui.title. */
+ * has the team's name. */
 #include "base/json.h"
+#include "chat/account_rules.h"
 #include "node/worker/web_thread.h"
 #include "site/site_internal.h"
 #include "web/assets.h"
@@ -17,7 +18,7 @@ static void add_icon(struct buf *out, const char *name, int pixels, const char *
 void site_respond_manifest(struct request_context *ctx)
 {
     struct buf *out = context_begin_json(ctx);
-    json_add_text(out, "name", slice_from(ctx->thread->config->ui.title));
+    json_add_text(out, "name", accounts_team(ctx->accounts, ctx->thread->config->ui.title));
     buf_add(out, slice_of(",\"id\":\"/\",\"start_url\":\"/\",\"scope\":\"/\","
                           "\"display\":\"standalone\",\"theme_color\":\"#f5f2ea\","
                           "\"background_color\":\"#fdfcf9\",\"icons\":["));

@@ -1,17 +1,19 @@
 /* The pages for people who are not signed in: /-/sign-in, /-/join/TOKEN and /-/reset/TOKEN. */
 #include "base/text.h"
+#include "chat/account_rules.h"
 #include "node/worker/web_thread.h"
 #include "site/form_page.h"
 
 struct sign_in_page {
     struct form_view f;
-    const char *heading, *outside_class, *password_label;
-    struct slice intro, warning, signed_in_as;
+    const char *heading, *outside_class, *password_label, *invitation;
+    struct slice team, inviter, intro, warning, signed_in_as;
     struct slice action;       /* of the forms; empty: the page's own URL */
     struct slice outside_name; /* "with Example ID", "as kari"; empty: only passwords */
     struct slice visitor;      /* the name that this browser had in the open cluster */
     struct slice login, name, password;
     bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
+    bool joins_as_admin;
     bool at_login, at_name, at_password; /* the field that has the focus */
 };
 
@@ -79,13 +81,15 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
     offer_outside(page, view);
 }
 
-static void fill_join(struct form_page *page, struct sign_in_page *view, enum role role)
+static void fill_join(struct form_page *page, struct sign_in_page *view, enum role role,
+                      const struct account *inviter)
 {
     const struct request_context *ctx = page->ctx;
     view->heading = "You are invited";
-    view->intro = role == ROLE_ADMIN
-                      ? slice_of("Create your account. You will be an administrator.")
-                      : slice_of("Create your account to join the chat.");
+    view->invitation =
+        account_is_person(inviter) ? " has invited you to " : "This link lets you join ";
+    if (account_is_person(inviter)) view->inviter = account_name(inviter);
+    view->joins_as_admin = role == ROLE_ADMIN;
     view->joins = true;
     if (visitor_may_be_adopted(ctx->accounts, &ctx->caller.cookie.session.principal))
         view->visitor = session_name(&ctx->caller.cookie.session);
@@ -128,7 +132,7 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
     } else if (link != NULL &&
                (link->uses_left > 0 ||
                 link_begun(directory.accounts, &page->ctx->caller.cookie.visitor, link) != NULL)) {
-        fill_join(page, view, link->role);
+        fill_join(page, view, link->role, account);
     } else {
         view->heading = "This link no longer works";
         view->f.error =
@@ -143,6 +147,7 @@ void sign_in_show(struct form_page *page)
     const struct principal *principal = &page->ctx->caller.principal;
     struct sign_in_page view = {.f = page->view};
     struct render render;
+    view.team = accounts_team(page->ctx->accounts, page->ctx->thread->config->ui.title);
     if (principal->kind == PRINCIPAL_ACCOUNT) view.signed_in_as = principal_name(principal);
     if (page->ctx->route == ROUTE_JOIN || page->ctx->route == ROUTE_RESET)
         fill_link(page, &view);

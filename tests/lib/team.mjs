@@ -5,6 +5,7 @@
 //   await must(node, 'POST /api/invitations', kari);
 //   const ola = await new Guest(node).signIn('ola');   // a browser without scripts
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { Cluster } from './cluster.mjs';
 import { attribute, element, tags, textOf } from './html.mjs';
 import { postForm, request } from './http.mjs';
@@ -39,18 +40,22 @@ export async function must(...question) {
 }
 
 /* Enables accounts and waits until every node knows it. Resolves to the link for the first
- * administrator. */
-export async function enable(cluster) {
+ * administrator. A chat without messages gets one in its lobby, unless it should stay `empty`. */
+export async function enable(cluster, { empty = false } = {}) {
   const link = await outputOf(cluster.cli(['accounts', 'enable']));
   for (const node of cluster.up) await until(`${node.name} has accounts`, async () => (await askOnce(node, 'GET /api/rooms')).status === 401);
   cluster.hasAccounts = true;
+  if (!empty && !(await operate(cluster, 'GET /api/rooms')).rooms.some(room => room.messages > 0)) {
+    await operate(cluster, 'POST /api/rooms/lobby/messages', { id: randomUUID(), text: 'Welcome! This room is for everybody in the team.' });
+    await cluster.level();
+  }
   return link;
 }
 
 /* Starts a cluster with accounts. Its `link` invites the first administrator. */
-export async function startTeam({ nodes = 1, options = [], env } = {}) {
+export async function startTeam({ nodes = 1, options = [], env, empty } = {}) {
   const cluster = await Cluster.start({ nodes, options: ['--chat-rate', '0', ...options], env });
-  cluster.link = await enable(cluster);
+  cluster.link = await enable(cluster, { empty });
   return cluster;
 }
 

@@ -5,6 +5,7 @@
 
 #include "account_fixture.h"
 #include "base/json.h"
+#include "chat/account_rules.h"
 #include "chat/event_json.h"
 #include "store/audit.h"
 #include "store/read_all.h"
@@ -100,6 +101,8 @@ static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
         must_act(fixture, OLA, EVENT_PUSH_SUBSCRIBED, OLA, subscription_body(session));
     must_act(fixture, OLA, EVENT_PUSH_ENDED, OLA, body_of("%" PRIu64, subscription));
     must_act(fixture, OPERATOR, EVENT_PUSH_KEY_MADE, OPERATOR, body_of("%064d", 1));
+    must_act(fixture, OLA, EVENT_SESSION_RENEWED, OLA, body_of("%" PRIu64, session));
+    counts[EVENT_SESSION_RENEWED]++;
     counts[EVENT_PUSH_SUBSCRIBED]++;
     counts[EVENT_PUSH_ENDED]++;
     counts[EVENT_PUSH_KEY_MADE]++;
@@ -110,7 +113,7 @@ static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
             counts[kind] += manage_room(fixture, kind, by) == CHAT_ACCEPTED;
             continue;
         }
-        if (!is_account_kind(kind))
+        if (!is_account_kind(kind) || event_kinds[kind].format > team_format)
             kind = draw(4) == 0 ? EVENT_MESSAGE_SENT : EVENT_ACCOUNT_CREATED;
         if (kind == EVENT_ACCOUNT_ERASED && draw(8) > 0) kind = EVENT_ACCOUNT_ACTIVATED;
         team_ms += draw(4 * 3600 * 1000);
@@ -251,8 +254,25 @@ static void erased_bodies_change_no_account(void **state)
     }
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
         if (!is_conversation_kind(kind) && !is_deletion_kind(kind) && !kind_has(kind, KIND_ABOUT) &&
-            counts[kind] < SEEDS)
+            event_kinds[kind].format <= team_format && counts[kind] < SEEDS)
             fail_msg("only %u of %s", counts[kind], event_kinds[kind].type.at);
+}
+
+static void the_name_of_the_team_is_kept_beside_the_push_key(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = 4;
+    assert_int_equal(act(fixture, OLA, EVENT_TEAM_NAMED, OPERATOR, "Mine"), CHAT_FORBIDDEN);
+    assert_int_equal(act(fixture, KARI, EVENT_TEAM_NAMED, KARI, "Mine"), CHAT_FORBIDDEN);
+    must_act(fixture, KARI, EVENT_TEAM_NAMED, OPERATOR, "Leaf & Co");
+    must_act(fixture, OPERATOR, EVENT_PUSH_KEY_MADE, OPERATOR, body_of("%064d", 1));
+    store_the_rest(fixture);
+    check_through_restarts(fixture, has_same_accounts);
+    check_copies(fixture);
+    assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Leaf & Co"));
+    must_act(fixture, KARI, EVENT_TEAM_NAMED, OPERATOR, "");
+    assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Live Tea"));
 }
 
 /* ---- the stored form ---- */
@@ -483,6 +503,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(erased_bodies_change_no_account),
+        STORE_TEST(the_name_of_the_team_is_kept_beside_the_push_key),
         cmocka_unit_test(the_stored_form_has_every_member),
         STORE_TEST(the_audit_log_has_what_administrators_did),
         STORE_TEST(the_audit_log_goes_on_after_a_full_page_and_a_deadline),

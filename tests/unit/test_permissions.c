@@ -41,6 +41,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_ACCOUNT_DEACTIVATED, ADMIN, ""},
                  {EVENT_ACCOUNT_ACTIVATED, ADMIN, ""},
                  {EVENT_ACCOUNT_ERASED, ADMIN, ""},
+                 {EVENT_TEAM_NAMED, ADMIN, ""},
                  {EVENT_ROLE_SET, ADMIN, ""},
                  {EVENT_INVITATION_MADE, ADMIN, ""},
                  {EVENT_RESET_LINK_MADE, ADMIN, ""},

@@ -36,6 +36,13 @@ static void add_text(struct buf *out, const struct live *live, const struct noti
         markup_preview(out, &notice->wording, page_accounts(live->host));
 }
 
+static bool has_device(const struct account *account)
+{
+    for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
+        if (account->credentials[i].subscription != 0) return true;
+    return false;
+}
+
 static void tell(const struct live *live, const struct notice *notice)
 {
     const struct account *account = page_account(live);
@@ -60,6 +67,7 @@ static void tell(const struct live *live, const struct notice *notice)
     if (card != NULL) json_add_text(&json, "title", buf_slice(&part));
     const struct credential *session = account_credential(account, live->session->number);
     if (session != NULL && session->subscription != 0) json_add_bool(&json, "pushed", true);
+    if (has_device(account)) json_add_bool(&json, "has_device", true);
     buf_add_char(&json, '}');
     channel_push(live->channel, "notice", buf_slice(&json));
 }

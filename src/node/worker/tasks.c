@@ -194,6 +194,8 @@ static void send_next(void *owner)
         submission.command.account = task->account;
         submission.command.text = buf_slice(&text);
     }
+    if (step->kind == EVENT_TEAM_NAMED)
+        sender_id_of_api(&submission.command.account, slice_of(OPERATOR_NAME));
     submit(run->thread, &task->actor, NULL, &submission);
 }
 
