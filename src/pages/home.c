@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/room.h"
+#include "pages/directory.h"
 #include "pages/markup.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
@@ -129,8 +130,7 @@ static void find_room(struct live *live, const struct account *account, struct s
         return;
     }
     LOCAL_BUF(path, HTTP_LINE_MAX);
-    bool is_person = !is_ambiguous && accounts_complete(page_accounts(live->host), typed,
-                                                        &(struct room_id){{0}}) != NULL;
+    bool is_person = !is_ambiguous && directory_has_person(page_accounts(live->host), typed);
     buf_add(&path, is_person ? slice_of("/-/people?q=") : slice_of("/-/rooms?q="));
     text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
     live_redirect(live, buf_slice(&path));
