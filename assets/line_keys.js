@@ -42,7 +42,7 @@ export class LineKeys {
   fromLine(line, target, key) {
     const parts = [line, ...line.querySelectorAll("a, button, summary, pre")], at = parts.indexOf(target);
     if (key === "Escape") return this.fieldOf(line);
-    if (target.matches("video")) return null; // there the arrows seek
+    if (target.matches("video, audio")) return null; // there the arrows seek
     if (key === "ArrowUp") return line.previousElementSibling ?? line;
     if (key === "ArrowDown") return line.nextElementSibling ?? this.fieldOf(line);
     // In wide code these keys first scroll to its edge.

@@ -1,6 +1,5 @@
-// Prepares a chosen file for sending: removes a picture's location, and makes its preview.
-import { stripChunks, stripJpeg } from "./metadata.js";
-import { Scaler } from "./scaler.js";
+// Prepares a chosen file for sending. rare_prepare.js does the work.
+import { rare } from "./rare.js";
 
 /**
  * @typedef {object} Prepared
@@ -12,71 +11,20 @@ import { Scaler } from "./scaler.js";
  */
 
 export class Prepare {
-  static PREVIEW = 1280; // pixels
-  static HEAVY = 1 << 20; // bytes; a larger picture gets a preview whatever its dimensions
-  static AREA_MAX = 1e8; // pixels; a small PNG can need more memory than the tab has
   static WARNING = "May contain your location.";
 
-  /** Rejects if the file cannot be read. Its first bytes count, as they do for the server.
-   * @param {File} file @returns {Promise<Prepared>} */
+  /** Rejects if the file cannot be read. Without a connection the script may be missing. The file
+   * then stays as it is, because it is stored only after this. @param {File} file
+   * @returns {Promise<Prepared>} */
   static async file(file) {
-    const first = await file.slice(0, 24).arrayBuffer(), head = String.fromCharCode(...new Uint8Array(first));
-    // HEIC and AVIF. Not all readers can show them, so they become a JPEG where that is possible.
-    const isHeif = /^....ftyp(he[iv]|avi[fs]|m[is]f1)/s.test(head);
-    const isJpeg = head.startsWith("\xff\xd8\xff"), isPng = head.startsWith("\x89PNG");
-    const isChunked = isPng || /^RIFF....WEBP/s.test(head), isGif = head.startsWith("GIF8");
-    // Raw photos are mostly TIFF.
-    const isPhoto = isHeif || isJpeg || isChunked || /^(II\*|MM\0\*|....ftypcrx)/s.test(head);
-    const isSound = file.type.startsWith("audio/") || head.includes("ftypM4A");
-    const isVideo = !isPhoto && !isSound && /^(....ftyp|.E\xdf\xa3)/s.test(head);
-    const mayLocate = isPhoto || isVideo || /^(video|image)\/(?!gif|svg)/.test(file.type);
-    /** @type {Prepared} */
-    const made = { file, warning: mayLocate ? Prepare.WARNING : "", mustAsk: isPhoto };
-    if (!(isHeif || isJpeg || isChunked || isGif || isVideo)) return made;
-    const url = URL.createObjectURL(file);
-    /** @param {File} clean */
-    const send = clean => Object.assign(made, { file: clean, warning: "", mustAsk: false });
-    let source, turn;
-    try {
-      if (isJpeg || isChunked) {
-        const bytes = new Uint8Array(await file.arrayBuffer());
-        const stripped = (isJpeg ? stripJpeg : stripChunks)(bytes);
-        const clean = new File(stripped.parts, file.name);
-        ({ turn } = stripped);
-        send(clean.size === file.size ? file : clean);
-      }
-      if (isPng && new DataView(first).getUint32(16) * new DataView(first).getUint32(20) > Prepare.AREA_MAX) return made;
-      source = await (isVideo ? Prepare.frame(url) : createImageBitmap(made.file));
-      if (turn) source = Scaler.turn(source, turn);
-      if (turn || (isHeif && !head.includes("ftypavis"))) {
-        const type = isPng || Scaler.isTransparent(source) ? "png" : "jpeg";
-        const name = file.name.replace(/(\.\w+)?$/, type === "png" ? ".png" : ".jpg");
-        send(new File([await Scaler.scale(source, 16_384, `image/${type}`)], name));
-      }
-      // A long screenshot is shown in part, so its preview needs more than its share of the width.
-      const { width, height } = source, side = Prepare.PREVIEW * (height > 3 * width ? 3 : 1);
-      const isLarge = Math.max(width, height) > side || made.file.size > Prepare.HEAVY;
-      const type = (isChunked || isGif) && Scaler.writesWebp ? "image/webp" : "image/jpeg";
-      if (isLarge || isGif || isVideo) made.preview = await Scaler.scale(source, side, type);
-      made.thumb = Scaler.draw(source, 96, type).toDataURL(type);
-    } catch {
-      if (made.mustAsk) made.warning = `This browser can only send the original. ${made.warning}`;
-    } finally {
-      if (source instanceof ImageBitmap) source.close();
-      URL.revokeObjectURL(url);
+    for (let seconds = 0; seconds < 30; seconds++) {
+      /** @type {typeof import("./rare_prepare.js") | undefined} */
+      const script =
+        await Promise.race([rare("prepare"), new Promise(done => { setTimeout(done, 1000); })]);
+      if (script) return script.prepare(file, Prepare.WARNING);
+      if (!document.querySelector("#lt.phx-connected")) break;
     }
-    return made;
-  }
-
-  /** Resolves to a video that shows an early frame. @param {string} url
-   * @returns {Promise<HTMLVideoElement>} */
-  static frame(url) {
-    const video = Object.assign(document.createElement("video"), { muted: true, preload: "auto", src: url });
-    return new Promise((resolve, reject) => {
-      video.onloadedmetadata = () => Object.assign(video, { width: video.videoWidth, height: video.videoHeight, currentTime: 0.1 });
-      video.onseeked = () => resolve(video);
-      video.onerror = reject;
-      setTimeout(reject, 5000);
-    });
+    const mustAsk = /^(image|video)\/|^$/.test(file.type);
+    return { file, mustAsk, warning: mustAsk ? Prepare.WARNING : "" };
   }
 }

@@ -28,5 +28,5 @@ export async function share(link) {
     failure = answer === null ? "" : await open();
   }
   if (failure && failure !== "AbortError")
-    Ask.show({ title: "The file could not be shared", text: "Open the chat in Safari to save it." });
+    Ask.show({ title: "The file could not be shared", text: "Save it from the chat in Safari." });
 }

@@ -134,6 +134,21 @@ sending('a photo whose location cannot be removed waits for its sender\'s yes', 
   }
 });
 
+sending('without a connection, a photo is stored as it is, and its sender is asked', async kari => {
+  await kari.tab.context.setOffline(true);
+  await kari.tab.cut();
+  await kari.drop(sample('photo.jpg', withExif(await kari.paint(64, 48), 1), 'image/jpeg'));
+  await kari.enter();
+  await kari.button('Send anyway').waitFor();
+  await until('the photo is stored', async () => await kari.stored() === 1);
+  await kari.tab.context.setOffline(false);
+  await kari.tab.connected();
+  await until('the script is loaded', () => kari.page.evaluate(() => !!window.liveteaRare?.prepare), 15_000);
+  await kari.button('Edit').click();
+  await kari.chosen.getByLabel('Send original').waitFor();
+  assert.ok(!(await kari.download((await kari.send()).files[0])).includes(place));
+});
+
 sending('voice memos play, also in the container of a video', async kari => {
   await kari.drop(sample('Memo.M4A', await record(kari, 'audio/mp4'), 'audio/mp4'), sample('tone.wav', tone()));
   const { files, line } = await kari.send();
@@ -201,7 +216,7 @@ sending('the installed iPhone app gives a file to the share sheet, also after a 
   await kari.page.getByRole('dialog').getByText('The file could not be loaded').waitFor();
 }, phone);
 
-test('a browser that is too old is told so, and writes with the form', async () => {
+test('a browser that is too old shows a warning, and its form sends', async () => {
   const tab = await browser.tab(), { page } = tab, { url } = cluster.nodes[0];
   const warning = () => page.locator('.strips').evaluate(one => getComputedStyle(one, '::before').content);
   await tab.takeName(url, 'Kari');
