@@ -2,7 +2,9 @@
 // types a login of their own.
 
 /** Letters that have no accent to drop. @type {Record<string, string>} */
-const LATIN = { ß: "ss", æ: "ae", ø: "o", œ: "oe", đ: "d", ð: "d", þ: "th", ł: "l", ı: "i" };
+const LATIN = {
+  ß: "ss", æ: "ae", ø: "o", œ: "oe", đ: "d", ð: "d", þ: "th", ł: "l", ı: "i",
+};
 
 /** @param {string} name */
 const loginOf = name => name.trim().split(/\s/)[0].toLowerCase().normalize("NFKD")

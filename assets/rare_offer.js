@@ -21,7 +21,8 @@ export async function show({ isWanted, hasNotices, hasPushes, turnOn, end }) {
   const place = document.getElementById("offer");
   if (!place || place.firstChild || !isWanted()) return;
   place.innerHTML = `<section class="strip ok" aria-label="Offer of notifications">
-<span role="status"></span><button>Turn on</button><button class="quiet">Not now</button></section>`;
+<span role="status"></span>
+<button>Turn on</button><button class="quiet">Not now</button></section>`;
   const [text, accept, decline] = /** @type {NodeListOf<HTMLElement>} */ (
     place.querySelectorAll("span, button"));
   const close = () => {

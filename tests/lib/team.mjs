@@ -5,7 +5,6 @@
 //   await must(node, 'POST /api/invitations', kari);
 //   const ola = await new Guest(node).signIn('ola');   // a browser without scripts
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { Cluster } from './cluster.mjs';
 import { attribute, element, tags, textOf } from './html.mjs';
 import { postForm, request } from './http.mjs';
@@ -42,13 +41,11 @@ export async function must(...question) {
 /* Enables accounts and waits until every node knows it. Resolves to the link for the first
  * administrator. A chat without messages gets one in its lobby, unless it should stay `empty`. */
 export async function enable(cluster, { empty = false } = {}) {
+  if (!empty && (await ask(cluster.up[0], 'GET /api/rooms')).value?.rooms?.length === 0)
+    await cluster.up[0].post('lobby', 'Welcome! This room is for everybody in the team.', { sender: 'an administrator' });
   const link = await outputOf(cluster.cli(['accounts', 'enable']));
   for (const node of cluster.up) await until(`${node.name} has accounts`, async () => (await askOnce(node, 'GET /api/rooms')).status === 401);
   cluster.hasAccounts = true;
-  if (!empty && !(await operate(cluster, 'GET /api/rooms')).rooms.some(room => room.messages > 0)) {
-    await operate(cluster, 'POST /api/rooms/lobby/messages', { id: randomUUID(), text: 'Welcome! This room is for everybody in the team.' });
-    await cluster.level();
-  }
   return link;
 }
 
