@@ -350,18 +350,22 @@ static const struct field change_fields[] = {
 
 const struct action action_create_room = {
     .access = ACTION_PERSON,
-    .fields =
-        FIELDS({.name = "name"}, {"private", .type = FIELD_FLAG}, {"members", .type = FIELD_LIST}),
+    .fields = FIELDS({.name = "name"}, {"private", .type = FIELD_FLAG},
+                     {"members", .type = FIELD_LIST}, {.name = "people"}),
     .manages_rooms = true,
     .plan = plan_create};
-const struct action action_open_direct = {.access = ACTION_PERSON,
-                                          .fields = FIELDS({"with", .type = FIELD_LIST}),
-                                          .target = "members",
-                                          .manages_rooms = true,
-                                          .plan = plan_direct};
+const struct action action_open_direct = {
+    .access = ACTION_PERSON,
+    .fields = FIELDS({"with", .type = FIELD_LIST}, {.name = "people"}),
+    .target = "members",
+    .manages_rooms = true,
+    .plan = plan_direct};
 const struct action action_change_room = {
     .access = ACTION_PERSON, .fields = change_fields, .manages_rooms = true, .plan = plan_change};
-const struct action action_add_members = {
-    .access = ACTION_PERSON, .target = "members", .manages_rooms = true, .plan = plan_add_members};
+const struct action action_add_members = {.access = ACTION_PERSON,
+                                          .fields = FIELDS({.name = "people"}),
+                                          .target = "members",
+                                          .manages_rooms = true,
+                                          .plan = plan_add_members};
 const struct action action_remove_member = {
     .access = ACTION_PERSON, .target = "login", .manages_rooms = true, .plan = plan_remove_member};
