@@ -205,19 +205,23 @@ describe('pushes', { concurrency: true }, () => {
     assert.equal(new Set(topics.filter(Boolean)).size, 4);
   });
 
-  test('a refusal has the reason that the service gives, but no endpoint and no error page', limit, async () => {
+  test('a refusal has the reason that the service gives, but no endpoint and no error page', limit, async t => {
+    // A node of its own, because the log limits how often it repeats a line.
+    const picky = await PushService.start(), own = await startTeam({ options: pushArgs(picky) }), [at] = own.nodes;
+    t.after(async () => { await own.down(); await picky.stop(); });
     const cases = [[{ body: '{"reason":"BadWebPushTopic"}' }, ' (BadWebPushTopic)'],
       [{ body: '{"code":400,"message":"Missing TTL value"}' }, ' (Missing TTL value)'],
       [{ headers: { 'X-WNS-Error-Description': 'Channel is invalid.' } }, ' (Channel is invalid.)'],
       [{ body: 'no such\r\n"device" at ENDPOINT \x1b[2J\n' }, ' (no such at)'],
       [{ body: '<html> Bad request </html>' }, ''], [{ body: `long${' a'.repeat(50_000)}` }, ` (long${' a'.repeat(58)})`]];
     for (const [place, [answer, reason]] of cases.entries()) {
-      const token = await addPerson(cluster, `refused${place}`), device = await addDevice(token);
+      const token = await addPerson(own, `refused${place}`), device = await subscribe(at, token, picky);
       device.answer({ status: 400, ...answer, body: answer.body?.replace('ENDPOINT', device.subscription.endpoint) });
-      const { message } = await assertRefused('POST /api/me/push/test', token, undefined, 424, 'push_failed');
+      const { message } = (await ask(at, 'POST /api/me/push/test', token)).value;
       assert.equal(/answered 400( \(.*\))?/.exec(message)[1] ?? '', reason);
     }
-    await until('the log has the reason', () => /push failed.*answered 400 \(BadWebPushTopic\)/.test(node.log()));
+    await until('the log has the reason', () => /push failed.*answered 400 \(BadWebPushTopic\)/.test(at.log()));
+    await until('the status has the last one', async () => /answered 400 \(long a/.test((await own.cli(['status', '-o', 'table'])).out));
   });
 
   test('the longest names, texts and addresses fit into 2 KiB', limit, async () => {

@@ -38,10 +38,17 @@ export async function must(...question) {
   return value ?? text;
 }
 
+/* The feed has all rooms, but lacks the newest messages for a moment. */
+async function hasNoMessages(cluster) {
+  const [node] = cluster.up;
+  return (await ask(node, 'GET /api/rooms/lobby/messages')).value?.messages?.length === 0 &&
+    (await ask(node, 'GET /api/events?after=0&limit=1&wait=0s', cluster.token())).text === '';
+}
+
 /* Enables accounts and waits until every node knows it. Resolves to the link for the first
  * administrator. A chat without messages gets one in its lobby, unless it should stay `empty`. */
 export async function enable(cluster, { empty = false } = {}) {
-  if (!empty && (await ask(cluster.up[0], 'GET /api/rooms')).value?.rooms?.length === 0)
+  if (!empty && await hasNoMessages(cluster))
     await cluster.up[0].post('lobby', 'Welcome! This room is for everybody in the team.', { sender: 'an administrator' });
   const link = await outputOf(cluster.cli(['accounts', 'enable']));
   for (const node of cluster.up) await until(`${node.name} has accounts`, async () => (await askOnce(node, 'GET /api/rooms')).status === 401);
