@@ -1,11 +1,10 @@
 // Lists to choose from, and keys for the whole page.
-import { hooks, outbox, person, push, say, store } from "./app.js";
+import { hooks, outbox, person, say, store } from "./app.js";
 import { Completion } from "./completion.js";
 import { Directory } from "./directory.js";
 import { Emoji } from "./emoji.js";
 import { Finder } from "./finder.js";
 import { Options } from "./options.js";
-import { People } from "./people.js";
 import { rare } from "./rare.js";
 import { early } from "./setup_leaving.js";
 import { links } from "./setup_links.js";
@@ -27,7 +26,6 @@ const go = href => {
 };
 const directory = new Directory(request), { options } = new Completion(directory);
 new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
-new People(who => links.run(() => push("direct", who, () => {})));
 Emoji.world = { store, person, request };
 
 // A field for people gets its picker when the user first enters it.

@@ -14,6 +14,7 @@ import "./setup_leaving.js";
 import "./setup_lines.js";
 import "./setup_removed.js";
 import "./setup_choosers.js";
+import "./setup_people.js";
 import "./setup_files.js";
 import "./setup_installed.js";
 import "./setup_push.js";

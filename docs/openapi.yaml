@@ -1097,6 +1097,25 @@ paths:
       summary: Remove your picture
       security: *person
       responses: *gone
+  /api/me/status:
+    put:
+      tags: [Accounts]
+      operationId: setStatus
+      summary: Set your status
+      description: |
+        One line of up to 60 characters, or 422 `invalid_status`. An empty one clears it. Needs data
+        format 4.
+      security: *person
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [text]
+              properties:
+                text: {type: string}
+                expires_in: {type: integer, description: 'Seconds, up to 366 days. 0 or absent: never'}
+      responses: *account
   /api/me/unread:
     get:
       tags: [Accounts]
@@ -1869,7 +1888,7 @@ components:
             room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
             messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
             message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended,
-            thread_followed]
+            thread_followed, status_set]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}
@@ -2014,6 +2033,8 @@ components:
         signs_in_by: {type: string, enum: [password, provider, proxy]}
         created_at: *time
         picture: {type: string, description: The path of their picture}
+        status: {type: string, description: Absent once it has expired}
+        status_expires_at: *time
         signed_in_at: {type: string, format: date-time, description: When the last session began}
         reset_at: {type: string, format: date-time, description: When the last reset link was made}
     Unread:

@@ -4,13 +4,16 @@
  *     seat (node, person, room) --> visitor (room, person) --> room
  *                                         +------------------> person (counted once in all rooms)
  *
- * RPC_PRESENCE carries all seats of a node: count u32, then for each seat
+ * RPC_PRESENCE carries all seats of a node in two lists: those in rooms, and those of pages without
+ * a room, which release 0.3.0 neither sends nor reads. A list is its count u32, then for each seat
  *     room text | name text | sender id 16 | u8, bit 0: is typing, bit 1: is active
  */
 #include "cluster/gossip/presence.h"
 
 #include <assert.h>
 #include <stdlib.h>
+
+#include <utlist.h>
 
 #include "base/err.h"
 #include "base/hash_table.h"
@@ -23,6 +26,7 @@ enum {
     TELL_GATHER_MS = 1000, /* the longest it may wait */
     TELL_EVERY_MS = 5000,  /* between two reports without a change */
     TYPING_MS = 5000,
+    LINGER_MS = 5000, /* online after the last seat: for a reload, or a move to another node */
     NODE_EXPIRES_MS = 10 * 1000,
     HERE = 0, /* this node's id */
     ENTRY_MIN = 1 + 1 + 16 + 1
@@ -47,6 +51,8 @@ struct presence_room {
 struct person {
     struct sender_id sender_id;
     size_t seats, active;
+    uint64_t left_ms;           /* when the last seat went */
+    struct person *next, *prev; /* in `lingering` */
     UT_hash_handle hh;
 };
 
@@ -77,6 +83,10 @@ struct teller { /* another node */
 struct presence {
     struct presence_room *rooms;
     struct person *persons;
+    struct person *lingering; /* those without a seat, longest first */
+    size_t lingering_count;
+    struct shared *online; /* see presence_online; NULL = it must be made again */
+    uint64_t now_ms;       /* of the last presence_expire */
     struct seat *seats;
     struct teller *tellers;
     uint64_t version;
@@ -107,6 +117,12 @@ static struct presence_room *get_room(struct presence *presence, struct slice na
     return room;
 }
 
+static void outdate_online(struct presence *presence)
+{
+    shared_unref(presence->online);
+    presence->online = NULL;
+}
+
 static void count_person(struct presence *presence, const struct sender_id *id)
 {
     struct person *person;
@@ -115,6 +131,10 @@ static void count_person(struct presence *presence, const struct sender_id *id)
         person = mem_new(sizeof *person);
         person->sender_id = *id;
         HASH_ADD(hh, presence->persons, sender_id, sizeof *id, person);
+        outdate_online(presence);
+    } else if (person->seats == 0) {
+        DL_DELETE(presence->lingering, person);
+        presence->lingering_count--;
     }
     person->seats++;
 }
@@ -125,8 +145,23 @@ static void discount_person(struct presence *presence, const struct sender_id *i
     HASH_FIND(hh, presence->persons, id, sizeof *id, person);
     assert(person != NULL);
     if (--person->seats > 0) return;
-    HASH_DEL(presence->persons, person);
-    mem_free(person);
+    person->left_ms = presence->now_ms;
+    DL_APPEND(presence->lingering, person);
+    presence->lingering_count++;
+}
+
+static void forget_persons(struct presence *presence, uint64_t now_ms)
+{
+    struct person *person, *next;
+    DL_FOREACH_SAFE(presence->lingering, person, next) {
+        if (now_ms - person->left_ms < LINGER_MS) return;
+        assert(presence->persons != NULL);
+        DL_DELETE(presence->lingering, person);
+        presence->lingering_count--;
+        HASH_DEL(presence->persons, person);
+        mem_free(person);
+        outdate_online(presence);
+    }
 }
 
 static struct visitor *get_visitor(struct presence_room *room, const struct sender_id *id)
@@ -251,6 +286,8 @@ void presence_free(struct presence *presence)
         HASH_DEL(presence->tellers, teller);
         mem_free(teller);
     }
+    forget_persons(presence, UINT64_MAX);
+    outdate_online(presence);
     mem_free(presence);
 }
 
@@ -315,6 +352,25 @@ void presence_said(struct presence *presence, struct slice room_name,
 
 /* ---- reports between nodes ---- */
 
+static void add_seats(struct buf *out, const struct presence *presence, bool has_room)
+{
+    uint32_t count = 0;
+    size_t start = out->len;
+    wire_put_u32(out, 0);
+    for (struct seat *seat = presence->seats; seat != NULL; seat = seat->hh.next) {
+        const struct visitor *visitor = seat->visitor;
+        if (seat->key.node != HERE || visitor == NULL) continue;
+        if ((seat->key.room->name_len > 0) != has_room) continue;
+        if (count == PRESENCE_ENTRIES_MAX) break;
+        wire_put_text(out, slice_make(seat->key.room->name, seat->key.room->name_len));
+        wire_put_text(out, slice_make(visitor->name, visitor->name_len));
+        buf_append(out, &seat->key.sender_id, sizeof seat->key.sender_id);
+        wire_put_u8(out, (seat->is_typing ? 1 : 0) | (seat->is_active ? 2 : 0));
+        count++;
+    }
+    if (!out->overflowed) little_store(out->at + start, count, 4);
+}
+
 bool presence_tell(struct presence *presence, struct buf *out, uint64_t now_ms)
 {
     uint64_t since_ms = now_ms - presence->told_ms;
@@ -326,20 +382,8 @@ bool presence_tell(struct presence *presence, struct buf *out, uint64_t now_ms)
     presence->was_told = true;
     presence->told_ms = now_ms;
 
-    uint32_t count = 0;
-    size_t start = out->len;
-    wire_put_u32(out, 0);
-    for (struct seat *seat = presence->seats; seat != NULL; seat = seat->hh.next) {
-        const struct visitor *visitor = seat->visitor;
-        if (seat->key.node != HERE || visitor == NULL) continue;
-        if (count == PRESENCE_ENTRIES_MAX) break;
-        wire_put_text(out, slice_make(seat->key.room->name, seat->key.room->name_len));
-        wire_put_text(out, slice_make(visitor->name, visitor->name_len));
-        buf_append(out, &seat->key.sender_id, sizeof seat->key.sender_id);
-        wire_put_u8(out, (seat->is_typing ? 1 : 0) | (seat->is_active ? 2 : 0));
-        count++;
-    }
-    if (!out->overflowed) little_store(out->at + start, count, 4);
+    add_seats(out, presence, true);
+    add_seats(out, presence, false);
     return true;
 }
 
@@ -349,7 +393,7 @@ struct told {
     bool is_typing, is_active;
 };
 
-static bool read_told(struct wire *wire, struct told *told)
+static bool read_told(struct wire *wire, struct told *told, bool has_room)
 {
     told->room = wire_get_text(wire);
     told->name = wire_get_text(wire);
@@ -358,21 +402,8 @@ static bool read_told(struct wire *wire, struct told *told)
     told->is_typing = (flags & 1) != 0;
     told->is_active = (flags & 2) != 0;
     if (wire->failed) return false;
-    return told->room.len > 0 && told->room.len <= ROOM_MAX && told->name.len > 0 &&
+    return (told->room.len > 0) == has_room && told->room.len <= ROOM_MAX && told->name.len > 0 &&
            told->name.len <= NAME_MAX_BYTES && wire_is_line(told->room) && wire_is_line(told->name);
-}
-
-/* Checks the whole report, so that a damaged one changes nothing. */
-static bool check_told(struct slice bytes, uint32_t *count)
-{
-    struct wire wire = wire_of(bytes);
-    struct told told;
-    *count = wire_get_u32(&wire);
-    if (*count > PRESENCE_ENTRIES_MAX || *count > wire.rest.len / ENTRY_MIN) return false;
-    for (uint32_t i = 0; i < *count; i++) {
-        if (!read_told(&wire, &told)) return false;
-    }
-    return !wire.failed;
 }
 
 static struct teller *get_teller(struct presence *presence, uint64_t node)
@@ -395,23 +426,40 @@ static void leave_unheard(struct presence *presence, const struct teller *teller
     }
 }
 
-int presence_hear(struct presence *presence, uint64_t peer, struct slice told, uint64_t now_ms)
+/* Reads one list. Without a `teller` it only checks it. */
+static bool read_seats(struct presence *presence, const struct teller *teller, struct wire *wire,
+                       bool has_room)
 {
-    uint32_t count;
-    if (peer == HERE || !check_told(told, &count)) return ERR_FORMAT;
-    struct teller *teller = get_teller(presence, peer);
-    teller->heard_ms = now_ms;
-    teller->tellings++;
-    struct wire wire = wire_of(slice_skip(told, 4));
+    struct told one;
+    if (!has_room && wire->rest.len == 0) return true;
+    uint32_t count = wire_get_u32(wire);
+    if (count > PRESENCE_ENTRIES_MAX || count > wire->rest.len / ENTRY_MIN) return false;
     for (uint32_t i = 0; i < count; i++) {
-        struct told one;
-        if (!read_told(&wire, &one)) break; /* checked before */
-        struct seat *seat = get_seat(presence, peer, one.room, &one.sender_id);
+        if (!read_told(wire, &one, has_room)) return false;
+        if (teller == NULL) continue;
+        struct seat *seat = get_seat(presence, teller->node, one.room, &one.sender_id);
         seat->heard = teller->tellings;
         name_seat(presence, seat, one.name);
         set_typing(presence, seat, one.is_typing);
         set_active(presence, seat, one.is_active);
     }
+    return !wire->failed;
+}
+
+static bool read_report(struct presence *presence, const struct teller *teller, struct slice told)
+{
+    struct wire wire = wire_of(told);
+    return read_seats(presence, teller, &wire, true) && read_seats(presence, teller, &wire, false);
+}
+
+/* Checks the whole report first, so that a damaged one changes nothing. */
+int presence_hear(struct presence *presence, uint64_t peer, struct slice told, uint64_t now_ms)
+{
+    if (peer == HERE || !read_report(presence, NULL, told)) return ERR_FORMAT;
+    struct teller *teller = get_teller(presence, peer);
+    teller->heard_ms = now_ms;
+    teller->tellings++;
+    (void)read_report(presence, teller, told);
     leave_unheard(presence, teller);
     return 0;
 }
@@ -419,6 +467,8 @@ int presence_hear(struct presence *presence, uint64_t peer, struct slice told, u
 void presence_expire(struct presence *presence, uint64_t now_ms)
 {
     struct teller *teller, *next_teller;
+    presence->now_ms = now_ms;
+    forget_persons(presence, now_ms);
     /* This runs twenty times a second, so walk through the seats only if somebody is typing. */
     struct seat *seat = presence->typing_here == 0 ? NULL : presence->seats;
     for (; seat != NULL; seat = seat->hh.next) {
@@ -489,5 +539,17 @@ size_t presence_list_active(const struct presence *presence, struct sender_id *o
 
 size_t presence_total(const struct presence *presence)
 {
-    return HASH_COUNT(presence->persons);
+    return HASH_COUNT(presence->persons) - presence->lingering_count;
+}
+
+struct shared *presence_online(struct presence *presence)
+{
+    if (presence->online != NULL) return shared_ref(presence->online);
+    size_t count = 0;
+    presence->online = shared_new(HASH_COUNT(presence->persons) * sizeof(struct sender_id));
+    struct sender_id *ids = (void *)presence->online->bytes;
+    for (const struct person *person = presence->persons; person != NULL; person = person->hh.next)
+        ids[count++] = person->sender_id;
+    qsort(ids, count, sizeof *ids, id_compare);
+    return shared_ref(presence->online);
 }

@@ -9,6 +9,7 @@
 #pragma once
 #include "base/buf.h"
 #include "base/limits.h"
+#include "base/shared.h"
 #include "chat/ids.h"
 
 struct presence;
@@ -23,7 +24,8 @@ struct present { /* a person in a room, however many pages they have open */
 struct presence *presence_new(void);
 void presence_free(struct presence *presence);
 
-/* A page on this node opens or closes a room. Readers without a name are not listed. */
+/* A page on this node opens or closes. `room` is empty if it shows none. Readers without a name are
+ * not listed. */
 void presence_enter(struct presence *presence, struct slice room, const struct sender_id *sender_id,
                     struct slice name);
 void presence_leave(struct presence *presence, struct slice room,
@@ -56,3 +58,6 @@ size_t presence_count(const struct presence *presence, struct slice room);
 size_t presence_list_active(const struct presence *presence, struct sender_id *out);
 /* Counts the people on all nodes, each of them once. */
 size_t presence_total(const struct presence *presence);
+/* Returns a reference to the sorted sender ids of those people, and of those who have left in the
+ * last five seconds. It is the same object for as long as they are the same. */
+struct shared *presence_online(struct presence *presence);

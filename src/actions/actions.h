@@ -5,9 +5,9 @@
 /* entering.c: the ways in. Each of these ends with a new session. */
 extern const struct action action_sign_in, action_join, action_reset, action_let_in;
 /* own.c: a person's own account */
-extern const struct action action_rename, action_change_password, action_check_password,
-    action_end_session, action_make_token, action_end_token, action_set_picture,
-    action_drop_picture;
+extern const struct action action_rename, action_set_status, action_change_password,
+    action_check_password, action_end_session, action_make_token, action_end_token,
+    action_set_picture, action_drop_picture;
 /* notifications.c */
 extern const struct action action_set_notifications, action_prepare_push, action_subscribe,
     action_unsubscribe, action_test_push;

@@ -1,6 +1,9 @@
 /* The actions of people on their own account. */
 #include "actions/actions.h"
+#include "base/text.h"
 #include "chat/file_tokens.h"
+
+enum { STATUS_MAX_S = 366 * 24 * 60 * 60 };
 
 static const struct account *own_account(const struct task *task)
 {
@@ -12,6 +15,23 @@ static void plan_rename(struct task *task)
     if (slice_equal(task_field(task, "name"), account_name(own_account(task)))) return;
     if (plan_take_name(task, task_field(task, "name")))
         task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
+}
+
+static void plan_set_status(struct task *task)
+{
+    struct slice text = slice_trim(task_field(task, "text"));
+    uint64_t seconds = params_number(&task->params, "expires_in", 0);
+    if (task->tables.format < event_kinds[EVENT_STATUS_SET].format) {
+        task_reject(task, CHAT_NOT_YET);
+    } else if (text_code_points(text) > STATUS_CODE_POINTS_MAX || text_has_controls(text) ||
+               slice_find(text, '\n') < text.len) {
+        task_fail(task, 422, "invalid_status", "text",
+                  "A status is one line of at most 60 characters.");
+    } else if (text.len > 0 || own_account(task)->status[0] != '\0') {
+        int64_t ends_ms = task->tables.directory.now_ms + 1000 * (int64_t)seconds;
+        task_add(task, EVENT_STATUS_SET)->body =
+            (struct account_body){.text = text, .ends_ms = seconds == 0 ? 0 : ends_ms};
+    }
 }
 
 static void plan_check_password(struct task *task)
@@ -71,6 +91,11 @@ static void plan_drop_picture(struct task *task)
 
 const struct action action_rename = {
     .access = ACTION_PERSON, .fields = FIELDS({.name = "name"}), .plan = plan_rename};
+const struct action action_set_status = {
+    .access = ACTION_PERSON,
+    .fields = FIELDS({"text", .is_required = true},
+                     {"expires_in", .type = FIELD_NUMBER, .most = STATUS_MAX_S}),
+    .plan = plan_set_status};
 const struct action action_change_password = {
     .access = ACTION_PERSON,
     .fields = FIELDS({.name = "password"}, {.name = "new_password"}),

@@ -34,6 +34,13 @@ bool zones_find(const struct zones *zones, struct slice name, struct zone *zone)
     return true;
 }
 
+const char *zones_name(const struct zones *zones, struct zone zone)
+{
+    for (const struct named *named = zones->by_name; named != NULL; named = named->hh.next)
+        if (named->rules == zone.rules && !named->is_link) return named->name;
+    return "";
+}
+
 size_t zones_count(const struct zones *zones)
 {
     return zones == NULL ? 0 : HASH_COUNT(zones->by_name);

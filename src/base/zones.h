@@ -16,4 +16,6 @@ void zones_free(struct zones *zones);
 
 /* False for an unknown name, and if `zones` is NULL. */
 bool zones_find(const struct zones *zones, struct slice name, struct zone *zone);
+/* A name of a zone that zones_find has returned. Else "". */
+const char *zones_name(const struct zones *zones, struct zone zone);
 size_t zones_count(const struct zones *zones);

@@ -11,6 +11,12 @@ struct slice account_name(const struct account *account)
     return account->login[0] != '\0' ? slice_from(account->login) : slice_of("Former member");
 }
 
+struct slice account_status(const struct account *account, int64_t now_ms)
+{
+    bool has_ended = account->status_ends_ms != 0 && account->status_ends_ms <= now_ms;
+    return slice_from(has_ended || !account->is_active ? "" : account->status);
+}
+
 const struct credential *account_credential(const struct account *account, uint64_t number)
 {
     for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
@@ -183,6 +189,7 @@ static void erase(struct account *account, struct account_erasures *erasures)
                                           .name = account->name_number,
                                           .picture = account->picture_number,
                                           .proof = account->proof_number,
+                                          .status = account->status_number,
                                           .needs_wipe = true};
     *account = (struct account){.id = account->id,
                                 .role = ROLE_MEMBER,
@@ -214,6 +221,11 @@ static void change(struct account *account, const struct event *event,
     case EVENT_NAME_SET:
         erasures->name = replace(&account->name_number, event->number);
         set_text(account->name, sizeof account->name, body->text);
+        break;
+    case EVENT_STATUS_SET:
+        erasures->status = replace(&account->status_number, event->number);
+        set_text(account->status, sizeof account->status, body->text);
+        account->status_ends_ms = body->ends_ms;
         break;
     case EVENT_PICTURE_SET:
         erasures->picture =

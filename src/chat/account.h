@@ -10,6 +10,7 @@
  *   login_set             the login
  *   name_set              the display name
  *   picture_set           empty; its file is the picture, and without one it removes the picture
+ *   status_set            "ENDS_MS TEXT", where 0 is never; or empty, which clears the status
  *   role_set              "admin" or "member"
  *   account_deactivated, account_activated, account_erased     empty
  *   password_set          "PROOF HASH", with Argon2id's encoded hash
@@ -28,9 +29,9 @@
  * DIGEST is the SHA-256 of a token's secret, and CLUSTER the start of the cluster's id; both in
  * hex. PROOF is the number of the password, identity or reset link that the node has checked.
  *
- * A login, a name, a picture, a password and an identity are erased from the history when they are
- * replaced, and an export lacks the secret bodies. So the state must be the same whether or not a
- * replaced body is still there: what an event ends never depends on such a body.
+ * A login, a name, a picture, a status, a password and an identity are erased from the history when
+ * they are replaced, and an export lacks the secret bodies. So the state must be the same whether
+ * or not a replaced body is still there: what an event ends never depends on such a body.
  *
  * An account is immutable and counted. Pure.
  */
@@ -45,7 +46,9 @@ enum {
     LOGIN_MAX = 32,          /* bytes */
     PASSWORD_HASH_MAX = 127, /* bytes */
     CLIENT_MAX = 31,         /* bytes of a session's label */
-    PICTURE_SIDE_MAX = 1024, /* pixels */
+    STATUS_CODE_POINTS_MAX = 60,
+    PERSON_STATUS_MAX = 4 * STATUS_CODE_POINTS_MAX, /* bytes */
+    PICTURE_SIDE_MAX = 1024,                        /* pixels */
     CLUSTER_TAG_SIZE = 8,
     SESSIONS_MAX = 64,     /* of one account; another one ends the session unused longest */
     INVITATIONS_MAX = 200, /* of one account, until they expire or are used up */
@@ -102,6 +105,10 @@ struct account {
     bool has_identity;                 /* `proof` is an identity */
     uint64_t picture_number;           /* of the event whose file is its picture; 0 = it has none */
 
+    uint64_t status_number; /* of the last status_set, or 0 */
+    int64_t status_ends_ms; /* 0 = never */
+    char status[PERSON_STATUS_MAX + 1];
+
     /* When the last reset link was made. 0 = never, or the operator made it for an unclaimed
      * account, whose owner expects it. */
     int64_t reset_ms;
@@ -150,6 +157,8 @@ static inline bool account_has_password(const struct account *account)
 
 /* The name that readers see. Never empty. */
 struct slice account_name(const struct account *account);
+/* Empty once it has expired, and while the account is deactivated. */
+struct slice account_status(const struct account *account, int64_t now_ms);
 /* These return NULL if there is no such credential. */
 const struct credential *account_credential(const struct account *account, uint64_t number);
 const struct credential *account_first(const struct account *account, enum credential_kind kind);
@@ -172,6 +181,7 @@ struct account_body { /* which members are set depends on the kind */
     uint64_t number;   /* of an invitation, a proof, a credential or a subscription */
     struct sender_id inviter;
     int64_t created_ms;
+    int64_t ends_ms; /* of a status */
     struct credential credential;
 };
 
@@ -182,7 +192,7 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
 /* ---- events ---- */
 
 struct account_erasures { /* events whose bodies the store must erase; 0 = none */
-    uint64_t login, name, picture, proof;
+    uint64_t login, name, picture, proof, status;
     bool needs_wipe; /* the old bytes must also be overwritten on disk */
 };
 

@@ -102,6 +102,15 @@ static bool read_notifications(struct account_body *body, enum event_kind kind, 
                                        : notify_choices_read(&choices, rest);
 }
 
+static bool read_status(struct account_body *body, struct slice rest)
+{
+    uint64_t ends_ms;
+    if (rest.len == 0) return true;
+    if (!take_number(&rest, &ends_ms) || ends_ms > AT_MS_MAX) return false;
+    body->ends_ms = (int64_t)ends_ms;
+    return take_line(body, rest, PERSON_STATUS_MAX);
+}
+
 bool account_body_read(struct account_body *body, enum event_kind kind, struct slice text)
 {
     *body = (struct account_body){.role = ROLE_MEMBER};
@@ -110,6 +119,7 @@ bool account_body_read(struct account_body *body, enum event_kind kind, struct s
     case EVENT_LOGIN_SET: return take_line(body, text, LOGIN_MAX) && login_is_valid(text);
     case EVENT_NAME_SET: return take_line(body, text, NAME_MAX_BYTES) && !text_blank(text);
     case EVENT_TEAM_NAMED: return text.len == 0 || take_line(body, text, NAME_MAX_BYTES);
+    case EVENT_STATUS_SET: return read_status(body, text);
     case EVENT_ROLE_SET: return role_read(&body->role, text);
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED:
@@ -168,6 +178,10 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
     case EVENT_PUSH_KEY_MADE:
     case EVENT_TEAM_NAMED:
     case EVENT_NAME_SET: buf_add(out, body->text); break;
+    case EVENT_STATUS_SET:
+        if (body->text.len > 0) buf_printf(out, "%" PRId64 " ", body->ends_ms);
+        buf_add(out, body->text);
+        break;
     case EVENT_ROLE_SET: buf_add(out, slice_from(role_names[body->role])); break;
     case EVENT_PASSWORD_SET:
     case EVENT_PUSH_SUBSCRIBED:

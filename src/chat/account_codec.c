@@ -5,8 +5,8 @@
 #include "base/wire.h"
 #include "chat/account.h"
 
-enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
-enum { HAS_PUSH_KEY = 1, HAS_TEAM = 2 /* since data format 4 */ };
+enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 };    /* bytes */
+enum { HAS_PUSH_KEY = 1, HAS_TEAM = 2, HAS_STATUS = 4 }; /* the last two need data format 4 */
 
 struct codec {
     struct buf *out; /* NULL: it reads from `in` */
@@ -96,11 +96,18 @@ static void walk_account(struct codec *codec, struct account *account)
     account->reset_ms = moment(codec, account->reset_ms);
     bytes(codec, &account->reset_by, sizeof account->reset_by);
     walk_choices(codec, &account->choices);
-    unsigned parts = account->team[0] != '\0' ? HAS_TEAM : 0;
-    parts = choice(codec, parts | (account->has_push_key ? HAS_PUSH_KEY : 0), 2 * HAS_TEAM);
+    unsigned parts = (account->has_push_key ? HAS_PUSH_KEY : 0u) |
+                     (account->team[0] != '\0' ? HAS_TEAM : 0u) |
+                     (account->status_number != 0 ? HAS_STATUS : 0u);
+    parts = choice(codec, parts, 2 * HAS_STATUS);
     account->has_push_key = (parts & HAS_PUSH_KEY) != 0;
     if (account->has_push_key) bytes(codec, account->push_key, sizeof account->push_key);
     if ((parts & HAS_TEAM) != 0) bytes(codec, account->team, NAME_MAX_BYTES);
+    if ((parts & HAS_STATUS) != 0) {
+        account->status_number = number(codec, account->status_number, 8);
+        account->status_ends_ms = moment(codec, account->status_ends_ms);
+        bytes(codec, account->status, PERSON_STATUS_MAX);
+    }
     account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 

@@ -134,6 +134,7 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_LOGIN_SET: return unless(is_being_added(judging), CHAT_ACCOUNT_EXISTS);
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED: return judge_proof(judging);
+    case EVENT_STATUS_SET:
     case EVENT_NOTIFICATIONS_SET:
     case EVENT_TOKEN_SET: return unless(judging->is_own, CHAT_FORBIDDEN);
     case EVENT_PUSH_SUBSCRIBED:

@@ -86,6 +86,18 @@ static struct shared *card_new(const struct chat_room *room)
     return bytes;
 }
 
+/* A right-to-left name would turn the whole list around, unless FSI and PDI isolate it. All such
+ * scripts come after U+0580, whose first byte is d6. */
+static void add_listed_name(struct buf *out, struct slice name)
+{
+    bool may_turn = false;
+    for (size_t i = 0; i < name.len; i++)
+        may_turn |= (unsigned char)name.at[i] >= 0xd6;
+    if (may_turn) buf_append(out, (const unsigned char[]){0xe2, 0x81, 0xa8}, 3);
+    buf_add(out, name);
+    if (may_turn) buf_append(out, (const unsigned char[]){0xe2, 0x81, 0xa9}, 3);
+}
+
 void card_add_title(struct buf *out, const struct room_card *card, const struct accounts *accounts,
                     const struct sender_id *reader)
 {
@@ -98,7 +110,10 @@ void card_add_title(struct buf *out, const struct room_card *card, const struct 
         const struct account *account = accounts_find(accounts, (const void *)(people.at + at));
         if (account == NULL || (sender_id_equal(&account->id, reader) && !is_alone)) continue;
         if (count++ > 0) buf_add(out, slice_of(", "));
-        buf_add(out, account_name(account));
+        if (people.len == 2 * sizeof *reader)
+            buf_add(out, account_name(account));
+        else
+            add_listed_name(out, account_name(account));
         if (is_alone) buf_add(out, slice_of(" (you)"));
     }
 }

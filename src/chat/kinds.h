@@ -146,7 +146,8 @@ enum kind_flag {
     X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                       \
     X(EVENT_THREAD_FOLLOWED, "thread_followed", 4, SUBJECT_MEMBERS, BY_MEMBER, check_yes_or_no,    \
       KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE)                                 \
-    X(EVENT_TEAM_NAMED, "team_named", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)
+    X(EVENT_TEAM_NAMED, "team_named", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)                       \
+    X(EVENT_STATUS_SET, "status_set", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };

@@ -75,6 +75,7 @@ struct room_state room_state_read(struct slice value)
     state.names = wire_get_long_text(&parts);
     state.people = wire_get_long_text(&parts);
     state.pins = wire_get_long_text(&parts); /* empty if it is left out */
+    state.notes = wire_get_long_text(&parts);
     return state;
 }
 
@@ -90,10 +91,67 @@ bool room_state_has_pin(const struct room_state *state, uint64_t number)
     return false;
 }
 
+bool room_state_note(const struct room_state *state, size_t place, struct room_note *note)
+{
+    struct wire wire = wire_of(slice_skip(state->notes, place * NOTE_SIZE));
+    if (wire.rest.len < NOTE_SIZE) return false;
+    note->number = wire_get_u64(&wire);
+    note->seq = wire_get_u64(&wire);
+    note->at_ms = (int64_t)wire_get_u64(&wire);
+    note->is_removal = wire_get_u8(&wire) != 0;
+    note->count = wire_get_u32(&wire);
+    wire_copy(&wire, &note->by, sizeof note->by);
+    wire_copy(&wire, note->named, sizeof note->named);
+    return true;
+}
+
+/* Lists the people of the event's note. A public room gets none when people join or leave, or when
+ * the operator, who has a `sender`, makes accounts. */
+static bool makes_note(struct id_list *people, const struct event *event)
+{
+    bool is_removal = event->kind == EVENT_MEMBER_REMOVED;
+    if (event->version < 4 || (!is_removal && event->kind != EVENT_MEMBERS_ADDED) ||
+        !id_list_read(people, event->body))
+        return false;
+    if (is_removal && room_is_private(event->room)) return people->count > 0;
+    if (!room_is_private(event->room) && event->sender.len > 0) return false;
+    size_t others = 0;
+    for (size_t i = 0; i < people->count; i++)
+        if (!sender_id_equal(&people->ids[i], &event->sender_id))
+            people->ids[others++] = people->ids[i];
+    people->count = others;
+    return others > 0;
+}
+
+/* A note goes with the messages before it. */
+static struct slice notes_after(struct buf *out, const struct room_state *state,
+                                const struct event *event)
+{
+    struct id_list people;
+    struct slice kept = state->notes;
+    bool is_new = makes_note(&people, event);
+    while (kept.len >= NOTE_SIZE && (little_load(kept.at, 8) <= state->gone_number ||
+                                     kept.len / NOTE_SIZE + is_new > NOTES_MAX))
+        kept = slice_skip(kept, NOTE_SIZE);
+    if (!is_new) return kept;
+    buf_add(out, kept);
+    wire_put_u64(out, event->number);
+    wire_put_u64(out, event->seq);
+    wire_put_u64(out, (uint64_t)event->at_ms);
+    wire_put_u8(out, event->kind == EVENT_MEMBER_REMOVED);
+    wire_put_u32(out, (uint32_t)people.count);
+    buf_append(out, &event->sender_id, sizeof event->sender_id);
+    for (size_t i = 0; i < NOTE_NAMED_MAX; i++)
+        buf_append(out, &people.ids[i < people.count ? i : 0], sizeof *people.ids);
+    return buf_slice(out);
+}
+
 bool room_state_follows(const struct shared *value, const struct event *event)
 {
+    struct id_list people;
     if (event->kind != EVENT_MESSAGE_REMOVED)
-        return is_room_change(event) || event->kind == EVENT_MESSAGE_PINNED;
+        return is_room_change(event) || event->kind == EVENT_MESSAGE_PINNED ||
+               makes_note(&people, event);
     struct room_state state = room_state_read(shared_slice_or_empty(value));
     return room_state_has_pin(&state, event->about);
 }
@@ -132,14 +190,16 @@ static struct shared *encode(const struct room_state *state)
     little_store(head + 42, state->gone_number, 8);
     little_store(head + 50, state->deleted_number, 8);
     little_store(head + 58, state->retention_s, 4);
-    if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0 && state->pins.len == 0)
+    bool has_lists = state->pins.len > 0 || state->notes.len > 0;
+    if (memcmp(head, zeros, HEAD) == 0 && state->names.len == 0 && !has_lists)
         return state->description.len == 0 ? NULL : shared_copy(state->description);
     LOCAL_BUF(out, ROOM_STATE_MAX);
     buf_append(&out, head, HEAD);
     wire_put_long_text(&out, state->description);
     wire_put_long_text(&out, state->names);
     wire_put_long_text(&out, state->people);
-    if (state->pins.len > 0) wire_put_long_text(&out, state->pins);
+    if (has_lists) wire_put_long_text(&out, state->pins);
+    if (state->notes.len > 0) wire_put_long_text(&out, state->notes);
     return shared_copy(buf_slice(&out));
 }
 
@@ -206,6 +266,7 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     char pins[8 * PINS_MAX];
     bool is_yes = slice_is(event->body, "yes");
     LOCAL_BUF(names, ROOM_STATE_MAX);
+    LOCAL_BUF(notes, ROOM_STATE_MAX);
     *replaced = 0;
     if (event->kind == EVENT_ROOM_CREATED && id_list_read(&people, event->body)) {
         state.creator = event->sender_id;
@@ -232,6 +293,7 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     }
     apply_deletion(&state, event);
     state.pins = pins_after(pins, &state, event);
+    state.notes = notes_after(&notes, &state, event);
     struct shared *after = encode(&state);
     shared_unref(before);
     return after;

@@ -14,7 +14,10 @@
  *                                 | creator 16 | description_number, title_number, gone_seq,
  *                                 gone_number and deleted_number, u64 each | retention_s u32
  *                                 | description, names and people, each after its length u16
- *                                 | the same for pins, if there are any
+ *                                 | the same for pins, if there are any or notes follow
+ *                                 | the same for notes, if there are any. They need version 4
+ *
+ * A note is number u64 | seq u64 | at_ms u64 | is removal u8 | count u32 | by 16 | named 3 * 16.
  *
  * Pure.
  */
@@ -28,8 +31,11 @@ enum {
     ROOM_NAMES_MAX = 16,                       /* that a public room gets by renaming */
     DIRECT_PEOPLE_MAX = 8,
     PINS_MAX = 50,
-    ROOM_STATE_MAX =
-        96 + 8 * PINS_MAX + 4 * DESCRIPTION_CODE_POINTS_MAX + (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
+    NOTES_MAX = 32, /* a room keeps its newest ones */
+    NOTE_NAMED_MAX = 3,
+    NOTE_SIZE = 29 + 16 * (1 + NOTE_NAMED_MAX),
+    ROOM_STATE_MAX = 96 + 8 * PINS_MAX + NOTES_MAX * NOTE_SIZE + 4 * DESCRIPTION_CODE_POINTS_MAX +
+                     (ROOM_NAMES_MAX + 1) * (ROOM_MAX + 1)
 };
 
 static inline bool room_is_private(struct slice key)
@@ -55,6 +61,7 @@ struct room_state { /* the slices point into the value, and may be empty */
     uint64_t title_number; /* of the event that set a private room's title, or 0 */
     struct slice people;   /* the sender ids of a direct conversation */
     struct slice pins;     /* numbers of the pinned messages, u64 each, the latest pin last */
+    struct slice notes;    /* oldest first: see room_state_note */
     struct sender_id creator; /* zeros if a message has created the room */
     bool is_archived;
     bool is_default; /* newcomers join it */
@@ -88,7 +95,20 @@ static inline size_t room_state_pins(const struct room_state *state)
 uint64_t room_state_pin(const struct room_state *state, size_t place);
 bool room_state_has_pin(const struct room_state *state, uint64_t number);
 
-/* Does the event change the state? Those about the room do, and those that add or take a pin. */
+/* Somebody has added or removed people, or has left a private room. It is not a message. */
+struct room_note {
+    uint64_t number, seq; /* of its event */
+    int64_t at_ms;
+    bool is_removal;
+    size_t count; /* of the people; the first ones are named */
+    struct sender_id by, named[NOTE_NAMED_MAX];
+};
+
+/* Returns false after the last one. */
+bool room_state_note(const struct room_state *state, size_t place, struct room_note *note);
+
+/* Does the event change the state? Those about the room do, those that make a note, and those that
+ * add or take a pin. */
 bool room_state_follows(const struct shared *value, const struct event *event);
 
 /* Applies such an event. Takes over the reference to `before`, and returns one to the new

@@ -12,6 +12,7 @@ void report_unref(struct report *report)
 {
     if (report == NULL) return;
     if (atomic_fetch_sub_explicit(&report->references, 1, memory_order_acq_rel) != 1) return;
+    shared_unref(report->online);
     shared_unref(report->overview);
     mem_free(report);
 }

@@ -74,6 +74,7 @@ struct report {
     struct webhook_status webhooks[ENDPOINTS_MAX];
     size_t webhooks_count;
     struct push_status push;
+    struct shared *online;   /* see presence_online; the report holds a reference */
     struct shared *overview; /* made at the same moment; the report holds a reference */
     atomic_uint references;
 };

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "pages/directory.h"
 #include "pages/markup.h"
+#include "pages/person.h"
 #include "pages/room_shared.h"
 
 enum { OUTSIDERS_MAX = 10, UNREACHED_MAX = 5, TEXT_MAX = 4096 };
@@ -23,21 +24,6 @@ void belonging_close(struct belonging *belonging)
 
 /* ---- events ---- */
 
-/* The finder sends a login. A name or a mention has its person's mark (side_add_mark). */
-static const struct account *find_clicked(const struct accounts *accounts,
-                                          const struct params *params)
-{
-    const struct account *found = accounts_find_login(accounts, params_get(params, "login"));
-    struct slice wanted = params_get(params, "mark");
-    LOCAL_BUF(mark, PERSON_MARK + 8);
-    for (size_t i = 0; found == NULL && wanted.len > 0 && i < accounts_count(accounts); i++) {
-        buf_reset(&mark);
-        side_add_mark(&mark, &accounts_at(accounts, i)->id);
-        if (slice_equal(buf_slice(&mark), wanted)) found = accounts_at(accounts, i);
-    }
-    return account_is_person(found) ? found : NULL;
-}
-
 void belonging_go_to(struct live *live, struct slice room)
 {
     if (slice_equal(room, route_room(live->route))) return;
@@ -50,7 +36,7 @@ void belonging_go_to(struct live *live, struct slice room)
 void belonging_open_direct(struct live_event *event)
 {
     struct live *live = event->live;
-    const struct account *other = find_clicked(page_accounts(live->host), event->params);
+    const struct account *other = person_find(page_accounts(live->host), event->params);
     if (page_account(live) == NULL || other == NULL) return;
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_account(live), other);

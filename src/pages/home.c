@@ -21,7 +21,8 @@ struct home_room {
     struct slice id; /* "home/lobby": the sidebar has the path as its id */
     struct slice name, path, mark, when, here;
     struct slice sender, last; /* the last message; or no sender, and the description */
-    const char *sign, *kind;   /* only with accounts: see struct my_room */
+    struct html face;
+    const char *sign, *kind; /* only with accounts: see struct my_room */
 };
 
 struct home_section {
@@ -187,6 +188,7 @@ static struct home_room own_room(const struct my_room *from, const struct live *
                              .name = from->name,
                              .path = from->path,
                              .mark = from->classes,
+                             .face = from->face,
                              .sign = from->sign,
                              .kind = from->kind};
     struct room_key key = room_key_of_id(&card->id);

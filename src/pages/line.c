@@ -66,6 +66,7 @@ static bool starts_day(const struct event *event, struct zone zone)
 static bool make_day(struct line *line, int64_t now_ms, struct zone zone, struct buf *scratch)
 {
     buf_reset(scratch);
+    buf_add(scratch, line->earlier);
     markup_add(scratch, "<div class=\"day\"><span>");
     when_add_day(scratch, line->at_ms, now_ms, zone);
     markup_add(scratch, "</span></div>");
@@ -80,12 +81,14 @@ static bool make_day(struct line *line, int64_t now_ms, struct zone zone, struct
     return is_news;
 }
 
-void line_make(struct line *line, const struct event *event, struct bodies *bodies, int64_t now_ms,
-               struct zone zone, struct buf *scratch)
+void line_make(struct line *line, const struct event *event, struct bodies *bodies,
+               const struct notes *notes, int64_t now_ms, struct zone zone, struct buf *scratch)
 {
     bool is_in_room = bodies == NULL || bodies->shown_in == IN_ROOM;
     bool has_day = is_in_room && starts_day(event, zone);
-    bool is_first = has_day || bodies_begins_run(bodies, event);
+    LOCAL_BUF(between, LINE_HTML_MAX);
+    notes_add_before(&between, notes, event, zone, true);
+    bool is_first = has_day || between.len > 0 || bodies_begins_run(bodies, event);
 
     *line = (struct line){.number = event->number, .seq = event->seq, .at_ms = event->at_ms};
 
@@ -98,6 +101,9 @@ void line_make(struct line *line, const struct event *event, struct bodies *bodi
     markup_add(scratch, " c-"); /* lets the sender's page find its message (assets/box.js) */
     buf_add_hex(scratch, event->id.bytes + sizeof event->id.bytes - 4, 4);
     size_t classes_end = scratch->len;
+    if (has_day) notes_add_before(scratch, notes, event, zone, false);
+    size_t earlier_end = scratch->len;
+    buf_add(scratch, buf_slice(&between));
     if (is_first)
         add_head(scratch, event, bodies_accounts(bodies), zone, is_in_room ? 0 : now_ms);
     else
@@ -105,7 +111,8 @@ void line_make(struct line *line, const struct event *event, struct bodies *bodi
     line->bytes = mem_copy(scratch->at, scratch->len);
     line->id = part(line->bytes, 0, id_end);
     line->classes = part(line->bytes, id_end, classes_end);
-    line->head = part(line->bytes, classes_end, scratch->len);
+    line->earlier = part(line->bytes, classes_end, earlier_end);
+    line->head = part(line->bytes, earlier_end, scratch->len);
     line->top.text = line->head;
     if (has_day) make_day(line, now_ms, zone, scratch);
     buf_reset(scratch);

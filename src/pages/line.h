@@ -9,23 +9,25 @@
 #include "chat/read_model.h"
 #include "live/render.h"
 #include "pages/bodies.h"
+#include "pages/notes.h"
 
 struct line {
     struct slice id;      /* "m-1041"; beside the room "t-1041" */
     struct slice classes; /* "m first" and the sender's mark, or "m" without a head */
-    struct slice head;    /* the picture, name and time; or only the time */
+    struct slice earlier; /* notes that belong above the day line */
+    struct slice head;    /* other notes, the picture, name and time; or only the time */
     struct html top;      /* the head, and before it the day line, if there is one */
     struct html body;
     uint64_t number, seq;
     int64_t at_ms;
     char *day_bytes;       /* memory of `top`, if there is a day line */
-    char *bytes;           /* memory of `id`, `classes` and `head` */
+    char *bytes;           /* memory of the slices */
     struct shared *markup; /* memory of `body` */
 };
 
-/* `bodies` may be NULL: see bodies_get. Empties `scratch`. */
-void line_make(struct line *line, const struct event *event, struct bodies *bodies, int64_t now_ms,
-               struct zone zone, struct buf *scratch);
+/* `bodies` may be NULL: see bodies_get. So may `notes`. Empties `scratch`. */
+void line_make(struct line *line, const struct event *event, struct bodies *bodies,
+               const struct notes *notes, int64_t now_ms, struct zone zone, struct buf *scratch);
 /* Updates the name in the line's day line. Returns false if there is none, or nothing changed. */
 bool line_make_day(struct line *line, int64_t now_ms, struct zone zone, struct buf *scratch);
 void line_close(struct line *line);

@@ -9,6 +9,8 @@
 #include "chat/marker.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
+#include "pages/person.h"
+#include "pages/picture.h"
 #include "projections/lines.h"
 
 enum { SHOWN_MAX = 99, CSS_MAX = 768 * 1024, TITLE_SHOWN_MAX = 160 };
@@ -21,6 +23,14 @@ static unsigned flags_of(const struct membership *membership)
 }
 
 /* ---- the list ---- */
+
+static const struct account *find_partner(const struct live *live, struct slice people)
+{
+    const struct sender_id *ids = (const void *)people.at;
+    if (people.len != 2 * sizeof *ids) return NULL;
+    return accounts_find(page_accounts(live->host),
+                         &ids[sender_id_equal(ids, &live->session->principal.id)]);
+}
 
 void my_room_describe(struct my_room *room, const struct live *live, const struct room_card *card,
                       struct arena *arena)
@@ -35,8 +45,16 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     LOCAL_BUF(title, DIRECT_PEOPLE_MAX * (NAME_MAX_BYTES + 8));
     card_add_title(&title, card, page_accounts(live->host), &live->session->principal.id);
     room->name = arena_keep(arena, text_beginning(buf_slice(&title), TITLE_SHOWN_MAX));
-    room->sign = "sign icon i-user";
+    room->sign = card->state.people.len > sizeof(struct sender_id) ? "sign icon i-users"
+                                                                   : "sign icon i-user";
     room->kind = "";
+    room->partner = find_partner(live, card->state.people);
+    if (room->partner == NULL) return;
+    buf_reset(&title);
+    picture_add(&title, page_accounts(live->host), &room->partner->id, room->name);
+    room->face.text = arena_move(arena, &title);
+    room->sign = room->partner->is_active ? "face" : "face gone";
+    if (!room->partner->is_active) room->kind = ", deactivated";
 }
 
 /* The highest bits of a room's short id, so tags have the order of a summary's rows. */
@@ -137,21 +155,17 @@ static struct gathering gather_all(struct my_rooms *mine, const struct live *liv
 }
 
 /* Adds the login to conversations with people who have the same name. */
-static void tell_apart(struct my_room *rooms, size_t count, const struct live *live,
-                       struct arena *arena)
+static void tell_apart(struct my_room *rooms, size_t count, struct arena *arena)
 {
     struct slice before = {NULL, 0};
     char text[TITLE_SHOWN_MAX + LOGIN_MAX + 4];
     for (size_t i = 0; i < count; i++) {
-        struct slice name = rooms[i].name, people = rooms[i].card->state.people;
+        struct slice name = rooms[i].name;
         bool has_twin =
             slice_equal(name, before) || (i + 1 < count && slice_equal(name, rooms[i + 1].name));
         before = name;
-        if (!has_twin || people.len != 2 * sizeof(struct sender_id)) continue;
-        const struct sender_id *ids = (const void *)people.at;
-        const struct account *other = accounts_find(
-            page_accounts(live->host), &ids[sender_id_equal(ids, &live->session->principal.id)]);
-        if (other == NULL || other->login[0] == '\0') continue;
+        const struct account *other = rooms[i].partner;
+        if (!has_twin || other == NULL || other->login[0] == '\0') continue;
         snprintf(text, sizeof text, "%.*s @%s", (int)name.len, name.at, other->login);
         rooms[i].name = arena_keep(arena, slice_from(text));
     }
@@ -193,7 +207,7 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
         all.rooms[i].classes = classes_of(&all.rooms[i], &mine->arena);
     }
     qsort(all.rooms, all.count, sizeof *all.rooms, by_name);
-    tell_apart(all.rooms, all.count, live, &mine->arena);
+    tell_apart(all.rooms, all.count, &mine->arena);
     struct my_room *listed = arena_take(&mine->arena, (all.count + 1) * sizeof *listed);
     for (size_t part = STARRED, next = 0; part <= DIRECT; part++) {
         struct my_section section = {.rooms = all.rooms + next, .listed = listed};
@@ -224,7 +238,9 @@ static void remember_list(struct my_listing *listing, const struct my_rooms *min
 {
     const struct my_room *rooms = mine->starred.listed; /* the sections share one array */
     size_t count = (size_t)(mine->direct.listed - rooms) + mine->direct.listed_count;
+    struct my_dot *dots = mem_new_array(count + 1, sizeof *dots);
     mem_free(listing->tags);
+    mem_free(listing->dots);
     *listing = (struct my_listing){.version = summary->list_version,
                                    .tags = mem_new_array(count + 1, sizeof *listing->tags),
                                    .count = count,
@@ -235,7 +251,12 @@ static void remember_list(struct my_listing *listing, const struct my_rooms *min
         bool stands_out = membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0 &&
                           is_new(&summary->reader, room_key_of_id(&rooms[i].card->id));
         listing->tags[i] = tag_of(short_id(&rooms[i].card->id)) | (stands_out ? TAG_NEW : 0u);
+        if (rooms[i].partner != NULL && rooms[i].partner->is_active)
+            dots[listing->dots_count++] = (struct my_dot){
+                .person = rooms[i].partner->id, .tag = listing->tags[i] & ~(uint32_t)TAG_NEW};
     }
+    if (listing->dots_count > 0) listing->dots = mem_copy(dots, listing->dots_count * sizeof *dots);
+    mem_free(dots);
     qsort(listing->tags, count, sizeof *listing->tags, by_tag);
 }
 
@@ -374,6 +395,17 @@ static void count_totals(struct counting *counting)
     reader_set_title_count(live, counting->unread + mentions + replies);
 }
 
+static void add_dots(struct buf *css, struct my_listing *listing, const struct live *live)
+{
+    char mark[ROOM_MARK];
+    for (size_t i = 0; i < listing->dots_count; i++) {
+        struct my_dot *dot = &listing->dots[i];
+        dot->is_on = person_is_online(live->host, &dot->person);
+        write_mark(mark, dot->tag);
+        if (dot->is_on) buf_printf(css, ".%.*s{--on:block}", (int)sizeof mark, mark);
+    }
+}
+
 static void split_rules(struct my_rooms *mine)
 {
     struct slice rest = buf_slice(&mine->css);
@@ -416,6 +448,7 @@ void my_rooms_make(struct my_rooms *mine, struct my_listing *listing, struct liv
                                 .summary = summary,
                                 .open = is_room ? reader_room(live) : 0,
                                 .watched = watched};
+    add_dots(&mine->css, listing, live);
     count_shared_rooms(&counting, sidebar);
     count_own_rooms(&counting, listing);
     count_totals(&counting);

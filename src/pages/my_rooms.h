@@ -21,9 +21,11 @@ struct my_room {
     const struct room_card *card;
     const struct membership *membership; /* NULL if it is only open, or has mentions */
     struct slice name, path, current;
-    struct slice classes; /* the first is the one that the private style uses */
-    const char *sign;     /* the classes of the icon before its name */
-    const char *kind;     /* for screen readers */
+    struct slice classes;          /* the first is the one that the private style uses */
+    const char *sign;              /* the classes of the icon before its name */
+    struct html face;              /* in that icon, if the room is a conversation with one person */
+    const struct account *partner; /* that person, or NULL */
+    const char *kind;              /* for screen readers */
     unsigned section;
     bool is_older; /* a conversation that only the home page lists */
 };
@@ -35,10 +37,17 @@ struct my_section {
     size_t listed_count;          /* may be RENDER_UNCHANGED, except on the home page */
 };
 
-struct my_listing {   /* what a page remembers of the list that it has sent; begins as zeros */
-    uint64_t version; /* see struct my_summary */
-    uint32_t *tags;   /* of its rooms, in rising order: see tag_of; owned */
-    size_t count;
+struct my_dot { /* of a listed conversation with one person */
+    struct sender_id person;
+    uint32_t tag;
+    bool is_on; /* as last rendered */
+};
+
+struct my_listing {      /* what a page remembers of the list that it has sent; begins as zeros */
+    uint64_t version;    /* see struct my_summary */
+    uint32_t *tags;      /* of its rooms, in rising order: see tag_of; owned */
+    struct my_dot *dots; /* owned */
+    size_t count, dots_count;
     bool has_starred, has_older;
 };
 

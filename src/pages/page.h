@@ -38,6 +38,7 @@ struct reader { /* live->reader: survives a change of rooms */
     bool behind;         /* the page was opened before this node had applied event `seen` */
     bool is_panel_stale; /* `thread` or the pins have changed; PAGE_LISTS follows */
     uint64_t thread;     /* the page shows this thread, or 0; the page sets it */
+    bool has_told_zone;  /* see person.h */
     /* ---- for unread.c ---- */
     bool looks;
     bool keeps_unread; /* has marked the open room as unread */
@@ -123,6 +124,7 @@ struct page_host {
     void (*typing)(void *owner, struct live *live);
     /* Somebody begins or ends to use the page, so pushes can wait. May be NULL. */
     void (*active)(void *owner, struct live *live, bool is_active);
+    bool (*is_online)(void *owner, const struct sender_id *id); /* may be NULL */
 
     /* ---- read markers: see page_read, page_mark and page_read_up_to ---- */
     void (*read)(void *owner, struct live *live, uint64_t position);

@@ -122,7 +122,8 @@ void room_shared_set_state(void *shared, struct shared *state);
  *
  * room_shared_recent adds the first messages of a new model. */
 void room_shared_recent(void *shared, const struct recent_messages *recent, int64_t now_ms);
-/* Returns true if the sender was shown as typing. Then use topic_broadcast, not only the stream. */
+/* Returns true if the sender was shown as typing, or notes were below the last message. Then use
+ * topic_broadcast, not only the stream. */
 bool room_shared_add(void *shared, const struct message *message, int64_t now_ms);
 void room_shared_fresh(void *shared);
 /* Renders a message again that has changed, and sets the stream's list to it. Then call

@@ -21,6 +21,7 @@
 #include "pages/belonging.h"
 #include "pages/missed.h"
 #include "pages/panel.h"
+#include "pages/person.h"
 #include "pages/room_shared.h"
 #include "pages/thread_marks.h"
 #include "pages/visitor.h"
@@ -44,6 +45,7 @@ struct chat_model {
     struct missed missed;
     struct belonging belonging;
     struct panel *panel;    /* NULL while it is closed */
+    struct sender_id *card; /* whose card is open, or NULL */
     uint64_t awaited;       /* newest message that the page showed before, if this node lacked it */
     int64_t moved_until_ms; /* wall clock; until then the page says that it moved; 0 = never */
     int64_t loud_at_ms;     /* wall clock; then screen readers announce messages again; 0 = never */
@@ -171,6 +173,7 @@ static void chat_unmount(struct live *live, void *page)
     belonging_close(&model->belonging);
     if (model->panel != NULL) panel_close(model->panel);
     mem_free(model->panel);
+    mem_free(model->card);
     mem_free(model->hint);
     mem_free(model->draft);
     room_shared_free(model->history);
@@ -397,6 +400,27 @@ static void leave_outside(struct live_event *event)
     belonging_close(&model->belonging);
 }
 
+static void close_card(struct live_event *event)
+{
+    struct chat_model *model = event->page;
+    mem_free(model->card);
+    model->card = NULL;
+}
+
+static void open_card(struct live_event *event)
+{
+    struct chat_model *model = event->page;
+    const struct account *person = person_find(page_accounts(event->live->host), event->params);
+    close_card(event);
+    if (person != NULL) model->card = mem_copy(&person->id, sizeof person->id);
+}
+
+static void open_direct(struct live_event *event)
+{
+    close_card(event);
+    belonging_open_direct(event);
+}
+
 static const struct field seen_fields[] = {
     {"number", .type = FIELD_NUMBER, .is_required = true},
     {"keeps_unread", .type = FIELD_FLAG},
@@ -421,7 +445,10 @@ static const struct page_event events[] = {
     {"set_name", .handle = visitor_set_name},
     {"join", .action = &action_add_members},
     {"notify", .handle = belonging_notify, .fields = notify_fields},
-    {"direct", .handle = belonging_open_direct},
+    {"person", .handle = open_card},
+    {"close_card", .handle = close_card},
+    {"zone", .handle = person_take_zone},
+    {"direct", .handle = open_direct},
     {"add_outsiders", .handle = add_outsiders},
     {"leave_outside", .handle = leave_outside},
     {0},
@@ -431,6 +458,7 @@ static const struct page_event events[] = {
 
 static void on_done(struct live *live, struct chat_model *model, const struct page_info *info)
 {
+    if (info->action == &action_set_notifications) return; /* the reader has not asked for it */
     if (info->outcome->status != 0) {
         show_failure(model, info->outcome);
         return;
@@ -529,7 +557,8 @@ struct room_page { /* the template's fields, for a single rendering */
     struct panel panel;
     struct slice earlier_replies, later_replies;
     const char *following, *not_following; /* "true" and "false"; NULL without a Follow switch */
-    bool may_reply;
+    struct person_card card;
+    bool may_reply, has_new_zone;
     uint64_t line, missed, page_from, page_to;
     bool at_start, may_write;
     char nonce_text[COMMAND_ID_TEXT];
@@ -692,6 +721,8 @@ static void fill(struct room_page *view, const struct chat_model *model,
     if (model->panel != NULL) fill_following(view, model->panel, model->visitor.live);
     fill_back(view, model->visitor.live->route);
     fill_strip(view, model);
+    person_fill_card(&view->card, model->visitor.live, model->card, &view->v.mine.arena);
+    view->has_new_zone = person_has_new_zone(model->visitor.live);
 }
 
 static void chat_view_render(struct render *r, const void *page, const void *shared)

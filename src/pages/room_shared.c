@@ -26,6 +26,7 @@ void *room_shared_new(const struct shared_options *options)
     shared->pins_path = slice_make(shared->path_bytes, path.len);
     sidebar_init(&shared->sidebar, slice_first(shared->pins_path, path_len), shared->room);
     buf_init(&shared->kept_text, KEPT_MAX);
+    buf_init(&shared->notes_text, LINE_HTML_MAX);
     buf_init(&shared->scratch, LINE_HTML_MAX);
     return shared;
 }
@@ -47,6 +48,7 @@ void room_shared_free(void *shared_at)
     mem_free(shared->lines);
     sidebar_close(&shared->sidebar);
     buf_close(&shared->kept_text);
+    buf_close(&shared->notes_text);
     buf_close(&shared->scratch);
     mem_free(shared);
 }
@@ -78,6 +80,16 @@ bool room_shared_lists(void *shared_at, struct lists *lists)
     return update_about(shared) || is_news;
 }
 
+static void update_notes(struct room_shared *shared)
+{
+    buf_reset(&shared->notes_text);
+    if (!shared->has_later)
+        notes_add_after(
+            &shared->notes_text, &(struct notes){&shared->state, bodies_accounts(shared->bodies)},
+            shared->lines_count > 0 ? shared->lines[shared->lines_count - 1].number : 0);
+    shared->notes.text = buf_slice(&shared->notes_text);
+}
+
 void room_shared_set_state(void *shared_at, struct shared *state)
 {
     struct room_shared *shared = shared_at;
@@ -86,6 +98,7 @@ void room_shared_set_state(void *shared_at, struct shared *state)
     shared->state = room_state_read(shared_slice_or_empty(state));
     shared->pins = room_state_pins(&shared->state);
     update_about(shared);
+    update_notes(shared);
     shared_unref(before);
 }
 
@@ -105,7 +118,8 @@ static void make_line(struct room_shared *shared, struct line *line, const struc
     struct event shown = *event;
     if (event->seq == shared->state.gone_seq + 1) shown.previous_at_ms = 0;
     if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
-    line_make(line, &shown, shared->bodies, now_ms, shared->zone, &shared->scratch);
+    struct notes notes = {&shared->state, bodies_accounts(shared->bodies)};
+    line_make(line, &shown, shared->bodies, &notes, now_ms, shared->zone, &shared->scratch);
     buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
 }
 
@@ -129,7 +143,9 @@ bool room_shared_add(void *shared_at, const struct message *message, int64_t now
     shared->newest = event->number;
     shared->seq = event->seq;
     show_newest(shared);
-    return sidebar_said(&shared->sidebar, &message->event.sender_id);
+    bool had_notes = shared->notes_text.len > 0;
+    if (had_notes) update_notes(shared);
+    return sidebar_said(&shared->sidebar, &message->event.sender_id) || had_notes;
 }
 
 void room_shared_fresh(void *shared_at)
@@ -218,6 +234,7 @@ void room_shared_place(void *shared_at, const struct message *messages, size_t c
 void room_shared_reach_end(struct room_shared *shared)
 {
     shared->has_later = false;
+    update_notes(shared);
 }
 
 struct room_shared *room_shared_history(const struct room_shared *shared, struct zone zone,
@@ -229,9 +246,11 @@ struct room_shared *room_shared_history(const struct room_shared *shared, struct
         .room = shared->room, .zone = zone, .ui_title = shared->ui_title, .bodies = &older});
     history->sidebar.overview = shared->sidebar.overview;
     history->state.gone_seq = shared->state.gone_seq;
+    history->state.notes = shared->state.notes;
     for (size_t i = 0; i < messages_count && messages[i].event.seq > shared->state.gone_seq; i++)
         add_line(history, &messages[i].event, now_ms);
     history->bodies = NULL;
+    history->state.notes = slice_of("");
     history->sidebar.overview = NULL;
     history->messages = history->lines;
     history->messages_count = history->lines_count;

@@ -23,7 +23,8 @@ struct room_shared {
     uint64_t pins;
     struct slice pins_path; /* begins with the room's path */
     uint32_t retention_s;   /* that applies here; 0 until it is known */
-    struct buf kept_text;
+    struct buf kept_text, notes_text;
+    struct html notes; /* those after the last message */
     struct slice kept; /* "Kept for 30 days", or empty */
     char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX + sizeof "/pins"];
     struct zone zone;

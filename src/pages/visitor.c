@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "pages/person.h"
 
 enum { OWN_RULES_MAX = 1024 };
 
@@ -24,6 +25,7 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
 void visitor_unmount(struct visitor *visitor)
 {
     mem_free(visitor->listing->tags);
+    mem_free(visitor->listing->dots);
     mem_free(visitor->listing);
     mem_free(visitor->csrf);
     mem_free(visitor->name);
@@ -155,6 +157,15 @@ void visitor_add_count(struct buf *title, const struct visitor *visitor)
 }
 
 /* ---- a page whose model begins with a struct visitor ---- */
+
+bool visitor_has_new_dots(const struct live *live)
+{
+    const struct my_listing *listing = ((const struct visitor *)live->page)->listing;
+    for (size_t i = 0; i < listing->dots_count; i++)
+        if (listing->dots[i].is_on != person_is_online(live->host, &listing->dots[i].person))
+            return true;
+    return false;
+}
 
 void visitor_page_mount(struct live *live, void *page)
 {

@@ -68,6 +68,10 @@ void visitor_view_close(struct visitor_view *view);
 /* Adds "(3) " with the number of unread messages in the last view, or nothing. */
 void visitor_add_count(struct buf *title, const struct visitor *visitor);
 
+/* Has somebody in the sidebar come or gone since the last rendering? Every page's model begins with
+ * a struct visitor. */
+bool visitor_has_new_dots(const struct live *live);
+
 /* For struct view, if the page's model begins with a struct visitor. The event is "read_all". */
 void visitor_page_mount(struct live *live, void *page);
 void visitor_page_unmount(struct live *live, void *page);

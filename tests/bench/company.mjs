@@ -15,7 +15,7 @@ const { Cluster, program } = await import('../lib/cluster.mjs');
 const { Page, Socket, topic } = await import('../lib/phoenix.mjs');
 
 const options = ['--http-max-per-address', '0', '--http-max-connections', '20000', '--http-threads', '1', '--chat-rate', '0'];
-const MESSAGES_EACH = 500, RATE = 14, TRAFFIC_S = 21, ACTS = 4, THREAD = 55;
+const MESSAGES_EACH = 500, RATE = 14, TRAFFIC_S = 21, VISITS = 2, AWAY_MS = 8000, ACTS = 4, THREAD = 55;
 const SETTLE_MS = 3500; // counts and read markers follow within three seconds
 
 /* ---- measuring ---- */
@@ -119,6 +119,22 @@ async function costs(cluster, company, cookies, as) {
   };
 }
 
+/* Everyday traffic while pages close and open. Either their people go offline meanwhile, or these
+ * are second pages. So only presence differs. */
+async function visits(cluster, company, as, { sockets, open }) {
+  const second = person => open(person).then(socket => pause(AWAY_MS).then(() => socket.cut()));
+  const only = async person => {
+    await sockets[person].cut();
+    await pause(AWAY_MS);
+    sockets[person] = await open(person);
+  };
+  const cost = async visit => 100 * (await busy(cluster.nodes[0], () => Promise.all([
+    everydayTraffic(cluster, company, as),
+    ...Array.from({ length: VISITS * TRAFFIC_S }, (_, i) => pause(1000 * i / VISITS).then(() => visit(i))),
+  ]))).share;
+  return { staying: await cost(second), coming: await cost(only) };
+}
+
 async function sizes(node, cookies, as) {
   const write = more => as(1, 'POST', 'rooms/general/messages', { text: 'a short reply', ...more }), { number: thread } = await write();
   for (let i = 0; i < THREAD; i++) await write({ thread });
@@ -134,13 +150,14 @@ async function openPages(node, company, cookies) {
   const { zipf } = randomFrom(4), joined = cookies.map(() => []), sockets = [];
   for (const { name, members } of company.rooms) for (const person of members) joined[person].push(name);
   const shown = joined.map(names => names[zipf(names.length)]);
+  const open = person => openPage(node, cookies[person], `/${shown[person]}`);
   const memoryOfEach = async areFirst => {
     const people = [...shown.keys()].filter(person => (shown.indexOf(shown[person]) === person) === areFirst), before = memoryOf(node);
-    sockets.push(...await forEachNumber(people.length, i => openPage(node, cookies[people[i]], `/${shown[people[i]]}`)));
+    await forEachNumber(people.length, async i => { sockets[people[i]] = await open(people[i]); });
     await calm(node);
     return (memoryOf(node) - before) / people.length;
   };
-  return { room: await memoryOfEach(true), page: await memoryOfEach(false), sockets };
+  return { room: await memoryOfEach(true), page: await memoryOfEach(false), sockets, open };
 }
 
 async function run(cluster, company, people, release) {
@@ -156,8 +173,9 @@ async function run(cluster, company, people, release) {
   const ready = await timeToReady(node), { projected, events } = (await node.status()).chat;
   if (projected < events) throw new Error('the node was ready before its counts');
   await calm(node);
-  const memory = memoryOf(node) / 1e6, { sockets, ...opened } = await openPages(node, company, cookies);
-  const figures = { empty, ready, memory, ...opened, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as) };
+  const memory = memoryOf(node) / 1e6, { sockets, open, ...opened } = await openPages(node, company, cookies);
+  const figures = { empty, ready, memory, ...opened, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as),
+    ...await visits(cluster, company, as, { sockets, open }) };
   if (!sockets.every(socket => socket.isOpen)) throw new Error('the pages did not stay open');
   await node.kill();
   return figures;
@@ -193,7 +211,8 @@ async function prepare(cluster, company, people, messages, [before, now]) {
 
 const rows = {
   reaction: 'a reaction, ms of CPU', conversation: 'a new conversation, ms of CPU', message: 'a message to everybody, ms of CPU',
-  traffic: `${RATE} everyday messages a second, % of a core`, idle: 'nothing happens, % of a core', reply: `a reply in an open thread of ${THREAD}, bytes`,
+  traffic: `${RATE} everyday messages a second, % of a core`, staying: `  with ${VISITS} second pages a second`,
+  coming: `  with ${VISITS} people a second who go and come`, idle: 'nothing happens, % of a core', reply: `a reply in an open thread of ${THREAD}, bytes`,
   change: 'a change of room, bytes', page: 'memory of an idle page, bytes', room: 'memory of an open room, bytes',
   memory: 'memory without pages, MB', ready: 'ready after a start, ms', empty: 'the same for an empty node, ms',
 };

@@ -339,6 +339,7 @@ describe('a cluster answers as described', () => {
     await kari('PATCH /api/me', 200, { body: { name: 'Kari N.' } });
     await kari('PUT /api/me/picture', 200, { body: { upload: (await uploadFile(one, 'me.png', png(8, 8), session)).upload } });
     await kari('DELETE /api/me/picture', 200);
+    await kari('PUT /api/me/status', 200, { body: { text: 'At lunch', expires_in: 60 } });
     await operator('DELETE /api/accounts/{login}/picture', 200);
     await kari('POST /api/me/token', 201);
     await kari('DELETE /api/me/token', 200);

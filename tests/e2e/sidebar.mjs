@@ -118,9 +118,10 @@ describe('with accounts', () => {
     assert.doesNotMatch(await kari.page.content(), /Board|the budget/);
   });
 
-  test('a click on a name opens a direct conversation, whose messages count as mentions', limit, async () => {
+  test('a name leads to a direct conversation, whose messages count as mentions', limit, async () => {
     await enter(ola, 'lobby');
     await ola.page.locator('#messages .who', { hasText: 'Kari N' }).click();
+    await ola.page.locator('#card').getByText('Message').click();
     await heading(ola, 'Kari N');
     await ola.say('lunch?');
     await shows(phone, '*Mentions @1 | Rooms | lobby | Direct messages | *Ola H @1');
@@ -236,12 +237,14 @@ describe('with accounts', () => {
       for (const login of ['known', 'stranger']) await operate(cluster, change.replace('LOGIN', login), {});
       await cluster.level();
       await kari.open(`${cluster.nodes[1].url}/leavers`);
-      const count = kari.events('direct').length;
+      const card = kari.page.locator('#card');
       await click('stranger');
-      await kari.answer('direct', count + 1);
-      await kari.drawn();
-      assert.equal(await kari.hint, change.startsWith('POST') ? "The account 'stranger' is deactivated." : '');
+      await card.getByText('Deactivated').waitFor();
+      assert.equal(await card.getByText('Message').count(), 0);
+      await card.getByLabel('Close').click();
+      await card.waitFor({ state: 'detached' });
       await click('known');
+      await card.getByText('Message').click();
       await until('the conversation is open', async () => await kari.path() === `/${room}`);
     }
   });

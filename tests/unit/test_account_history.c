@@ -60,6 +60,7 @@ static const char *some_body(const struct fixture *fixture, enum event_kind kind
     case EVENT_RESET_LINK_MADE: return reset_body(fixture, team_ms + DAY_IN_MS);
     case EVENT_SESSION_RENEWED:
     case EVENT_CREDENTIAL_ENDED: return body_of("%" PRIu64, some_credential(account));
+    case EVENT_STATUS_SET: return body_of("%u text%zu", draw(2), fixture->count);
     case EVENT_NOTIFICATIONS_SET: return body_of("%u 420 hide Asia/Tokyo", draw(DAY_MINUTES));
     case EVENT_PUSH_KEY_MADE: return body_of("%064u", 1 + draw(1000));
     case EVENT_PUSH_SUBSCRIBED: return subscription_body(some_credential(account));
@@ -191,6 +192,7 @@ static bool is_replaced(const struct chat *chat, const struct event *event)
         return room_is_private(event->room) &&
                catalog_find(chat->catalog, event->room)->state.title_number != event->number;
     case EVENT_NAME_SET: return account->name_number != event->number;
+    case EVENT_STATUS_SET: return account->status_number != event->number;
     case EVENT_PICTURE_SET: return account->picture_number != event->number;
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED: return account->proof_number != event->number;
@@ -302,6 +304,9 @@ static void the_stored_form_has_every_member(void **state)
     account->created_ms = account->signed_in_ms = account->reset_ms = AT_MS_MAX;
     account->invitation = account->login_number = account->name_number = UINT64_MAX;
     account->proof_number = account->picture_number = credential->number = UINT64_MAX;
+    account->status_number = UINT64_MAX;
+    account->status_ends_ms = AT_MS_MAX;
+    memset(account->status, 's', PERSON_STATUS_MAX);
     memset(account->login, 'l', LOGIN_MAX);
     memset(account->name, 'n', NAME_MAX_BYTES);
     memset(account->proof, 'p', PASSWORD_HASH_MAX);

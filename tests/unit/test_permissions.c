@@ -49,6 +49,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_TOKEN_SET, MEMBER, ""},
                  {EVENT_LOGIN_SET, MEMBER, ""},
                  {EVENT_NAME_SET, MEMBER, ""},
+                 {EVENT_STATUS_SET, MEMBER, ""},
                  {EVENT_PICTURE_SET, MEMBER, ""},
                  {EVENT_NOTIFICATIONS_SET, MEMBER, ""},
                  {EVENT_PUSH_KEY_MADE, OPERATOR, ""},

@@ -7,6 +7,7 @@
 #include "api/accounts/lists.h"
 #include "api/admin_api.h"
 #include "api/input.h"
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
@@ -31,6 +32,10 @@ static void add_person(struct buf *out, const struct account *account)
         json_add_key(out, "picture");
         buf_printf(out, "\"/api/pictures/%" PRIu64 "/0\"", account->picture_number);
     }
+    struct slice status = account_status(account, clock_wall_ms());
+    if (status.len > 0) json_add_text(out, "status", status);
+    if (status.len > 0 && account->status_ends_ms != 0)
+        json_add_time(out, "status_expires_at", account->status_ends_ms);
     if (account->signed_in_ms != 0) json_add_time(out, "signed_in_at", account->signed_in_ms);
     if (account_is_unclaimed(account)) json_add_bool(out, "unclaimed", true);
     if (account->reset_ms != 0) json_add_time(out, "reset_at", account->reset_ms);

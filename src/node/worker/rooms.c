@@ -402,11 +402,11 @@ static void send_some(struct rooms *rooms, const struct room *room, size_t place
     int64_t wall_ms = clock_wall_ms();
     size_t end =
         place + PAGE_MESSAGES < room->recent.count ? place + PAGE_MESSAGES : room->recent.count;
-    bool ends_typing = false;
+    bool changes_more = false;
     for (; place < end; place++)
-        ends_typing |= room_shared_add(topic->shared, recent_at(&room->recent, place), wall_ms);
+        changes_more |= room_shared_add(topic->shared, recent_at(&room->recent, place), wall_ms);
     room_shared_fresh(topic->shared);
-    if (ends_typing)
+    if (changes_more)
         topic_broadcast(topic, rooms->host, &rooms->scratch);
     else
         topic_broadcast_stream(topic, rooms->host, &rooms->scratch);

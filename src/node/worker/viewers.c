@@ -1,5 +1,7 @@
 #include "node/worker/viewers.h"
 
+#include <stdlib.h>
+
 #include <utlist.h>
 
 #include "base/clock.h"
@@ -14,6 +16,7 @@
 #include "node/worker/sessions.h"
 #include "node/worker/summaries.h"
 #include "pages/pages.h"
+#include "pages/visitor.h"
 
 struct viewer {
     uint64_t id;
@@ -31,6 +34,7 @@ struct viewer {
     struct reading reading;
     struct watcher watcher;
     uint64_t lists;             /* viewers->lists when it was last told */
+    uint64_t online;            /* and viewers->online */
     uint64_t texts;             /* the projections' number then */
     struct viewer *next, *prev; /* in viewers->all */
     struct viewer *next_queued, *prev_queued;
@@ -46,6 +50,7 @@ struct viewers {
     bool tells_again;       /* the lists have changed again: start over afterwards */
     uint64_t counted_ms;    /* loop time of the last viewers_counts */
     uint64_t lists;         /* counts the calls of viewers_lists */
+    uint64_t online;        /* counts the calls of viewers_online */
     uint64_t retractions;   /* their count in the last overview */
     uint64_t texts;         /* no text was edited or removed after this event */
     struct summaries summaries;
@@ -105,7 +110,8 @@ static void opened(struct viewer *viewer)
 {
     uint64_t before_ns = clock_ns();
     struct viewers *viewers = viewer->viewers;
-    if (shows_room(viewer) && viewer->live->session->principal.name_len > 0) {
+    if (shows_room(viewer) ? viewer->live->session->principal.name_len > 0
+                           : page_account(viewer->live) != NULL) {
         viewer->is_present = true;
         tell_presence(viewer, PRESENCE_ENTER);
     }
@@ -230,6 +236,9 @@ static void send_lists(struct viewers *viewers)
         notices_tell_followed(viewer->live, viewers->thread->overview);
         summaries_follow(&viewers->summaries, &viewer->watcher, false);
         if (has_other_news(viewer)) page_markers_refresh(&viewers->markers, &viewer->reading);
+        if (viewer->online != viewers->online && visitor_has_new_dots(viewer->live))
+            page_markers_recount(&viewers->markers, &viewer->reading);
+        viewer->online = viewers->online;
         viewer->lists = viewers->lists;
         viewer->texts = viewers->thread->projections.number;
         told += viewer->reading.is_due;
@@ -386,6 +395,13 @@ static void host_active(void *owner, struct live *live, bool is_active)
     tell_presence(viewer, is_active ? PRESENCE_ACTIVE : PRESENCE_IDLE);
 }
 
+static bool host_is_online(void *owner, const struct sender_id *id)
+{
+    const struct report *report = ((const struct web_thread *)owner)->report;
+    return report != NULL && bsearch(id, report->online->bytes, report->online->len / sizeof *id,
+                                     sizeof *id, id_compare) != NULL;
+}
+
 static void host_mark(void *owner, const struct live *live, const struct room_key *room,
                       uint64_t position)
 {
@@ -466,6 +482,11 @@ void viewers_lists(struct viewers *viewers)
     viewers_counts(viewers);
 }
 
+void viewers_online(struct viewers *viewers)
+{
+    viewers->online++;
+}
+
 void viewers_catalog(struct viewers *viewers)
 {
     if (summaries_take_catalog(&viewers->summaries)) viewers_counts(viewers);
@@ -517,6 +538,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .release = sessions_release,
                                        .typing = host_typing,
                                        .active = host_active,
+                                       .is_online = host_is_online,
                                        .read = host_read,
                                        .summary = host_summary,
                                        .mark = host_mark,

@@ -94,8 +94,10 @@ static void take_report(struct web_thread *thread, struct report *report)
     const struct overview *new = overview_of(report->overview);
     thread->has_new_health |= before == NULL || new->health != thread->overview->health ||
                               new->behind != thread->overview->behind;
-    thread->has_news |=
-        before == NULL || thread->has_new_health || new->number != thread->overview->number;
+    bool has_new_dots = before != NULL && new->has_accounts && report->online != before->online;
+    if (has_new_dots) viewers_online(thread->viewers);
+    thread->has_news |= before == NULL || thread->has_new_health || has_new_dots ||
+                        new->number != thread->overview->number;
     if (before != NULL) check_kept_rooms(thread, &new->retractions);
     thread->report = report;
     thread->overview = new;

@@ -1,0 +1,18 @@
+// People's cards, and the sign of a draft in the sidebar.
+import { hooks, person, push, store } from "./app.js";
+import { People } from "./people.js";
+import { links } from "./setup_links.js";
+
+const people = new People(who => links.run(() => push("person", who, () => {})));
+hooks.afterPatch.push(() => people.returnFocus());
+
+// Only the browser knows the drafts. A rule marks their rooms' rows, whenever those are rendered.
+const sheet = new CSSStyleSheet();
+document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
+function markDrafts() {
+  const rooms = store.keys(`${person} draft `).map(key => key.split(/[ #]/)[3]);
+  const rows = rooms.map(room => `a[href="${CSS.escape(room)}"]`);
+  sheet.replaceSync(rows.length ? `${rows.join()}{--draft:"Draft"}` : "");
+}
+hooks.start.push(markDrafts);
+for (const type of ["phx:navigate", "storage"]) addEventListener(type, markDrafts);

@@ -1,0 +1,18 @@
+/* The quiet lines of a room: "Kari added Ola and Per." They come from the room's state (room.h),
+ * and are at the top of the next message, or below the last one. Pure. */
+#pragma once
+#include "base/zone.h"
+#include "chat/accounts.h"
+#include "chat/room.h"
+
+struct notes {
+    const struct room_state *state;
+    const struct accounts *accounts;
+};
+
+/* Appends the notes between this message and the one that the room shows before it: either those of
+ * the message's own day, or those of earlier days. `notes` may be NULL. */
+void notes_add_before(struct buf *out, const struct notes *notes, const struct event *message,
+                      struct zone zone, bool of_its_day);
+/* Appends the notes after the event `number`. */
+void notes_add_after(struct buf *out, const struct notes *notes, uint64_t number);

@@ -1,0 +1,34 @@
+/* A person on a page: their face, whether they are online, and their card.
+ *
+ * Somebody is online while they have any page open. That says nothing about their rooms.
+ */
+#pragma once
+#include "live/render.h"
+#include "pages/page.h"
+
+/* The template's fields: person_card.heex. */
+struct person_card {
+    struct html face;
+    struct slice name, login, status, local_time;
+    struct slice local_date; /* without a zone, so that a script formats it as it is */
+    struct slice mark;       /* an erased person has no login */
+    const char *state;       /* "Online", "Offline" or "Deactivated"; NULL if no card is open */
+    bool is_admin, is_own, may_message;
+};
+
+bool person_is_online(const struct live_host *host, const struct sender_id *id);
+/* Appends the picture in a <span class="face">, which has the class "online" or "gone". */
+void person_add_face(struct buf *out, const struct live_host *host, const struct account *account);
+/* Finds the person by the field "login", or by "mark" (side_add_mark). Else returns NULL. */
+const struct account *person_find(const struct accounts *accounts, const struct params *params);
+
+/* `id` may be NULL. */
+void person_fill_card(struct person_card *card, const struct live *live, const struct sender_id *id,
+                      struct arena *arena);
+
+/* A card's local time needs its person's time zone. That follows their browser, unless they have
+ * quiet hours, which would move with it. It does so once for each join, because two browsers in
+ * different zones would else correct each other for ever. */
+bool person_has_new_zone(const struct live *live);
+/* Handles the event "zone". */
+void person_take_zone(struct live_event *event);
