@@ -5,7 +5,6 @@ import { rare } from "./rare.js";
 
 export class Paste {
   static PATIENCE_MS = 5000; // for the script that converts
-  static UNDO_MAX = 8000; // characters; longer text is inserted without undo, for speed
 
   /** @param {(sentence: string) => void} tell */
   constructor(tell) {
@@ -30,34 +29,14 @@ export class Paste {
   /** @param {HTMLTextAreaElement} area @param {number} start  of the text that was just pasted
    * @param {string} html @param {string} plain */
   static async convert(area, start, html, plain) {
-    const end = area.selectionEnd, pasted = area.value.slice(0, end), path = location.pathname;
+    const before = area.value.slice(0, area.selectionEnd), path = location.pathname;
     /** @type {typeof import("./rare_paste.js")} */
-    const { convert } = await new Promise((resolve, reject) => {
+    const { replacePasted } = await new Promise((resolve, reject) => {
       // A command cannot run while the browser's own is under way.
       setTimeout(() => rare("paste").then(resolve));
       setTimeout(reject, Paste.PATIENCE_MS);
     });
-    let text = convert(html, plain);
-    if (!text) return;
-    const { value, selectionStart, selectionEnd } = area;
-    if (!area.isConnected || path !== location.pathname || !value.startsWith(pasted)) {
-      throw new Error("the text has changed");
-    }
-    // Lists, quotes and code need lines of their own. Other text keeps the blanks around it.
-    const own = pasted.slice(start), lines = text.split("\n"), BLOCK = /^(```| *(-|>|\d+\.) )/;
-    const isAtStart = !start || value[start - 1] === "\n";
-    if (BLOCK.test(text)) text = (isAtStart ? "" : "\n") + text;
-    else if (own.startsWith(" ") && !text.startsWith(" ")) text = ` ${text}`;
-    if (BLOCK.test(lines.at(-1) ?? "")) text += value[end] === "\n" ? "" : "\n";
-    else if (/\s$/.test(own)) text += own.at(-1);
-    if (text === own) return;
-    if (document.activeElement === area && text.length <= Paste.UNDO_MAX) {
-      Format.replace(area, start, end, text, "", "");
-    } else {
-      area.setRangeText(text, start, end);
-      area.dispatchEvent(new Event("input", { bubbles: true }));
-    }
-    const moved = (/** @type {number} */ at) => at < end ? at : at + text.length - own.length;
-    area.setSelectionRange(moved(selectionStart), moved(selectionEnd));
+    if (path !== location.pathname) throw new Error("another room is open");
+    replacePasted(area, before, start, html, plain);
   }
 }

@@ -1,5 +1,6 @@
 // Turns formatted text and spreadsheet cells from the clipboard into the marks of docs/markup.md.
 // The HTML is parsed in a document of its own, which runs no scripts and loads nothing.
+import { Format } from "./format.js";
 
 /**
  * @typedef {object} Look
@@ -16,6 +17,7 @@
 const HTML_MAX = 2_000_000; // characters
 const TABLE_MAX = 200_000;  // characters with their padding
 const DEPTH_MAX = 200;      // nested elements
+const UNDO_MAX = 8000;      // characters; longer text is inserted without undo, for speed
 const FENCE = "```";
 const BLOCKS = "p, div, li, ul, ol, dl, dt, dd, tr, table, pre, blockquote, section, article, " +
   "header, footer, figure, hr, h1, h2, h3, h4, h5, h6";
@@ -322,7 +324,33 @@ function fromHtml(html) {
 
 /** Returns the text with marks, or undefined if the plain text says as much.
  * Throws a RangeError if it is too large. @param {string} html @param {string} plain */
-export function convert(html, plain) {
+function convert(html, plain) {
   if (html.length > HTML_MAX) throw new RangeError("too long");
   return ((html ? fromHtml(html) : undefined) ?? fromTabs(plain)) || undefined;
+}
+
+/** Replaces the plain text that the browser has pasted. Throws if that is not possible.
+ * @param {HTMLTextAreaElement} area @param {string} before  its text up to the end of the paste
+ * @param {number} start  of the paste @param {string} html @param {string} plain */
+export function replacePasted(area, before, start, html, plain) {
+  let text = convert(html, plain);
+  if (!text) return;
+  const { value, selectionStart, selectionEnd } = area, end = before.length;
+  if (!area.isConnected || !value.startsWith(before)) throw new Error("the text has changed");
+  // Lists, quotes and code need lines of their own. Other text keeps the blanks around it.
+  const own = before.slice(start), lines = text.split("\n"), BLOCK = /^(```| *(-|>|\d+\.) )/;
+  const isAtStart = !start || value[start - 1] === "\n";
+  if (BLOCK.test(text)) text = (isAtStart ? "" : "\n") + text;
+  else if (own.startsWith(" ") && !text.startsWith(" ")) text = ` ${text}`;
+  if (BLOCK.test(lines.at(-1) ?? "")) text += value[end] === "\n" ? "" : "\n";
+  else if (/\s$/.test(own)) text += own.at(-1);
+  if (text === own) return;
+  if (document.activeElement === area && text.length <= UNDO_MAX) {
+    Format.replace(area, start, end, text, "", "");
+  } else {
+    area.setRangeText(text, start, end);
+    area.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+  const moved = (/** @type {number} */ at) => at < end ? at : at + text.length - own.length;
+  area.setSelectionRange(moved(selectionStart), moved(selectionEnd));
 }
