@@ -351,19 +351,19 @@ static const struct field change_fields[] = {
 const struct action action_create_room = {
     .access = ACTION_PERSON,
     .fields = FIELDS({.name = "name"}, {"private", .type = FIELD_FLAG},
-                     {"members", .type = FIELD_LIST}, {.name = "people"}),
+                     {"members", .type = FIELD_LIST}, {"people", .is_form_only = true}),
     .manages_rooms = true,
     .plan = plan_create};
 const struct action action_open_direct = {
     .access = ACTION_PERSON,
-    .fields = FIELDS({"with", .type = FIELD_LIST}, {.name = "people"}),
+    .fields = FIELDS({"with", .type = FIELD_LIST}, {"people", .is_form_only = true}),
     .target = "members",
     .manages_rooms = true,
     .plan = plan_direct};
 const struct action action_change_room = {
     .access = ACTION_PERSON, .fields = change_fields, .manages_rooms = true, .plan = plan_change};
 const struct action action_add_members = {.access = ACTION_PERSON,
-                                          .fields = FIELDS({.name = "people"}),
+                                          .fields = FIELDS({"people", .is_form_only = true}),
                                           .target = "members",
                                           .manages_rooms = true,
                                           .plan = plan_add_members};

@@ -35,9 +35,15 @@ static bool is_end(const struct field *field)
     return field == NULL || field->name == NULL;
 }
 
+/* Is it the end of the fields that JSON and queries may have? */
+static bool is_api_end(const struct field *field)
+{
+    return is_end(field) || field->is_form_only;
+}
+
 static const struct field *find_field(const struct field *fields, struct slice name)
 {
-    for (const struct field *field = fields; !is_end(field); field++)
+    for (const struct field *field = fields; !is_api_end(field); field++)
         if (slice_is(name, field->name)) return field;
     return NULL;
 }
@@ -67,10 +73,10 @@ static bool fail_unknown(struct field_error *error, const struct source *source,
     LOCAL_BUF(sentence, ERRMSG_MAX);
     buf_printf(&sentence, "The %s %s is unknown. %s", source->noun,
                log_quote(quoted, sizeof quoted, name),
-               is_end(fields) ? "There are none here." : "There may be ");
-    for (const struct field *field = fields; !is_end(field); field++)
+               is_api_end(fields) ? "There are none here." : "There may be ");
+    for (const struct field *field = fields; !is_api_end(field); field++)
         buf_printf(&sentence, "%c%s%c, %s", source->quote, field->name, source->quote,
-                   is_end(field + 1) ? "and nothing else." : "");
+                   is_api_end(field + 1) ? "and nothing else." : "");
     *error = (struct field_error){0};
     errmsg_set(&error->message, "%.*s", (int)sentence.len, sentence.at);
     return false;

@@ -34,6 +34,7 @@ struct field {
     enum field_type type;
     bool is_required;
     bool may_repeat;      /* a strict query may have it twice, and then the last value counts */
+    bool is_form_only;    /* unknown in JSON and in queries; such fields come last in their table */
     uint64_t least, most; /* of a number; most 0 = no limit */
     const char *choices;  /* separated by blanks */
     const char *expected; /* completes "must be ..." in errors; NULL = the type or range does */
