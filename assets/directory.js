@@ -23,10 +23,20 @@ export class Directory {
     return [...document.querySelectorAll(".rooms a, .on-home li[id] > a")].map(row => ({
       path: row.getAttribute("href") ?? "",
       name: (row.querySelector(".name bdi") ?? row.querySelector(".name"))?.textContent ?? "",
-      isDirect: !!row.querySelector(".person, .i-user"),
+      isDirect: !!row.querySelector(".face, .i-user, .i-users"),
+      face: Directory.faceIn(row),
       isUnread: getComputedStyle(row).getPropertyValue("--w").trim() === "700",
       isOpen: row.hasAttribute("aria-current"),
     }));
+  }
+
+  /** The sidebar shows presence by a style for the row. @param {Element} row */
+  static faceIn(row) {
+    const face = row.querySelector(".face");
+    if (!face) return "";
+    const copy = /** @type {Element} */ (face.cloneNode(true));
+    copy.classList.toggle("online", getComputedStyle(face, "::after").display !== "none");
+    return copy.outerHTML;
   }
 
   /** @returns {(Entry & {isDirect?: boolean, isUnread?: boolean, isOpen?: boolean})[]} */

@@ -70,19 +70,19 @@ export class Finder {
   list() {
     const { typed, directory } = this, wanted = Options.fold(typed);
     const text = this.field.value.trim().replace(/^[＃＠]/, sign => sign.normalize("NFKC"));
-    const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@")).map(({ name, path, isDirect, isUnread, isOpen }) => ({
-      value: path, label: name, icon: isDirect ? "i-user" : path[1] === "~" ? "i-lock" : "i-hash", detail: isUnread && !isOpen ? "unread" : "", isOpen }));
+    const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@"))
+      .map(({ name, path, face, isDirect, isUnread, isOpen }) => ({
+        value: path, label: name, face, isOpen, detail: isUnread && !isOpen ? "unread" : "",
+        icon: isDirect ? "i-user" : path[1] === "~" ? "i-lock" : "i-hash" }));
     const people = text[0] === "#" ? [] : directory.people.filter(({ login }) => login)
       .map(one => ({ ...Options.person(one), value: one.path }));
-    // A conversation in the sidebar gets its person's face.
-    const listed = rooms.map(room => ({ ...people.find(p => p.value === room.value), ...room }));
     /** @param {Destination & {isOpen?: boolean}} choice */
     const rank = ({ label, login, detail, isOpen }) => {
       if (!wanted) return isOpen ? 1 : detail === "unread" ? 3 : 2;
       return Math.max(Options.rank(label, wanted), login ? Options.rank(login, wanted) : 0);
     };
     /** @type {Destination[]} */
-    const list = Options.best([...listed, ...people], rank).slice(0, wanted ? 12 : 8);
+    const list = Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);
     const links = document.querySelectorAll(".side :is(.to-mentions, .to-threads, .to-invite)");
     for (const link of wanted ? links : []) {
       const label = link.querySelector(".name")?.textContent ?? "";

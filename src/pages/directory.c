@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "chat/accounts.h"
 
-enum { FOLDED_MAX = 4 * ROOM_TITLE_MAX };
+enum { FOLDED_MAX = 4 * ROOM_TITLE_MAX, FACE_MAX = 1024 };
 enum rank { RANK_NONE, RANK_INSIDE, RANK_WORD, RANK_START, RANK_WHOLE };
 
 struct found {
@@ -173,13 +173,17 @@ bool directory_has_person(const struct accounts *accounts, struct slice typed)
     return ranking.count > 0;
 }
 
-static void add_person(struct buf *out, const struct account *account, const struct account *reader)
+static void add_person(struct buf *out, const struct account *account,
+                       const struct directory_query *query)
 {
+    LOCAL_BUF(face, FACE_MAX);
+    query->add_face(&face, query->host, account);
     LOCAL_BUF(path, ROOM_MAX);
     buf_add_char(&path, '/');
-    directory_add_direct(&path, reader, account);
+    directory_add_direct(&path, query->reader, account);
     begin_item(out, account_name(account), buf_slice(&path));
     json_add_text(out, "login", slice_from(account->login));
+    json_add_text(out, "face", buf_slice(&face));
     buf_add_char(out, '}');
 }
 
@@ -190,7 +194,7 @@ void directory_add_people(struct buf *out, const struct directory_query *query)
     json_add_key(out, "people");
     buf_add_char(out, '[');
     for (size_t i = 0; i < ranking.count; i++)
-        add_person(out, ranking.best[i].item, query->reader);
+        add_person(out, ranking.best[i].item, query);
     buf_add_char(out, ']');
     ranking_close(&ranking);
 }

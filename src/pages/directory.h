@@ -11,9 +11,11 @@ struct directory_query {
     const struct accounts *accounts;
     const struct catalog *catalog;
     const struct account *reader;
-    struct slice typed;   /* case and accents are ignored; empty matches all */
-    struct room_id room;  /* its members come first */
-    bool wants_outsiders; /* its members are left out instead */
+    struct slice typed;           /* case and accents are ignored; empty matches all */
+    struct room_id room;          /* its members come first */
+    bool wants_outsiders;         /* its members are left out instead */
+    const struct live_host *host; /* for add_face */
+    void (*add_face)(struct buf *html, const struct live_host *host, const struct account *person);
 };
 
 /* Adds the member "rooms":[{"name","path"}], best first. A private room is listed only for its
@@ -21,8 +23,8 @@ struct directory_query {
 void directory_add_rooms(struct buf *out, const struct directory_query *query);
 /* The same for an open cluster, from the rooms that the host lists. */
 void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed);
-/* Adds "people":[{"login","name","path"}], best first. The path is that of the reader's direct
- * conversation with the person, which may not exist yet. */
+/* Adds "people":[{"login","name","path","face"}], best first. The path is that of the reader's
+ * direct conversation with the person, which may not exist yet. */
 void directory_add_people(struct buf *out, const struct directory_query *query);
 
 /* Would directory_add_people find anybody? */

@@ -8,6 +8,7 @@
 #include "chat/file_tokens.h"
 #include "pages/directory.h"
 #include "pages/kept.h"
+#include "pages/person.h"
 #include "pages/reactors.h"
 #include "pages/result.h"
 
@@ -250,7 +251,9 @@ static void on_find(struct live_event *event)
     struct directory_query query = {.accounts = page_accounts(host),
                                     .catalog = page_catalog(host),
                                     .reader = user_of(event->channel),
-                                    .typed = json_slice(json_get(event->payload, "text"))};
+                                    .typed = json_slice(json_get(event->payload, "text")),
+                                    .host = host,
+                                    .add_face = person_add_face};
     query.wants_outsiders = json_to_bool(json_get(event->payload, "outsiders"), false);
     if (event->live != NULL) room_id_of(&query.room, route_room(event->live->route));
     LOCAL_BUF(response, RESPONSE_MAX);
