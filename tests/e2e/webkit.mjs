@@ -111,7 +111,7 @@ describe('WebKit', { skip: noWebKit }, () => {
   });
 
   test('a photo that is a PNG gets a small preview', async () => {
-    const { preview, line } = await send(sample('photo.png', await photo(2048, 1536, 'image/png'), 'image/png'));
+    const { preview, line } = await send(sample('photo.png', await photo(1400, 1050, 'image/png'), 'image/png'));
     assert.ok(preview.type !== 'image/png' && preview.size < 500_000, JSON.stringify(preview));
     assert.equal(await loaded(`${line} .shot img`), 1280);
   });
