@@ -1,6 +1,7 @@
 // Small comforts on the pages about accounts. Except for choosing a picture, all their forms also
 // work without this script.
 // A reload after a form shows the page, instead of sending the form again.
+import "./login_hint.js";
 import { Scaler } from "./scaler.js";
 
 history.replaceState(null, "");
@@ -63,23 +64,25 @@ const mayLeave = () => {
   return true;
 };
 
-document.addEventListener("submit", event => {
+/** @type {HTMLFormElement | undefined} */
+let posted;
+
+// This listener captures, so that it runs before those of a live page around the forms.
+addEventListener("submit", event => {
   const form = /** @type {HTMLFormElement} */ (event.target), { submitter } = event;
+  if (!form.closest(".forms, .door")) return;
+  posted = form;
   const question = submitter?.dataset.confirm, about = form.closest("li")?.querySelector("b")?.textContent;
   const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(about ? `${about}: ${question}` : question);
-  if (submitter?.getAttribute("value") === "find") return;
   // A double click must not send the form twice: the first may have used up its link.
   if (!isWanted || form.ariaBusy) event.preventDefault();
   else form.ariaBusy = "true";
   setTimeout(() => { form.ariaBusy = null; }, 5000);
-});
+}, true);
 
 // The service worker reports a form that has reached no node.
-/** @type {HTMLFormElement | undefined} */
-let posted;
 const failure = Object.assign(document.createElement("p"), { className: "said bad", role: "alert",
   textContent: "The server did not respond. Try again in a moment." });
-addEventListener("submit", event => { posted = /** @type {HTMLFormElement} */ (event.target); });
 new BroadcastChannel("livetea-form").onmessage = () => {
   if (!posted) return;
   posted.ariaBusy = null;

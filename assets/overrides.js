@@ -45,10 +45,13 @@ function repeatPatches(live) {
 }
 
 /** The client loads the page again by going to its address. With a fragment, that would only
- * scroll. @param {LiveSocket} live */
+ * scroll. A posted form of the settings may have ended the session, and its response must not be
+ * cancelled. @param {LiveSocket} live */
 function redirectWithoutFragment(live) {
   const redirect = live.redirect.bind(live);
-  live.redirect = (to, ...rest) => redirect(to.split("#")[0], ...rest);
+  live.redirect = (to, ...rest) => {
+    if (!document.querySelector("#form-page [aria-busy]")) redirect(to.split("#")[0], ...rest);
+  };
 }
 
 /** Call this once, before the client connects. @param {LiveSocket} live */

@@ -18,7 +18,7 @@ export class Places {
   static ABOVE_PX = 96; // of read messages above the "New" line
   static TRIES_MAX = 3;
   static MESSAGE = /^(\/[^/]+)\/(\d+)$/;
-  static PANEL = /^\/[^/]+\/(thread\/\d+|pins)$/;
+  static PANEL = /^\/[^/]+\/(thread\/\d+|pins|members)$/;
 
   /** @param {{log: Log, missed: Missed, isLive: () => boolean, isLeaving: () => boolean}} world */
   constructor({ log, missed, isLive, isLeaving }) {

@@ -22,12 +22,14 @@ const renewed = csrf ? device.renew().catch(() => {}) : Promise.resolve();
 const LEAVE_MS = 2000;
 addEventListener("submit", async event => {
   const form = /** @type {HTMLFormElement} */ (event.target);
+  // The page around the settings would wait for a connection, and its client would then close it.
+  if (form.closest("#form-page")) event.stopImmediatePropagation();
   if (!form.matches(".sign-out") || event.defaultPrevented || !device.record) return;
   event.preventDefault();
   const ended = Promise.allSettled([renewed.then(() => device.unsubscribe()), navigator.clearAppBadge?.()]);
   await Promise.race([ended, new Promise(done => { setTimeout(done, LEAVE_MS); })]);
   form.submit();
-});
+}, true);
 
 const stateOf = () => {
   // An iPad calls itself a Mac. Only Apple's devices have `standalone`.

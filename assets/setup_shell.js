@@ -1,5 +1,7 @@
 // The sidebar, a room's head, and the pages beside the sidebar.
 import { hooks, live, outbox, person, say, store } from "./app.js";
+import { Ask } from "./ask.js";
+import { pageAt } from "./connection.js";
 import { Describe } from "./describe.js";
 import { Notices } from "./notices.js";
 import { links } from "./setup_links.js";
@@ -54,10 +56,34 @@ addEventListener("phx:navigate", event => {
 // The client keeps elements from one page to the next, and with them what is open and scrolled.
 addEventListener("phx:page-loading-stop", event => {
   if (/** @type {CustomEvent} */ (event).detail.kind !== "patch") return;
-  for (const drop of document.querySelectorAll(".drop:popover-open")) /** @type {HTMLElement} */ (drop).hidePopover();
+  const drops = document.querySelectorAll(".drop:is(:popover-open, .popover-open)");
+  for (const drop of drops) /** @type {HTMLElement} */ (drop).hidePopover();
   document.querySelector("#found")?.scrollTo(0, 0);
   // Later, because Early gives the focus back first.
-  setTimeout(() => /** @type {HTMLElement | null} */ (document.querySelector("#q[autofocus]"))?.focus());
+  const field = /** @type {HTMLElement | null} */ (document.querySelector(".page [autofocus]"));
+  setTimeout(() => field?.focus());
+});
+
+// A button of a live form asks first. account.js does that for the forms of the settings.
+document.addEventListener("click", async event => {
+  const { target } = event;
+  const button = target instanceof Element && target.closest("[phx-submit] [data-confirm]");
+  if (!(button instanceof HTMLButtonElement)) return;
+  event.preventDefault();
+  const { form, dataset, textContent, title } = button, name = textContent?.trim() ?? "";
+  const question = { title: `${name}?`, text: dataset.confirm, yes: title || name, isBad: true };
+  const id = form?.id, action = form?.action;
+  if (await Ask.show(question) === null) return;
+  // The list may have changed meanwhile, and the client reuses its elements.
+  const now = document.forms.namedItem(id ?? "");
+  if (now?.action === action) now?.requestSubmit();
+});
+
+// Only a page load brings the forms of the settings: src/pages/settings.c.
+addEventListener("phx:navigate", () => {
+  if (!/^\/-\/(settings$|rooms\/)/.test(location.pathname)) return;
+  if (pageAt() === location.origin) location.reload();
+  else links.world.load(pageAt(), location.pathname);
 });
 
 hooks.start.push(() => notices.show());

@@ -457,9 +457,9 @@ paths:
         - {name: token, in: query, description: From the event `file_token` (liveview.md), schema: {type: string}}
       responses: &file
         '200':
-          description: The file. Pictures and videos have their own type
+          description: The file. Pictures, videos, sound files and PDFs have their own type
           headers: {ETag: {required: true, schema: {type: string}}, Content-Disposition: {required: true, schema: {type: string}}}
-          content: {application/octet-stream: *bytes, image/*: *bytes, video/*: *bytes}
+          content: {application/octet-stream: *bytes, image/*: *bytes, video/*: *bytes, audio/*: *bytes, application/pdf: *bytes}
         '206':
           description: The one part that `Range` names
           headers: &range {Content-Range: {required: true, schema: {type: string}}}
@@ -1545,7 +1545,7 @@ paths:
     post: {tags: [Account pages], summary: Start a direct conversation, responses: *door}
   /-/rooms/{room}:
     parameters: [*room]
-    get: {tags: [Account pages], summary: A room's members and settings, responses: *door}
+    get: {tags: [Account pages], summary: A room's settings, responses: *door}
     post: {tags: [Account pages], summary: Change them, responses: *door}
   /{room}:
     parameters:
@@ -1567,6 +1567,10 @@ paths:
       - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
       - {name: number, in: path, required: true, schema: {type: integer, format: int64}, example: 1}
     get: {tags: [Pages], summary: A room with the thread of this message, responses: *page}
+  /{room}/members:
+    parameters:
+      - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
+    get: {tags: [Pages], summary: A room with its members, responses: *page}
   /{room}/pins:
     parameters:
       - {name: room, in: path, required: true, schema: {type: string}, example: lobby}
@@ -1888,7 +1892,7 @@ components:
             room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
             messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
             message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended,
-            thread_followed, status_set]
+            thread_followed, team_named, status_set]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}

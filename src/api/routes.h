@@ -96,6 +96,7 @@
     X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_page)                             \
     X(ROUTE_THREAD_PAGE, "/:room/thread/:number", ROUTE_READS, FOR_BROWSERS, handle_page)         \
     X(ROUTE_PINS_PAGE, "/:room/pins", ROUTE_READS, FOR_BROWSERS, handle_page)                     \
+    X(ROUTE_MEMBERS_PAGE, "/:room/members", ROUTE_READS, FOR_BROWSERS, handle_page)               \
     X(ROUTE_PLACE, "/:room/:number", ROUTE_READS, FOR_BROWSERS, handle_page)                      \
     X(ROUTE_ROOM, "/:room", ROUTE_READS, FOR_BROWSERS, handle_page)                               \
     X(ROUTE_POST_MESSAGE, "/:room", ROUTE_WRITES, FOR_BROWSERS, handle_form)

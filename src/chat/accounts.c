@@ -1,7 +1,5 @@
 #include "chat/accounts.h"
 
-#include <strings.h>
-
 #include "base/checksum.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -20,9 +18,16 @@ struct entry { /* has what searches compare, so that they need not read the acco
     bool is_active_bot;
 };
 
+struct room_size {
+    struct room_id room;
+    uint32_t members; /* above 0 */
+};
+
 struct accounts {
     atomic_uint references;
     bool is_enabled;
+    struct room_size *rooms; /* sorted by room; owned */
+    size_t rooms_count;
     size_t count, size;
     struct entry entries[]; /* sorted by id */
 };
@@ -79,6 +84,7 @@ void accounts_unref(struct accounts *accounts)
     if (accounts == NULL || atomic_fetch_sub(&accounts->references, 1) > 1) return;
     for (size_t i = 0; i < accounts->count; i++)
         shared_unref(accounts->entries[i].account);
+    mem_free(accounts->rooms);
     mem_free(accounts);
 }
 
@@ -98,6 +104,10 @@ static struct accounts *make_writable(struct accounts *accounts)
         return accounts;
     struct accounts *copy = accounts_new(count + count / 8 + 4);
     copy->is_enabled = accounts_enabled(accounts);
+    if (accounts != NULL && accounts->rooms_count > 0) {
+        copy->rooms_count = accounts->rooms_count;
+        copy->rooms = mem_copy(accounts->rooms, copy->rooms_count * sizeof *copy->rooms);
+    }
     for (; copy->count < count; copy->count++) {
         copy->entries[copy->count] = accounts->entries[copy->count];
         shared_ref(copy->entries[copy->count].account);
@@ -127,16 +137,55 @@ static const struct entry *find_entry(const struct accounts *accounts, const str
     return sender_id_equal(&accounts->entries[place].id, id) ? &accounts->entries[place] : NULL;
 }
 
+/* Sets `place` to that of the first room whose id is not lower. Returns true if it is this one. */
+static bool find_size(const struct accounts *accounts, const struct room_id *room, size_t *place)
+{
+    size_t high = accounts->rooms_count;
+    for (*place = 0; *place < high;) {
+        size_t middle = *place + (high - *place) / 2;
+        int order = memcmp(&accounts->rooms[middle].room, room, sizeof *room);
+        if (order < 0)
+            *place = middle + 1;
+        else
+            high = middle;
+    }
+    return high < accounts->rooms_count &&
+           memcmp(&accounts->rooms[high].room, room, sizeof *room) == 0;
+}
+
+/* Counts the account into its rooms, or out of them. */
+static void count_rooms(struct accounts *table, const struct account *account, bool is_in)
+{
+    for (size_t i = 0, place; account->is_active && i < account->memberships_count; i++) {
+        const struct membership *membership = &account->memberships[i];
+        if ((membership->flags & MEMBERSHIP_DIRECT) != 0) continue;
+        bool is_new = !find_size(table, &membership->room, &place);
+        if (is_new)
+            table->rooms = mem_grow(table->rooms, (table->rooms_count + 1) * sizeof *table->rooms);
+        struct room_size *size = &table->rooms[place];
+        if (is_new) {
+            memmove(size + 1, size, (table->rooms_count++ - place) * sizeof *size);
+            *size = (struct room_size){.room = membership->room};
+        }
+        size->members = is_in ? size->members + 1 : size->members - 1;
+        if (size->members == 0)
+            memmove(size, size + 1, (--table->rooms_count - place) * sizeof *size);
+    }
+}
+
 void accounts_put(struct accounts **accounts, struct shared *bytes)
 {
     const struct account *account = account_of(bytes);
     struct accounts *table = *accounts = make_writable(*accounts);
     size_t place = place_of(table, &account->id);
     struct entry *entry = &table->entries[place];
-    if (find_entry(table, &account->id) != NULL)
+    count_rooms(table, account, true);
+    if (find_entry(table, &account->id) != NULL) {
+        count_rooms(table, account_of(entry->account), false);
         shared_unref(entry->account);
-    else
+    } else {
         memmove(entry + 1, entry, (table->count++ - place) * sizeof *entry);
+    }
     *entry = (struct entry){.id = account->id,
                             .account = bytes,
                             .is_active_bot = account->role == ROLE_BOT && account->is_active};
@@ -230,6 +279,13 @@ size_t accounts_count_bots(const struct accounts *accounts)
     for (size_t i = 0; i < accounts_count(accounts); i++)
         count += accounts->entries[i].is_active_bot;
     return count;
+}
+
+size_t accounts_count_members(const struct accounts *accounts, const struct room_id *room)
+{
+    size_t place;
+    return accounts != NULL && find_size(accounts, room, &place) ? accounts->rooms[place].members
+                                                                 : 0;
 }
 
 bool accounts_changed(struct id_list *ids, const struct accounts *before,
@@ -366,33 +422,6 @@ const struct account *accounts_find_namesake(const struct accounts *accounts, st
         if (account != except && account_is_person(account)) return account;
     }
     return NULL;
-}
-
-static bool has_word(const char *words, struct slice beginning)
-{
-    for (; words != NULL; words = strchr(words, ' ')) {
-        words += *words == ' ';
-        if (strncasecmp(words, beginning.at, beginning.len) == 0) return true;
-    }
-    return false;
-}
-
-const struct account *accounts_complete(const struct accounts *accounts, struct slice typed,
-                                        const struct room_id *room)
-{
-    const struct account *best = NULL;
-    int best_rank = 0;
-    for (size_t i = 0; typed.len > 0 && i < accounts_count(accounts); i++) {
-        const struct account *account = accounts_at(accounts, i);
-        if (!account_is_person(account) || !account->is_active) continue;
-        int rank = has_word(account->login, typed) ? 2 : has_word(account->name, typed);
-        if (rank > 0 && account_membership(account, room) != NULL) rank += 2;
-        bool is_shorter = best != NULL && strcmp(account->login, best->login) < 0;
-        if (rank < best_rank || (rank == best_rank && !is_shorter)) continue;
-        best = account;
-        best_rank = rank;
-    }
-    return best;
 }
 
 bool accounts_allow(const struct accounts *accounts, struct slice name,

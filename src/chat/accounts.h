@@ -26,6 +26,8 @@ bool accounts_enabled(const struct accounts *accounts);
 size_t accounts_count(const struct accounts *accounts); /* including those that are not active */
 const struct account *accounts_at(const struct accounts *accounts, size_t place);
 size_t accounts_count_bots(const struct accounts *accounts); /* active ones */
+/* Counts the active people and bots in a room. It is 0 for a direct conversation. */
+size_t accounts_count_members(const struct accounts *accounts, const struct room_id *room);
 
 /* The cluster's private key for Web Push, or NULL if it has none yet. */
 const uint8_t *accounts_push_key(const struct accounts *accounts);
@@ -47,11 +49,6 @@ const struct account *accounts_find_bot(const struct accounts *accounts,
 /* Finds the person whose login, or the active bot or operator whose name, looks like `name`.
  * Ignores case and width, and takes similar letters for the same, such as l and I. */
 const struct account *accounts_find_name(const struct accounts *accounts, struct slice name);
-
-/* Finds an active person whose login, or a word of whose name, begins with `typed`. Ignores the
- * case of ASCII letters. Prefers the members of `room`, and then a matching login. */
-const struct account *accounts_complete(const struct accounts *accounts, struct slice typed,
-                                        const struct room_id *room);
 
 /* May this sender use this name? Only an active bot may use its name, or one that looks like it. */
 bool accounts_allow(const struct accounts *accounts, struct slice name,

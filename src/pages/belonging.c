@@ -201,8 +201,7 @@ static const char *readers_of(const struct room_card *card)
     if (card->state.is_archived) return "";
     if (card_is_direct(card)) return "Only the people in this conversation can read it.";
     if (room_is_private(card->key)) return "This room is private. Only its members can read it.";
-    return "Say something. Everyone who has an account here can read along, and every node keeps "
-           "a copy of each message.";
+    return "Say something. Everyone who has an account here can read along.";
 }
 
 static void fill_head(struct belonging_view *view, const struct live *live, struct arena *arena)
@@ -218,34 +217,45 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
     view->description.text = arena_move(arena, &text);
 }
 
-size_t belonging_notify_options(struct notify_option options[NOTIFY_OPTIONS_MAX],
-                                const struct membership *membership)
+static void fill_bell(struct belonging_view *view, const struct membership *membership)
 {
     static const struct notify_option all[NOTIFY_OPTIONS_MAX] = {
-        {.value = "all", .title = "All messages", .icon = "icon i-bell-ring"},
-        {.value = "mentions", .title = "Mentions and replies", .icon = "icon i-bell"},
-        {.value = "nothing", .title = "Nothing", .icon = "icon i-bell-off"}};
-    if (membership == NULL) return 0;
+        {"all", "notify-all", .title = "All messages", .icon = "icon i-bell-ring"},
+        {"mentions", "notify-mentions", .title = "Mentions and replies", .icon = "icon i-bell"},
+        {"nothing", "notify-nothing", .title = "Nothing", .icon = "icon i-bell-off"}};
+    view->bell = "icon i-bell";
+    if (membership == NULL) return;
     /* Each direct message counts as a mention, so there the first two options are the same. */
     bool is_direct = (membership->flags & MEMBERSHIP_DIRECT) != 0;
     unsigned flags = membership->flags & ~(is_direct ? (unsigned)MEMBERSHIP_FOLLOWED : 0);
-    size_t count = 0;
     for (size_t i = is_direct ? 1 : 0; i < NOTIFY_OPTIONS_MAX; i++) {
-        struct notify_option *option = &options[count++];
+        struct notify_option *option = &view->options[view->options_count++];
+        bool is_chosen = strcmp(all[i].value, membership_notify(flags)) == 0;
         *option = all[i];
-        option->is_chosen = strcmp(option->value, membership_notify(flags)) == 0;
-        option->pressed = option->is_chosen ? "true" : "false";
+        option->pressed = is_chosen ? "true" : "false";
+        if (is_chosen) view->bell = option->icon;
     }
-    if (is_direct) options[0].title = all[0].title;
-    return count;
+    if (is_direct) view->options[0].title = all[0].title;
 }
 
-static void fill_bell(struct belonging_view *view, const struct membership *membership)
+static struct mark_switch switch_of(const struct membership *membership, unsigned flag)
 {
-    view->bell = "icon i-bell";
-    view->options_count = belonging_notify_options(view->options, membership);
-    for (size_t i = 0; i < view->options_count; i++)
-        if (view->options[i].is_chosen) view->bell = view->options[i].icon;
+    return (membership->flags & flag) != 0 ? (struct mark_switch){"true", "false"}
+                                           : (struct mark_switch){"false", "true"};
+}
+
+static void fill_menu(struct belonging_view *view, const struct membership *membership,
+                      const struct live *live)
+{
+    view->is_member = true;
+    view->star = switch_of(membership, MEMBERSHIP_STARRED);
+    view->mute = switch_of(membership, MEMBERSHIP_MUTED);
+    view->may_hide = (membership->flags & MEMBERSHIP_DIRECT) != 0;
+    view->may_leave = !view->may_hide;
+    if ((membership->flags & MEMBERSHIP_PRIVATE) == 0) return;
+    view->leaving = accounts_count_members(page_accounts(live->host), &membership->room) == 1
+                        ? "You are the last member. Nobody can ever open this room again."
+                        : "You cannot read this room afterwards, unless a member adds you again.";
 }
 
 void belonging_fill(struct belonging_view *view, const struct belonging *belonging,
@@ -269,6 +279,11 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
         const struct membership *membership = account_membership(page_account(live), &card->id);
         view->may_join = !view->is_archived && membership == NULL;
         if (!view->is_archived) fill_bell(view, membership);
+        if (membership != NULL) fill_menu(view, membership, live);
+        view->login = slice_from(live->session->principal.login);
+        buf_add(&text, card->path);
+        buf_add(&text, slice_of("/members"));
+        view->members = arena_move(arena, &text);
         buf_add(&text, slice_of("/-/rooms"));
         buf_add(&text, card->path);
         view->details = arena_move(arena, &text);

@@ -1,5 +1,5 @@
-/* The part of a room's page that depends on who is in the room: its title for this reader, joining
- * it, choosing its notifications, adding people who were mentioned, and opening a direct
+/* The part of a room's page that depends on who is in the room: its title for this reader, its
+ * menu, choosing its notifications, adding people who were mentioned, and opening a direct
  * conversation from a name.
  */
 #pragma once
@@ -16,14 +16,20 @@ enum { NOTIFY_OPTIONS_MAX = 3 };
 
 struct notify_option { /* which messages of a room notify */
     const char *value; /* for membership_notify_mark */
+    const char *id;    /* of its form */
     const char *title, *icon;
     const char *pressed; /* for aria-pressed */
-    bool is_chosen;
+};
+
+struct mark_switch {        /* Star or Mute */
+    const char *is, *other; /* "true" or "false" */
 };
 
 struct belonging_view { /* the template's fields; the texts are in the arena */
     struct my_room shown;
     struct slice details; /* the path of the room's settings; empty in an open cluster */
+    struct slice members; /* the path of the panel with its members */
+    struct slice login;   /* the reader's */
     struct slice search;  /* the path of the search in this room */
     struct html description;
     struct slice start, placeholder, outsiders, unreached;
@@ -32,7 +38,9 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     const char *bell; /* the class of its icon; NULL in an open cluster and in an archived room */
     struct notify_option options[NOTIFY_OPTIONS_MAX];
     size_t options_count; /* 0 unless the reader is a member */
-    bool is_archived, may_join;
+    struct mark_switch star, mute;
+    const char *leaving; /* the warning before the reader leaves, or NULL */
+    bool is_archived, may_join, is_member, may_leave, may_hide;
     bool is_for_thread; /* `outsiders` and `unreached` belong above the thread's box */
 };
 
@@ -49,8 +57,5 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
 
 void belonging_fill(struct belonging_view *view, const struct belonging *belonging,
                     const struct live *live, struct arena *arena);
-/* Returns the number of options, or 0 if `membership` is NULL. Exactly one is chosen. */
-size_t belonging_notify_options(struct notify_option options[NOTIFY_OPTIONS_MAX],
-                                const struct membership *membership);
 /* Adds "#lobby", a private room's title, or the other people of a direct conversation. */
 void belonging_add_title(struct buf *out, const struct live *live);

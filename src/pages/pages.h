@@ -2,7 +2,7 @@
  *
  *   /:room                  a room            /:room/:number   a room at one of its messages
  *   /:room/thread/:number   with a thread     /:room/pins      with its pinned messages
- *   /-/:page                PAGE_TABLE
+ *   /:room/members          with its members  /-/:page         PAGE_TABLE
  *
  * Each page is a view (live/view.h). What all its readers see is in a shared model, one for each
  * topic. The web thread makes and updates these: one for each time zone, and for each room too if
@@ -14,9 +14,10 @@
 
 /* The pages that show no room: name, and a second path or NULL. Each is at /-/NAME, because no room
  * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c. */
-#define PAGE_TABLE(X) \
-    X(home, "/")      \
-    X(cluster, "/cluster") X(mentions, NULL) X(threads, NULL) X(search, "/rooms") X(rooms, NULL)
+#define PAGE_TABLE(X)      \
+    X(home, "/")           \
+    X(cluster, "/cluster") \
+    X(mentions, NULL) X(threads, NULL) X(search, "/rooms") X(rooms, NULL) X(settings, NULL)
 
 /* Finds the view for a path ("/lobby?e=too_fast", still encoded). Returns LIVE_ELSEWHERE and sets
  * `to` if the room's name is not in its canonical form ("/Lobby"). Returns LIVE_NOWHERE for

@@ -19,6 +19,7 @@
 #include "base/text.h"
 #include "pages/additions.h"
 #include "pages/belonging.h"
+#include "pages/members.h"
 #include "pages/missed.h"
 #include "pages/panel.h"
 #include "pages/person.h"
@@ -44,6 +45,7 @@ struct chat_model {
     struct command_id id; /* of the form's next message */
     struct missed missed;
     struct belonging belonging;
+    struct members members;
     struct panel *panel;    /* NULL while it is closed */
     struct sender_id *card; /* whose card is open, or NULL */
     uint64_t awaited;       /* newest message that the page showed before, if this node lacked it */
@@ -59,6 +61,7 @@ struct chat_model {
     uint16_t older_asked; /* requested pages of older messages that have not come yet */
     uint16_t older_stale; /* how many of those must be dropped */
     bool at_start;        /* the room's first message is loaded */
+    bool is_leaving;      /* the reader leaves or hides the room; the list of rooms opens then */
     bool quiet;           /* screen readers do not announce messages */
 };
 
@@ -171,6 +174,7 @@ static void chat_unmount(struct live *live, void *page)
     live->reader->thread = 0;
     visitor_unmount(&model->visitor);
     belonging_close(&model->belonging);
+    members_close(&model->members);
     if (model->panel != NULL) panel_close(model->panel);
     mem_free(model->panel);
     mem_free(model->card);
@@ -421,6 +425,19 @@ static void open_direct(struct live_event *event)
     belonging_open_direct(event);
 }
 
+/* A direct conversation cannot be left, so it is hidden until its next message. */
+static void leave(struct live_event *event)
+{
+    struct chat_model *model = event->page;
+    struct slice room = route_room(event->live->route);
+    if (page_account(event->live) == NULL) return;
+    model->is_leaving = true;
+    if (params_has(event->params, "hidden"))
+        page_act(event, &(struct deed){&action_change_room, room, .params = event->params});
+    else
+        page_act_on(event, &action_remove_member, room, page_account(event->live));
+}
+
 static const struct field seen_fields[] = {
     {"number", .type = FIELD_NUMBER, .is_required = true},
     {"keeps_unread", .type = FIELD_FLAG},
@@ -444,6 +461,10 @@ static const struct page_event events[] = {
     {"follow", .handle = follow},
     {"set_name", .handle = visitor_set_name},
     {"join", .action = &action_add_members},
+    {"leave", .handle = leave},
+    {"change", .action = &action_change_room},
+    {"add_members", .handle = members_add},
+    {"remove_member", .handle = members_remove},
     {"notify", .handle = belonging_notify, .fields = notify_fields},
     {"person", .handle = open_card},
     {"close_card", .handle = close_card},
@@ -459,6 +480,9 @@ static const struct page_event events[] = {
 static void on_done(struct live *live, struct chat_model *model, const struct page_info *info)
 {
     if (info->action == &action_set_notifications) return; /* the reader has not asked for it */
+    if (model->is_leaving && info->outcome->status == 0) live_navigate(live, slice_of("/"));
+    model->is_leaving = false;
+    if (members_done(&model->members, live, info)) return;
     if (info->outcome->status != 0) {
         show_failure(model, info->outcome);
         return;
@@ -524,6 +548,7 @@ static void chat_handle_info(struct live *live, void *page, int kind, const stru
     case PAGE_DONE: on_done(live, model, info); break;
     case LIVE_PATCHED:
         model->visitor.watched = 0;
+        members_close(&model->members);
         update_panel(live, model);
         break;
     case PAGE_LOOKED:
@@ -555,6 +580,7 @@ struct room_page { /* the template's fields, for a single rendering */
     struct slice hint, aria_live, strip, strip_class;
     struct visitor_view v;
     struct panel panel;
+    struct members_view members;
     struct slice earlier_replies, later_replies;
     const char *following, *not_following; /* "true" and "false"; NULL without a Follow switch */
     struct person_card card;
@@ -713,6 +739,7 @@ static void fill(struct room_page *view, const struct chat_model *model,
     view->nonce = slice_make(view->nonce_text, COMMAND_ID_TEXT);
     fill_visitor(view, model, &topic->sidebar);
     belonging_fill(&view->room, &model->belonging, model->visitor.live, &view->v.mine.arena);
+    members_fill(&view->members, &model->members, model->visitor.live, &view->v.mine.arena);
     if (topic->state.gone_seq > 0) view->room.readers = "Earlier messages were deleted.";
     view->may_write = view->v.has_name && !view->room.is_archived;
     if (!view->v.has_name) view->hint = view->v.name_hint;
@@ -733,7 +760,14 @@ static void chat_view_render(struct render *r, const void *page, const void *sha
     }
     struct room_page view;
     fill(&view, page, shared);
-    room_render(r, &view, shared);
+    if (((const struct chat_model *)page)->visitor.live->state == LIVE_DEAD) {
+        /* Without JavaScript no diff follows, and a form may just have changed the members. */
+        struct room_shared now = *(const struct room_shared *)shared;
+        now.members = room_shared_count_members(&now);
+        room_render(r, &view, &now);
+    } else {
+        room_render(r, &view, shared);
+    }
     visitor_view_close(&view.v);
     buf_close(&view.me_text);
     buf_close(&view.earlier_text);

@@ -15,15 +15,19 @@ void *room_shared_new(const struct shared_options *options)
 
     if (room.len > 0) memcpy(shared->room_bytes, room.at, room.len);
     shared->room = slice_make(shared->room_bytes, room.len);
+    room_id_of(&shared->id, shared->room);
     shared->ui_title = options->ui_title;
     shared->zone = options->zone;
     shared->bodies = options->bodies;
-    LOCAL_BUF(path, sizeof shared->path_bytes);
+    LOCAL_BUF(path, sizeof shared->members_bytes);
     side_add_path(&path, shared->room);
     size_t path_len = path.len;
     buf_add(&path, slice_of("/pins"));
     memcpy(shared->path_bytes, path.at, path.len);
     shared->pins_path = slice_make(shared->path_bytes, path.len);
+    buf_truncate(&path, path_len);
+    buf_add(&path, slice_of("/members"));
+    memcpy(shared->members_bytes, path.at, path.len);
     sidebar_init(&shared->sidebar, slice_first(shared->pins_path, path_len), shared->room);
     buf_init(&shared->kept_text, KEPT_MAX);
     buf_init(&shared->notes_text, LINE_HTML_MAX);
@@ -53,11 +57,19 @@ void room_shared_free(void *shared_at)
     mem_free(shared);
 }
 
-/* Returns true if the retention time has changed. */
+uint64_t room_shared_count_members(const struct room_shared *shared)
+{
+    if (shared->state.people.len > 0) return shared->state.people.len / sizeof(struct sender_id);
+    return accounts_count_members(bodies_accounts(shared->bodies), &shared->id);
+}
+
+/* Returns true if the retention time or the number of members has changed. */
 static bool update_about(struct room_shared *shared)
 {
     const struct overview *overview = shared->sidebar.overview;
     uint32_t before = shared->retention_s;
+    uint64_t members = shared->members;
+    shared->members = room_shared_count_members(shared);
     shared->retention_s = retention_in(shared->state.retention_s,
                                        overview == NULL ? 0 : overview->deletions.retention_s);
     buf_reset(&shared->kept_text);
@@ -68,13 +80,14 @@ static bool update_about(struct room_shared *shared)
     shared->kept = buf_slice(&shared->kept_text);
     shared->has_about =
         shared->sidebar.has_people || shared->state.description.len > 0 || shared->kept.len > 0;
-    return shared->retention_s != before;
+    return shared->retention_s != before || shared->members != members;
 }
 
 bool room_shared_lists(void *shared_at, struct lists *lists)
 {
     struct room_shared *shared = shared_at;
     bool is_news = sidebar_update(&shared->sidebar, lists), had_threads = shared->has_threads;
+    if (lists->overview->has_accounts) shared->members_path = slice_from(shared->members_bytes);
     shared->has_threads = lists->overview->has_threads;
     is_news |= shared->has_threads != had_threads;
     return update_about(shared) || is_news;

@@ -21,12 +21,16 @@ struct room_shared {
     bool has_about;   /* the head shows the retention time, the description or the people */
     bool has_threads; /* and pins: the cluster has data format 3 */
     uint64_t pins;
+    uint64_t members;          /* at the last overview */
+    struct slice members_path; /* empty in an open cluster */
+    struct room_id id;
     struct slice pins_path; /* begins with the room's path */
     uint32_t retention_s;   /* that applies here; 0 until it is known */
     struct buf kept_text, notes_text;
     struct html notes; /* those after the last message */
     struct slice kept; /* "Kept for 30 days", or empty */
     char room_bytes[ROOM_MAX], path_bytes[CHAT_PATH_MAX + sizeof "/pins"];
+    char members_bytes[CHAT_PATH_MAX + sizeof "/members"];
     struct zone zone;
     struct bodies *bodies; /* belongs to the room; NULL for a page of older messages */
     struct line *lines;    /* oldest first: the newest PAGE_MESSAGES, then the fresh ones */
@@ -40,6 +44,7 @@ struct room_shared {
     struct buf scratch;
 };
 
+uint64_t room_shared_count_members(const struct room_shared *shared);
 /* For a model from room_shared_place: the room has no later lines, at most replies in threads. */
 void room_shared_reach_end(struct room_shared *shared);
 /* Returns a model whose stream has a page of older messages, newest first. Apart from that only its

@@ -1,9 +1,11 @@
-/* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS&page=2. */
+/* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS&page=2. Also the
+ * forms that start a room (/-/rooms?create=NAME) and a direct conversation (/-/people?q=NAME). */
 #include <stdlib.h>
 
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "pages/belonging.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
 #include "pages/visitor.h"
@@ -82,12 +84,24 @@ static void rooms_mount(struct live *live, void *page)
         live_navigate(live, slice_of("/")); /* an open cluster lists all its rooms there */
     else if (live->route->has_bad_words)
         errmsg_set(&model->error, "That name is too long, or is not valid text.");
-    else
+    else if (live->route->form == FORM_NONE)
         choose_rooms(model, live);
+}
+
+static void create(struct live_event *event)
+{
+    page_act(event, &(struct deed){&action_create_room, .params = event->params});
+}
+
+static void open_direct(struct live_event *event)
+{
+    page_act(event, &(struct deed){&action_open_direct, .params = event->params});
 }
 
 static const struct page_event events[] = {
     {"join", .action = &action_add_members},
+    {"create", .handle = create},
+    {"direct", .handle = open_direct},
     {0},
 };
 
@@ -95,9 +109,8 @@ static void rooms_handle_info(struct live *live, void *page, int kind, const str
 {
     struct rooms_model *model = page;
     if (kind != PAGE_DONE) return;
-    const struct room_card *card = catalog_find(page_catalog(live->host), info->room);
-    if (info->outcome->status == 0 && card != NULL)
-        live_navigate(live, card->path);
+    if (info->outcome->status == 0)
+        belonging_go_to(live, info->room);
     else
         errmsg_set(&model->error, "%s", page_explain(info->outcome));
 }
@@ -107,15 +120,19 @@ static void rooms_handle_info(struct live *live, void *page, int kind, const str
 struct rooms_row {
     struct my_room room;
     struct slice key, settings, detail;
-    const char *badge;
+    struct html last; /* time of the last message, if there is no description */
+    const char *badge, *members_word;
+    size_t members;
     bool may_join;
 };
 
 struct rooms_page {
     struct visitor_view v;
     struct slice strip, strip_class;
-    struct slice words, login, create;
-    const char *error, *note;
+    struct slice words, login, create, error;
+    struct posted typed; /* the fields of the form */
+    const char *title, *note;
+    bool is_list, is_new_room, is_new_direct;
     struct rooms_row *rows;
     size_t rows_count;
     struct paging paging;
@@ -131,6 +148,8 @@ static struct rooms_row row_of(struct live *live, const struct room_card *card, 
     struct rooms_row row = {.key = card->key,
                             .detail = card->state.description,
                             .may_join = !is_member && !card->state.is_archived};
+    row.members = accounts_count_members(page_accounts(live->host), &card->id);
+    row.members_word = row.members == 1 ? " member" : " members";
     my_room_describe(&row.room, live, card, arena);
     if (is_member) row.badge = room_is_private(card->key) ? "private" : "joined";
     if (card->state.is_archived) row.badge = "archived";
@@ -138,10 +157,27 @@ static struct rooms_row row_of(struct live *live, const struct room_card *card, 
     buf_add(text, card->path);
     row.settings = arena_move(arena, text);
     if (row.detail.len > 0 || card->messages == card->state.gone_seq) return row;
-    buf_add(text, slice_of("Last message: "));
-    when_add_short(text, card->last_at_ms, live_wall_ms(live), live->zone);
-    row.detail = arena_move(arena, text);
+    when_add_html(text, WHEN_SHORT, card->last_at_ms, live_wall_ms(live), live->zone);
+    row.last.text = arena_move(arena, text);
     return row;
+}
+
+static const char *title_of(const struct page_route *route)
+{
+    if (route->form == FORM_NONE) return "Browse rooms";
+    return route->form == FORM_NEW_ROOM ? "Create a room" : "New direct message";
+}
+
+static void fill_form(struct rooms_page *view, const struct page_route *route)
+{
+    view->title = title_of(route);
+    view->is_list = route->form == FORM_NONE;
+    view->is_new_room = route->form == FORM_NEW_ROOM;
+    view->is_new_direct = route->form == FORM_NEW_DIRECT;
+    *(view->is_new_room ? &view->typed.name : &view->typed.people) = route_words(route);
+    if (route->posted == NULL) return;
+    view->typed = *route->posted;
+    view->error = route->posted->error;
 }
 
 static void fill(struct rooms_page *view, const struct rooms_model *model)
@@ -170,9 +206,11 @@ static void rooms_view_render(struct render *r, const void *page, const void *sh
         rooms_render(r, NULL, shared);
         return;
     }
-    struct rooms_page view = {.strip_class = slice_of("strip"), .error = model->error.text};
+    struct rooms_page view = {.strip_class = slice_of("strip"),
+                              .error = slice_from(model->error.text)};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill(&view, model);
+    fill_form(&view, model->visitor.live->route);
     rooms_render(r, &view, shared);
     visitor_view_close(&view.v);
 }
@@ -182,7 +220,7 @@ static void rooms_title(struct buf *out, const void *page, const void *shared)
     const struct rooms_model *model = page;
     (void)shared;
     visitor_add_count(out, &model->visitor);
-    buf_add(out, slice_of("Browse rooms"));
+    buf_add(out, slice_from(title_of(model->visitor.live->route)));
 }
 
 static const struct view rooms_view = {

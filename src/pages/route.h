@@ -6,8 +6,18 @@
 /* For a form that was sent without JavaScript: it is not known whether its message was accepted. */
 enum { HINT_UNKNOWN = -1 };
 
-enum route_panel { PANEL_NONE, PANEL_THREAD, PANEL_PINS }; /* beside a room */
+enum route_panel { PANEL_NONE, PANEL_THREAD, PANEL_PINS, PANEL_MEMBERS }; /* beside a room */
+/* The form that the page of rooms shows instead of its list, or that of settings instead of the
+ * reader's own. */
+enum route_form { FORM_NONE, FORM_NEW_ROOM, FORM_NEW_DIRECT, FORM_ROOM };
 enum { ROUTE_WORDS_MAX = 256 };
+
+struct posted {         /* what the handler of HTTP forms (site/form_page.h) gives a page to show */
+    struct slice html;  /* the forms of a page of settings */
+    struct slice error; /* why a form was rejected */
+    struct slice name, people; /* the fields of that form */
+    bool is_private;
+};
 
 struct page_route {
     const struct view *view;
@@ -25,6 +35,8 @@ struct page_route {
     uint64_t number;       /* of the message that the page opens at; 0 = the newest ones */
     uint64_t panel_number; /* PANEL_THREAD: of any message in the thread */
     enum route_panel panel;
+    enum route_form form;
+    const struct posted *posted; /* only in the response to such a request; else NULL */
     int hint; /* of a form without JavaScript: enum chat_rejection or HINT_UNKNOWN */
 };
 

@@ -54,7 +54,7 @@ void route_describe(struct live_target *target, const struct channel *channel)
     /* The same words again mean that the reader wants new results. */
     target->is_same = open != NULL && open->view == route->view && open->words_len == 0 &&
                       route->words_len == 0 && open->pages_before == route->pages_before &&
-                      slice_equal(route_room(open), route_room(route));
+                      open->form == route->form && slice_equal(route_room(open), route_room(route));
     if (target->is_same) route->hint = CHAT_ACCEPTED;
     target->is_cheap = route->panel == PANEL_NONE && route->number == 0;
     target->has_costly_events = route->room_len == 0; /* it reads messages for each rendering */
@@ -97,7 +97,10 @@ static void act(struct live_event *event, const struct action *action)
         !may_read_room(page_accounts(event->live->host), &event->live->session->principal,
                        card->key))
         return;
-    page_act_on(event, action, card->key, account);
+    if (action->target == NULL)
+        page_act(event, &(struct deed){action, card->key, .params = event->params});
+    else
+        page_act_on(event, action, card->key, account);
 }
 
 const struct live_app chat_app = {

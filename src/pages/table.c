@@ -36,7 +36,7 @@ static int hint_of(struct slice query)
     return CHAT_ACCEPTED;
 }
 
-/* Reads "in", "q" and "before". */
+/* Reads "in", "q" and "before". "create" is like "q", and asks for the form of a new room. */
 static void read_words(struct slice query, struct page_route *address)
 {
     struct params params;
@@ -49,7 +49,9 @@ static void read_words(struct slice query, struct page_route *address)
         buf_add_char(&words, ' ');
     }
     size_t scope_len = words.len;
-    buf_add(&words, slice_trim(params_get(&params, "q")));
+    bool creates = address->page == PAGE_rooms && params_has(&params, "create");
+    if (creates) address->form = FORM_NEW_ROOM;
+    buf_add(&words, slice_trim(params_get(&params, creates ? "create" : "q")));
     address->has_bad_words = words.overflowed || params.is_broken;
     if (!address->has_bad_words && words.len > 0) {
         memcpy(address->words, words.at, words.len);
@@ -97,17 +99,31 @@ static bool read_place(struct slice digits, uint64_t *number)
     return digits.len > 0 && digits.at[0] != '0' && slice_to_u64(digits, number);
 }
 
-/* Reads what follows the room: "123", "thread/123" or "pins". */
+/* Reads what follows the room: "123", "thread/123", "pins" or "members". */
 static bool read_rest(struct slice rest, struct page_route *address)
 {
     struct slice thread = slice_of("thread/");
-    if (slice_is(rest, "pins")) {
-        address->panel = PANEL_PINS;
-        return true;
-    }
+    if (slice_is(rest, "pins")) address->panel = PANEL_PINS;
+    if (slice_is(rest, "members")) address->panel = PANEL_MEMBERS;
+    if (address->panel != PANEL_NONE) return true;
     if (!slice_starts(rest, thread)) return read_place(rest, &address->number);
     address->panel = PANEL_THREAD;
     return read_place(slice_skip(rest, thread.len), &address->panel_number);
+}
+
+/* Returns the path of the page that shows the form at `path`, or else `path` itself. */
+static struct slice read_form(struct slice path, struct page_route *address)
+{
+    struct slice rooms = slice_of("/-/rooms/");
+    if (slice_is(path, "/-/people")) {
+        address->form = FORM_NEW_DIRECT;
+        return slice_of("/-/rooms");
+    }
+    if (!slice_starts(path, rooms) || path.len == rooms.len) return path;
+    for (size_t i = rooms.len; i < path.len; i++) /* the path may go into a Location header */
+        if ((unsigned char)path.at[i] <= ' ' || path.at[i] == '/') return path;
+    address->form = FORM_ROOM;
+    return slice_of("/-/settings");
 }
 
 enum live_find pages_find(struct slice path, struct page_route *address, struct buf *to)
@@ -117,6 +133,7 @@ enum live_find pages_find(struct slice path, struct page_route *address, struct 
 
     *address = (struct page_route){.hint = hint_of(query)};
     if (!slice_starts(segment, slice_of("/"))) return LIVE_NOWHERE;
+    segment = read_form(segment, address);
     for (size_t i = 0; i < PAGES; i++) {
         if (!slice_is(segment, paths[i].own) &&
             !(paths[i].second != NULL && slice_is(segment, paths[i].second)))

@@ -3,4 +3,4 @@ livetea_layer(site
         admin.c app_manifest.c form_page.c forms.c oidc.c room_settings.c rooms.c
         settings.c sign_in.c site.c upgrade.c
     BELOW api auth node pages live web store chat base)
-livetea_template(livetea_site admin.heex room_settings.heex settings.heex sign_in.heex start.heex)
+livetea_template(livetea_site admin.heex room_settings.heex settings.heex sign_in.heex)

@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "pages/route.h"
 #include "pages/when.h"
 
 enum { TEXT_MAX = 2 * TOKEN_MAX };
@@ -28,8 +29,7 @@ struct form_page *form_page_new(struct request_context *ctx, const struct http_r
                                .request = http_request_copy(request),
                                .text.max = HTTP_BODY_MAX,
                                .status = 200,
-                               .show = show,
-                               .view.ui_title = slice_from(config->ui.title)};
+                               .show = show};
     params_init(&page->query);
     params_read_form(&page->query, request->query);
     page->back = site_own_path(params_get(&page->query, "back"));
@@ -59,18 +59,45 @@ void form_page_render(struct form_page *page, struct render *render)
 {
     struct site *site = page->ctx->api->site;
     buf_reset(&site->html);
-    if (page->ctx->caller.cookie.needs_cookie)
-        site_add_cookie(page->ctx, &page->ctx->caller.cookie);
+    render_init(render, RENDER_HTML, RENDER_ALL, &site->html);
+}
+
+static void add_wait(const struct form_page *page)
+{
     if (page->status == 429 || page->status == 503)
         buf_printf(&page->ctx->headers, "Retry-After: %u\r\n",
                    page->task == NULL ? 1 : 1 + (unsigned)page->task->outcome.wait_ms / 1000);
-    render_init(render, RENDER_HTML, RENDER_ALL, &site->html);
 }
 
 void form_page_respond(struct form_page *page, const char *title)
 {
+    if (page->ctx->caller.cookie.needs_cookie)
+        site_add_cookie(page->ctx, &page->ctx->caller.cookie);
+    add_wait(page);
     site_respond_forms(page->ctx, page->status, title);
     form_page_free(page);
+}
+
+static void respond_live(struct form_page *page, struct slice path, const struct posted *posted)
+{
+    add_wait(page);
+    site_respond_posted(page->ctx, page->request, path, page->status, posted);
+    form_page_free(page);
+}
+
+void form_page_respond_settings(struct form_page *page)
+{
+    respond_live(page, page->request->path,
+                 &(struct posted){.html = buf_slice(&page->ctx->api->site->html)});
+}
+
+void form_page_respond_at(struct form_page *page, struct slice path)
+{
+    respond_live(page, path,
+                 &(struct posted){.error = page->view.error,
+                                  .name = task_field(page->task, "name"),
+                                  .people = task_field(page->task, "people"),
+                                  .is_private = params_flag(&page->task->params, "private")});
 }
 
 void form_page_redirect(struct form_page *page, struct slice to)
@@ -193,9 +220,7 @@ bool form_page_blames(const struct form_page *page, const struct action *action,
 struct slice form_page_when(struct form_page *page, int64_t ms)
 {
     struct zone zone = site_zone(page->ctx->api->site, page->request);
-    when_add_day(&page->text, ms, clock_wall_ms(), zone);
-    buf_add(&page->text, slice_of(", "));
-    when_add_time(&page->text, ms, zone);
+    when_add_html(&page->text, WHEN_FULL, ms, clock_wall_ms(), zone);
     return form_page_keep(page);
 }
 

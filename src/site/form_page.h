@@ -1,5 +1,6 @@
-/* Shared code of the account pages. They are not live: each is plain HTML with forms, which
- * password managers understand and which work without JavaScript.
+/* Shared code of the account pages. Each is plain HTML with forms, which password managers
+ * understand and which work without JavaScript. The forms of live pages that run an action are
+ * also posted here, by browsers without JavaScript.
  *
  * A form posts to its own page, and names a row of the page's `struct form` table in the field
  * "do". The page is then shown again with the result, and with what was typed if that was rejected.
@@ -11,8 +12,8 @@
 #include "live/render.h"
 #include "site/site_internal.h"
 
-struct form_view {                         /* the fields that every template has */
-    struct slice csrf, ui_title, provider; /* provider: its name; empty if there is none */
+struct form_view {               /* the fields that every template has */
+    struct slice csrf, provider; /* provider: its name; empty if there is none */
     struct slice error, notice;
     struct slice secret, secret_label; /* a link or token that is shown once */
     struct slice needs_tls;            /* why passwords are not accepted, or empty */
@@ -64,6 +65,9 @@ void form_page_start(struct form_page *page, struct task *task, const struct act
 
 /* These respond and free the page. site->html has the content. */
 void form_page_respond(struct form_page *page, const char *title);
+void form_page_respond_settings(struct form_page *page); /* beside the sidebar: pages/settings.c */
+/* The live page at `path` has the posted form, and shows why it was rejected. */
+void form_page_respond_at(struct form_page *page, struct slice path);
 void form_page_redirect(struct form_page *page, struct slice to);
 void form_page_fail(struct form_page *page, int status, const char *message); /* calls `show` */
 
@@ -74,7 +78,7 @@ struct slice form_page_typed(const struct form_page *page, const struct action *
                              const char *field);
 /* Is this the field to correct? */
 bool form_page_blames(const struct form_page *page, const struct action *action, const char *field);
-/* "Today 14:05", in the reader's time zone. */
+/* Returns HTML: a <time> such as "Today, 14:05", in the reader's time zone. */
 struct slice form_page_when(struct form_page *page, int64_t ms);
 /* Sets `choices` to the usual retention times and the present one, and returns their number. For a
  * room, the first is the chat's. */

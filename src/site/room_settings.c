@@ -1,70 +1,27 @@
-/* A room's members and settings: /-/rooms/ROOM. */
-#include "api/accounts/lists.h"
-#include "base/mem.h"
+/* A room's settings: /-/rooms/ROOM. Without JavaScript, the forms of the room's own page are posted
+ * here too. */
 #include "base/text.h"
-#include "pages/belonging.h"
 #include "pages/thread_marks.h"
 #include "site/form_page.h"
 
-enum { ROWS_MAX = 500 };
-
-struct room_settings_person {
-    struct slice login, name;
-    const char *badge;
-    bool may_message, may_remove;
-};
-
 struct room_settings_page {
     struct form_view f;
-    struct slice title, path, login, typed_name, typed_members, kept, webhook;
-    const char *sign, *about, *leaving, *keep_help;
-    bool is_member, is_starred, is_muted, is_direct, is_archived;
-    bool may_join, may_add, may_manage, may_be_default, may_end_default, may_delete, has_more;
-    bool is_private, has_bots;
-    struct room_settings_person *members, *others;
+    struct slice title, path, members, typed_name, kept, webhook;
+    const char *sign, *about, *keep_help;
+    bool takes_bots, may_manage, may_be_default, may_end_default, may_delete;
+    bool is_archived, is_private, has_bots;
     struct form_choice *keeps;
-    struct notify_option options[NOTIFY_OPTIONS_MAX];
-    size_t options_count, keeps_count, members_count, others_count, members_total;
+    size_t keeps_count;
 };
 
 struct room_settings_shared;
 #include "room_settings.heex.h"
 
-static const char *badge_of(const struct account *account, const struct room_card *card)
+static struct slice members_path(struct form_page *page, const struct room_card *card)
 {
-    if (account->role == ROLE_BOT) return "bot";
-    if (!account->is_active) return "deactivated";
-    bool is_creator = sender_id_equal(&account->id, &card->state.creator) && !card_is_direct(card);
-    return is_creator ? "created this room" : NULL;
-}
-
-static void fill_people(struct form_page *page, struct room_settings_page *view,
-                        const struct room_card *card)
-{
-    const struct request_context *ctx = page->ctx;
-    struct list members = list_members(ctx->accounts, &card->id), all = list_people(ctx->accounts);
-    view->members = arena_take(&page->arena, ROWS_MAX * sizeof *view->members);
-    view->others = arena_take(&page->arena, ROWS_MAX * sizeof *view->others);
-    view->members_total = members.count;
-    view->has_more = members.count > ROWS_MAX;
-    for (size_t i = 0; i < members.count && i < ROWS_MAX; i++) {
-        const struct account *account = members.items[i].account;
-        bool is_other = !sender_id_equal(&account->id, &ctx->caller.principal.id);
-        view->members[view->members_count++] = (struct room_settings_person){
-            .login = slice_from(account->login),
-            .name = account_name(account),
-            .badge = badge_of(account, card),
-            .may_message = is_other && account_is_person(account) && account->is_active,
-            .may_remove = is_other && view->may_manage};
-    }
-    for (size_t i = 0; i < all.count && view->others_count < ROWS_MAX; i++) {
-        const struct account *account = all.items[i].account;
-        if (account->is_active && account_membership(account, &card->id) == NULL)
-            view->others[view->others_count++] = (struct room_settings_person){
-                .login = slice_from(account->login), .name = account_name(account)};
-    }
-    mem_free(all.items);
-    mem_free(members.items);
+    buf_add(&page->text, card->path);
+    buf_add(&page->text, slice_of("/members"));
+    return form_page_keep(page);
 }
 
 static void fill_kind(struct form_page *page, struct room_settings_page *view,
@@ -77,7 +34,6 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
     if (room_is_private(card->key)) {
         view->sign = "sign icon i-lock";
         view->about = "A private room. Only its members can see it.";
-        view->leaving = "You cannot read this room afterwards, unless a member adds you again.";
     }
     if (card->state.is_archived) view->about = "This room is archived. Nobody can write in it.";
     if (!card_is_direct(card)) return;
@@ -123,35 +79,29 @@ static void fill(struct form_page *page, struct room_settings_page *view,
 {
     const struct request_context *ctx = page->ctx;
     const struct account *me = accounts_find(ctx->accounts, &ctx->caller.principal.id);
-    const struct membership *membership = account_membership(me, &card->id);
-    unsigned flags = membership == NULL ? 0 : membership->flags;
     bool may_change = !card_is_direct(card) && !card->state.is_archived;
     bool chooses_default = may_change && me->role == ROLE_ADMIN && !room_is_private(card->key);
     *view = (struct room_settings_page){
         .f = page->view,
         .path = card->path,
-        .login = slice_from(me->login),
+        .members = members_path(page, card),
         .typed_name = form_page_typed(page, &action_change_room, "name"),
-        .typed_members = form_page_typed(page, &action_add_members, "members"),
-        .is_member = membership != NULL,
-        .is_starred = (flags & MEMBERSHIP_STARRED) != 0,
-        .is_muted = (flags & MEMBERSHIP_MUTED) != 0,
-        .is_direct = card_is_direct(card),
         .is_archived = card->state.is_archived,
-        .may_join = may_change && membership == NULL,
-        .may_add = may_change,
+        .takes_bots = may_change,
         .may_delete = me->role == ROLE_ADMIN,
         .may_manage = !card_is_direct(card) && room_is_managed_by(ctx->accounts, card, me),
         .may_be_default = chooses_default && !card->state.is_default,
         .may_end_default = chooses_default && card->state.is_default};
     if (view->typed_name.len == 0) view->typed_name = card->name;
-    view->options_count = belonging_notify_options(view->options, membership);
     fill_kind(page, view, card);
-    fill_people(page, view, card);
     fill_retention(page, view, card);
     fill_webhook(page, view, card);
-    if (view->leaving != NULL && view->members_total == 1)
-        view->leaving = "You are the last member. Nobody can ever open this room again.";
+}
+
+static bool is_about_members(const struct form_page *page)
+{
+    const struct action *action = page->form == NULL ? NULL : page->form->action;
+    return action == &action_add_members || action == &action_remove_member;
 }
 
 static void show(struct form_page *page)
@@ -164,10 +114,14 @@ static void show(struct form_page *page)
         form_page_redirect(page, slice_from(card == NULL ? "/?e=room_deleted" : "/?e=left_room"));
         return;
     }
+    if (is_about_members(page)) {
+        form_page_respond_at(page, members_path(page, card));
+        return;
+    }
     fill(page, &view, card);
     form_page_render(page, &render);
     room_settings_render(&render, &view, NULL);
-    form_page_respond(page, "Members and settings");
+    form_page_respond_settings(page);
 }
 
 static bool on_success(struct form_page *page)
@@ -185,19 +139,19 @@ static bool on_success(struct form_page *page)
         form_page_redirect(page, form_page_keep(page));
         return true;
     }
-    if (card != NULL && task_field(task, "then").len > 0) {
-        form_page_redirect(page, card->path);
-        return true;
-    }
-    return false;
+    bool is_from_room = params_has(&task->params, "then") || params_has(&task->params, "starred") ||
+                        params_has(&task->params, "muted") || params_has(&task->params, "notify");
+    if (card == NULL || !(is_from_room || is_about_members(page))) return false;
+    form_page_redirect(page, is_from_room ? card->path : members_path(page, card));
+    return true;
 }
 
 void handle_room_settings(struct request_context *ctx, const struct http_request *request)
 {
     static const struct form forms[] = {
         {"change", &action_change_room, "Saved."},
-        {"add", &action_add_members, "Saved."},
-        {"remove", &action_remove_member, "Saved."},
+        {"add", &action_add_members, NULL},
+        {"remove", &action_remove_member, NULL},
         {"retain", &action_retain_room, "Saved."},
         {"delete", &action_delete_room, "Saved."},
         {"follow", &action_follow, NULL},

@@ -6,7 +6,8 @@
 
 struct settings_session {
     uint64_t number;
-    struct slice client, began;
+    struct slice client;
+    struct html began;
     const char *button, *form_class;
     bool is_current, may_end;
 };
@@ -14,13 +15,14 @@ struct settings_session {
 struct settings_page {
     struct form_view f;
     struct slice login, name, password, new_password;
-    struct slice reset_when, reset_by, token_when;
+    struct slice reset_by;
+    struct html reset_when, token_when;
     struct slice quiet_from, quiet_until, time_zone;
     struct html picture;
     const char *token_note;
     struct settings_session *sessions;
     size_t sessions_count;
-    bool is_admin, has_password, has_picture, may_link, by_proxy;
+    bool has_password, has_picture, may_link, by_proxy;
     bool has_push, shows_text, hides_text;
 };
 
@@ -43,7 +45,7 @@ static void fill_sessions(struct form_page *page, struct settings_page *view,
         view->sessions[view->sessions_count++] =
             (struct settings_session){.number = session->number,
                                       .client = slice_from(session->client),
-                                      .began = form_page_when(page, session->made_ms),
+                                      .began.text = form_page_when(page, session->made_ms),
                                       .button = is_current ? "Sign out" : "End",
                                       .form_class = is_current ? "sign-out" : NULL,
                                       .is_current = is_current,
@@ -127,16 +129,15 @@ static void show(struct form_page *page)
     struct settings_page view = {.f = page->view,
                                  .login = slice_from(account->login),
                                  .name = account_name(account),
-                                 .is_admin = account->role == ROLE_ADMIN,
                                  .has_password = account_has_password(account)};
     view.may_link = view.has_password && view.f.provider.len > 0;
     if (slice_is(done, "password")) view.f.notice = slice_of("Your password is changed.");
     if (slice_is(done, "link")) view.f.notice = slice_of("Your account is linked.");
     if (account->reset_ms != 0 && clock_wall_ms() - account->reset_ms < SESSION_MS) {
-        view.reset_when = form_page_when(page, account->reset_ms);
+        view.reset_when.text = form_page_when(page, account->reset_ms);
         view.reset_by = list_login(ctx->accounts, &account->reset_by);
     }
-    if (token != NULL) view.token_when = form_page_when(page, token->made_ms);
+    if (token != NULL) view.token_when.text = form_page_when(page, token->made_ms);
     if (!view.has_password) view.token_note = " It works for 7 days after each time you sign in.";
     fill_sessions(page, &view, account);
     fill_picture(page, &view, account);
@@ -144,7 +145,7 @@ static void show(struct form_page *page)
     fill_typed(page, &view);
     form_page_render(page, &render);
     settings_render(&render, &view, NULL);
-    form_page_respond(page, "Settings");
+    form_page_respond_settings(page);
 }
 
 static bool on_success(struct form_page *page)

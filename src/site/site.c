@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/account_rules.h"
 #include "node/worker/history.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
@@ -35,6 +36,9 @@ struct visit { /* a page being prepared; its room may have to be loaded first */
     struct live_get get;
     char nonce[PAGES_NONCE];
     struct spans spans;
+    struct posted posted; /* address.posted may point here; its texts are in `arena` */
+    struct arena arena;
+    int status;
 };
 
 struct site *site_new(struct web_thread *thread)
@@ -192,7 +196,8 @@ static void respond_page(struct request_context *ctx, int status, const struct f
 static struct frame frame_of(struct site *site, struct slice title, struct slice nodes)
 {
     return (struct frame){.title = title,
-                          .ui_title = slice_from(site->thread->config->ui.title),
+                          .ui_title =
+                              accounts_team(site->thread->accounts, site->thread->config->ui.title),
                           .nodes = nodes,
                           .is_behind_proxy = site->thread->config->http.behind_proxy,
                           .add_asset = assets_add_url,
@@ -316,6 +321,7 @@ static void finish_visit(struct visit *visit)
     if (visit->place != NULL) rooms_place_free(visit->place);
     rooms_leave(visit->site->thread->rooms, &visit->waiter);
     room_access_unref(visit->room);
+    arena_drop(&visit->arena);
     mem_free(visit);
 }
 
@@ -334,7 +340,8 @@ static void on_rendered(struct live_get *get)
     frame.csrf = slice_first(buf_slice(&tokens), csrf_len);
     frame.session = slice_skip(buf_slice(&tokens), csrf_len);
     frame.content_spans = visit->may_compress ? &visit->spans : NULL;
-    respond_page(visit->ctx, 200, &frame, visit->nonce);
+    frame.is_about_accounts = visit->posted.html.len > 0;
+    respond_page(visit->ctx, visit->status, &frame, visit->nonce);
     finish_visit(visit);
 }
 
@@ -537,6 +544,53 @@ static bool may_compress(const struct config *config, const struct http_request 
     return slice_is(from, "none") || slice_is(from, "same-origin");
 }
 
+static struct visit *visit_new(struct request_context *ctx, const struct http_request *request,
+                               struct page_route address)
+{
+    struct site *site = ctx->api->site;
+    struct room_access *room = address.room_len == 0 ? NULL : room_access_ref(ctx->room);
+    if (room != NULL) route_set_room(&address, room_access_name(room));
+    struct sockaddr_storage there, here;
+    struct visit *visit = mem_new(sizeof *visit);
+    *visit = (struct visit){.site = site,
+                            .ctx = ctx,
+                            .status = 200,
+                            .address = address,
+                            .room = room,
+                            .cookie = ctx->caller.cookie,
+                            .own_zone = site_zone(site, request),
+                            .waiter.on_ready = on_visit_ready};
+    visit->may_compress =
+        route_may_compress(&visit->address) && may_compress(site->thread->config, request);
+    visit->by_address = conn_ends(ctx->conn, &there, &here) &&
+                        origin_host_is_address(request->host, (const struct sockaddr *)&here);
+    /* If a bot has taken this person's name since, the page asks for another one. */
+    if (site_is_bot_name(ctx, session_name(&visit->cookie.session)))
+        visit->cookie.session.principal.name_len = 0;
+    return visit;
+}
+
+void site_respond_posted(struct request_context *ctx, const struct http_request *request,
+                         struct slice path, int status, const struct posted *posted)
+{
+    struct page_route address;
+    LOCAL_BUF(moved, HTTP_BODY_MAX);
+    if (pages_find(path, &address, &moved) != LIVE_FOUND) {
+        site_not_found(ctx, request->path);
+        return;
+    }
+    struct visit *visit = visit_new(ctx, request, address);
+    visit->status = status;
+    visit->may_compress = false;
+    visit->posted = (struct posted){.html = arena_keep(&visit->arena, posted->html),
+                                    .error = arena_keep(&visit->arena, posted->error),
+                                    .name = arena_keep(&visit->arena, posted->name),
+                                    .people = arena_keep(&visit->arena, posted->people),
+                                    .is_private = posted->is_private};
+    visit->address.posted = &visit->posted;
+    begin_visit(visit);
+}
+
 void handle_page(struct request_context *ctx, const struct http_request *request)
 {
     struct site *site = ctx->api->site;
@@ -559,24 +613,7 @@ void handle_page(struct request_context *ctx, const struct http_request *request
     if (site_is_closed(ctx, request)) return;
 
     if (address.room_len > 0 && site_lacks_room(ctx, route_room(&address))) return;
-    struct room_access *room = address.room_len == 0 ? NULL : room_access_ref(ctx->room);
-    if (room != NULL) route_set_room(&address, room_access_name(room));
-    struct sockaddr_storage there, here;
-    struct visit *visit = mem_new(sizeof *visit);
-    *visit = (struct visit){.site = site,
-                            .ctx = ctx,
-                            .address = address,
-                            .room = room,
-                            .cookie = ctx->caller.cookie,
-                            .own_zone = site_zone(site, request),
-                            .waiter.on_ready = on_visit_ready};
-    visit->may_compress =
-        route_may_compress(&visit->address) && may_compress(site->thread->config, request);
-    visit->by_address = conn_ends(ctx->conn, &there, &here) &&
-                        origin_host_is_address(request->host, (const struct sockaddr *)&here);
-    /* If a bot has taken this person's name since, the page asks for another one. */
-    if (site_is_bot_name(ctx, session_name(&visit->cookie.session)))
-        visit->cookie.session.principal.name_len = 0;
+    struct visit *visit = visit_new(ctx, request, address);
     /* A person with a login has read what their browser's visitor has read. */
     const struct principal *principal = &ctx->caller.principal;
     if (principal->kind == PRINCIPAL_PERSON &&

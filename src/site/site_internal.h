@@ -20,11 +20,16 @@ struct site {
 };
 
 struct params;
+struct posted;
 
 /* Responds with 303. */
 void site_redirect(struct request_context *ctx, struct slice to);
 /* Responds with site->html as a page about accounts. */
 void site_respond_forms(struct request_context *ctx, int status, const char *title);
+/* Responds with the live page at `path`, which shows a copy of `posted`. If that is a room's page,
+ * ctx->room must be its room. */
+void site_respond_posted(struct request_context *ctx, const struct http_request *request,
+                         struct slice path, int status, const struct posted *posted);
 /* Responds with 404 and returns true, unless ctx->room can be shown. */
 bool site_lacks_room(struct request_context *ctx, struct slice typed);
 /* Returns the path if it is one of this site and safe in a header, else "/". */

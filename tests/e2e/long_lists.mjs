@@ -101,7 +101,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   const sideOf = html => /<nav class="side".*?<\/nav>/s.exec(html)[0];
   const badges = count => view.html.split(`--n:"${count}"`).length - 1;
   const limitBytes = (...what) => assertBytes(t, view, ...what);
-  const isPresent = () => view.html.includes('here now: ida'); // comes a moment after the page
+  const isPresent = () => view.html.includes('id="member-count"');
   const open = path => limitBytes(32_000, `a change to ${path}`, () => view.patch(path), isPresent);
   await until('the page has its badges', () => isPresent() && badges(1) === 20 && badges(50) === 1);
 

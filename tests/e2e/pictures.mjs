@@ -99,13 +99,15 @@ async function firstVisit(strangers) {
 async function pages(tabs, { node: { url }, thread, direct }) {
   const paths = { home: '/', threads: '/-/threads', mentions: '/-/mentions', room: '/launch', thread: `/launch/thread/${thread}`,
     direct: `/${direct}`, 'not-joined': '/garden', search: '/-/search?q=sencha', rooms: '/-/rooms',
+    'room-settings': '/-/rooms/launch', 'new-room': '/-/rooms?create=', 'new-direct': '/-/people',
     cluster: '/cluster', settings: '/-/settings', admin: '/-/admin', invitations: '/-/admin?show=invitations' };
   for (const [name, where] of Object.entries(paths)) await pictures(tabs, name, url + where);
   await pictures(tabs, 'files', `${url}/design`, tab => tab.page.locator('.file').last().scrollIntoViewIfNeeded());
   await pictures(tabs, 'viewer', `${url}/design`, click('.shot'), shows('.viewer img'));
   await pictures(tabs, 'pins', `${url}/launch`, click('.head .pins'), shows('#panel'));
   await pictures(tabs, 'pins-none', `${url}/design`, click('.head .pins'), shows('#panel'));
-  await pictures(tabs, 'room-settings', `${url}/launch`, click('.head h1 a'), shows('.forms'));
+  await pictures(tabs, 'menu', `${url}/launch`, click('.head h1 button'), shows('#menu'));
+  await pictures(tabs, 'members', `${url}/launch`, click('#member-count'), shows('#panel'));
   for (const width of [1100, 900]) {
     for (const name of ['room', 'thread']) await pictures([tabs[0]], name, url + paths[name], resize(width));
   }

@@ -81,7 +81,7 @@ describe('with accounts', () => {
     await ola.page.fill('#members', '@Kari');
     await ola.accessible();
     await press(ola, 'Create');
-    await ola.connected();
+    await heading(ola, 'Board <1>');
     board = new URL(ola.page.url()).pathname.slice(1);
     await ola.say('the budget');
     for (const tab of [kari, phone]) await shows(tab, 'Mentions | Rooms | *Board <1> 1 | lobby | Direct messages');
@@ -132,14 +132,17 @@ describe('with accounts', () => {
   test('stars, muting and leaving change the sidebar, and messages do not', limit, async () => {
     for (const name of ['zoo', 'ant', 'noise']) await call('ola', 'POST /api/rooms', { name, members: ['kari'] });
     for (const [room, button] of [['zoo', 'Star'], ['noise', 'Mute']]) {
-      await kari.page.goto(`${cluster.nodes[1].url}/-/rooms/${room}`);
+      await kari.open(`${cluster.nodes[1].url}/${room}`);
+      await kari.page.click('.head h1 button');
       await press(kari, button);
-      await kari.page.getByText('Saved.').waitFor();
+      await kari.page.locator('#menu [aria-pressed=true]').waitFor();
     }
-    await kari.accessible();
+    await kari.open(`${cluster.nodes[1].url}/-/rooms`);
     for (const room of ['ant', 'noise', 'zoo']) await say('ola', room, room === 'noise' ? '@all loud' : 'news');
     await shows(phone, '*Mentions @1 | Starred | *zoo 1 | Rooms | *ant 1 | lobby | noise | Direct messages | *Ola H @1');
     await hasTitle(phone, '(3) #lobby');
+    await enter(kari, 'noise');
+    await kari.page.click('.head h1 button');
     await press(kari, 'Leave');
     await shows(phone, '*Mentions @1 | Starred | *zoo 1 | Rooms | *ant 1 | lobby | Direct messages | *Ola H @1');
   });
@@ -184,16 +187,13 @@ describe('with accounts', () => {
     await shows(phone, 'Mentions | Starred | zoo | Rooms | ant | lobby | Direct messages | Ola H');
   });
 
-  test('Enter in the list of rooms opens the match; a search for people keeps the chosen ones', limit, async () => {
+  test('Enter in the list of rooms opens the match, and a conversation starts with several people', limit, async () => {
     await kari.page.click('.side .brand');
     await kari.page.fill('#room', 'ola');
     await kari.page.keyboard.press('Enter');
     await heading(kari, 'Ola H');
     await kari.page.getByRole('link', { name: 'New direct message' }).click();
-    await kari.page.check('[name="@ola"]');
-    await kari.page.fill('#q', 'per');
-    await Promise.all([kari.page.waitForEvent('load'), kari.page.keyboard.press('Enter')]);
-    await kari.page.check('[name="@per"]');
+    await kari.page.fill('#with', 'ola, per');
     await kari.accessible();
     await press(kari, 'Start a conversation');
     await heading(kari, /Ola H, Per B|Per B, Ola H/);

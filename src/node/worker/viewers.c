@@ -593,7 +593,8 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
     summaries_outdate(&viewers->summaries, changed);
     DL_FOREACH_SAFE(viewers->all, viewer, next) {
         const struct principal *principal = &viewer->live->session->principal;
-        if (changed != NULL && !id_list_has(changed, &principal->id)) continue;
+        bool lists_members = viewer->live->route->panel == PANEL_MEMBERS;
+        if (changed != NULL && !id_list_has(changed, &principal->id) && !lists_members) continue;
         struct slice room =
             viewer->access == NULL ? slice_of("") : room_access_name(viewer->access);
         if (room.len > 0 && accounts_enabled(accounts) &&

@@ -1,0 +1,121 @@
+#include "pages/members.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#include "actions/actions.h"
+#include "base/mem.h"
+#include "pages/person.h"
+
+enum { ROWS_MAX = 500, TEXT_MAX = 4096 };
+
+/* ---- update ---- */
+
+static void act(struct live_event *event, const struct action *action)
+{
+    if (page_account(event->live) == NULL) return;
+    page_act(event,
+             &(struct deed){action, route_room(event->live->route), .params = event->params});
+}
+
+void members_add(struct live_event *event)
+{
+    act(event, &action_add_members);
+}
+
+void members_remove(struct live_event *event)
+{
+    act(event, &action_remove_member);
+}
+
+void members_close(struct members *members)
+{
+    mem_free(members->error);
+    members->error = NULL;
+}
+
+bool members_done(struct members *members, const struct live *live, const struct page_info *info)
+{
+    bool is_adding = info->action == &action_add_members;
+    if (live->route->panel != PANEL_MEMBERS ||
+        !(is_adding || info->action == &action_remove_member))
+        return false;
+    const char *error = info->outcome->status == 0 ? NULL : page_explain(info->outcome);
+    members_close(members);
+    if (error != NULL) members->error = mem_string(error, strlen(error));
+    members->added += is_adding && error == NULL;
+    return true;
+}
+
+/* ---- view ---- */
+
+/* Deactivated accounts come last. */
+static int by_name(const void *left, const void *right)
+{
+    const struct account *a = *(const struct account *const *)left;
+    const struct account *b = *(const struct account *const *)right;
+    if (a->is_active != b->is_active) return a->is_active ? -1 : 1;
+    int order = strcasecmp(a->name[0] != '\0' ? a->name : a->login,
+                           b->name[0] != '\0' ? b->name : b->login);
+    return order != 0 ? order : strcmp(a->login, b->login);
+}
+
+static struct member_row row_of(const struct account *account, const struct room_card *card,
+                                const struct live *live, struct arena *arena)
+{
+    struct member_row row = {.name = account_name(account), .login = slice_from(account->login)};
+    LOCAL_BUF(text, TEXT_MAX);
+    person_add_face(&text, live->host, account);
+    row.face.text = arena_move(arena, &text);
+    if (sender_id_equal(&account->id, &card->state.creator) && !card_is_direct(card))
+        row.badge = "creator";
+    if (account->role == ROLE_BOT) row.badge = "bot";
+    if (!account->is_active) row.badge = "deactivated";
+    if (!account_is_person(account) || !account->is_active) return row;
+    row.person = row.login;
+    buf_printf(&text, "/-/people?q=%%40%s", account->login);
+    row.direct = arena_move(arena, &text);
+    return row;
+}
+
+static void fill_rows(struct members_view *view, const struct room_card *card,
+                      const struct live *live, struct arena *arena)
+{
+    const struct accounts *accounts = page_accounts(live->host);
+    const struct account *me = page_account(live);
+    const struct account **all = mem_new_array(accounts_count(accounts), sizeof(void *));
+    bool may_remove = view->may_add && room_is_managed_by(accounts, card, me);
+    size_t count = 0;
+    LOCAL_BUF(text, TEXT_MAX);
+    for (size_t i = 0; i < accounts_count(accounts); i++)
+        if (account_membership(accounts_at(accounts, i), &card->id) != NULL)
+            all[count++] = accounts_at(accounts, i);
+    qsort(all, count, sizeof(void *), by_name);
+    view->has_more = count > ROWS_MAX;
+    view->rows_count = view->has_more ? ROWS_MAX : count;
+    view->rows = arena_take(arena, (view->rows_count + 1) * sizeof *view->rows);
+    for (size_t i = 0; i < view->rows_count; i++) {
+        view->rows[i] = row_of(all[i], card, live, arena);
+        if (may_remove && all[i] != me) buf_printf(&text, "remove-%s", all[i]->login);
+        view->rows[i].form = arena_move(arena, &text);
+    }
+    mem_free(all);
+}
+
+void members_fill(struct members_view *view, const struct members *members, const struct live *live,
+                  struct arena *arena)
+{
+    const struct posted *posted = live->route->posted;
+    if (live->route->panel != PANEL_MEMBERS || page_account(live) == NULL) return;
+    const struct room_card *card = catalog_find(page_catalog(live->host), route_room(live->route));
+    if (card == NULL) return;
+    LOCAL_BUF(field, TEXT_MAX);
+    buf_printf(&field, "adding-%u", members->added);
+    buf_add(&field, card->path);
+    *view = (struct members_view){.is_open = true,
+                                  .may_add = !card_is_direct(card) && !card->state.is_archived,
+                                  .error = posted ? posted->error : slice_from(members->error),
+                                  .typed = posted ? posted->people : slice_of(""),
+                                  .field = arena_move(arena, &field)};
+    fill_rows(view, card, live, arena);
+}

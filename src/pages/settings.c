@@ -1,0 +1,64 @@
+/* The sidebar around the settings of a person (/-/settings) or of a room (/-/rooms/ROOM).
+ *
+ * The forms come from src/site with the HTTP response, and a join leaves them alone. Browsers post
+ * them, because password managers rely on that, and because a response can set a cookie. If the
+ * page opens over the socket, it has no forms, and assets/setup_shell.js loads it.
+ */
+#include "pages/pages.h"
+#include "pages/visitor.h"
+
+struct settings_page {
+    struct visitor_view v;
+    struct slice strip, strip_class, title;
+    struct html forms;
+    bool links_admin;
+};
+
+#define settings_shared side_shared
+#include "settings.heex.h"
+
+static void *settings_shared_new(const struct shared_options *options)
+{
+    return side_shared_new("/-/settings", options->ui_title);
+}
+
+static struct slice title_of(const struct visitor *visitor)
+{
+    return slice_from(visitor->live->route->form == FORM_ROOM ? "Room settings" : "Settings");
+}
+
+static void settings_view_render(struct render *r, const void *page, const void *shared)
+{
+    const struct visitor *visitor = page;
+    if (visitor == NULL) {
+        settings_render(r, NULL, shared);
+        return;
+    }
+    const struct page_route *route = visitor->live->route;
+    struct settings_page view = {.title = title_of(visitor)};
+    visitor_fill(&view.v, visitor, side_shared_of(visitor->live), slice_of(""));
+    view.links_admin = view.v.is_admin && route->form != FORM_ROOM;
+    if (route->posted != NULL) view.forms.text = route->posted->html;
+    settings_render(r, &view, shared);
+    visitor_view_close(&view.v);
+}
+
+static void settings_title(struct buf *out, const void *page, const void *shared)
+{
+    (void)shared;
+    visitor_add_count(out, page);
+    buf_add(out, title_of(page));
+}
+
+static const struct view settings_view = {
+    .name = "settings",
+    .template = &settings_template,
+    .page_size = sizeof(struct visitor),
+    .mount = visitor_page_mount,
+    .unmount = visitor_page_unmount,
+    .render = settings_view_render,
+    .title = settings_title,
+};
+
+const struct page settings_page = {&settings_view, settings_shared_new, side_shared_free,
+                                   side_shared_lists, .has_words = false};
