@@ -13,13 +13,14 @@
 #include "pages/visitor.h"
 #include "pages/when.h"
 
-enum { WORDS_MAX = 64 };
+enum { WORDS_MAX = 128 };
 
 /* ---- model ---- */
 
 struct home_room {
     struct slice id; /* "home/lobby": the sidebar has the path as its id */
-    struct slice name, path, mark, when, here;
+    struct slice name, path, mark, here;
+    struct html when;
     struct slice sender, last; /* the last message; or no sender, and the description */
     struct html face;
     const char *sign, *kind; /* only with accounts: see struct my_room */
@@ -80,8 +81,9 @@ static void make_room(struct home_shared *shared, struct home_room *room,
     *room = (struct home_room){
         .name = sidebar_room->name, .path = sidebar_room->path, .mark = sidebar_room->mark};
     room->id = id_of(room->path, &shared->all.arena);
-    when_add_short(scratch, from->last_at_ms, shared->sidebar.overview->made_at_ms, shared->zone);
-    room->when = arena_move(&shared->all.arena, scratch);
+    when_add_html(scratch, WHEN_SHORT, from->last_at_ms, shared->sidebar.overview->made_at_ms,
+                  shared->zone);
+    room->when.text = arena_move(&shared->all.arena, scratch);
     room->sender = slice_make(from->sender, from->sender_len);
     room->last = slice_make(from->preview, from->preview_len);
     if (from->here > 0) {
@@ -199,8 +201,8 @@ static struct home_room own_room(const struct my_room *from, const struct live *
         return room;
     }
     LOCAL_BUF(text, PREVIEW_MAX);
-    when_add_short(&text, card->last_at_ms, live_wall_ms(live), live->zone);
-    room.when = arena_move(arena, &text);
+    when_add_html(&text, WHEN_SHORT, card->last_at_ms, live_wall_ms(live), live->zone);
+    room.when.text = arena_move(arena, &text);
     markup_preview(&text, &card->last, page_accounts(live->host));
     buf_add(&text, card->last_files);
     room.last = arena_keep(arena, buf_slice(&text));

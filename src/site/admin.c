@@ -24,7 +24,8 @@ struct admin_period {
 };
 
 struct admin_row {
-    struct slice key, title, detail; /* key: the value that its form posts */
+    struct slice key, title; /* key: the value that its form posts */
+    struct html detail;      /* has no text of users but logins, which need no escaping */
     const char *badge, *badge_class, *other_role, *role_button;
     bool is_active, may_reset, has_picture;
 };
@@ -83,7 +84,7 @@ static struct admin_row person_row(struct form_page *page, const struct account 
                    when.at);
     struct admin_row row = {.key = slice_from(account->login),
                             .title = account_name(account),
-                            .detail = form_page_keep(page),
+                            .detail.text = form_page_keep(page),
                             .badge = is_admin ? "administrator" : NULL,
                             .badge_class = account->is_active ? "role" : "role off",
                             .other_role = role_names[is_admin ? ROLE_MEMBER : ROLE_ADMIN],
@@ -130,7 +131,7 @@ static struct admin_row invitation_row(struct form_page *page, const struct list
     row.title = form_page_keep(page);
     buf_printf(&page->text, "Made by %.*s · Expires: %.*s", (int)by.len, by.at, (int)until.len,
                until.at);
-    row.detail = form_page_keep(page);
+    row.detail.text = form_page_keep(page);
     return row;
 }
 
@@ -175,7 +176,7 @@ static void fill_bots(struct form_page *page, struct admin_page *view)
         view->rows[view->rows_count] = (struct admin_row){
             .key = slice_from(bot->login),
             .title = slice_from(bot->login),
-            .detail = form_page_keep(page),
+            .detail.text = form_page_keep(page),
             .badge = bot->credentials_count == 0 ? "no token: add it again" : NULL};
     }
     view->remark = "A bot sends its token as a bearer token to the API, or posts to the webhook "
@@ -210,7 +211,7 @@ static void fill_log(struct form_page *page, struct admin_page *view, const stru
     }
     for (; view->rows_count < audit->count; view->rows_count++) {
         struct admin_row *row = &view->rows[view->rows_count];
-        row->detail = form_page_when(page, audit->entries[view->rows_count].at_ms);
+        row->detail.text = form_page_when(page, audit->entries[view->rows_count].at_ms);
         list_add_sentence(&page->text, page->ctx->accounts, &audit->entries[view->rows_count]);
         row->title = form_page_keep(page);
     }
