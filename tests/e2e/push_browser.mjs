@@ -277,8 +277,7 @@ test('the bell has the same choice on all devices, and an iPhone is told what it
     delete window.Notification;
   });
   await signIn('kari', phone);
-  await page.goto(`${node.url}/-/rooms/tea`);
-  await look('room');
+  await tab.open(`${node.url}/tea`);
   await press('Notifications', phone);
   await reads('This device gets no notifications.', phone);
   const chosen = () => phone.page.locator('#bell [aria-pressed=true]').allInnerTexts();
@@ -288,8 +287,8 @@ test('the bell has the same choice on all devices, and an iPhone is told what it
     await equals('the menu shows it', chosen, [title]);
     assert.deepEqual([await stored(), await phone.hint], [value, '']);
   }
-  await page.getByLabel('Notify me in this room of').selectOption('Nothing');
-  await page.locator('#notify-form button').click();
+  await press('Notifications');
+  await press('Nothing');
   await equals('the phone shows it', chosen, ['Nothing']);
   await phone.page.locator('#bell-button .i-bell-off').waitFor();
 
