@@ -112,7 +112,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   await open(`/${nameOf(1)}`);
   assert.equal(view.messages.length, 50);
   await open('/team-150b');
-  await limitBytes(1000, 'a join', () => view.push('join', { members: 'ida' }), () => !view.html.includes('You have not joined'));
+  await limitBytes(5000, 'a join, which brings the forms of the menu and the bell', () => view.push('join', { members: 'ida' }), () => !view.html.includes('You have not joined'));
   assert.equal(sideOf(view.html), sideOf((await ida.open('/team-150b')).html));
 
   await open(`/${nameOf(0)}/thread/${first}`);
