@@ -18,6 +18,8 @@ struct settings_page {
     struct slice reset_by;
     struct html reset_when, token_when;
     struct slice quiet_from, quiet_until, time_zone;
+    struct slice status;
+    uint64_t status_s; /* until it expires, or 0 */
     struct html picture;
     const char *token_note;
     struct settings_session *sessions;
@@ -61,6 +63,17 @@ static void fill_typed(const struct form_page *page, struct settings_page *view)
     if (!form_page_blames(page, action, "password"))
         view->password = form_page_typed(page, action, "password");
     view->new_password = form_page_typed(page, action, "new_password");
+}
+
+static void fill_status(const struct form_page *page, struct settings_page *view,
+                        const struct account *account)
+{
+    int64_t now_ms = clock_wall_ms();
+    struct slice typed = form_page_typed(page, &action_set_status, "text");
+    view->status = account_status(account, now_ms);
+    if (view->status.len > 0 && account->status_ends_ms != 0)
+        view->status_s = (uint64_t)(account->status_ends_ms - now_ms + 999) / 1000;
+    if (typed.len > 0) view->status = typed;
 }
 
 static void fill_picture(struct form_page *page, struct settings_page *view,
@@ -140,6 +153,7 @@ static void show(struct form_page *page)
     if (token != NULL) view.token_when.text = form_page_when(page, token->made_ms);
     if (!view.has_password) view.token_note = " It works for 7 days after each time you sign in.";
     fill_sessions(page, &view, account);
+    fill_status(page, &view, account);
     fill_picture(page, &view, account);
     fill_notifications(page, &view, &account->choices);
     fill_typed(page, &view);
@@ -164,6 +178,7 @@ void handle_settings(struct request_context *ctx, const struct http_request *req
 {
     static const struct form forms[] = {
         {"rename", &action_rename, "Your name is saved."},
+        {"status", &action_set_status, "Your status is saved."},
         {"picture", &action_set_picture, "Your picture is saved."},
         {"drop-picture", &action_drop_picture, "Your picture is removed."},
         {"password", &action_change_password, NULL},

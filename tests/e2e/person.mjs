@@ -99,6 +99,24 @@ test('a card has status and local time, and leads to the conversation', limit, a
   await becomes('the conversation is open', () => kari.path(), `/${room}`);
 });
 
+test('a member list shows who comes, and leads to a card and its status form', limit, async () => {
+  const kari = await visit('Kari', '/lobby/members'), { page } = kari;
+  await page.locator('[data-person=ida]').waitFor();
+  const dot = page.locator('li:has([data-person=ida]) .face.online');
+  assert.equal(await dot.count(), 0);
+  await visit('Ida', '/lobby', { node: cluster.nodes[1] });
+  await dot.waitFor();
+  await page.locator('[data-person=kari]').press('Enter');
+  await page.getByRole('link', { name: 'Set a status' }).click();
+  await page.getByLabel('What your card says').fill('On a train');
+  await page.getByLabel('For how long').selectOption('4 hours');
+  await page.getByRole('button', { name: 'Set status' }).click();
+  await page.getByText('Your status is saved.').waitFor();
+  await look(kari, 'status');
+  const { status, status_expires_at: end } = await call('Kari', 'GET /api/me');
+  assert.deepEqual([status, Math.round((Date.parse(end) - Date.now()) / 3_600_000)], ['On a train', 4]);
+});
+
 test('the time zone follows a browser once, and never moves quiet hours', limit, async () => {
   const zone = async () => (await call('Ida', 'GET /api/me/notifications')).time_zone;
   const first = await visit('Ida', '/lobby', { timezoneId: 'Europe/Oslo' });

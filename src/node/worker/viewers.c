@@ -236,7 +236,10 @@ static void send_lists(struct viewers *viewers)
         notices_tell_followed(viewer->live, viewers->thread->overview);
         summaries_follow(&viewers->summaries, &viewer->watcher, false);
         if (has_other_news(viewer)) page_markers_refresh(&viewers->markers, &viewer->reading);
-        if (viewer->online != viewers->online && visitor_has_new_dots(viewer->live))
+        bool has_news = viewer->online != viewers->online;
+        if (has_news && viewer->live->route->panel == PANEL_MEMBERS)
+            page_markers_refresh(&viewers->markers, &viewer->reading);
+        else if (has_news && visitor_has_new_dots(viewer->live))
             page_markers_recount(&viewers->markers, &viewer->reading);
         viewer->online = viewers->online;
         viewer->lists = viewers->lists;
