@@ -283,6 +283,18 @@ describe('clicks', () => {
     await tab.page.locator('.cover, body.opening').first().waitFor({ state: 'detached' });
   });
 
+  test('a page that has lost its room meanwhile loads from the living node', limit, async () => {
+    const ola = await tokenOf(cluster, 'Ola');
+    const { room } = await must(two, 'POST /api/rooms', ola, { name: 'brief', private: true, members: ['kari'] });
+    await cluster.level();
+    const tab = await visit(`/${room}`, { base: plainUrl });
+    await lose(tab);
+    await must(two, `DELETE /api/rooms/${room}/members/kari`, ola);
+    mend(two);
+    await reaches(tab, `${two.link.url}/${room}`);
+    assert.equal(await tab.page.locator('#password').count(), 0);
+  });
+
   test('after a move, Settings and the way back keep the session and the draft', limit, async () => {
     const tab = await visit('/design', { base: plainUrl }), { page } = tab;
     await tab.type('a draft "<b>" 茶');
