@@ -1,11 +1,12 @@
-// Makes the README's pictures, docs/room.png and docs/phone.png, on a real cluster:
+// Makes the README's pictures, docs/room.png, phone.png and failover.png, on real clusters:
 //
 //     node tests/e2e/readme_picture.mjs
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Browser } from '../lib/browser.mjs';
+import { Cluster } from '../lib/cluster.mjs';
 import { startCompany } from '../lib/tea_company.mjs';
-import { until } from '../lib/wait.mjs';
+import { pause, until } from '../lib/wait.mjs';
 
 const docs = fileURLToPath(new URL('../../docs', import.meta.url));
 // At these heights no line of text is cut off at the top.
@@ -45,7 +46,28 @@ async function makePhones() {
   await page.locator('div').screenshot({ path: path.join(docs, 'phone.png'), omitBackground: true });
 }
 
+/* People write for a minute, which fills the charts. Then the leader is killed. */
+async function makeFailover() {
+  const cluster = await Cluster.start({ options: ['--chat-rate', '0'] });
+  const leader = await cluster.leader(), [node] = await cluster.followers();
+  const tab = await browser.tab({ viewport: { width: 1280, height: 1070 } });
+  const write = async ms => {
+    for (const end = Date.now() + ms; Date.now() < end; await pause(200 * Math.random()))
+      await node.say('lobby', 'More tea?');
+  };
+  try {
+    await tab.open(`${node.url}/-/cluster`);
+    await write(55_000);
+    await Promise.all([leader.kill(), write(5000)]);
+    await tab.page.screenshot({ path: path.join(docs, 'failover.png') });
+  } finally {
+    await tab.page.close();
+    await cluster.down();
+  }
+}
+
 try {
+  await makeFailover();
   for (const login of ['mei', 'ola']) await (await company.signIn(browser, login)).open(room);
   await makeDesktop();
   await makePhones();
