@@ -110,6 +110,9 @@ async function statesOf(node) {
   return states;
 }
 
+const hasFormat = cluster => until('the cluster uses its newest format', async () =>
+  (await cluster.nodes[0].status()).cluster.format === (cluster.isMixed ? OLD_FORMAT : NEWEST_FORMAT));
+
 async function settleIn(cluster, history, random, onProblem) {
   const clients = [], watchers = [], known = rooms.map(() => []);
   const count = cluster.nodes.length * CLIENTS_A_NODE;
@@ -119,7 +122,6 @@ async function settleIn(cluster, history, random, onProblem) {
   }
   cluster.nodes.forEach((_, i) => watchers.push(
     new Watcher({ history, cluster, sub: `s${i}`, at: i, room: rooms[i % 2], localAddress: address(count + i), random, onProblem })));
-  await until('the cluster uses the newest format', async () => (await cluster.nodes[0].status()).cluster.format === (cluster.isMixed ? OLD_FORMAT : NEWEST_FORMAT));
   for (let i = 0; i < cluster.nodes.length; i++) {
     const by = `robot-${i}`;
     const { value } = await change(cluster, 'POST', 'programs', { name: by });
@@ -141,13 +143,18 @@ async function runSeed(seed, options, isApart) {
   let keep = options.keep !== null, watch, pages;
   const memory = [];
   try {
-    // The seed decides whether the old release has the minority or the majority.
+    // The old release founds a mixed cluster. The seed decides whether it keeps the majority.
     cluster.isMixed = options.isMixed;
-    const old = options.isMixed ? Math.floor(options.nodes / 2) + seed % 2 : 0;
-    for (const node of cluster.nodes.slice(0, old)) node.program = process.env.LIVETEA_OLD_BIN;
+    for (const node of options.isMixed ? cluster.nodes : []) node.program = process.env.LIVETEA_OLD_BIN;
     for (const node of cluster.nodes) node.start();
     await cluster.ready();
     await cluster.leader();
+    await hasFormat(cluster);
+    for (const node of options.isMixed ? cluster.nodes.slice(Math.floor(options.nodes / 2) + seed % 2) : []) {
+      await node.stop();
+      node.program = undefined;
+      await node.start().ready();
+    }
     const { clients, watchers } = await settleIn(cluster, history, random, text => problems.push(text));
     // A browser runs only where it has no way out.
     if (isApart) pages = await Pages.open({ cluster, history, random: randomOf(~seed), onProblem: text => problems.push(text) });
