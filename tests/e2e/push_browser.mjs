@@ -299,7 +299,7 @@ test('the bell has the same choice on all devices, and an iPhone is told what it
   await equals('a member can choose', chosen, ['Mentions and replies']);
   await phone.page.getByRole('link', { name: 'Notification settings and help' }).click();
   await reads('only if you open the chat from its Home Screen', phone);
-  await reads('Add to Home Screen', phone);
+  await phone.page.locator('#iphone').getByText('Add to Home Screen').waitFor();
   await look('iphone', phone);
   await phone.page.evaluate(() => { sessionStorage.isInstalled = true; });
   await phone.page.reload();

@@ -132,11 +132,11 @@ test('the team\'s name and "Invite people" are in the chat, and members read of 
   assert.equal(await soren.title, `#lobby - ${TEAM}`);
   assert.doesNotMatch(await soren.page.innerText('.main'), /node/);
   await soren.open(`${node.url}/`);
-  assert.doesNotMatch(await soren.page.innerText('.main'), /node|Invite/);
+  assert.doesNotMatch(await soren.page.textContent('#home'), /node|Invite/); // also what only phones show
   assert.equal(await soren.page.innerText('h1'), TEAM);
   await look(soren, 'home');
   await kari.open(`${node.url}/`);
-  assert.match(await kari.page.innerText('.main'), /1 of 1 node[^]*Invite people/);
+  assert.match(await kari.page.textContent('#home'), /1 of 1 node[^]*Invite people/);
   await kari.page.keyboard.press('Control+K');
   await kari.page.keyboard.type('invite');
   await kari.page.getByRole('option', { name: 'Invite people' }).waitFor();
