@@ -18,6 +18,7 @@ const becomes = (read, wanted) => until(`it is ${JSON.stringify(wanted)}`, async
   return true;
 });
 const offers = (list, ...labels) => becomes(() => tab.page.locator(`${list} [role=option] bdi`).allTextContents(), labels);
+const chips = (...labels) => becomes(() => tab.page.locator('.picked bdi').allTextContents(), labels);
 const create = async (name, ...members) => (await must(node, 'POST /api/rooms', kari, { name, private: true, members })).room;
 const membersOf = async room => (await must(node, `GET /api/rooms/${room}/members`, kari)).members.map(one => one.login).sort();
 const say = async (room, text, by = kari) => (await must(node, `POST /api/rooms/${room}/messages`, by, { text })).number;
@@ -60,9 +61,114 @@ test('without JavaScript, a whole name chooses its person, and nobody if it is i
     await guest.post({ do: 'add', people });
     assert.match(guest.error, error);
   }
+  for (const what of ['POST /api/direct', `PUT /api/rooms/${room}/members/sam`])
+    assert.equal((await ask(node, what, kari, { people: 'Sam Lee' })).status, 400, 'programs name people by login');
   assert.deepEqual(await membersOf(room), ['kari']);
   await guest.post({ do: 'add', people: 'Sam Lee, priya nair,佐藤健太, @jo2' });
   assert.deepEqual(await membersOf(room), ['jo2', 'kari', 'pn', 'sato', 'slee']);
+});
+
+test('four clicks add a person by name, and the list shows who is online', limit, async () => {
+  const room = await create('Clicks', 'lee'), online = await (await new Guest(node).signIn('slee')).view();
+  await open(`/${room}`);
+  const loaded = () => tab.page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.includes('rare_picker')));
+  assert.equal(await loaded(), false);
+  await tab.page.locator('#member-count').click();
+  await tab.page.getByLabel('Add people').click();
+  await type('Sam');
+  await offers('.picker', 'Samuel', 'Sam Lee');
+  await becomes(() => tab.page.locator('.picker li:has(.face.online .ava) bdi').allTextContents(), ['Sam Lee']);
+  await tab.page.getByRole('option', { name: 'Sam Lee @slee online' }).click();
+  await chips('Sam Lee');
+  await type('le');
+  await offers('.picker'); // one is a member, and the other is chosen
+  await tab.page.getByRole('status').getByText('Nobody else was found.').waitFor({ state: 'attached' });
+  await tab.page.getByLabel('Add people').fill('e');
+  await tab.page.getByRole('option', { name: 'Mark Chen' }).waitFor();
+  await looksRight('members');
+  await tab.page.getByLabel('Add people').fill('');
+  await tab.page.getByRole('button', { name: 'Add', exact: true }).click();
+  await becomes(() => membersOf(room), ['kari', 'lee', 'slee']);
+  await chips();
+  await tab.page.getByLabel('Add people').focus();
+  await type('weiss\n');
+  await chips('Anna Weiß');
+  await press('Enter');
+  await becomes(() => membersOf(room), ['aw', 'kari', 'lee', 'slee']);
+  await online.close();
+});
+
+test('the picker works by keyboard, and keeps its people until they are sent or the room changes', limit, async () => {
+  const room = await create('Keys'), other = await create('Other keys');
+  await open(`/${room}/members`);
+  const field = tab.page.getByLabel('Add people');
+  await field.focus();
+  await tab.page.getByRole('combobox', { name: 'Add people' }).waitFor();
+  await type('jo b');
+  await offers('.picker', 'Jo Berg', 'Jo Berg');
+  await press('Escape');
+  await offers('.picker');
+  await press('ArrowDown');
+  await offers('.picker', 'Jo Berg', 'Jo Berg');
+  await press('ArrowDown', 'Enter');
+  await tab.slow(200);
+  await type('健太\n');
+  await chips('Jo Berg', '佐藤健太');
+  await tab.page.evaluate(() => window.liveSocket.disableLatencySim());
+  await type('tag\n');
+  await chips('Jo Berg', '佐藤健太', '<b>Tag</b>');
+  await press('Backspace');
+  await type('nobody here\n');
+  await tab.page.getByRole('alert').getByText("'nobody here'").waitFor();
+  await say(room, 'This changes the page.');
+  await tab.sees('This changes the page.');
+  await chips('Jo Berg', '佐藤健太');
+  assert.deepEqual([await field.inputValue(), await membersOf(room)], ['nobody here', ['kari']]);
+  await field.focus();
+  await press('Shift+Tab', 'Enter');
+  await chips('Jo Berg');
+  await field.fill('Priya Nair,');
+  await press('Escape');
+  await tab.page.getByRole('button', { name: 'Add', exact: true }).press('Enter');
+  await becomes(() => membersOf(room), ['jo2', 'kari', 'pn']);
+  await chips();
+  await field.fill('soren');
+  await press('Enter');
+  await chips('Søren Kjær');
+  await tab.page.locator(`.side a[href="/${other}"]`).click();
+  await tab.page.locator(`#member-count[href="/${other}/members"]`).click();
+  await field.click();
+  await tab.page.getByRole('option').first().waitFor();
+  await chips();
+});
+
+test('the picker starts a conversation and a room', limit, async () => {
+  await open('/-/people');
+  await tab.page.getByRole('combobox', { name: 'To' }).fill('priya');
+  await press('Enter');
+  await chips('Priya Nair');
+  await type('احمد\n');
+  await chips('Priya Nair', names.ah);
+  await press('ArrowDown');
+  await tab.page.getByRole('option').first().waitFor();
+  await looksRight('conversation');
+  await press('Escape', 'Enter');
+  await tab.page.waitForURL(/\/~/);
+  assert.deepEqual(await membersOf((await tab.path()).slice(1)), ['ah', 'kari', 'pn']);
+  await tab.connected();
+  await tab.mark();
+  await press('Control+k');
+  await type('e');
+  await tab.page.locator('#found .face').first().waitFor();
+  await looksRight('finder');
+  await tab.page.getByRole('combobox').fill('brewing');
+  await tab.page.getByRole('option', { name: 'Create #brewing' }).click();
+  await tab.page.getByLabel('Add people').fill('eredi');
+  await tab.page.getByRole('option', { name: 'Luis Heredia' }).click();
+  await tab.page.getByRole('button', { name: 'Create', exact: true }).click();
+  await tab.page.waitForURL(/\/brewing$/);
+  await becomes(() => membersOf('brewing'), ['kari', 'lh']);
+  await tab.assertSamePage();
 });
 
 test('a search takes has:link, has:file and in:@person', limit, async () => {
@@ -106,7 +212,7 @@ test('all four words for a whole room are offered, and Enter takes none of them 
   await press('Enter');
   await tab.sees('lunch @here');
   await type('@e');
-  await tab.page.getByRole('option', { name: 'Sam Lee' }).waitFor();
+  await tab.page.locator('#complete .face').first().waitFor();
   await looksRight('mention');
   for (const [typed, ...labels] of [['@al', 'all'], ['@ch', 'Mark Chen', 'channel'], ['@every', 'everyone']]) {
     await tab.box.fill(typed);
@@ -126,6 +232,13 @@ test('shortcuts work on a layout without Latin letters', limit, async () => {
   await send('t', 'KeyK'); // Dvorak
   await send('-', 'Slash'); // German
   assert.equal(await tab.page.locator('dialog.chooser').count(), 0);
+  await tab.type('tea');
+  await tab.box.selectText();
+  await send('لا', 'KeyB');
+  assert.equal(await tab.text, '**tea**');
+  await tab.box.blur();
+  await tab.page.locator('body').dispatchEvent('keydown', { key: 'м', code: 'KeyV', ctrlKey: true });
+  assert.equal(await tab.hasFocus(), true, 'the box gets what is pasted');
   for (const [key, code, name] of [['ن', 'KeyK', 'Find'], ['ظ', 'Slash', 'Keyboard shortcuts']]) {
     await send(key, code);
     await tab.page.getByRole('dialog', { name }).waitFor();
