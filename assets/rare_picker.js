@@ -126,7 +126,7 @@ class Picker {
         if (isAnswered && options.chosen) this.choose(options.chosen);
         else if (isAnswered) field.form?.requestSubmit();
       });
-    } else if (key === "Escape" && options.chosen) {
+    } else if (key === "Escape" && (options.chosen || finding)) {
       this.close();
     } else if (key === "ArrowDown" && !options.chosen) {
       this.find();

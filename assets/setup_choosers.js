@@ -4,7 +4,6 @@ import { Completion } from "./completion.js";
 import { Directory } from "./directory.js";
 import { Emoji } from "./emoji.js";
 import { Finder } from "./finder.js";
-import { Options } from "./options.js";
 import { rare } from "./rare.js";
 import { early } from "./setup_leaving.js";
 import { links } from "./setup_links.js";
@@ -16,14 +15,8 @@ const request = (event, payload) => new Promise(resolve => {
   if (!outbox.ask) return resolve({});
   say.push(event, payload).receive("ok", resolve).receive("error", () => resolve({})).receive("timeout", () => resolve({}));
 });
-/** The form for a new room is not live. A link to it reaches the node that serves this page.
- * @param {string} href */
-const go = href => {
-  if (!href.startsWith("/-/rooms")) return links.open(href);
-  const link = document.body.appendChild(Options.make("a", { href }));
-  link.click();
-  link.remove();
-};
+/** @param {string} href */
+const go = href => links.open(href);
 const directory = new Directory(request), { options } = new Completion(directory);
 new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
 Emoji.world = { store, person, request };

@@ -171,6 +171,15 @@ test('the picker starts a conversation and a room', limit, async () => {
   await tab.assertSamePage();
 });
 
+test('the finder leads an administrator to the invitations', limit, async () => {
+  cluster.people.Zita = await addPerson(cluster, 'zita', { name: 'Zita', role: 'admin' });
+  await open('/lobby', { name: 'Zita' });
+  await press('Control+k');
+  await type('invite\n');
+  await tab.page.waitForURL(/show=invitations/);
+  await tab.page.getByRole('heading', { name: 'Administration' }).waitFor();
+});
+
 test('a search takes has:link, has:file and in:@person', limit, async () => {
   const found = async (q, by = kari) => (await must(node, `GET /api/search?q=${encodeURIComponent(q)}`, by)).results.map(one => one.number);
   const { room } = await must(node, 'POST /api/direct', kari, { with: ['sam'] }), other = await create('Links');
