@@ -26,8 +26,10 @@ addEventListener("submit", async event => {
   if (form.closest("#form-page")) event.stopImmediatePropagation();
   if (!form.matches(".sign-out") || event.defaultPrevented || !device.record) return;
   event.preventDefault();
+  const { name, value } = /** @type {HTMLButtonElement} */ (event.submitter);
   const ended = Promise.allSettled([renewed.then(() => device.unsubscribe()), navigator.clearAppBadge?.()]);
   await Promise.race([ended, new Promise(done => { setTimeout(done, LEAVE_MS); })]);
+  form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   form.submit();
 }, true);
 

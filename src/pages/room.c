@@ -429,13 +429,12 @@ static void open_direct(struct live_event *event)
 static void leave(struct live_event *event)
 {
     struct chat_model *model = event->page;
-    struct slice room = route_room(event->live->route);
+    const struct action *action =
+        params_has(event->params, "hidden") ? &action_change_room : &action_remove_member;
     if (page_account(event->live) == NULL) return;
     model->is_leaving = true;
-    if (params_has(event->params, "hidden"))
-        page_act(event, &(struct deed){&action_change_room, room, .params = event->params});
-    else
-        page_act_on(event, &action_remove_member, room, page_account(event->live));
+    page_act(event,
+             &(struct deed){action, route_room(event->live->route), .params = event->params});
 }
 
 static const struct field seen_fields[] = {

@@ -37,7 +37,7 @@ const sayEvents = eventsIn(saySource);
 const kinds = found(source('src/chat'), /X\(EVENT_\w+,\s*"(\w+)"/g);
 
 const mentions = '@outsider @former @boss @friend @robot';
-const listsPeople = /^\/(api\/(accounts|audit|rooms\/lobby\/members)|-\/(people|admin|rooms\/lobby))\b/;
+const listsPeople = /^\/(api\/(accounts|audit|rooms\/lobby\/members)|lobby\/members|-\/(admin|rooms\/lobby))\b/;
 const showsCounters = /^\/(metrics|cluster|-\/cluster)\b/;
 
 // The insider is present only in the hidden rooms, and the herald writes only in public ones.
