@@ -53,6 +53,7 @@ function namePage() {
   const title = heading();
   if (!title || named === page()) return;
   named = page();
+  region.replaceChildren(); // it may name a room that the reader has lost
   if (document.activeElement === document.body) {
     title.tabIndex = -1;
     title.focus({ preventScroll: true });

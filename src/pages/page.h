@@ -34,11 +34,11 @@ struct reader { /* live->reader: survives a change of rooms */
     char from[NODE_NAME_MAX + 1]; /* node that served the page before, as the page says; or empty */
     bool touch;                   /* the browser has no mouse */
     bool has_say;                 /* the page's script sends messages over the topic "say" */
+    bool has_told_zone;           /* see person.h */
     /* ---- shared with the host ---- */
     bool behind;         /* the page was opened before this node had applied event `seen` */
     bool is_panel_stale; /* `thread` or the pins have changed; PAGE_LISTS follows */
     uint64_t thread;     /* the page shows this thread, or 0; the page sets it */
-    bool has_told_zone;  /* see person.h */
     /* ---- for unread.c ---- */
     bool looks;
     bool keeps_unread; /* has marked the open room as unread */

@@ -21,9 +21,6 @@ set(lane 0)
 # Tests have their own deadlines (tests/lib/wait.mjs). The timeout here is for tests that hang on
 # much slower machines. Without --test, node runs the file itself and starts no second process.
 function(livetea_e2e name tier)
-    if(NOT EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
-        return()
-    endif()
     set(file ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
     add_test(NAME e2e.${name} COMMAND ${LIVETEA_NODE}
         --test-reporter=spec --test-reporter-destination=stdout

@@ -17,7 +17,11 @@ before(async () => {
 }, limit);
 after(() => cluster?.down(), limit);
 
-const addRoom = name => must(node, 'POST /api/rooms', kari, { name, members: ['ola'] });
+/* Ola joins by himself, so that the first message has no line about who added him. */
+async function addRoom(name) {
+  await must(node, 'POST /api/rooms', kari, { name });
+  await must(node, `PUT /api/rooms/${name}/members/ola`, ola);
+}
 const post = async (room, text, more = {}, token = ola) => (await must(node, `POST /api/rooms/${room}/messages`, token, { text, ...more })).number;
 const numbersIn = (html, prefix) => [...html.matchAll(new RegExp(`<li id="${prefix}(\\d+)"`, 'g'))].map(match => Number(match[1]));
 const linkIn = (html, words) => new RegExp(`href="([^"]*)"[^>]*>${words}<`).exec(html)?.[1].replaceAll('&amp;', '&');

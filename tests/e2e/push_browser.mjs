@@ -45,7 +45,7 @@ const equals = (what, read, wanted) => until(what, async () => {
 const say = (room, text, more) => must(node, `POST /api/rooms/${room}/messages`, tokens.ola, { id: randomUUID(), text, ...more });
 const press = (name, at = tab) => at.page.getByRole('button', { name, exact: true }).click();
 const reads = (text, at = tab) => at.page.getByText(text).waitFor();
-const settings = () => page.goto(`${node.url}/-/settings`);
+const settings = () => tab.open(`${node.url}/-/settings`);
 const state = () => page.evaluate(async () => (await fetch('/api/me/push')).json());
 const shown = () => worker.evaluate(async () => (await self.registration.getNotifications()).map(({ title, body }) => `${title}: ${body}`).sort());
 const lastLook = () => tab.named('look').at(-1)[4];
@@ -305,6 +305,7 @@ test('the bell has the same choice on all devices, and an iPhone is told what it
   await phone.page.reload();
   await reads('Your browser blocks notifications', phone);
   await phone.page.close();
+  await settings(); // in a room she would be active, and later pushes would wait
 });
 
 test('after three minutes without input a page stops reading, until the next input', limit, async () => {

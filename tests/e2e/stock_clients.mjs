@@ -23,7 +23,7 @@ function load() {
     Blob, DecompressionStream, Response, URL, WebSocket,
     addEventListener() {},
     clearTimeout() {},
-    document: { addEventListener() {}, createElement: () => ({}) },
+    document: { addEventListener() {}, createElement: () => ({}), querySelector: () => null },
     localStorage: storage,
     location: { protocol: 'http:', host: 'one.test', href: 'http://one.test/lobby', pathname: '/lobby' },
     reportError: assert.ifError,

@@ -15,7 +15,7 @@ import { postJson } from '../lib/http.mjs';
 import { fixtures, fromRelease, historyOf, hooksOption, noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { askRoom, mustAskRoom, outputOf } from '../lib/requests.mjs';
-import { must as mustAsk, signIn } from '../lib/team.mjs';
+import { Guest, must as mustAsk, signIn } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -182,6 +182,9 @@ for (const has of ['with', 'without']) test(`format-4 keeps its mentions and fol
   assert.deepEqual((await mustAsk(node, 'GET /api/rooms/news/messages', eve)).messages,
     JSON.parse(fs.readFileSync(path.join(fixtures, 'format-4/team.json'), 'utf8')));
   assert.deepEqual((await mustAsk(node, 'GET /api/me/unread', eve)).rooms, [{ room: 'news', messages: 3, mentions: 2, replies: 2 }]);
+  assert.equal((await mustAsk(node, 'GET /api/me', eve)).status, 'On holiday');
+  const { html } = await (await new Guest(node).signIn('eve')).open('/news');
+  assert.match(html, /Tea Company[^]*<bdi>kari<\/bdi> added <bdi>Evelyn Dahl</);
 });
 
 // ---- beside nodes of the previous release ----

@@ -60,7 +60,6 @@ static const char *some_body(const struct fixture *fixture, enum event_kind kind
     case EVENT_RESET_LINK_MADE: return reset_body(fixture, team_ms + DAY_IN_MS);
     case EVENT_SESSION_RENEWED:
     case EVENT_CREDENTIAL_ENDED: return body_of("%" PRIu64, some_credential(account));
-    case EVENT_STATUS_SET: return body_of("%u text%zu", draw(2), fixture->count);
     case EVENT_NOTIFICATIONS_SET: return body_of("%u 420 hide Asia/Tokyo", draw(DAY_MINUTES));
     case EVENT_PUSH_KEY_MADE: return body_of("%064u", 1 + draw(1000));
     case EVENT_PUSH_SUBSCRIBED: return subscription_body(some_credential(account));
@@ -108,7 +107,7 @@ static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
     counts[EVENT_PUSH_ENDED]++;
     counts[EVENT_PUSH_KEY_MADE]++;
     for (unsigned i = 0; i < STEPS; i++) {
-        enum event_kind kind = (enum event_kind)draw(EVENT_KINDS);
+        enum event_kind kind = (enum event_kind)draw(EVENT_THREAD_FOLLOWED + 1);
         unsigned subject = draw(PEOPLE + i / 200), by = draw(3) == 0 ? OPERATOR : subject;
         if (is_management_kind(kind)) {
             counts[kind] += manage_room(fixture, kind, by) == CHAT_ACCEPTED;
@@ -192,7 +191,6 @@ static bool is_replaced(const struct chat *chat, const struct event *event)
         return room_is_private(event->room) &&
                catalog_find(chat->catalog, event->room)->state.title_number != event->number;
     case EVENT_NAME_SET: return account->name_number != event->number;
-    case EVENT_STATUS_SET: return account->status_number != event->number;
     case EVENT_PICTURE_SET: return account->picture_number != event->number;
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED: return account->proof_number != event->number;
@@ -283,7 +281,7 @@ static void the_stored_form_has_every_member(void **state)
 {
     enum {
         TEXTS = LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + ZONE_NAME_MAX - 1,
-        HEAD = 6 + 7 * 8 + TEXTS + 8 + 16 + 6 + PUSH_PRIVATE_SIZE + 4 + 41
+        HEAD = 6 + 7 * 8 + TEXTS + 8 + 16 + 6 + PUSH_PRIVATE_SIZE + 16 + PERSON_STATUS_MAX + 4 + 41
     };
     struct shared *bytes = account_new(1, 1);
     struct account *account = (void *)bytes->bytes;

@@ -213,6 +213,32 @@ static void the_version_moves_only_when_something_can_be_seen(void **state)
     assert_true(presence_version(pair->here) > version);
 }
 
+static size_t online_there(struct pair *pair, uint64_t now_ms)
+{
+    presence_expire(pair->there, now_ms);
+    struct shared *online = presence_online(pair->there);
+    size_t count = online->len / sizeof ann;
+    shared_unref(online);
+    return count;
+}
+
+static void people_are_online_without_a_room_and_for_five_seconds_more(void **state)
+{
+    struct pair *pair = *state;
+    presence_enter(pair->here, slice_of(""), &ann, slice_of("Ann"));
+    presence_enter(pair->here, tea, &bob, slice_of("Bob"));
+    assert_true(tell(pair, 1000));
+    assert_int_equal(online_there(pair, 2000), 2);
+    presence_leave(pair->here, slice_of(""), &ann);
+    assert_true(tell(pair, 2000));
+    assert_int_equal(presence_total(pair->there), 1);
+    assert_int_equal(online_there(pair, 6999), 2);
+    assert_int_equal(online_there(pair, 7000), 1);
+
+    struct slice old = slice_make(pair->told.at, pair->told.len - 4);
+    assert_int_equal(presence_hear(pair->there, 8, old, 7000), 0);
+}
+
 static void damaged_tellings_are_refused_and_change_nothing(void **state)
 {
     struct pair *pair = *state;
@@ -221,6 +247,7 @@ static void damaged_tellings_are_refused_and_change_nothing(void **state)
     assert_true(tell(pair, 1000));
     for (size_t len = 0; len < pair->told.len; len++) {
         struct slice cut = slice_make(pair->told.at, len);
+        if (len == pair->told.len - 4) continue; /* release 0.3.0 ends there */
         assert_int_equal(presence_hear(pair->there, 7, cut, 1000), ERR_FORMAT);
     }
     for (size_t i = 0; i < pair->told.len; i++) { /* of the room, and of a name */
@@ -262,6 +289,7 @@ int main(void)
         TEST(typing_ends_with_the_message),
         TEST(a_change_is_told_soon_unless_many_are_here),
         TEST(the_version_moves_only_when_something_can_be_seen),
+        TEST(people_are_online_without_a_room_and_for_five_seconds_more),
         TEST(damaged_tellings_are_refused_and_change_nothing),
         TEST(at_most_so_many_are_told),
     };
