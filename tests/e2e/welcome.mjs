@@ -132,7 +132,8 @@ test('the team\'s name and "Invite people" are in the chat, and members read of 
   assert.equal(await soren.title, `#lobby - ${TEAM}`);
   assert.doesNotMatch(await soren.page.innerText('.main'), /node/);
   await soren.open(`${node.url}/`);
-  assert.doesNotMatch(await soren.page.textContent('#home'), /node|Invite/); // also what only phones show
+  // This also has what only phones show.
+  assert.doesNotMatch(await soren.page.textContent('#home'), /node|Invite/);
   assert.equal(await soren.page.innerText('h1'), TEAM);
   await look(soren, 'home');
   await kari.open(`${node.url}/`);
