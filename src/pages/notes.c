@@ -3,11 +3,16 @@
 #include "pages/markup.h"
 #include "pages/when.h"
 
-static void add_name(struct buf *out, const struct accounts *accounts, const struct sender_id *id)
+static struct slice name_of(const struct accounts *accounts, const struct sender_id *id)
 {
     const struct account *account = accounts_find(accounts, id);
+    return account == NULL ? slice_of("Former member") : account_name(account);
+}
+
+static void add_name(struct buf *out, const struct accounts *accounts, const struct sender_id *id)
+{
     markup_add(out, "<bdi>");
-    buf_add_html(out, account == NULL ? slice_of("Former member") : account_name(account));
+    buf_add_html(out, name_of(accounts, id));
     markup_add(out, "</bdi>");
 }
 
@@ -28,13 +33,18 @@ static void add_note(struct buf *out, const struct accounts *accounts, const str
 
 /* The message before is the one with the previous seq, unless replies in threads lie between. Then
  * only its time is known, which never goes back. */
+static bool is_just_before(const struct room_note *note, const struct event *message)
+{
+    return note->number <= message->number &&
+           (note->seq + 1 == message->seq || note->at_ms > message->previous_at_ms);
+}
+
 void notes_add_before(struct buf *out, const struct notes *notes, const struct event *message,
                       struct zone zone, bool of_its_day)
 {
     struct room_note note;
     for (size_t i = 0; notes != NULL && room_state_note(notes->state, i, &note); i++) {
-        if (note.number > message->number) return;
-        if (note.seq + 1 != message->seq && note.at_ms <= message->previous_at_ms) continue;
+        if (!is_just_before(&note, message)) continue;
         if ((when_day(note.at_ms, zone) == when_day(message->at_ms, zone)) == of_its_day)
             add_note(out, notes->accounts, &note);
     }
@@ -45,4 +55,18 @@ void notes_add_after(struct buf *out, const struct notes *notes, uint64_t number
     struct room_note note;
     for (size_t i = 0; room_state_note(notes->state, i, &note); i++)
         if (note.number > number) add_note(out, notes->accounts, &note);
+}
+
+bool notes_are_renamed(const struct notes *notes, const struct accounts *before,
+                       const struct event *message)
+{
+    struct room_note note;
+    for (size_t i = 0; room_state_note(notes->state, i, &note); i++) {
+        if (message != NULL && !is_just_before(&note, message)) continue;
+        for (size_t n = 0; n <= NOTE_NAMED_MAX; n++) {
+            const struct sender_id *id = n < NOTE_NAMED_MAX ? &note.named[n] : &note.by;
+            if (!slice_equal(name_of(before, id), name_of(notes->accounts, id))) return true;
+        }
+    }
+    return false;
 }

@@ -179,6 +179,22 @@ test('quiet lines say who added and removed whom, and are not messages', limit, 
   assert.deepEqual(await later(await visit('Ola', `/${room}`, { node })), all);
 });
 
+test('quiet lines forget an erased name', limit, async () => {
+  await tokenOf(cluster, 'Eva');
+  const { room } = await call('Kari', 'POST /api/rooms', { name: 'past', private: true });
+  const lines = tab => tab.page.locator('.room-note').allInnerTexts();
+  await call('Kari', `PUT /api/rooms/${room}/members/eva`, {});
+  await write('Kari', room, 'one');
+  await call('Kari', `DELETE /api/rooms/${room}/members/eva`);
+  const kari = await visit('Kari', `/${room}`);
+  assert.deepEqual(await lines(kari), ['Kari added Eva.', 'Kari removed Eva.']);
+  await operate(cluster, 'POST /api/accounts/eva/deactivate', {});
+  await operate(cluster, 'DELETE /api/accounts/eva');
+  const erased = ['Kari added Former member.', 'Kari removed Former member.'];
+  assert.deepEqual(await lines(await visit('Kari', `/${room}`)), erased);
+  await becomes('the open page follows', () => lines(kari), erased);
+});
+
 test('joining and leaving a public room makes no line', limit, async () => {
   assert.equal(await (await visit('Kari', '/lobby')).page.locator('.room-note').count(), 0);
   await addRooms(cluster, 'Kari', ['open']);

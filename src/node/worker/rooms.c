@@ -9,6 +9,7 @@
 #include "chat/markup/people.h"
 #include "pages/bodies.h"
 #include "pages/lists.h"
+#include "pages/notes.h"
 #include "pages/pages.h"
 #include "pages/picture.h"
 #include "pages/say.h"
@@ -756,13 +757,21 @@ static bool quotes_renamed(struct rooms *rooms, const struct room *room,
 void rooms_rename(struct rooms *rooms, const struct accounts *before)
 {
     for (struct room *room = rooms->rooms; room != NULL; room = room->hh.next) {
+        struct room_state state = room_state_read(shared_slice_or_empty(room->state));
+        struct notes notes = {&state, rooms->thread->accounts};
+        bool is_in_notes = notes_are_renamed(&notes, before, NULL);
+        if (is_in_notes) { /* the notes below the last message are sent with the state */
+            room->has_new_state = true;
+            mark(rooms, room);
+        }
         size_t shown = room->fresh_count < room->recent.count
                            ? room->recent.count - (size_t)room->fresh_count
                            : 0;
         for (size_t i = shown > PAGE_MESSAGES ? shown - PAGE_MESSAGES : 0; i < shown; i++) {
             const struct message *message = recent_at(&room->recent, i);
             if (!is_renamed(rooms, before, &message->event) &&
-                !quotes_renamed(rooms, room, before, &message->event))
+                !quotes_renamed(rooms, room, before, &message->event) &&
+                !(is_in_notes && notes_are_renamed(&notes, before, &message->event)))
                 continue;
             bodies_forget(&room->bodies, &message->event);
             send_changed(rooms, room, message);
