@@ -5,7 +5,7 @@ import { Ask } from "./ask.js";
 /**
  * @typedef {object} Quote
  * @property {number} number
- * @property {string} path    of its room
+ * @property {string} paths   of its room under each of its names, with blanks between them
  * @property {string} title   of its room, for this reader
  * @property {string} sender
  * @property {string} text
@@ -58,7 +58,7 @@ export class Quotes {
     box.setAttribute("aria-live", "off");
     for (const [number, { pathname }] of links) {
       const quote = this.known.get(number), room = `/${pathname.split("/")[1]}`;
-      if (quote?.path.toLowerCase() !== room.toLowerCase()) continue;
+      if (!quote?.paths.toLowerCase().split(" ").includes(room.toLowerCase())) continue;
       // Tab skips it, because the link in the text leads to the same place.
       const link = Object.assign(Ask.add(box, "a", ""), { href: pathname, tabIndex: -1 });
       const head = Ask.add(link, "small", "");

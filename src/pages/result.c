@@ -68,6 +68,18 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
 
 enum { QUOTES_MAX = 20, QUOTED_MAX = 300 /* bytes of a text */ };
 
+/* A link may have any name that a public room has had. */
+static void add_paths(struct buf *out, const struct live *live, struct slice key)
+{
+    const struct room_card *card = catalog_find(page_catalog(live->host), key);
+    side_add_path(out, key);
+    if (card == NULL || room_is_private(key)) return;
+    for (struct slice names = card->state.names; names.len > 0;) {
+        buf_add_char(out, ' ');
+        side_add_path(out, slice_cut(&names, ' '));
+    }
+}
+
 static void add_quote(struct buf *out, const struct live *live, const struct event *message)
 {
     const struct accounts *accounts = page_accounts(live->host);
@@ -79,8 +91,8 @@ static void add_quote(struct buf *out, const struct live *live, const struct eve
     json_open(out, NULL);
     json_add_u64(out, "number", message->number);
     json_add_text(out, "sender", accounts_author(accounts, message).name);
-    side_add_path(&text, message->room);
-    json_add_text(out, "path", buf_slice(&text));
+    add_paths(&text, live, message->room);
+    json_add_text(out, "paths", buf_slice(&text));
     buf_reset(&text);
     result_add_room(&text, live, message->room);
     json_add_text(out, "title", buf_slice(&text));

@@ -249,6 +249,14 @@ group('a link to a message', () => {
     await becomes(() => quotes(maja), []);
   });
 
+  test('is quoted under each name of a renamed room', limit, async () => {
+    const { number } = await write('Maja', room, 'Tea at three'), names = [room, 'grønn', 'oolong'];
+    for (const name of names.slice(1)) await as('Kari', `PATCH /api/rooms/${room}`, { name });
+    for (const name of [...names, 'lobby']) await write('Kari', room, `${node.url}/${name}/${number}`);
+    const tab = await visit('/oolong');
+    await becomes(() => quotes(tab), Array(3).fill('Maja in #oolong: Tea at three'));
+  });
+
   test('is requested with any payload, and 20 at most are answered', limit, async () => {
     const { number } = await write('Kari', room, '茶'.repeat(4000)), tab = await visit(`/${room}`);
     await until('the topic "say" is joined', () => tab.named('look').length > 0);
