@@ -36,11 +36,12 @@ function load(node, back) {
 // The client loads a page anew when a node refuses its join, as after a removal from the room.
 // Its address names the node that the page came from, which may be gone.
 const redirect = live.redirect.bind(live);
-live.redirect = (to, ...rest) => {
-  const url = new URL(to, location.href);
-  if (pageAt() === location.origin || url.origin !== location.origin) return redirect(to, ...rest);
+live.redirect = async (to, ...rest) => {
+  const url = new URL(to, location.href), node = pageAt();
+  if (node === location.origin || url.origin !== location.origin) return redirect(to, ...rest);
   live.disconnect();
-  load(pageAt(), url.pathname + url.search);
+  if (await findReady([location.origin], PROBE_MS, true)) redirect(to, ...rest);
+  else load(node, url.pathname + url.search);
 };
 
 export const links = new Links({
