@@ -79,7 +79,10 @@ export class Finder {
     /** @param {Destination & {isOpen?: boolean}} choice */
     const rank = ({ label, login, detail, isOpen }) => {
       if (!wanted) return isOpen ? 1 : detail === "unread" ? 3 : 2;
-      return Math.max(Options.rank(label, wanted), login ? Options.rank(login, wanted) : 0);
+      // A person comes before the groups that they are in.
+      const own = Options.rank(label, wanted);
+      if (!login && label.includes(", ") && own > 1) return own - 0.5;
+      return Math.max(own, login ? Options.rank(login, wanted) : 0);
     };
     /** @type {Destination[]} */
     const list = Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);

@@ -249,20 +249,20 @@ test('a person chooses a picture, open pages show it, and an administrator remov
   await settings.setInputFiles('#picture-file', { name: 'me.png', mimeType: 'image/png', buffer: Buffer.from('text') });
   await says(settings.locator('#picture-said'), /cannot read that file/);
   await settings.setInputFiles('#picture-file', { name: 'me.png', mimeType: 'image/png', buffer: wide });
-  await loaded(settings.locator('.ava img'));
-  await loaded(page.locator('.ava img'));
-  assert.deepEqual(await page.locator('.ava img').evaluate(one => [one.naturalWidth, one.naturalHeight]), [256, 256]);
+  await loaded(settings.locator('#picture-form .ava img'));
+  await loaded(page.locator('#messages .ava img'));
+  assert.deepEqual(await page.locator('#messages .ava img').evaluate(one => [one.naturalWidth, one.naturalHeight]), [256, 256]);
   await settings.getByRole('button', { name: 'Remove picture' }).click();
-  await page.locator('.ava img').waitFor({ state: 'detached' });
+  await page.locator('#messages .ava img').waitFor({ state: 'detached' });
   await settings.close();
 
   await api('POST /api/rooms/faces/messages', { text: 'hi' });
   await api('PUT /api/me/picture', { upload: await uploaded('me.png', drawing(64, 64)) });
-  await loaded(page.locator('.ava img'));
+  await loaded(page.locator('#messages .ava img'));
   const admin = await new Guest(node).signIn('kari');
   assert.match((await admin.open('/-/admin')).html, /value="remove-picture"/);
   await admin.post({ do: 'remove-picture', login: 'ola' });
-  await page.locator('.ava img').waitFor({ state: 'detached' });
+  await page.locator('#messages .ava img').waitFor({ state: 'detached' });
   await until('the log has it', async () => /kari removed the picture of ola/.test((await admin.open('/-/admin?show=log')).html));
 });
 
@@ -282,7 +282,7 @@ test('files load from another node when the page has lost its own', async () => 
   await page.keyboard.press('Escape');
   await api(`PUT /api/rooms/moved/messages/${early}/reactions/${encodeURIComponent('👍')}`, {});
   await page.locator('.re').waitFor();
-  await loaded(page.locator('.ava img'));
+  await loaded(page.locator('#messages .ava img'));
   await page.locator('video').evaluate(one => Object.assign(one, { muted: true }).play());
   assert.equal(String((await download(page, page.locator('.files > .file'))).bytes), 'tea');
   await send('moved', { 'late.png': tall });

@@ -100,6 +100,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   await many(20, i => post(nameOf(10 * i + 5), 'news', {}, other));
   await must(node, 'POST /api/rooms', other, { name: 'team-150b' });
   await must(node, 'POST /api/rooms', other, { name: 'team-250b' });
+  await post(nameOf(0), 'This has the line about who added Ida.', {}, other);
   const first = await post(nameOf(0), 'Where shall we have lunch?', {}, token);
   const ida = await new Guest(node).signIn('ida'), view = await openPage(ida, `/${nameOf(2)}`);
   const sideOf = html => /<nav class="side".*?<\/nav>/s.exec(html)[0];
@@ -107,7 +108,7 @@ test('a sidebar of 300 rooms gets only the rows and badges that change', limit, 
   const limitBytes = (...what) => assertBytes(t, view, ...what);
   const isPresent = () => view.html.includes('id="member-count"');
   const open = path => limitBytes(32_000, `a change to ${path}`, () => view.patch(path), isPresent);
-  await until('the page has its badges', () => isPresent() && badges(1) === 20 && badges(50) === 1);
+  await until('the page has its badges', () => isPresent() && badges(1) >= 20 && badges(50) === 1);
 
   await limitBytes(250, 'a higher badge', () => post(nameOf(5), 'more', {}, other), () => badges(2) === 1);
   await limitBytes(500, 'a new badge', () => post(nameOf(3), '@ida', {}, other), () => view.html.includes('.to-mentions{'));

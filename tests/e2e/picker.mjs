@@ -210,7 +210,9 @@ test('mentions and the finder find any part of a name, with or without accents',
   await press('Control+k');
   for (const [typed, login] of examples) {
     await tab.page.getByRole('combobox').fill(typed);
-    await offers('#found', names[login], `Search messages for “${typed.replace('＠', '@')}”`);
+    const groups = (await tab.page.locator('.side .name').allTextContents())
+      .filter(title => title.includes(', ') && title.includes(names[login]));
+    await offers('#found', names[login], ...groups, `Search messages for “${typed.replace('＠', '@')}”`);
   }
 });
 

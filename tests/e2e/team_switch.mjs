@@ -228,8 +228,8 @@ describe('secrets and names in files', () => {
     await must(node, 'POST /api/rooms/other/messages', token, { text: 'the last one here, @kari' });
     const view = await guest.view();
     const places = { socket: async () => view.html, export: () => outputOf(cluster.cli(['export', '-'])) };
-    for (const where of ['/', '/lobby', `/lobby/${number}`, '/rooms?q=needle', '/-/admin', '/-/admin?show=log', '/-/mentions', '/-/people',
-      '/-/rooms/other', messages, '/api/rooms', '/api/search?q=needle', '/api/events', '/api/accounts', '/api/audit']) {
+    for (const where of ['/', '/lobby', `/lobby/${number}`, '/rooms?q=needle', '/-/admin', '/-/admin?show=log', '/-/mentions', '/other/members',
+      messages, '/api/rooms', '/api/search?q=needle', '/api/events', '/api/accounts', '/api/audit']) {
       places[where] = async () => (where.startsWith('/api/') ? JSON.stringify(await must(node, `GET ${where}`, kari)) : (await guest.open(where)).html);
     }
     for (const [where, read] of Object.entries(places)) await until(`${where} has the name`, async () => name.test(await read()));

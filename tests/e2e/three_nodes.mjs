@@ -95,7 +95,7 @@ function demonstration(title, options, scope = {}) {
     test('P2: each page has its own node, and all show all messages in the same order', limit, async () => {
       for (const [i, tab] of tabs.entries()) {
         assert.equal(await tab.server(), new URL(cluster.nodes[i].publicUrl).host);
-        assert.match(await tab.page.locator('.side .foot').innerText(), new RegExp(`tea-${i + 1} serves you`));
+        assert.match(await tab.page.locator('.side .foot').textContent(), new RegExp(`tea-${i + 1} serves you`));
       }
       for (const [i, tab] of tabs.entries()) await tab.say(`hello from ${people[i]}`);
       await everybodySees('hello from Ola');
