@@ -148,6 +148,8 @@ export class Tab {
     page.on('console', message => {
       // A page that looks for another node also asks those that are down or not ready.
       if (/\/readyz\b/.test(`${message.location().url} ${message.text()}`)) return;
+      // It also gives up a slow connection for a ready node.
+      if (/closed before the connection is established/.test(message.text())) return;
       // The worker is installed a second after the join, when a test may have killed the node.
       if (/ (received|unknown error occurred) when fetching the script/.test(message.text())) return;
       if (['warning', 'error', 'assert'].includes(message.type())) this.heard.push(`${message.type()}: ${message.text()}`);
