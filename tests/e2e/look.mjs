@@ -276,7 +276,7 @@ test('the cluster page draws no curve without measurements', limit, async () => 
   const tab = await visit('/cluster');
   await until('each tile has a value and a curve, or neither', async () => {
     const tiles = await tab.page.locator('.tile').evaluateAll(all =>
-      all.map(tile => [tile.querySelector('.big-n').textContent !== '-', tile.querySelector('polyline') !== null]));
+      all.map(tile => [tile.querySelector('.big-n').textContent !== '-', !!tile.querySelector('path').getAttribute('d')]));
     return tiles.length === 4 && tiles.every(([hasValue, hasCurve]) => hasValue === hasCurve);
   });
   await tab.context.close();

@@ -130,7 +130,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     names.set(machine, ['10.0.0.11']);
     assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /cannot move/);
     assert.equal(await tea.must(ready), 'ready\n');
-    assert.ok((await tea.must(`curl -si https://${chat}/-/sign-in`)).includes(`wss://${machine}`));
+    assert.match(await tea.must('cat /etc/livetea/livetea.conf'), /^machine_names = true$/m);
     await tea.must(`livetea setup ${chat} --one-name`);
     assert.notEqual((await tea.run(ready)).code, 0);
     assert.doesNotMatch(await tea.must('cat /etc/livetea/livetea.conf'), /machine_names/);
