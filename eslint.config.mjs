@@ -41,7 +41,16 @@ export default [
     rules: { 'browsers/scripts': 'error' },
   },
   {
-    files: ['assets/**/*.css'],
+    // The styles of rarely used views are in their templates. Blank lines keep the line numbers.
+    files: ['src/pages/*.heex'],
+    processor: {
+      preprocess: text => [...text.matchAll(/(?<=<style [^>]*>)\n[^]*?(?=<\/style>)/g)].map(found => ({
+        text: text.slice(0, found.index).replace(/[^\n]/g, '') + found[0], filename: 'style.css' })),
+      postprocess: messages => messages.flat(),
+    },
+  },
+  {
+    files: ['assets/**/*.css', 'src/pages/*.heex/*.css'],
     plugins: { browsers, css },
     language: 'css/css',
     rules: { 'browsers/styles': 'error' },

@@ -4,9 +4,10 @@ import { Box } from "./box.js";
 import { Emoji } from "./emoji.js";
 import { Lines } from "./lines.js";
 import { People } from "./people.js";
-import { Reactions } from "./reactions.js";
+import { emojiOf, isSameEmoji } from "./reaction.js";
 import { Unsent } from "./unsent.js";
 /** @import { Message } from "./outbox.js" */
+/** @import { Reactions } from "./reactions.js" */
 
 export class Actions {
   static EMOJI = ["👍", "❤️", "😂", "🎉", "👀", "✅"];
@@ -28,7 +29,7 @@ export class Actions {
     document.addEventListener("click", ({ target }) => {
       const button = target instanceof Element && target.closest("button"), line = Lines.of(target);
       if (!button || !line) return;
-      if (button.matches(".re")) this.react(line, Reactions.emoji(button));
+      if (button.matches(".re")) this.react(line, emojiOf(button));
       if (button.matches(".re-add")) this.choose(line, button);
       if (button.matches("pre > *")) this.copy(line, button.parentElement?.querySelector("code")?.textContent ?? "", "Code copied.");
     });
@@ -81,7 +82,9 @@ export class Actions {
 
   /** Adds or removes this person's reaction. @param {HTMLElement} line @param {string} emoji */
   react(line, emoji) {
-    const box = this.boxOf(line), given = [...line.querySelectorAll(".re")].find(one => Reactions.isSame(Reactions.emoji(one), emoji));
+    const box = this.boxOf(line);
+    const given = [...line.querySelectorAll(".re")]
+      .find(one => isSameEmoji(emojiOf(one), emoji));
     if (box.area) box.change("reaction_changed", Lines.number(line), (given?.classList.contains(Lines.me) ? "-" : "+") + emoji);
   }
 

@@ -7,6 +7,7 @@ import { Mover } from "./mover.js";
 import { Outbox } from "./outbox.js";
 import { heartbeatMs, overrideClients, setHeartbeatMs } from "./overrides.js";
 import { PushDevice } from "./push_device.js";
+import { rare } from "./rare.js";
 import { Store } from "./store.js";
 import { Wake } from "./wake.js";
 /** @import { Answer, Message } from "./outbox.js" */
@@ -177,7 +178,7 @@ export const say = live.getSocket().channel("say", () => ({ session: token() }))
 addEventListener("pagehide", () => run(hooks.pageHide));
 export const outbox = new Outbox(store, person);
 export const fileUrls = new FileUrls(serving);
-export const device = new PushDevice(store, person);
+export const device = new PushDevice(store, person, () => rare("subscribe"));
 /** @param {string} event @param {object} value @param {() => void} callback */
 export function push(event, value, callback) {
   // The client does not update an event's element before the reply, so use an empty one.

@@ -77,7 +77,7 @@ export class Completion {
     this.word = this.dismissed === before.slice(0, before.length - word.length + 1) ? "" : word;
     this.show();
     if (name) this.convert(target, name);
-    if (this.word[0] === ":" && !Emoji.all.length) this.wait(Emoji.load());
+    if (this.word[0] === ":" && !Emoji.list) this.wait(Emoji.load());
     if (this.word[0] === "#" || (this.word[0] === "@" && People.haveAccounts)) this.wait(this.directory.find(word.slice(1)));
   }
 
@@ -87,10 +87,11 @@ export class Completion {
     const code = `:${name}:`, tail = area.selectionEnd - code.length;
     this.wait(Emoji.load().then(() => {
       // Earlier names may have become emoji meanwhile, so the name may be further left now.
-      const choice = Emoji.named(name.toLowerCase()), at = area.value.lastIndexOf(code, tail);
+      const choice = Emoji.list?.named(name.toLowerCase()), at = area.value.lastIndexOf(code, tail);
       if (!choice || at < 0 || area !== document.activeElement || Completion.isLiteral(area.value.slice(0, at))) return;
       const rest = area.value.length - area.selectionEnd;
-      Completion.replace(area, at, at + code.length, Emoji.use(choice));
+      Completion.replace(area, at, at + code.length, choice.value);
+      Emoji.list?.use(choice);
       area.setSelectionRange(area.value.length - rest, area.value.length - rest);
     }));
   }
@@ -107,7 +108,7 @@ export class Completion {
   /** @returns {Choice[]} */
   list() {
     const { word, directory } = this, wanted = Options.fold(word.slice(1));
-    if (word[0] === ":") return Emoji.find(word.slice(1), 1.5);
+    if (word[0] === ":") return Emoji.list?.find(word.slice(1), 1.5) ?? [];
     /** @param {Choice} choice */
     const rank = ({ value, label }) => value.toLowerCase() === word.toLowerCase() ? 5 :
       Math.max(Options.rank(label, wanted), Options.rank(value.slice(1), wanted));
@@ -151,8 +152,10 @@ export class Completion {
   choose(choice) {
     const { area, word, before } = this;
     if (!area) return;
-    const text = word[0] === ":" ? Emoji.use(choice) : choice.value, hasBlank = area.value[before.length] === " ";
-    Completion.replace(area, before.length - word.length, before.length + Number(hasBlank), `${text} `);
+    if (word[0] === ":") Emoji.list?.use(choice);
+    const hasBlank = area.value[before.length] === " ";
+    const start = before.length - word.length, end = before.length + Number(hasBlank);
+    Completion.replace(area, start, end, `${choice.value} `);
   }
 
   /** Presses the Enter key that has waited for the server. */

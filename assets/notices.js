@@ -1,8 +1,9 @@
 // Browser notifications while no tab of the chat has the focus: for mentions, and for all messages
 // of the rooms that the reader has chosen with the bell. The server sends them whichever page is
-// open. They show the text without formatting. This file also draws the bell of an open cluster.
+// open. They show the text without formatting. rare_open_bell.js draws an open cluster's bell.
 // With accounts, the server draws it and stores the choices.
 import { Box } from "./box.js";
+import { rare } from "./rare.js";
 /** @import { Store } from "./store.js" */
 
 /** @typedef {{number: number, room: string, sender: string, text: string, title?: string,
@@ -49,12 +50,10 @@ export class Notices {
   get wantsAll() { return this.store.getItem(this.start + this.room) !== null; }
 
   /** @param {boolean} wantsAll */
-  async choose(wantsAll) {
+  choose(wantsAll) {
     if (wantsAll) this.store.setItem(this.start + this.room, "all");
     else this.store.removeItem(this.start + this.room);
     this.follow();
-    if (Notification.permission === "default") await Notification.requestPermission();
-    this.update();
   }
 
   /** Call this after each change of the page. */
@@ -65,28 +64,13 @@ export class Notices {
     this.place = place;
   }
 
-  /** Draws the bell and its menu. @param {Element} place */
-  draw(place) {
-    if (!this.isPossible || document.getElementById("bell-button")) return;
-    place.innerHTML = `<button class="tool" popovertarget="bell" title="Notifications" aria-label="Notifications"><span aria-hidden="true"></span></button>
-<fieldset id="bell" class="drop" popover><legend>Notify me in this room of</legend>
-<label><input type="radio" name="notify"> Mentions and replies</label><label><input type="radio" name="notify"> All messages</label><p role="status"></p></fieldset>`;
-    for (const [i, radio] of place.querySelectorAll("input").entries()) radio.onclick = () => this.choose(i === 1);
-    place.querySelector("#bell")?.addEventListener("beforetoggle", () => this.update());
-    this.update();
-  }
-
-  /** Do not call this at each change: Chromium blocks the page while it reads the permission. */
-  update() {
-    const { permission } = Notification, isOn = permission === "granted";
-    const icon = document.querySelector("#notify span"), note = document.querySelector("#bell p");
-    if (!icon || !note) return;
-    icon.className = !isOn ? "icon i-bell-off" : this.wantsAll ? "icon i-bell-ring" : "icon i-bell";
-    note.textContent = { granted: "While you work in another window.", default: "Notifications are off. Choose one, and your browser asks you.",
-      denied: "Your browser blocks notifications. Allow them in its settings for this site." }[permission];
-    for (const [i, radio] of document.querySelectorAll("#bell input").entries()) {
-      Object.assign(radio, { checked: isOn && this.wantsAll === (i === 1), disabled: permission === "denied" });
-    }
+  /** Draws the bell and its menu, unless the server has. @param {Element} place */
+  async draw(place) {
+    const isDue = () => place.isConnected && !document.getElementById("bell-button");
+    if (!this.isPossible || !isDue()) return;
+    /** @type {typeof import("./rare_open_bell.js")} */
+    const { drawBell } = await rare("open_bell");
+    if (isDue()) drawBell(place, () => this.wantsAll, wantsAll => this.choose(wantsAll));
   }
 
   /** @param {Notice} notice */

@@ -20,8 +20,10 @@ export class PushDevice {
     return value;
   }
 
-  /** @param {Store} store @param {string} person */
-  constructor(store, person) {
+  /** @param {Store} store @param {string} person
+   * @param {() => Promise<typeof import("./rare_subscribe.js")>} load */
+  constructor(store, person, load) {
+    this.load = load;
     this.store = store;
     this.person = person;
   }
@@ -55,25 +57,9 @@ export class PushDevice {
 
   pause() { this.record &&= { ...this.record, endpoint: "" }; }
 
-  /** Tabs that start together take turns, or each would end the other's subscription. */
-  subscribe() {
-    return navigator.locks.request(PushDevice.RECORD, async () => {
-      const state = await PushDevice.ask("GET"), { record, person } = this, { session } = state;
-      if (!state.enabled) return this.pause();
-      const { key } = state.key ? state : await PushDevice.ask("POST", {});
-      const { pushManager } = await navigator.serviceWorker.ready, old = await pushManager.getSubscription();
-      // Within a session, the server drops only an endpoint that the push service has forgotten.
-      const isSameSession = record?.session === session;
-      const isStale = record?.person !== person || record.key !== key || (isSameSession && !state.subscription);
-      if (!isStale && isSameSession && old?.endpoint === record.endpoint) return;
-      this.pause();
-      if (isStale) await old?.unsubscribe();
-      const subscription = await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key })
-        .catch(() => { throw new Error("Your browser could not reach its push service, or has it turned off."); });
-      const { endpoint } = subscription;
-      await PushDevice.ask("PUT", { endpoint, ...subscription.toJSON().keys, origin: location.origin });
-      this.record = { person, session, key, endpoint };
-    });
+  async subscribe() {
+    const { subscribe } = await this.load();
+    return subscribe(this);
   }
 
   /** Ends the subscription at the push service, which works even if the chat is down. */

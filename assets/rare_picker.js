@@ -3,9 +3,13 @@
 //
 // The field must be in an element with phx-update="ignore". The server empties the picker by giving
 // that element another id.
+import style from "style-picker";
+import { addStyle } from "./add_style.js";
 import { Chooser } from "./chooser.js";
 import { Options } from "./options.js";
 /** @import { Choice } from "./options.js" */
+
+addStyle(style);
 
 /**
  * @typedef {object} World

@@ -1,6 +1,10 @@
 // Quotes the messages that links in the log lead to. All readers share a message's HTML, so each
 // page requests the quotes itself, and the server returns only what this reader may read.
+import style from "style-quotes";
+import { addStyle } from "./add_style.js";
 import { Ask } from "./ask.js";
+
+addStyle(style);
 
 /**
  * @typedef {object} Quote

@@ -1,8 +1,12 @@
 // Shows a picture at full size. Arrow keys, buttons and swipes lead to the other pictures in its
 // list of messages. A click zooms. A long screenshot opens zoomed to the width of the window.
+import style from "style-viewer";
+import { addStyle } from "./add_style.js";
 import { Ask } from "./ask.js";
 import { FileUrls } from "./file_urls.js";
 import { Options } from "./options.js";
+
+addStyle(style);
 
 export class Viewer {
   /** @param {FileUrls} urls */

@@ -56,25 +56,11 @@ const showIcon = () => {
 new MutationObserver(showIcon).observe(document.head, { childList: true, subtree: true });
 showIcon();
 
-/** Says in the bell's menu what this device gets. @param {string} [problem] */
-async function showDevice(problem) {
-  const place = document.getElementById("bell-device"), note = place?.querySelector("p"), button = place?.querySelector("button");
-  if (!note || !button) return;
-  showBell();
-  const permission = window.Notification?.permission, isOn = device.isOn && permission === "granted";
-  const hasNotices = notices.isPossible && permission === "granted";
-  note.textContent = problem ?? (isOn ? "Notifications are on for this device."
-    : hasNotices ? "This device is notified only while the chat is open."
-      : `This device gets no notifications${isSecureContext && permission === "denied" ? ": your browser blocks them" : ""}.`);
-  button.onclick = () => device.turnOn().then(() => showDevice(), error => showDevice(error.message));
-  // Without pushes, the permission still allows the page's own notifications.
-  const isOffered = !isOn && permission !== "denied" && ((notices.isPossible && !hasNotices) ||
-    (PushDevice.isPossible && (await PushDevice.ask("GET").catch(() => null))?.enabled !== false));
-  if (!isOffered && button === document.activeElement) place?.querySelector("a")?.focus();
-  button.hidden = !isOffered;
-}
 document.addEventListener("beforetoggle", event => {
-  if (/** @type {Element} */ (event.target).id === "bell" && event.newState === "open") showDevice();
+  if (/** @type {Element} */ (event.target).id !== "bell" || event.newState !== "open") return;
+  if (!document.getElementById("bell-device")) return;
+  rare("bell").then((/** @type {typeof import("./rare_bell.js")} */ { showDevice }) =>
+    showDevice({ device, mayNotify: notices.isPossible, showBell }));
 }, true);
 
 // After sleep, a dead connection looks alive, and a patch over it would reload the page. So the

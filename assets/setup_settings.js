@@ -2,11 +2,13 @@
 // text of each state.
 import { install } from "./installed.js";
 import { PushDevice } from "./push_device.js";
+import { subscribe } from "./rare_subscribe.js";
 import { Store } from "./store.js";
 
 const csrf = document.querySelector(".forms [name=_csrf_token]")?.getAttribute("value");
 const person = `livetea ${csrf?.slice(0, 22)}`; // as in app.js
-const store = new Store("localStorage"), device = new PushDevice(store, person);
+const store = new Store("localStorage");
+const device = new PushDevice(store, person, () => Promise.resolve({ subscribe }));
 install();
 // Every session ends on the page for signing in, so the number on the app's icon ends there, too.
 if (location.pathname === "/-/sign-in") navigator.setAppBadge?.(0).catch(() => {});

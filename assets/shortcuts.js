@@ -3,6 +3,7 @@ import { Chooser } from "./chooser.js";
 import { Directory } from "./directory.js";
 import { latinKey } from "./keys.js";
 import { Options } from "./options.js";
+import { rare } from "./rare.js";
 /** @import { Finder } from "./finder.js" */
 
 export class Shortcuts {
@@ -28,37 +29,17 @@ export class Shortcuts {
 
   static isApple = /Mac|iP/.test(navigator.platform);
 
-  static ALL = {
-    "Anywhere": [
-      ["Find a room or a person, or search", "Ctrl+K"],
-      ["Next or previous room", "Alt+↓", "Alt+↑"],
-      ["Next or previous unread room", "Alt+Shift+↓", "Alt+Shift+↑"],
-      ["This list", "Ctrl+/"]],
-    "In the message box": [
-      ["Send", "Enter"],
-      ["New line", "Shift+Enter"],
-      ["Complete a person, a room or an emoji", "@", "#", ":"],
-      ["Bold", "Ctrl+B"],
-      ["Italic", "Ctrl+I"],
-      ["Strikethrough", "Ctrl+Shift+X"],
-      ["Code", "Ctrl+Shift+C"],
-      ["Edit your last message", "↑"],
-      ["Scroll the messages", "Page Up", "Page Down"],
-      ["Go to the messages", "Shift+Tab"]],
-    "In the messages": [
-      ["Next or previous message", "↓", "↑"],
-      ["Open its actions", "Enter"],
-      ["Return to the box, or close the thread", "Esc"]],
-  };
-
   /** The keys as this device labels them. @param {string} keys */
   static name(keys) { return Shortcuts.isApple ? keys.replace("Ctrl", "⌘").replace("Alt", "⌥") : keys; }
 
-  static show() {
-    const { make } = Options;
-    Chooser.open("shortcuts", "Keyboard shortcuts", [Chooser.head(make("h2", {}, "Keyboard shortcuts")),
-      make("section", { tabIndex: 0, ariaLabel: "Keys", autofocus: true }, ...Object.entries(Shortcuts.ALL).flatMap(([place, rows]) => [
-        make("h3", {}, place),
-        make("dl", {}, ...rows.flatMap(([does, ...keys]) => [make("dt", {}, does), make("dd", {}, ...keys.map(one => make("kbd", {}, Shortcuts.name(one))))]))]))]);
+  /** The dialog opens at once, so that it gets the next keys. */
+  static async show() {
+    const { make } = Options, title = "Keyboard shortcuts";
+    const section = make("section", { tabIndex: 0, ariaLabel: "Keys", autofocus: true },
+      "Loading…");
+    Chooser.open("shortcuts", title, [Chooser.head(make("h2", {}, title)), section]);
+    /** @type {typeof import("./rare_keys.js")} */
+    const { listKeys } = await rare("keys");
+    section.replaceChildren(...listKeys(Shortcuts.name));
   }
 }

@@ -4,6 +4,12 @@ declare module "offline-*" {
     export default text;
 }
 
+// The text of rare_NAME.css, for rare_NAME.js.
+declare module "style-*" {
+    const text: string;
+    export default text;
+}
+
 // JSON with the hash of each rarely used script.
 declare module "rare-hashes" {
     const text: string;

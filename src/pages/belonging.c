@@ -219,23 +219,19 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
 
 static void fill_bell(struct belonging_view *view, const struct membership *membership)
 {
-    static const struct notify_option all[NOTIFY_OPTIONS_MAX] = {
-        {"all", "notify-all", .title = "All messages", .icon = "icon i-bell-ring"},
-        {"mentions", "notify-mentions", .title = "Mentions and replies", .icon = "icon i-bell"},
-        {"nothing", "notify-nothing", .title = "Nothing", .icon = "icon i-bell-off"}};
     view->bell = "icon i-bell";
     if (membership == NULL) return;
     /* Each direct message counts as a mention, so there the first two options are the same. */
     bool is_direct = (membership->flags & MEMBERSHIP_DIRECT) != 0;
     unsigned flags = membership->flags & ~(is_direct ? (unsigned)MEMBERSHIP_FOLLOWED : 0);
-    for (size_t i = is_direct ? 1 : 0; i < NOTIFY_OPTIONS_MAX; i++) {
-        struct notify_option *option = &view->options[view->options_count++];
-        bool is_chosen = strcmp(all[i].value, membership_notify(flags)) == 0;
-        *option = all[i];
-        option->pressed = is_chosen ? "true" : "false";
-        if (is_chosen) view->bell = option->icon;
-    }
-    if (is_direct) view->options[0].title = all[0].title;
+    bool is_all = strcmp(membership_notify(flags), "all") == 0;
+    bool is_nothing = strcmp(membership_notify(flags), "nothing") == 0;
+    if (!is_direct) view->notify.all = is_all ? "true" : "false";
+    view->notify.mentions = is_all || is_nothing ? "false" : "true";
+    view->notify.nothing = is_nothing ? "true" : "false";
+    view->notify.mentions_title = is_direct ? "All messages" : "Mentions and replies";
+    if (is_all) view->bell = "icon i-bell-ring";
+    if (is_nothing) view->bell = "icon i-bell-off";
 }
 
 static struct mark_switch switch_of(const struct membership *membership, unsigned flag)

@@ -12,13 +12,9 @@ struct belonging {               /* part of the room page's model */
     uint64_t thread; /* the thread in which the reader wrote that message, or 0 */
 };
 
-enum { NOTIFY_OPTIONS_MAX = 3 };
-
-struct notify_option { /* which messages of a room notify */
-    const char *value; /* for membership_notify_mark */
-    const char *id;    /* of its form */
-    const char *title, *icon;
-    const char *pressed; /* for aria-pressed */
+struct notify_options {                   /* which messages of a room notify */
+    const char *all, *mentions, *nothing; /* for aria-pressed; NULL if it is not offered */
+    const char *mentions_title;
 };
 
 struct mark_switch {        /* Star or Mute */
@@ -36,8 +32,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     struct slice deactivated; /* the name of such a person in a direct conversation */
     const char *readers;
     const char *bell; /* the class of its icon; NULL in an open cluster and in an archived room */
-    struct notify_option options[NOTIFY_OPTIONS_MAX];
-    size_t options_count; /* 0 unless the reader is a member */
+    struct notify_options notify; /* empty unless the reader is a member */
     struct mark_switch star, mute;
     const char *leaving; /* the warning before the reader leaves, or NULL */
     bool is_archived, may_join, is_member, may_leave, may_hide;

@@ -204,6 +204,7 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
     leave_out_older(mine, &all, &summary->counts, live->route);
     for (size_t i = 0; i < all.count; i++) {
         my_room_describe(&all.rooms[i], live, all.rooms[i].card, &mine->arena);
+        all.rooms[i].listed_sign = room_is_private(all.rooms[i].card->key) ? all.rooms[i].sign : "";
         all.rooms[i].classes = classes_of(&all.rooms[i], &mine->arena);
     }
     qsort(all.rooms, all.count, sizeof *all.rooms, by_name);
@@ -275,7 +276,7 @@ struct counting {
 
 static void add_count(struct buf *css, bool is_mention, uint64_t count)
 {
-    buf_add(css, is_mention ? slice_of("--md:inline;--m:\"") : slice_of("--nd:inline;--n:\""));
+    buf_add(css, is_mention ? slice_of("--md:inline;--m:\"") : slice_of("--n:\""));
     buf_add_u64(css, count > SHOWN_MAX ? SHOWN_MAX : count);
     buf_add(css, count > SHOWN_MAX ? slice_of("+\"") : slice_of("\""));
 }

@@ -23,6 +23,7 @@ struct my_room {
     struct slice name, path, current;
     struct slice classes;          /* the first is the one that the private style uses */
     const char *sign;              /* the classes of the icon before its name */
+    const char *listed_sign;       /* the same in the sidebar, where "#" needs no class */
     struct html face;              /* in that icon, if the room is a conversation with one person */
     const struct account *partner; /* that person, or NULL */
     const char *kind;              /* for screen readers */

@@ -48,20 +48,23 @@ void visitor_set_name(struct live_event *event)
 static void add_own_rules(struct buf *out, const struct visitor *visitor)
 {
     static const struct slice own[] = {
-        SLICE(" .who{color:var(--leaf)}"), SLICE(" .here>*{display:none}"),
-        SLICE(" .here::before{content:\"you\"}"), SLICE(" .typing{display:none}"),
-        SLICE(".re{--own:1;border-color:var(--leaf);background:var(--leaf-bg);color:var(--leaf)}")};
-    for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
+        SLICE(" .who{color:var(--leaf)}"), SLICE(" .typing{display:none}"),
+        SLICE(".re{--own:1;border-color:var(--leaf);background:var(--leaf-bg);color:var(--leaf)}"),
+        /* Only an open cluster lists who is here. */
+        SLICE(" .here>*{display:none}"), SLICE(" .here::before{content:\"you\"}")};
+    size_t count = sizeof own / sizeof own[0] - (page_account(visitor->live) != NULL ? 2 : 0);
+    for (size_t i = 0; i < count; i++) {
         buf_add_char(out, '.');
         side_add_mark(out, &visitor->live->session->principal.id);
         buf_add(out, own[i]);
     }
+    size_t start = out->len;
     for (size_t i = 0; i < NAME_WAYS; i++) {
         if (visitor->ways[i] == 0) continue;
-        buf_add(out, slice_of(".body ."));
+        buf_add(out, slice_from(out->len > start ? ",.body ." : ".body ."));
         name_add_class(out, visitor->ways[i]);
-        buf_add(out, slice_of("{background:var(--leaf);color:var(--on-leaf)}"));
     }
+    if (out->len > start) buf_add(out, slice_of("{background:var(--leaf);color:var(--on-leaf)}"));
 }
 
 static void fill_style(struct visitor_view *view, const struct visitor *visitor, struct slice css)

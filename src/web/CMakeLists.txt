@@ -11,17 +11,49 @@ function(livetea_bundle name module)
     list(TRANSFORM ARGN REPLACE "(.+)" "--alias:\\1=${BUILT}/\\1.txt" OUTPUT_VARIABLE aliases)
     add_custom_command(
         OUTPUT ${BUILT}/${name}
-        COMMAND ${ESBUILD} ${ASSETS}/${module} --bundle --format=iife --minify --charset=utf8
-            --log-level=warning --outfile=${BUILT}/${name} ${aliases} ${flags}
+        COMMAND ${ESBUILD} ${ASSETS}/${module} --bundle --format=iife --minify-syntax --charset=utf8
+            --log-level=warning --outfile=${BUILT}/${name}.joined.js ${aliases} ${flags}
+        # A second run makes it smaller than one run does.
+        COMMAND ${ESBUILD} ${BUILT}/${name}.joined.js --minify --charset=utf8 --log-level=warning
+            --outfile=${BUILT}/${name}
         DEPENDS ${MODULES} ${texts}
         COMMENT "Bundling ${name}" VERBATIM)
 endfunction()
 
+# livetea_minify(NAME source...): joins styles into the file NAME, without comments and blanks.
+function(livetea_minify name)
+    add_custom_command(
+        OUTPUT ${BUILT}/${name}
+        COMMAND ${CMAKE_COMMAND} -E cat ${ARGN} | ${ESBUILD} --minify-whitespace --loader=css
+            --charset=utf8 --log-level=warning > ${BUILT}/${name}
+        DEPENDS ${ARGN}
+        COMMENT "Minifying ${name}" VERBATIM)
+endfunction()
+
+# livetea_icons(NAME user...): writes the rules for the icons that these files use into NAME.
+function(livetea_icons name)
+    add_custom_command(
+        OUTPUT ${BUILT}/${name}
+        COMMAND ${CMAKE_COMMAND} -DOUTPUT=${BUILT}/${name} -DICONS=${lucide_icons}
+            "-DUSERS=${ARGN}" -P ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
+        DEPENDS ${ARGN} ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
+        COMMENT "Collecting ${name}" VERBATIM)
+endfunction()
+
 # Each rare_NAME.js is a bundle of its own, which assets/rare.js loads when it is needed.
+# It can import rare_NAME.css and its icons as the string "style-NAME".
+file(GLOB RARE_STYLES CONFIGURE_DEPENDS ${ASSETS}/rare_*.css)
 file(GLOB RARE CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/rare_*.js)
 foreach(module ${RARE})
     string(REGEX REPLACE "^rare_(.*)[.]js$" "--global-name=liveteaRare.\\1" flags ${module})
-    livetea_bundle(${module} ${module})
+    string(REGEX REPLACE "^rare_(.*)[.]js$" "\\1" part ${module})
+    if(${ASSETS}/rare_${part}.css IN_LIST RARE_STYLES)
+        livetea_icons(icons-${part}.css ${ASSETS}/${module})
+        livetea_minify(style-${part}.txt ${ASSETS}/rare_${part}.css ${BUILT}/icons-${part}.css)
+        livetea_bundle(${module} ${module} style-${part})
+    else()
+        livetea_bundle(${module} ${module})
+    endif()
 endforeach()
 unset(flags)
 list(TRANSFORM RARE PREPEND ${BUILT}/ OUTPUT_VARIABLE RARE_BUILT)
@@ -38,27 +70,13 @@ livetea_bundle(account.js start_account.js)
 livetea_bundle(offline-script.txt offline.js)
 livetea_bundle(sw.js sw.js offline-script offline-style)
 
-# livetea_minify(NAME source...): joins styles into the file NAME, without comments and blanks.
-function(livetea_minify name)
-    add_custom_command(
-        OUTPUT ${BUILT}/${name}
-        COMMAND ${CMAKE_COMMAND} -E cat ${ARGN} | ${ESBUILD} --minify-whitespace --loader=css
-            --charset=utf8 --log-level=warning > ${BUILT}/${name}
-        DEPENDS ${ARGN}
-        COMMENT "Minifying ${name}" VERBATIM)
-endfunction()
-
 file(GLOB STYLES CONFIGURE_DEPENDS ${ASSETS}/styles/*.css)
 file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*.js ${CMAKE_SOURCE_DIR}/src/pages/*.c
     ${CMAKE_SOURCE_DIR}/src/pages/*.heex ${CMAKE_SOURCE_DIR}/src/site/*.heex)
-set(ICONS_CSS ${CMAKE_CURRENT_BINARY_DIR}/icons.css)
-add_custom_command(
-    OUTPUT ${ICONS_CSS}
-    COMMAND ${CMAKE_COMMAND} -DOUTPUT=${ICONS_CSS} -DICONS=${lucide_icons}
-        "-DUSERS=${ICON_USERS}" -P ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
-    DEPENDS ${ICON_USERS} ${CMAKE_SOURCE_DIR}/cmake/Icons.cmake
-    COMMENT "Collecting the icons" VERBATIM)
-livetea_minify(livetea.css ${ASSETS}/livetea.css ${STYLES} ${ICONS_CSS})
+list(TRANSFORM RARE_STYLES REPLACE "css$" "js" OUTPUT_VARIABLE STYLED_PARTS)
+list(REMOVE_ITEM ICON_USERS ${STYLED_PARTS})
+livetea_icons(icons.css ${ICON_USERS})
+livetea_minify(livetea.css ${ASSETS}/livetea.css ${STYLES} ${BUILT}/icons.css)
 livetea_minify(account.css ${ASSETS}/account.css)
 livetea_minify(offline-style.txt ${ASSETS}/livetea.css ${ASSETS}/offline.css)
 

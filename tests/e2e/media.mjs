@@ -253,9 +253,9 @@ test('the lint rejects what iOS 16.4 lacks, unless the code checks for it', asyn
 });
 
 test('no rarely used script gets its own copy of the page\'s state', () => {
-  for (const name of fs.readdirSync(`${root}assets`).filter(one => one.startsWith('rare_'))) {
+  for (const name of fs.readdirSync(`${root}assets`).filter(one => /^rare_.*js$/.test(one))) {
     // Without --minify, a comment names each module of a bundle.
-    const bundle = execFileSync('esbuild', [`assets/${name}`, '--bundle'], { cwd: root, encoding: 'utf8' });
+    const bundle = execFileSync('esbuild', [`assets/${name}`, '--bundle', '--external:style-*'], { cwd: root, encoding: 'utf8' });
     assert.doesNotMatch(bundle, /\/\/ assets\/(app|connection|rare|setup_\w+)\.js/, name);
   }
 });

@@ -16,8 +16,8 @@ static void unread_messages_elsewhere_are_counted_in_style_and_title(void **stat
     add_person(overview, &kari, false);
     add_person(overview, &maja, true);
     show_overview(bytes);
-    assert_true(sent_has("{--w:700;--nd:inline;--n:\\\"3\\\"}"));
-    assert_true(sent_has(".back{--w:700;--nd:inline;--n:\\\"3\\\"}"));
+    assert_true(sent_has("{--w:700;--n:\\\"3\\\"}"));
+    assert_true(sent_has(".back{--w:700;--n:\\\"3\\\"}"));
     assert_false(sent_has("--md:inline")); /* the badge is for mentions */
     assert_false(sent_has("99+"));
     assert_true(sent_has("\"t\":\"(3) #lobby\""));

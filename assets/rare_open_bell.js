@@ -1,0 +1,36 @@
+// The bell of a room in an open cluster, and its menu. notices.js stores the choices.
+import style from "style-open_bell";
+import { addStyle } from "./add_style.js";
+
+addStyle(style);
+
+/** Do not call this at each change: Chromium blocks the page while it reads the permission.
+ * @param {boolean} wantsAll */
+function update(wantsAll) {
+  const { permission } = Notification, isOn = permission === "granted";
+  const icon = document.querySelector("#notify span"), note = document.querySelector("#bell p");
+  if (!icon || !note) return;
+  icon.className = !isOn ? "icon i-bell-off" : wantsAll ? "icon i-bell-ring" : "icon i-bell";
+  note.textContent = { granted: "While you work in another window.", default: "Notifications are off. Choose one, and your browser asks you.",
+    denied: "Your browser blocks notifications. Allow them in its settings for this site." }[permission];
+  for (const [i, radio] of document.querySelectorAll("#bell input").entries()) {
+    Object.assign(radio, { checked: isOn && wantsAll === (i === 1), disabled: permission === "denied" });
+  }
+}
+
+/** @param {Element} place @param {() => boolean} wantsAll  the room's choice
+ * @param {(wantsAll: boolean) => void} choose */
+export function drawBell(place, wantsAll, choose) {
+  place.innerHTML = `<button class="tool" popovertarget="bell" title="Notifications" aria-label="Notifications"><span aria-hidden="true"></span></button>
+<fieldset id="bell" class="drop" popover><legend>Notify me in this room of</legend>
+<label><input type="radio" name="notify"> Mentions and replies</label><label><input type="radio" name="notify"> All messages</label><p role="status"></p></fieldset>`;
+  for (const [i, radio] of place.querySelectorAll("input").entries()) {
+    radio.onclick = async () => {
+      choose(i === 1);
+      if (Notification.permission === "default") await Notification.requestPermission();
+      update(wantsAll());
+    };
+  }
+  place.querySelector("#bell")?.addEventListener("beforetoggle", () => update(wantsAll()));
+  update(wantsAll());
+}
