@@ -99,6 +99,7 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     kari = await browser.tab({ ignoreHTTPSErrors: true, httpCredentials: { username: 'kari', password: 'secret' } });
     // The service worker needs a trusted certificate.
     kari.expected.push(/SSL certificate error occurred when fetching the script/);
+    kari.expected.push(/ERR_ADDRESS_UNREACHABLE|ERR_NETWORK_CHANGED/); // machines come and go
     await kari.open('https://tea.example/');
     await kari.giveName('Kari');
     await kari.open('https://tea.example/lobby');
@@ -125,7 +126,6 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     assert.equal(serving.length, 1);
     const [gone] = serving, [other] = guide.machines.filter(machine => machine !== gone);
     const since = Date.now();
-    kari.expected.push(/ERR_ADDRESS_UNREACHABLE/);
     gone.unplug();
     await kari.expectsLoss().backSince(since, 60_000);
     await kari.say(`${gone.name} is away`);
