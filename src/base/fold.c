@@ -151,7 +151,7 @@ static uint32_t bare_letter(uint32_t point)
     case 0x127: return 'h';   /* ħ */
     case 0x131: return 'i';   /* ı */
     case 0x142: return 'l';   /* ł */
-    case 0x629: return 0x647; /* teh marbuta: heh */
+    case 0x629: return 0x647; /* ta marbuta: ha */
     case 0x649:               /* alef maksura */
     case 0x6cc: return 0x64a; /* Farsi yeh: yeh */
     case 0x671: return 0x627; /* alef wasla: alef */
