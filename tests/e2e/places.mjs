@@ -237,7 +237,7 @@ test('a patch or a link in a text lands on an old message, from another room and
     return hole < 0;
   });
   await patch(tab, '/links');
-  await tab.page.locator('#messages .body a').last().click();
+  await tab.page.locator('#messages .body a[href$="/999999"]').click();
   await tab.page.getByText('That message is not in this room.').waitFor();
   await shows(tab, old[400]);
   await tab.assertSamePage();
