@@ -197,6 +197,15 @@ static void add_audio(struct buf *out, const struct event *message, const struct
     markup_add(out, "</figcaption></figure>");
 }
 
+static void add_one(struct buf *out, const struct event *message, const struct attachment *one,
+                    bool is_in_row)
+{
+    if (one->shape == PICTURE) add_picture(out, message, one, is_in_row ? IN_ROW : ALONE);
+    if (one->shape == VIDEO) add_video(out, message, one);
+    if (one->shape == AUDIO) add_audio(out, message, one);
+    if (one->shape == CARD) add_card(out, message, one);
+}
+
 size_t attachments_add(struct buf *out, const struct event *message, bool is_in_room)
 {
     struct attachment all[FILES_MAX];
@@ -209,15 +218,9 @@ size_t attachments_add(struct buf *out, const struct event *message, bool is_in_
                pictures > 1 ? " many" : "", is_in_room ? 'm' : 't');
     buf_add_u64(out, message->number);
     buf_add_char(out, '>');
-    for (enum shape shape = PICTURE; shape < SHAPES; shape++) {
-        for (const struct attachment *one = all; one < all + count; one++) {
-            if (one->shape != shape) continue;
-            if (shape == PICTURE) add_picture(out, message, one, pictures > 1 ? IN_ROW : ALONE);
-            if (shape == VIDEO) add_video(out, message, one);
-            if (shape == AUDIO) add_audio(out, message, one);
-            if (shape == CARD) add_card(out, message, one);
-        }
-    }
+    for (enum shape shape = PICTURE; shape < SHAPES; shape++)
+        for (const struct attachment *one = all; one < all + count; one++)
+            if (one->shape == shape) add_one(out, message, one, pictures > 1);
     markup_add(out, "</div>");
     size_t len = out->len - start;
     for (size_t i = start; i < out->len; i++)

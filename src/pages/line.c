@@ -81,13 +81,14 @@ static bool make_day(struct line *line, int64_t now_ms, struct zone zone, struct
     return is_news;
 }
 
-void line_make(struct line *line, const struct event *event, struct bodies *bodies,
-               const struct notes *notes, int64_t now_ms, struct zone zone, struct buf *scratch)
+void line_make(struct line *line, const struct event *event, struct line_room room, int64_t now_ms,
+               struct zone zone, struct buf *scratch)
 {
+    struct bodies *bodies = room.bodies;
     bool is_in_room = bodies == NULL || bodies->shown_in == IN_ROOM;
     bool has_day = is_in_room && starts_day(event, zone);
     LOCAL_BUF(between, LINE_HTML_MAX);
-    notes_add_before(&between, notes, event, zone, true);
+    notes_add_before(&between, room.notes, event, zone, true);
     bool is_first = has_day || between.len > 0 || bodies_begins_run(bodies, event);
 
     *line = (struct line){.number = event->number, .seq = event->seq, .at_ms = event->at_ms};
@@ -101,7 +102,7 @@ void line_make(struct line *line, const struct event *event, struct bodies *bodi
     markup_add(scratch, " c-"); /* lets the sender's page find its message (assets/box.js) */
     buf_add_hex(scratch, event->id.bytes + sizeof event->id.bytes - 4, 4);
     size_t classes_end = scratch->len;
-    if (has_day) notes_add_before(scratch, notes, event, zone, false);
+    if (has_day) notes_add_before(scratch, room.notes, event, zone, false);
     size_t earlier_end = scratch->len;
     buf_add(scratch, buf_slice(&between));
     if (is_first)

@@ -25,9 +25,14 @@ struct line {
     struct shared *markup; /* memory of `body` */
 };
 
-/* `bodies` may be NULL: see bodies_get. So may `notes`. Empties `scratch`. */
-void line_make(struct line *line, const struct event *event, struct bodies *bodies,
-               const struct notes *notes, int64_t now_ms, struct zone zone, struct buf *scratch);
+struct line_room {         /* what a line needs from its room; each may be NULL */
+    struct bodies *bodies; /* see bodies_get */
+    const struct notes *notes;
+};
+
+/* Empties `scratch`. */
+void line_make(struct line *line, const struct event *event, struct line_room room, int64_t now_ms,
+               struct zone zone, struct buf *scratch);
 /* Updates the name in the line's day line. Returns false if there is none, or nothing changed. */
 bool line_make_day(struct line *line, int64_t now_ms, struct zone zone, struct buf *scratch);
 void line_close(struct line *line);

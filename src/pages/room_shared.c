@@ -132,7 +132,8 @@ static void make_line(struct room_shared *shared, struct line *line, const struc
     if (event->seq == shared->state.gone_seq + 1) shown.previous_at_ms = 0;
     if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
     struct notes notes = {&shared->state, bodies_accounts(shared->bodies)};
-    line_make(line, &shown, shared->bodies, &notes, now_ms, shared->zone, &shared->scratch);
+    line_make(line, &shown, (struct line_room){shared->bodies, &notes}, now_ms, shared->zone,
+              &shared->scratch);
     buf_shrink(&shared->scratch, CHAT_TEXT_MAX);
 }
 

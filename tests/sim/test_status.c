@@ -21,6 +21,11 @@ static bool knows_failover(unsigned place, uint64_t after_term)
     return failover.term > after_term && failover.written_ms != SPAN_UNKNOWN;
 }
 
+static void await_failover(unsigned place, uint64_t term)
+{
+    WAIT_FOR(knows_failover(place, term));
+}
+
 static void transfer(void *node)
 {
     node_transfer(node);
@@ -35,7 +40,7 @@ static void a_handover_has_one_leader_for_each_term(void **state)
         told[i] = cluster.computers[i].told[CLUSTER_ELECTED];
     computer_run(&cluster.computers[old], transfer, cluster.computers[old].node);
     for (unsigned i = 0; i < 3; i++) {
-        WAIT_FOR(knows_failover(i, term));
+        await_failover(i, term);
         struct cluster_status status = nodes_status(i);
         assert_int_equal(cluster.computers[i].told[CLUSTER_ELECTED], told[i] + 1);
         assert_true(status.failover.is_handover);
@@ -60,7 +65,7 @@ static void all_nodes_report_the_same_failover(void **state)
     cluster.computers[old].process.clock_wrong_ms = 3600 * 1000;
     nodes_start(old);
     for (unsigned i = 0; i < 3; i++) {
-        WAIT_FOR(knows_failover(i, term));
+        await_failover(i, term);
         struct failover failover = nodes_status(i).failover;
         assert_int_equal(failover.written_ms, measured.written_ms);
         assert_in_range(failover.age_ms, 20000, 25000);
