@@ -31,13 +31,13 @@ struct page_route {
     uint16_t words_len;    /* including scope_len */
     uint16_t scope_len;    /* of "in:lobby " */
     uint16_t pages_before; /* of a long list (paging.h); 0 = it shows the first page */
+    uint8_t panel;         /* enum route_panel */
+    uint8_t form;          /* enum route_form */
+    int hint;              /* of a form without JavaScript: enum chat_rejection or HINT_UNKNOWN */
     uint64_t before;       /* a search begins below this number; 0 = at the newest event */
     uint64_t number;       /* of the message that the page opens at; 0 = the newest ones */
     uint64_t panel_number; /* PANEL_THREAD: of any message in the thread */
-    enum route_panel panel;
-    enum route_form form;
     const struct posted *posted; /* only in the response to such a request; else NULL */
-    int hint; /* of a form without JavaScript: enum chat_rejection or HINT_UNKNOWN */
 };
 
 static inline struct slice route_words(const struct page_route *route)
