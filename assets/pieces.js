@@ -3,13 +3,19 @@
 import { Upload } from "./upload.js";
 
 export class Pieces {
-  /** Runs one transaction. Rejects if the storage is blocked or full.
-   * @template T @param {(pieces: IDBObjectStore) => IDBRequest<T>} work @returns {Promise<T>} */
-  static use(work) {
+  /** Runs one transaction. Rejects if the storage is blocked or full. Only a write creates the
+   * database, so that it stays deleted after signing out.
+   * @template T @param {(pieces: IDBObjectStore) => IDBRequest<T>} work @param {boolean} [writes]
+   * @returns {Promise<T>} */
+  static use(work, writes) {
     return new Promise((resolve, reject) => {
       const opening = indexedDB.open("livetea");
-      opening.onupgradeneeded = () => opening.result.createObjectStore("pieces");
-      opening.onerror = reject;
+      opening.onupgradeneeded = () =>
+        writes ? opening.result.createObjectStore("pieces") : opening.transaction?.abort();
+      opening.onerror = event => {
+        event.preventDefault(); // or Firefox reports it as uncaught
+        reject(event);
+      };
       opening.onsuccess = () => resolve(opening.result);
       setTimeout(reject, 10_000); // Safari may never answer
     }).then(base => new Promise((resolve, reject) => {
@@ -27,7 +33,7 @@ export class Pieces {
       for (let offset = 0; offset < blob.size; offset += Upload.PIECE) {
         const piece = await blob.slice(offset, offset + Upload.PIECE).arrayBuffer();
         if (!isWanted()) return;
-        await Pieces.use(pieces => pieces.put(piece, [id, place, offset]));
+        await Pieces.use(pieces => pieces.put(piece, [id, place, offset]), true);
       }
     }
   }
