@@ -151,9 +151,11 @@ export class Sender {
   /* The number of pieces in IndexedDB. */
   stored() {
     return this.page.evaluate(() => new Promise(resolve => {
-      indexedDB.open('livetea').onsuccess = ({ target: { result: base } }) => {
-        if (base.objectStoreNames.length === 0) resolve(0);
-        else base.transaction('pieces').objectStore('pieces').getAll().onsuccess = ({ target }) => resolve(target.result.filter(one => one instanceof ArrayBuffer).length);
+      const opening = indexedDB.open('livetea');
+      opening.onupgradeneeded = () => opening.transaction.abort(); // only the page creates it
+      opening.onerror = event => resolve(event.preventDefault() ?? 0);
+      opening.onsuccess = ({ target: { result: base } }) => {
+        base.transaction('pieces').objectStore('pieces').getAll().onsuccess = ({ target }) => resolve(target.result.filter(one => one instanceof ArrayBuffer).length);
         base.close();
       };
     }));
