@@ -157,7 +157,7 @@ group('pasting', () => {
     assert.equal(await tab.text, text.replaceAll('~', ''));
   });
 
-  test('too much to convert stays plain, and the writer is told', limit, async () => {
+  test('too much to convert stays plain, and a hint says so', limit, async () => {
     const tab = await visit(`/${room}`);
     await paste(tab, 'cells', `<table>${'<tr><td colspan=1000>a<td>b'.repeat(1000)}</table>`);
     await tab.page.getByText('Only the plain text was pasted').waitFor();
