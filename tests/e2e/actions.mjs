@@ -191,6 +191,7 @@ describe('an unsent message', () => {
     await enter(kari);
     await disconnect(kari);
     await (await Keys.of(kari)).type('regret\ntpyo\n');
+    await unsent('tpyo').getByRole('button', { name: 'Edit' }).waitFor();
     await unsent('regret').getByRole('button', { name: 'Discard' }).click();
     assert.equal(await unsent('tpyo').getByRole('button', { name: 'Edit' }).isVisible(), true, 'the other one keeps its buttons');
     await accessible(kari, 'an unsent message');
