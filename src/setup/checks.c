@@ -263,7 +263,7 @@ static void check_machine_name(const struct setup *setup)
     struct errmsg why = {"it has no address"};
     char name[MACHINE_HOST_SIZE];
     bool has_address = addresses_find(&found, slice_from(setup_machine_name(name, setup))) == NULL;
-    for (uint64_t until_ms = clock_ms() + OTHERS_MS; has_address && clock_ms() < until_ms;
+    for (uint64_t until_ms = clock_ms() + setup->timeout_ms; has_address && clock_ms() < until_ms;
          admin_rest(POLL_MS))
         if (serves_machine(setup, NULL, &why)) return;
     setup_note(setup,

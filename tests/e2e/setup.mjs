@@ -132,7 +132,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.equal(await tea.must(ready), 'ready\n');
     assert.match(await tea.must('cat /etc/livetea/livetea.conf'), /^machine_names = true$/m);
     await tea.must(`livetea setup ${chat} --one-name`);
-    assert.notEqual((await tea.run(ready)).code, 0);
+    await until('Caddy has closed its former server', async () => (await tea.run(ready)).code !== 0, 20_000, 200);
     assert.doesNotMatch(await tea.must('cat /etc/livetea/livetea.conf'), /machine_names/);
   });
 
