@@ -190,6 +190,7 @@ static void erase(struct account *account, struct account_erasures *erasures)
                                           .picture = account->picture_number,
                                           .proof = account->proof_number,
                                           .status = account->status_number,
+                                          .choices = account->choices_number,
                                           .needs_wipe = true};
     *account = (struct account){.id = account->id,
                                 .role = ROLE_MEMBER,
@@ -247,7 +248,11 @@ static void change(struct account *account, const struct event *event,
     case EVENT_ACCOUNT_ERASED: erase(account, erasures); break;
     case EVENT_SESSION_BEGAN: account->signed_in_ms = event->at_ms; break;
     case EVENT_RESET_LINK_MADE: lock(account, event); break;
-    case EVENT_NOTIFICATIONS_SET: (void)notify_choices_read(&account->choices, body->text); break;
+    case EVENT_NOTIFICATIONS_SET:
+        if (is_erasable(event))
+            erasures->choices = replace(&account->choices_number, event->number);
+        (void)notify_choices_read(&account->choices, body->text);
+        break;
     case EVENT_TEAM_NAMED: set_text(account->team, sizeof account->team, body->text); break;
     case EVENT_PUSH_KEY_MADE:
         account->has_push_key = slice_to_bytes(body->text, account->push_key, PUSH_PRIVATE_SIZE);

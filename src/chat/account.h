@@ -31,7 +31,8 @@
  *
  * A login, a name, a picture, a status, a password and an identity are erased from the history when
  * they are replaced, and an export lacks the secret bodies. So the state must be the same whether
- * or not a replaced body is still there: what an event ends never depends on such a body.
+ * or not a replaced body is still there: what an event ends never depends on such a body. From
+ * version 4 on, choices about notifications are erased too, because they have the time zone.
  *
  * An account is immutable and counted. Pure.
  */
@@ -116,7 +117,8 @@ struct account {
     bool is_locked; /* a reset link was made after `proof` was set: no password signs in */
 
     struct notify_choices choices;
-    bool has_push_key; /* only the operator */
+    uint64_t choices_number; /* of the notifications_set, if it is erasable; else 0 */
+    bool has_push_key;       /* only the operator */
     uint8_t push_key[PUSH_PRIVATE_SIZE];
     char team[NAME_MAX_BYTES + 1]; /* only the operator: the team's name, or empty */
 
@@ -192,7 +194,7 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
 /* ---- events ---- */
 
 struct account_erasures { /* events whose bodies the store must erase; 0 = none */
-    uint64_t login, name, picture, proof, status;
+    uint64_t login, name, picture, proof, status, choices;
     bool needs_wipe; /* the old bytes must also be overwritten on disk */
 };
 

@@ -5,8 +5,9 @@
 #include "base/wire.h"
 #include "chat/account.h"
 
-enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 };    /* bytes */
-enum { HAS_PUSH_KEY = 1, HAS_TEAM = 2, HAS_STATUS = 4 }; /* the last two need data format 4 */
+enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
+/* All but the first need data format 4. */
+enum { HAS_PUSH_KEY = 1, HAS_TEAM = 2, HAS_STATUS = 4, HAS_CHOICES_NUMBER = 8 };
 
 struct codec {
     struct buf *out; /* NULL: it reads from `in` */
@@ -98,8 +99,9 @@ static void walk_account(struct codec *codec, struct account *account)
     walk_choices(codec, &account->choices);
     unsigned parts = (account->has_push_key ? HAS_PUSH_KEY : 0u) |
                      (account->team[0] != '\0' ? HAS_TEAM : 0u) |
-                     (account->status_number != 0 ? HAS_STATUS : 0u);
-    parts = choice(codec, parts, 2 * HAS_STATUS);
+                     (account->status_number != 0 ? HAS_STATUS : 0u) |
+                     (account->choices_number != 0 ? HAS_CHOICES_NUMBER : 0u);
+    parts = choice(codec, parts, 2 * HAS_CHOICES_NUMBER);
     account->has_push_key = (parts & HAS_PUSH_KEY) != 0;
     if (account->has_push_key) bytes(codec, account->push_key, sizeof account->push_key);
     if ((parts & HAS_TEAM) != 0) bytes(codec, account->team, NAME_MAX_BYTES);
@@ -108,6 +110,8 @@ static void walk_account(struct codec *codec, struct account *account)
         account->status_ends_ms = moment(codec, account->status_ends_ms);
         bytes(codec, account->status, PERSON_STATUS_MAX);
     }
+    if ((parts & HAS_CHOICES_NUMBER) != 0)
+        account->choices_number = number(codec, account->choices_number, 8);
     account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 

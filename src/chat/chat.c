@@ -148,7 +148,7 @@ static enum chat_rejection check_lawful(const struct command *command)
 
 static bool is_body_lawful(const struct event *event)
 {
-    if (event->is_erased) return is_erasable_kind(event->kind);
+    if (event->is_erased) return is_erasable(event);
     return check_content(event->kind, event->body, event->files, event->about, event->seq) ==
            CHAT_ACCEPTED;
 }

@@ -66,7 +66,7 @@ enum kind_flag {
     KIND_ABOUT = 1 << 0,      /* needs `about`, although its subject is not a message */
     KIND_PUBLISHED = 1 << 1,  /* webhooks and the event feed get it */
     KIND_SECRET = 1 << 2,     /* backups contain the body, but exports and the event feed do not */
-    KIND_ERASABLE = 1 << 3,   /* an event may lack its body */
+    KIND_ERASABLE = 1 << 3,   /* an event may lack its body; see also is_erasable */
     KIND_BATCHED = 1 << 4,    /* the leader may judge the next command before this one is applied */
     KIND_HARMLESS = 1 << 5,   /* takes nothing back that a room has shown: retractions.h */
     KIND_IN_ARCHIVE = 1 << 6, /* room_rules.c allows it in an archived room */
@@ -221,11 +221,6 @@ static inline bool is_credential_kind(enum event_kind kind)
 static inline bool is_secret_kind(enum event_kind kind)
 {
     return kind_has(kind, KIND_SECRET);
-}
-
-static inline bool is_erasable_kind(enum event_kind kind)
-{
-    return kind_has(kind, KIND_ERASABLE);
 }
 
 /* Returns false for an unknown type. */

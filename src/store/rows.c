@@ -489,6 +489,7 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
     if (rv == 0 && erasures.picture != 0) rv = erase(store, txn, erasures.picture);
     if (rv == 0 && erasures.proof != 0) rv = erase(store, txn, erasures.proof);
     if (rv == 0 && erasures.status != 0) rv = erase(store, txn, erasures.status);
+    if (rv == 0 && erasures.choices != 0) rv = erase(store, txn, erasures.choices);
     if (erasures.needs_wipe && event->number > rows->last_erasure)
         rows->last_erasure = event->number;
     return rv;

@@ -1,9 +1,13 @@
 // A person is somebody: their dot, their card with status and local time, and the quiet lines about
 // who added whom. LIVETEA_PICTURES names a directory for screenshots.
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
-import { addRooms, ask, must, operate, startTeam, tokenOf } from '../lib/team.mjs';
+import { Cluster, run } from '../lib/cluster.mjs';
+import { filesWith, verified } from '../lib/erasure.mjs';
+import { outputOf } from '../lib/requests.mjs';
+import { Guest, addPerson, addRooms, ask, must, operate, signIn, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -190,9 +194,61 @@ test('quiet lines forget an erased name', limit, async () => {
   assert.deepEqual(await lines(kari), ['Kari added Eva.', 'Kari removed Eva.']);
   await operate(cluster, 'POST /api/accounts/eva/deactivate', {});
   await operate(cluster, 'DELETE /api/accounts/eva');
-  const erased = ['Kari added Former member.', 'Kari removed Former member.'];
-  assert.deepEqual(await lines(await visit('Kari', `/${room}`)), erased);
-  await becomes('the open page follows', () => lines(kari), erased);
+  const nameless = ['Kari added Former member.', 'Kari removed Former member.'];
+  assert.deepEqual(await lines(await visit('Kari', `/${room}`)), nameless);
+  await becomes('the open page follows', () => lines(kari), nameless);
+});
+
+test('copies keep status, zone, team and lines, but not those of an erased person', limit, async t => {
+  const team = await startTeam({ env: { TEA_TEST_WIPE_AFTER_MS: '1000' } }), [node] = team.nodes;
+  t.after(() => team.down());
+  const as = async (name, what, body) => must(node, what, await tokenOf(team, name), body);
+  const file = name => `${team.dir}/${name}`, gone = ['Pacific/Fiji', 'Asia/Baku', 'at the doctor'];
+  for (const time_zone of gone.slice(0, 2)) await as('Eva', 'PATCH /api/me/notifications', { time_zone });
+  await as('Eva', 'PUT /api/me/status', { text: gone[2] });
+  for (const time_zone of ['Asia/Tokyo', 'Europe/Oslo']) await as('Kari', 'PATCH /api/me/notifications', { time_zone });
+  await as('Kari', 'PUT /api/me/status', { text: 'on a train' });
+  await addPerson(team, 'boss', { role: 'admin' });
+  const boss = await new Guest(node).signIn('boss');
+  await boss.open('/-/admin');
+  await boss.post({ do: 'name-team', team: 'Leaf & Co' });
+  const { room } = await as('Kari', 'POST /api/rooms', { name: 'past', private: true });
+  await as('Kari', `POST /api/rooms/${room}/messages`, { text: 'one' });
+  await as('Kari', `PUT /api/rooms/${room}/members/eva`, {});
+  await as('Eva', `POST /api/rooms/${room}/messages`, { text: 'to be purged' });
+  await as('Eva', `DELETE /api/rooms/${room}/members/eva`);
+  for (const text of gone) assert.notDeepEqual(filesWith(node, text), [], text);
+  await operate(team, 'POST /api/senders/eva/purge', { confirm: true });
+  await until('the purge has ended', async () => /purge_ended/.test(await operate(team, 'GET /api/events?kinds=all')));
+  await operate(team, 'POST /api/accounts/eva/deactivate', {});
+  await operate(team, 'DELETE /api/accounts/eva');
+  await until('the disk is wiped', () => filesWith(node, ...gone, 'to be purged').length === 0, 40_000, 500);
+  await outputOf(team.cli(['backup', file('restore')]));
+  fs.writeFileSync(file('import'), `${await outputOf(team.cli(['export', '-']))}\n`);
+  await verified(node);
+
+  for (const command of ['restore', 'import']) {
+    const next = await Cluster.prepare({ nodes: 1 }), [copy] = next.nodes;
+    t.after(() => next.down());
+    fs.mkdirSync(copy.dir);
+    await outputOf(run([command, file(command), '--node-name', copy.name, '--data-dir', copy.dataDir]));
+    await outputOf(run(['verify', '--data-dir', copy.dataDir]));
+    assert.deepEqual(filesWith(copy, ...gone), []);
+    await copy.start().ready();
+    const link = (await outputOf(next.cli(['accounts', 'reset', 'kari']))).match(/\/-\/\S+/)[0];
+    const { page, context } = await browser.tab();
+    await page.goto(copy.url + link);
+    await page.locator('[type=password]').fill('another good password');
+    await Promise.all([page.waitForURL(url => url.pathname !== link), page.keyboard.press('Enter')]);
+    const token = await signIn(copy, 'kari', 'another good password');
+    assert.equal((await must(copy, 'GET /api/me', token)).status, 'on a train');
+    assert.equal((await must(copy, 'GET /api/me/notifications', token)).time_zone, 'Europe/Oslo');
+    await page.goto(`${copy.url}/${room}`);
+    await becomes('the lines', () => page.locator('.room-note').allInnerTexts(),
+      ['Kari added Former member.', 'Former member left.']);
+    assert.match(await page.title(), /Leaf & Co/);
+    await context.close();
+  }
 });
 
 test('joining and leaving a public room makes no line', limit, async () => {

@@ -192,6 +192,9 @@ static bool is_replaced(const struct chat *chat, const struct event *event)
                catalog_find(chat->catalog, event->room)->state.title_number != event->number;
     case EVENT_NAME_SET: return account->name_number != event->number;
     case EVENT_PICTURE_SET: return account->picture_number != event->number;
+    case EVENT_STATUS_SET: return account->status_number != event->number;
+    case EVENT_NOTIFICATIONS_SET:
+        return event->version >= 4 && account->choices_number != event->number;
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED: return account->proof_number != event->number;
     default: return false;
@@ -275,13 +278,48 @@ static void the_name_of_the_team_is_kept_beside_the_push_key(void **state)
     assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Live Tea"));
 }
 
+static void time_zones_are_erased_from_format_4_on(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    uint64_t old = must_act(fixture, OLA, EVENT_NOTIFICATIONS_SET, OLA, "0 0 show Europe/Oslo");
+    team_format = 4;
+    for (unsigned person = KARI; person <= OLA; person++) {
+        must_act(fixture, person, EVENT_NOTIFICATIONS_SET, person, "0 0 show Asia/Tokyo");
+        must_act(fixture, person, EVENT_NOTIFICATIONS_SET, person, "1 2 hide America/Lima");
+        must_act(fixture, person, EVENT_STATUS_SET, person, "0 away");
+    }
+    must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, OLA, "");
+    store_the_rest(fixture);
+    check_through_restarts(fixture, has_same_accounts);
+    check_copies(fixture);
+
+    struct event event, erased;
+    struct errmsg errmsg;
+    struct fixture *copy;
+    assert_int_equal(store_setup((void **)&copy), 0);
+    struct event_reader *reader = begin_reading(fixture);
+    for (uint64_t number = 1; number <= old; number++) {
+        assert_int_equal(event_reader_get(reader, number, &event, NULL), 0);
+        if (number < old) take(copy, &event);
+    }
+    struct shared *bytes = event_erase(&event);
+    assert_int_equal(event_decode(&erased, shared_slice(bytes), NULL), 0);
+    assert_int_equal(chat_take(&copy->chat, &erased, &errmsg), ERR_DATA);
+    take(copy, &event);
+    shared_unref(bytes);
+    event_reader_close(reader);
+    store_teardown((void **)&copy);
+}
+
 /* ---- the stored form ---- */
 
 static void the_stored_form_has_every_member(void **state)
 {
     enum {
         TEXTS = LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + ZONE_NAME_MAX - 1,
-        HEAD = 6 + 7 * 8 + TEXTS + 8 + 16 + 6 + PUSH_PRIVATE_SIZE + 16 + PERSON_STATUS_MAX + 4 + 41
+        HEAD = 6 + 7 * 8 + TEXTS + 8 + 16 + 6 + PUSH_PRIVATE_SIZE + 24 + PERSON_STATUS_MAX + 4 + 41
     };
     struct shared *bytes = account_new(1, 1);
     struct account *account = (void *)bytes->bytes;
@@ -302,7 +340,7 @@ static void the_stored_form_has_every_member(void **state)
     account->created_ms = account->signed_in_ms = account->reset_ms = AT_MS_MAX;
     account->invitation = account->login_number = account->name_number = UINT64_MAX;
     account->proof_number = account->picture_number = credential->number = UINT64_MAX;
-    account->status_number = UINT64_MAX;
+    account->status_number = account->choices_number = UINT64_MAX;
     account->status_ends_ms = AT_MS_MAX;
     memset(account->status, 's', PERSON_STATUS_MAX);
     memset(account->login, 'l', LOGIN_MAX);
@@ -506,6 +544,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(erased_bodies_change_no_account),
+        STORE_TEST(time_zones_are_erased_from_format_4_on),
         STORE_TEST(the_name_of_the_team_is_kept_beside_the_push_key),
         cmocka_unit_test(the_stored_form_has_every_member),
         STORE_TEST(the_audit_log_has_what_administrators_did),
