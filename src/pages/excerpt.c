@@ -8,7 +8,7 @@ enum {
     SHOWN_BYTES = 400,
     SHOWN_LINES = 6,
     BEFORE_BYTES = 80, /* shown before the first word that was found */
-    VISIBLE_MAX = 2 * CHAT_TEXT_MAX + MENTIONED_MAX * NAME_MAX_BYTES
+    VISIBLE_MAX = 3 * CHAT_TEXT_MAX + MENTIONED_MAX * NAME_MAX_BYTES
 };
 
 /* The bits of a style, from the outermost element to the innermost. */

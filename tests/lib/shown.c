@@ -138,8 +138,12 @@ static bool is_host_of(struct slice host, struct slice address)
 {
     bool is_mail = lower(address.at[0]) == 'm';
     cut_at(&address, is_mail ? ":" : "://");
-    if (host.len == 0 || !slice_starts(address, host)) return false;
-    return address.len == host.len || strchr("/?#", address.at[host.len]) != NULL;
+    LOCAL_BUF(wanted, 4 * address.len);
+    for (size_t i = 0; i < address.len && (is_mail || !strchr("/?#", address.at[i])); i++) {
+        unsigned char c = (unsigned char)address.at[i];
+        buf_printf(&wanted, c < 0x80 ? "%c" : "%%%02X", c);
+    }
+    return host.len > 0 && slice_equal(host, buf_slice(&wanted));
 }
 
 /* Copies the HTML, and writes each link with a label as it is typed. */

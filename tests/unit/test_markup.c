@@ -271,8 +271,11 @@ static void a_label_always_shows_its_host(void **state)
         {"[x] [a [1]](http://a:81?/b)[c](http://d#/e).",
          "[x] " LABEL("http://a:81?/b", "a [1]", "a:81") LABEL("http://d#/e", "c", "d") "."},
         {"[bank.example](http://a/Tea_(b)!)", LABEL("http://a/Tea_(b)!", "bank.example", "a")},
-        {"[Kari](mailto:k@a.example?subject=b)",
-         LABEL("mailto:k@a.example?subject=b", "Kari", "k@a.example")},
+        {"[Kari](mailto:k@a.example)", LABEL("mailto:k@a.example", "Kari", "k@a.example")},
+        {"[Kari](mailto:k@a?cc=b@c&bcc=d@e)",
+         LABEL("mailto:k@a?cc=b@c&amp;bcc=d@e", "Kari", "k@a?cc=b@c&amp;bcc=d@e")},
+        {"[bank](https://b\u0430nk.example/\u00e9)", /* with a Cyrillic letter */
+         LABEL("https://b\u0430nk.example/\u00e9", "bank", "b%D0%B0nk.example")},
         {"~~[**a** `]` #ops <](http://b)~~",
          "<del>" LABEL("http://b", "<strong>a</strong> <code>]</code> #ops &lt;", "b") "</del>"},
         /* These stay as they are typed. */

@@ -3,6 +3,7 @@
  * It runs after spans.c and only regroups its parts. So a text mentions the same people as on nodes
  * that do not know labels.
  */
+#include "base/buf.h"
 #include "chat/markup/parts.h"
 
 enum { LABEL_MAX = 400 }; /* bytes; a longer label could push the host out of sight */
@@ -51,16 +52,30 @@ static bool find_link(struct link *link, const struct part *parts, size_t at)
            find_label(link, parts, at);
 }
 
-/* The host with its port, or a mail address. */
+/* The host with its port, or all that follows "mailto:", whose fields may add recipients. */
 static struct slice host_of(struct slice address)
 {
     slice_cut(&address, ':');
-    if (slice_starts(address, slice_of("//"))) {
-        address = slice_skip(address, 2);
-        address = slice_first(address, slice_find(address, '/'));
-    }
+    if (!slice_starts(address, slice_of("//"))) return address;
+    address = slice_skip(address, 2);
+    address = slice_first(address, slice_find(address, '/'));
     address = slice_first(address, slice_find(address, '?'));
     return slice_first(address, slice_find(address, '#'));
+}
+
+/* A letter outside ASCII can imitate another, so the host shows it percent-encoded. A browser reads
+ * that as the same host. */
+static void end_link(struct slice address, part_taker *take, void *owner)
+{
+    struct slice host = host_of(address);
+    LOCAL_BUF(shown, 4 * host.len);
+    for (size_t i = 0; i < host.len; i++) {
+        if ((unsigned char)host.at[i] < 0x80)
+            buf_add_char(&shown, host.at[i]);
+        else
+            buf_printf(&shown, "%%%02X", (unsigned char)host.at[i]);
+    }
+    take(owner, &(struct part){.kind = PART_LINK, .is_end = true, .text = buf_slice(&shown)});
 }
 
 /* A link cannot contain another one, so a room in a label is text. */
@@ -87,8 +102,7 @@ void links_read(struct part *parts, size_t count, part_taker *take, void *owner)
         first->text = label;
         take(owner, &(struct part){.kind = PART_LINK, .text = link.address});
         take_parts(first, &parts[at], true, take, owner);
-        take(owner,
-             &(struct part){.kind = PART_LINK, .is_end = true, .text = host_of(link.address)});
+        end_link(link.address, take, owner);
         next = &parts[at + 1];
         next->text = slice_skip(next->text, link.address.len - parts[at].text.len + 1);
     }
