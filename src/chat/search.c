@@ -234,33 +234,40 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
 }
 
 /* Finds the reader's direct conversation with the person who has this login, or whom a mention of
- * this name would mean. */
-static const struct room_card *find_direct(const struct catalog *catalog,
-                                           const struct accounts *accounts,
-                                           const struct sender_id *reader, struct slice name)
+ * this name would mean. Returns false if there is no such person. */
+static bool find_direct(const struct room_card **card, const struct catalog *catalog,
+                        const struct accounts *accounts, const struct sender_id *reader,
+                        struct slice name)
 {
     const struct account *person = accounts_find_login(accounts, name);
     struct name_end whole = {.hash = name_hash(name), .len = name.len};
     struct id_list people = {.count = 0};
     struct room_id id = {0};
     if (person == NULL) accounts_find_called(accounts, &whole, 1, &id, &person);
-    if (person == NULL) return NULL;
+    if (person == NULL) return false;
     id_list_put(&people, reader);
     id_list_put(&people, &person->id);
     room_id_of_direct(&id, people.ids, people.count);
-    return catalog_find_id(catalog, &id);
+    *card = catalog_find_id(catalog, &id);
+    return true;
 }
 
-void search_set_reader(struct search *search, const struct sender_id *reader,
-                       const struct accounts *accounts, const struct catalog *catalog)
+int search_set_reader(struct search *search, const struct sender_id *reader,
+                      const struct accounts *accounts, const struct catalog *catalog,
+                      struct errmsg *errmsg)
 {
     size_t sign = names_sign(search->room);
-    const struct room_card *card =
-        sign > 0 ? find_direct(catalog, accounts, reader, slice_skip(search->room, sign))
-                 : catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
+    const struct room_card *card = NULL;
+    if (sign == 0) {
+        card = catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
+    } else if (!find_direct(&card, catalog, accounts, reader, slice_skip(search->room, sign))) {
+        errmsg_set(errmsg, "After in:@, write a login, or a name that exactly one person has.");
+        return ERR_FORMAT;
+    }
     if (card != NULL) search->room = card->key;
     search->accounts = accounts;
     search->me = *reader;
+    return 0;
 }
 
 /* ---- matching ---- */

@@ -54,9 +54,11 @@ struct search {
 /* Returns 0, or ERR_FORMAT with a sentence for the user. `search` must not be copied. */
 int search_parse(struct search *search, struct slice text, struct errmsg *errmsg);
 
-/* Sets who searches, and finds the room that they mean. The tables must outlive the search. */
-void search_set_reader(struct search *search, const struct sender_id *reader,
-                       const struct accounts *accounts, const struct catalog *catalog);
+/* Sets who searches, and finds the room that they mean. The tables must outlive the search.
+ * Fails like search_parse if in:@ names nobody. */
+int search_set_reader(struct search *search, const struct sender_id *reader,
+                      const struct accounts *accounts, const struct catalog *catalog,
+                      struct errmsg *errmsg);
 
 /* Appends a text, folded as the word was that is compared with it. */
 void search_fold(struct buf *out, const struct search_word *word, struct slice text);

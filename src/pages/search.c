@@ -46,7 +46,9 @@ static void search_handle_info(struct live *live, void *page, int kind,
     (void)live;
     if (kind != PAGE_HISTORY) return;
     model->is_searched = info->outcome->status == 0;
-    if (!model->is_searched)
+    if (info->outcome->status == 400)
+        model->error = info->outcome->message;
+    else if (!model->is_searched)
         errmsg_set(&model->error, "The history cannot be read at the moment. Search again.");
     for (; model->count < info->messages_count; model->count++)
         model->numbers[model->count] = info->messages[model->count].event.number;

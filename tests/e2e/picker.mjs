@@ -191,10 +191,13 @@ test('a search takes has:link, has:file and in:@person', limit, async () => {
   const file = (await must(node, `POST /api/rooms/${other}/messages`, kari, { text: 'a list', files: [upload] })).number;
   await becomes(() => found('has:file'), [file]);
   for (const [q, ...numbers] of [['has:link', gained, link], ['oolong Has:Link from:sam', link], ['has:more', plain], ['"has:link"'],
-    ['in:@sam', link, plain], ['oolong in:＠Samuel has:link', link], ['in:@lee'], ['in:@nobody']])
+    ['in:@sam', link, plain], ['oolong in:＠Samuel has:link', link], ['in:@lee']])
     assert.deepEqual(await found(q), numbers, q);
   assert.deepEqual([await found('in:@kari', sam), await found('in:@sam', sam), await found('has:link', sam)], [[link, plain], [], [link]]);
-  assert.equal((await ask(node, 'GET /api/search?q=in:@', kari)).status, 400);
+  for (const q of ['in:@', 'in:@nobody']) assert.equal((await ask(node, `GET /api/search?q=${q}`, kari)).status, 400, q);
+  await open('/lobby');
+  await tab.page.goto(`${node.url}/-/search?q=in:@nobody`);
+  await tab.page.getByText('a name that exactly one person has').waitFor();
 });
 
 test('mentions and the finder find any part of a name, with or without accents', limit, async () => {

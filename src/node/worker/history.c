@@ -598,11 +598,11 @@ void history_search(struct web_thread *thread, const struct search_query *query,
                          .deadline_ns = clock_ns() + (uint64_t)query->wait_ms * 1000000,
                          .on_found = keep_found,
                          .owner = request};
-    if (search_parse(&searching->search, query->words, &errmsg) != 0) {
+    if (search_parse(&searching->search, query->words, &errmsg) != 0 ||
+        search_set_reader(&searching->search, &request->principal.id, searching->accounts,
+                          searching->catalog, &errmsg) != 0) {
         request->result.outcome = outcome_failed(400, "bad_parameter", "%s", errmsg.text);
     } else {
-        search_set_reader(&searching->search, &request->principal.id, searching->accounts,
-                          searching->catalog);
         searching->search.zone = query->zone;
         if (background_search(thread->background, request->asker.client, search_slice, on_slice,
                               searching) == 0)
