@@ -1,26 +1,31 @@
 // Makes the README's pictures, docs/room.png, phone.png and failover.png, on real clusters:
 //
 //     node tests/e2e/readme_picture.mjs
+//
+// They need Debian's fonts-inter and fonts-noto-color-emoji.
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
+import { readUpTo } from '../lib/read_positions.mjs';
 import { startCompany } from '../lib/tea_company.mjs';
 import { pause, until } from '../lib/wait.mjs';
 
 const docs = fileURLToPath(new URL('../../docs', import.meta.url));
 // At these heights no line of text is cut off at the top.
-const desk = { width: 1280, height: 768 }, phone = { width: 390, height: 612 };
+const desk = { width: 1280, height: 768 }, phone = { width: 390, height: 656 };
 const company = await startCompany(), browser = await Browser.start();
 const room = `${company.node.url}/launch`, thread = `${room}/thread/${company.thread}`;
 
 /* Scrolls to the room's end and waits until that counts as read. */
 async function read(tab) {
+  const { id: person } = await company.ask('kari', 'GET /api/me');
+  const { messages } = await company.ask('kari', 'GET /api/rooms/launch/messages');
   await tab.open(room);
-  await until('the room is read', () => tab.page.evaluate(() => {
-    document.getElementById('log').scrollTop = 0;
-    return getComputedStyle(document.querySelector('[id="/launch"] .badge')).display === 'none';
-  }));
+  await until('the room is read', async () => {
+    await tab.page.evaluate(() => { document.getElementById('log').scrollTop = 0; });
+    return readUpTo(company.node, { person, room: 'launch' }) >= messages.at(-1).seq;
+  }, 30_000);
 }
 
 async function makeDesktop() {
@@ -28,7 +33,7 @@ async function makeDesktop() {
   await read(kari);
   await kari.open(thread);
   await kari.page.locator('#reply').fill('Lovely, thank you');
-  await until('the others are here', async () => /^3/.test(await kari.page.locator('#here').innerText()));
+  await kari.page.getByRole('link', { name: /Mei Chen ?, online/ }).waitFor();
   await kari.page.screenshot({ path: path.join(docs, 'room.png') });
 }
 
