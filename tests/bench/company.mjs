@@ -160,7 +160,7 @@ async function openPages(node, company, cookies) {
   return { room: await memoryOfEach(true), page: await memoryOfEach(false), sockets, open };
 }
 
-async function run(cluster, company, people, release) {
+async function run(cluster, company, people, release, isPresenceOnly) {
   const cookies = people.map(({ cookie }) => cookie);
   const [node] = cluster.nodes, as = (person, ...rest) => call(node, people[person].token, ...rest);
   fs.rmSync(node.dataDir, { recursive: true, force: true });
@@ -174,8 +174,8 @@ async function run(cluster, company, people, release) {
   if (projected < events) throw new Error('the node was ready before its counts');
   await calm(node);
   const memory = memoryOf(node) / 1e6, { sockets, open, ...opened } = await openPages(node, company, cookies);
-  const figures = { empty, ready, memory, ...opened, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as),
-    ...await visits(cluster, company, as, { sockets, open }) };
+  const figures = isPresenceOnly ? {} : { empty, ready, memory, ...opened, ...await sizes(node, cookies, as), ...await costs(cluster, company, cookies, as) };
+  Object.assign(figures, await visits(cluster, company, as, { sockets, open }));
   if (!sockets.every(socket => socket.isOpen)) throw new Error('the pages did not stay open');
   await node.kill();
   return figures;
@@ -217,20 +217,22 @@ const rows = {
   memory: 'memory without pages, MB', ready: 'ready after a start, ms', empty: 'the same for an empty node, ms',
 };
 
-async function measureSize(people, messages, repeats) {
+async function measureSize(people, messages, repeats, isPresenceOnly) {
   const cluster = await Cluster.prepare({ nodes: 1, options: [...options] }), company = planCompany(people);
   const releases = [oldRelease('0.3.0'), program].map((one, i) => ({ program: one, kept: path.join(cluster.dir, `kept-${i}`), runs: [] }));
   try {
     const { entered, build, checkpoint } = await prepare(cluster, company, people, messages, releases);
     for (let round = 1; round <= repeats; round++) {
       say(`round ${round} of ${repeats}`);
-      for (const release of releases) release.runs.push(await run(cluster, company, entered, release));
+      for (const release of releases.slice(isPresenceOnly ? 1 : 0)) release.runs.push(await run(cluster, company, entered, release, isPresenceOnly));
     }
     const line = (what, ...cells) => what.padEnd(46) + cells.map(cell => cell.padStart(12)).join('');
-    const text = [line(`${people} people, ${messages} messages`, '0.3.0', 'now', 'ratio'), ...Object.entries(rows).map(([name, what]) => {
+    const table = () => [line(`${people} people, ${messages} messages`, '0.3.0', 'now', 'ratio'), ...Object.entries(rows).map(([name, what]) => {
       const [was, is] = releases.map(({ runs }) => median(runs.map(figures => figures[name])));
       return line(`  ${what}`, short(was), short(is), (is / was).toFixed(3));
-    }), `  the first build of the counts took ${short(build / 1000)} s; their checkpoint has ${short(checkpoint / 1e6)} MB`].join('\n');
+    }), `  the first build of the counts took ${short(build / 1000)} s; their checkpoint has ${short(checkpoint / 1e6)} MB`];
+    const presence = releases[1].runs.map(({ staying, coming }) => `  presence with ${people} people: ${short(coming)} % of a core instead of ${short(staying)}, ratio ${(coming / staying).toFixed(2)}`);
+    const text = [...isPresenceOnly ? [] : table(), ...presence].join('\n');
     return { text, people, messages, build, checkpoint, before: releases[0].runs, now: releases[1].runs };
   } finally {
     await cluster.down();
@@ -238,8 +240,8 @@ async function measureSize(people, messages, repeats) {
 }
 
 /* Without `people`, measures 200 and 2,000. */
-export async function company(people, messages, repeats) {
+export async function company(people, messages, repeats, isPresenceOnly) {
   const results = [];
-  for (const count of people ? [people] : [200, 2000]) results.push(await measureSize(count, messages ?? count * MESSAGES_EACH, repeats));
+  for (const count of people ? [people] : [200, 2000]) results.push(await measureSize(count, messages ?? count * MESSAGES_EACH, repeats, isPresenceOnly));
   return { text: results.map(({ text }) => text).join('\n\n'), results, faults: [] };
 }

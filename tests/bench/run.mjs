@@ -263,7 +263,7 @@ if (special === 'peers') {
 }
 if (special === 'company') {
   const { company } = await import('./company.mjs'); // the other parts need no npm package
-  const { text, ...result } = await company(countOf('people'), countOf('messages'), repeats);
+  const { text, ...result } = await company(countOf('people'), countOf('messages'), repeats, others.includes('presence'));
   finish('bench-company.json', text, result, result.faults);
 }
 if (special === 'files') {
