@@ -275,7 +275,8 @@ int search_set_reader(struct search *search, const struct sender_id *reader,
 /* Returns the offset of the word in the text, or text.len. */
 static size_t place_of(struct slice text, struct slice word)
 {
-    const char *found = text.len < word.len ? NULL : memmem(text.at, text.len, word.at, word.len);
+    if (text.at == NULL || text.len < word.len) return text.len;
+    const char *found = memmem(text.at, text.len, word.at, word.len);
     return found == NULL ? text.len : (size_t)(found - text.at);
 }
 
