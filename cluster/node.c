@@ -270,19 +270,15 @@ static void start_handles(struct node *node)
 
 static int check_options(const struct node_options *options, struct errmsg *errmsg)
 {
-    if (options->secret.len == 0) {
-        errmsg_set(errmsg, "the cluster's secret is empty");
-        return ERR_CONFIG;
-    }
-    if (options->keep_log == 0) {
-        errmsg_set(errmsg, "store.keep_log must not be 0");
-        return ERR_CONFIG;
-    }
+    if (options->secret.len == 0)
+        return errmsg_fail(errmsg, ERR_CONFIG, "the cluster's secret is empty");
+    if (options->keep_log == 0)
+        return errmsg_fail(errmsg, ERR_CONFIG, "store.keep_log must not be 0");
     if (options->heartbeat_ms == 0 || options->heartbeat_ms >= options->election_timeout_ms) {
-        errmsg_set(errmsg,
-                   "cluster.heartbeat (%u ms) must be less than cluster.election_timeout (%u ms)",
-                   options->heartbeat_ms, options->election_timeout_ms);
-        return ERR_CONFIG;
+        return errmsg_fail(
+            errmsg, ERR_CONFIG,
+            "cluster.heartbeat (%u ms) must be less than cluster.election_timeout (%u ms)",
+            options->heartbeat_ms, options->election_timeout_ms);
     }
     return 0;
 }

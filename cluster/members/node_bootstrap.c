@@ -65,8 +65,7 @@ static int take_founders(struct node *node, struct errmsg *errmsg)
     }
     node->founding.founders_count = options->peers_count;
     if (is_among) return 0;
-    errmsg_set(errmsg, "peers does not name this node, %s", options->name);
-    return ERR_CONFIG;
+    return errmsg_fail(errmsg, ERR_CONFIG, "peers does not name this node, %s", options->name);
 }
 
 static bool must_join(const struct node *node)
@@ -82,8 +81,7 @@ static int take_part(struct node *node, struct errmsg *errmsg)
     if (dir->state == DATA_DIR_REMOVED) {
         char words[REJOIN_WORDS_MAX];
         data_dir_rejoin_words(dir, options->advertise, words);
-        errmsg_set(errmsg, "this node was removed from its cluster. %s", words);
-        return ERR_DATA;
+        return errmsg_fail(errmsg, ERR_DATA, "this node was removed from its cluster. %s", words);
     }
     if (dir->state == DATA_DIR_ALONE) {
         if (options->peers_count > 1) {
@@ -135,11 +133,10 @@ static bool follows_plan(const struct node *node)
 static int drop_plan(struct node *node, struct errmsg *errmsg)
 {
     struct data_dir *dir = node->options.dir;
-    if (node->options.meta.number > 0) {
-        errmsg_set(errmsg, "the history in %s belongs to a cluster with another name or peers line",
-                   dir->path);
-        return ERR_DATA;
-    }
+    if (node->options.meta.number > 0)
+        return errmsg_fail(errmsg, ERR_DATA,
+                           "the history in %s belongs to a cluster with another name or peers line",
+                           dir->path);
     if (node->founding.founders_count != 1) { /* a lone node has a new plan at each start */
         log_info("the configuration has changed before the cluster was formed",
                  "note=\"this node begins anew with it\"");
@@ -182,19 +179,17 @@ static int check_history(const struct node *node, struct errmsg *errmsg)
     bool is_new = dir->state == DATA_DIR_EMPTY || dir->state == DATA_DIR_JOINING;
     bool is_bound = cluster_id_is_set(meta->cluster);
     if (is_new && meta->number > 0) {
-        errmsg_set(
-            errmsg,
+        return errmsg_fail(
+            errmsg, ERR_DATA,
             "%s has a history but no VERSION file to say whose it is. If VERSION was lost, put it "
             "back together with raft/. If a restore or import was interrupted, repeat it in "
             "another directory. Keep this one until your messages are safe",
             dir->path);
-        return ERR_DATA;
     }
     if (is_new || !is_bound || memcmp(meta->cluster, dir->cluster, sizeof dir->cluster) == 0)
         return 0;
     if (dir->state == DATA_DIR_FORMING && meta->number == 0) return 0;
-    errmsg_set(errmsg, "the history in %s belongs to another cluster", dir->path);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "the history in %s belongs to another cluster", dir->path);
 }
 
 int node_take_identity(struct node *node, struct errmsg *errmsg)

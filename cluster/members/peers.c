@@ -51,11 +51,9 @@ static int parse_one(struct peer *peer, struct slice text, struct errmsg *errmsg
     struct slice address = text;
     struct slice name = slice_trim(slice_cut(&address, '='));
     address = slice_trim(address);
-    if (name.at == NULL || address.at == NULL || !is_name(name) || !is_address(address)) {
-        errmsg_set(errmsg, "peers: \"%.*s\" is not name=host:port",
-                   (int)(text.len < 100 ? text.len : 100), text.at == NULL ? "" : text.at);
-        return ERR_CONFIG;
-    }
+    if (name.at == NULL || address.at == NULL || !is_name(name) || !is_address(address))
+        return errmsg_fail(errmsg, ERR_CONFIG, "peers: \"%.*s\" is not name=host:port",
+                           (int)(text.len < 100 ? text.len : 100), text.at == NULL ? "" : text.at);
     *peer = (struct peer){.name = ""};
     memcpy(peer->name, name.at, name.len);
     memcpy(peer->address, address.at, address.len);
@@ -71,9 +69,8 @@ static int check_new(const struct peer *peers, size_t count, struct errmsg *errm
         bool same_id = peer_id(peers[i].name) == peer_id(added->name);
         bool same_address = strcmp(peers[i].address, added->address) == 0;
         if (!same_name && !same_address && !same_id) continue;
-        errmsg_set(errmsg, "peers: %s occurs twice",
-                   same_name || same_id ? added->name : added->address);
-        return ERR_CONFIG;
+        return errmsg_fail(errmsg, ERR_CONFIG, "peers: %s occurs twice",
+                           same_name || same_id ? added->name : added->address);
     }
     return 0;
 }
@@ -84,10 +81,8 @@ int peers_parse(struct peer *peers, size_t *peers_count, struct slice line, stru
     while (line.len > 0) {
         struct slice one = slice_trim(slice_cut(&line, ','));
         if (one.len == 0 && line.len == 0 && count > 0) break; /* a comma at the end */
-        if (count == PEERS_MAX) {
-            errmsg_set(errmsg, "peers: more than %d", PEERS_MAX);
-            return ERR_CONFIG;
-        }
+        if (count == PEERS_MAX)
+            return errmsg_fail(errmsg, ERR_CONFIG, "peers: more than %d", PEERS_MAX);
         int rv = parse_one(&peers[count], one, errmsg);
         if (rv == 0) rv = check_new(peers, count, errmsg);
         if (rv != 0) return rv;

@@ -667,22 +667,20 @@ static int listen_on(struct transport *transport, struct errmsg *errmsg)
     char host[IP_HOST_SIZE], port[IP_PORT_SIZE];
     const struct addrinfo hints = {
         .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
-    if (!ip_split(options->listen, host, port)) {
-        errmsg_set(errmsg, "cluster.listen: \"%s\" is not host:port", options->listen);
-        return ERR_CONFIG;
-    }
+    if (!ip_split(options->listen, host, port))
+        return errmsg_fail(errmsg, ERR_CONFIG, "cluster.listen: \"%s\" is not host:port",
+                           options->listen);
     uv_getaddrinfo_t lookup;
     const char *where = host[0] == '\0' ? NULL : host; /* ":7000" listens on all addresses */
     int rv = uv_getaddrinfo(options->loop, &lookup, NULL, where, port, &hints);
-    if (rv != 0) {
-        errmsg_set(errmsg, "cluster.listen: %s: %s", options->listen, uv_strerror(rv));
-        return ERR_BIND;
-    }
+    if (rv != 0)
+        return errmsg_fail(errmsg, ERR_BIND, "cluster.listen: %s: %s", options->listen,
+                           uv_strerror(rv));
     rv = bind_to(transport, lookup.addrinfo);
     uv_freeaddrinfo(lookup.addrinfo);
     if (rv == 0) return 0;
-    errmsg_set(errmsg, "cannot listen on %s: %s", options->listen, uv_strerror(rv));
-    return ERR_BIND;
+    return errmsg_fail(errmsg, ERR_BIND, "cannot listen on %s: %s", options->listen,
+                       uv_strerror(rv));
 }
 
 int transport_open(struct transport **out, const struct transport_options *options,

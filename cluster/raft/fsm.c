@@ -98,16 +98,15 @@ static int check_digest(struct fsm *fsm, const struct manifest *manifest, struct
     if (manifest->number == 0) return 0;
     int rv = fsm_digest(fsm, manifest->number, &digest);
     if (rv != 0) {
-        errmsg_set(errmsg,
-                   "the raft log's snapshot ends with event %" PRIu64
-                   ", which cannot be read in this history: %s",
-                   manifest->number, err_words(rv));
-        return ERR_DATA;
+        return errmsg_fail(errmsg, ERR_DATA,
+                           "the raft log's snapshot ends with event %" PRIu64
+                           ", which cannot be read in this history: %s",
+                           manifest->number, err_words(rv));
     }
     if (memcmp(&digest, &manifest->digest, sizeof digest) == 0) return 0;
-    errmsg_set(errmsg, "event %" PRIu64 " of this history is not the one that the cluster has",
-               manifest->number);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA,
+                       "event %" PRIu64 " of this history is not the one that the cluster has",
+                       manifest->number);
 }
 
 /* In one history, a higher index never has a lower number, and a later goal never precedes an
@@ -122,11 +121,10 @@ static int check_order(const struct fsm *fsm, const struct manifest *manifest,
     bool is_earlier = manifest->index < index && manifest->number <= number;
     bool is_same = manifest->index == index && manifest->number == number;
     if (is_later || is_same || (is_earlier && !is_missing)) return 0;
-    errmsg_set(errmsg,
-               "this history has event %" PRIu64 " at entry %" PRIu64
-               " of the raft log, the cluster's has event %" PRIu64 " at entry %" PRIu64,
-               number, index, manifest->number, manifest->index);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA,
+                       "this history has event %" PRIu64 " at entry %" PRIu64
+                       " of the raft log, the cluster's has event %" PRIu64 " at entry %" PRIu64,
+                       number, index, manifest->number, manifest->index);
 }
 
 static void maybe_close_gap(struct fsm *fsm)
@@ -196,8 +194,7 @@ static int check_cluster(const struct fsm *fsm, const struct manifest *manifest,
                          struct errmsg *errmsg)
 {
     if (memcmp(manifest->cluster, fsm->cluster, sizeof fsm->cluster) == 0) return 0;
-    errmsg_set(errmsg, "the raft log's snapshot is of another cluster");
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "the raft log's snapshot is of another cluster");
 }
 
 /* ---- one entry ---- */
@@ -343,10 +340,8 @@ static void fill_gap(struct fsm *fsm)
 int fsm_backfill(struct fsm *fsm, struct slice bytes, struct errmsg *errmsg)
 {
     struct event event;
-    if (!fsm->has_gap || fsm->is_filled) {
-        errmsg_set(errmsg, "no events are missing");
-        return ERR_DATA;
-    }
+    if (!fsm->has_gap || fsm->is_filled)
+        return errmsg_fail(errmsg, ERR_DATA, "no events are missing");
     struct shared *copy = shared_copy(bytes);
     int rv = event_decode(&event, shared_slice(copy), errmsg);
     if (rv == 0) rv = chat_take(fsm->chat, &event, errmsg);

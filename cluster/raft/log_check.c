@@ -120,16 +120,15 @@ int log_check_segment(struct slice bytes, struct errmsg *errmsg)
     if (little_load(start, 8) != FORMAT) {
         /* A power loss may have kept the first sector from being written. */
         if (has_hole(bytes, 0, bytes.len < SECTOR ? bytes.len : SECTOR)) return 0;
-        errmsg_set(errmsg, "its format is not known");
-        return ERR_DATA;
+        return errmsg_fail(errmsg, ERR_DATA, "its format is not known");
     }
     size_t at = read_batches(bytes).end;
     if (at >= bytes.len || is_zero(start + at, bytes.len - at)) return 0;
     size_t next = next_batch(bytes, at);
     if (next == bytes.len || has_hole(bytes, at, next)) return 0; /* torn */
-    errmsg_set(errmsg, "the batch at byte %zu is damaged, and good ones follow at byte %zu", at,
-               next);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA,
+                       "the batch at byte %zu is damaged, and good ones follow at byte %zu", at,
+                       next);
 }
 
 /* Reads a file. Ignores everything after SEGMENT_MAX bytes, because raft never writes that much. */
@@ -138,8 +137,7 @@ static int read_file(const char *path, struct buf *bytes, struct errmsg *errmsg)
     FILE *file = fopen(path, "rbe");
     if (file == NULL) {
         int rv = errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-        errmsg_set(errmsg, "cannot open %s: %s", path, strerror(errno));
-        return rv;
+        return errmsg_fail(errmsg, rv, "cannot open %s: %s", path, strerror(errno));
     }
     int rv = 0;
     while (rv == 0 && feof(file) == 0) {
@@ -149,10 +147,8 @@ static int read_file(const char *path, struct buf *bytes, struct errmsg *errmsg)
         if (into == NULL) break;
         size_t got = fread(into, 1, PIECE, file);
         buf_truncate(bytes, before + got);
-        if (ferror(file) != 0) {
-            errmsg_set(errmsg, "cannot read %s: %s", path, strerror(errno));
-            rv = ERR_IO;
-        }
+        if (ferror(file) != 0)
+            rv = errmsg_fail(errmsg, ERR_IO, "cannot read %s: %s", path, strerror(errno));
     }
     fclose(file);
     return rv;
@@ -177,8 +173,7 @@ enum { PATH_SIZE = 1024 };
 
 static int wrong(struct errmsg *errmsg, const char *dir, const char *name, const char *why)
 {
-    errmsg_set(errmsg, "%s/%s is damaged: %s", dir, name, why);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "%s/%s is damaged: %s", dir, name, why);
 }
 
 /* Parses `prefix` and `count` numbers with '-' between them, such as "12-34". */
@@ -422,19 +417,18 @@ static int check_fit(const struct log_check_found *found, const char *dir, struc
 {
     bool has_entries = found->segments > 0;
     if (has_entries && found->first > found->snapshot_index + 1) {
-        errmsg_set(errmsg, "%s is damaged: its entries begin at %" PRIu64 ", and %s", dir,
-                   found->first,
-                   found->has_snapshot ? "the snapshot ends before" : "there is no snapshot");
-        return ERR_DATA;
+        return errmsg_fail(
+            errmsg, ERR_DATA, "%s is damaged: its entries begin at %" PRIu64 ", and %s", dir,
+            found->first,
+            found->has_snapshot ? "the snapshot ends before" : "there is no snapshot");
     }
     uint64_t term =
         found->last_term > found->snapshot_term ? found->last_term : found->snapshot_term;
     if ((has_entries || found->has_snapshot) && (!found->has_metadata || found->term < term)) {
-        errmsg_set(errmsg,
-                   "%s is damaged: the log reaches term %" PRIu64
-                   ", but the metadata files only term %" PRIu64 ", so votes are forgotten",
-                   dir, term, found->has_metadata ? found->term : 0);
-        return ERR_DATA;
+        return errmsg_fail(errmsg, ERR_DATA,
+                           "%s is damaged: the log reaches term %" PRIu64
+                           ", but the metadata files only term %" PRIu64 ", so votes are forgotten",
+                           dir, term, found->has_metadata ? found->term : 0);
     }
     return 0;
 }
@@ -504,8 +498,7 @@ static int has_open_entries(const struct listing *listing, bool *has_some, struc
 static int remove_file(const char *path, struct errmsg *errmsg)
 {
     if (unlink(path) == 0 || errno == ENOENT) return 0;
-    errmsg_set(errmsg, "cannot remove %s: %s", path, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "cannot remove %s: %s", path, strerror(errno));
 }
 
 static int remove_segments(const struct listing *listing, size_t first, size_t count,

@@ -50,23 +50,20 @@ static bool is_whole(struct slice bytes, uint32_t version)
 
 int manifest_decode(struct manifest *manifest, struct slice bytes, struct errmsg *errmsg)
 {
-    if (bytes.len < AT_CLUSTER || memcmp(bytes.at, magic, sizeof magic) != 0) {
-        errmsg_set(errmsg, "the raft log's snapshot was not made by Live Tea");
-        return ERR_FORMAT;
-    }
+    if (bytes.len < AT_CLUSTER || memcmp(bytes.at, magic, sizeof magic) != 0)
+        return errmsg_fail(errmsg, ERR_FORMAT, "the raft log's snapshot was not made by Live Tea");
     /* Check the version first: a newer one may have its checksum elsewhere. */
     uint32_t version = little_load_u32(bytes.at + AT_VERSION);
     if (version > MANIFEST_VERSION) {
-        errmsg_set(errmsg,
-                   "the raft log's snapshot has version %u and was made by a newer Live Tea. "
-                   "Start that release again",
-                   (unsigned)version);
-        return ERR_TOO_LARGE;
+        return errmsg_fail(
+            errmsg, ERR_TOO_LARGE,
+            "the raft log's snapshot has version %u and was made by a newer Live Tea. "
+            "Start that release again",
+            (unsigned)version);
     }
-    if (!is_whole(bytes, version)) {
-        errmsg_set(errmsg, "the raft log's snapshot is damaged: its checksum is wrong");
-        return ERR_FORMAT;
-    }
+    if (!is_whole(bytes, version))
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "the raft log's snapshot is damaged: its checksum is wrong");
     *manifest = (struct manifest){.index = little_load(bytes.at + AT_INDEX, 8),
                                   .number = little_load(bytes.at + AT_NUMBER, 8),
                                   .at_ms = (int64_t)little_load(bytes.at + AT_AT_MS, 8)};

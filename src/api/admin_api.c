@@ -53,35 +53,32 @@ static bool take_member(struct peer *member, struct slice name, struct slice add
 static int take_name(struct change_request *change, struct slice name, struct errmsg *errmsg)
 {
     struct peer member;
-    if (take_member(&member, name, slice_of("localhost:1"))) {
-        memcpy(change->name, member.name, sizeof change->name);
-        return 0;
-    }
-    errmsg_set(errmsg, "A node's name must be 1 to %d letters, digits and '-'.",
-               (int)NODE_NAME_MAX);
-    return ERR_FORMAT;
+    if (!take_member(&member, name, slice_of("localhost:1")))
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "A node's name must be 1 to %d letters, digits and '-'.",
+                           (int)NODE_NAME_MAX);
+    memcpy(change->name, member.name, sizeof change->name);
+    return 0;
 }
 
 static int take_address(struct change_request *change, struct slice address, struct errmsg *errmsg)
 {
     struct peer member;
-    if (take_member(&member, slice_from(change->name), address)) {
-        memcpy(change->address, member.address, sizeof change->address);
-        return 0;
-    }
-    errmsg_set(errmsg, "'address' must be the node's address for the cluster, as host:port.");
-    return ERR_FORMAT;
+    if (!take_member(&member, slice_from(change->name), address))
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "'address' must be the node's address for the cluster, as host:port.");
+    memcpy(change->address, member.address, sizeof change->address);
+    return 0;
 }
 
 static int take_bot_name(struct change_request *change, struct slice name, struct errmsg *errmsg)
 {
-    if (bots_name_valid(name)) {
-        memcpy(change->name, name.at, name.len);
-        return 0;
-    }
-    errmsg_set(errmsg, "A bot's name must be 1 to %d letters, digits, '-', '_' and '.'.",
-               (int)BOT_NAME_MAX);
-    return ERR_FORMAT;
+    if (!bots_name_valid(name))
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "A bot's name must be 1 to %d letters, digits, '-', '_' and '.'.",
+                           (int)BOT_NAME_MAX);
+    memcpy(change->name, name.at, name.len);
+    return 0;
 }
 
 int admin_change_take(struct change_request *change, enum change_kind kind, struct slice name,

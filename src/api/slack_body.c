@@ -15,8 +15,8 @@ static size_t find(struct slice text, struct slice word)
 
 static int no_payload(struct errmsg *errmsg)
 {
-    errmsg_set(errmsg, "it is neither JSON nor a form with the field 'payload'");
-    return ERR_FORMAT;
+    return errmsg_fail(errmsg, ERR_FORMAT,
+                       "it is neither JSON nor a form with the field 'payload'");
 }
 
 /* ---- multipart forms ---- */

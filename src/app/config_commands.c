@@ -295,11 +295,10 @@ int cli_tokens_read(const struct cli *cli, const char *secret_file, const char *
     if (rv != 0) return rv;
     rv = secret_read(&secret, path, &why);
     if (rv != 0) {
-        errmsg_set(errmsg, "this needs the cluster's secret. %s%s", why.text,
-                   secret_file == NULL
-                       ? ". Name its file with --secret-file, or the configuration with -c"
-                       : "");
-        return rv;
+        return errmsg_fail(errmsg, rv, "this needs the cluster's secret. %s%s", why.text,
+                           secret_file == NULL
+                               ? ". Name its file with --secret-file, or the configuration with -c"
+                               : "");
     }
     *tokens = (struct cli_tokens){.count = secret.count};
     snprintf(tokens->from, sizeof tokens->from, "%s", path);

@@ -34,6 +34,9 @@ struct errmsg {
 /* Truncates text that does not fit. `errmsg` may be NULL. */
 __attribute__((format(printf, 2, 3))) void errmsg_set(struct errmsg *errmsg, const char *format,
                                                       ...);
+/* Sets the message and yields `code`: return errmsg_fail(errmsg, ERR_IO, "cannot open %s", path);
+ * A macro, so that compilers and analysers see which value the caller returns. */
+#define errmsg_fail(errmsg, code, ...) (errmsg_set(errmsg, __VA_ARGS__), (code))
 
 /* Describes a code. Never NULL. */
 const char *err_words(int code);

@@ -45,12 +45,11 @@ int file_load(const char *path, struct buf *out, struct errmsg *errmsg)
     }
     int error = errno;
     if (fd >= 0) close(fd);
-    if (rv != 0) {
-        errmsg_set(errmsg, "%s: %s", path, strerror(error));
-        return error == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-    }
-    if (out->overflowed) errmsg_set(errmsg, "%s: larger than %zu bytes", path, out->max);
-    return out->overflowed ? ERR_TOO_LARGE : 0;
+    if (rv != 0)
+        return errmsg_fail(errmsg, error == ENOENT ? ERR_NOT_FOUND : ERR_IO, "%s: %s", path,
+                           strerror(error));
+    if (!out->overflowed) return 0;
+    return errmsg_fail(errmsg, ERR_TOO_LARGE, "%s: larger than %zu bytes", path, out->max);
 }
 
 /* Leaves a file with several hard links alone: it may be in use elsewhere. A failing fchown is
@@ -146,8 +145,7 @@ int file_exists(const char *path, bool *is_there, struct errmsg *errmsg)
 {
     *is_there = access(path, F_OK) == 0;
     if (*is_there || errno == ENOENT || errno == ENOTDIR) return 0;
-    errmsg_set(errmsg, "cannot look for %s: %s", path, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "cannot look for %s: %s", path, strerror(errno));
 }
 
 int file_list(const char *path, file_name_fn on_name, void *owner, struct errmsg *errmsg)

@@ -193,15 +193,13 @@ static void set_memory(void)
 static int parse(struct json **out, struct slice text, size_t flags, struct errmsg *errmsg)
 {
     *out = NULL;
-    if (text.len > JSON_TEXT_MAX) {
-        errmsg_set(errmsg, "the JSON text has %zu bytes; at most %d are allowed", text.len,
-                   (int)JSON_TEXT_MAX);
-        return ERR_TOO_LARGE;
-    }
-    if (is_too_deep(text)) {
-        errmsg_set(errmsg, "the JSON text is nested more than %d levels deep", (int)JSON_DEPTH_MAX);
-        return ERR_TOO_LARGE;
-    }
+    if (text.len > JSON_TEXT_MAX)
+        return errmsg_fail(errmsg, ERR_TOO_LARGE,
+                           "the JSON text has %zu bytes; at most %d are allowed", text.len,
+                           (int)JSON_TEXT_MAX);
+    if (is_too_deep(text))
+        return errmsg_fail(errmsg, ERR_TOO_LARGE,
+                           "the JSON text is nested more than %d levels deep", (int)JSON_DEPTH_MAX);
 
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, set_memory);
@@ -210,8 +208,8 @@ static int parse(struct json **out, struct slice text, size_t flags, struct errm
         json_loadb(text.len == 0 ? "" : text.at, text.len, flags | JSON_DECODE_ANY, &error);
     if (tree == NULL) {
         /* jansson's message quotes the text, which may be private. The position is enough. */
-        errmsg_set(errmsg, "not valid JSON at line %d, column %d", error.line, error.column);
-        return ERR_FORMAT;
+        return errmsg_fail(errmsg, ERR_FORMAT, "not valid JSON at line %d, column %d", error.line,
+                           error.column);
     }
     *out = (struct json *)tree;
     return 0;

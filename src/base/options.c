@@ -59,13 +59,10 @@ static int unknown(const char *word, const struct option_spec *known, size_t kno
         least = distance;
         nearest = known[i].name;
     }
-    if (nearest == NULL) {
-        errmsg_set(errmsg, "unknown option '--%.*s'", (int)name.len, name.at);
-    } else {
-        errmsg_set(errmsg, "unknown option '--%.*s'. Did you mean '--%s'?", (int)name.len, name.at,
-                   nearest);
-    }
-    return OPTIONS_BAD;
+    if (nearest == NULL)
+        return errmsg_fail(errmsg, OPTIONS_BAD, "unknown option '--%.*s'", (int)name.len, name.at);
+    return errmsg_fail(errmsg, OPTIONS_BAD, "unknown option '--%.*s'. Did you mean '--%s'?",
+                       (int)name.len, name.at, nearest);
 }
 
 /* The value is attached to the option, as in --name=VALUE, or is the next word. */
@@ -79,17 +76,15 @@ static int take_value(struct options *options, const struct option_spec *known, 
     *value = NULL;
     if (spec->argument == NULL) {
         if (attached.at == NULL) return place;
-        errmsg_set(errmsg, "'%s%s' takes no value", dashes, name);
-        return OPTIONS_BAD;
+        return errmsg_fail(errmsg, OPTIONS_BAD, "'%s%s' takes no value", dashes, name);
     }
     if (attached.at != NULL) {
         *value = attached.at;
         return place;
     }
-    if (options->at == options->argc) {
-        errmsg_set(errmsg, "'%s%s' needs a value: %s", dashes, name, spec->argument);
-        return OPTIONS_BAD;
-    }
+    if (options->at == options->argc)
+        return errmsg_fail(errmsg, OPTIONS_BAD, "'%s%s' needs a value: %s", dashes, name,
+                           spec->argument);
     *value = options->argv[options->at++];
     return place;
 }
@@ -116,8 +111,7 @@ int options_next(struct options *options, const struct option_spec *known, size_
             if (known[i].letter != word[1]) continue;
             return take_value(options, known, (int)i, rest.len > 0 ? rest : none, value, errmsg);
         }
-        errmsg_set(errmsg, "unknown option '-%c'", word[1]);
-        return OPTIONS_BAD;
+        return errmsg_fail(errmsg, OPTIONS_BAD, "unknown option '-%c'", word[1]);
     }
 
     struct slice name = slice_cut(&rest, '=');

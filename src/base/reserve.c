@@ -107,12 +107,12 @@ static int check(struct space space, uint64_t bytes, struct errmsg *errmsg)
 {
     uint64_t reserve = bytes_on(space.disk);
     if (reserve == 0 || lack_of(space, bytes) == 0) return 0;
-    errmsg_set(errmsg,
-               "no room for %" PRIu64 " MiB more: the disk has %" PRIu64 " MiB free, and %" PRIu64
-               " MiB must stay free for a node's messages. Free some space%s or use another disk",
-               (bytes + MIB - 1) / MIB, space.free_bytes / MIB, reserve / MIB,
-               reserve > DISK_FREE_LOW ? ", lower files.min_free," : "");
-    return ERR_FULL;
+    return errmsg_fail(
+        errmsg, ERR_FULL,
+        "no room for %" PRIu64 " MiB more: the disk has %" PRIu64 " MiB free, and %" PRIu64
+        " MiB must stay free for a node's messages. Free some space%s or use another disk",
+        (bytes + MIB - 1) / MIB, space.free_bytes / MIB, reserve / MIB,
+        reserve > DISK_FREE_LOW ? ", lower files.min_free," : "");
 }
 
 uint64_t reserve_lack(const char *path, uint64_t bytes)

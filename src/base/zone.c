@@ -280,8 +280,7 @@ static bool read_rules(struct zone_rules *rules, const struct block *block, cons
 
 static int reject(struct errmsg *errmsg, const char *reason)
 {
-    errmsg_set(errmsg, "%s", reason);
-    return ERR_FORMAT;
+    return errmsg_fail(errmsg, ERR_FORMAT, "%s", reason);
 }
 
 int zone_rules_read(struct zone_rules **out, struct slice file, struct errmsg *errmsg)

@@ -159,10 +159,7 @@ int command_decode(struct command *command, struct slice *rest, struct errmsg *e
 {
     struct cursor cursor = cursor_make(*rest);
     take_command(&cursor, command, 0);
-    if (cursor.wrong != NULL) {
-        errmsg_set(errmsg, "command: %s", cursor.wrong);
-        return ERR_FORMAT;
-    }
+    if (cursor.wrong != NULL) return errmsg_fail(errmsg, ERR_FORMAT, "command: %s", cursor.wrong);
     *rest = slice_make(cursor.at, left(&cursor));
     return 0;
 }
@@ -248,10 +245,8 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
         if (left(&cursor) > 0) fail(&cursor, "bytes after the last command");
         wrong = cursor.wrong;
     }
-    if (wrong != NULL) {
-        errmsg_set(errmsg, "batch of %zu bytes: %s", bytes.len, wrong);
-        return ERR_FORMAT;
-    }
+    if (wrong != NULL)
+        return errmsg_fail(errmsg, ERR_FORMAT, "batch of %zu bytes: %s", bytes.len, wrong);
     for (uint32_t i = 0; i < count; i++)
         on_command(owner, &commands[i]);
     return 0;

@@ -214,15 +214,11 @@ static void check_place(struct cursor *cursor, const struct event *event)
 
 int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
 {
-    if (bytes.len < 4 || bytes.len > EVENT_BYTES_MAX) {
-        errmsg_set(errmsg, "event: impossible size of %zu bytes", bytes.len);
-        return ERR_FORMAT;
-    }
+    if (bytes.len < 4 || bytes.len > EVENT_BYTES_MAX)
+        return errmsg_fail(errmsg, ERR_FORMAT, "event: impossible size of %zu bytes", bytes.len);
     struct slice packed = slice_first(bytes, bytes.len - 4);
-    if (crc32c(packed) != little_load_u32(bytes.at + packed.len)) {
-        errmsg_set(errmsg, "event: checksum does not match");
-        return ERR_FORMAT;
-    }
+    if (crc32c(packed) != little_load_u32(bytes.at + packed.len))
+        return errmsg_fail(errmsg, ERR_FORMAT, "event: checksum does not match");
 
     /* All versions begin like this. A newer one may have another number of members. */
     struct cursor cursor = cursor_make(packed);
@@ -231,21 +227,18 @@ int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
     uint64_t version = take_u64(&cursor, take_key(&cursor, "v"));
     *event = (struct event){.kind = EVENT_MESSAGE_SENT};
     bool is_known = event_find_kind(type, &event->kind);
-    if (cursor.wrong == NULL && version > DATA_FORMAT_NEWEST) {
-        errmsg_set(errmsg, "event: version %" PRIu64 " is newer than this program knows", version);
-        return ERR_TOO_LARGE;
-    }
-    if (cursor.wrong == NULL && version >= EVENT_SALTED && !is_known) {
-        errmsg_set(errmsg, "event: its type is newer than this program knows");
-        return ERR_TOO_LARGE;
-    }
+    if (cursor.wrong == NULL && version > DATA_FORMAT_NEWEST)
+        return errmsg_fail(errmsg, ERR_TOO_LARGE,
+                           "event: version %" PRIu64 " is newer than this program knows", version);
+    if (cursor.wrong == NULL && version >= EVENT_SALTED && !is_known)
+        return errmsg_fail(errmsg, ERR_TOO_LARGE,
+                           "event: its type is newer than this program knows");
     if (!is_known) fail(&cursor, "type");
     take_event(&cursor, event, version, members);
     check_place(&cursor, event);
     if (version == 0 || !is_version_lawful(event)) fail(&cursor, "v");
     if (cursor.wrong == NULL) return 0;
-    errmsg_set(errmsg, "event: %s", cursor.wrong);
-    return ERR_FORMAT;
+    return errmsg_fail(errmsg, ERR_FORMAT, "event: %s", cursor.wrong);
 }
 
 static struct cursor skip_members(struct slice bytes, int count)

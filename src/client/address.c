@@ -9,21 +9,20 @@ enum { HOST_NAME_MAX_BYTES = 253, LABEL_MAX = 63, SHOWN_MAX = 200 };
 
 static int reject(struct errmsg *errmsg, struct slice text, const char *why)
 {
-    errmsg_set(errmsg, "'%.*s' %s", (int)slice_first(text, SHOWN_MAX).len, text.at, why);
-    return ERR_CONFIG;
+    return errmsg_fail(errmsg, ERR_CONFIG, "'%.*s' %s", (int)slice_first(text, SHOWN_MAX).len,
+                       text.at, why);
 }
 
 /* Rejects passwords and control characters without printing them. */
 static int check_bytes(struct slice text, struct errmsg *errmsg)
 {
-    if (slice_find(text, '@') < text.len) {
-        errmsg_set(errmsg, "an address must not contain a user name or password");
-        return ERR_CONFIG;
-    }
+    if (slice_find(text, '@') < text.len)
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "an address must not contain a user name or password");
     for (size_t i = 0; i < text.len; i++) {
         if (text.at[i] > ' ' && text.at[i] < 0x7f) continue;
-        errmsg_set(errmsg, "an address must not contain spaces or non-ASCII characters");
-        return ERR_CONFIG;
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "an address must not contain spaces or non-ASCII characters");
     }
     return 0;
 }

@@ -23,16 +23,13 @@ int client_init(struct client *client, const char *nodes, struct errmsg *errmsg)
     while (rest.len > 0) {
         struct slice text = slice_trim(slice_cut(&rest, ','));
         if (text.len == 0) continue; /* scripts that join addresses may leave an extra comma */
-        if (client->nodes_count == CLIENT_NODES_MAX) {
-            errmsg_set(errmsg, "more than %d nodes", (int)CLIENT_NODES_MAX);
-            return ERR_CONFIG;
-        }
+        if (client->nodes_count == CLIENT_NODES_MAX)
+            return errmsg_fail(errmsg, ERR_CONFIG, "more than %d nodes", (int)CLIENT_NODES_MAX);
         int rv = address_parse(&client->nodes[client->nodes_count++], text, errmsg);
         if (rv != 0) return rv;
     }
     if (client->nodes_count > 0) return 0;
-    errmsg_set(errmsg, "it contains no address");
-    return ERR_CONFIG;
+    return errmsg_fail(errmsg, ERR_CONFIG, "it contains no address");
 }
 
 /* ---- responses ---- */
@@ -204,10 +201,8 @@ static int get_nonce(const struct turn *turn, struct client_response *response,
     LOCAL_RESPONSE(rejection);
     turn->client->nonce[0] = '\0';
     int rv = exchange(turn, &question, &rejection, errmsg);
-    if (rv == 0 && rejection.status < 300) {
-        errmsg_set(errmsg, "%s is not a Live Tea node", turn->node->url);
-        rv = ERR_FORMAT;
-    }
+    if (rv == 0 && rejection.status < 300)
+        rv = errmsg_fail(errmsg, ERR_FORMAT, "%s is not a Live Tea node", turn->node->url);
     if (rv == 0 && turn->client->nonce[0] == '\0') client_response_replace(response, &rejection);
     return rv;
 }

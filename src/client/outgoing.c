@@ -31,10 +31,7 @@ struct outgoing {
 int outgoing_new(struct outgoing **out, struct errmsg *errmsg)
 {
     CURLM *multi = curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK ? curl_multi_init() : NULL;
-    if (multi == NULL) {
-        errmsg_set(errmsg, "libcurl cannot be initialised");
-        return ERR_IO;
-    }
+    if (multi == NULL) return errmsg_fail(errmsg, ERR_IO, "libcurl cannot be initialised");
     *out = mem_new(sizeof **out);
     (*out)->multi = multi;
     return 0;

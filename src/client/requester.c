@@ -125,8 +125,7 @@ const char *requester_peer(const struct requester *requester)
 
 static int fail(const struct requester *requester, int rv, const char *why, struct errmsg *errmsg)
 {
-    errmsg_set(errmsg, "%s: %s", requester->node->url, why);
-    return rv;
+    return errmsg_fail(errmsg, rv, "%s: %s", requester->node->url, why);
 }
 
 static int errno_of(const struct requester *requester)
@@ -144,8 +143,8 @@ static int explain_distrust(const struct requester *requester, struct errmsg *er
     switch (result) {
     case X509_V_OK:
     case X509_V_ERR_UNSPECIFIED: /* OpenSSL has no objection: libcurl checks the name itself */
-        errmsg_set(errmsg, "%s: the certificate is not valid for %s", node->url, node->host);
-        return ERR_DENIED;
+        return errmsg_fail(errmsg, ERR_DENIED, "%s: the certificate is not valid for %s", node->url,
+                           node->host);
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
@@ -168,17 +167,16 @@ static int explain_unsent(const struct requester *requester, CURLcode result, st
     if (result == CURLE_PEER_FAILED_VERIFICATION) return explain_distrust(requester, errmsg);
     if (result == CURLE_ABORTED_BY_CALLBACK)
         return fail(requester, ERR_NOT_FOUND, "each connection ends at another address", errmsg);
-    if (result == CURLE_SSL_CACERT_BADFILE && requester->ca_file != NULL) {
-        errmsg_set(errmsg, "cannot read CA certificates from %s", requester->ca_file);
-        return ERR_CONFIG;
-    }
+    if (result == CURLE_SSL_CACERT_BADFILE && requester->ca_file != NULL)
+        return errmsg_fail(errmsg, ERR_CONFIG, "cannot read CA certificates from %s",
+                           requester->ca_file);
     if (result == CURLE_COULDNT_CONNECT && errno_of(requester) != 0) {
         why = strerror(errno_of(requester));
     } else if (strstr(why, "wrong version number") != NULL) {
         why = "no TLS on this port. Use http:// for a node itself, https:// for a proxy";
     } else if (result == CURLE_SSL_CONNECT_ERROR) {
-        errmsg_set(errmsg, "%s: the TLS connection failed: %s", requester->node->url, why);
-        return ERR_IO;
+        return errmsg_fail(errmsg, ERR_IO, "%s: the TLS connection failed: %s",
+                           requester->node->url, why);
     }
     return fail(requester, ERR_IO, why, errmsg);
 }

@@ -42,8 +42,7 @@ static int fail(const struct export_entry *entry, int code, const char *why, str
 {
     LOCAL_BUF(path, 300);
     text_add_plain(&path, text_beginning(entry->path, 200));
-    errmsg_set(errmsg, "%.*s in the export %s", (int)path.len, path.at, why);
-    return code;
+    return errmsg_fail(errmsg, code, "%.*s in the export %s", (int)path.len, path.at, why);
 }
 
 static int cannot_read(const struct export_entry *entry, const zip_error_t *zip_error,
@@ -76,10 +75,9 @@ static int add_entry(struct slack_export *source, const char *name, struct expor
 {
     size_t len = strlen(name);
     if (len == 0 || name[len - 1] == '/' || name[len - 1] == '\\') return 0;
-    if (source->count == ENTRIES_MAX) {
-        errmsg_set(errmsg, "%s has more than %d files", source->path, (int)ENTRIES_MAX);
-        return ERR_TOO_LARGE;
-    }
+    if (source->count == ENTRIES_MAX)
+        return errmsg_fail(errmsg, ERR_TOO_LARGE, "%s has more than %d files", source->path,
+                           (int)ENTRIES_MAX);
     if (source->count == source->size) {
         source->size = 2 * source->size + 64;
         source->entries = mem_grow(source->entries, source->size * sizeof *source->entries);
@@ -115,10 +113,9 @@ static int list_zip(struct slack_export *source, struct errmsg *errmsg)
     for (uint64_t i = 0; rv == 0 && i < (uint64_t)count; i++) {
         zip_stat_t found;
         /* Slack writes UTF-8 without the flag that says so. */
-        if (zip_stat_index(source->zip, i, ZIP_FL_ENC_RAW, &found) != 0) {
-            errmsg_set(errmsg, "%s is damaged (%s)", source->path, zip_strerror(source->zip));
-            return ERR_FORMAT;
-        }
+        if (zip_stat_index(source->zip, i, ZIP_FL_ENC_RAW, &found) != 0)
+            return errmsg_fail(errmsg, ERR_FORMAT, "%s is damaged (%s)", source->path,
+                               zip_strerror(source->zip));
         rv = add_entry(source, found.name, (struct export_entry){.size = found.size, .index = i},
                        errmsg);
     }
@@ -237,10 +234,9 @@ static int compare_entries(const void *left, const void *right)
 static int sort_entries(struct slack_export *source, struct errmsg *errmsg)
 {
     struct slice root = {0};
-    if (!find_root(source, &root)) {
-        errmsg_set(errmsg, "%s is not an export of Slack: it has no channels.json", source->path);
-        return ERR_FORMAT;
-    }
+    if (!find_root(source, &root))
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "%s is not an export of Slack: it has no channels.json", source->path);
     for (size_t i = 0; i < source->count; i++) {
         struct export_entry *entry = &source->entries[i];
         bool is_inside = slice_starts(entry->path, root);
@@ -249,9 +245,9 @@ static int sort_entries(struct slack_export *source, struct errmsg *errmsg)
             entry->kind = EXPORT_MISPLACED;
         if (!slice_is(base_of(entry->path), "channels.json") || entry->kind != EXPORT_OTHER)
             continue;
-        errmsg_set(errmsg, "%s has several workspaces%s: export one of them", source->path,
-                   slice_starts(entry->path, slice_of("teams/")) ? ", in teams/" : "");
-        return ERR_FORMAT;
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s has several workspaces%s: export one of them",
+                           source->path,
+                           slice_starts(entry->path, slice_of("teams/")) ? ", in teams/" : "");
     }
     qsort(source->entries, source->count, sizeof *source->entries, compare_entries);
     for (size_t i = 1; i < source->count; i++) {
@@ -273,11 +269,11 @@ static int check_sizes(const struct slack_export *source, uint64_t zip_size, str
         if (source->zip == NULL || entry->kind == EXPORT_OTHER || entry->kind == EXPORT_MISPLACED)
             continue;
         if (entry->size > left) {
-            errmsg_set(errmsg,
-                       "%s inflates to more than %d times its size, which Slack's exports do not. "
-                       "If you trust it, unpack it and give the folder",
-                       source->path, (int)INFLATED_RATIO_MAX);
-            return ERR_TOO_LARGE;
+            return errmsg_fail(
+                errmsg, ERR_TOO_LARGE,
+                "%s inflates to more than %d times its size, which Slack's exports do not. "
+                "If you trust it, unpack it and give the folder",
+                source->path, (int)INFLATED_RATIO_MAX);
         }
         left -= entry->size;
     }
@@ -288,14 +284,10 @@ int export_open(struct slack_export **out, const char *path, struct errmsg *errm
 {
     struct stat found;
     *out = NULL;
-    if (stat(path, &found) != 0) {
-        errmsg_set(errmsg, "cannot open %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
-    if (!S_ISDIR(found.st_mode) && !S_ISREG(found.st_mode)) {
-        errmsg_set(errmsg, "%s is neither a zip file nor a folder", path);
-        return ERR_FORMAT;
-    }
+    if (stat(path, &found) != 0)
+        return errmsg_fail(errmsg, ERR_IO, "cannot open %s: %s", path, strerror(errno));
+    if (!S_ISDIR(found.st_mode) && !S_ISREG(found.st_mode))
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s is neither a zip file nor a folder", path);
     struct slack_export *source = mem_new(sizeof *source);
     struct folder top = {source, path, 0, errmsg};
     source->path = path;

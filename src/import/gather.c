@@ -241,10 +241,9 @@ static int read_day(struct gathering *gathering, const struct export_entry *day)
     if (rv != ERR_FORMAT) return rv;
     if (!import->options->incomplete) {
         struct errmsg why = import->errmsg;
-        errmsg_set(&import->errmsg,
-                   "%s. Download the export again, or skip damaged days with --incomplete",
-                   why.text);
-        return rv;
+        return errmsg_fail(&import->errmsg, rv,
+                           "%s. Download the export again, or skip damaged days with --incomplete",
+                           why.text);
     }
     import->report.counts = counts;
     import->spool.count = items;

@@ -41,10 +41,9 @@ static int read_lists(struct import *import)
     const struct data_options *options = import->options;
     struct stat found;
     errno = ENOTDIR;
-    if (options->files != NULL && (stat(options->files, &found) != 0 || !S_ISDIR(found.st_mode))) {
-        errmsg_set(&import->errmsg, "cannot open %s: %s", options->files, strerror(errno));
-        return ERR_IO;
-    }
+    if (options->files != NULL && (stat(options->files, &found) != 0 || !S_ISDIR(found.st_mode)))
+        return errmsg_fail(&import->errmsg, ERR_IO, "cannot open %s: %s", options->files,
+                           strerror(errno));
     int rv = export_open(&import->source, options->file, &import->errmsg);
     if (rv == 0) rv = people_read(import);
     if (rv == 0 && options->people != NULL) rv = people_file_read(import, options->people);

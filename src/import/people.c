@@ -173,11 +173,9 @@ static int on_user(void *owner, const struct json *user)
     struct import *import = owner;
     const struct json *profile = json_get(user, "profile");
     struct person *person = people_get(import, json_text(user, "id"));
-    if (import->people_count == PEOPLE_MAX) {
-        errmsg_set(&import->errmsg, "the export has too many people: at most %d fit",
-                   PEOPLE_MAX - 1);
-        return ERR_TOO_LARGE;
-    }
+    if (import->people_count == PEOPLE_MAX)
+        return errmsg_fail(&import->errmsg, ERR_TOO_LARGE,
+                           "the export has too many people: at most %d fit", PEOPLE_MAX - 1);
     if (person == NULL) return 0;
     if (person->is_listed) { /* twice: the entry with less access counts */
         if (standing_of(user) < person->standing) set_standing(person, standing_of(user));
@@ -223,10 +221,8 @@ int people_read(struct import *import)
 {
     const struct export_entry *list = people_list(import);
     import->people = mem_new_array(PEOPLE_MAX, sizeof(struct person *));
-    if (list == NULL) {
-        errmsg_set(&import->errmsg, "the export has no users.json");
-        return ERR_FORMAT;
-    }
+    if (list == NULL)
+        return errmsg_fail(&import->errmsg, ERR_FORMAT, "the export has no users.json");
     int rv = export_records(import->source, list, on_user, import, &import->errmsg);
     limit_outsiders(import);
     return rv;

@@ -47,9 +47,8 @@ int people_file_write_owners(struct import *import, const char *path)
         }
         buf_add_char(&out, '\n');
     }
-    int rv = file_replace(path, buf_slice(&out)) == 0 ? 0 : ERR_IO;
-    if (rv != 0) errmsg_set(&import->errmsg, "cannot write %s: %s", path, strerror(errno));
-    return rv;
+    if (file_replace(path, buf_slice(&out)) == 0) return 0;
+    return errmsg_fail(&import->errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
 }
 
 int people_file_write(struct import *import, const char *path)
@@ -204,10 +203,8 @@ int people_file_read(struct import *import, const char *path)
         if (slice_trim(line).len > 0)
             problem = take_line(import, line, in_slack_column, &proxy_logins);
     }
-    if (rv == 0 && problem != NULL) {
-        errmsg_set(&import->errmsg, "%s, line %zu: %s", path, number, problem);
-        rv = ERR_FORMAT;
-    }
+    if (rv == 0 && problem != NULL)
+        rv = errmsg_fail(&import->errmsg, ERR_FORMAT, "%s, line %zu: %s", path, number, problem);
     table_clear(&proxy_logins);
     return rv;
 }

@@ -247,7 +247,6 @@ int report_write(const struct report *report, const char *path, struct errmsg *e
     for (size_t i = 0; i < counts->items; i++)
         add_item(&out, &report->items[i]);
     buf_add(&out, slice_of("]}\n"));
-    int rv = file_replace(path, buf_slice(&out)) == 0 ? 0 : ERR_IO;
-    if (rv != 0) errmsg_set(errmsg, "cannot write %s: %s", path, strerror(errno));
-    return rv;
+    if (file_replace(path, buf_slice(&out)) == 0) return 0;
+    return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
 }

@@ -68,11 +68,11 @@ static int check_folders(struct import *import)
         text_add_plain(&why, text_beginning(name, 80));
         buf_add(&why, slice_of(" has no folder, and the folder "));
         text_add_plain(&why, text_beginning(odd->key, 80));
-        errmsg_set(&import->errmsg,
-                   "%.*s has no room: a zip tool may have changed names. Use Slack's own zip, "
-                   "rename such folders, or skip them with --incomplete",
-                   (int)why.len, why.at);
-        return ERR_FORMAT;
+        return errmsg_fail(
+            &import->errmsg, ERR_FORMAT,
+            "%.*s has no room: a zip tool may have changed names. Use Slack's own zip, "
+            "rename such folders, or skip them with --incomplete",
+            (int)why.len, why.at);
     }
     return 0;
 }
@@ -175,10 +175,9 @@ static int on_room(void *owner, const struct json *json)
         report_leave_out(&import->report, SKIP_ROOM_REPEATED, name.len > 0 ? name : id);
         return 0;
     }
-    if (import->rooms_count == LISTED_MAX) {
-        errmsg_set(&import->errmsg, "the export lists more than %d rooms", (int)LISTED_MAX);
-        return ERR_TOO_LARGE;
-    }
+    if (import->rooms_count == LISTED_MAX)
+        return errmsg_fail(&import->errmsg, ERR_TOO_LARGE, "the export lists more than %d rooms",
+                           (int)LISTED_MAX);
     struct room *room = mem_new(sizeof *room);
     room->place = (uint32_t)import->rooms_count;
     import->rooms[import->rooms_count++] = room;

@@ -15,8 +15,8 @@ enum { TAIL_MAX = 256 * 1024 };
 
 static int failed(const struct spool *spool, struct errmsg *errmsg)
 {
-    errmsg_set(errmsg, "cannot use a temporary file in %s: %s", spool->dir, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "cannot use a temporary file in %s: %s", spool->dir,
+                       strerror(errno));
 }
 
 int spool_open(struct spool *spool, const char *dir, struct errmsg *errmsg)

@@ -7,8 +7,8 @@
 static void fail(struct import *import, const char *what, const char *name)
 {
     if (import->failure != 0) return;
-    errmsg_set(&import->errmsg, "the chat does not accept the %s %s", what, name);
-    import->failure = ERR_DATA;
+    import->failure =
+        errmsg_fail(&import->errmsg, ERR_DATA, "the chat does not accept the %s %s", what, name);
 }
 
 static void create_accounts(struct import *import)
@@ -162,10 +162,9 @@ static void create_room(struct import *import, struct room *room, size_t *create
         return;
     }
     if (room->kind == ROOM_DIRECT && create_direct(import, room)) return;
-    if (++*created > ROOMS_CREATED_MAX && import->failure == 0) {
-        errmsg_set(&import->errmsg, "the export has more than %d rooms", (int)ROOMS_CREATED_MAX);
-        import->failure = ERR_TOO_LARGE;
-    }
+    if (++*created > ROOMS_CREATED_MAX && import->failure == 0)
+        import->failure = errmsg_fail(&import->errmsg, ERR_TOO_LARGE,
+                                      "the export has more than %d rooms", (int)ROOMS_CREATED_MAX);
     if (!(room->kind == ROOM_PUBLIC ? create_public(import, room) : create_private(import, room))) {
         room->key[0] = '\0';
         room_leave_out(import, room, SKIP_ROOM_WITHOUT_PEOPLE);

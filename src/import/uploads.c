@@ -135,8 +135,8 @@ static int read_fetched(struct copy *copy, const char *path)
         if (fd >= 0 && file_read(fd, buf_extend(&copy->piece, len), len, &got) == 0 && got == len) {
             rv = write_piece(copy);
         } else {
-            errmsg_set(&copy->import->errmsg, "cannot read %s: %s", path, strerror(errno));
-            rv = ERR_IO;
+            rv = errmsg_fail(&copy->import->errmsg, ERR_IO, "cannot read %s: %s", path,
+                             strerror(errno));
         }
     }
     if (fd >= 0) close(fd);

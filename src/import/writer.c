@@ -143,8 +143,8 @@ void writer_dismiss_all(struct import *import)
             account_membership(accounts_find(import->chat->accounts, &visit->person->id),
                                &visit->room->id) == NULL)
             continue;
-        errmsg_set(&import->errmsg, "cannot remove %s from a private room", visit->person->login);
-        import->failure = ERR_DATA;
+        import->failure = errmsg_fail(&import->errmsg, ERR_DATA,
+                                      "cannot remove %s from a private room", visit->person->login);
     }
     for (size_t i = 0; i < import->bots_count; i++)
         (void)writer_about(import, import->bots[i], EVENT_ACCOUNT_DEACTIVATED, slice_of(""));

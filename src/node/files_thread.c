@@ -100,8 +100,7 @@ int files_thread_start(struct files_thread **out, const struct files_thread_opti
     if (rv != 0) return rv;
     rv = uv_thread_create(&thread->thread, run, thread);
     if (rv == 0) return 0;
-    errmsg_set(errmsg, "files thread: %s", uv_strerror(rv));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "files thread: %s", uv_strerror(rv));
 }
 
 struct mailbox *files_thread_mailbox(struct files_thread *thread)

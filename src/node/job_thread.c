@@ -41,8 +41,7 @@ int job_thread_start(struct job_thread **out, struct errmsg *errmsg)
     mailbox_init(&jobs->mailbox, &jobs->loop, on_msg, jobs);
     int rv = uv_thread_create(&jobs->thread, run_loop, jobs);
     if (rv == 0) return 0;
-    errmsg_set(errmsg, "job thread: %s", uv_strerror(rv));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "job thread: %s", uv_strerror(rv));
 }
 
 void job_thread_cancel(struct job_thread *jobs)

@@ -64,8 +64,7 @@ int search_thread_start(struct search_thread **out, struct event_store *store, u
     uv_timer_start(&thread->timer, on_timer, 0, IDLE_MS);
     rv = uv_thread_create(&thread->thread, run, thread);
     if (rv == 0) return 0;
-    errmsg_set(errmsg, "search thread: %s", uv_strerror(rv));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "search thread: %s", uv_strerror(rv));
 }
 
 struct search_filter *search_thread_filter(const struct search_thread *thread)

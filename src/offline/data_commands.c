@@ -92,12 +92,10 @@ int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg)
     int rv = file_exists(path, &is_there, errmsg);
     if (rv == 0) rv = file_exists(version, &has_version, errmsg);
     if (rv != 0) return rv;
-    if (!has_version) {
-        errmsg_set(errmsg,
-                   is_there ? "%s has no VERSION: it is not a data directory" : "%s does not exist",
-                   path);
-        return ERR_DATA;
-    }
+    if (!has_version)
+        return errmsg_fail(
+            errmsg, ERR_DATA,
+            is_there ? "%s has no VERSION: it is not a data directory" : "%s does not exist", path);
     rv = data_dir_open(dir, path, NULL, errmsg);
     if (rv == ERR_BUSY) errmsg_set(errmsg, "%s is in use: stop its node first", path);
     return rv;

@@ -313,11 +313,11 @@ int data_files_finish(struct data_files *files, struct fresh_dir *dir, int rv,
     if (rv == 0) rv = fresh_dir_store(dir, &store, errmsg);
     if (rv == 0) rv = data_files_check(files, store, errmsg);
     if (rv == 0 && files->lacking > 0 && !files->may_lack) {
-        errmsg_set(errmsg,
-                   "%" PRIu64 " of %" PRIu64 " files cannot be used. Name the folder that has them "
-                   "with --files DIR, or go on without them with --without-files",
-                   files->lacking, files->lacking + files->count);
-        rv = ERR_DATA;
+        rv = errmsg_fail(errmsg, ERR_DATA,
+                         "%" PRIu64 " of %" PRIu64
+                         " files cannot be used. Name the folder that has them "
+                         "with --files DIR, or go on without them with --without-files",
+                         files->lacking, files->lacking + files->count);
     }
     return finish(files, dir, rv, errmsg);
 }

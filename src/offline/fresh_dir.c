@@ -55,10 +55,10 @@ static int on_name(void *owner, const char *name)
     if (is_harmless(name) ||
         (strcmp(name, "files") == 0 && (look->is_ours || data_dir_has_no_files(look->path))))
         return 0;
-    errmsg_set(look->errmsg,
-               "%s is not empty (%.80s): give the path of a new directory, or move this one away",
-               look->path, name);
-    return ERR_DENIED;
+    return errmsg_fail(
+        look->errmsg, ERR_DENIED,
+        "%s is not empty (%.80s): give the path of a new directory, or move this one away",
+        look->path, name);
 }
 
 static int check_empty(const char *path, bool *is_there, struct errmsg *errmsg)
@@ -123,18 +123,15 @@ static int clear(const char *dir, struct errmsg *errmsg)
     if (is_ours) remove_partial(dir);
     if (fd >= 0) close(fd);
     if (is_ours) return 0;
-    errmsg_set(errmsg, "%s is in use by another process", dir);
-    return ERR_BUSY;
+    return errmsg_fail(errmsg, ERR_BUSY, "%s is in use by another process", dir);
 }
 
 static int open_partial(struct fresh_dir *fresh, struct errmsg *errmsg)
 {
     char path[PATH_SIZE];
     data_dir_path(&fresh->dir, "history.partial", path, sizeof path);
-    if (file_make_directory(path) != 0) {
-        errmsg_set(errmsg, "cannot create %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
+    if (file_make_directory(path) != 0)
+        return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", path, strerror(errno));
     return event_store_open(&fresh->store,
                             &(struct event_store_options){.dir = path, .is_offline = true}, errmsg);
 }
@@ -151,10 +148,8 @@ int fresh_dir_begin(struct fresh_dir **out, const char *path, const char *node,
     if (rv == 0) rv = reserve_check(path, 0, errmsg);
     if (rv != 0) return rv;
     /* file_make_directory gives it to the owner of the directory above; data_dir_open would not. */
-    if (!is_there && file_make_directory(path) != 0 && errno != EEXIST) {
-        errmsg_set(errmsg, "cannot create %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
+    if (!is_there && file_make_directory(path) != 0 && errno != EEXIST)
+        return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", path, strerror(errno));
     struct data_dir dir;
     rv = data_dir_open(&dir, path, node, errmsg);
     if (rv != 0 && !is_there) rmdir(path);
@@ -233,8 +228,7 @@ static int rename_history(struct fresh_dir *fresh, struct errmsg *errmsg)
     data_dir_path(&fresh->dir, "history.partial", partial, sizeof partial);
     data_dir_path(&fresh->dir, "history", history, sizeof history);
     if (rename(partial, history) == 0 && file_sync_directory(fresh->dir.path, NULL) == 0) return 0;
-    errmsg_set(errmsg, "cannot rename %s: %s", partial, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "cannot rename %s: %s", partial, strerror(errno));
 }
 
 static int write_markers(struct fresh_dir *fresh, const uint8_t cluster[16], struct errmsg *errmsg)

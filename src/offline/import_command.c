@@ -54,8 +54,8 @@ __attribute__((format(printf, 2, 3))) static int bad(struct import *import, cons
     va_start(args, format);
     vsnprintf(why, sizeof why, format, args);
     va_end(args);
-    errmsg_set(&import->errmsg, "%s, line %" PRIu64 ": %s", import->name, import->line, why);
-    return ERR_FORMAT;
+    return errmsg_fail(&import->errmsg, ERR_FORMAT, "%s, line %" PRIu64 ": %s", import->name,
+                       import->line, why);
 }
 
 /* ---- lines ---- */
@@ -94,8 +94,8 @@ static int read_more(struct import *import)
     buf_truncate(&import->text, rest.len + got);
     import->is_at_end = got < BLOCK;
     if (!ferror(import->file)) return 0;
-    errmsg_set(&import->errmsg, "cannot read %s: %s", import->name, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(&import->errmsg, ERR_IO, "cannot read %s: %s", import->name,
+                       strerror(errno));
 }
 
 /* Skips a byte-order mark. */
@@ -106,8 +106,7 @@ static int read_beginning(struct import *import)
     if (slice_starts(buf_slice(&import->text), slice_of("\xef\xbb\xbf"))) import->at = 3;
     const char *kind = find_other_kind(slice_skip(buf_slice(&import->text), import->at));
     if (kind == NULL) return 0;
-    errmsg_set(&import->errmsg, "%s: %s", import->name, kind);
-    return ERR_FORMAT;
+    return errmsg_fail(&import->errmsg, ERR_FORMAT, "%s: %s", import->name, kind);
 }
 
 /* Sets `line`, which is valid until the next call. Returns ERR_NOT_FOUND at the end of the file. */
@@ -198,15 +197,13 @@ static int judge_end(struct import *import)
 {
     uint64_t number = fresh_dir_chat(import->dir)->number;
     if (number > 0 && (!import->has_more || import->may_be_incomplete)) return 0;
-    if (number == 0) {
-        errmsg_set(&import->errmsg, "%s has no events", import->name);
-    } else {
-        errmsg_set(&import->errmsg,
-                   "%s is incomplete: more events followed number %" PRIu64
-                   ", its last. 'livetea export' writes all of them; --incomplete imports these",
-                   import->name, number);
-    }
-    return ERR_FORMAT;
+    if (number == 0)
+        return errmsg_fail(&import->errmsg, ERR_FORMAT, "%s has no events", import->name);
+    return errmsg_fail(
+        &import->errmsg, ERR_FORMAT,
+        "%s is incomplete: more events followed number %" PRIu64
+        ", its last. 'livetea export' writes all of them; --incomplete imports these",
+        import->name, number);
 }
 
 static int read_lines(struct import *import)

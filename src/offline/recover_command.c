@@ -67,10 +67,9 @@ static int open_history(struct recover *recover)
     bool is_there;
     int rv = file_exists(path, &is_there, &recover->errmsg);
     if (rv != 0) return rv;
-    if (!is_there) {
-        errmsg_set(&recover->errmsg, "%s is missing: there is no history to begin with", path);
-        return ERR_DATA;
-    }
+    if (!is_there)
+        return errmsg_fail(&recover->errmsg, ERR_DATA,
+                           "%s is missing: there is no history to begin with", path);
     rv = event_store_open(&recover->store,
                           &(struct event_store_options){.dir = path, .is_offline = true},
                           &recover->errmsg);
@@ -256,8 +255,8 @@ static int move_raft_aside(struct recover *recover, char aside[PATH_SIZE])
     }
     if (rename(recover->raft_path, aside) == 0 && file_sync_directory(recover->dir.path, NULL) == 0)
         return 0;
-    errmsg_set(&recover->errmsg, "cannot move %s aside: %s", recover->raft_path, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(&recover->errmsg, ERR_IO, "cannot move %s aside: %s", recover->raft_path,
+                       strerror(errno));
 }
 
 /* MEMBERS is about the old cluster. A node would ignore it with a warning. */

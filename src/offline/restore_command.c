@@ -42,8 +42,8 @@ static int read_bytes(struct restore *restore, char *into, size_t len, size_t *g
 {
     *got = fread(into, 1, len, restore->file);
     if (*got == len || !ferror(restore->file)) return 0;
-    errmsg_set(&restore->errmsg, "cannot read %s: %s", restore->name, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(&restore->errmsg, ERR_IO, "cannot read %s: %s", restore->name,
+                       strerror(errno));
 }
 
 static int read_head(struct restore *restore)
@@ -70,9 +70,8 @@ fail:
 
 static int bad(struct restore *restore, const char *why)
 {
-    errmsg_set(&restore->errmsg, "%s is damaged after event %" PRIu64 ": %s", restore->name,
-               fresh_dir_chat(restore->dir)->number, why);
-    return ERR_FORMAT;
+    return errmsg_fail(&restore->errmsg, ERR_FORMAT, "%s is damaged after event %" PRIu64 ": %s",
+                       restore->name, fresh_dir_chat(restore->dir)->number, why);
 }
 
 static int read_exactly(struct restore *restore, char *into, size_t len)
@@ -105,10 +104,9 @@ static int check_event(struct restore *restore, struct slice bytes)
     struct event event;
     struct errmsg why;
     int rv = event_decode(&event, bytes, &why);
-    if (rv == ERR_TOO_LARGE) {
-        errmsg_set(&restore->errmsg, "a newer Live Tea has made %s: %s", restore->name, why.text);
-        return rv;
-    }
+    if (rv == ERR_TOO_LARGE)
+        return errmsg_fail(&restore->errmsg, rv, "a newer Live Tea has made %s: %s", restore->name,
+                           why.text);
     if (rv == 0) rv = chat_take(fresh_dir_chat(restore->dir), &event, &why);
     return rv == 0 ? 0 : bad(restore, why.text);
 }

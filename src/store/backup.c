@@ -65,11 +65,10 @@ int backup_head_decode(struct backup_head *head, struct slice bytes, struct errm
     *head = (struct backup_head){.number = 0};
     size_t len = backup_head_size(bytes, errmsg);
     if (len == 0) return ERR_FORMAT;
-    if (bytes.len < len) {
-        errmsg_set(errmsg, "the backup is cut off in its head, after %zu of %zu bytes", bytes.len,
-                   len);
-        return ERR_FORMAT;
-    }
+    if (bytes.len < len)
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "the backup is cut off in its head, after %zu of %zu bytes", bytes.len,
+                           len);
     struct slice checked = slice_first(bytes, len - 4);
     struct wire texts = wire_of(slice_skip(checked, FIXED));
     wire_to_string(&texts, wire_get_long_text(&texts), head->node, sizeof head->node);
@@ -77,10 +76,8 @@ int backup_head_decode(struct backup_head *head, struct slice bytes, struct errm
                    sizeof head->cluster_name);
     wire_to_string(&texts, wire_get_long_text(&texts), head->members, sizeof head->members);
     if (texts.failed || texts.rest.len > 0 ||
-        little_load_u32(bytes.at + checked.len) != crc32c(checked)) {
-        errmsg_set(errmsg, "the backup's head is damaged");
-        return ERR_FORMAT;
-    }
+        little_load_u32(bytes.at + checked.len) != crc32c(checked))
+        return errmsg_fail(errmsg, ERR_FORMAT, "the backup's head is damaged");
     head->version = little_load_u32(bytes.at + 8);
     memcpy(head->cluster, bytes.at + 16, 16);
     head->number = little_load(bytes.at + 32, 8);
@@ -103,15 +100,13 @@ int backup_end_check(const struct backup_head *head, struct slice bytes, struct 
 {
     char expected[BACKUP_END_SIZE];
     backup_end_encode(expected, head);
-    if (bytes.len < BACKUP_END_SIZE) {
-        errmsg_set(errmsg, "the backup is cut off: its end is missing");
-        return ERR_FORMAT;
-    }
+    if (bytes.len < BACKUP_END_SIZE)
+        return errmsg_fail(errmsg, ERR_FORMAT, "the backup is cut off: its end is missing");
     if (slice_equal(bytes, slice_make(expected, sizeof expected))) return 0;
     bool is_whole =
         little_load_u32(bytes.at + END_CHECKED) == crc32c(slice_first(bytes, END_CHECKED));
-    errmsg_set(errmsg, is_whole && bytes.len == BACKUP_END_SIZE
+    return errmsg_fail(errmsg, ERR_FORMAT,
+                       is_whole && bytes.len == BACKUP_END_SIZE
                            ? "the backup's end belongs to another history than its head"
                            : "the backup's end is damaged");
-    return ERR_FORMAT;
 }

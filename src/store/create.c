@@ -46,10 +46,9 @@ int event_store_create(const char *dir, struct errmsg *errmsg)
 {
     char path[PATH_SIZE], path_new[PATH_SIZE];
     int len = snprintf(path_new, sizeof path_new, "%s/data.mdb.new", dir);
-    if (len < 0 || (size_t)len >= sizeof path_new) {
-        errmsg_set(errmsg, "event store: the path of its directory is too long");
-        return ERR_CONFIG;
-    }
+    if (len < 0 || (size_t)len >= sizeof path_new)
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "event store: the path of its directory is too long");
     snprintf(path, sizeof path, "%s/data.mdb", dir);
     bool is_there;
     int rv = file_exists(path, &is_there, errmsg);

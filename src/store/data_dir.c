@@ -111,23 +111,20 @@ static int parse_version(struct data_dir *dir, struct slice text, struct errmsg 
         if (!known) continue;
         if (bit == 0 || (seen & bit) != 0) {
             char quoted[96];
-            errmsg_set(errmsg, "%s/VERSION is damaged: %s", dir->path,
-                       log_quote(quoted, sizeof quoted, line));
-            return ERR_FORMAT;
+            return errmsg_fail(errmsg, ERR_FORMAT, "%s/VERSION is damaged: %s", dir->path,
+                               log_quote(quoted, sizeof quoted, line));
         }
         seen |= bit;
         if (bit == SEEN_FORMAT && format > DATA_FORMAT_NEWEST) {
-            errmsg_set(errmsg,
-                       "%s has format %" PRIu64
-                       ", made by a newer Live Tea; this one reads up to %d",
-                       dir->path, format, DATA_FORMAT_NEWEST);
-            return ERR_TOO_LARGE;
+            return errmsg_fail(errmsg, ERR_TOO_LARGE,
+                               "%s has format %" PRIu64
+                               ", made by a newer Live Tea; this one reads up to %d",
+                               dir->path, format, DATA_FORMAT_NEWEST);
         }
     }
-    if ((seen & SEEN_NEEDED) != SEEN_NEEDED || format == 0) {
-        errmsg_set(errmsg, "%s/VERSION is damaged: something is missing in it", dir->path);
-        return ERR_FORMAT;
-    }
+    if ((seen & SEEN_NEEDED) != SEEN_NEEDED || format == 0)
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s/VERSION is damaged: something is missing in it",
+                           dir->path);
     dir->format = (uint32_t)format;
     return 0;
 }
@@ -201,10 +198,7 @@ static int read_version(struct data_dir *dir, struct errmsg *errmsg)
         dir->is_private = true;
         return check_unused(dir, errmsg);
     }
-    if (fd < 0) {
-        errmsg_set(errmsg, "cannot open %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
+    if (fd < 0) return errmsg_fail(errmsg, ERR_IO, "cannot open %s: %s", path, strerror(errno));
     size_t len;
     int rv = file_read(fd, text, sizeof text, &len);
     if (rv != 0) errmsg_set(errmsg, "cannot read %s: %s", path, strerror(errno));
@@ -230,10 +224,7 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
 
     data_dir_path(dir, "VERSION", path, sizeof path);
     int rv = file_replace(path, buf_slice(&text));
-    if (rv != 0) {
-        errmsg_set(errmsg, "cannot write %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
+    if (rv != 0) return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
     rv = file_sync_directory(dir->path, errmsg);
     if (rv == 0) dir->state = state;
     return rv;
@@ -251,10 +242,8 @@ static int take_lock(struct data_dir *dir, struct errmsg *errmsg)
     char path[PATH_SIZE];
     data_dir_path(dir, "LOCK", path, sizeof path);
     dir->lock_fd = file_open_own(path, O_RDWR | O_CREAT);
-    if (dir->lock_fd < 0) {
-        errmsg_set(errmsg, "cannot open %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
+    if (dir->lock_fd < 0)
+        return errmsg_fail(errmsg, ERR_IO, "cannot open %s: %s", path, strerror(errno));
     if (flock(dir->lock_fd, LOCK_EX | LOCK_NB) == 0) return 0;
     int error = errno;
     if (error == EWOULDBLOCK) {
@@ -270,34 +259,26 @@ static int take_lock(struct data_dir *dir, struct errmsg *errmsg)
 static int make_directory(const char *path, struct errmsg *errmsg)
 {
     struct stat status;
-    if (mkdir(path, 0700) != 0 && errno != EEXIST) {
-        errmsg_set(errmsg, "cannot create %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
-    if (stat(path, &status) != 0) {
-        errmsg_set(errmsg, "cannot read %s: %s", path, strerror(errno));
-        return ERR_IO;
-    }
-    if (!S_ISDIR(status.st_mode)) {
-        errmsg_set(errmsg, "%s is not a directory", path);
-        return ERR_DATA;
-    }
-    if ((status.st_mode & 077) != 0) {
-        errmsg_set(errmsg, "%s can be reached by others (mode %03o): chmod 700 it", path,
-                   (unsigned)(status.st_mode & 0777));
-        return ERR_DENIED;
-    }
+    if (mkdir(path, 0700) != 0 && errno != EEXIST)
+        return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", path, strerror(errno));
+    if (stat(path, &status) != 0)
+        return errmsg_fail(errmsg, ERR_IO, "cannot read %s: %s", path, strerror(errno));
+    if (!S_ISDIR(status.st_mode))
+        return errmsg_fail(errmsg, ERR_DATA, "%s is not a directory", path);
+    if ((status.st_mode & 077) != 0)
+        return errmsg_fail(errmsg, ERR_DENIED,
+                           "%s can be reached by others (mode %03o): chmod 700 it", path,
+                           (unsigned)(status.st_mode & 0777));
     return 0;
 }
 
 int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg)
 {
     *dir = (struct data_dir){.lock_fd = -1, .format = 1};
-    if (strlen(path) == 0 || strlen(path) >= sizeof dir->path) {
-        errmsg_set(errmsg, "the path of the data directory is empty or longer than %zu bytes",
-                   sizeof dir->path - 1);
-        return ERR_CONFIG;
-    }
+    if (strlen(path) == 0 || strlen(path) >= sizeof dir->path)
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "the path of the data directory is empty or longer than %zu bytes",
+                           sizeof dir->path - 1);
     assert(node == NULL || strlen(node) <= NODE_NAME_MAX);
     memcpy(dir->path, path, strlen(path) + 1);
 
@@ -316,11 +297,10 @@ int data_dir_open(struct data_dir *dir, const char *path, const char *node, stru
         return 0;
     }
     if (node != NULL && strcmp(dir->node, node) != 0) {
-        errmsg_set(
-            errmsg,
+        rv = errmsg_fail(
+            errmsg, ERR_DATA,
             "%s belongs to node %s, and this is %s: set node.name to %s, or use another data_dir",
             path, dir->node, node, dir->node);
-        rv = ERR_DATA;
         goto fail;
     }
     return 0;
@@ -357,17 +337,17 @@ int data_dir_check_user(const struct data_dir *dir, struct errmsg *errmsg)
     bool has_root_run = stat(path, &raft) == 0 && raft.st_uid == 0;
     if (geteuid() != 0) {
         if (!has_root_run || access(path, R_OK | W_OK | X_OK) == 0) return 0;
-        errmsg_set(errmsg, "%s belongs to root. Give the files to this user: chown -R %u %s", path,
-                   (unsigned)geteuid(), dir->path);
-        return ERR_DENIED;
+        return errmsg_fail(errmsg, ERR_DENIED,
+                           "%s belongs to root. Give the files to this user: chown -R %u %s", path,
+                           (unsigned)geteuid(), dir->path);
     }
     if (has_root_run || stat(dir->path, &top) != 0 || top.st_uid == 0) return 0;
-    errmsg_set(errmsg,
-               "%s belongs to user %u, who could not use the files that root creates. Start the "
-               "node as that user (with the package: systemctl start livetea), or chown the "
-               "directory to root",
-               dir->path, (unsigned)top.st_uid);
-    return ERR_DENIED;
+    return errmsg_fail(
+        errmsg, ERR_DENIED,
+        "%s belongs to user %u, who could not use the files that root creates. Start the "
+        "node as that user (with the package: systemctl start livetea), or chown the "
+        "directory to root",
+        dir->path, (unsigned)top.st_uid);
 }
 
 void data_dir_rejoin_words(const struct data_dir *dir, const char *address,

@@ -214,23 +214,17 @@ static int check_last(const struct event_store *store, MDB_txn *txn, struct errm
 static int read_tables(struct event_store *store, MDB_txn *txn, struct errmsg *errmsg)
 {
     int rv = mdb_dbi_open(txn, "meta", 0, &store->meta);
-    if (rv == MDB_NOTFOUND || rv == MDB_INCOMPATIBLE) {
-        errmsg_set(errmsg, "event store: the files are not Live Tea's");
-        return ERR_DATA;
-    }
+    if (rv == MDB_NOTFOUND || rv == MDB_INCOMPATIBLE)
+        return errmsg_fail(errmsg, ERR_DATA, "event store: the files are not Live Tea's");
     if (rv != 0) return fail(errmsg, rv, "open the marks");
     const char *format = NULL;
     rv = meta_get(store, txn, "format", 4, &format);
-    if (rv != 0) {
-        errmsg_set(errmsg, "event store: the files are not Live Tea's");
-        return ERR_DATA;
-    }
+    if (rv != 0) return errmsg_fail(errmsg, ERR_DATA, "event store: the files are not Live Tea's");
     if (little_load_u32(format) > EVENT_STORE_FORMAT) {
-        errmsg_set(errmsg,
-                   "event store has format %" PRIu32
-                   ", made by a newer Live Tea; this one reads up to %d",
-                   little_load_u32(format), (int)EVENT_STORE_FORMAT);
-        return ERR_TOO_LARGE;
+        return errmsg_fail(errmsg, ERR_TOO_LARGE,
+                           "event store has format %" PRIu32
+                           ", made by a newer Live Tea; this one reads up to %d",
+                           little_load_u32(format), (int)EVENT_STORE_FORMAT);
     }
 
     rv = open_tables(store, txn, 0);
@@ -309,11 +303,9 @@ int event_store_open(struct event_store **out, const struct event_store_options 
                      struct errmsg *errmsg)
 {
     *out = NULL;
-    if (!options->read_only && file_make_directory(options->dir) != 0 && errno != EEXIST) {
-        errmsg_set(errmsg, "event store: cannot create the directory %s: %s", options->dir,
-                   strerror(errno));
-        return ERR_IO;
-    }
+    if (!options->read_only && file_make_directory(options->dir) != 0 && errno != EEXIST)
+        return errmsg_fail(errmsg, ERR_IO, "event store: cannot create the directory %s: %s",
+                           options->dir, strerror(errno));
 
     int rv = options->read_only ? 0 : event_store_create(options->dir, errmsg);
     bool reads_all =
@@ -374,10 +366,8 @@ int event_store_bind(struct event_store *store, const uint8_t cluster[16], struc
 {
     static const uint8_t unbound[16];
     if (memcmp(store->marks.cluster, cluster, 16) == 0) return 0;
-    if (memcmp(store->marks.cluster, unbound, 16) != 0) {
-        errmsg_set(errmsg, "event store belongs to another cluster");
-        return ERR_DATA;
-    }
+    if (memcmp(store->marks.cluster, unbound, 16) != 0)
+        return errmsg_fail(errmsg, ERR_DATA, "event store belongs to another cluster");
 
     MDB_txn *txn = NULL;
     int rv = event_store_begin(store, &txn, errmsg);
@@ -399,8 +389,8 @@ static int check_known(const struct event_store *store, MDB_txn *txn, const stru
     int rv = event_get(store, txn, event->number, &known, NULL);
     if (rv != 0) return damaged(errmsg, "an event cannot be read");
     if (memcmp(&known.digest, &event->digest, sizeof known.digest) == 0) return 0;
-    errmsg_set(errmsg, "event %" PRIu64 " differs from the one that is stored", event->number);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "event %" PRIu64 " differs from the one that is stored",
+                       event->number);
 }
 
 static int check_next(const struct event_meta *marks, const struct rows_room *room,
@@ -416,8 +406,8 @@ static int check_next(const struct event_meta *marks, const struct rows_room *ro
     else if (!event_follows(event, &marks->digest))
         wrong = "its digest does not follow from the last one";
     if (wrong == NULL) return 0;
-    errmsg_set(errmsg, "event %" PRIu64 " does not continue the history: %s", event->number, wrong);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "event %" PRIu64 " does not continue the history: %s",
+                       event->number, wrong);
 }
 
 struct appending { /* one transaction */
@@ -466,10 +456,9 @@ static int append_all(struct appending *appending, const struct event_append *ap
     if (rv != 0) return rv;
 
     rv = rows_put(&appending->rows, appending->store, appending->txn, &twice);
-    if (rv == MDB_KEYEXIST) {
-        errmsg_set(errmsg, "event %" PRIu64 " has the command id of an earlier one", twice);
-        return ERR_DATA;
-    }
+    if (rv == MDB_KEYEXIST)
+        return errmsg_fail(errmsg, ERR_DATA,
+                           "event %" PRIu64 " has the command id of an earlier one", twice);
     if (appending->rows.last_erasure != 0) appending->marks.removed = appending->rows.last_erasure;
     return rv == 0 ? 0 : fail_write(appending->store, errmsg, rv, "append to the tables");
 }

@@ -119,8 +119,7 @@ static inline int fail_write(struct event_store *store, struct errmsg *errmsg, i
 
 static inline int damaged(struct errmsg *errmsg, const char *what)
 {
-    errmsg_set(errmsg, "event store is damaged: %s", what);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "event store is damaged: %s", what);
 }
 
 /* In event_store.c. Begins a write transaction. Returns 0 or an ERR_ code. */

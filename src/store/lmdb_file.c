@@ -529,8 +529,7 @@ static int look_at_file(const char *dir, struct lmdb_file *file, uint64_t read_s
     void *map =
         file->file_size == 0 ? NULL : mmap(NULL, file->file_size, PROT_READ, MAP_PRIVATE, fd, 0);
     if (map == MAP_FAILED) {
-        errmsg_set(file->errmsg, "cannot read %s: %s", path, strerror(errno));
-        rv = ERR_IO;
+        rv = errmsg_fail(file->errmsg, ERR_IO, "cannot read %s: %s", path, strerror(errno));
     } else {
         file->map = map;
         rv = check(file);

@@ -54,10 +54,8 @@ static int load(struct markers_file *file, int fd, const uint8_t cluster[16],
     size_t len, damaged = 0;
     int rv = file_read(fd, head, sizeof head, &len);
     const char *problem = rv == 0 ? problem_of(head, cluster) : NULL;
-    if (problem != NULL) {
-        errmsg_set(errmsg, "%s is ignored: %s", file->path, problem);
-        return ERR_DATA;
-    }
+    if (problem != NULL)
+        return errmsg_fail(errmsg, ERR_DATA, "%s is ignored: %s", file->path, problem);
     file->size = len;
     char *chunk = mem_new(CHUNK_SIZE);
     for (len = CHUNK_SIZE; rv == 0 && len == CHUNK_SIZE;) {
@@ -70,8 +68,7 @@ static int load(struct markers_file *file, int fd, const uint8_t cluster[16],
     mem_free(chunk);
     if (rv != 0) return ERR_IO;
     if (damaged == 0) return 0;
-    errmsg_set(errmsg, "%s has %zu damaged positions", file->path, damaged);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "%s has %zu damaged positions", file->path, damaged);
 }
 
 int markers_file_load(struct markers_file *file, const char *path, const uint8_t cluster[16],
@@ -136,10 +133,8 @@ int markers_file_write(struct markers_file *file, struct errmsg *errmsg)
 {
     int rv = file->is_whole ? file_replace(file->path, buf_slice(&file->waiting)) : append(file);
     file->must_rewrite = rv != 0;
-    if (rv != 0) {
-        errmsg_set(errmsg, "cannot write %s: %s", file->path, strerror(errno));
-        return ERR_IO;
-    }
+    if (rv != 0)
+        return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", file->path, strerror(errno));
     file->size = file->is_whole ? file->waiting.len : file->size + file->waiting.len;
     return 0;
 }

@@ -18,8 +18,7 @@ static int bad_event(struct event_store_damage *damage, uint64_t number, struct 
                      const char *why)
 {
     *damage = (struct event_store_damage){.number = number};
-    errmsg_set(errmsg, "event %" PRIu64 ": %s", number, why);
-    return ERR_DATA;
+    return errmsg_fail(errmsg, ERR_DATA, "event %" PRIu64 ": %s", number, why);
 }
 
 static int check_event(struct event_walk *walk, const MDB_val *key, const MDB_val *data,
@@ -103,8 +102,7 @@ __attribute__((format(printf, 3, 4))) static int bad_row(struct verify *verify, 
     vsnprintf(what, sizeof what, format, args);
     va_end(args);
     *verify->damage = (struct event_store_damage){.number = number, .is_derived = true};
-    errmsg_set(verify->errmsg, "table %s %s", verify->name, what);
-    return ERR_DATA;
+    return errmsg_fail(verify->errmsg, ERR_DATA, "table %s %s", verify->name, what);
 }
 
 static void turn_to(struct verify *verify, MDB_dbi table, const char *name)

@@ -267,10 +267,7 @@ int webhooks_start(struct webhooks **out, const char *path, struct event_store *
     rv = outgoing_new(&webhooks->outgoing, errmsg);
     if (rv == 0) rv = event_reader_open(&webhooks->reader, store, errmsg);
     int error = rv == 0 ? pthread_create(&webhooks->thread, NULL, run, webhooks) : 0;
-    if (error != 0) {
-        errmsg_set(errmsg, "webhook thread: %s", strerror(error));
-        rv = ERR_IO;
-    }
+    if (error != 0) rv = errmsg_fail(errmsg, ERR_IO, "webhook thread: %s", strerror(error));
     if (rv == 0)
         *out = webhooks;
     else

@@ -125,10 +125,9 @@ static int parse(struct endpoint *endpoints, size_t *count, struct slice text, c
 {
     const char *encoding = encoding_foreign(text);
     *count = 0;
-    if (encoding != NULL) {
-        errmsg_set(errmsg, "%s: it is %s text; save it as UTF-8", path, encoding);
-        return ERR_FORMAT;
-    }
+    if (encoding != NULL)
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s: it is %s text; save it as UTF-8", path,
+                           encoding);
     text = encoding_skip_mark(text);
     for (size_t number = 1; text.len > 0; number++) {
         struct errmsg reason;
@@ -145,10 +144,8 @@ static int parse(struct endpoint *endpoints, size_t *count, struct slice text, c
             if (problem == NULL && is_taken(endpoints, *count))
                 problem = "has the name of an earlier one";
         }
-        if (problem != NULL) {
-            errmsg_set(errmsg, "%s: line %zu %s", path, number, problem);
-            return ERR_FORMAT;
-        }
+        if (problem != NULL)
+            return errmsg_fail(errmsg, ERR_FORMAT, "%s: line %zu %s", path, number, problem);
         (*count)++;
     }
     return 0;

@@ -975,8 +975,7 @@ int domain_thread_run(struct domain_thread *domain, const struct other_threads *
     follow_store(domain);
     rv = uv_thread_create(&domain->thread, run, domain);
     if (rv == 0) return 0;
-    errmsg_set(errmsg, "domain thread: %s", uv_strerror(rv));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "domain thread: %s", uv_strerror(rv));
 }
 
 void domain_thread_wait_quiet(struct domain_thread *domain)

@@ -34,10 +34,8 @@ static void on_pool(uv_work_t *work)
             buf_add_char(&kept, '\n');
         }
     }
-    if (has_erased && file_replace(pruning->path, buf_slice(&kept)) != 0) {
-        errmsg_set(&errmsg, "%s: %s", pruning->path, strerror(errno));
-        rv = ERR_IO;
-    }
+    if (has_erased && file_replace(pruning->path, buf_slice(&kept)) != 0)
+        rv = errmsg_fail(&errmsg, ERR_IO, "%s: %s", pruning->path, strerror(errno));
     if (rv != 0 && rv != ERR_NOT_FOUND)
         log_warn("erased accounts may remain in a file", "reason=\"%s\"", errmsg.text);
 }

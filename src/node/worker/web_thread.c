@@ -426,8 +426,7 @@ int web_thread_run(struct web_thread *thread, struct errmsg *errmsg)
 {
     int rv = uv_thread_create(&thread->thread, run, thread);
     if (rv == 0) return 0;
-    errmsg_set(errmsg, "web thread: %s", uv_strerror(rv));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "web thread: %s", uv_strerror(rv));
 }
 
 struct mailbox *web_thread_mailbox(struct web_thread *thread)
