@@ -146,13 +146,6 @@ static void take_newer_fields(struct wire *wire, struct heartbeat *heartbeat)
     heartbeat->log_end.index = wire_get_u64(wire);
 }
 
-static void take_text(char *out, size_t size, struct slice text)
-{
-    text = text_beginning(text, size - 1);
-    if (text.len > 0) memcpy(out, text.at, text.len);
-    out[text.len] = '\0';
-}
-
 int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
 {
     struct wire wire = wire_of(body);
@@ -185,8 +178,8 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
     if (wire.rest.len > 0) take_newer_fields(&wire, &heartbeat);
     if (wire.rest.len > 0) take_newest_fields(&wire, &heartbeat);
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
-    take_text(heartbeat.version, sizeof heartbeat.version, version);
-    take_text(heartbeat.http, sizeof heartbeat.http, http);
+    text_copy(heartbeat.version, sizeof heartbeat.version, version);
+    text_copy(heartbeat.http, sizeof heartbeat.http, http);
 
     from->is_known = true;
     from->heard_ms = now_ns / 1000000;

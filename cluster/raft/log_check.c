@@ -180,8 +180,7 @@ static int wrong(struct errmsg *errmsg, const char *dir, const char *name, const
 static bool parse_name(const char *name, const char *prefix, uint64_t *numbers, size_t count)
 {
     struct slice rest = slice_from(name);
-    if (!slice_starts(rest, slice_from(prefix))) return false;
-    rest = slice_skip(rest, strlen(prefix));
+    if (!slice_take(&rest, prefix)) return false;
     for (size_t i = 0; i < count; i++) {
         struct slice digits = i + 1 < count ? slice_cut(&rest, '-') : rest;
         if (!slice_to_u64(digits, &numbers[i])) return false;

@@ -2,9 +2,8 @@
 
 #include <strings.h>
 
+#include "base/ascii.h"
 #include "node/worker/web_thread.h"
-
-static const char json_type_name[] = "application/json";
 
 bool access_is_apart(const struct api *api)
 {
@@ -23,9 +22,7 @@ bool access_allows(const struct api *api, const struct http_request *request, st
 static bool is_json(const struct http_request *request)
 {
     struct slice rest = http_header_get(request, "content-type");
-    struct slice type = slice_trim(slice_cut(&rest, ';'));
-    return type.len == sizeof json_type_name - 1 &&
-           strncasecmp(type.at, json_type_name, type.len) == 0;
+    return ascii_is(slice_trim(slice_cut(&rest, ';')), "application/json");
 }
 
 bool access_is_foreign(struct request_context *ctx, const struct http_request *request)

@@ -11,8 +11,8 @@
 
 static const char *first_in(struct slice text, const char *const words[][2], size_t count)
 {
-    for (size_t i = 0; i < count && text.len > 0; i++)
-        if (memmem(text.at, text.len, words[i][0], strlen(words[i][0])) != NULL) return words[i][1];
+    for (size_t i = 0; i < count; i++)
+        if (slice_contains(text, words[i][0])) return words[i][1];
     return NULL;
 }
 

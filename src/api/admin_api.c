@@ -171,9 +171,8 @@ static uint32_t patience_of(const struct http_request *request)
 {
     struct slice prefer = http_header_get(request, "prefer");
     uint64_t seconds;
-    if (!slice_starts(prefer, slice_of("wait="))) return 0;
-    if (!slice_to_u64(slice_skip(prefer, 5), &seconds) || seconds >= CHANGE_DEADLINE_MS / 1000)
-        return 0;
+    if (!slice_take(&prefer, "wait=")) return 0;
+    if (!slice_to_u64(prefer, &seconds) || seconds >= CHANGE_DEADLINE_MS / 1000) return 0;
     return seconds == 0 ? PATIENCE_MIN_MS : (uint32_t)seconds * 1000;
 }
 

@@ -2,16 +2,10 @@
 
 #include <strings.h>
 
+#include "base/ascii.h"
 #include "base/text.h"
 
 enum { DELIMITER_MAX = 72 }; /* bytes: two hyphens and a boundary (RFC 2046) */
-
-/* The position of the first `word` in `text`, or text.len. */
-static size_t find(struct slice text, struct slice word)
-{
-    const char *found = text.len < word.len ? NULL : memmem(text.at, text.len, word.at, word.len);
-    return found == NULL ? text.len : (size_t)(found - text.at);
-}
 
 static int no_payload(struct errmsg *errmsg)
 {
@@ -30,8 +24,7 @@ static bool is_part_of(struct slice headers, const char *field)
             struct slice name = slice_cut(&value, '=');
             if (value.len >= 2 && value.at[0] == '"')
                 value = slice_make(value.at + 1, value.len - 2);
-            if (name.len == 4 && strncasecmp(name.at, "name", 4) == 0 && slice_is(value, field))
-                return true;
+            if (ascii_is(name, "name") && slice_is(value, field)) return true;
         }
     }
     return false;
@@ -61,8 +54,8 @@ static bool find_part(struct slice *value, struct slice body, const char *field)
     memcpy(bytes + 2, first.at, first.len);
     struct slice delimiter = slice_make(bytes, 2 + first.len);
     for (struct slice rest = slice_skip(body, first.len); rest.len > 0;) {
-        struct slice part = slice_first(rest, find(rest, delimiter));
-        struct slice headers = slice_first(part, find(part, slice_of("\r\n\r\n")));
+        struct slice part = slice_first(rest, slice_search(rest, delimiter));
+        struct slice headers = slice_first(part, slice_search(part, slice_of("\r\n\r\n")));
         *value = slice_skip(part, headers.len + 4);
         if (is_part_of(headers, field)) return true;
         rest = slice_skip(rest, part.len + delimiter.len);

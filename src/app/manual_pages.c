@@ -78,9 +78,7 @@ static size_t list_column(const char *help)
  * with the second word at `column`. Otherwise 0. */
 static size_t list_word(struct slice line, size_t column)
 {
-    size_t len = 0;
-    while (len < line.len && line.at[len] != ' ')
-        len++;
+    size_t len = slice_find(line, ' ');
     return len > 0 && len + blanks_before(slice_skip(line, len)) == column ? len : 0;
 }
 

@@ -26,3 +26,9 @@ static inline bool ascii_is(struct slice text, const char *word)
 {
     return text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
 }
+
+/* Is the character or code point one of `signs`? False for NUL and for all that is not ASCII. */
+static inline bool ascii_is_one_of(int64_t c, const char *signs)
+{
+    return c > 0 && c < 0x80 && strchr(signs, (int)c) != NULL;
+}

@@ -115,13 +115,6 @@ static bool fail_value(struct field_error *error, const struct source *source,
 
 /* ---- values ---- */
 
-static bool is_choice(struct slice choices, struct slice value)
-{
-    while (choices.len > 0)
-        if (slice_equal(slice_cut(&choices, ' '), value)) return true;
-    return false;
-}
-
 static bool is_valid(const struct field *field, struct slice value)
 {
     uint64_t number;
@@ -129,8 +122,8 @@ static bool is_valid(const struct field *field, struct slice value)
     case FIELD_NUMBER:
         return slice_to_u64(value, &number) && number >= field->least &&
                (field->most == 0 || number <= field->most);
-    case FIELD_FLAG: return is_choice(slice_of("true false"), value);
-    case FIELD_CHOICE: return is_choice(slice_from(field->choices), value);
+    case FIELD_FLAG: return slice_has_word(slice_of("true false"), value);
+    case FIELD_CHOICE: return slice_has_word(slice_from(field->choices), value);
     case FIELD_SWITCH: return value.len == 0;
     case FIELD_TEXT:
     case FIELD_LIST:

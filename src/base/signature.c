@@ -50,12 +50,9 @@ void signature_add(struct buf *out, const uint8_t key[SHA256_SIZE],
 }
 
 /* Removes name="value" from the front, in the form that add_field writes. */
-static bool take_field(struct slice *rest, struct slice name, struct slice *value)
+static bool take_field(struct slice *rest, const char *name, struct slice *value)
 {
-    if (!slice_starts(*rest, name)) return false;
-    *rest = slice_skip(*rest, name.len);
-    if (!slice_starts(*rest, slice_of("=\""))) return false;
-    *rest = slice_skip(*rest, 2);
+    if (!slice_take(rest, name) || !slice_take(rest, "=\"")) return false;
     if (slice_find(*rest, '"') == rest->len) return false;
     *value = slice_cut(rest, '"');
     return true;
@@ -65,10 +62,10 @@ bool signature_read(struct signed_request *request, struct slice *signature,
                     struct slice authorization)
 {
     struct slice rest = slice_trim(authorization);
-    return take_field(&rest, slice_of("Livetea node"), &request->node) &&
-           take_field(&rest, slice_of(", address"), &request->address) &&
-           take_field(&rest, slice_of(", nonce"), &request->nonce) &&
-           take_field(&rest, slice_of(", proof"), signature) && rest.len == 0;
+    return take_field(&rest, "Livetea node", &request->node) &&
+           take_field(&rest, ", address", &request->address) &&
+           take_field(&rest, ", nonce", &request->nonce) &&
+           take_field(&rest, ", proof", signature) && rest.len == 0;
 }
 
 bool signature_verify(const uint8_t key[SHA256_SIZE], const struct signed_request *request,

@@ -65,6 +65,27 @@ static inline size_t slice_find(struct slice a, char byte)
     return found == NULL ? a.len : (size_t)(found - a.at);
 }
 
+/* The position of the first `word` in `a`, or a.len. */
+static inline size_t slice_search(struct slice a, struct slice word)
+{
+    const char *found = a.len < word.len ? NULL : memmem(a.at, a.len, word.at, word.len);
+    return found == NULL ? a.len : (size_t)(found - a.at);
+}
+
+/* Does `a` contain `word`? `word` is not empty. */
+static inline bool slice_contains(struct slice a, const char *word)
+{
+    return slice_search(a, slice_from(word)) < a.len;
+}
+
+/* Removes `prefix` from the front of `rest`. Returns false if `rest` does not start with it. */
+static inline bool slice_take(struct slice *rest, const char *prefix)
+{
+    if (!slice_starts(*rest, slice_from(prefix))) return false;
+    *rest = slice_skip(*rest, strlen(prefix));
+    return true;
+}
+
 /* Splits `rest` at the first `byte`: returns the text before it and leaves the text after it.
  * Without such a byte, returns everything and leaves nothing. */
 static inline struct slice slice_cut(struct slice *rest, char byte)
@@ -73,6 +94,23 @@ static inline struct slice slice_cut(struct slice *rest, char byte)
     size_t place = slice_find(whole, byte);
     *rest = slice_skip(slice_skip(whole, place), 1); /* place + 1 could overflow */
     return slice_first(whole, place);
+}
+
+/* Is `word` in the list? The list is separated by blanks. */
+static inline bool slice_has_word(struct slice list, struct slice word)
+{
+    while (list.len > 0)
+        if (slice_equal(slice_cut(&list, ' '), word)) return true;
+    return false;
+}
+
+/* Copies `text` to `*to`, which must have room for it, and advances `*to`. Returns the copy. */
+static inline struct slice slice_keep(char **to, struct slice text)
+{
+    struct slice copy = slice_make(*to, text.len);
+    if (text.len > 0) memcpy(*to, text.at, text.len);
+    *to += text.len;
+    return copy;
 }
 
 /* Removes blanks and tabs at both ends. */

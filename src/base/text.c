@@ -340,6 +340,12 @@ struct slice text_beginning(struct slice text, size_t max)
     return slice_first(text, len);
 }
 
+void text_copy(char *out, size_t size, struct slice text)
+{
+    slice_keep(&out, text_beginning(text, size - 1));
+    *out = '\0';
+}
+
 bool text_room_lawful(struct slice name)
 {
     if (name.len == 0 || name.len > ROOM_MAX || !text_valid(name)) return false;

@@ -41,6 +41,8 @@ bool text_room(struct buf *out, struct slice raw);
 
 /* The longest beginning of at most `max` bytes that ends between two code points. */
 struct slice text_beginning(struct slice text, size_t max);
+/* Copies as much of that beginning as fits into `size` bytes with a NUL. */
+void text_copy(char *out, size_t size, struct slice text);
 
 /* Does the text contain invisible characters? text_room accepts some, because 0.1.0 made rooms
  * with such names. New rooms may not have them. */

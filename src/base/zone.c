@@ -124,13 +124,6 @@ bool zone_alike(struct zone zone_a, struct zone zone_b, int64_t since_ms)
 
 /* ---- reading the rule for later years, such as "CET-1CEST,M3.5.0,M10.5.0/3" ---- */
 
-static bool take_char(struct slice *rest, char c)
-{
-    if (rest->len == 0 || rest->at[0] != c) return false;
-    *rest = slice_skip(*rest, 1);
-    return true;
-}
-
 static bool take_number(struct slice *rest, int64_t min, int64_t max, int64_t *value)
 {
     size_t len = 0;
@@ -147,11 +140,11 @@ static bool take_number(struct slice *rest, int64_t min, int64_t max, int64_t *v
 static bool take_time(struct slice *rest, int64_t max_s, int64_t *ms)
 {
     int64_t hours, minutes = 0, seconds = 0;
-    bool is_negative = take_char(rest, '-');
-    if (!is_negative) take_char(rest, '+');
+    bool is_negative = slice_take(rest, "-");
+    if (!is_negative) slice_take(rest, "+");
     if (!take_number(rest, 0, max_s / HOUR_S, &hours)) return false;
-    if (take_char(rest, ':') && !take_number(rest, 0, 59, &minutes)) return false;
-    if (take_char(rest, ':') && !take_number(rest, 0, 59, &seconds)) return false;
+    if (slice_take(rest, ":") && !take_number(rest, 0, 59, &minutes)) return false;
+    if (slice_take(rest, ":") && !take_number(rest, 0, 59, &seconds)) return false;
     *ms = ((hours * 60 + minutes) * 60 + seconds) * 1000;
     if (is_negative) *ms = -*ms;
     return true;
@@ -161,10 +154,10 @@ static bool take_time(struct slice *rest, int64_t max_s, int64_t *ms)
 static bool take_name(struct slice *rest)
 {
     size_t len = 0;
-    if (take_char(rest, '<')) {
+    if (slice_take(rest, "<")) {
         len = slice_find(*rest, '>');
         *rest = slice_skip(*rest, len);
-        return len > 0 && take_char(rest, '>');
+        return len > 0 && slice_take(rest, ">");
     }
     while (len < rest->len && ((rest->at[len] >= 'a' && rest->at[len] <= 'z') ||
                                (rest->at[len] >= 'A' && rest->at[len] <= 'Z')))
@@ -175,22 +168,22 @@ static bool take_name(struct slice *rest)
 
 static bool take_day(struct slice *rest, struct switch_day *on)
 {
-    if (!take_char(rest, 'M')) {
-        on->skips_leap_day = take_char(rest, 'J');
+    if (!slice_take(rest, "M")) {
+        on->skips_leap_day = slice_take(rest, "J");
         if (!take_number(rest, on->skips_leap_day, 365, &on->day)) return false;
         on->day -= on->skips_leap_day; /* Jn counts from 1 */
         return true;
     }
-    return take_number(rest, 1, 12, &on->month) && take_char(rest, '.') &&
-           take_number(rest, 1, 5, &on->week) && take_char(rest, '.') &&
+    return take_number(rest, 1, 12, &on->month) && slice_take(rest, ".") &&
+           take_number(rest, 1, 5, &on->week) && slice_take(rest, ".") &&
            take_number(rest, 0, 6, &on->weekday);
 }
 
 static bool take_switch(struct slice *rest, struct switch_day *on)
 {
-    if (!take_char(rest, ',') || !take_day(rest, on)) return false;
+    if (!slice_take(rest, ",") || !take_day(rest, on)) return false;
     on->time_ms = 2 * HOUR_S * 1000;
-    return !take_char(rest, '/') || take_time(rest, SWITCH_TIME_MAX_S, &on->time_ms);
+    return !slice_take(rest, "/") || take_time(rest, SWITCH_TIME_MAX_S, &on->time_ms);
 }
 
 static bool read_yearly(struct yearly *yearly, struct slice rest)
@@ -297,7 +290,7 @@ int zone_rules_read(struct zone_rules **out, struct slice file, struct errmsg *e
 
     const char *data = rest.at;
     rest = slice_skip(rest, (size_t)size);
-    if (!take_char(&rest, '\n') || slice_find(rest, '\n') == rest.len)
+    if (!slice_take(&rest, "\n") || slice_find(rest, '\n') == rest.len)
         return reject(errmsg, "the file is truncated");
     struct slice rule = slice_cut(&rest, '\n');
 

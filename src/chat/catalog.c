@@ -30,14 +30,6 @@ static const struct room_card *card_of(const struct shared *bytes)
 
 /* ---- cards ---- */
 
-static struct slice keep(char **at, struct slice text)
-{
-    struct slice kept = slice_make(*at, text.len);
-    if (text.len > 0) memcpy(*at, text.at, text.len);
-    *at += text.len;
-    return kept;
-}
-
 static struct wording last_wording_of(const struct chat_room *room, struct event *last,
                                       bool *is_last_line, struct buf *files)
 {
@@ -74,15 +66,15 @@ static struct shared *card_new(const struct chat_room *room)
                                .last_sender_id = room->last_sender_id,
                                .last_is_line = last_is_line};
     room_id_of(&card->id, key);
-    card->key = keep(&at, key);
-    card->state = room_state_read(keep(&at, value));
+    card->key = slice_keep(&at, key);
+    card->state = room_state_read(slice_keep(&at, value));
     card->name = room_state_name(&card->state, card->key);
-    card->path = keep(&at, buf_slice(&path));
-    card->last_sender = keep(&at, last.sender);
+    card->path = slice_keep(&at, buf_slice(&path));
+    card->last_sender = slice_keep(&at, last.sender);
     card->last = wording;
-    card->last.text = keep(&at, wording.text);
-    card->last.mentions = keep(&at, wording.mentions);
-    card->last_files = keep(&at, buf_slice(&files));
+    card->last.text = slice_keep(&at, wording.text);
+    card->last.mentions = slice_keep(&at, wording.mentions);
+    card->last_files = slice_keep(&at, buf_slice(&files));
     return bytes;
 }
 

@@ -31,22 +31,14 @@ size_t command_texts_len(const struct command *command)
            command->mentions.len;
 }
 
-static struct slice copy_text(char **at, struct slice text)
-{
-    struct slice copy = slice_make(*at, text.len);
-    if (text.len > 0) memcpy(*at, text.at, text.len);
-    *at += text.len;
-    return copy;
-}
-
 void command_copy(struct command *out, const struct command *command, char *bytes)
 {
     *out = *command;
-    out->room = copy_text(&bytes, command->room);
-    out->sender = copy_text(&bytes, command->sender);
-    out->text = copy_text(&bytes, command->text);
-    out->files = copy_text(&bytes, command->files);
-    out->mentions = copy_text(&bytes, command->mentions);
+    out->room = slice_keep(&bytes, command->room);
+    out->sender = slice_keep(&bytes, command->sender);
+    out->text = slice_keep(&bytes, command->text);
+    out->files = slice_keep(&bytes, command->files);
+    out->mentions = slice_keep(&bytes, command->mentions);
 }
 
 static size_t members_of(const struct command *command)

@@ -247,8 +247,8 @@ static int check_options(const struct args *args, const struct account_verb *ver
 {
     for (size_t i = 0; i < args->options_count; i++) {
         const char *name = args->options[i].spec->name;
-        if (cli_has_word(ADMIN_OPTION_NAMES, slice_from(name))) continue;
-        if (!cli_has_word(verb->options, slice_from(name)))
+        if (slice_has_word(slice_from(ADMIN_OPTION_NAMES), slice_from(name))) continue;
+        if (!slice_has_word(slice_from(verb->options), slice_from(name)))
             return args_error(args, "'%s' has no --%s", verb->name, name);
         if (check_text(args, args->options[i].text) != 0) return CLI_USAGE;
     }

@@ -91,13 +91,6 @@ uint64_t cli_number(const struct json *object, const char *key)
     return json_to_i64(json_get(object, key), &value) && value > 0 ? (uint64_t)value : 0;
 }
 
-bool cli_has_word(const char *words, struct slice word)
-{
-    for (struct slice rest = slice_from(words); rest.len > 0;)
-        if (slice_equal(slice_cut(&rest, ' '), word)) return true;
-    return false;
-}
-
 int cli_finish(const struct cli *cli, int code)
 {
     if (fflush(cli->out) == 0 && !ferror(cli->out)) return code;

@@ -123,8 +123,6 @@ struct json;
 
 /* Returns a member of a node's response if it is a positive number, else 0. */
 uint64_t cli_number(const struct json *object, const char *key);
-/* Is `word` one of `words`, which have blanks between them? */
-bool cli_has_word(const char *words, struct slice word);
 
 /* Flushes `out`. Returns `code`, or CLI_REJECTED, reported, if the output could not be written. */
 int cli_finish(const struct cli *cli, int code);

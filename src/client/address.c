@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/ascii.h"
+
 enum { HOST_NAME_MAX_BYTES = 253, LABEL_MAX = 63, SHOWN_MAX = 200 };
 
 static int reject(struct errmsg *errmsg, struct slice text, const char *why)
@@ -30,14 +32,12 @@ static int check_bytes(struct slice text, struct errmsg *errmsg)
 /* Skips "http://" or "https://", in any case. False for another scheme. */
 static bool take_scheme(struct address *address, struct slice *rest)
 {
-    const char *colon = rest->len == 0 ? NULL : memmem(rest->at, rest->len, "://", 3);
-    if (colon == NULL) return true;
-    size_t len = (size_t)(colon - rest->at);
+    struct slice scheme = slice_first(*rest, slice_search(*rest, slice_of("://")));
+    if (scheme.len == rest->len) return true;
     address->has_scheme = true;
-    address->is_https = len == 5 && strncasecmp(rest->at, "https", len) == 0;
-    bool is_http = len == 4 && strncasecmp(rest->at, "http", len) == 0;
-    *rest = slice_skip(*rest, len + 3);
-    return is_http || address->is_https;
+    address->is_https = ascii_is(scheme, "https");
+    *rest = slice_skip(*rest, scheme.len + 3);
+    return address->is_https || ascii_is(scheme, "http");
 }
 
 static bool is_ipv6(const char *host)

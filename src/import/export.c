@@ -82,7 +82,7 @@ static int add_entry(struct slack_export *source, const char *name, struct expor
         source->size = 2 * source->size + 64;
         source->entries = mem_grow(source->entries, source->size * sizeof *source->entries);
     }
-    char *copy = memcpy(mem_new(len + 1), name, len + 1);
+    char *copy = mem_string(name, len);
     for (size_t i = 0; source->zip != NULL && i < len; i++) {
         if (copy[i] == '\\') copy[i] = '/';
     }

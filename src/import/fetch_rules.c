@@ -2,6 +2,8 @@
 
 #include <strings.h>
 
+#include "base/ascii.h"
+
 /* The slash ends the host, so nothing after it can change where the request goes. */
 bool fetch_may_request(struct slice url)
 {
@@ -15,8 +17,7 @@ bool fetch_may_request(struct slice url)
 static bool is_page(struct slice body)
 {
     static const char start[] = "<!doctype html";
-    body = slice_trim(body);
-    return body.len >= strlen(start) && strncasecmp(body.at, start, strlen(start)) == 0;
+    return ascii_is(slice_first(slice_trim(body), strlen(start)), start);
 }
 
 const char *fetch_problem(int status, struct slice body, int64_t size)

@@ -147,8 +147,6 @@ void texts_add_message(struct import *import, struct buf *out, const struct json
 void texts_add_mrkdwn(struct import *import, struct buf *out, struct slice mrkdwn);
 /* Appends the text as one trimmed line without controls, cut to `code_points_max`. */
 void texts_add_line(struct buf *out, struct slice text, size_t code_points_max);
-/* Copies as much as fits, up to the end of a code point, and adds a NUL. */
-void texts_copy(char *out, size_t size, struct slice text);
 
 /* ---- gather.c, replay.c ---- */
 

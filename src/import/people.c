@@ -26,13 +26,13 @@ struct person *people_get(struct import *import, struct slice id)
     person->place = (uint32_t)import->people_count;
     import->people[import->people_count++] = person;
     *table_at(&import->people_by_id, id) = import->people_count;
-    texts_copy(person->slack_id, sizeof person->slack_id, id);
-    texts_copy(person->names[1], sizeof person->names[1], id); /* until the export names it */
+    text_copy(person->slack_id, sizeof person->slack_id, id);
+    text_copy(person->names[1], sizeof person->names[1], id); /* until the export names it */
     crypto_sha256(sum, (struct slice[]){SLICE("livetea slack user\n"), id}, 2);
     memcpy(&person->id, sum, sizeof person->id);
     if (slice_equal(id, slackbot)) {
         person->role = ROLE_BOT;
-        texts_copy(person->wanted, sizeof person->wanted, slice_of("slackbot"));
+        text_copy(person->wanted, sizeof person->wanted, slice_of("slackbot"));
     }
     return person;
 }
@@ -59,9 +59,9 @@ bool people_claim(struct import *import, struct person *person, struct slice log
     struct shared *bytes = account_new(0, 0);
     struct account *account = (void *)bytes->bytes;
     account->id = id;
-    texts_copy(account->login, sizeof account->login, login);
+    text_copy(account->login, sizeof account->login, login);
     accounts_put(&import->logins, bytes);
-    texts_copy(person->login, sizeof person->login, login);
+    text_copy(person->login, sizeof person->login, login);
     if (person->role == ROLE_BOT) sender_id_of_bot(&person->id, login);
     return true;
 }
@@ -95,7 +95,7 @@ static void choose_login(struct import *import, struct person *person)
     while (!people_claim(import, person, slice_from(login))) {
         *number = *number == 0 ? 2 : *number + 1;
         size_t len = (size_t)snprintf(suffix, sizeof suffix, "-%" PRIu64, *number);
-        texts_copy(login, sizeof login - len, slice_from(stem));
+        text_copy(login, sizeof login - len, slice_from(stem));
         memcpy(login + strlen(login), suffix, len + 1);
     }
     if (person->wanted[0] != '\0' && strcasecmp(person->wanted, login) != 0)
@@ -136,12 +136,12 @@ static void take_name(char out[NAME_MAX_BYTES + 1], struct slice raw)
     LOCAL_BUF(line, NAME_MAX_BYTES);
     LOCAL_BUF(name, NAME_MAX_BYTES);
     texts_add_line(&line, raw, NAME_CODE_POINTS_MAX);
-    if (text_name(&name, buf_slice(&line))) texts_copy(out, NAME_MAX_BYTES + 1, buf_slice(&name));
+    if (text_name(&name, buf_slice(&line))) text_copy(out, NAME_MAX_BYTES + 1, buf_slice(&name));
 }
 
 static void take_names(struct person *person, const struct json *user, const struct json *profile)
 {
-    texts_copy(person->wanted, sizeof person->wanted, json_text(user, "name"));
+    text_copy(person->wanted, sizeof person->wanted, json_text(user, "name"));
     person->names[1][0] = '\0';
     take_name(person->names[0], json_text(profile, "display_name"));
     take_name(person->names[1], json_text(user, "real_name"));
@@ -185,10 +185,10 @@ static int on_user(void *owner, const struct json *user)
     take_names(person, user, profile);
     if (json_flag(user, "is_bot")) person->role = ROLE_BOT;
     set_standing(person, standing_of(user));
-    texts_copy(person->email, sizeof person->email, json_text(profile, "email"));
+    text_copy(person->email, sizeof person->email, json_text(profile, "email"));
     person->is_primary_owner = json_flag(user, "is_primary_owner");
     if (json_is_null(json_get(user, "enterprise_user")))
-        texts_copy(person->team, sizeof person->team, json_text(user, "team_id"));
+        text_copy(person->team, sizeof person->team, json_text(user, "team_id"));
     struct slice bot_id = json_text(profile, "bot_id");
     if (person->role == ROLE_BOT && bot_id.len > 0 && people_find(import, bot_id) == NULL)
         *table_at(&import->people_by_id, bot_id) = person->place + 1;
@@ -234,12 +234,12 @@ static struct person *bot_of(struct import *import, const struct json *message)
                  name = json_text(json_get(message, "bot_profile"), "name");
     char key[SLACK_ID_MAX + 1] = "bot "; /* for a bot that has only a name */
     if (name.len == 0) name = json_text(message, "username");
-    texts_copy(key + 4, sizeof key - 4, name);
+    text_copy(key + 4, sizeof key - 4, name);
     if (id.len == 0) id = name.len == 0 ? slackbot : slice_from(key);
     size_t count = import->people_count;
     struct person *bot = people_get(import, id);
     if (import->people_count > count) bot->role = ROLE_BOT;
-    if (bot != NULL && bot->wanted[0] == '\0') texts_copy(bot->wanted, sizeof bot->wanted, name);
+    if (bot != NULL && bot->wanted[0] == '\0') text_copy(bot->wanted, sizeof bot->wanted, name);
     return bot;
 }
 

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/ascii.h"
 #include "base/encoding.h"
 #include "base/file.h"
 #include "base/text.h"
@@ -95,7 +96,7 @@ static bool is_word(struct slice cell, const char *word)
 {
     if (cell.len >= 2 && cell.at[0] == '"' && cell.at[cell.len - 1] == '"')
         cell = slice_make(cell.at + 1, cell.len - 2);
-    return cell.len == strlen(word) && strncasecmp(cell.at, word, cell.len) == 0;
+    return ascii_is(cell, word);
 }
 
 /* Returns the line's cell under the heading in_slack. It is empty if there is no such column. */

@@ -1,6 +1,7 @@
 /* Sends the messages of the spool in the order of their times, with threads and changes. */
 #include "base/little_endian.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "chat/changes.h"
 #include "chat/split.h"
 #include "import/import.h"
@@ -87,7 +88,7 @@ static enum reason react(struct replay *replay, const struct message *message,
         return SKIP_REACTION_WITHOUT_PERSON;
     struct command command = command_about(EVENT_REACTION_CHANGED, sent, text);
     if (!writer_send(import, import->people[place], &command, NULL)) return SKIP_REACTION_CUSTOM;
-    texts_copy(kind->emoji, sizeof kind->emoji, slice_skip(text, 1));
+    text_copy(kind->emoji, sizeof kind->emoji, slice_skip(text, 1));
     kind->places[kind->count++] = (uint32_t)place;
     replay->reactions_count += kind == end;
     import->report.counts.imported[OF_REACTIONS]++;

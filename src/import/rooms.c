@@ -182,7 +182,7 @@ static int on_room(void *owner, const struct json *json)
     room->place = (uint32_t)import->rooms_count;
     import->rooms[import->rooms_count++] = room;
     *table_at(&import->rooms_by_id, id) = import->rooms_count;
-    texts_copy(room->slack_id, sizeof room->slack_id, id);
+    text_copy(room->slack_id, sizeof room->slack_id, id);
     if (is_private) room->kind = is_direct ? ROOM_DIRECT : ROOM_PRIVATE;
     if (topic.len == 0) topic = json_text(json_get(json, "purpose"), "value");
     room->slack_name = copy_of(name, FOLDER_MAX);
@@ -206,7 +206,7 @@ static bool claim_name(struct room *room, struct slice typed, struct table *take
     LOCAL_BUF(name, ROOM_MAX);
     bool is_free = room_name_add(&name, typed) && !text_has_unseen(buf_slice(&name)) &&
                    (*table_at(taken, buf_slice(&name)))++ == 0;
-    if (is_free) texts_copy(room->name, sizeof room->name, buf_slice(&name));
+    if (is_free) text_copy(room->name, sizeof room->name, buf_slice(&name));
     return is_free;
 }
 

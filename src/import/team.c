@@ -1,4 +1,5 @@
 /* The accounts, rooms and members of an import: before the first message, and after the last. */
+#include "base/text.h"
 #include "chat/room_rules.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
@@ -43,7 +44,7 @@ static void set_private_key(struct room *room)
 {
     LOCAL_BUF(key, ROOM_MAX);
     room_key_add_private(&key, &room->id);
-    texts_copy(room->key, sizeof room->key, buf_slice(&key));
+    text_copy(room->key, sizeof room->key, buf_slice(&key));
 }
 
 static bool send_people(struct import *import, const struct room *room, enum event_kind kind,
@@ -132,7 +133,7 @@ static bool create_private(struct import *import, struct room *room)
 
 static bool create_public(struct import *import, struct room *room)
 {
-    texts_copy(room->key, sizeof room->key, slice_from(room->name));
+    text_copy(room->key, sizeof room->key, slice_from(room->name));
     room_id_of(&room->id, slice_from(room->key));
     if (!create_as(import, room, room->creator)) {
         room->creator = NULL;

@@ -24,16 +24,11 @@ static bool add_room(void *owner, struct buf *out, struct slice id)
     return true;
 }
 
-static bool has(struct slice text, const char *word)
-{
-    return text.len > 0 && memmem(text.at, text.len, word, strlen(word)) != NULL;
-}
-
 /* Slack adds a token to the addresses of its files, wherever they are in an export. */
 static bool has_file_address(struct slice text)
 {
-    return has(text, "https://files.slack.") || has(text, "https://slack-files.") ||
-           has(text, "t=xox");
+    return slice_contains(text, "https://files.slack.") ||
+           slice_contains(text, "https://slack-files.") || slice_contains(text, "t=xox");
 }
 
 /* Each such address is longer than its mark. */
@@ -94,11 +89,4 @@ void texts_add_line(struct buf *out, struct slice text, size_t code_points_max)
         count += 1 + (size_t)has_gap;
         has_gap = false;
     }
-}
-
-void texts_copy(char *out, size_t size, struct slice text)
-{
-    text = text_beginning(text, size - 1);
-    if (text.len > 0) memcpy(out, text.at, text.len);
-    out[text.len] = '\0';
 }

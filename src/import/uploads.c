@@ -21,7 +21,7 @@ static bool is_outside_link(struct slice url)
     if (!slice_starts(url, slice_of("https://")) && !slice_starts(url, slice_of("http://")))
         return false;
     struct slice rest = slice_skip(url, slice_find(url, '/') + 2), host = slice_cut(&rest, '/');
-    return url.len <= LINK_MAX && host.len > 0 && memmem(host.at, host.len, "slack", 5) == NULL;
+    return url.len <= LINK_MAX && host.len > 0 && !slice_contains(host, "slack");
 }
 
 void uploads_describe(struct buf *out, const struct json *file)

@@ -3,6 +3,8 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "base/ascii.h"
+
 enum { GREY_BELOW = 40 }; /* difference between the strongest and the weakest channel, of 255 */
 
 static bool read_hex(struct slice hex, int rgb[3])
@@ -10,7 +12,7 @@ static bool read_hex(struct slice hex, int rgb[3])
     if (slice_starts(hex, slice_of("#"))) hex = slice_skip(hex, 1);
     if (hex.len != 3 && hex.len != 6 && hex.len != 8) return false; /* 8: with opacity */
     for (size_t i = 0; i < 6; i++) {
-        int digit = slice_hex_digit((char)tolower((unsigned char)hex.at[hex.len == 3 ? i / 2 : i]));
+        int digit = ascii_hex_digit(hex.at[hex.len == 3 ? i / 2 : i]);
         if (digit < 0) return false;
         rgb[i / 2] = rgb[i / 2] * 16 + digit;
     }
@@ -42,18 +44,15 @@ static const char *circle_of(const int rgb[3])
 struct slice slack_colour_circle(struct slice colour)
 {
     static const struct {
-        struct slice name;
-        const char *circle;
-    } names[] = {{SLICE("good"), "🟢"},   {SLICE("warning"), "🟡"}, {SLICE("danger"), "🔴"},
-                 {SLICE("green"), "🟢"},  {SLICE("yellow"), "🟡"},  {SLICE("red"), "🔴"},
-                 {SLICE("orange"), "🟠"}, {SLICE("blue"), "🔵"},       {SLICE("purple"), "🟣"}};
+        const char *name, *circle;
+    } names[] = {{"good", "🟢"},   {"warning", "🟡"}, {"danger", "🔴"},
+                 {"green", "🟢"},  {"yellow", "🟡"},  {"red", "🔴"},
+                 {"orange", "🟠"}, {"blue", "🔵"},       {"purple", "🟣"}};
     int rgb[3] = {0};
     colour = slice_trim(colour);
     if (colour.len == 0) return colour;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (colour.len == names[i].name.len &&
-            strncasecmp(colour.at, names[i].name.at, colour.len) == 0)
-            return slice_from(names[i].circle);
+        if (ascii_is(colour, names[i].name)) return slice_from(names[i].circle);
     }
     return slice_from(read_hex(colour, rgb) ? circle_of(rgb) : "");
 }

@@ -6,6 +6,7 @@
 /* NOLINTBEGIN(misc-no-recursion) */
 #include "slack/mrkdwn.h"
 
+#include "base/ascii.h"
 #include "base/text.h"
 #include "slack/emoji.h"
 
@@ -31,11 +32,6 @@ static bool has(const struct scan *scan, unsigned syntax)
 static char char_at(struct slice text, size_t at)
 {
     return at < text.len ? text.at[at] : '\0';
-}
-
-static bool is_one_of(char c, const char *signs)
-{
-    return c != '\0' && strchr(signs, c) != NULL;
 }
 
 static bool follows_letter(const struct scan *scan)
@@ -84,7 +80,7 @@ static size_t take_colour_code(const struct scan *scan)
 {
     size_t len = 2;
     if (char_at(scan->rest, 1) != '[') return 0;
-    while (len < COLOUR_CODE_MAX && is_one_of(char_at(scan->rest, len), "0123456789;:?"))
+    while (len < COLOUR_CODE_MAX && ascii_is_one_of(char_at(scan->rest, len), "0123456789;:?"))
         len++;
     return text_is_alnum(char_at(scan->rest, len)) ? len + 1 : 0;
 }
@@ -118,7 +114,7 @@ static size_t name_len(struct slice text)
 {
     size_t len = 0;
     while (len < EMOJI_NAME_MAX && len < text.len &&
-           (text_is_alnum(text.at[len]) || is_one_of(text.at[len], "_-+")))
+           (text_is_alnum(text.at[len]) || ascii_is_one_of(text.at[len], "_-+")))
         len++;
     return char_at(text, len) == ':' ? len : 0;
 }
@@ -132,7 +128,7 @@ static size_t take_emoji(const struct scan *scan)
     bool follows_colon = slack_text_last(scan->text) == ':';
     char next = char_at(after, len + 1);
     if ((follows_colon || follows_letter(scan)) &&
-        (len == 1 || is_one_of(char_at(after, 0), "0123456789") || text_is_alnum(next) ||
+        (len == 1 || ascii_is_one_of(char_at(after, 0), "0123456789") || text_is_alnum(next) ||
          (follows_colon && next == ':')))
         return 0;
     if (slice_starts(slice_skip(after, len), slice_of("::skin-tone-"))) {
@@ -149,7 +145,7 @@ static size_t take_address(const struct scan *scan)
     size_t len = 0;
     if (!slice_starts(scan->rest, slice_of("://"))) return 0;
     while (len < scan->rest.len && (unsigned char)scan->rest.at[len] > ' ' &&
-           !is_one_of(scan->rest.at[len], "<>`\""))
+           !ascii_is_one_of(scan->rest.at[len], "<>`\""))
         len++;
     if (has(scan, SLACK_ENTITIES))
         add_unescaped(scan->text->out, slice_first(scan->rest, len));
@@ -173,7 +169,8 @@ void slack_mrkdwn_add_link(struct slack_text *text, struct slice address)
 static bool has_scheme(struct slice target)
 {
     size_t len = 0;
-    while (len < target.len && (text_is_alnum(target.at[len]) || is_one_of(target.at[len], "+-.")))
+    while (len < target.len &&
+           (text_is_alnum(target.at[len]) || ascii_is_one_of(target.at[len], "+-.")))
         len++;
     return (len > 0 && slice_starts(slice_skip(target, len), slice_of("://"))) ||
            slice_starts(target, slice_of("mailto:")) || slice_starts(target, slice_of("tel:"));
@@ -188,7 +185,7 @@ static bool is_broadcast(struct slice target)
 /* Otherwise somebody forgot to escape a "<", as in "<!DOCTYPE html>". */
 static bool is_target(struct slice target)
 {
-    if (is_one_of(char_at(target, 0), "@#"))
+    if (ascii_is_one_of(char_at(target, 0), "@#"))
         return target.len > 1 && slice_find(target, ' ') == target.len;
     return has_scheme(target) || is_broadcast(target) || slice_starts(target, slice_of("!date^")) ||
            slice_starts(target, slice_of("!subteam^"));
@@ -225,7 +222,7 @@ static void add_reference(const struct scan *scan, struct slice target, struct s
             add_date(scan, fields, label);
         else
             slack_text_add_name(text, '!', fields, label, next);
-    } else if (is_one_of(target.at[0], "@#")) {
+    } else if (ascii_is_one_of(target.at[0], "@#")) {
         slack_text_add_name(text, target.at[0], name, label, next);
     } else if (label.len == 0 || slack_label_is_address(label, target)) {
         add_unescaped(text->out, label.len == 0 ? target : label);
@@ -243,9 +240,10 @@ static size_t take_reference(const struct scan *scan)
     struct slice after = slice_skip(scan->rest, 1);
     size_t len = 0;
     if (scan->last_close == NULL || scan->rest.at > scan->last_close) return 0;
-    while (len < after.len && !is_one_of(after.at[len], "<|>\n"))
+    while (len < after.len && !ascii_is_one_of(after.at[len], "<|>\n"))
         len++;
-    if (!is_one_of(char_at(after, len), "|>") || !is_target(slice_first(after, len))) return 0;
+    if (!ascii_is_one_of(char_at(after, len), "|>") || !is_target(slice_first(after, len)))
+        return 0;
     size_t end = slice_find(after, '>');
     add_reference(scan, slice_first(after, len), slice_skip(slice_first(after, end), len + 1),
                   slice_skip(after, end + 1));
@@ -262,7 +260,7 @@ static size_t take_quiet_name(const struct scan *scan)
         uint32_t point = text_next(&rest);
         if (text_kind(point) >= TEXT_LETTER)
             len = scan->rest.len - rest.len;
-        else if (len == 0 || point >= 0x80 || !is_one_of((char)point, "-._/"))
+        else if (len == 0 || point >= 0x80 || !ascii_is_one_of((char)point, "-._/"))
             break;
     }
     uint64_t number; /* "@5 pm" is not a mention here either */
@@ -324,7 +322,7 @@ static size_t take_literal(const struct scan *scan)
     struct slice after = slice_skip(scan->rest, run);
     bool is_mark = sign == '*' ? run <= 3 : run == (sign == '~' ? 2 : 1);
     bool may_begin = is_mark && !follows_letter(scan) &&
-                     !is_one_of(char_at(after, 0), run == 1 ? " ./" : " /") &&
+                     !ascii_is_one_of(char_at(after, 0), run == 1 ? " ./" : " /") &&
                      find_in_line(after, sign) < after.len;
     for (size_t i = 0; i < run; i++) {
         buf_add_char(scan->text->out, sign);

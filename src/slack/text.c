@@ -1,5 +1,6 @@
 #include "slack/text.h"
 
+#include "base/ascii.h"
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/text.h"
@@ -61,11 +62,6 @@ static uint32_t last_point(struct slice words)
     return first_point(slice_skip(words, at));
 }
 
-static bool is_one_of(uint32_t point, const char *signs)
-{
-    return point > 0 && point < 0x80 && strchr(signs, (int)point) != NULL;
-}
-
 uint32_t slack_text_last(const struct slack_text *text)
 {
     return text->out->len > text->start ? last_point(buf_slice(text->out)) : '\n';
@@ -73,7 +69,7 @@ uint32_t slack_text_last(const struct slack_text *text)
 
 void slack_text_add_blank(struct slack_text *text)
 {
-    if (!is_one_of(slack_text_last(text), " \n")) buf_add_char(text->out, ' ');
+    if (!ascii_is_one_of(slack_text_last(text), " \n")) buf_add_char(text->out, ' ');
 }
 
 void slack_text_add_name(struct slack_text *text, char sign, struct slice id, struct slice label,
@@ -86,11 +82,12 @@ void slack_text_add_name(struct slack_text *text, char sign, struct slice id, st
     uint32_t last = slack_text_last(text);
     if (text_kind(last) == TEXT_LETTER || last == '@') buf_add_char(text->out, ' ');
     if (sign == '!' || add_known == NULL || !add_known(options->owner, text->out, id)) {
-        if (!is_one_of(first_point(name), "@#")) buf_add_char(text->out, sign == '#' ? '#' : '@');
+        if (!ascii_is_one_of(first_point(name), "@#"))
+            buf_add_char(text->out, sign == '#' ? '#' : '@');
         buf_add(text->out, name);
     }
     /* "@kari" before "n" or "-2" would mention somebody else. */
-    if (is_one_of(first_point(next), "-._")) next = slice_skip(next, 1);
+    if (ascii_is_one_of(first_point(next), "-._")) next = slice_skip(next, 1);
     if (text_kind(first_point(next)) == TEXT_LETTER) buf_add_char(text->out, ' ');
 }
 
@@ -191,11 +188,11 @@ static void add_styled(struct buf *out, struct slice words, unsigned style)
     bool has_backtick = is_code && slice_find(words, '`') < words.len;
     uint32_t first = is_code ? '`' : first_point(words), last = is_code ? '`' : last_point(words);
     bool is_italic = (style & SLACK_ITALIC) != 0 &&
-                     (text_kind(first) >= TEXT_LETTER || is_one_of(first, "\"'([{<$@#`"));
+                     (text_kind(first) >= TEXT_LETTER || ascii_is_one_of(first, "\"'([{<$@#`"));
     bool may_begin =
-        first >= 0x80 || text_is_alnum((char)first) || is_one_of(first, "\"'([{<$@#`-+._~*");
-    bool may_end =
-        last >= 0x80 || text_is_alnum((char)last) || is_one_of(last, ".,:;!?)]}>\"'%+$#@`_~*");
+        first >= 0x80 || text_is_alnum((char)first) || ascii_is_one_of(first, "\"'([{<$@#`-+._~*");
+    bool may_end = last >= 0x80 || text_is_alnum((char)last) ||
+                   ascii_is_one_of(last, ".,:;!?)]}>\"'%+$#@`_~*");
     add_if(out, (style & SLACK_STRUCK) != 0, "~~");
     add_if(out, (style & SLACK_BOLD) != 0, "**");
     add_if(out, is_italic, "_");

@@ -56,8 +56,7 @@ struct http_reader {
 
 static bool is_token_byte(unsigned char c)
 {
-    if (text_is_alnum((char)c)) return true;
-    return c != 0 && strchr("!#$%&'*+-.^_`|~", c) != NULL;
+    return text_is_alnum((char)c) || ascii_is_one_of(c, "!#$%&'*+-.^_`|~");
 }
 
 static bool is_token(struct slice a)
@@ -89,8 +88,7 @@ static bool is_field_value(struct slice a)
 static bool is_host(struct slice a)
 {
     for (size_t i = 0; i < a.len; i++) {
-        char c = a.at[i];
-        if (!text_is_alnum(c) && (c == 0 || strchr("-._~:[]%", c) == NULL)) return false;
+        if (!text_is_alnum(a.at[i]) && !ascii_is_one_of(a.at[i], "-._~:[]%")) return false;
     }
     return a.len > 0;
 }
@@ -673,13 +671,6 @@ void http_add_head(struct buf *out, const struct http_response *response,
 
 /* ---- copying a request ---- */
 
-static void move_text(struct slice *text, char **to)
-{
-    if (text->len > 0) memcpy(*to, text->at, text->len);
-    text->at = *to;
-    *to += text->len;
-}
-
 struct http_request *http_request_copy(const struct http_request *request)
 {
     size_t count = request->headers_count;
@@ -695,11 +686,10 @@ struct http_request *http_request_copy(const struct http_request *request)
     struct slice *texts[] = {&copy->method_name, &copy->target, &copy->path,
                              &copy->query,       &copy->body,   &copy->host};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
-        move_text(texts[i], &to);
+        *texts[i] = slice_keep(&to, *texts[i]);
     for (size_t i = 0; i < count; i++) {
-        headers[i] = request->headers[i];
-        move_text(&headers[i].name, &to);
-        move_text(&headers[i].value, &to);
+        headers[i].name = slice_keep(&to, request->headers[i].name);
+        headers[i].value = slice_keep(&to, request->headers[i].value);
     }
     return copy;
 }

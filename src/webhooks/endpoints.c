@@ -15,8 +15,6 @@
 
 enum { FILE_MAX = ENDPOINTS_MAX * ENDPOINT_LINE_MAX };
 
-static const char key_mark[] = "whsec_";
-
 /* ---- a line ---- */
 
 static struct slice take_word(struct slice *rest)
@@ -53,10 +51,8 @@ static const char *take_url(struct endpoint *endpoint, struct slice url, struct 
 
 static const char *take_key(struct endpoint *endpoint, struct slice text)
 {
-    struct slice mark = slice_of(key_mark);
     LOCAL_BUF(key, ENDPOINT_LINE_MAX);
-    bool is_key = slice_starts(text, mark) &&
-                  crypto_base64_decode(&key, slice_skip(text, mark.len)) &&
+    bool is_key = slice_take(&text, "whsec_") && crypto_base64_decode(&key, text) &&
                   key.len >= ENDPOINT_KEY_MIN && key.len <= ENDPOINT_KEY_MAX;
     if (is_key) {
         memcpy(endpoint->key, key.at, key.len);
@@ -104,11 +100,8 @@ static const char *take_line(struct endpoint *endpoint, struct slice line, struc
 
 bool endpoint_wants(const struct endpoint *endpoint, struct slice room)
 {
-    struct slice rooms = slice_make(endpoint->rooms, endpoint->rooms_len);
     if (endpoint->has_all_rooms && !room_is_private(room)) return true;
-    while (rooms.len > 0)
-        if (slice_equal(slice_cut(&rooms, ' '), room)) return true;
-    return false;
+    return slice_has_word(slice_make(endpoint->rooms, endpoint->rooms_len), room);
 }
 
 /* ---- the file ---- */

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "chat/media.h"
 #include "node/worker/web_thread.h"
 #include "web/range.h"
@@ -29,8 +30,7 @@ struct download {
 
 static bool is_plain(char c)
 {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '.' ||
-           c == '-' || c == '_';
+    return text_is_alnum(c) || c == '.' || c == '-' || c == '_';
 }
 
 /* RFC 6266: `filename` in ASCII for old clients, and `filename*` for all others. */

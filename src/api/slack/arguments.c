@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "api/slack_body.h"
+#include "base/ascii.h"
 #include "base/limits.h"
 #include "base/repair.h"
 
@@ -54,9 +55,7 @@ static bool add_value(struct buf *out, const struct argument *argument, struct s
     if (text.len == 0) return true;
     if (argument->type == LIST) return add_list(out, argument, text);
     if (argument->type == FLAG) {
-        json_add_bool(out, argument->name,
-                      slice_is(text, "1") ||
-                          (text.len == 4 && strncasecmp(text.at, "true", 4) == 0));
+        json_add_bool(out, argument->name, slice_is(text, "1") || ascii_is(text, "true"));
         return true;
     }
     LOCAL_BUF(utf8, 3 * text.len);

@@ -63,20 +63,13 @@ static enum channel_result take_private(struct buf *key, struct request_context 
     return result == CHANNEL_FOUND ? result : CHANNEL_CLOSED;
 }
 
-static bool take_prefix(struct slice *name, struct slice prefix)
-{
-    bool has_prefix = slice_starts(*name, prefix);
-    if (has_prefix) *name = slice_skip(*name, prefix.len);
-    return has_prefix;
-}
-
 /* Another node may have made a room a moment ago, or added the bot to one. So only a name that the
  * bot has written to is decided without waiting for all events. */
 enum channel_result slack_channel_by_name(struct buf *key, struct request_context *ctx,
                                           struct slice name, enum channel_use use)
 {
     struct bot_query query = {.bot = ctx->caller.principal.id, .name = name};
-    query.is_public = take_prefix(&query.name, slice_of(CHANNEL_PUBLIC));
+    query.is_public = slice_take(&query.name, CHANNEL_PUBLIC);
     bool has_all = ctx->has_waited && !ctx->is_outdated;
     bool has_accounts = accounts_enabled(ctx->accounts);
     if (query.name.len == 0 || query.name.len > ROOM_TITLE_MAX) return CHANNEL_MISSING;
@@ -106,7 +99,7 @@ enum channel_result slack_channel_find(struct buf *key, struct request_context *
     bool is_person = is_like_a_person(channel);
     channel = slice_trim(channel);
     if (is_person && !text_is_alnum(channel.at[0])) return CHANNEL_PERSON;
-    (void)take_prefix(&channel, slice_of("#"));
+    (void)slice_take(&channel, "#");
     enum channel_result result = slack_channel_by_name(key, ctx, channel, use);
     /* DEPLOYS2024 looks like an id. */
     bool is_no_room = result == CHANNEL_MISSING || result == CHANNEL_CLOSED;
@@ -139,7 +132,7 @@ const char *slack_channel_explain(enum channel_result result)
 
 void slack_channel_add_name(struct buf *out, struct slice channel)
 {
-    (void)take_prefix(&channel, slice_of("#"));
-    (void)take_prefix(&channel, slice_of(CHANNEL_PUBLIC));
+    (void)slice_take(&channel, "#");
+    (void)slice_take(&channel, CHANNEL_PUBLIC);
     if (channel.len <= ROOM_TITLE_MAX && !bot_token_is(channel)) (void)room_key_add(out, channel);
 }

@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "base/ascii.h"
 #include "base/text.h"
 #include "chat/account.h"
 
@@ -70,11 +71,6 @@ static uint32_t first_point(struct slice text)
     return text_next(&text);
 }
 
-static bool joins(uint32_t point, const char *joiners)
-{
-    return point > 0 && point < 0x80 && strchr(joiners, (int)point) != NULL;
-}
-
 static bool is_word(struct slice text)
 {
     return text_kind(first_point(text)) >= TEXT_LETTER;
@@ -84,7 +80,7 @@ static bool is_word(struct slice text)
 static bool ends(uint32_t last, struct slice rest, const char *joiners)
 {
     uint32_t next = first_point(rest);
-    if (joins(next, joiners)) return !is_word(slice_skip(rest, 1));
+    if (ascii_is_one_of(next, joiners)) return !is_word(slice_skip(rest, 1));
     return text_kind(last) != TEXT_LETTER || text_kind(next) != TEXT_LETTER;
 }
 
@@ -120,7 +116,7 @@ static size_t word_len(struct slice text, const char *joiners)
     while (rest.len > 0) {
         struct slice ahead = rest;
         uint32_t point = name_simple(text_next(&ahead));
-        if (joins(point, joiners) && !is_ending(rest)) point = first_point(ahead);
+        if (ascii_is_one_of(point, joiners) && !is_ending(rest)) point = first_point(ahead);
         if (text_kind(point) != kind) break;
         rest = ahead;
     }
@@ -193,7 +189,7 @@ static size_t login_len(struct slice text)
     for (size_t i = 0; i < text.len && i <= LOGIN_MAX; i++) {
         if (text_is_alnum(text.at[i]))
             len = i + 1;
-        else if (i == 0 || !joins((unsigned char)text.at[i], in_rooms))
+        else if (i == 0 || !ascii_is_one_of((unsigned char)text.at[i], in_rooms))
             break;
     }
     if (len <= 2 && slice_to_u64(slice_first(text, len), &number)) return 0;

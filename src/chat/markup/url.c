@@ -1,11 +1,7 @@
 #include "chat/markup/url.h"
 
+#include "base/ascii.h"
 #include "base/text.h"
-
-static bool is_one_of(char c, const char *signs)
-{
-    return c != '\0' && strchr(signs, c) != NULL;
-}
 
 static bool starts_caseless(struct slice text, struct slice prefix)
 {
@@ -36,9 +32,9 @@ static size_t longest(struct slice text, size_t host, char quote)
         if (kind == TEXT_BLANK || (kind == TEXT_SIGN && point >= 0x80)) break;
         if (kind == TEXT_DENSE && (at == root || (before < 0x80 && text_is_alnum((char)before))))
             break;
-        if (is_one_of(c, "\"<>\\^`|") || (c == '\'' && (quote == '\'' || root == 0))) break;
-        if (is_one_of(c, openers)) open[strchr(openers, c) - openers]++;
-        if (is_one_of(c, closers) && open[strchr(closers, c) - closers]-- == 0) break;
+        if (ascii_is_one_of(c, "\"<>\\^`|") || (c == '\'' && (quote == '\'' || root == 0))) break;
+        if (ascii_is_one_of(c, openers)) open[strchr(openers, c) - openers]++;
+        if (ascii_is_one_of(c, closers) && open[strchr(closers, c) - closers]-- == 0) break;
         if (c == '/' && root == 0) root = at + 1;
         before = point;
         rest = ahead;
@@ -66,7 +62,7 @@ static size_t without_end(struct slice address, size_t host, bool in_italics)
         bool is_struck = c == '~' && address.at[len - 2] == '~';
         if (c == '_' && in_italics && has_line_to_spare(slice_first(address, len)))
             in_italics = false;
-        else if (!is_one_of(c, ".,;:!?'*([{") && !is_struck)
+        else if (!ascii_is_one_of(c, ".,;:!?'*([{") && !is_struck)
             break;
         len -= is_struck ? 2 : 1;
     }
@@ -80,7 +76,7 @@ static bool has_user(struct slice after_scheme)
 {
     for (size_t i = 0; i < after_scheme.len; i++) {
         if (after_scheme.at[i] == '@') return true;
-        if (is_one_of(after_scheme.at[i], "/?#")) return false;
+        if (ascii_is_one_of(after_scheme.at[i], "/?#")) return false;
     }
     return false;
 }
@@ -125,7 +121,7 @@ static size_t domain_len(struct slice text)
 {
     size_t len = 0, dot = 0;
     while (len < text.len) {
-        bool joins = len > 0 && len + 1 < text.len && is_one_of(text.at[len], ".-");
+        bool joins = len > 0 && len + 1 < text.len && ascii_is_one_of(text.at[len], ".-");
         if (!text_is_alnum(text.at[len]) && !(joins && text_is_alnum(text.at[len + 1]))) break;
         if (text.at[len] == '.') dot = len;
         len++;
@@ -140,9 +136,9 @@ bool url_read_email(struct url *address, struct slice line, size_t from, size_t 
     static const char signs[] = "._%+-";
     size_t start = at;
     while (start > from &&
-           (text_is_alnum(line.at[start - 1]) || is_one_of(line.at[start - 1], signs)))
+           (text_is_alnum(line.at[start - 1]) || ascii_is_one_of(line.at[start - 1], signs)))
         start--;
-    while (start < at && is_one_of(line.at[start], signs))
+    while (start < at && ascii_is_one_of(line.at[start], signs))
         start++;
     size_t len = domain_len(slice_skip(line, at + 1));
     if (start == at || len == 0) return false;
