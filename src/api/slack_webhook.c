@@ -145,7 +145,7 @@ static bool take_room(struct webhook *webhook, const struct http_request *reques
 static void take_payload(struct webhook *webhook, const struct http_request *request,
                          const struct json *payload)
 {
-    struct slice channel = json_slice(json_get(payload, "channel"));
+    struct slice channel = json_text(payload, "channel");
     bool has_own_room = webhook->ctx->route == ROUTE_WEBHOOK;
     if (has_own_room && webhook->post.room.len == 0) {
         reject_as_chat(webhook, CHAT_ROOM_INVALID);

@@ -117,8 +117,7 @@ static void add_cluster(struct buf *out, const struct report *report,
     json_add_u64(out, "format_possible", cluster->format_possible);
     add_word_or_null(out, "format_waits_for", cluster->format_waits_for);
     add_word_or_null(out, "superseded_by", cluster->superseded_by);
-    json_add_key(out, "rivals");
-    buf_add_char(out, '[');
+    json_open_array(out, "rivals");
     for (size_t i = 0; i < cluster->rivals_count; i++)
         json_add_text(out, NULL, slice_from(cluster->rivals[i]));
     buf_add_char(out, ']');
@@ -137,8 +136,7 @@ static void add_private(struct buf *out, const char *key, const struct status_vi
 /* For `livetea backup` on this machine, which may see the node's disks under other paths. */
 static void add_reserves(struct buf *out)
 {
-    json_add_key(out, "reserves");
-    buf_add_char(out, '[');
+    json_open_array(out, "reserves");
     for (size_t i = 0; reserve_at(i) != NULL; i++) {
         json_open(out, NULL);
         json_add_u64(out, "disk", reserve_at(i)->disk);
@@ -252,8 +250,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
 static void add_names(struct buf *out, const char *key, const struct cluster_status *cluster,
                       uint32_t set)
 {
-    json_add_key(out, key);
-    buf_add_char(out, '[');
+    json_open_array(out, key);
     for (size_t i = 0; i < cluster->members_count; i++)
         if ((set >> i & 1) != 0) json_add_text(out, NULL, slice_from(cluster->members[i].name));
     buf_add_char(out, ']');
@@ -262,8 +259,7 @@ static void add_names(struct buf *out, const char *key, const struct cluster_sta
 static void add_members(struct buf *out, const struct cluster_status *cluster,
                         const struct status_view *view)
 {
-    json_add_key(out, "members");
-    buf_add_char(out, '[');
+    json_open_array(out, "members");
     for (size_t i = 0; i < cluster->members_count; i++) {
         add_member(out, cluster, &cluster->members[i], view);
         add_names(out, "unreached_by", cluster, cluster->members[i].unheard);
@@ -342,8 +338,7 @@ static void add_happened(struct buf *out, const struct report *report)
                                         [CLUSTER_DISK_FULL] = "disk_full",
                                         [CLUSTER_DISK_FREE] = "disk_free",
                                         [CLUSTER_OTHER_HISTORY] = "other_history"};
-    json_add_key(out, "events");
-    buf_add_char(out, '[');
+    json_open_array(out, "events");
     for (size_t i = report->happened_count; i > 0; i--) { /* oldest first */
         const struct cluster_event *event = &report->happened[i - 1];
         json_open(out, NULL);
@@ -364,8 +359,7 @@ static void add_happened(struct buf *out, const struct report *report)
 static void add_webhooks(struct buf *out, const struct report *report,
                          const struct status_view *view)
 {
-    json_add_key(out, "hooks");
-    buf_add_char(out, '[');
+    json_open_array(out, "hooks");
     for (size_t i = 0; i < report->webhooks_count && view->is_trusted; i++) {
         const struct webhook_status *webhook = &report->webhooks[i];
         uint64_t number = webhook->next > 0 ? webhook->next - 1 : 0;
@@ -384,8 +378,7 @@ static void add_webhooks(struct buf *out, const struct report *report,
 static void add_rejected_webhooks(struct buf *out, const struct web_counters *web,
                                   const struct status_view *view)
 {
-    json_add_key(out, "refused_webhooks");
-    buf_add_char(out, '[');
+    json_open_array(out, "refused_webhooks");
     for (size_t i = 0; i < web->rejections_used && view->is_trusted; i++) {
         const struct bot_rejections *rejections = &web->rejections[i];
         json_open(out, NULL);
@@ -401,8 +394,7 @@ static void add_rejected_webhooks(struct buf *out, const struct web_counters *we
 static void add_pushes(struct buf *out, const struct push_status *push,
                        const struct status_view *view)
 {
-    json_add_key(out, "push_services");
-    buf_add_char(out, '[');
+    json_open_array(out, "push_services");
     for (size_t i = 0; i < push->count && view->is_trusted; i++) {
         const struct push_figures *service = &push->services[i];
         json_open(out, NULL);

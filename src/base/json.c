@@ -100,6 +100,12 @@ void json_open(struct buf *buf, const char *key)
     buf_add_char(buf, '{');
 }
 
+void json_open_array(struct buf *buf, const char *key)
+{
+    json_add_key(buf, key);
+    buf_add_char(buf, '[');
+}
+
 void json_add_u64(struct buf *buf, const char *key, uint64_t value)
 {
     json_add_key(buf, key);
@@ -343,8 +349,7 @@ int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errm
     repair_encoding(&utf8, text);
     for (struct slice rest = buf_slice(&utf8); rest.len > 0;)
         rest = slice_skip(rest, repair_token(&repaired, rest));
-    err = parse(out, buf_slice(&repaired), 0, errmsg);
-    return err;
+    return parse(out, buf_slice(&repaired), 0, errmsg);
 }
 
 void json_free(struct json *json)

@@ -18,6 +18,8 @@ size_t json_escape_len(struct slice text);
 void json_add_key(struct buf *buf, const char *key);
 /* Adds the key and '{'. The caller adds the members and '}'. */
 void json_open(struct buf *buf, const char *key);
+/* Adds the key and '['. The caller adds the elements and ']'. */
+void json_open_array(struct buf *buf, const char *key);
 void json_add_u64(struct buf *buf, const char *key, uint64_t value);
 void json_add_i64(struct buf *buf, const char *key, int64_t value);
 void json_add_bool(struct buf *buf, const char *key, bool value);
@@ -69,3 +71,15 @@ bool json_to_bool(const struct json *json, bool fallback);
 double json_to_double(const struct json *json, double fallback);
 /* Appends a parsed value without blanks, its members in the order in which they came. */
 void json_add_tree(struct buf *out, const struct json *json);
+
+/* The text of an object's member. Empty unless the member is a string. */
+static inline struct slice json_text(const struct json *object, const char *key)
+{
+    return json_slice(json_get(object, key));
+}
+
+/* Is the object's member true? */
+static inline bool json_flag(const struct json *object, const char *key)
+{
+    return json_to_bool(json_get(object, key), false);
+}

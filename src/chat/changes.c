@@ -345,8 +345,7 @@ void changes_add_json(struct buf *out, const struct changes *changes)
     }
     if (changes->is_edited) json_add_time(out, "edited_at", changes->edited_at_ms);
     if (changes->reactions_count == 0) return;
-    json_add_key(out, "reactions");
-    buf_add_char(out, '[');
+    json_open_array(out, "reactions");
     for (size_t i = 0; i < changes->reactions_count; i++) {
         json_open(out, NULL);
         json_add_text(out, "emoji", changes->reactions[i].emoji);

@@ -73,8 +73,7 @@ static void add_mentions(struct buf *out, struct slice list, const struct accoun
         if (first == count && named[count] != NULL) count++;
     }
     if (count == 0) return;
-    json_add_key(out, "mentions");
-    buf_add_char(out, '[');
+    json_open_array(out, "mentions");
     for (size_t i = 0; i < count; i++) {
         json_open(out, NULL);
         json_add_hex(out, "id", &named[i]->id, sizeof named[i]->id);
@@ -167,7 +166,7 @@ static bool take_hash(const struct json *json, struct event *event)
 
 static bool take_thread(const struct json *json, struct event *event)
 {
-    event->is_broadcast = json_to_bool(json_get(json, "in_room"), false);
+    event->is_broadcast = json_flag(json, "in_room");
     if (json_get(json, "thread") != NULL && !take_number(json, "thread", &event->thread))
         return false;
     return (event->thread == 0 || event->thread < event->number) &&
@@ -202,7 +201,7 @@ const char *event_json_read(struct event *event, bool *has_more, const struct js
 {
     struct slice text;
     *event = (struct event){.number = 0};
-    *has_more = json_to_bool(json_get(json, "more"), false);
+    *has_more = json_flag(json, "more");
     if (!take_kind(json, &event->kind)) return "type";
     if (!take_number(json, "number", &event->number)) return "number";
     if (!take_number(json, "index", &event->index)) return "index";

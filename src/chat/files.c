@@ -222,8 +222,7 @@ void file_list_add_json(struct buf *out, struct slice list, struct slice path, b
 {
     struct file_info file;
     if (list.len == 0) return;
-    json_add_key(out, "files");
-    buf_add_char(out, '[');
+    json_open_array(out, "files");
     for (size_t place = 0; file_list_next(&list, &file); place++) {
         if (file.is_preview)
             json_add_key(out, "preview");
@@ -246,14 +245,14 @@ static bool read_number(uint64_t *value, const struct json *json, const char *ke
 
 static bool read_file(struct buf *list, const struct json *json, bool is_preview)
 {
-    struct file_info file = {.is_preview = is_preview, .name = json_slice(json_get(json, "name"))};
-    struct slice type = json_slice(json_get(json, "type"));
+    struct file_info file = {.is_preview = is_preview, .name = json_text(json, "name")};
+    struct slice type = json_text(json, "type");
     uint64_t width, height;
     while (file.type < FILE_TYPES && !slice_is(type, file_media_types[file.type]))
         file.type++;
     if (file.type == FILE_TYPES || file.name.len > FILE_NAME_MAX ||
-        !slice_to_bytes(json_slice(json_get(json, "id")), &file.id, sizeof file.id) ||
-        !slice_to_bytes(json_slice(json_get(json, "digest")), &file.digest, sizeof file.digest) ||
+        !slice_to_bytes(json_text(json, "id"), &file.id, sizeof file.id) ||
+        !slice_to_bytes(json_text(json, "digest"), &file.digest, sizeof file.digest) ||
         !read_number(&file.size, json, "size", FILE_SIZE_MAX) ||
         !read_number(&width, json, "width", UINT32_MAX) ||
         !read_number(&height, json, "height", UINT32_MAX))

@@ -134,7 +134,7 @@ int admin_call(struct admin *admin, const struct admin_call *call, struct client
 static bool is_one_of(const struct client_response *response, const char *errors)
 {
     return response->status >= 400 &&
-           slice_has_word(slice_from(errors), json_slice(json_get(response->json, "error")));
+           slice_has_word(slice_from(errors), json_text(response->json, "error"));
 }
 
 /* Is it a rejection that soon passes, so that the caller can try again? */

@@ -24,20 +24,14 @@ static const struct table_column columns[] = {
 
 /* ---- the list ---- */
 
-/* An import has brought the bot without its token. */
-static bool needs_token(const struct json *bot)
-{
-    return json_to_bool(json_get(bot, "needs_token"), false);
-}
-
 static void print_table(struct buf *out, const struct json *list)
 {
     const struct json *bots = json_get(list, "programs");
     table_print(out, columns, list, "programs");
     for (size_t i = 0; i < json_count(bots); i++) {
-        if (!needs_token(json_at(bots, i))) continue;
+        if (!json_flag(json_at(bots, i), "needs_token")) continue;
         buf_add(out, slice_of("Has no token yet: livetea bots add "));
-        text_add_plain(out, json_slice(json_get(json_at(bots, i), "name")));
+        text_add_plain(out, json_text(json_at(bots, i), "name"));
         buf_add_char(out, '\n');
     }
 }
@@ -47,9 +41,9 @@ static void print_json(struct buf *out, const struct json *bots)
     buf_add(out, slice_of("{\"programs\":["));
     for (size_t i = 0; i < json_count(bots); i++) {
         json_open(out, NULL);
-        json_add_text(out, "name", json_slice(json_get(json_at(bots, i), "name")));
-        json_add_text(out, "created_at", json_slice(json_get(json_at(bots, i), "created_at")));
-        if (needs_token(json_at(bots, i))) json_add_bool(out, "needs_token", true);
+        json_add_text(out, "name", json_text(json_at(bots, i), "name"));
+        json_add_text(out, "created_at", json_text(json_at(bots, i), "created_at"));
+        if (json_flag(json_at(bots, i), "needs_token")) json_add_bool(out, "needs_token", true);
         buf_add_char(out, '}');
     }
     buf_add(out, slice_of("]}\n"));
@@ -107,7 +101,7 @@ static int add(const struct args *args)
     int code = change(args, call, &result);
     if (code != 0) return code;
     LOCAL_BUF(token, 256);
-    text_add_plain(&token, json_slice(json_get(result.json, "token")));
+    text_add_plain(&token, json_text(result.json, "token"));
     if (token.len == 0) return cli_report(cli, "bots", CLI_REJECTED, "the answer has no token");
     fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
     fprintf(cli->err, "This token is not shown again. Keep it where only %s can read it.\n",

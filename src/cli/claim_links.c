@@ -49,7 +49,7 @@ static bool is_conflict(const struct client_response *response)
 static int invite(struct claiming *claiming, const struct json *person)
 {
     const struct cli *cli = claiming->admin->cli;
-    struct slice login = json_slice(json_get(person, "login"));
+    struct slice login = json_text(person, "login");
     LOCAL_BUF(text, TEXT_MAX);
     struct errmsg if_unknown;
     LOCAL_RESPONSE(link);
@@ -71,10 +71,10 @@ static int invite(struct claiming *claiming, const struct json *person)
     int code = admin_call(claiming->admin, &call, &link);
     claiming->kept += client_response_is(&link, "has_link");
     if (code != CLI_DONE || json_get(link.json, "error") != NULL) return code;
-    add_cell(&text, json_slice(json_get(person, "name")));
+    add_cell(&text, json_text(person, "name"));
     buf_add_char(&text, '\t');
-    text_add_plain(&text, json_slice(json_get(link.json, "url")));
-    add_owner(&text, claiming, json_slice(json_get(person, "id")));
+    text_add_plain(&text, json_text(link.json, "url"));
+    add_owner(&text, claiming, json_text(person, "id"));
     fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
     claiming->made++;
     return fflush(cli->out) == 0 ? CLI_DONE : CLI_REJECTED;
@@ -85,9 +85,9 @@ static int invite_page(struct claiming *claiming, const struct json *people)
     int code = CLI_DONE;
     for (size_t i = 0; code == CLI_DONE && i < json_count(people); i++) {
         const struct json *person = json_at(people, i);
-        if (!json_to_bool(json_get(person, "active"), false)) continue;
-        claiming->has_admin |= slice_is(json_slice(json_get(person, "role")), "admin");
-        if (json_to_bool(json_get(person, "unclaimed"), false)) code = invite(claiming, person);
+        if (!json_flag(person, "active")) continue;
+        claiming->has_admin |= slice_is(json_text(person, "role"), "admin");
+        if (json_flag(person, "unclaimed")) code = invite(claiming, person);
     }
     return code;
 }
@@ -105,7 +105,7 @@ static int invite_all(struct claiming *claiming)
             .method = "GET", .path = buf_slice(&path), .kept = &claiming->connection};
         code = admin_call(claiming->admin, &call, &page);
         if (code == CLI_DONE) code = invite_page(claiming, json_get(page.json, "accounts"));
-        after = json_slice(json_get(page.json, "next"));
+        after = json_text(page.json, "next");
     } while (code == CLI_DONE && after.len > 0);
     return code;
 }

@@ -64,7 +64,7 @@ void cli_tell_response(const struct cli *cli, const char *command,
                        const struct client_response *response)
 {
     LOCAL_BUF(plain, 4096);
-    text_add_plain(&plain, slice_first(json_slice(json_get(response->json, "message")), 1000));
+    text_add_plain(&plain, slice_first(json_text(response->json, "message"), 1000));
     if (plain.len > 0) {
         fprintf(cli->err, "livetea %s: %.*s", command, (int)plain.len, plain.at);
     } else if (response->location[0] != '\0') {

@@ -35,7 +35,7 @@ static void print_response(const struct cli *cli, const struct json *body)
 {
     uint64_t purges = cli_number(body, "purges");
     LOCAL_BUF(text, TEXT_MAX);
-    text_add_plain(&text, json_slice(json_get(body, "summary")));
+    text_add_plain(&text, json_text(body, "summary"));
     fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
     if (purges > 0)
         fprintf(cli->out, "Senders whose messages are still being deleted: %d\n", (int)purges);

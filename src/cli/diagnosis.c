@@ -32,11 +32,11 @@ static void add_missing_majority(struct buf *out, const struct json *members)
     LOCAL_BUF(names, CAUSE_MAX);
     for (size_t i = 0; i < json_count(members); i++) {
         const struct json *member = json_at(members, i);
-        if (!slice_is(json_slice(json_get(member, "role")), "voter")) continue;
+        if (!slice_is(json_text(member, "role"), "voter")) continue;
         voters++;
-        if (!slice_is(json_slice(json_get(member, "state")), "away")) continue;
+        if (!slice_is(json_text(member, "state"), "away")) continue;
         if (away++ > 0) buf_add(&names, slice_of(", "));
-        text_add_plain(&names, json_slice(json_get(member, "name")));
+        text_add_plain(&names, json_text(member, "name"));
     }
     if (away > 0 && (voters - away) * 2 <= voters) {
         buf_printf(out,
@@ -51,11 +51,11 @@ static void add_missing_majority(struct buf *out, const struct json *members)
 /* A leader with a full disk hands over if it can. If it still leads, no other node can. */
 static void add_full_disk(struct buf *out, const struct json *node)
 {
-    bool is_leader = slice_is(json_slice(json_get(node, "role")), "leader");
-    if (!is_leader || !json_to_bool(json_get(node, "disk_full"), false)) return;
-    bool is_map = json_to_bool(json_get(node, "map_full"), false);
+    bool is_leader = slice_is(json_text(node, "role"), "leader");
+    if (!is_leader || !json_flag(node, "disk_full")) return;
+    bool is_map = json_flag(node, "map_full");
     buf_add(out, slice_from(is_map ? "The history of " : "The disk of "));
-    text_add_plain(out, json_slice(json_get(node, "name")));
+    text_add_plain(out, json_text(node, "name"));
     buf_add(out, slice_from(
                      is_map ? " has reached store.map_size. Raise it and restart the node."
                             : " is full. Free some space there, and the node resumes by itself."));
@@ -65,15 +65,15 @@ static void add_full_disk(struct buf *out, const struct json *node)
  * directory keeps a node from voting. */
 static void add_summary(struct buf *out, const struct json *cluster)
 {
-    if (slice_is(json_slice(json_get(cluster, "health")), "no_majority"))
-        text_add_plain(out, json_slice(json_get(cluster, "sentence")));
+    if (slice_is(json_text(cluster, "health"), "no_majority"))
+        text_add_plain(out, json_text(cluster, "sentence"));
 }
 
 /* Is a node in another cluster? Then neither restarting nodes nor 'livetea recover' would help. */
 static bool is_split(const struct json *members)
 {
     for (size_t i = 0; i < json_count(members); i++)
-        if (json_to_bool(json_get(json_at(members, i), "other_cluster"), false)) return true;
+        if (json_flag(json_at(members, i), "other_cluster")) return true;
     return false;
 }
 

@@ -18,10 +18,10 @@ static void add_size(struct buf *out, uint64_t bytes)
 void file_words_add_all(struct buf *out, const struct json *message)
 {
     const struct json *files = json_get(message, "files");
-    bool has_text = json_slice(json_get(message, "text")).len > 0;
+    bool has_text = json_text(message, "text").len > 0;
     for (size_t i = 0; i < json_count(files); i++) {
         buf_printf(out, "%s[file] ", has_text || i > 0 ? "\n    " : " ");
-        text_add_plain(out, json_slice(json_get(json_at(files, i), "name")));
+        text_add_plain(out, json_text(json_at(files, i), "name"));
         buf_add(out, slice_of(" ("));
         add_size(out, cli_number(json_at(files, i), "size"));
         buf_add_char(out, ')');

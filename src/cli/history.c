@@ -59,7 +59,7 @@ static void pass_over_response(struct search *search, const char *url,
                                const struct client_response *response)
 {
     struct errmsg status;
-    struct slice why = slice_first(json_slice(json_get(response->json, "message")), 1000);
+    struct slice why = slice_first(json_text(response->json, "message"), 1000);
     search->is_busy |= is_busy(response);
     search->has_history |=
         client_response_is(response, "no_leader") || client_response_is(response, "catching_up");

@@ -39,7 +39,7 @@ static void begin(struct admin *admin, const struct args *args, uint64_t usual_m
 
 static void add_state(struct buf *out, struct table_item member)
 {
-    struct slice state = json_slice(json_get(member.row, "state"));
+    struct slice state = json_text(member.row, "state");
     if (slice_is(state, "away"))
         table_add_away(out, member.row);
     else
@@ -66,13 +66,13 @@ static void add_number(struct buf *out, const struct json *member, const char *k
 static void add_object(struct buf *out, const struct json *member)
 {
     json_open(out, NULL);
-    json_add_text(out, "name", json_slice(json_get(member, "name")));
-    json_add_text(out, "role", json_slice(json_get(member, "role")));
-    json_add_text(out, "state", json_slice(json_get(member, "state")));
+    json_add_text(out, "name", json_text(member, "name"));
+    json_add_text(out, "role", json_text(member, "role"));
+    json_add_text(out, "state", json_text(member, "state"));
     add_number(out, member, "number");
     add_number(out, member, "behind");
     if (json_is_string(json_get(member, "address")))
-        json_add_text(out, "address", json_slice(json_get(member, "address")));
+        json_add_text(out, "address", json_text(member, "address"));
     else
         json_add_null(out, "address");
     buf_add_char(out, '}');
@@ -136,9 +136,9 @@ static int64_t lacks(const struct json *status, struct slice name)
     const struct json *members = json_get(status, "members");
     for (size_t i = 0; i < json_count(members); i++) {
         const struct json *member = json_at(members, i);
-        struct slice state = json_slice(json_get(member, "state"));
+        struct slice state = json_text(member, "state");
         int64_t behind;
-        if (!slice_equal(json_slice(json_get(member, "name")), name)) continue;
+        if (!slice_equal(json_text(member, "name"), name)) continue;
         if (slice_is(state, "away") || slice_is(state, "catching_up")) return -1;
         return json_to_i64(json_get(member, "behind"), &behind) ? behind : -1;
     }
@@ -206,9 +206,9 @@ static int add(struct admin *admin, struct slice name, struct slice address)
 
 static void print_token(const struct cli *cli, const struct json *body)
 {
-    struct slice token = json_slice(json_get(body, "token"));
-    struct slice until = json_slice(json_get(body, "expires_at"));
-    struct slice address = json_slice(json_get(body, "address"));
+    struct slice token = json_text(body, "token");
+    struct slice until = json_text(body, "expires_at");
+    struct slice address = json_text(body, "address");
     fprintf(cli->err,
             "This token lets one machine join, until %.*s. It must reach %.*s. There, run:\n"
             "    livetea setup --join TOKEN\n",

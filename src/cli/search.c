@@ -55,12 +55,12 @@ static void add_word(struct buf *words, struct slice word)
 /* "2026-12-23T08:47:03.000Z lobby/48214 Kari: hello". Later lines of a text are indented. */
 static void add_text(struct buf *out, const struct json *message)
 {
-    struct slice text = json_slice(json_get(message, "text"));
-    text_add_plain(out, json_slice(json_get(message, "at")));
+    struct slice text = json_text(message, "text");
+    text_add_plain(out, json_text(message, "at"));
     buf_add_char(out, ' ');
-    text_add_plain(out, json_slice(json_get(message, "room")));
+    text_add_plain(out, json_text(message, "room"));
     buf_printf(out, "/%" PRIu64 " ", cli_number(message, "number"));
-    text_add_plain(out, json_slice(json_get(message, "sender")));
+    text_add_plain(out, json_text(message, "sender"));
     buf_add_char(out, ':');
     for (const char *before = " "; text.len > 0; before = "\n    ") {
         buf_add(out, slice_from(before));

@@ -51,7 +51,7 @@ struct reading {
 
 static void copy_text(struct buf *out, const struct json *message, const char *key)
 {
-    json_add_text(out, key, json_slice(json_get(message, key)));
+    json_add_text(out, key, json_text(message, key));
 }
 
 static void copy_number(struct buf *out, const struct json *message, const char *key)
@@ -62,8 +62,7 @@ static void copy_number(struct buf *out, const struct json *message, const char 
 static void copy_reactions(struct buf *out, const struct json *reactions)
 {
     if (json_count(reactions) == 0) return;
-    json_add_key(out, "reactions");
-    buf_add_char(out, '[');
+    json_open_array(out, "reactions");
     for (size_t i = 0; i < json_count(reactions); i++) {
         json_open(out, NULL);
         copy_text(out, json_at(reactions, i), "emoji");
@@ -71,11 +70,6 @@ static void copy_reactions(struct buf *out, const struct json *reactions)
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
-}
-
-static bool has_flag(const struct json *message, const char *key)
-{
-    return json_to_bool(json_get(message, key), false);
 }
 
 static void add_json(struct buf *out, const struct json *message)
@@ -94,11 +88,11 @@ static void add_json(struct buf *out, const struct json *message)
     if (json_get(message, "about") != NULL) copy_number(out, message, "about");
     if (json_get(message, "reply_to") != NULL) copy_number(out, message, "reply_to");
     if (json_get(message, "thread") != NULL) copy_number(out, message, "thread");
-    if (has_flag(message, "in_room")) json_add_bool(out, "in_room", true);
+    if (json_flag(message, "in_room")) json_add_bool(out, "in_room", true);
     if (json_get(message, "replies") != NULL) copy_number(out, message, "replies");
-    if (has_flag(message, "pinned")) json_add_bool(out, "pinned", true);
+    if (json_flag(message, "pinned")) json_add_bool(out, "pinned", true);
     if (json_get(message, "edited_at") != NULL) copy_text(out, message, "edited_at");
-    if (has_flag(message, "removed")) json_add_bool(out, "removed", true);
+    if (json_flag(message, "removed")) json_add_bool(out, "removed", true);
     copy_reactions(out, json_get(message, "reactions"));
     if (json_get(message, "files") != NULL) {
         json_add_key(out, "files");
@@ -110,8 +104,8 @@ static void add_json(struct buf *out, const struct json *message)
 /* " (edited)", " (removed)" or "" */
 static const char *mark_of(const struct json *message)
 {
-    if (has_flag(message, "removed")) return " (removed)";
-    bool is_edit = slice_is(json_slice(json_get(message, "type")), "message_edited");
+    if (json_flag(message, "removed")) return " (removed)";
+    bool is_edit = slice_is(json_text(message, "type"), "message_edited");
     return is_edit || json_get(message, "edited_at") != NULL ? " (edited)" : "";
 }
 
@@ -122,7 +116,7 @@ static void add_marks(struct buf *out, const struct json *message, const struct 
     buf_add(out, slice_from(mark_of(message)));
     if (thread != 0 && reading->thread == 0) buf_printf(out, " (in thread %llu)", thread);
     if (replies != 0) buf_printf(out, " (%llu %s)", replies, replies == 1 ? "reply" : "replies");
-    if (has_flag(message, "pinned") && !reading->is_pinned) buf_add(out, slice_of(" (pinned)"));
+    if (json_flag(message, "pinned") && !reading->is_pinned) buf_add(out, slice_of(" (pinned)"));
 }
 
 /* "TIME SENDER: TEXT". Indents all lines but the first, so that a text cannot pass for another
@@ -130,17 +124,17 @@ static void add_marks(struct buf *out, const struct json *message, const struct 
  * "(edited)". --changes also puts the message's number before the sender. */
 static void add_text(struct buf *out, const struct json *message, const struct reading *reading)
 {
-    struct slice text = json_slice(json_get(message, "text"));
+    struct slice text = json_text(message, "text");
     uint64_t about = cli_number(message, "about");
-    bool is_removal = slice_is(json_slice(json_get(message, "type")), "message_removed");
-    text_add_plain(out, json_slice(json_get(message, "at")));
+    bool is_removal = slice_is(json_text(message, "type"), "message_removed");
+    text_add_plain(out, json_text(message, "at"));
     if (reading->changes)
         buf_printf(out, " %llu",
                    (unsigned long long)(about != 0 ? about : cli_number(message, "number")));
     buf_add(out, slice_from(is_removal ? " removed by " : " "));
-    text_add_plain(out, json_slice(json_get(message, "sender")));
+    text_add_plain(out, json_text(message, "sender"));
     if (reading->has_marks) add_marks(out, message, reading);
-    bool has_text = !is_removal && !(reading->has_marks && has_flag(message, "removed"));
+    bool has_text = !is_removal && !(reading->has_marks && json_flag(message, "removed"));
     if (has_text) buf_add_char(out, ':');
     for (const char *before = " "; has_text && text.len > 0; before = "\n    ") {
         buf_add(out, slice_from(before));

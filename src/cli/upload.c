@@ -121,7 +121,7 @@ static int ask(struct transfer *transfer, struct client_request *request)
 static int take_text(const struct transfer *transfer, const char *key, struct buf *out)
 {
     buf_reset(out);
-    buf_add(out, json_slice(json_get(transfer->response->json, key)));
+    buf_add(out, json_text(transfer->response->json, key));
     if (out->len > 0 && !out->overflowed) return 0;
     return give_up(transfer, CLI_UNREACHABLE, "the answer is not one of a Live Tea node");
 }
@@ -210,8 +210,7 @@ int uploads_send(struct uploads *uploads, struct write_request *write)
         transfer.file = &uploads->files[i];
         code = get_ticket(&transfer);
     }
-    json_add_key(&write->body, "files");
-    buf_add_char(&write->body, '[');
+    json_open_array(&write->body, "files");
     for (size_t i = 0; code == 0 && i < uploads->count; i++) {
         transfer.file = &uploads->files[i];
         code = put_file(&transfer);

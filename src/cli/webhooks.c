@@ -14,7 +14,7 @@ static const struct option_spec webhooks_options[] = {ADMIN_OPTION_ROWS};
 
 static const char *state_of(const struct json *webhook)
 {
-    if (json_to_bool(json_get(webhook, "stuck"), false)) return "stuck";
+    if (json_flag(webhook, "stuck")) return "stuck";
     if (json_is_string(json_get(webhook, "problem"))) return "retrying";
     return json_is_null(json_get(webhook, "number")) ? "starting" : "ok";
 }
@@ -32,28 +32,28 @@ static const struct table_column columns[] = {{"NAME", "name", .width_min = 8},
 
 static void add_problem(struct buf *out, const struct json *webhook)
 {
-    struct slice problem = json_slice(json_get(webhook, "problem"));
+    struct slice problem = json_text(webhook, "problem");
     int64_t number;
     if (strcmp(state_of(webhook), "ok") == 0 || !json_to_i64(json_get(webhook, "number"), &number))
         return;
     buf_add_char(out, '\n');
-    text_add_plain(out, json_slice(json_get(webhook, "name")));
+    text_add_plain(out, json_text(webhook, "name"));
     buf_printf(out, " does not get event %" PRId64 ": ", number + 1);
     text_add_plain(out, problem.len > 0 ? problem : slice_of("ask the leader for the cause"));
     buf_add(out, slice_of("\nTo give up on that event: livetea webhooks skip "));
-    text_add_plain(out, json_slice(json_get(webhook, "name")));
+    text_add_plain(out, json_text(webhook, "name"));
     buf_printf(out, " %" PRId64 "\n", number + 1);
 }
 
 static void add_rejections(struct buf *out, const struct json *rejections)
 {
     buf_add(out, slice_of("\nIncoming webhooks of "));
-    text_add_plain(out, json_slice(json_get(rejections, "bot")));
+    text_add_plain(out, json_text(rejections, "bot"));
     buf_printf(out, ": this node has refused %" PRIu64 ", the last one at ",
                cli_number(rejections, "count"));
-    text_add_plain(out, json_slice(json_get(rejections, "last_at")));
+    text_add_plain(out, json_text(rejections, "last_at"));
     buf_add(out, slice_of(" with "));
-    text_add_plain(out, json_slice(json_get(rejections, "last_error")));
+    text_add_plain(out, json_text(rejections, "last_error"));
     buf_add_char(out, '\n');
 }
 

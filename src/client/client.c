@@ -64,8 +64,7 @@ void client_response_replace(struct client_response *response, struct client_res
 
 bool client_response_is(const struct client_response *response, const char *error_code)
 {
-    return response->status >= 400 &&
-           slice_is(json_slice(json_get(response->json, "error")), error_code);
+    return response->status >= 400 && slice_is(json_text(response->json, "error"), error_code);
 }
 
 bool client_is_rejected_by_proxy(const struct client_response *response)

@@ -65,9 +65,9 @@ struct fetch {
 /* Is it a link to another service, or a document that only Slack can show? */
 static bool is_no_upload(const struct json *file)
 {
-    struct slice mode = json_slice(json_get(file, "mode"));
-    return json_to_bool(json_get(file, "is_external"), false) || slice_is(mode, "external") ||
-           slice_is(mode, "quip") || slice_is(mode, "canvas") || slice_is(mode, "list");
+    struct slice mode = json_text(file, "mode");
+    return json_flag(file, "is_external") || slice_is(mode, "external") || slice_is(mode, "quip") ||
+           slice_is(mode, "canvas") || slice_is(mode, "list");
 }
 
 static char *plain_copy(struct slice text)
@@ -79,13 +79,13 @@ static char *plain_copy(struct slice text)
 
 static void want(struct fetch *fetch, const struct json *file)
 {
-    struct slice id = json_slice(json_get(file, "id"));
-    struct slice url = json_slice(json_get(file, "url_private_download"));
+    struct slice id = json_text(file, "id");
+    struct slice url = json_text(file, "url_private_download");
     struct wanted wanted = {.outcome = OUTCOMES};
-    struct slice name = json_slice(json_get(file, "name"));
-    if (name.len == 0) name = json_slice(json_get(file, "title"));
+    struct slice name = json_text(file, "name");
+    if (name.len == 0) name = json_text(file, "title");
     if (id.len == 0 && name.len == 0) return;
-    if (url.len == 0) url = json_slice(json_get(file, "url_private"));
+    if (url.len == 0) url = json_text(file, "url_private");
     if (!json_to_i64(json_get(file, "size"), &wanted.size) || wanted.size < 0) wanted.size = -1;
     wanted.id = plain_copy(id.len > 0 ? id : name);
     wanted.name = plain_copy(name);

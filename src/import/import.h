@@ -93,16 +93,6 @@ struct import {
     struct buf warnings;     /* about people.tsv; they are printed after the report */
 };
 
-static inline struct slice json_text(const struct json *object, const char *key)
-{
-    return json_slice(json_get(object, key));
-}
-
-static inline bool json_flag(const struct json *object, const char *key)
-{
-    return json_to_bool(json_get(object, key), false);
-}
-
 /* ---- people.c, people_file.c ---- */
 
 /* The file that people_read reads, or NULL if the export has none. */

@@ -140,7 +140,7 @@ static bool is_proven(struct channel *channel, struct slice token)
 static bool identify(struct channel *channel, const struct request *request)
 {
     const struct live_app *app = channel->host->app;
-    struct slice token = json_slice(json_get(request->payload, "session"));
+    struct slice token = json_text(request->payload, "session");
     if (app->identify == NULL || is_proven(channel, token)) return true;
     if (!app->identify(channel, token)) return false;
     channel->token = mem_string(token.at, token.len);
@@ -251,7 +251,7 @@ static struct zone read_zone(const struct live_host *host, const struct json *pa
     int64_t minutes = read_number(params, "tz"), now_ms = host->wall_ms(host->owner);
     if (minutes >= OFFSET_MIN && minutes <= OFFSET_MAX && minutes % OFFSET_STEP == 0)
         offset.offset_minutes = (int16_t)minutes;
-    bool is_known = zones_find(host->zones, json_slice(json_get(params, "zone")), &named) &&
+    bool is_known = zones_find(host->zones, json_text(params, "zone"), &named) &&
                     zone_wall_ms(named, now_ms) == zone_wall_ms(offset, now_ms);
     return is_known ? named : offset;
 }
@@ -285,7 +285,7 @@ static void on_join(struct channel *channel, const struct request *request)
     }
     const struct json *params = json_get(request->payload, "params");
     const struct live_host *host = channel->host;
-    channel->wants_gzip = json_to_bool(json_get(params, "gzip"), false);
+    channel->wants_gzip = json_flag(params, "gzip");
     struct live *live = live_new(channel, &target);
     live->is_rejoin = read_number(params, "_mounts") > 0;
     live->is_redirect = is_redirect && !live->is_rejoin;
@@ -307,7 +307,7 @@ static struct live_event event_of(struct channel *channel, const struct request 
 static void on_event(struct channel *channel, const struct request *request)
 {
     const struct json *value = json_get(request->payload, "value");
-    struct slice name = json_slice(json_get(request->payload, "event"));
+    struct slice name = json_text(request->payload, "event");
     struct live_event event = event_of(channel, request);
     struct params params;
     /* Clients number their events. One without a number could not count as waiting. */

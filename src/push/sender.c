@@ -137,7 +137,7 @@ static void add_reason(struct buf *out, struct slice text)
 {
     struct json *json = NULL;
     if (json_parse(&json, text, NULL) == 0)
-        text = json_slice(json_get(json, json_get(json, "reason") != NULL ? "reason" : "message"));
+        text = json_text(json, json_get(json, "reason") != NULL ? "reason" : "message");
     if (slice_find(text, '<') < text.len) text.len = 0; /* a proxy's error page */
     for (size_t from = 0, to = 0; from < text.len; to++) {
         if (to < text.len && (unsigned char)text.at[to] > ' ') continue;

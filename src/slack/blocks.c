@@ -8,7 +8,7 @@ enum { DEPTH_MAX = 8 };
 
 static bool has_type(const struct json *json, const char *type)
 {
-    return slice_is(slack_member(json, "type"), type);
+    return slice_is(json_text(json, "type"), type);
 }
 
 static void add_block(struct slack_text *text, const struct json *block, unsigned depth);
@@ -54,7 +54,7 @@ static void add_any(struct slack_text *text, const struct json *block, unsigned 
             slack_mrkdwn_add(text, slack_text_value(text, block, texts[i]), SLACK_MRKDWN);
     }
     for (size_t i = 0; i < sizeof addresses / sizeof *addresses; i++) {
-        struct slice address = slack_member(block, addresses[i]);
+        struct slice address = json_text(block, addresses[i]);
         if (address.len > 0) slack_text_add_blank(text);
         buf_add(text->out, address);
     }
@@ -89,7 +89,7 @@ static void add_block(struct slack_text *text, const struct json *block, unsigne
     if (depth == DEPTH_MAX) return;
     if (json_is_string(block)) slack_mrkdwn_add(text, json_slice(block), SLACK_MRKDWN);
     if (json_count(block) == 0) return;
-    struct slice type = slack_member(block, "type");
+    struct slice type = json_text(block, "type");
     unsigned syntax = syntax_of(block, type);
     size_t start = text->out->len;
     if (syntax != 0) {

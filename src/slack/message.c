@@ -49,11 +49,11 @@ static void add_pairs(struct slack_text *text, const struct json *pairs, const c
 
 static void add_content(struct slack_text *text, const struct json *attachment)
 {
-    struct slice link = slack_member(attachment, "title_link");
+    struct slice link = json_text(attachment, "title_link");
     size_t before = text->out->len;
     add_line(text, attachment, "pretext", SLACK_MRKDWN);
     add_line(text, attachment, "author_name", SLACK_MRKDWN | SLACK_QUIET);
-    if (link.len > 0 && slice_equal(slack_member(attachment, "title"), link))
+    if (link.len > 0 && slice_equal(json_text(attachment, "title"), link))
         slack_text_end_line(text);
     else
         add_line(text, attachment, "title", SLACK_MRKDWN | SLACK_IN_BOLD);
@@ -93,7 +93,7 @@ static void add_forwarded(struct slack_text *text, const struct json *attachment
     for (size_t i = 0; i < json_count(files); i++) {
         slack_text_end_line(text);
         buf_add(text->out, slice_of("[file: "));
-        slack_mrkdwn_add(text, slack_member(json_at(files, i), "name"), SLACK_PLAIN);
+        slack_mrkdwn_add(text, json_text(json_at(files, i), "name"), SLACK_PLAIN);
         buf_add_char(text->out, ']');
     }
     slack_text_end_line(text);
@@ -112,13 +112,12 @@ static void add_attachment(struct slack_text *text, const struct json *attachmen
     if (json_count(attachment) == 0) return;
     slack_text_end_line(text);
     size_t start = text->out->len;
-    bool is_quote = json_to_bool(json_get(attachment, "is_share"), false) ||
-                    json_to_bool(json_get(attachment, "is_msg_unfurl"), false);
+    bool is_quote = json_flag(attachment, "is_share") || json_flag(attachment, "is_msg_unfurl");
     if (text->options.is_export && is_quote) {
         add_forwarded(text, attachment);
     } else if (!text->options.is_export || !is_preview(attachment) || start == text->start) {
         add_content(text, attachment); /* a preview stays if it is all that the message has */
-        add_colour(text, start, slack_colour_circle(slack_member(attachment, "color")));
+        add_colour(text, start, slack_colour_circle(json_text(attachment, "color")));
     }
 }
 
@@ -133,9 +132,9 @@ static bool is_repeated(const struct slack_text *text, const struct json *attach
         const struct json *attachment = json_at(attachments, i);
         const struct json *blocks = json_get(attachment, "blocks");
         if (text->options.is_export && is_preview(attachment)) continue;
-        if (slice_equal(slack_member(attachment, "text"), words)) return true;
+        if (slice_equal(json_text(attachment, "text"), words)) return true;
         for (size_t k = 0; k < json_count(blocks); k++)
-            if (slice_equal(slack_member(json_get(json_at(blocks, k), "text"), "text"), words))
+            if (slice_equal(json_text(json_get(json_at(blocks, k), "text"), "text"), words))
                 return true;
     }
     return false;
@@ -146,7 +145,7 @@ static void add_body(struct slack_text *text, const struct json *payload)
 {
     const struct json *blocks = json_get(payload, "blocks");
     slack_blocks_add(text, blocks);
-    slack_mrkdwn_add(text, slack_member(payload, "markdown_text"), SLACK_MARKDOWN);
+    slack_mrkdwn_add(text, json_text(payload, "markdown_text"), SLACK_MARKDOWN);
     struct slice words = slack_text_value(text, payload, "text");
     /* A person's message is one block, and Slack has made the text from all of it. */
     if (text->is_imperfect && text->options.is_export && json_count(blocks) == 1 && words.len > 0) {
@@ -157,7 +156,7 @@ static void add_body(struct slack_text *text, const struct json *payload)
         return;
     /* In a form, every value is a string. */
     bool has_marks = json_to_bool(json_get(payload, "mrkdwn"), true) &&
-                     !slice_is(slack_member(payload, "mrkdwn"), "false");
+                     !slice_is(json_text(payload, "mrkdwn"), "false");
     slack_mrkdwn_add(text, words, has_marks ? SLACK_MRKDWN : SLACK_PLAIN | SLACK_REFERENCES);
 }
 
@@ -165,9 +164,8 @@ static void add_body(struct slack_text *text, const struct json *payload)
 static bool is_attachment(const struct json *payload)
 {
     return json_get(payload, "blocks") == NULL &&
-           (json_count(json_get(payload, "fields")) > 0 ||
-            slack_member(payload, "pretext").len > 0 ||
-            (slack_member(payload, "color").len > 0 && slack_member(payload, "text").len > 0));
+           (json_count(json_get(payload, "fields")) > 0 || json_text(payload, "pretext").len > 0 ||
+            (json_text(payload, "color").len > 0 && json_text(payload, "text").len > 0));
 }
 
 /* Some tools repeat their token in the body. */

@@ -20,15 +20,15 @@ static unsigned style_of(const struct json *element)
 {
     const struct json *style = json_get(element, "style");
     if (style == NULL) return 0;
-    return (json_to_bool(json_get(style, "bold"), false) ? SLACK_BOLD : 0U) |
-           (json_to_bool(json_get(style, "italic"), false) ? SLACK_ITALIC : 0U) |
-           (json_to_bool(json_get(style, "strike"), false) ? SLACK_STRUCK : 0U) |
-           (json_to_bool(json_get(style, "code"), false) ? SLACK_CODE : 0U);
+    return (json_flag(style, "bold") ? SLACK_BOLD : 0U) |
+           (json_flag(style, "italic") ? SLACK_ITALIC : 0U) |
+           (json_flag(style, "strike") ? SLACK_STRUCK : 0U) |
+           (json_flag(style, "code") ? SLACK_CODE : 0U);
 }
 
 static void add_emoji(struct slack_text *text, const struct json *element)
 {
-    struct slice name = slack_member(element, "name");
+    struct slice name = json_text(element, "name");
     uint64_t tone = number_of(element, "skin_tone", 6);
     LOCAL_BUF(toned, MARK_MAX);
     buf_add(&toned, name);
@@ -39,7 +39,7 @@ static void add_emoji(struct slack_text *text, const struct json *element)
 
 static void add_link(struct slack_text *text, const struct json *element, unsigned syntax)
 {
-    struct slice label = slack_member(element, "text"), address = slack_member(element, "url");
+    struct slice label = json_text(element, "text"), address = json_text(element, "url");
     if (label.len == 0 || slack_label_is_address(label, address)) {
         buf_add(text->out, label.len == 0 ? address : label);
         return;
@@ -50,34 +50,34 @@ static void add_link(struct slack_text *text, const struct json *element, unsign
 
 static void add_date(struct slack_text *text, const struct json *element, unsigned syntax)
 {
-    struct slice words = slack_member(element, "fallback");
+    struct slice words = json_text(element, "fallback");
     if (words.len == 0) slack_text_add_time(text, number_of(element, "timestamp", INT64_MAX));
     slack_mrkdwn_add(text, words, syntax);
-    slack_text_add_link(text, slack_member(element, "url"));
+    slack_text_add_link(text, json_text(element, "url"));
 }
 
 /* `next` is the text that follows. */
 static void add_element(struct slack_text *text, const struct json *element, unsigned syntax,
                         struct slice next)
 {
-    struct slice type = slack_member(element, "type"), none = slice_of("");
+    struct slice type = json_text(element, "type"), none = slice_of("");
     if (slice_is(type, "text")) {
         slack_mrkdwn_add(text, slack_text_value(text, element, "text"), syntax);
     } else if (slice_is(type, "emoji")) {
         add_emoji(text, element);
     } else if (slice_is(type, "user")) {
-        slack_text_add_name(text, '@', slack_member(element, "user_id"), none, next);
+        slack_text_add_name(text, '@', json_text(element, "user_id"), none, next);
     } else if (slice_is(type, "channel")) {
-        slack_text_add_name(text, '#', slack_member(element, "channel_id"), none, next);
+        slack_text_add_name(text, '#', json_text(element, "channel_id"), none, next);
     } else if (slice_is(type, "broadcast")) {
-        slack_text_add_name(text, '!', slack_member(element, "range"), none, next);
+        slack_text_add_name(text, '!', json_text(element, "range"), none, next);
     } else if (slice_is(type, "usergroup")) {
         text->is_imperfect = true; /* only the message's `text` has the group's name */
-        slack_text_add_name(text, '!', slack_member(element, "usergroup_id"), none, next);
+        slack_text_add_name(text, '!', json_text(element, "usergroup_id"), none, next);
     } else if (slice_is(type, "date")) {
         add_date(text, element, syntax);
     } else if (slice_is(type, "color")) {
-        slack_mrkdwn_add(text, slack_member(element, "value"), syntax);
+        slack_mrkdwn_add(text, json_text(element, "value"), syntax);
     } else {
         if (!slice_is(type, "link")) text->is_imperfect = true;
         add_link(text, element, syntax);
@@ -109,7 +109,7 @@ static void add_elements(struct slack_text *text, const struct json *parent, boo
         size_t start = text->out->len;
         uint32_t last = slack_text_last(text);
         add_element(text, element, is_code || (style & SLACK_CODE) != 0 ? SLACK_IN_CODE : SLACK_RAW,
-                    slack_member(json_at(elements, i + 1), "text"));
+                    json_text(json_at(elements, i + 1), "text"));
         slack_text_style(text, start, style);
         if (style == SLACK_CODE) {
             /* A joiner would not do before all code. */
@@ -129,7 +129,7 @@ static void add_elements(struct slack_text *text, const struct json *parent, boo
 static void add_list(struct slack_text *text, const struct json *list)
 {
     const struct json *items = json_get(list, "elements");
-    bool is_ordered = slice_is(slack_member(list, "style"), "ordered");
+    bool is_ordered = slice_is(json_text(list, "style"), "ordered");
     int indent = 2 * (int)number_of(list, "indent", INDENT_MAX);
     uint64_t number = number_of(list, "offset", NUMBER_MAX);
     struct slice blanks = slice_first(slice_of("                  "), (size_t)indent + 2);
@@ -148,7 +148,7 @@ static void add_list(struct slack_text *text, const struct json *list)
 
 static void add_paragraph(struct slack_text *text, const struct json *paragraph)
 {
-    struct slice type = slack_member(paragraph, "type");
+    struct slice type = json_text(paragraph, "type");
     size_t start = text->out->len;
     if (slice_is(type, "rich_text_list")) {
         add_list(text, paragraph);

@@ -32,11 +32,6 @@ struct slack_text {
 void slack_text_init(struct slack_text *text, struct buf *out, const struct slack_options *options);
 void slack_text_close(struct slack_text *text);
 
-static inline struct slice slack_member(const struct json *json, const char *name)
-{
-    return json_slice(json_get(json, name));
-}
-
 /* Returns a member of any type as text, such as "17" or "true". Valid until the next call. */
 struct slice slack_text_value(struct slack_text *text, const struct json *json, const char *name);
 

@@ -30,11 +30,6 @@ static void die(const char *what, const char *which)
     exit(1);
 }
 
-static struct slice field(const struct json *emoji, const char *key)
-{
-    return json_slice(json_get(emoji, key));
-}
-
 static void add_point(struct buf *out, unsigned long point)
 {
     static const unsigned char starts[] = {0x00, 0xC0, 0xE0, 0xF0};
@@ -47,7 +42,7 @@ static void add_point(struct buf *out, unsigned long point)
 /* Adds "1F44D-1F3FB" as UTF-8. `emoji` may be NULL. */
 static void add_characters(struct buf *out, const struct json *emoji)
 {
-    for (struct slice rest = field(emoji, "unified"); rest.len > 0;)
+    for (struct slice rest = json_text(emoji, "unified"); rest.len > 0;)
         add_point(out, strtoul(slice_cut(&rest, '-').at, NULL, 16));
 }
 
@@ -71,7 +66,7 @@ static void add_emoji(struct buf *out, const struct json *emoji)
     const struct json *names = json_get(emoji, "short_names");
     const struct json *tones = json_get(emoji, "skin_variations");
     const struct json *light = json_get(tones, "1F3FB");
-    struct slice version = field(emoji, "added_in");
+    struct slice version = json_text(emoji, "added_in");
     LOCAL_BUF(line, FILE_MAX);
     add_characters(&line, emoji);
     size_t start = out->len + strlen(",\""); /* of the line, whose first fields need no escapes */
@@ -82,7 +77,7 @@ static void add_emoji(struct buf *out, const struct json *emoji)
         buf_add(&line, json_slice(json_at(names, i)));
     }
     buf_add_char(&line, '|');
-    add_other_words(&line, field(emoji, "name"));
+    add_other_words(&line, json_text(emoji, "name"));
     buf_add_char(&line, '|');
     add_characters(&line, light != NULL ? light : json_get(tones, "1F3FB-1F3FB"));
     buf_add_char(&line, '|');
@@ -106,7 +101,7 @@ static void add_list(struct buf *out, const struct json *all)
     }
     buf_add(out, slice_of("{\"groups\":[["));
     for (size_t i = 0; i < EMOJI_MAX; i++) {
-        struct slice category = field(sorted[i], "category");
+        struct slice category = json_text(sorted[i], "category");
         if (category.len == 0 || slice_is(category, "Component")) continue; /* bare skin tones */
         if (!slice_equal(category, group)) {
             if (group.len > 0) buf_add(out, slice_of("],["));

@@ -28,7 +28,7 @@ static void call_free(struct slack_call *call)
 
 struct slice call_text(const struct slack_call *call, const char *name)
 {
-    return json_slice(json_get(call->arguments, name));
+    return json_text(call->arguments, name);
 }
 
 /* ---- responses ---- */
@@ -184,7 +184,7 @@ bool call_find_place(struct slack_call *call, const char *name)
     bool has_thread = call_text(call, "thread_ts").len > 0;
     if (!call_find_room(call, name, has_thread)) return false;
     if (!has_thread) return true;
-    call->post.is_broadcast = json_to_bool(json_get(call->arguments, "reply_broadcast"), false);
+    call->post.is_broadcast = json_flag(call->arguments, "reply_broadcast");
     return call_find_message(call, "thread_ts", &call->post.parent);
 }
 

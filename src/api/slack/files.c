@@ -63,7 +63,7 @@ void slack_begin_upload(struct slack_call *call)
 
 static struct slice file_id_at(const struct slack_call *call, size_t place)
 {
-    return json_slice(json_get(json_at(json_get(call->arguments, "files"), place), "id"));
+    return json_text(json_at(json_get(call->arguments, "files"), place), "id");
 }
 
 static void fail_as_gone(struct slack_call *call)

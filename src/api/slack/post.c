@@ -55,7 +55,7 @@ static void add_name(struct post *post, struct slice name)
 
 void post_add(struct post *post, const struct json *payload)
 {
-    add_name(post, json_slice(json_get(payload, "username")));
+    add_name(post, json_text(payload, "username"));
     slack_add(&post->text, payload, NULL);
 }
 
