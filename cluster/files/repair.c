@@ -77,11 +77,8 @@ static enum found find(const struct files *files, struct file_walk *walk, uint64
 
 static struct trouble *add_trouble(struct repair *repair, struct file_walk at)
 {
-    if (repair->troubles_count == repair->troubles_size) {
-        repair->troubles_size = repair->troubles_size == 0 ? 64 : 2 * repair->troubles_size;
-        repair->troubles =
-            mem_grow(repair->troubles, repair->troubles_size * sizeof *repair->troubles);
-    }
+    repair->troubles = mem_room(repair->troubles, repair->troubles_count, &repair->troubles_size,
+                                sizeof *repair->troubles);
     repair->troubles[repair->troubles_count] = (struct trouble){.at = at};
     return &repair->troubles[repair->troubles_count++];
 }
@@ -184,7 +181,7 @@ static void look_for_wanted(struct files *files)
 
 static void on_reread(struct file_request *read)
 {
-    struct repair *repair = (struct repair *)((char *)read - offsetof(struct repair, read));
+    struct repair *repair = CONTAINER_OF(read, struct repair, read);
     shared_unref(read->bytes);
     repair->is_reading = false;
 }
@@ -286,7 +283,7 @@ void repair_status(const struct files *files, struct files_status *status)
 
 static void on_audited(struct file_request *read)
 {
-    struct audit *audit = (struct audit *)((char *)read - offsetof(struct audit, read));
+    struct audit *audit = CONTAINER_OF(read, struct audit, read);
     shared_unref(read->bytes);
     read->bytes = NULL;
     read->offset += FILE_PIECE;

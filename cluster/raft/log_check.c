@@ -190,10 +190,8 @@ static bool parse_name(const char *name, const char *prefix, uint64_t *numbers, 
 
 static void keep_segment(struct listing *listing, struct segment segment)
 {
-    if (listing->count == listing->size) {
-        listing->size = listing->size == 0 ? 64 : 2 * listing->size;
-        listing->segments = mem_grow(listing->segments, listing->size * sizeof *listing->segments);
-    }
+    listing->segments =
+        mem_room(listing->segments, listing->count, &listing->size, sizeof *listing->segments);
     listing->segments[listing->count++] = segment;
 }
 

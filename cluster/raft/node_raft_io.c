@@ -54,7 +54,7 @@ struct raft_uv_transport null_transport(void)
 
 static struct node *node_of(struct raft_io *io)
 {
-    return (struct node *)((char *)io - offsetof(struct node, io));
+    return CONTAINER_OF(io, struct node, io);
 }
 
 /* The link copies the message, so on_sent is called at once. libraft only frees the message there,

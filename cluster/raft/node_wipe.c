@@ -43,8 +43,7 @@ void node_wipe_start(struct node *node)
 
 static void on_barrier(struct barrier_request *request, int status)
 {
-    struct log_wipe *wipe =
-        (struct log_wipe *)((char *)request - offsetof(struct log_wipe, barrier));
+    struct log_wipe *wipe = CONTAINER_OF(request, struct log_wipe, barrier);
     (void)status; /* the next step asks again if it has to */
     wipe->is_asking = false;
 }

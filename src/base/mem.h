@@ -22,3 +22,16 @@ void *mem_aligned(size_t alignment, size_t size);
 _Noreturn void mem_exhausted(size_t size);
 /* Accepts NULL. */
 void mem_free(void *at);
+
+/* Makes room for one more item in an array that has `count` items and room for `*capacity`.
+ * Returns the array, which may have moved. */
+static inline void *mem_room(void *items, size_t count, size_t *capacity, size_t item_size)
+{
+    if (count < *capacity) return items;
+    *capacity = *capacity == 0 ? 16 : 2 * *capacity;
+    return mem_grow(items, *capacity * item_size);
+}
+
+/* The struct of `type` whose `member` is at `pointer`. */
+#define CONTAINER_OF(pointer, type, member) \
+    ((type *)(void *)((char *)(pointer)-offsetof(type, member)))

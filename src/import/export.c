@@ -78,10 +78,8 @@ static int add_entry(struct slack_export *source, const char *name, struct expor
     if (source->count == ENTRIES_MAX)
         return errmsg_fail(errmsg, ERR_TOO_LARGE, "%s has more than %d files", source->path,
                            (int)ENTRIES_MAX);
-    if (source->count == source->size) {
-        source->size = 2 * source->size + 64;
-        source->entries = mem_grow(source->entries, source->size * sizeof *source->entries);
-    }
+    source->entries =
+        mem_room(source->entries, source->count, &source->size, sizeof *source->entries);
     char *copy = mem_string(name, len);
     for (size_t i = 0; source->zip != NULL && i < len; i++) {
         if (copy[i] == '\\') copy[i] = '/';

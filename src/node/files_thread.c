@@ -16,8 +16,7 @@ struct files_thread {
 
 static void on_done(struct file_request *request)
 {
-    struct file_msg *msg =
-        (struct file_msg *)((char *)request - offsetof(struct file_msg, request));
+    struct file_msg *msg = CONTAINER_OF(request, struct file_msg, request);
     web_thread_return(&msg->trip);
 }
 

@@ -13,10 +13,7 @@ struct room_list {
 static bool keep_room(void *owner, const struct chat_room *room)
 {
     struct room_list *list = owner;
-    if (list->count == list->size) {
-        list->size = list->size == 0 ? 64 : 2 * list->size;
-        list->rooms = mem_grow(list->rooms, list->size * sizeof *list->rooms);
-    }
+    list->rooms = mem_room(list->rooms, list->count, &list->size, sizeof *list->rooms);
     struct chat_room *kept = &list->rooms[list->count++];
     *kept = *room;
     if (kept->state != NULL) shared_ref(kept->state);

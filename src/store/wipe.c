@@ -141,10 +141,8 @@ struct buffers {
 
 static void note(struct buffers *buffers, const char *at)
 {
-    if (buffers->count == buffers->size) {
-        buffers->size = buffers->size == 0 ? 256 : 2 * buffers->size;
-        buffers->cleared = mem_grow(buffers->cleared, buffers->size * sizeof *buffers->cleared);
-    }
+    buffers->cleared =
+        mem_room(buffers->cleared, buffers->count, &buffers->size, sizeof *buffers->cleared);
     buffers->cleared[buffers->count++] = at;
 }
 

@@ -144,10 +144,8 @@ static void server_check_deadlines(struct conn_server *server)
 {
     struct wheel_node *node = NULL;
 
-    while ((node = wheel_pop(&server->wheel, conn_server_now(server))) != NULL) {
-        char *at = (char *)node;
-        conn_check((struct conn *)(void *)(at - offsetof(struct conn, deadline)));
-    }
+    while ((node = wheel_pop(&server->wheel, conn_server_now(server))) != NULL)
+        conn_check(CONTAINER_OF(node, struct conn, deadline));
 }
 
 /* ---- accept ---- */

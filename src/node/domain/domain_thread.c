@@ -165,10 +165,7 @@ static void take_push_status(struct domain_thread *domain, struct push_status_ms
 
 static void outgoing_add(struct outgoing *out, struct shared *bytes)
 {
-    if (out->count == out->size) {
-        out->size = out->size == 0 ? 64 : 2 * out->size;
-        out->events = mem_grow(out->events, out->size * sizeof *out->events);
-    }
+    out->events = mem_room(out->events, out->count, &out->size, sizeof *out->events);
     out->events[out->count++] = shared_ref(bytes);
 }
 
@@ -308,14 +305,9 @@ static void on_entry(void *owner, uint64_t index)
 
 /* ---- commands from the web threads ---- */
 
-static struct command_msg *msg_of_request(struct command_request *request)
-{
-    return (struct command_msg *)((char *)request - offsetof(struct command_msg, request));
-}
-
 static void on_response(struct command_request *request, const struct command_response *response)
 {
-    struct command_msg *msg = msg_of_request(request);
+    struct command_msg *msg = CONTAINER_OF(request, struct command_msg, request);
     struct domain_thread *domain = msg->domain;
     msg->response = *response;
     if (!domain->in_entry) {
@@ -381,8 +373,7 @@ static void settle_barriers(struct domain_thread *domain)
 
 static void on_all_applied(struct barrier_request *request, int status)
 {
-    struct barrier_msg *msg =
-        (struct barrier_msg *)((char *)request - offsetof(struct barrier_msg, request));
+    struct barrier_msg *msg = CONTAINER_OF(request, struct barrier_msg, request);
     struct domain_thread *domain = msg->domain;
     if (status != 0) {
         respond_barrier(msg, status);
@@ -412,8 +403,7 @@ static void take_barrier(struct domain_thread *domain, struct barrier_msg *msg)
 
 static void on_changed(struct change_request *request, const struct change_response *response)
 {
-    struct change_msg *msg =
-        (struct change_msg *)((char *)request - offsetof(struct change_msg, request));
+    struct change_msg *msg = CONTAINER_OF(request, struct change_msg, request);
     msg->response = *response;
     /* The report comes first, so that the caller sees the change, or why it was rejected. */
     tell_report(msg->domain);
@@ -550,8 +540,7 @@ static void send_marks(struct domain_thread *domain)
 
 static void on_disk_measured(struct disk_space *look)
 {
-    struct domain_thread *domain =
-        (struct domain_thread *)((char *)look - offsetof(struct domain_thread, disk));
+    struct domain_thread *domain = CONTAINER_OF(look, struct domain_thread, disk);
     domain->stats.raft_bytes = look->raft_bytes;
     domain->stats.free_bytes = look->free_bytes;
     if (domain->node == NULL) return;

@@ -4,8 +4,6 @@
 
 #include "base/mem.h"
 
-enum { SIZE_FIRST = 64 };
-
 static_assert(sizeof(struct waiting_view) == sizeof(void *) + sizeof(uint64_t),
               "a hash key must not contain padding");
 
@@ -59,10 +57,8 @@ static struct event_wait *take_out(struct event_waits *reach, struct event_wait 
 
 void event_waits_add(struct event_waits *reach, struct event_wait *msg, uint64_t now_ms)
 {
-    if (reach->count == reach->size) {
-        reach->size = reach->size == 0 ? SIZE_FIRST : 2 * reach->size;
-        reach->by_number = mem_grow(reach->by_number, reach->size * sizeof *reach->by_number);
-    }
+    reach->by_number =
+        mem_room(reach->by_number, reach->count, &reach->size, sizeof *reach->by_number);
     /* At the limit, a new wait gets the deadline 0, so event_waits_next returns it next. */
     bool is_one_too_many = reach->count >= REACH_WAITING_MAX;
     msg->deadline_ms = is_one_too_many ? 0 : now_ms + SEEN_HOLD_MS;

@@ -351,10 +351,8 @@ static struct changed *changed_of(struct room *room, uint64_t number)
 {
     for (size_t i = 0; i < room->changed_count; i++)
         if (room->changed[i].number == number) return &room->changed[i];
-    if (room->changed_count == room->changed_size) {
-        room->changed_size = room->changed_size == 0 ? 16 : 2 * room->changed_size;
-        room->changed = mem_grow(room->changed, room->changed_size * sizeof *room->changed);
-    }
+    room->changed =
+        mem_room(room->changed, room->changed_count, &room->changed_size, sizeof *room->changed);
     room->changed[room->changed_count] = (struct changed){.number = number};
     return &room->changed[room->changed_count++];
 }

@@ -123,7 +123,7 @@ static void opened(struct viewer *viewer)
 
 static void on_room_ready(struct room_waiter *waiter, int status)
 {
-    struct viewer *viewer = (struct viewer *)((char *)waiter - offsetof(struct viewer, waiter));
+    struct viewer *viewer = CONTAINER_OF(waiter, struct viewer, waiter);
     if (status != 0) {
         live_rejected(viewer->live, "reload");
         return;
@@ -134,7 +134,7 @@ static void on_room_ready(struct room_waiter *waiter, int status)
 /* The page renders its panel again in a later turn, once for all changes until then. */
 static void on_room_change(struct room_waiter *waiter, const struct event *message)
 {
-    struct viewer *viewer = (struct viewer *)((char *)waiter - offsetof(struct viewer, waiter));
+    struct viewer *viewer = CONTAINER_OF(waiter, struct viewer, waiter);
     struct live *live = viewer->live;
     if (live->reader->thread == 0 && live->route->panel != PANEL_PINS) return;
     struct room_state state = room_state_of(waiter->room);
