@@ -198,9 +198,7 @@ static void take_report(struct request_context *ctx, const struct http_request *
 {
     if (input_body(ctx, request, NULL) == NULL) return;
     if (has_no_head(ctx, &ctx->thread->report->cluster, true)) return;
-    struct msg *msg = mem_new(sizeof *msg);
-    msg->kind = MSG_BACKUP_MADE;
-    web_thread_to_domain(ctx->thread, msg);
+    mailbox_signal(ctx->thread->domain, MSG_BACKUP_MADE);
     json_add_bool(context_begin_json(ctx), "noted", true);
     context_end_json(ctx, 202);
 }

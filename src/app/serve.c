@@ -85,22 +85,15 @@ struct server {
     bool was_signalled;
 };
 
-static void send_to(struct mailbox *box, int kind)
-{
-    struct msg *msg = mem_new(sizeof *msg);
-    msg->kind = kind;
-    mailbox_send(box, msg);
-}
-
 /* ---- stopping ---- */
 
 static void enter(struct server *server, enum phase phase)
 {
     server->phase = phase;
-    if (phase == HANDING_OVER) send_to(domain_thread_mailbox(server->domain), MSG_DRAIN);
+    if (phase == HANDING_OVER) mailbox_signal(domain_thread_mailbox(server->domain), MSG_DRAIN);
     if (phase == DRAINING)
         for (uint32_t i = 0; i < server->web_count; i++)
-            send_to(web_thread_mailbox(server->web[i]), MSG_DRAIN);
+            mailbox_signal(web_thread_mailbox(server->web[i]), MSG_DRAIN);
     if (phase == STOPPING) uv_stop(&server->loop);
 }
 
@@ -211,7 +204,7 @@ static void on_usr1(uv_signal_t *handle, int number)
     if (server->phase == OPENING)
         log_info("opening data", "data=%s", server->config->node.data_dir);
     else
-        send_to(domain_thread_mailbox(server->domain), MSG_LOG_STATUS);
+        mailbox_signal(domain_thread_mailbox(server->domain), MSG_LOG_STATUS);
 }
 
 static void watch_signal(struct server *server, uv_signal_t *handle, uv_signal_cb on_signal,
@@ -251,26 +244,26 @@ static void stop_all(struct server *server)
     struct sigaction action = {.sa_handler = on_alarm, .sa_flags = (int)SA_RESETHAND | SA_NODEFER};
     sigaction(SIGALRM, &action, NULL);
     alarm(STOP_MAX_S);
-    send_to(domain_thread_mailbox(server->domain), MSG_QUIET);
+    mailbox_signal(domain_thread_mailbox(server->domain), MSG_QUIET);
     domain_thread_wait_quiet(server->domain);
-    send_to(files_thread_mailbox(server->files), MSG_QUIET);
-    send_to(push_thread_mailbox(server->push), MSG_QUIET);
+    mailbox_signal(files_thread_mailbox(server->files), MSG_QUIET);
+    mailbox_signal(push_thread_mailbox(server->push), MSG_QUIET);
     webhooks_stop(server->webhooks);
     sign_in_services_cancel(&server->services);
     for (uint32_t i = 0; i < server->web_count; i++)
-        send_to(web_thread_mailbox(server->web[i]), MSG_STOP);
+        mailbox_signal(web_thread_mailbox(server->web[i]), MSG_STOP);
     for (uint32_t i = 0; i < server->web_count; i++)
         close_web(server, i);
     sign_in_services_stop(&server->services);
     search_thread_stop(server->search);
-    send_to(files_thread_mailbox(server->files), MSG_STOP);
+    mailbox_signal(files_thread_mailbox(server->files), MSG_STOP);
     files_thread_join(server->files);
-    send_to(push_thread_mailbox(server->push), MSG_STOP);
+    mailbox_signal(push_thread_mailbox(server->push), MSG_STOP);
     push_thread_join(server->push);
     /* The store thread reports its last commit to the domain thread, so it must end first. */
-    send_to(store_thread_mailbox(server->store), MSG_STOP);
+    mailbox_signal(store_thread_mailbox(server->store), MSG_STOP);
     store_thread_join(server->store);
-    send_to(domain_thread_mailbox(server->domain), MSG_STOP);
+    mailbox_signal(domain_thread_mailbox(server->domain), MSG_STOP);
     domain_thread_join(server->domain);
 }
 

@@ -8,6 +8,8 @@
 
 #include <assert.h>
 
+#include "base/mem.h"
+
 static void take_all(struct mailbox *box)
 {
     assert(box->taken == NULL);
@@ -55,6 +57,11 @@ void mailbox_send(struct mailbox *box, struct msg *msg)
     box->last = &msg->next;
     uv_mutex_unlock(&box->mutex);
     if (was_empty) uv_async_send(&box->doorbell);
+}
+
+void mailbox_signal(struct mailbox *box, int kind)
+{
+    mailbox_send(box, mem_copy(&(struct msg){.kind = kind}, sizeof(struct msg)));
 }
 
 bool mailbox_has_more(struct mailbox *box)

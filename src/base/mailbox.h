@@ -29,6 +29,8 @@ struct mailbox {
 void mailbox_init(struct mailbox *box, uv_loop_t *loop, msg_fn on_msg, void *owner);
 /* Any thread. Blocks only while another thread links a pointer. Takes ownership of `msg`. */
 void mailbox_send(struct mailbox *box, struct msg *msg);
+/* Sends a message that has nothing but its kind. */
+void mailbox_signal(struct mailbox *box, int kind);
 /* For the receiver: is another message waiting after the one being delivered? */
 bool mailbox_has_more(struct mailbox *box);
 

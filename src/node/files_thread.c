@@ -3,9 +3,8 @@
 #include <sys/resource.h>
 
 #include "base/reserve.h"
+#include "node/loop.h"
 #include "node/worker/web_thread.h"
-
-enum { FILES_NICE = 10 };
 
 struct files_thread {
     uv_thread_t thread;
@@ -68,13 +67,6 @@ static void on_status(void *owner, const struct files_status *status)
     mailbox_send(thread->domain, &msg->msg);
 }
 
-static void run(void *argument)
-{
-    struct files_thread *thread = argument;
-    (void)setpriority(PRIO_PROCESS, 0, FILES_NICE); /* on Linux, of this thread */
-    uv_run(&thread->loop, UV_RUN_DEFAULT);
-}
-
 int files_thread_start(struct files_thread **out, const struct files_thread_options *options,
                        struct errmsg *errmsg)
 {
@@ -97,9 +89,7 @@ int files_thread_start(struct files_thread **out, const struct files_thread_opti
     int rv = config->files.dir[0] == '\0' ? 0 : file_store_lock(files.dir, errmsg);
     if (rv == 0) rv = files_start(&thread->files, &files, errmsg);
     if (rv != 0) return rv;
-    rv = uv_thread_create(&thread->thread, run, thread);
-    if (rv == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "files thread: %s", uv_strerror(rv));
+    return loop_start(&thread->thread, &thread->loop, LOOP_BACKGROUND, "files", errmsg);
 }
 
 struct mailbox *files_thread_mailbox(struct files_thread *thread)

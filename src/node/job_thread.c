@@ -3,8 +3,7 @@
 #include <sys/resource.h>
 
 #include "base/mem.h"
-
-enum { JOB_NICE = 10 }; /* about a tenth of a core that messages keep busy */
+#include "node/loop.h"
 
 struct job_thread {
     uv_thread_t thread;
@@ -27,21 +26,12 @@ static void on_msg(void *owner, struct msg *msg)
     web_thread_return(&job->trip);
 }
 
-static void run_loop(void *argument)
-{
-    struct job_thread *jobs = argument;
-    (void)setpriority(PRIO_PROCESS, 0, JOB_NICE); /* on Linux, of this thread */
-    uv_run(&jobs->loop, UV_RUN_DEFAULT);
-}
-
 int job_thread_start(struct job_thread **out, struct errmsg *errmsg)
 {
     struct job_thread *jobs = *out = mem_new(sizeof *jobs);
     uv_loop_init(&jobs->loop);
     mailbox_init(&jobs->mailbox, &jobs->loop, on_msg, jobs);
-    int rv = uv_thread_create(&jobs->thread, run_loop, jobs);
-    if (rv == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "job thread: %s", uv_strerror(rv));
+    return loop_start(&jobs->thread, &jobs->loop, LOOP_BACKGROUND, "job", errmsg);
 }
 
 void job_thread_cancel(struct job_thread *jobs)
@@ -51,9 +41,7 @@ void job_thread_cancel(struct job_thread *jobs)
 
 void job_thread_stop(struct job_thread *jobs)
 {
-    struct msg *msg = mem_new(sizeof *msg);
-    msg->kind = MSG_STOP;
-    mailbox_send(&jobs->mailbox, msg);
+    mailbox_signal(&jobs->mailbox, MSG_STOP);
     uv_thread_join(&jobs->thread);
     mailbox_close(&jobs->mailbox);
     uv_run(&jobs->loop, UV_RUN_DEFAULT);

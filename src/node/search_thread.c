@@ -4,13 +4,9 @@
 
 #include "base/mailbox.h"
 #include "base/mem.h"
+#include "node/loop.h"
 
-enum {
-    /* The filter may lag behind a burst of messages: searches scan the rest. With 19, a node on a
-     * busy machine waits many seconds for this thread when it stops. */
-    SEARCH_NICE = 10,
-    IDLE_MS = 1000
-};
+enum { IDLE_MS = 1000 };
 
 struct search_thread {
     uv_thread_t thread;
@@ -42,13 +38,6 @@ static void on_msg(void *owner, struct msg *msg)
     mailbox_close(&thread->mailbox);
 }
 
-static void run(void *argument)
-{
-    struct search_thread *thread = argument;
-    (void)setpriority(PRIO_PROCESS, 0, SEARCH_NICE); /* on Linux, of this thread */
-    uv_run(&thread->loop, UV_RUN_DEFAULT);
-}
-
 int search_thread_start(struct search_thread **out, struct event_store *store, uint64_t bytes_max,
                         struct errmsg *errmsg)
 {
@@ -62,9 +51,8 @@ int search_thread_start(struct search_thread **out, struct event_store *store, u
     uv_timer_init(&thread->loop, &thread->timer);
     thread->timer.data = thread->idle.data = thread;
     uv_timer_start(&thread->timer, on_timer, 0, IDLE_MS);
-    rv = uv_thread_create(&thread->thread, run, thread);
-    if (rv == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "search thread: %s", uv_strerror(rv));
+    /* The filter may lag behind a burst of messages: searches scan the rest. */
+    return loop_start(&thread->thread, &thread->loop, LOOP_BACKGROUND, "search", errmsg);
 }
 
 struct search_filter *search_thread_filter(const struct search_thread *thread)

@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/fatal.h"
+#include "node/loop.h"
 #include "store/wipe.h"
 
 enum { WIPE_EVERY_MS = 50 }; /* between two steps, so that they do not slow down appends */
@@ -152,39 +153,25 @@ static void on_msg(void *owner, struct msg *msg)
     stop(store);
 }
 
-static void run(void *argument)
-{
-    struct store_thread *store = argument;
-    uv_run(&store->loop, UV_RUN_DEFAULT);
-}
-
 int store_thread_start(struct store_thread **out, struct event_store *event_store,
                        struct mailbox *domain, struct errmsg *errmsg)
 {
     struct event_meta meta;
-    struct store_thread *store = mem_new(sizeof *store);
+    struct store_thread *store = *out = mem_new(sizeof *store);
     event_store_meta(event_store, &meta);
     store->store = event_store;
     store->domain = domain;
     store->number = meta.number;
 
     int rv = uv_loop_init(&store->loop);
-    if (rv != 0) goto fail;
+    if (rv != 0) return errmsg_fail(errmsg, ERR_IO, "store thread: %s", uv_strerror(rv));
     uv_timer_init(&store->loop, &store->timer);
     uv_timer_init(&store->loop, &store->wipe_timer);
     store->timer.data = store->wipe_timer.data = store;
     plan_wipe(store); /* the last run may have ended before it was done */
     mailbox_init(&store->mailbox, &store->loop, on_msg, store);
 
-    rv = uv_thread_create(&store->thread, run, store);
-    if (rv != 0) goto fail;
-    *out = store;
-    return 0;
-
-fail:
-    errmsg_set(errmsg, "store thread: %s", uv_strerror(rv));
-    mem_free(store);
-    return ERR_IO;
+    return loop_start(&store->thread, &store->loop, LOOP_NORMAL, "store", errmsg);
 }
 
 struct mailbox *store_thread_mailbox(struct store_thread *store)

@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "node/loop.h"
 
 int64_t backup_time_load(struct backup_time *file, const struct data_dir *dir)
 {
@@ -53,7 +54,5 @@ void backup_time_save(struct backup_time *file, uv_loop_t *loop, int64_t at_ms)
     if (at_ms == file->at_ms && file->error == 0) return;
     file->at_ms = at_ms;
     file->is_saving = true;
-    file->work.data = file;
-    int rv = uv_queue_work(loop, &file->work, on_pool, on_saved);
-    assert(rv == 0);
+    loop_queue(loop, &file->work, file, on_pool, on_saved);
 }

@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include "node/loop.h"
+
 static void on_pool(uv_work_t *work)
 {
     struct disk_space *look = work->data;
@@ -33,7 +35,5 @@ void disk_space_measure(struct disk_space *look, uv_loop_t *loop, bool wants_raf
     look->next_backup.is_made = look->has_new_backup;
     look->next_backup.made_bytes = look->backup_files_bytes;
     look->has_new_backup = false;
-    look->work.data = look;
-    int rv = uv_queue_work(loop, &look->work, on_pool, on_done);
-    assert(rv == 0);
+    loop_queue(loop, &look->work, look, on_pool, on_done);
 }

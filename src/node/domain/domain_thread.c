@@ -30,6 +30,7 @@
 #include "node/domain/report_make.h"
 #include "node/fatal.h"
 #include "node/health.h"
+#include "node/loop.h"
 #include "node/loop_delay.h"
 #include "node/push/push_thread.h"
 #include "node/readiness.h"
@@ -834,12 +835,6 @@ static void on_msg(void *owner, struct msg *msg)
 
 /* ---- start and stop ---- */
 
-static void run(void *argument)
-{
-    struct domain_thread *domain = argument;
-    uv_run(&domain->loop, UV_RUN_DEFAULT);
-}
-
 static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
 {
     const struct config *config = domain->config;
@@ -962,9 +957,7 @@ int domain_thread_run(struct domain_thread *domain, const struct other_threads *
     node_note_backup(domain->node, backup_time_load(&domain->backup_time, domain->dir));
     tell_markers(domain);
     follow_store(domain);
-    rv = uv_thread_create(&domain->thread, run, domain);
-    if (rv == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "domain thread: %s", uv_strerror(rv));
+    return loop_start(&domain->thread, &domain->loop, LOOP_NORMAL, "domain", errmsg);
 }
 
 void domain_thread_wait_quiet(struct domain_thread *domain)

@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include "node/loop.h"
+
 static void on_pool(uv_work_t *work)
 {
     struct follower *follower = work->data;
@@ -30,7 +32,5 @@ void follower_follow(struct follower *follower, uint64_t stored)
     follower->stored = stored;
     if (follower->is_running || follower->is_stopped || follower->number >= stored) return;
     follower->is_running = true;
-    follower->work.data = follower;
-    int rv = uv_queue_work(follower->loop, &follower->work, on_pool, on_step);
-    assert(rv == 0);
+    loop_queue(follower->loop, &follower->work, follower, on_pool, on_step);
 }

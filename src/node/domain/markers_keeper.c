@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "node/loop.h"
 #include "projections/read_threads.h"
 
 enum { TELL_EVERY_MS = 1000, AFTER_FAILURE_MS = 60 * 1000, WRITTEN_MAX = 100 * 1000 };
@@ -131,9 +132,7 @@ void markers_keeper_save(struct markers_keeper *keeper, uv_loop_t *loop)
 {
     if (keeper->is_saving || uv_now(loop) < keeper->again_ms || !begin(keeper)) return;
     keeper->is_saving = true;
-    keeper->work.data = keeper;
-    int rv = uv_queue_work(loop, &keeper->work, on_pool, on_saved);
-    assert(rv == 0);
+    loop_queue(loop, &keeper->work, keeper, on_pool, on_saved);
 }
 
 void markers_keeper_close(struct markers_keeper *keeper)

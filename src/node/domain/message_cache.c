@@ -4,6 +4,7 @@
 
 #include "base/hash_table.h"
 #include "base/mem.h"
+#include "node/loop.h"
 #include "store/read_all.h"
 
 /* Entries in the ring: at first, and at most while it is empty. */
@@ -277,12 +278,10 @@ static void start_load(struct message_cache *cache, struct shown_room *room)
     load->floor = cache->durable;
     load->name_len = room->name_len;
     memcpy(load->name, room->name, room->name_len);
-    load->work.data = load;
     DL_APPEND(cache->loads, load);
     cache->loads_count++;
     room->is_loading = true;
-    int rv = uv_queue_work(cache->loop, &load->work, on_pool, on_loaded);
-    assert(rv == 0);
+    loop_queue(cache->loop, &load->work, load, on_pool, on_loaded);
 }
 
 static struct shown_room *find_or_add_room(struct message_cache *cache, struct slice name)

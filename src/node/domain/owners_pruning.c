@@ -5,6 +5,7 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "node/loop.h"
 #include "store/owners_file.h"
 
 enum { EVERY_MS = 60 * 60 * 1000 };
@@ -56,7 +57,5 @@ void owners_pruning_look(struct owners_pruning *pruning, uv_loop_t *loop,
     pruning->due_ms = uv_now(loop) + EVERY_MS;
     pruning->accounts = accounts_ref(accounts);
     data_dir_path(dir, OWNERS_FILE_NAME, pruning->path, sizeof pruning->path);
-    pruning->work.data = pruning;
-    int rv = uv_queue_work(loop, &pruning->work, on_pool, on_done);
-    assert(rv == 0);
+    loop_queue(loop, &pruning->work, pruning, on_pool, on_done);
 }

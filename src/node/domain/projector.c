@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/reserve.h"
+#include "node/loop.h"
 #include "projections/checkpoint.h"
 #include "projections/replay.h"
 #include "store/wipe.h"
@@ -175,8 +176,7 @@ void projector_tick(struct projector *projector)
     if (projector->saving.is_running || (!is_long && !must_erase)) return;
     if (projector->is_building) log_progress(projector);
     begin_saving(projector);
-    int rv = uv_queue_work(projector->follower.loop, &projector->saving.work, save, on_saved);
-    assert(rv == 0);
+    loop_queue(projector->follower.loop, &projector->saving.work, projector, save, on_saved);
 }
 
 /* ---- start and stop ---- */
@@ -215,9 +215,7 @@ void projector_init(struct projector *projector, uv_loop_t *loop, struct event_s
                                                  .owner = projector},
                                     .known = meta.number,
                                     .on_news = on_news,
-                                    .owner = owner,
-                                    .loading.work.data = projector,
-                                    .saving.work.data = projector};
+                                    .owner = owner};
     data_dir_path(dir, CHECKPOINT_FILE, projector->path, sizeof projector->path);
     projections_init(&projector->shown);
     projections_init(&projector->step.projections);
@@ -225,8 +223,7 @@ void projector_init(struct projector *projector, uv_loop_t *loop, struct event_s
     projector->step.msg =
         mem_new(sizeof(struct projections_msg) + STEP_NOTICES * sizeof(struct shared *));
     projector->step.msg->msg.kind = MSG_PROJECTIONS;
-    int rv = uv_queue_work(loop, &projector->loading.work, load, on_loaded);
-    assert(rv == 0);
+    loop_queue(loop, &projector->loading.work, projector, load, on_loaded);
 }
 
 void projector_close(struct projector *projector)
@@ -235,6 +232,7 @@ void projector_close(struct projector *projector)
     bool is_due = projector->saving.erased_ms != 0 || unsaved >= events_between_saves(number);
     if (unsaved > 0 && (is_due || checkpoint_bytes(&projector->shown) <= SAVE_AT_END_BYTES)) {
         begin_saving(projector);
+        projector->saving.work.data = projector;
         save(&projector->saving.work);
         on_saved(&projector->saving.work, 0);
     }

@@ -8,6 +8,7 @@
 #include "base/hash_table.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "node/loop.h"
 #include "web/ip_counts.h"
 
 enum { SCAN_NICE = 10, SEARCHES_RUNNING_MAX = READS_RUNNING_MAX - 1 };
@@ -222,8 +223,7 @@ static void run_next(struct background *background)
         read = read->next;
     if (read == NULL) return;
     DL_DELETE(background->waiting, read);
-    int rv = uv_queue_work(background->loop, &read->work, on_pool, on_read);
-    assert(rv == 0);
+    loop_queue(background->loop, &read->work, read, on_pool, on_read);
     read->quota->running++;
 }
 
@@ -255,7 +255,6 @@ static int start(struct background *background, struct quota *quota, struct slic
     read->background = background;
     read->quota = quota;
     read->asker = asker;
-    read->work.data = read;
     quota->reads++;
     DL_APPEND(background->waiting, read);
     run_next(background);

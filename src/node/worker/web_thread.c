@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "node/loop.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
@@ -355,12 +356,6 @@ static int listen_on(struct web_thread *thread, struct listener **out, struct co
     return listener_start(out, &options, errmsg);
 }
 
-static void run(void *argument)
-{
-    struct web_thread *thread = argument;
-    uv_run(&thread->loop, UV_RUN_DEFAULT);
-}
-
 static void start_timers(struct web_thread *thread)
 {
     uv_check_init(&thread->loop, &thread->turn_end);
@@ -424,9 +419,7 @@ int web_thread_listen(struct web_thread *thread, const struct conn_handler *hand
 
 int web_thread_run(struct web_thread *thread, struct errmsg *errmsg)
 {
-    int rv = uv_thread_create(&thread->thread, run, thread);
-    if (rv == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "web thread: %s", uv_strerror(rv));
+    return loop_start(&thread->thread, &thread->loop, LOOP_NORMAL, "web", errmsg);
 }
 
 struct mailbox *web_thread_mailbox(struct web_thread *thread)
