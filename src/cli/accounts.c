@@ -296,7 +296,6 @@ const struct cli_command accounts_command = {
             "log               lists who did which of these, and when\n"
             "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown (check the log).",
-    .options = accounts_options,
-    .options_count = sizeof accounts_options / sizeof *accounts_options,
+    COMMAND_OPTIONS(accounts_options),
     .words_max = 3,
     .run = run_accounts};

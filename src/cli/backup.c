@@ -180,7 +180,6 @@ const struct cli_command backup_command = {
         "On a disk with a node's data it leaves files.min_free, or fails and deletes what it "
         "wrote.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
-    .options = backup_options,
-    .options_count = sizeof backup_options / sizeof *backup_options,
+    COMMAND_OPTIONS(backup_options),
     .words_max = 1,
     .run = run_backup};

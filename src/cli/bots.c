@@ -142,7 +142,6 @@ const struct cli_command bots_command = {
         "`livetea programs` is the same command.\n"
         "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
         "5 result unknown (check the list).",
-    .options = bots_options,
-    .options_count = sizeof bots_options / sizeof *bots_options,
+    COMMAND_OPTIONS(bots_options),
     .words_max = 2,
     .run = run_bots};

@@ -69,6 +69,7 @@ struct cli_command {
 };
 
 /* clang-format off */
+#define COMMAND_OPTIONS(rows) .options = (rows), .options_count = sizeof(rows) / sizeof *(rows)
 #define NODE_OPTION_ROW                                       \
     {.name = "node", .letter = 'n', .argument = "NODE[,...]", \
      .help = "The node to ask; with several, the first that answers."}

@@ -126,8 +126,7 @@ const struct cli_command retention_command = {
     .summary = "shows or sets how long messages are kept",
     .help = "TIME is like 90d, 12h or 30s, or is 'forever'. A room's own time counts instead of\n"
             "the chat's, until it is set to 'default'.\n" SHARED_HELP,
-    .options = retention_options,
-    .options_count = sizeof retention_options / sizeof *retention_options,
+    COMMAND_OPTIONS(retention_options),
     .words_max = 1,
     .run = run_retention};
 
@@ -137,8 +136,7 @@ const struct cli_command delete_room_command = {
     .summary = "deletes a room with all its messages",
     .help = "ROOM is a name, or the key in the URL of a private room. The name is free "
             "afterwards.\n" SHARED_HELP,
-    .options = deleting_options,
-    .options_count = sizeof deleting_options / sizeof *deleting_options,
+    COMMAND_OPTIONS(deleting_options),
     .words_max = 1,
     .without_words = "ROOM is missing",
     .run = run_delete_room};
@@ -149,8 +147,7 @@ const struct cli_command purge_command = {
     .summary = "deletes all messages of one person or bot",
     .help = "SENDER is a login, the name of a bot or of an API client, or the sender_id that\n"
             "'livetea tail ROOM -o json' shows.\n" SHARED_HELP,
-    .options = deleting_options,
-    .options_count = sizeof deleting_options / sizeof *deleting_options,
+    COMMAND_OPTIONS(deleting_options),
     .words_max = 1,
     .without_words = "SENDER is missing",
     .run = run_purge};

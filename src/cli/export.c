@@ -44,7 +44,6 @@ const struct cli_command export_command = {
         "standard output. With --stale it may lack messages that only other nodes have.\n"
         "Uploaded files go to FILE.files or to --files, each named ID.DIGEST as in its line.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
-    .options = export_options,
-    .options_count = sizeof export_options / sizeof *export_options,
+    COMMAND_OPTIONS(export_options),
     .words_max = 1,
     .run = run_export};

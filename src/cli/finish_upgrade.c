@@ -24,6 +24,5 @@ const struct cli_command finish_upgrade_command = {
         "Until you run this, every node can go back to the previous release. Afterwards none can.\n"
         "Exit: 0 it is in use, 1 refused, 2 bad option, 4 no node could be reached,\n"
         "5 result unknown.",
-    .options = finish_options,
-    .options_count = sizeof finish_options / sizeof *finish_options,
+    COMMAND_OPTIONS(finish_options),
     .run = run_finish_upgrade};

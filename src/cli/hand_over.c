@@ -44,8 +44,7 @@ const struct cli_command transfer_command = {
     .summary = "gives leadership to NAME, or to the voter that is most up to date",
     .help = "Exit: 0 it leads, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown.",
-    .options = transfer_options,
-    .options_count = sizeof transfer_options / sizeof *transfer_options,
+    COMMAND_OPTIONS(transfer_options),
     .words_max = 1,
     .run = run_transfer};
 
@@ -112,6 +111,5 @@ const struct cli_command drain_command = {
         "already, the shorter of the two times applies, counted from now.\n"
         "Exit: 0 its process has ended, 1 refused, 2 bad option, 4 it could not be reached,\n"
         "5 result unknown, or it has not ended within TIME plus 25s.",
-    .options = drain_options,
-    .options_count = sizeof drain_options / sizeof *drain_options,
+    COMMAND_OPTIONS(drain_options),
     .run = run_drain};

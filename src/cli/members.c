@@ -319,7 +319,6 @@ const struct cli_command members_command = {
         "Each waits until the change is made. The cluster makes one change at a time.\n"
         "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
         "5 result unknown (check the list).",
-    .options = members_options,
-    .options_count = sizeof members_options / sizeof *members_options,
+    COMMAND_OPTIONS(members_options),
     .words_max = 2,
     .run = run_members};

@@ -139,7 +139,6 @@ const struct cli_command search_command = {
     .help = "Words: tea kettle, \"exact words\", from:Kari, in:lobby, has:link, has:file,\n"
             "since:2026-12-01, until:2026-12-24.\n"
             "Exit: 0 done, 1 refused, 4 no node could be reached.",
-    .options = search_options,
-    .options_count = sizeof search_options / sizeof *search_options,
+    COMMAND_OPTIONS(search_options),
     .words_max = SIZE_MAX,
     .run = run_search};

@@ -137,8 +137,7 @@ const struct cli_command send_command = {
             "at the next node of -n if its node fails.\n"
             "Exit: 0 sent, 1 refused, 4 no node could be reached,\n"
             "5 result unknown (try again with the same --id).",
-    .options = send_options,
-    .options_count = sizeof send_options / sizeof *send_options,
+    COMMAND_OPTIONS(send_options),
     .words_max = 2,
     .without_words = "the room is missing",
     .takes_text = true,
@@ -175,8 +174,7 @@ const struct cli_command edit_command = {
     .help =
         "NUMBER is what 'livetea send' printed. Only the bot or person that sent a message can\n"
         "edit it, with their token.\n" EXIT_WORDS,
-    .options = edit_options,
-    .options_count = sizeof edit_options / sizeof *edit_options,
+    COMMAND_OPTIONS(edit_options),
     .words_max = 3,
     .without_words = "the room is missing",
     .takes_text = true,
@@ -222,8 +220,7 @@ const struct cli_command remove_command = {
     .help = "With a bot's or a person's token, it removes their message. Without one, it needs\n"
             "the cluster's secret and removes any message. NUMBER may then also be that of a\n"
             "description: see GET /api/events?kinds=room_described.\n" EXIT_WORDS,
-    .options = remove_options,
-    .options_count = sizeof remove_options / sizeof *remove_options,
+    COMMAND_OPTIONS(remove_options),
     .words_max = 2,
     .without_words = "the room is missing",
     .takes_text = true,
@@ -253,8 +250,7 @@ const struct cli_command react_command = {
     .arguments = "ROOM NUMBER EMOJI [--as NAME] [--undo]",
     .summary = "adds an emoji to a message",
     .help = "An emoji counts once for each sender and message.\n" EXIT_WORDS,
-    .options = react_options,
-    .options_count = sizeof react_options / sizeof *react_options,
+    COMMAND_OPTIONS(react_options),
     .words_max = 3,
     .without_words = "the room is missing",
     .takes_text = true,
@@ -286,8 +282,7 @@ const struct cli_command pin_command = {
     .arguments = "ROOM NUMBER [--as NAME] [--undo]",
     .summary = "pins a message to its room",
     .help = "A room has up to 50 pins. 'livetea tail ROOM --pinned' prints them.\n" EXIT_WORDS,
-    .options = pin_options,
-    .options_count = sizeof pin_options / sizeof *pin_options,
+    COMMAND_OPTIONS(pin_options),
     .words_max = 2,
     .without_words = "the room is missing",
     .takes_text = true,
@@ -316,8 +311,7 @@ const struct cli_command describe_command = {
     .summary = "changes a room's description to TEXT, or standard input",
     .help = "The description is one line at the top of the room. An empty TEXT removes "
             "it.\n" EXIT_WORDS,
-    .options = describe_options,
-    .options_count = sizeof describe_options / sizeof *describe_options,
+    COMMAND_OPTIONS(describe_options),
     .words_max = 2,
     .without_words = "the room is missing",
     .takes_text = true,

@@ -257,6 +257,5 @@ const struct cli_command status_command = {
         "Exit: 0 all nodes are up and any one may fail, 1 messages can be sent but a node is\n"
         "missing, could not take over or needs attention, or there is no leader yet, 3 nothing\n"
         "can be sent, 4 no node could be reached.",
-    .options = status_options,
-    .options_count = sizeof status_options / sizeof *status_options,
+    COMMAND_OPTIONS(status_options),
     .run = run_status};

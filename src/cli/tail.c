@@ -318,8 +318,7 @@ const struct cli_command tail_command = {
     .summary = "prints a room's messages, and with -f also new ones",
     .help = "-f --changes needs the right to read the history, which a node's own machine has.\n"
             "Exit: 0 done, 1 refused, 4 no node could be reached.",
-    .options = tail_options,
-    .options_count = sizeof tail_options / sizeof *tail_options,
+    COMMAND_OPTIONS(tail_options),
     .words_max = 1,
     .without_words = "the room is missing",
     .run = run_tail};

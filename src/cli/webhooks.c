@@ -124,7 +124,6 @@ const struct cli_command webhooks_command = {
     .help = "skip  gives up on all events up to NUMBER that NAME has not received\n"
             "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown (check the list).",
-    .options = webhooks_options,
-    .options_count = sizeof webhooks_options / sizeof *webhooks_options,
+    COMMAND_OPTIONS(webhooks_options),
     .words_max = WORDS_MAX,
     .run = run_webhooks};

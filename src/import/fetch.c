@@ -352,7 +352,6 @@ const struct cli_command fetch_command = {
             "It contacts only https://files.slack.com. A second run fetches what is missing.\n"
             "Exit: 0 done, 1 files are missing, 2 bad option, 3 the export is damaged,\n"
             "4 Slack does not answer.",
-    .options = fetch_options,
-    .options_count = sizeof fetch_options / sizeof *fetch_options,
+    COMMAND_OPTIONS(fetch_options),
     .words_max = 2,
     .run = run_fetch};

@@ -196,7 +196,6 @@ const struct cli_command import_any_command = {
         "skipped.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the file cannot be used. After an\n"
         "error nothing stays on disk.",
-    .options = import_options,
-    .options_count = sizeof import_options / sizeof *import_options,
+    COMMAND_OPTIONS(import_options),
     .words_max = SIZE_MAX,
     .run = run_import};

@@ -364,6 +364,5 @@ const struct cli_command recover_command = {
         "again with their old data: empty their directories, and add them as new ones.\n"
         "Lists the uploaded files that the survivor lacks; --files takes them from a backup.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the history cannot be used.",
-    .options = recover_options,
-    .options_count = sizeof recover_options / sizeof *recover_options,
+    COMMAND_OPTIONS(recover_options),
     .run = run_recover};

@@ -207,8 +207,7 @@ const struct cli_command restore_command = {
         "of the old one cannot connect to it. Each uploaded file is checked against its digest.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the file cannot be used. After an\n"
         "error nothing stays on disk.",
-    .options = restore_options,
-    .options_count = sizeof restore_options / sizeof *restore_options,
+    COMMAND_OPTIONS(restore_options),
     .words_max = 1,
     .without_words = "which file?",
     .run = run_restore};

@@ -407,6 +407,5 @@ const struct cli_command verify_command = {
         "tables again if the events are sound. Checks each uploaded file against its digest.\n"
         "Exit: 0 all is well, 1 cannot read the files, or the node runs, 2 invalid option,\n"
         "3 damaged.",
-    .options = verify_options,
-    .options_count = sizeof verify_options / sizeof *verify_options,
+    COMMAND_OPTIONS(verify_options),
     .run = run_verify};

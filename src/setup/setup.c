@@ -123,7 +123,6 @@ const struct cli_command setup_command = {
         "It can be run again. It adds one line to /etc/caddy/Caddyfile, and never changes a\n"
         "livetea.conf that you have edited.\n"
         "Exit: 0 done, 1 failed, 2 bad option.",
-    .options = setup_options,
-    .options_count = sizeof setup_options / sizeof *setup_options,
+    COMMAND_OPTIONS(setup_options),
     .words_max = 1,
     .run = run_setup};
