@@ -136,13 +136,10 @@ static void show_raft(const struct node *node, struct cluster_status *status)
     status->is_map_full = node->fitness.map == DISK_IS_FULL;
     status->term = raft_current_term(raft);
     status->last_index = node_log_end(node).index;
-    status->stored_index = raft->last_stored;
     status->commit_index = raft_commit_index(raft);
     status->applied_index = fsm_decided(&node->fsm);
     status->snapshot_index = raft->trail.snapshot.index;
     status->first_index = raft->trail.offset + 1;
-    status->guard_trimmed = guard->trimmed;
-    status->guard_dropped = guard->dropped;
     status->fsync = guard->writes;
     status->snapshots = guard->snapshots;
     status->snapshot_us_max = guard->snapshot_us_max;
@@ -232,8 +229,7 @@ void node_status(const struct node *node, struct cluster_status *status)
     uint64_t highest = node->options.chat->number;
     *status = (struct cluster_status){.is_forming = node->phase == NODE_FORMING,
                                       .raft_id = node->id,
-                                      .leader_changes = node->leadership.changes,
-                                      .commit = *propose_times(node->propose)};
+                                      .leader_changes = node->leadership.changes};
     snprintf(status->name, sizeof status->name, "%s", node->options.cluster_name);
     memcpy(status->id, node->options.dir->cluster, sizeof status->id);
     if (node->phase == NODE_FORMING) {

@@ -123,20 +123,18 @@ struct cluster_status {
     bool is_leader;
     bool is_ready; /* leads and accepts commands, or follows and is up to date */
     uint64_t raft_id, term, leader_changes;
-    uint64_t last_index, stored_index, commit_index, applied_index, snapshot_index, first_index;
-    uint64_t pending;                      /* commands without a response */
-    uint64_t last_contact_ms;              /* since we heard the leader; 0 on the leader */
-    uint64_t behind;                       /* events that other nodes have and this one lacks */
-    uint64_t guard_trimmed, guard_dropped; /* see struct guard */
-    uint32_t format;                       /* the data format in use */
-    uint32_t format_possible;              /* the newest one that every member reads */
+    uint64_t last_index, commit_index, applied_index, snapshot_index, first_index;
+    uint64_t pending;         /* commands without a response */
+    uint64_t last_contact_ms; /* since we heard the leader; 0 on the leader */
+    uint64_t behind;          /* events that other nodes have and this one lacks */
+    uint32_t format;          /* the data format in use */
+    uint32_t format_possible; /* the newest one that every member reads */
     /* A member that keeps the cluster from using a newer format; empty: none. */
     char format_waits_for[NODE_NAME_MAX + 1];
     int64_t last_backup_at_ms; /* wall clock of the last good backup; 0: none is known */
     size_t members_count, voters, voters_up;
     struct member_status members[MEMBERS_MAX];
-    struct histogram commit; /* on the leader: us from taking a command to applying it */
-    struct histogram fsync;  /* us per write of raft's log */
+    struct histogram fsync; /* us per write of raft's log */
     /* Commands sent here: committed, rejected, no_leader, unknown, duplicate. */
     uint64_t results[5];
 };

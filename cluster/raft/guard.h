@@ -124,9 +124,7 @@ struct guard {
     uint64_t snapshot_us_max; /* longest time that one kept the domain thread busy */
     struct histogram writes;  /* time per write of raft's log, in us */
     uint64_t sync_ms;         /* duration of the last slow write of the log, term or vote */
-    uint64_t trimmed;         /* messages that lost some entries */
     uint64_t dropped;         /* messages that were dropped, or lost all entries */
-    uint64_t heartbeats;      /* sent by the guard */
 
     /* Private: steps and readiness (guard.c, guard_policy.c) */
     raft_io_tick_cb tick;

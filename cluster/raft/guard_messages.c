@@ -88,12 +88,11 @@ static void check_entries(struct guard *guard, struct raft_append_entries *messa
 }
 
 /* A membership change must come first in its message. */
-static void cut_before_change(struct guard *guard, struct raft_append_entries *message)
+static void cut_before_change(struct raft_append_entries *message)
 {
     for (unsigned i = 1; i < message->n_entries; i++) {
         if (message->entries[i].type != RAFT_CHANGE) continue;
         message->n_entries = i;
-        guard->trimmed++;
         return;
     }
 }
@@ -122,7 +121,6 @@ static void cut_below_log(struct guard *guard, struct raft_append_entries *messa
     raft_index known = snapshot - message->prev_log_index;
     message->prev_log_index = snapshot;
     message->prev_log_term = raft->trail.snapshot.term;
-    guard->trimmed++;
     if (known < message->n_entries) {
         message->n_entries -= (unsigned)known;
         memmove(message->entries, message->entries + known,
@@ -220,7 +218,7 @@ static bool lets_in(struct guard *guard, struct raft_message *message)
             note_leaders_log(guard, entries);
         }
         cut_below_log(guard, entries);
-        cut_before_change(guard, entries);
+        cut_before_change(entries);
         bool is_early = comes_too_early(guard, entries) ||
                         (guard->is_putting && would_truncate(guard, entries));
         if (entries->n_entries > 0) guard->waited_at = is_early ? guard->real.time(raft->io) : 0;

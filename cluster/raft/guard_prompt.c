@@ -75,7 +75,6 @@ static void send_heartbeat(struct guard *guard, const struct raft_server *server
     int rv = guard->real.send(raft->io, request, &message, on_sent);
     assert(rv == 0); /* see guard_install */
     guard_note_sent(guard, &message);
-    guard->heartbeats++;
 }
 
 typedef bool (*wants_fn)(struct guard *guard, const struct guard_follower *follower,

@@ -16,8 +16,6 @@ enum entry_kind {
     ENTRIES_KINDS
 };
 
-struct in_flight;
-
 enum submitted node_submit(void *owner, struct slice entry); /* the submit of propose.h */
 bool node_append_barrier(void *owner);                       /* the append of barrier.h */
 /* Appends an entry of kind ENTRY_CHANGE. Returns false if raft rejects. */

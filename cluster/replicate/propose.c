@@ -21,7 +21,6 @@ struct propose {
     size_t bytes;           /* of all their texts */
     uint64_t added, passed; /* commands that have entered the queue, and that have left it */
     struct buf batch;
-    struct histogram times;
 };
 
 static struct proposal *find(const struct propose *propose, const struct command_id *id)
@@ -58,7 +57,6 @@ static struct proposal *proposal_new(const struct command *command, uint64_t ori
     proposal->origin = origin;
     proposal->sending = sending;
     proposal->content = command_content(command);
-    proposal->queued_ns = clock_ns();
     return proposal;
 }
 
@@ -210,9 +208,7 @@ void propose_turn_away(struct propose *propose)
 void propose_done(struct propose *propose)
 {
     struct proposal *proposal, *next;
-    uint64_t now_ns = clock_ns();
     DL_FOREACH_SAFE(propose->in_flight, proposal, next) {
-        histogram_add(&propose->times, (now_ns - proposal->queued_ns) / 1000);
         DL_DELETE(propose->in_flight, proposal);
         forget(propose, proposal);
     }
@@ -256,9 +252,4 @@ uint64_t propose_mark(const struct propose *propose)
 bool propose_passed(const struct propose *propose, uint64_t mark)
 {
     return propose->passed >= mark;
-}
-
-const struct histogram *propose_times(const struct propose *propose)
-{
-    return &propose->times;
 }

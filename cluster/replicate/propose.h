@@ -18,7 +18,6 @@
  * Depends on raft only through `submit`. For the domain thread.
  */
 #pragma once
-#include "base/histogram.h"
 #include "chat/chat.h"
 
 struct propose;
@@ -29,7 +28,6 @@ struct proposal { /* a command with its own copy of the texts */
     uint64_t
         sending; /* that node's number for its latest copy (forward.h); a rejection returns it */
     uint64_t content;
-    uint64_t queued_ns;
     bool has_token; /* the sender's rate limit has let it pass, and must not count it again */
     struct proposal *next, *prev;
     UT_hash_handle hh;
@@ -83,6 +81,3 @@ size_t propose_waiting(const struct propose *propose); /* queued and in flight *
  */
 uint64_t propose_mark(const struct propose *propose);
 bool propose_passed(const struct propose *propose, uint64_t mark);
-
-/* Times from propose_add to propose_done, in microseconds. */
-const struct histogram *propose_times(const struct propose *propose);

@@ -108,7 +108,6 @@ static bool fail_value(struct field_error *error, const struct source *source,
     LOCAL_BUF(expected, ERRMSG_MAX);
     add_expected(&expected, field);
     fail(error, source, field, "must be ", buf_slice(&expected));
-    error->is_out_of_range = field->type == FIELD_NUMBER || field->type == FIELD_CHOICE;
     error->code = field->code;
     return false;
 }

@@ -43,7 +43,6 @@ struct field {
 
 struct field_error {
     const char *field;     /* its name in the table; NULL if no declared field is at fault */
-    bool is_out_of_range;  /* the input has the right shape, but a number or choice is invalid */
     const char *code;      /* the field's, if its value is missing or out of range */
     struct errmsg message; /* a whole sentence for the client: the field and the cause */
 };

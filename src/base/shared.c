@@ -9,7 +9,6 @@ struct shared *shared_new(size_t len)
     assert(len <= SIZE_MAX / 2);
     struct shared *shared = mem_grow(NULL, sizeof *shared + len);
     atomic_init(&shared->references, 1);
-    shared->tag = 0;
     shared->len = len;
     return shared;
 }

@@ -10,7 +10,6 @@
 
 struct shared {
     atomic_uint references;
-    unsigned tag; /* for the thread that makes it, such as bytes of a frame header; ignored here */
     size_t len;
     char bytes[];
 };

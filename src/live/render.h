@@ -56,7 +56,6 @@ struct template
 { /* made by heexc for each .heex file */
     const char *file;
     unsigned private_slots, shared_slots; /* sizes of the hash tables */
-    uint64_t fingerprint;                 /* over all statics */
 };
 
 struct fragment {

@@ -109,7 +109,6 @@ struct room_msg { /* MSG_ROOM_OPEN, MSG_ROOM_LOADED, MSG_ROOM_CLOSE */
     char room[ROOM_MAX];
     /* only for MSG_ROOM_LOADED */
     uint64_t next_seq;    /* the seq that the room's next message will get */
-    uint64_t number;      /* the number of the newest message; 0 = the room is empty */
     uint64_t applied;     /* the newest event that this node has applied, of any kind */
     int status;           /* 0, or an ERR_ code if the store could not be read */
     struct shared *state; /* the room's (chat/room.h), with a reference; or NULL */

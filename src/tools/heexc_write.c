@@ -57,21 +57,6 @@ static void write_fragments(FILE *out)
     fputs("};\n", out);
 }
 
-/* FNV-1a over the static text and its division into pieces. */
-static uint64_t fingerprint(void)
-{
-    uint64_t hash = 0xcbf29ce484222325u;
-    for (size_t i = 0; i < c.pieces_count; i++) {
-        struct slice text = piece(i);
-        for (size_t k = 0; k <= text.len; k++) {
-            unsigned char byte = k < text.len ? (unsigned char)text.at[k] : 0xff;
-            hash = (hash ^ byte) * 0x100000001b3u;
-        }
-        hash = (hash ^ c.pieces[i].fragment) * 0x100000001b3u;
-    }
-    return hash;
-}
-
 /* Writes the function. Replaces each \1 by a #line that points to the output's next line. */
 static void write_code(FILE *out, const char *path, unsigned line)
 {
@@ -108,9 +93,8 @@ void write_header(FILE *out, const char *path)
     fputs("#pragma GCC diagnostic pop\n\n", out);
     fprintf(out,
             "static const struct template %s_template = {\n    .file = \"%s\",\n"
-            "    .private_slots = %u,\n    .shared_slots = %u,\n    .fingerprint = 0x%llxu};\n\n",
-            c.name, file, c.slots[SCOPE_PRIVATE], c.slots[SCOPE_SHARED],
-            (unsigned long long)fingerprint());
+            "    .private_slots = %u,\n    .shared_slots = %u,\n};\n\n",
+            c.name, file, c.slots[SCOPE_PRIVATE], c.slots[SCOPE_SHARED]);
     fprintf(out,
             "static void %s_render(struct render *r, const void *page_at, const void *shared_at)\n"
             "{\n",

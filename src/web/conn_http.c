@@ -100,22 +100,6 @@ void http_respond(struct conn *conn, const struct http_response *response)
     conn_response_end(conn, frame.keep);
 }
 
-void http_respond_error(struct conn *conn, int status, const char *error_code,
-                        const char *error_message)
-{
-    struct slice headers = slice_from(status == 503 ? "Retry-After: 1\r\n" : "");
-
-    LOCAL_BUF(body, HTTP_HEAD_MAX);
-    buf_add_char(&body, '{');
-    json_add_text(&body, "error", slice_from(error_code));
-    json_add_text(&body, "message", slice_from(error_message));
-    buf_add(&body, slice_of("}\n"));
-    http_respond(conn, &(struct http_response){.status = status,
-                                               .type = slice_of("application/json"),
-                                               .headers = headers,
-                                               .body = buf_slice(&body)});
-}
-
 static void respond_line(struct conn *conn, int status, struct slice text, struct slice headers)
 {
 

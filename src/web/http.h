@@ -132,9 +132,6 @@ void http_add_head(struct buf *out, const struct http_response *response,
  * the body for HEAD. Does nothing if the connection is closing. */
 void http_respond(struct conn *conn, const struct http_response *response);
 
-/* Answers an API request with {"error":CODE,"message":MESSAGE}. Adds "Retry-After: 1" to a 503. */
-void http_respond_error(struct conn *conn, int status, const char *error_code,
-                        const char *error_message);
 /* Responds with one line of plain text. */
 void http_respond_text(struct conn *conn, int status, struct slice text);
 /* Responds with 405 with an Allow header. */

@@ -24,7 +24,6 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
 {
     static char large[LARGE];
     struct test_server *server = owner;
-    uint64_t status = 0;
 
     buf_add(&server->received, request->target);
     buf_add(&server->received, request->body);
@@ -39,9 +38,6 @@ static void on_request(void *owner, struct conn *conn, const struct http_request
         respond_asset(conn);
     } else if (request->method > HTTP_METHOD_POST) {
         http_respond_method(conn, "GET, HEAD, POST");
-    } else if (slice_starts(request->path, slice_of("/error/"))) {
-        assert_true(slice_to_u64(slice_skip(request->path, 7), &status));
-        http_respond_error(conn, (int)status, "word", "A sentence.");
     } else if (slice_is(request->path, "/hangup")) {
         conn_close(conn, 0, CONN_END_CLIENT);
     } else {

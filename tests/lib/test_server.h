@@ -3,7 +3,7 @@
  * Nothing sleeps: UNTIL turns the loop until a condition holds, and conn_server_skip moves the
  * server's clock. The server answers these paths:
  *
- *   /later      when the test answers `waiting`       /error/503  an error with this status
+ *   /later      when the test answers `waiting`
  *   /large      LARGE bytes of its own                /hangup     closes the connection
  *   /asset      LARGE bytes that all answers share    other ones  their path
  *

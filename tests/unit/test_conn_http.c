@@ -126,19 +126,6 @@ static void many_requests_do_not_delay_other_clients(void **state)
     buf_close(&bytes);
 }
 
-static void temporary_errors_have_retry_after(void **state)
-{
-    struct test_server *server = *state;
-    struct client *client = client_open(server);
-    client_get(client, "/error/500");
-    client_expect(client, "{\"error\":\"word\",\"message\":\"A sentence.\"}\n");
-    assert_false(has(&client->got, "Retry-After"));
-    buf_reset(&client->got);
-    client_get(client, "/error/503");
-    client_expect(client, "{\"error\":\"word\",\"message\":\"A sentence.\"}\n");
-    assert_true(has(&client->got, "\r\nRetry-After: 1\r\n"));
-}
-
 static void a_client_that_has_ended_its_half_gets_its_answers(void **state)
 {
     struct test_server *server = *state;
@@ -246,7 +233,6 @@ int main(void)
         SERVER_TEST(pipelined_requests_are_answered_one_at_a_time_in_order),
         SERVER_TEST(pipelined_requests_can_have_any_length),
         SERVER_TEST(many_requests_do_not_delay_other_clients),
-        SERVER_TEST(temporary_errors_have_retry_after),
         SERVER_TEST(a_client_that_has_ended_its_half_gets_its_answers),
         SERVER_TEST(http_1_0_stays_open_only_on_request),
         SERVER_TEST(an_invalid_request_gets_one_answer_and_the_connection_ends),

@@ -86,11 +86,9 @@ static void every_source_names_the_field_and_the_cause(void **state)
     assert_refused(read_query("name=&uses=0"), "The parameter \"uses\" must be 1 to 500.");
     assert_refused(read_form("name=&uses=-1"), "The field \"uses\" must be 1 to 500.");
     assert_string_equal(error.field, "uses");
-    assert_true(error.is_out_of_range);
     assert_refused(read_json("{}"), "'name' is missing.");
     assert_refused(read_query(""), "\"name\" is missing.");
     assert_refused(read_form("uses=1"), "\"name\" is missing.");
-    assert_false(error.is_out_of_range);
 }
 
 static void values_must_be_as_declared(void **state)
@@ -115,7 +113,6 @@ static void json_members_have_types(void **state)
     assert_true(slice_is(params_get(&params, "with"), "a\nb\n"));
     assert_refused(read_json("{\"name\":null}"), "'name' must be a string.");
     assert_refused(read_json("{\"uses\":\"1\"}"), "'uses' must be a number.");
-    assert_false(error.is_out_of_range);
     assert_refused(read_json("{\"read\":\"true\"}"), "'read' must be true or false.");
     assert_refused(read_json("{\"with\":[\"a\",\"\"]}"), "'with' must be an array");
     assert_refused(read_json("{\"with\":\"a\"}"), "'with' must be an array");

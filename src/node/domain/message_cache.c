@@ -167,7 +167,6 @@ static void send_recent(struct message_cache *cache, struct shown_room *room, in
         const struct message *message = recent_at(&room->recent, i);
         if (message->changes != NULL) msg->changes[i] = shared_ref(message->changes);
         msg->messages[msg->count++] = shared_ref(message->bytes);
-        msg->number = message->event.number;
     }
     cache->on_room_loaded(cache->owner, thread_number, msg);
 }

@@ -66,17 +66,13 @@ static void add_http_counts(struct web_counters *sum, const struct web_counters 
 
 static void add_conn(struct conn_counters *sum, const struct conn_counters *from)
 {
-    sum->http_requests += from->http_requests;
-    sum->http_bad += from->http_bad;
     sum->opened += from->opened;
     for (size_t i = 0; i < CONN_ENDS; i++)
         sum->closed[i] += from->closed[i];
-    sum->connections += from->connections;
     sum->websockets += from->websockets;
     sum->received_bytes += from->received_bytes;
     sum->sent_bytes += from->sent_bytes;
     sum->sent_frames += from->sent_frames;
-    sum->writes += from->writes;
     sum->queued_bytes += from->queued_bytes;
 }
 

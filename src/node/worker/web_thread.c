@@ -291,9 +291,6 @@ static void on_turn_end(uv_check_t *check)
 
 static void add_admin(struct conn_counters *sum, const struct conn_counters *admin)
 {
-    sum->http_requests += admin->http_requests;
-    sum->http_bad += admin->http_bad;
-    sum->connections += admin->connections;
     sum->received_bytes += admin->received_bytes;
     sum->sent_bytes += admin->sent_bytes;
 }
