@@ -139,6 +139,14 @@ struct cluster_status {
     uint64_t results[5];
 };
 
+/* Returns this node's row, or NULL. */
+static inline const struct member_status *cluster_self(const struct cluster_status *cluster)
+{
+    for (size_t i = 0; i < cluster->members_count; i++)
+        if (cluster->members[i].is_self) return &cluster->members[i];
+    return NULL;
+}
+
 enum cluster_event_kind {
     CLUSTER_ELECTED,
     CLUSTER_AWAY,

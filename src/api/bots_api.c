@@ -11,6 +11,7 @@
 #include "api/access.h"
 #include "api/accounts/lists.h"
 #include "api/admin_api.h"
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -104,9 +105,7 @@ static void make_token(struct bot_change *change)
     uint8_t digest[SHA256_SIZE];
     bot_token_make(change->token, change->may_read);
     bot_token_digest(digest, slice_from(change->token));
-    LOCAL_BUF(hex, 2 * sizeof digest);
-    buf_add_hex(&hex, digest, sizeof digest);
-    memcpy(change->request.address, hex.at, hex.len); /* zeros follow */
+    ascii_write_hex(change->request.address, digest, sizeof digest); /* zeros follow */
 }
 
 void handle_bots(struct request_context *ctx, const struct http_request *request)

@@ -33,20 +33,12 @@ struct request_context *context_new(struct api *api, struct conn *conn,
 
 static void count(struct web_counters *counters, const struct request_context *ctx, int status)
 {
-    size_t place = 0;
+    struct http_count one = {.route = (uint8_t)ctx->route,
+                             .method = (uint8_t)ctx->method,
+                             .code = (uint16_t)status,
+                             .count = 1};
     histogram_add(&counters->http_duration[ctx->route], (clock_ns() - ctx->started_ns) / 1000);
-    while (place < counters->http_counts_used &&
-           (counters->http_counts[place].route != ctx->route ||
-            counters->http_counts[place].method != ctx->method ||
-            counters->http_counts[place].code != status))
-        place++;
-    if (place == HTTP_COUNTS_MAX) return;
-    if (place == counters->http_counts_used) {
-        counters->http_counts[place] = (struct http_count){
-            .route = (uint8_t)ctx->route, .method = (uint8_t)ctx->method, .code = (uint16_t)status};
-        counters->http_counts_used++;
-    }
-    counters->http_counts[place].count++;
+    web_counters_add_requests(counters, &one);
 }
 
 /* Sends the response, if there is one. Returns the connection. */

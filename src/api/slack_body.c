@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "base/ascii.h"
+#include "base/encoding.h"
 #include "base/text.h"
 
 enum { DELIMITER_MAX = 72 }; /* bytes: two hyphens and a boundary (RFC 2046) */
@@ -112,7 +113,7 @@ static int parse_form(struct json **payload, struct slice rest, struct errmsg *e
 
 static struct slice skip_blanks(struct slice body)
 {
-    if (slice_starts(body, slice_of("\xef\xbb\xbf"))) body = slice_skip(body, 3);
+    body = encoding_skip_mark(body);
     while (body.len > 0 && memchr(" \t\r\n", body.at[0], 4) != NULL)
         body = slice_skip(body, 1);
     return body;

@@ -48,17 +48,10 @@ static void add_u64_or_null(struct buf *out, const char *key, bool known, uint64
     }
 }
 
-static const struct member_status *own(const struct cluster_status *cluster)
-{
-    for (size_t i = 0; i < cluster->members_count; i++)
-        if (cluster->members[i].is_self) return &cluster->members[i];
-    return NULL;
-}
-
 /* Raft's own state, whether or not events are missing. */
 static const char *raft_state(const struct cluster_status *cluster)
 {
-    const struct member_status *self = own(cluster);
+    const struct member_status *self = cluster_self(cluster);
     if (cluster->is_leader) return "leader";
     return self != NULL && self->state == MEMBER_CANDIDATE ? "candidate" : "follower";
 }
@@ -71,7 +64,7 @@ static const char *state_word(const struct cluster_status *cluster,
 
 static const char *own_role(const struct cluster_status *cluster)
 {
-    const struct member_status *self = own(cluster);
+    const struct member_status *self = cluster_self(cluster);
     if (self == NULL) return raft_state(cluster);
     bool stands_by = !self->is_voter && self->state == MEMBER_FOLLOWER && !cluster->is_joining;
     return stands_by ? "standby" : state_word(cluster, self);

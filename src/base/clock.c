@@ -74,13 +74,12 @@ void clock_add_rfc3339(struct buf *buf, int64_t wall_ms, int with_ms)
     buf_add_char(buf, 'Z');
 }
 
-/* Reads numbers from `text`: their digits are at each 'd' of `form`. All other bytes must match. */
-static bool take_digits(struct slice text, const char *form, int *values, size_t values_count)
+/* Reads numbers from `text`: their digits are at each 'd' of `form`. All other bytes must match.
+ * `values` must begin as zeros. */
+static bool take_digits(struct slice text, const char *form, int *values)
 {
     size_t at = 0;
     if (text.len != strlen(form)) return false;
-    for (size_t i = 0; i < values_count; i++)
-        values[i] = 0;
     for (size_t i = 0; i < text.len; i++) {
         char c = text.at[i];
         bool is_digit = form[i] == 'd' && c >= '0' && c <= '9';
@@ -107,10 +106,9 @@ int64_t clock_days(int year, int month, int day)
 bool clock_parse_rfc3339(struct slice text, int64_t *wall_ms)
 {
     int v[8] = {0};
-    if (!take_digits(text, "dddd-dd-ddTdd:dd:dd.dddZ", v, 8)) {
-        if (!take_digits(text, "dddd-dd-ddTdd:dd:ddZ", v, 8)) return false;
-        v[6] = 0;
-    }
+    if (!take_digits(text, "dddd-dd-ddTdd:dd:dd.dddZ", v) &&
+        !take_digits(text, "dddd-dd-ddTdd:dd:ddZ", v))
+        return false;
     if (v[0] < 1970 || v[1] < 1 || v[1] > 12 || v[3] > 23 || v[4] > 59 || v[5] > 59) return false;
     int64_t days = clock_days(v[0], v[1], v[2]);
     *wall_ms = ((days * 24 + v[3]) * 60 + v[4]) * 60000 + v[5] * 1000 + v[6];

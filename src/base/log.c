@@ -25,7 +25,6 @@
 #include "base/text.h"
 
 static const char *const level_words[] = {"error", "warn", "info", "debug"};
-static const char *const level_words_padded[] = {"error", "warn ", "info ", "debug"};
 static const char *const journal_prefixes[] = {"<3>", "<4>", "<6>", "<7>"};
 
 static struct {
@@ -123,8 +122,8 @@ static void add_text_line(struct buf *out, enum log_level level, const char *wor
     int64_t now = clock_wall_ms();
     struct civil civil = clock_civil(now);
     if (settings.for_journal) buf_add(out, slice_from(journal_prefixes[level]));
-    buf_printf(out, "%02d:%02d:%02d.%03d %s ", civil.hour, civil.minute, civil.second,
-               (int)(now % 1000), level_words_padded[level]);
+    buf_printf(out, "%02d:%02d:%02d.%03d %-5s ", civil.hour, civil.minute, civil.second,
+               (int)(now % 1000), level_words[level]);
     add_line_text(out, slice_from(words));
     if (facts.len > 0) buf_add_char(out, ' ');
     add_line_text(out, facts);

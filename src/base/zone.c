@@ -271,33 +271,32 @@ static bool read_rules(struct zone_rules *rules, const struct block *block, cons
     return true;
 }
 
-static int reject(struct errmsg *errmsg, const char *reason)
-{
-    return errmsg_fail(errmsg, ERR_FORMAT, "%s", reason);
-}
-
 int zone_rules_read(struct zone_rules **out, struct slice file, struct errmsg *errmsg)
 {
     struct block block;
     struct slice rest = file;
-    if (!take_header(&rest, &block)) return reject(errmsg, "not a zone file of version 2 or later");
+    if (!take_header(&rest, &block))
+        return errmsg_fail(errmsg, ERR_FORMAT, "not a zone file of version 2 or later");
     uint64_t size = size_of(&block, 4);
     rest = size > rest.len ? slice_of("") : slice_skip(rest, (size_t)size);
-    if (!take_header(&rest, &block)) return reject(errmsg, "the second part is missing");
-    if (block.leap_seconds > 0) return reject(errmsg, "zones with leap seconds are not supported");
+    if (!take_header(&rest, &block))
+        return errmsg_fail(errmsg, ERR_FORMAT, "the second part is missing");
+    if (block.leap_seconds > 0)
+        return errmsg_fail(errmsg, ERR_FORMAT, "zones with leap seconds are not supported");
     size = size_of(&block, 8);
-    if (block.types == 0 || size > rest.len) return reject(errmsg, "the file is truncated");
+    if (block.types == 0 || size > rest.len)
+        return errmsg_fail(errmsg, ERR_FORMAT, "the file is truncated");
 
     const char *data = rest.at;
     rest = slice_skip(rest, (size_t)size);
     if (!slice_take(&rest, "\n") || slice_find(rest, '\n') == rest.len)
-        return reject(errmsg, "the file is truncated");
+        return errmsg_fail(errmsg, ERR_FORMAT, "the file is truncated");
     struct slice rule = slice_cut(&rest, '\n');
 
     struct zone_rules *rules = mem_new(sizeof *rules + block.times * sizeof *rules->changes);
     if (!read_rules(rules, &block, data, rule)) {
         mem_free(rules);
-        return reject(errmsg, "a date, an offset or a rule is out of range");
+        return errmsg_fail(errmsg, ERR_FORMAT, "a date, an offset or a rule is out of range");
     }
     *out = rules;
     return 0;

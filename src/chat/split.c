@@ -1,9 +1,9 @@
 #include "chat/split.h"
 
 #include "base/text.h"
+#include "chat/markup/parts.h"
 
 enum {
-    FENCE = 3,      /* backticks, or more, as in chat/markup/blocks.c */
     FENCE_LINE = 4, /* characters of a fence and its line feed */
     FENCED_MIN = 32 /* shorter messages have no space for fences */
 };
@@ -21,31 +21,19 @@ static size_t first_len(struct slice text, size_t code_points_max)
     return len > half ? len : most;
 }
 
-/* Returns the offset of the first fence from `at` on, or text.len. Sets `end` to its end. */
-static size_t find_fence(struct slice text, size_t at, size_t *end)
-{
-    while (at < text.len) {
-        at += slice_find(slice_skip(text, at), '`');
-        for (*end = at; *end < text.len && text.at[*end] == '`';)
-            ++*end;
-        if (*end - at >= FENCE) return at;
-        at = *end;
-    }
-    return text.len;
-}
-
 /* Is a cut after `len` bytes inside code? Moves the cut before code that has only just begun. */
 static bool cuts_code(const struct split *split, size_t *len)
 {
     struct slice message = slice_first(split->rest, *len);
     bool is_in_code = split->is_in_code;
     size_t start = 0, end = 0, next_end = 0;
-    for (size_t at; (at = find_fence(message, end, &next_end)) < message.len; end = next_end) {
+    for (size_t at; (at = markup_find_fence(message, end, &next_end)) < message.len;
+         end = next_end) {
         is_in_code = !is_in_code;
         start = at;
     }
     if (!is_in_code || end == 0) return is_in_code;
-    if (find_fence(split->rest, *len, &next_end) == split->rest.len)
+    if (markup_find_fence(split->rest, *len, &next_end) == split->rest.len)
         return false; /* never closed */
     if (start == 0 || !text_blank(slice_skip(message, end))) return true;
     *len = start;
@@ -56,7 +44,7 @@ static bool cuts_code(const struct split *split, size_t *len)
 static void skip_fence(struct split *split, size_t code_points_max)
 {
     struct slice near = slice_first(split->rest, code_points_max);
-    size_t end = 0, at = find_fence(near, 0, &end);
+    size_t end = 0, at = markup_find_fence(near, 0, &end);
     if (at == near.len || !text_blank(slice_first(near, at))) return;
     *split = (struct split){.rest = slice_skip(split->rest, end)};
     if (slice_starts(split->rest, slice_of("\n"))) split->rest = slice_skip(split->rest, 1);

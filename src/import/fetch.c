@@ -54,7 +54,7 @@ struct fetch {
     struct buf headers;
     struct progress progress;
     struct wanted *files;
-    size_t files_count;
+    size_t files_count, files_size;
     size_t outcomes[OUTCOMES];
     unsigned silent; /* files in a row without a response */
     bool is_damaged; /* a day of the export could not be read */
@@ -74,7 +74,7 @@ static char *plain_copy(struct slice text)
 {
     LOCAL_BUF(plain, NAME_SHOWN_MAX);
     text_add_plain(&plain, text_beginning(text, NAME_SHOWN_MAX));
-    return mem_string(plain.len == 0 ? "" : plain.at, plain.len);
+    return mem_string(plain.at, plain.len);
 }
 
 static void want(struct fetch *fetch, const struct json *file)
@@ -91,9 +91,7 @@ static void want(struct fetch *fetch, const struct json *file)
     wanted.name = plain_copy(name);
     if (export_is_file_id(id) && url.len > 0 && !is_no_upload(file))
         wanted.url = mem_string(url.at, slice_first(url, FETCH_URL_MAX + 1).len);
-    size_t count = fetch->files_count;
-    if ((count & (count - 1)) == 0)
-        fetch->files = mem_grow(fetch->files, (2 * count + 1) * sizeof wanted);
+    fetch->files = mem_room(fetch->files, fetch->files_count, &fetch->files_size, sizeof wanted);
     fetch->files[fetch->files_count++] = wanted;
 }
 

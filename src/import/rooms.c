@@ -156,7 +156,7 @@ struct listing {
 static char *copy_of(struct slice text, size_t max)
 {
     text = text_beginning(text, max);
-    return mem_string(text.len == 0 ? "" : text.at, text.len);
+    return mem_string(text.at, text.len);
 }
 
 static int on_room(void *owner, const struct json *json)

@@ -20,10 +20,8 @@ enum health health_of(const struct cluster_status *cluster)
     return is_well && !quorum.has_warning ? HEALTH_OK : HEALTH_DEGRADED;
 }
 
-static void add(char out[HEALTH_SUMMARY_MAX], const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static void add(char out[HEALTH_SUMMARY_MAX], const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void add(char out[HEALTH_SUMMARY_MAX],
+                                                      const char *format, ...)
 {
     va_list arguments;
     size_t len = strlen(out);
@@ -40,9 +38,8 @@ static const char *voters_word(const struct cluster_status *cluster)
 
 static const char *own_name(const struct cluster_status *cluster)
 {
-    for (size_t i = 0; i < cluster->members_count; i++)
-        if (cluster->members[i].is_self) return cluster->members[i].name;
-    return "This node";
+    const struct member_status *self = cluster_self(cluster);
+    return self == NULL ? "This node" : self->name;
 }
 
 /* Does a voter run that only other nodes hear? */

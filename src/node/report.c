@@ -33,3 +33,17 @@ void web_counters_add_rejections(struct web_counters *counters, const struct bot
         oldest = &counters->rejections[counters->rejections_used++];
     *oldest = *more;
 }
+
+void web_counters_add_requests(struct web_counters *counters, const struct http_count *more)
+{
+    for (size_t i = 0; i < counters->http_counts_used; i++) {
+        struct http_count *known = &counters->http_counts[i];
+        if (known->route != more->route || known->method != more->method ||
+            known->code != more->code)
+            continue;
+        known->count += more->count;
+        return;
+    }
+    if (counters->http_counts_used < HTTP_COUNTS_MAX)
+        counters->http_counts[counters->http_counts_used++] = *more;
+}

@@ -81,6 +81,8 @@ struct report {
 
 /* Adds to a bot's rejections. If the table is full, replaces the entry that is quiet longest. */
 void web_counters_add_rejections(struct web_counters *counters, const struct bot_rejections *more);
+/* Adds to the row with this route, method and status. Drops a new row if the table is full. */
+void web_counters_add_requests(struct web_counters *counters, const struct http_count *more);
 
 struct report *report_ref(struct report *report);
 void report_unref(struct report *report); /* any thread; accepts NULL */

@@ -35,12 +35,8 @@ struct fresh_dir {
 
 static bool is_harmless(const char *name)
 {
-    static const char *const names[] = {"LOCK", "VERSION.new", "lost+found", "secret",
-                                        "history.partial"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (strcmp(name, names[i]) == 0) return true;
-    }
-    return false;
+    return slice_has_word(slice_of("LOCK VERSION.new lost+found secret history.partial"),
+                          slice_from(name));
 }
 
 struct look {

@@ -134,12 +134,8 @@ static int parse_version(struct data_dir *dir, struct slice text, struct errmsg 
  * before the cluster forms. */
 static bool is_harmless(const char *name)
 {
-    static const char *const names[] = {"LOCK",   "VERSION.new", "lost+found",
-                                        "secret", "history",     "joined"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (strcmp(name, names[i]) == 0) return true;
-    }
-    return false;
+    return slice_has_word(slice_of("LOCK VERSION.new lost+found secret history joined"),
+                          slice_from(name));
 }
 
 struct look {

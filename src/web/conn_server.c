@@ -95,11 +95,8 @@ static void conn_check_websocket(struct conn *conn)
         conn_close(conn, WS_RESTART, CONN_END_IDLE);
         return;
     }
-    if (!conn->is_joined && conn_is_over(conn, conn->since_ms, WS_JOIN_DEADLINE_MS)) {
-        conn_close(conn, WS_GOING_AWAY, CONN_END_IDLE);
-        return;
-    }
-    if (conn_is_over(conn, conn->heard_ms, WS_SILENCE_MAX_MS)) {
+    if ((!conn->is_joined && conn_is_over(conn, conn->since_ms, WS_JOIN_DEADLINE_MS)) ||
+        conn_is_over(conn, conn->heard_ms, WS_SILENCE_MAX_MS)) {
         conn_close(conn, WS_GOING_AWAY, CONN_END_IDLE);
         return;
     }
@@ -191,7 +188,6 @@ static int server_turns_away(struct conn_server *server, const struct conn *conn
 
 void conn_accept(struct conn_server *server, int fd)
 {
-    struct conn *conn = NULL;
     char counted[ADDRESS_TEXT_MAX + 1];
 
     if (server->is_stopping ||
@@ -201,9 +197,8 @@ void conn_accept(struct conn_server *server, int fd)
         uv_fs_req_cleanup(&request);
         return;
     }
-    conn = mem_new(sizeof *conn);
+    struct conn *conn = mem_new(sizeof *conn);
     conn->server = server;
-    conn->tcp.data = conn;
     conn->since_ms = conn->heard_ms = conn_now(server);
     out_init(&conn->out);
     DL_APPEND(server->conns, conn);

@@ -150,10 +150,7 @@ bool http_query_get(const struct http_request *request, const char *name, struct
     while (rest.len > 0) {
         struct slice value = slice_cut(&rest, '&');
         if (!slice_is(slice_cut(&value, '='), name)) continue;
-        size_t before = out->len;
-        if (text_unescape_url(out, value, true)) return true;
-        buf_truncate(out, before);
-        return false;
+        return text_unescape_url(out, value, true);
     }
     return false;
 }
@@ -469,11 +466,6 @@ static enum http_progress take_head(struct http_reader *reader)
     return HTTP_READ_ALL;
 }
 
-static int too_long(const struct http_reader *reader)
-{
-    return reader->lines == 0 ? 414 : 431;
-}
-
 static enum http_progress read_head(struct http_reader *reader, struct slice bytes, size_t *used)
 {
     bool is_last = false;
@@ -488,8 +480,8 @@ static enum http_progress read_head(struct http_reader *reader, struct slice byt
         if (len > bytes.len) len = bytes.len;
         bool is_line = bytes.at[len - 1] == '\n';
         size_t line_len = reader->head.len - reader->line_at + len;
-        if (line_len > HTTP_LINE_MAX) return reject(reader, too_long(reader));
-        if (reader->head.len + len > HTTP_HEAD_MAX) return reject(reader, too_long(reader));
+        if (line_len > HTTP_LINE_MAX || reader->head.len + len > HTTP_HEAD_MAX)
+            return reject(reader, reader->lines == 0 ? 414 : 431);
         buf_add(&reader->head, slice_first(bytes, len));
         bytes = slice_skip(bytes, len);
         *used += len;

@@ -80,8 +80,7 @@ struct code { /* offsets in a text; inner = between the fences */
     size_t start, inner, inner_end, end;
 };
 
-/* Returns the offset of the first fence, or text.len. Sets `end` to the offset after it. */
-static size_t find_fence(struct slice text, size_t at, size_t *end)
+size_t markup_find_fence(struct slice text, size_t at, size_t *end)
 {
     while (at < text.len) {
         at += slice_find(slice_skip(text, at), '`');
@@ -99,8 +98,8 @@ static bool find_code(struct code *code, struct slice text, size_t line_len)
 {
     struct slice line = slice_first(text, line_len);
     size_t at = 0;
-    while ((code->start = find_fence(line, at, &code->inner)) < line.len) {
-        code->inner_end = find_fence(text, code->inner, &code->end);
+    while ((code->start = markup_find_fence(line, at, &code->inner)) < line.len) {
+        code->inner_end = markup_find_fence(text, code->inner, &code->end);
         if (code->inner_end == text.len) return false;
         if (code->inner_end >= line.len)
             return !text_blank(

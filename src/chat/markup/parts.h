@@ -65,3 +65,6 @@ void spans_read(struct slice line, const struct names *names, part_taker *take, 
 
 /* Passes on the parts of a line, with a PART_LINK around each label. Changes `parts`. */
 void links_read(struct part *parts, size_t count, part_taker *take, void *owner);
+
+/* Returns the offset of the first fence from `at` on, or text.len. Sets `end` to its end. */
+size_t markup_find_fence(struct slice text, size_t at, size_t *end);

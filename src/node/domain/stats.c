@@ -45,25 +45,6 @@ void stats_failover(struct stats *stats, const struct cluster_status *cluster, i
     *event = whole;
 }
 
-static void add_http_counts(struct web_counters *sum, const struct web_counters *from)
-{
-    for (size_t i = 0; i < from->http_counts_used; i++) {
-        const struct http_count *count = &from->http_counts[i];
-        size_t place = 0;
-        while (place < sum->http_counts_used && (sum->http_counts[place].route != count->route ||
-                                                 sum->http_counts[place].method != count->method ||
-                                                 sum->http_counts[place].code != count->code))
-            place++;
-        if (place == HTTP_COUNTS_MAX) continue;
-        if (place == sum->http_counts_used) {
-            sum->http_counts[place] = *count;
-            sum->http_counts_used++;
-        } else {
-            sum->http_counts[place].count += count->count;
-        }
-    }
-}
-
 static void add_conn(struct conn_counters *sum, const struct conn_counters *from)
 {
     sum->opened += from->opened;
@@ -82,7 +63,8 @@ void stats_web(const struct stats *stats, struct web_counters *sum)
     for (size_t i = 0; i < STATS_THREADS_MAX; i++) {
         const struct web_counters *from = &stats->threads[i];
         add_conn(&sum->conn, &from->conn);
-        add_http_counts(sum, from);
+        for (size_t k = 0; k < from->http_counts_used; k++)
+            web_counters_add_requests(sum, &from->http_counts[k]);
         for (size_t k = 0; k < from->rejections_used; k++)
             web_counters_add_rejections(sum, &from->rejections[k]);
         sum->views += from->views;
