@@ -27,11 +27,9 @@
  * Pure.
  */
 #pragma once
-#include "base/err.h"
 #include "chat/command.h"
 #include "cluster/members/change.h"
 #include "cluster/members/peer_progress.h"
-#include "store/data_dir.h"
 
 enum {
     FORMAT_BOTS = 2,        /* the first format with tokens for bots */

@@ -2,7 +2,6 @@
 #include "cluster/node.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -44,13 +44,11 @@
 #include "cluster/raft/node_leader.h"
 #include "cluster/raft/node_raft_io.h"
 #include "cluster/raft/node_wipe.h"
-#include "cluster/replicate/backfill.h"
 #include "cluster/replicate/backfill_read.h"
 #include "cluster/replicate/barrier.h"
 #include "cluster/replicate/forward.h"
 #include "cluster/replicate/node_commands.h"
 #include "cluster/replicate/node_gap.h"
-#include "cluster/replicate/propose.h"
 
 enum node_phase {
     NODE_STARTING,

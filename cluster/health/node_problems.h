@@ -10,7 +10,6 @@
  * For the domain thread.
  */
 #pragma once
-#include "base/limits.h"
 #include "cluster/status.h"
 
 struct node;

@@ -1,7 +1,6 @@
 #include "cluster/members/node_admit.h"
 
 #include <errno.h>
-#include <stdio.h>
 
 #include "base/clock.h"
 #include "base/file.h"

@@ -1,7 +1,6 @@
 #include "cluster/members/node_change.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 

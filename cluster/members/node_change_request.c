@@ -1,7 +1,5 @@
 #include "cluster/members/node_change_request.h"
 
-#include <string.h>
-
 #include <utlist.h>
 
 #include "base/clock.h"

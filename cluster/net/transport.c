@@ -1,7 +1,6 @@
 #include "cluster/net/transport.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdio.h>

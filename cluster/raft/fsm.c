@@ -1,7 +1,6 @@
 #include "cluster/raft/fsm.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include <utlist.h>

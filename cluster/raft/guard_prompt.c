@@ -12,7 +12,6 @@
  *             guard begins each term with an empty entry, a barrier, and sends it at once.
  */
 #include <assert.h>
-#include <string.h>
 
 #include "base/mem.h"
 #include "cluster/raft/guard_internal.h"

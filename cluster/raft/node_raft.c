@@ -9,7 +9,6 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "cluster/formats.h"
 #include "cluster/members/node_change.h"
 #include "cluster/node_state.h"
 #include "cluster/raft/log_check.h"

@@ -1,7 +1,5 @@
 #include "cluster/replicate/forward.h"
 
-#include <assert.h>
-
 #include <utlist.h>
 
 #include "base/mem.h"

@@ -1,12 +1,10 @@
 #include "cluster/replicate/propose.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include <utlist.h>
 
 #include "base/buf.h"
-#include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
 

@@ -1,7 +1,5 @@
 #include "api/access.h"
 
-#include <strings.h>
-
 #include "base/ascii.h"
 #include "node/worker/web_thread.h"
 

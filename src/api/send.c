@@ -9,7 +9,6 @@
 #include "chat/file_tokens.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
-#include "node/worker/web_thread.h"
 
 /* ---- the body ---- */
 

@@ -1,7 +1,5 @@
 #include "api/slack_body.h"
 
-#include <strings.h>
-
 #include "base/ascii.h"
 #include "base/encoding.h"
 #include "base/text.h"

@@ -14,7 +14,6 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "chat/room.h"
 #include "node/worker/web_thread.h"
 
 struct webhook { /* until all its messages are in the log */

@@ -3,7 +3,6 @@
  */
 #include "base/json.h"
 
-#include <assert.h>
 #include <math.h>
 #include <pthread.h>
 #include <stdio.h>

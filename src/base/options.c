@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "base/limits.h"
 
 enum { WORD_MAX = 64, HELP_COLUMN = 30, LINE_COLUMNS = 79 };
 

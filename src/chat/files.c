@@ -1,7 +1,6 @@
 #include "chat/files.h"
 
 #include <assert.h>
-#include <inttypes.h>
 
 #include "base/crypto.h"
 #include "base/json.h"

@@ -2,8 +2,6 @@
 
 #include <assert.h>
 
-#include "base/crypto.h"
-#include "base/limits.h"
 #include "base/text.h"
 #include "base/wire.h"
 

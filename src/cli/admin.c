@@ -1,7 +1,6 @@
 #include "cli/admin.h"
 
 #include <errno.h>
-#include <string.h>
 #include <time.h>
 
 #include "base/json.h"

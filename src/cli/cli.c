@@ -8,7 +8,6 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/text.h"
-#include "cli/table.h"
 #include "client/client.h"
 
 enum { HELP_MAX = 64 * 1024 };

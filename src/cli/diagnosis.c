@@ -2,7 +2,6 @@
 
 #include "base/json.h"
 #include "base/text.h"
-#include "cli/table.h"
 
 enum { ASK_MS = 1000, CAUSE_MAX = 8192 };
 

@@ -5,9 +5,7 @@
 #include "base/text.h"
 #include "cli/bearer.h"
 #include "cli/cli.h"
-#include "cli/diagnosis.h"
 #include "cli/file_words.h"
-#include "cli/table.h"
 
 enum {
     LINES_DEFAULT = 20,

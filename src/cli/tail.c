@@ -1,12 +1,10 @@
 /* livetea tail: prints a room's messages. */
-#include <string.h>
 
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/bearer.h"
 #include "cli/cli.h"
 #include "cli/file_words.h"
-#include "cli/table.h"
 #include "cli/write_request.h"
 #include "client/client.h"
 

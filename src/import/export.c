@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +11,6 @@
 #include <zip.h>
 
 #include "base/file.h"
-#include "base/limits.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "import/records.h"

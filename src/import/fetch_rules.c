@@ -1,7 +1,5 @@
 #include "import/fetch_rules.h"
 
-#include <strings.h>
-
 #include "base/ascii.h"
 
 /* The slash ends the host, so nothing after it can change where the request goes. */

@@ -1,7 +1,5 @@
 #include "node/files_thread.h"
 
-#include <sys/resource.h>
-
 #include "base/reserve.h"
 #include "node/loop.h"
 #include "node/worker/web_thread.h"

@@ -1,7 +1,5 @@
 #include "node/job_thread.h"
 
-#include <sys/resource.h>
-
 #include "base/mem.h"
 #include "node/loop.h"
 

@@ -1,7 +1,5 @@
 #include "node/search_thread.h"
 
-#include <sys/resource.h>
-
 #include "base/mailbox.h"
 #include "base/mem.h"
 #include "node/loop.h"

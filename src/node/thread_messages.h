@@ -6,17 +6,12 @@
 #pragma once
 #include "base/hash_table.h"
 #include "base/mailbox.h"
-#include "base/mem.h"
-#include "base/zones.h"
-#include "chat/room_access.h"
-#include "chat/token.h"
 #include "cluster/files/files.h"
 #include "cluster/net/link.h"
 #include "node/report.h"
 #include "projections/projections.h"
 #include "push/sender.h"
 #include "store/about.h"
-#include "store/read_markers.h"
 
 struct web_thread;
 

@@ -12,12 +12,10 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "base/clock.h"
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/event_json.h"
 #include "cluster/formats.h"
-#include "config/config.h"
 #include "offline/data_commands.h"
 #include "offline/data_files.h"
 #include "offline/fresh_dir.h"

@@ -11,8 +11,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,7 +19,6 @@
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/mem.h"
-#include "cluster/node.h"
 #include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
 #include "offline/data_files.h"

@@ -1,11 +1,9 @@
 /* livetea verify: checks all files of a stopped node, and whether they fit each other. It goes on
  * after an error, so that the user sees what can still be used.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/buf.h"
 #include "base/reserve.h"

@@ -1,8 +1,5 @@
 #include "slack/colour.h"
 
-#include <ctype.h>
-#include <strings.h>
-
 #include "base/ascii.h"
 
 enum { GREY_BELOW = 40 }; /* difference between the strongest and the weakest channel, of 255 */

@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <link.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>

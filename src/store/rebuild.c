@@ -2,7 +2,6 @@
  * damaged. Then empties the tables, and fills them in transactions of REBUILD_EVENTS. Until the
  * last one, "derived" in meta is 0. So if the process ends early, the next start begins again.
  */
-#include <assert.h>
 
 #include "store/event_store_internal.h"
 #include "store/rows.h"

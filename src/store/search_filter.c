@@ -1,7 +1,6 @@
 #include "store/search_filter.h"
 
 #include <pthread.h>
-#include <stdatomic.h>
 
 #include "base/crypto.h"
 #include "base/mem.h"

@@ -8,7 +8,6 @@
  */
 #include <brotli/encode.h>
 #include <errno.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

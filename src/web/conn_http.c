@@ -2,7 +2,6 @@
 #include <assert.h>
 
 #include "base/ascii.h"
-#include "base/json.h"
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"

@@ -7,12 +7,9 @@
 #include <llhttp.h>
 
 #include "base/ascii.h"
-#include "base/json.h"
 #include "base/limits.h"
-#include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "web/conn.h"
 
 /* BLANK_LINES_MAX: old clients send a blank line after a form. */
 enum {

@@ -1,6 +1,5 @@
 #include "web/listener.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -9,7 +8,6 @@
 #include <unistd.h>
 
 #include "base/ip.h"
-#include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"
 

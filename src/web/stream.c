@@ -4,7 +4,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
-#include "base/limits.h"
 #include "web/conn_state.h"
 
 enum {

@@ -5,7 +5,6 @@
  * next one. One web thread.
  */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { WHEEL_TICK_MS = 250, WHEEL_SLOTS = 512 };

@@ -1,7 +1,5 @@
 #include "api/slack/arguments.h"
 
-#include <strings.h>
-
 #include "api/slack_body.h"
 #include "base/ascii.h"
 #include "base/limits.h"

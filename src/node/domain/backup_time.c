@@ -1,6 +1,5 @@
 #include "node/domain/backup_time.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

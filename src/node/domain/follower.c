@@ -1,7 +1,5 @@
 #include "node/domain/follower.h"
 
-#include <assert.h>
-
 #include "node/loop.h"
 
 static void on_pool(uv_work_t *work)

@@ -1,7 +1,5 @@
 #include "node/domain/markers_keeper.h"
 
-#include <assert.h>
-
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/loop.h"

@@ -1,7 +1,6 @@
 #include "node/domain/overview_make.h"
 
 #include <inttypes.h>
-#include <math.h>
 #include <stdio.h>
 
 #include "base/text.h"

@@ -1,6 +1,5 @@
 #include "node/domain/owners_pruning.h"
 
-#include <assert.h>
 #include <errno.h>
 
 #include "base/file.h"

@@ -2,8 +2,6 @@
 
 #include <math.h>
 
-#include "base/mem.h"
-
 enum { SAME_MOMENT_MS = 100 }; /* events that are closer keep the order in which they came */
 
 void stats_init(struct stats *stats, uint64_t now_ms, int64_t wall_ms)

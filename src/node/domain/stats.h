@@ -3,7 +3,6 @@
  * domain thread.
  */
 #pragma once
-#include "node/domain/overview_make.h"
 #include "node/report.h"
 
 enum { STATS_THREADS_MAX = 16, STATS_MINUTE = 6 /* one copy every 10 s */ };

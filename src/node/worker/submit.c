@@ -2,7 +2,6 @@
 
 #include "base/clock.h"
 #include "base/crypto.h"
-#include "base/ip.h"
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "chat/file_tokens.h"

@@ -3,7 +3,6 @@
 #include <utlist.h>
 
 #include "base/clock.h"
-#include "base/log.h"
 #include "base/mem.h"
 #include "node/loop.h"
 #include "node/worker/page_markers.h"
