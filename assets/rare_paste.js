@@ -23,6 +23,12 @@ const BLOCKS = "p, div, li, ul, ol, dl, dt, dd, tr, table, pre, blockquote, sect
   "header, footer, figure, hr, h1, h2, h3, h4, h5, h6";
 const DENSE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}]/u;
 const WIDE = /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]/;
+const DIGITS = "0123456789+-−";
+/** @type {Record<string, string>} the same signs in <sup> and <sub> */
+const SMALL_DIGITS = {
+  sup: "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻",
+  sub: "₀₁₂₃₄₅₆₇₈₉₊₋₋",
+};
 
 // ---- tables ----
 
@@ -224,6 +230,7 @@ class Writer {
     }
     const alt = element.getAttribute("alt") ?? "";
     if (/^\p{Extended_Pictographic}/u.test(alt)) return this.addText(alt, look);
+    if (element.matches("sup, sub") && this.addSmall(element, look)) return;
     if (element.matches("td, th")) this.addText(" ", {});
     if (!element.matches(BLOCKS)) return this.addChildren(element, look, depth);
     this.endLine();
@@ -243,6 +250,16 @@ class Writer {
     if (hasGap) this.addGap();
   }
 
+  /** Adds a raised or lowered number, so 10³ does not become 103. Returns false for other text.
+   * @param {Element} element @param {Look} look */
+  addSmall(element, look) {
+    const signs = SMALL_DIGITS[element.localName];
+    const small = [...element.textContent ?? ""].map(sign => signs[DIGITS.indexOf(sign)]);
+    if (!small.length || !small.every(Boolean) || element.querySelector("a")) return false;
+    this.addText(small.join(""), look);
+    return this.hasMarks = true;
+  }
+
   /** @param {Element} element @param {string} office  Word's style for a paragraph in a list
    * @param {{next?: number}} list */
   beginItem(element, office, list) {
@@ -253,6 +270,9 @@ class Writer {
     const isWord = !element.matches("li");
     const deeper = isWord ? level - 1 : Number(/^in(\d)$/.exec(element.className)?.[1] ?? 0);
     const typed = /^\s*(\d+)[.)]\s/.exec(element.textContent ?? "")?.[1];
+    if (element instanceof HTMLLIElement && element.value && list.next !== undefined) {
+      list.next = element.value;
+    }
     let mark = "- ";
     if (isWord && typed) mark = `${typed}. `;
     // The items of the chat's own lists contain their numbers.

@@ -84,6 +84,9 @@ group('pasting', () => {
     'a web page': [
       '<h2>Plan</h2><blockquote><p>Can you?</p></blockquote><pre>if (a)\n  <b>b</b>();</pre><ul><li>run <code>make</code><ul><li>un<b>believ</b>able</li></ul></li></ul>',
       '**Plan**\n\n> Can you?\n```\nif (a)\n  b();\n```\n- run `make`\n  - unbelievable\n'],
+    'powers, and items with their own numbers': [
+      '<ol><li value=5>10<sup>-3</sup> m<sup>2</sup><li>CO<sub>2</sub> on the 1<sup>st</sup></ol>',
+      '5. 10⁻³ m²\n6. CO₂ on the 1st\n'],
     addresses: [
       '<a href="https://a.example/">https://a.example</a> <a href="https://a.example/Tea_(drink)">Tea</a> ' +
       '<a href="javascript:void(0)">script</a> <a href="mailto:k@a.example">k@a.example</a><img src="/missing.png"><script>window.ran = true</script>',
