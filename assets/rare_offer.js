@@ -1,4 +1,8 @@
 // The one offer of notifications on a device. setup_push.js decides whether it is due.
+import style from "style-offer";
+import { addStyle } from "./add_style.js";
+
+addStyle(style);
 
 /** @typedef {object} World
  * @property {() => boolean} isWanted
