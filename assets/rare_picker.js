@@ -51,6 +51,15 @@ class Picker {
   /** The text after the last comma. The server gets earlier names as they were typed. */
   get typed() { return this.field.value.split(",").at(-1) ?? ""; }
 
+  /** The length of the text that a choice replaces. It includes the commas of "Lee, Sam".
+   * @param {Choice} choice */
+  lengthFor({ label }) {
+    const parts = this.field.value.split(",").slice(-label.split(",").length);
+    const bare = (/** @type {string} */ text) => Options.fold(text).replace(/[\s@]/g, "");
+    while (parts.length > 1 && !bare(label).includes(bare(parts.join()))) parts.shift();
+    return parts.join().length;
+  }
+
   /** @param {Choice[]} choices @param {boolean} [isLate] */
   show(choices, isLate) {
     this.options.show(choices, isLate);
@@ -90,6 +99,7 @@ class Picker {
       this.finding = null;
       /** @type {Choice[]} */
       const found = (people ?? []).map(Options.person);
+      found.sort((a, b) => this.lengthFor(b) - this.lengthFor(a));
       this.show(found.filter(one => !this.chosen.some(({ value }) => value === one.value)), true);
       this.status.textContent = people && !this.options.chosen ? "Nobody else was found." : "";
       return !!people;
@@ -110,8 +120,8 @@ class Picker {
 
   /** @param {Choice} choice */
   choose(choice) {
-    const { field, typed } = this;
-    field.value = field.value.slice(0, field.value.length - typed.length);
+    const { field } = this;
+    field.value = field.value.slice(0, field.value.length - this.lengthFor(choice));
     this.setChosen([...this.chosen, choice], `${choice.label} is chosen.`);
   }
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
+import { hold, prepare, release } from '../lib/held_frames.mjs';
 import { Guest, addPerson, must, operate, password, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -62,6 +63,24 @@ test('two clicks star or mute a room, and the keyboard leaves it', limit, async 
   await kari.assertSamePage();
 });
 
+test('star, mute and the bell each take a click while another waits for its reply', limit, async t => {
+  await create('quick');
+  const kari = await visit(t, 'kari', '/lobby'), { page } = kari;
+  await prepare(kari);
+  await kari.open(`${node.url}/quick`);
+  await kari.mark();
+  await page.click('#menu-button');
+  await hold(kari);
+  // Playwright's own click would wait for a disabled button.
+  await page.evaluate(() => {
+    for (const one of ['[name=starred]', '[name=muted]', '[name=notify][value=all]']) document.querySelector(one).click();
+  });
+  await release(kari);
+  await until('all three are set', async () => await page.locator('.head [aria-pressed=true]:not([value=mentions])').count() === 3);
+  await kari.assertSamePage();
+  await call('kari', 'DELETE /api/rooms/quick/members/kari');
+});
+
 test('leaving a private room asks first, and a conversation is hidden instead', limit, async t => {
   const room = await create('Board', { private: true, members: ['ola'] });
   const direct = (await call('kari', 'POST /api/direct', { with: ['ola'] })).room;
@@ -108,6 +127,7 @@ test('the head counts members, and their panel follows everybody\'s changes', li
   await ola.page.getByText('You are no longer a member').waitFor();
   await lists(kari, ['kari', 'per']);
   await shows(kari, '#member-count', 'Members: 2');
+  await until('the focus stays in the panel', () => kari.hasFocus('#panel-title'));
   await kari.assertSamePage();
 });
 
@@ -223,6 +243,30 @@ test('the same forms work without JavaScript', limit, async t => {
   await page.click('#members-list [data-login=zed] a');
   await press(per, 'Start a conversation');
   await shows(per, '.head h1', 'Anna Z');
+});
+
+test('a name with a comma chooses only its person', limit, async t => {
+  await addPerson(cluster, 'za', { name: 'zed, Anna' });
+  const room = await create('Commas', { private: true }), kari = await visit(t, 'kari', `/${room}/members`);
+  await kari.page.fill('#members', 'ola, zed, anna');
+  await kari.page.getByRole('option', { name: 'zed, Anna', selected: true }).click();
+  await press(kari, 'Add');
+  await lists(kari, ['kari', 'ola', 'za']);
+});
+
+test('a phone has room for a long name in the picker and on the card, and for a status', limit, async t => {
+  for (const [login, name] of [['max', 'Max'], ['mia', 'Mia']])
+    await addPerson(cluster, login, { name: `${name} Wolfeschlegelsteinhausen-Berger` });
+  const max = await visit(t, 'max', '/-/rooms?create=long', { viewport: { width: 390, height: 760 } }), { page } = max;
+  await page.fill('#members', 'mia');
+  await page.getByRole('option').click();
+  const chip = await page.locator('.picked li').boundingBox();
+  await max.open(`${node.url}/lobby/members`);
+  await page.click('[data-person=max]');
+  const name = await page.locator('#card-name').evaluate(one => one.scrollWidth <= one.clientWidth);
+  await follow(max, 'Set a status');
+  const status = await page.locator('#status-text').boundingBox();
+  assert.deepEqual({ chip: chip.x + chip.width <= 390, name, status: status.width > 300 }, { chip: true, name: true, status: true });
 });
 
 test('an outsider finds neither the members nor the settings of a private room', limit, async () => {
